@@ -3,7 +3,12 @@ import { YarrowError, isAlive } from "@yarrow/protocol";
 import type { DocumentRow, Replica, Store } from "@yarrow/replica";
 import { DOCUMENTS_PAGE, DOCUMENTS_PAGE_MAX } from "../limits.ts";
 import type { DocumentDetail, DocumentInfo, ListOptions, ShowOptions } from "../peer-api.ts";
-import type { WorkerPool } from "../engine/worker-pool.ts";
+import { doJob } from "../engine/do-job.ts";
+import type { JobResult, WorkerPool } from "../engine/worker-pool.ts";
+import type { DescribeWork } from "./describe.ts";
+
+/** What is larger is read in the worker thread, which takes a tenth of a second to start. The worst content of this size takes 5 ms. */
+const INLINE_BYTES_MAX = 512;
 
 /** Undefined when nothing of that name was ever written. Errors: YARROW_DOCUMENT_QUARANTINED when the content cannot be read. */
 export async function describeDocument(
@@ -17,7 +22,7 @@ export async function describeDocument(
   if (document === undefined) return undefined;
   const { row, parts, deleteSet, pendingBytes } = document;
   const { incarnation, fingerprint } = row;
-  const content = await pool.run({ kind: "describe", parts, deleteSet, as });
+  const content = await read(pool, { kind: "describe", parts, deleteSet, as });
   if (content.kind !== "describe") {
     const detail = content.kind === "failed" ? content.detail : "no content";
     throw new YarrowError("YARROW_DOCUMENT_QUARANTINED", `${name} cannot be read: ${detail}`);
@@ -32,6 +37,12 @@ export async function describeDocument(
     roots: content.roots,
     update: content.update,
   };
+}
+
+async function read(pool: WorkerPool, job: DescribeWork): Promise<JobResult> {
+  const bytes = job.parts.reduce((sum, part) => sum + part.length, job.deleteSet.length);
+  // Cloned, as it is on the way between threads: users get plain records.
+  return bytes > INLINE_BYTES_MAX ? pool.run(job) : structuredClone(await doJob(job));
 }
 
 /** Throws YARROW_CONFIG_INVALID. */

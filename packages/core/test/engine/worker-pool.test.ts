@@ -121,10 +121,23 @@ describe("WorkerPool", () => {
     expect(threads).toHaveBeenCalledTimes(1);
   });
 
+  it("of a peer starts no thread to show a line of text", async () => {
+    const peer = await startPeer();
+    const handle = await peer.open("n");
+    handle.doc.getText("body").insert(0, "buy oranges");
+    await handle.saved();
+    const threads = vi.fn<(thread: Worker) => void>();
+    process.on("worker", threads);
+    onTestFinished(() => void process.off("worker", threads));
+    expect((await peer.show("n"))?.roots["body"]?.value).toBe("buy oranges");
+    expect(threads).not.toHaveBeenCalled();
+  });
+
   it("of a peer may lose its thread: whoever waited is told, and everything goes on", async () => {
     const peer = await startPeer();
     const handle = await peer.open("n");
-    handle.doc.getText("body").insert(0, "x");
+    const text = "x".repeat(1_000);
+    handle.doc.getText("body").insert(0, text);
     await handle.saved();
     const thread = nextThread();
     const [shown] = await Promise.allSettled([peer.show("n"), thread.then((started) => started.terminate())]);
@@ -132,11 +145,11 @@ describe("WorkerPool", () => {
       status: "rejected",
       reason: { message: expect.stringContaining("ended with code") },
     });
-    expect((await peer.show("n"))?.roots["body"]?.value).toBe("x");
+    expect((await peer.show("n"))?.roots["body"]?.value).toBe(text);
     // A document this large is compacted, and encoded for who joins, in a thread too.
     handle.doc.getText("body").insert(0, "y".repeat(200_000));
     await handle.saved();
-    expect((await connectSynced(peer.url ?? "", "n")).text.length).toBe(200_001);
+    expect((await connectSynced(peer.url ?? "", "n")).text.length).toBe(201_000);
     expect(peer.status().state).toBe("ready");
   });
 
