@@ -4,13 +4,16 @@
  * Invariants
  * 1. The mark moves when what it tells of is at the place. A crash between the two has rows stored twice.
  * 2. What clients of this peer wrote goes at once. What came from other peers goes when others had the time to bring it and did not.
- * 3. What waits is in the log on the disk; memory holds one portion of it.
+ * 3. What waits is in the log on the disk; memory holds one portion of it for each lane.
+ * 4. What clients of this peer wrote has a lane to itself, and waits for no other request. The second lane does all that reads the place.
+ * 5. The lanes run side by side, so the mark may have moved while one waited: it never moves back.
  */
 import { performance } from "node:perf_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
 import { YarrowError } from "@yarrow/protocol";
 import type { ClusterId, PeerId } from "@yarrow/protocol";
 import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
+import { unlessAborted } from "../engine/unless-aborted.ts";
 import { ReplicaSource } from "../query/replica-source.ts";
 import { withPast } from "../past/open-past.ts";
 import { encodeObject, sizeOf } from "./archive-object.ts";
@@ -21,7 +24,7 @@ import { ArchiveReader } from "./archive-reader.ts";
 import { compareRows } from "./archive-row.ts";
 import type { ArchiveRow } from "./archive-row.ts";
 import type { ArchiveReport } from "./archive-status.ts";
-import { listContents } from "./contents.ts";
+import { listAbout, listContents } from "./contents.ts";
 import { Elsewhere } from "./elsewhere.ts";
 import { eraseFrom } from "./erase-archived.ts";
 import { clusterKey, KeyMaker } from "./keys.ts";
@@ -43,6 +46,10 @@ const OTHERS_YOUNGEST_MS = 5_000;
 /** They have this long after the place was away for long, and all have much to bring. */
 const OTHERS_AFTER_FAILURE_MS = 30_000;
 const LONG_FAILURE_MS = 15_000;
+/** So little of what came from others is rather stored twice than late. Higher: more is stored twice where the place fails or is slow. */
+const LITTLE_BYTES = 256 * 1024;
+/** For so long it is looked whether that little is there already. */
+const LITTLE_LOOK_MS = 1_500;
 const RETRY_MS_MIN = 500;
 /** Higher: more is lost with a whole site soon after the place was away. */
 const RETRY_MS_MAX = 4_000;
@@ -53,6 +60,8 @@ export interface ArchiverParts {
   readonly keepMs: number | undefined;
   readonly report: (report: ArchiveReport) => void;
 }
+
+export type Lane = "own" | "rest";
 
 interface Identity {
   readonly peerId: PeerId;
@@ -72,14 +81,14 @@ export class Archiver {
   readonly #ages = new LogAges();
   /** Until then other peers may still have much to bring. On the performance clock. */
   #othersUntil = 0;
-  /** On the performance clock; undefined while the place does what it is asked. */
-  #failingSince: number | undefined;
-  #isIntroduced = false;
+  /** Of the lanes whose last turn failed. On the performance clock. */
+  readonly #failuresByLane = new Map<Lane, { readonly sinceMs: number; readonly message: string }>();
+  #introduction: Promise<void> | undefined;
   /** The last sequence, if all was told to be there; undefined while something waits. */
   #toldThrough: ArrivalSequence | undefined;
   #tidiedThrough: ArrivalSequence | undefined;
-  /** Somebody waits for an erasure: what clients of this peer wrote goes at once. */
-  #isHurried = false;
+  /** Rows through this one may tell of an erasure: they go at once, and before anything is erased. */
+  #hurriedThrough: ArrivalSequence;
 
   /** Undefined while the folder is a copy that stands apart, or is yet to be filled by others: nothing of it is to be archived. */
   static open(parts: ArchiverParts): Archiver | undefined {
@@ -100,7 +109,10 @@ export class Archiver {
     this.#reader = new ArchiveReader(parts.place);
     this.#keys = new KeyMaker(identity.peerId, identity.epoch);
     this.#elsewhere = new Elsewhere(this.#reader, this.#keys.peer);
-    this.#mark = mark ?? this.#anew();
+    this.#mark = mark ?? { ...this.#anew(), erasures: [] };
+    this.#hurriedThrough = this.#source.lastSequence();
+    // What the last start left has waited long enough.
+    this.#ages.look(this.#hurriedThrough, 0, -Infinity);
   }
 
   /** Works until it is stopped, and whatever happens to the place. */
@@ -114,12 +126,13 @@ export class Archiver {
     };
     const upkeep = new Upkeep({ place, keepMs, keys: this.#keys, written, now: Date.now, hasNews });
     await Promise.all([
-      this.#bring(signal),
+      this.#bring("own", signal),
+      this.#bring("rest", signal),
       upkeep.run(signal, (error) => report({ kind: "upkeep", detail: String(error) })),
     ]);
   }
 
-  async #bring(signal: AbortSignal): Promise<void> {
+  async #bring(lane: Lane, signal: AbortSignal): Promise<void> {
     for (let failures = 0; !signal.aborted;) {
       let waitMs = TURN_MS;
       if (this.#isUpToDate()) {
@@ -128,60 +141,64 @@ export class Archiver {
       }
       try {
         const startedAt = performance.now();
-        const hasMore = await this.turn(signal);
+        const hasMore = await this.turn(lane, signal);
         waitMs = hasMore ? 0 : Math.max(0, TURN_MS - (performance.now() - startedAt));
         failures = 0;
-        this.#failingSince = undefined;
-        this.#tell(undefined);
+        this.#failuresByLane.delete(lane);
       } catch (error) {
         if (signal.aborted) return;
-        this.#failingSince ??= performance.now();
+        const sinceMs = this.#failuresByLane.get(lane)?.sinceMs ?? performance.now();
+        this.#failuresByLane.set(lane, { sinceMs, message: error instanceof Error ? error.message : String(error) });
         waitMs = Math.min(RETRY_MS_MAX, RETRY_MS_MIN * 2 ** failures++);
-        this.#tell(error instanceof Error ? error.message : String(error));
       }
+      this.#tell();
       await sleep(waitMs, undefined, { signal }).catch(() => undefined);
     }
   }
 
   /** Takes a document that was erased here out of the archive as soon as it can. */
   erase(name: string): void {
-    this.#isHurried = true;
+    this.#hurriedThrough = this.#source.lastSequence();
     this.#move({ erasures: withName(this.#mark.erasures, name, Date.now()) });
   }
 
   /** Nothing has come since it was told that everything is there: as most of the time in most sets. */
   #isUpToDate(): boolean {
-    if (this.#isHurried || nextDue(this.#mark.erasures, Date.now()) !== undefined) return false;
+    if (nextDue(this.#mark.erasures, Date.now()) !== undefined) return false;
     return this.#toldThrough !== undefined && this.#source.lastSequence() === this.#toldThrough;
   }
 
   /** The peer has closed: brings the last of what its own clients wrote. What cannot be brought now goes after the next start. */
   async finish(signal: AbortSignal): Promise<void> {
     try {
-      const last = this.#source.lastSequence();
-      for (let hasMore = true; hasMore;) hasMore = await this.#bringOwn(last, signal);
+      this.#hurriedThrough = this.#source.lastSequence();
+      while (this.#mark.own < this.#hurriedThrough) await this.turn("own", signal);
     } catch (error) {
       if (!signal.aborted && !(error instanceof YarrowError)) throw error;
     }
   }
 
   /** Brings what is due. Returns whether there is more to do at once. Errors: those of the place. */
-  async turn(signal: AbortSignal): Promise<boolean> {
-    await this.#introduce(signal);
+  async turn(lane: Lane, signal: AbortSignal): Promise<boolean> {
+    await (this.#introduction ??= this.#introduce(signal).catch((error: unknown) => {
+      this.#introduction = undefined;
+      throw error;
+    }));
     const last = this.#lookAtLog();
-    const isOwnDue = this.#isHurried || this.#ages.lastAt(performance.now() - OWN_MS) > this.#mark.own;
-    const hasMoreOwn = isOwnDue && (await this.#bringOwn(last, signal));
+    if (lane === "own") {
+      const due = Math.max(this.#hurriedThrough, this.#ages.lastAt(performance.now() - OWN_MS));
+      return due > this.#mark.own && this.#bringOwn(last, signal);
+    }
     const hasMoreOfOthers = await this.#bringOthers(signal);
     const isWalking = await this.#walk(signal);
-    const isErasing = !hasMoreOwn && (await this.#eraseNext(signal));
-    return hasMoreOwn || hasMoreOfOthers || isWalking || isErasing;
+    const isErasing = await this.#eraseNext(signal);
+    return hasMoreOfOthers || isWalking || isErasing;
   }
 
   /** Once the deletion is there, and nothing that this peer read before it is on its way. Returns whether there may be another. */
   async #eraseNext(signal: AbortSignal): Promise<boolean> {
-    this.#isHurried = false;
     const due = nextDue(this.#mark.erasures, Date.now());
-    if (due === undefined) return false;
+    if (due === undefined || this.#mark.own < this.#hurriedThrough) return false;
     const { place, report } = this.#parts;
     try {
       const objects = await eraseFrom(place, await listContents(place, signal), due.name);
@@ -199,7 +216,7 @@ export class Archiver {
     const after = this.#mark.own;
     const tail = this.#read("own", after, through);
     await this.#put(tail.rows, signal);
-    const isOthersToo = tail.isAll && this.#mark.others === after;
+    const isOthersToo = tail.isAll && this.#mark.others >= after;
     const erasures = withErased(this.#mark.erasures, tail.rows, Date.now());
     this.#move({ own: tail.through, ...(isOthersToo ? { others: tail.through } : {}), erasures });
     return tail.through < through;
@@ -207,20 +224,21 @@ export class Archiver {
 
   /** Says whose archive it is, before there is anything in it. Errors: YARROW_CLUSTER_MISMATCH. */
   async #introduce(signal: AbortSignal): Promise<void> {
-    if (this.#isIntroduced) return;
     const { clusterId } = this.#identity;
-    const contents = await listContents(this.#parts.place, signal);
-    if (contents.clusterId !== undefined && contents.clusterId !== clusterId) {
+    const about = await listAbout(this.#parts.place, signal);
+    if (about.clusterId !== undefined && about.clusterId !== clusterId) {
       throw new YarrowError(
         "YARROW_CLUSTER_MISMATCH",
-        `${this.#parts.place.url} holds the archive of cluster ${contents.clusterId}, and this peer is of ${clusterId}`,
+        `${this.#parts.place.url} holds the archive of cluster ${about.clusterId}, and this peer is of ${clusterId}`,
         { hint: "Give each cluster a place of its own." },
       );
     }
-    if (contents.clusterId === undefined) {
+    if (about.clusterId === undefined) {
       await this.#parts.place.put(clusterKey(clusterId), Buffer.from(`${clusterId}\n`), signal);
     }
-    this.#isIntroduced = true;
+    // Whatever the mark says: the place was emptied, or is another one of the same name.
+    if (about.sinceMs === undefined && this.#mark.walk === undefined)
+      this.#move({ walk: beginWalk(this.#parts.folder) });
   }
 
   /** Returns the last sequence. Where rows have left the log too early, the whole set is compared anew. */
@@ -228,23 +246,27 @@ export class Archiver {
     const last = this.#source.lastSequence();
     if (this.#source.prunedThrough() > Math.min(this.#mark.own, this.#mark.others)) {
       this.#parts.report({ kind: "gap" });
-      this.#mark = this.#anew();
+      this.#move(this.#anew());
     }
     const now = performance.now();
     this.#ages.look(last, Math.min(this.#mark.own, this.#mark.others), now);
-    if (now - (this.#failingSince ?? now) > LONG_FAILURE_MS) this.#othersUntil = now + OTHERS_AFTER_FAILURE_MS;
+    for (const { sinceMs } of this.#failuresByLane.values()) {
+      if (now - sinceMs > LONG_FAILURE_MS) this.#othersUntil = now + OTHERS_AFTER_FAILURE_MS;
+    }
     return last;
   }
 
   async #bringOthers(signal: AbortSignal): Promise<boolean> {
     const now = performance.now();
-    if (now < this.#othersUntil || this.#ages.lastAt(now - OTHERS_MS) <= this.#mark.others) return false;
+    if (this.#ages.lastAt(now - OTHERS_MS) <= this.#mark.others) return false;
     const due = this.#ages.lastAt(now - OTHERS_YOUNGEST_MS);
     const tail = this.#read("others", this.#mark.others, due);
     if (tail.rows.length > 0) {
       const oldestMs = tail.rows.reduce((least, { arrivedMs }) => Math.min(least, arrivedMs), Infinity);
-      // After a start there is much to compare with: what clients of this peer write meanwhile goes in between.
-      if (!(await this.#elsewhere.look(Math.min(oldestMs, Date.now()), signal))) return true;
+      const sinceMs = Math.min(oldestMs, Date.now());
+      if (tail.rows.reduce((bytes, row) => bytes + sizeOf(row), 0) <= LITTLE_BYTES) await this.#glance(sinceMs);
+      else if (now < this.#othersUntil) return false;
+      else if (!(await this.#elsewhere.look(sinceMs, signal))) return true;
       await this.#put(
         tail.rows.filter((row) => !this.#elsewhere.has(row)),
         signal,
@@ -252,6 +274,12 @@ export class Archiver {
     }
     this.#move({ others: tail.through });
     return tail.through < due;
+  }
+
+  /** Looks at what others have brought for as long as that is worth it. What is not found by then counts as missing. */
+  async #glance(sinceMs: number): Promise<void> {
+    const patience = AbortSignal.timeout(LITTLE_LOOK_MS);
+    await unlessAborted(this.#elsewhere.look(sinceMs, patience), patience).catch(() => undefined);
   }
 
   /** One step through the whole set, as long as it is not known to be there. */
@@ -265,12 +293,13 @@ export class Archiver {
       from = through;
     }
     if (next === undefined) {
-      const { sinceMs } = await listContents(this.#parts.place, signal);
+      const { sinceMs } = await listAbout(this.#parts.place, signal);
       const key = this.#keys.since(Math.max(Date.now(), this.#lastArrivalMs()));
       if (sinceMs === undefined) await this.#parts.place.put(key, Buffer.from("\n"), signal);
     }
-    this.#move({ walk: next });
-    return next !== undefined;
+    // A gap may have begun another walk meanwhile (5).
+    if (this.#mark.walk === walk) this.#move({ walk: next });
+    return this.#mark.walk !== undefined;
   }
 
   #readWhole(lacking: readonly DocumentRow[], from: number): { rows: ArchiveRow[]; through: number } {
@@ -302,21 +331,23 @@ export class Archiver {
 
   #move(to: Partial<ArchiveMark>): void {
     const before = this.#mark;
-    this.#mark = { ...before, ...to };
+    const [own, others] = [Math.max(before.own, to.own ?? 0), Math.max(before.others, to.others ?? 0)];
+    this.#mark = { ...before, ...to, own, others };
     const hasMoved = (Object.keys(to) as (keyof ArchiveMark)[]).some((part) => this.#mark[part] !== before[part]);
     if (hasMoved) writeMark(this.#parts.folder, this.#parts.place.url, this.#identity.epoch, this.#mark);
   }
 
-  #anew(): ArchiveMark {
+  #anew(): Omit<ArchiveMark, "erasures"> {
     const sequence = this.#source.lastSequence();
-    return { own: sequence, others: sequence, walk: beginWalk(this.#parts.folder), erasures: [] };
+    return { own: sequence, others: sequence, walk: beginWalk(this.#parts.folder) };
   }
 
   #lastArrivalMs(): number {
     return withPast(this.#parts.folder, (store) => store.lastArrivalMs());
   }
 
-  #tell(failure: string | undefined): void {
+  #tell(): void {
+    const [failure] = [...this.#failuresByLane.values()].map(({ message }) => message);
     const through = Math.min(this.#mark.own, this.#mark.others);
     const { last, next } = withPast(this.#parts.folder, (store) => ({
       last: store.lastSequence(),

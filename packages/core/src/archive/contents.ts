@@ -43,24 +43,16 @@ export interface Base {
  * Errors: YARROW_CLUSTER_MISMATCH when two clusters write here, and those of the place.
  */
 export async function listContents(place: Place, signal?: AbortSignal): Promise<Contents> {
-  const [{ clusterIds, since }, bases, log] = await Promise.all([
+  const [about, bases, log] = await Promise.all([
     listAbout(place, signal),
     listBases(place, signal),
     listLog(place, 0, signal),
   ]);
-  if (clusterIds.size > 1) {
-    throw new YarrowError("YARROW_CLUSTER_MISMATCH", `${place.url} holds the archives of ${clusterIds.size} clusters`, {
-      hint: "Give each cluster a place of its own, and start anew there.",
-    });
-  }
-  const sinceMs = since.length === 0 ? undefined : Math.min(...since.map(({ ms }) => ms));
-  return { clusterId: [...clusterIds][0], sinceMs, since, log, bases };
+  return { ...about, log, bases };
 }
 
-async function listAbout(
-  place: Place,
-  signal: AbortSignal | undefined,
-): Promise<{ readonly clusterIds: ReadonlySet<ClusterId>; readonly since: Contents["since"] }> {
+/** Whose archive it is, and since when: one request, however much it holds. Errors: as {@link listContents}. */
+export async function listAbout(place: Place, signal?: AbortSignal): Promise<Omit<Contents, "log" | "bases">> {
   const clusterIds = new Set<ClusterId>();
   const since: { key: string; ms: number }[] = [];
   for await (const { key } of place.list("about/", undefined, signal)) {
@@ -68,7 +60,13 @@ async function listAbout(
     if (about.clusterId !== undefined) clusterIds.add(about.clusterId);
     if (about.sinceMs !== undefined) since.push({ key, ms: about.sinceMs });
   }
-  return { clusterIds, since };
+  if (clusterIds.size > 1) {
+    throw new YarrowError("YARROW_CLUSTER_MISMATCH", `${place.url} holds the archives of ${clusterIds.size} clusters`, {
+      hint: "Give each cluster a place of its own, and start anew there.",
+    });
+  }
+  const sinceMs = since.length === 0 ? undefined : Math.min(...since.map(({ ms }) => ms));
+  return { clusterId: [...clusterIds][0], sinceMs, since };
 }
 
 async function listBases(place: Place, signal: AbortSignal | undefined): Promise<BaseObject[]> {

@@ -9,7 +9,7 @@ import type { LogObject } from "./keys.ts";
 const CLOCKS_DIFFER_MS = 10 * 60_000;
 /** About 100 bytes each. Lower: more is stored twice after the storage was away. */
 const DIGESTS_MAX = 200_000;
-/** Read at once, and in one look. Higher: what clients of this peer wrote meanwhile waits longer. */
+/** Read at once, and in one look. Lower: more is stored twice after a start. */
 const OBJECTS_PER_LOOK = 32;
 const BYTES_PER_LOOK = 1024 * 1024;
 
@@ -27,13 +27,13 @@ export class Elsewhere {
   }
 
   /**
-   * Reads some of what others wrote since a time. Returns whether that was all. After a failure it goes on with what is still unread. Errors:
-   * those of the place.
+   * Reads some of what others wrote since a time, the newest first. Returns whether that was all. After a failure it goes on with what is still
+   * unread. Errors: those of the place.
    */
   async look(sinceMs: number, signal: AbortSignal): Promise<boolean> {
     const listed = await listLog(this.#reader.place, sinceMs - CLOCKS_DIFFER_MS, signal);
     this.#known = new Set(listed.map(({ key }) => key).filter((key) => this.#known.has(key)));
-    const unread = listed.filter(({ key, peer }) => peer !== this.#peer && !this.#known.has(key));
+    const unread = listed.filter(({ key, peer }) => peer !== this.#peer && !this.#known.has(key)).reverse();
     let room = BYTES_PER_LOOK;
     const next = unread.slice(0, OBJECTS_PER_LOOK).filter(({ bytes }, i) => (room -= bytes) >= 0 || i === 0);
     await Promise.all(next.map(async (object) => this.#readOne(object)));

@@ -1,4 +1,5 @@
 /** Peers that write an archive, and when it holds what they hold. */
+import type { Archiver } from "../../src/archive/archiver.ts";
 import type { Peer } from "../../src/peer-api.ts";
 import { until } from "../peers.ts";
 
@@ -6,6 +7,13 @@ export async function write(peer: Peer, name: string, text: string): Promise<voi
   await using note = await peer.open(name);
   note.doc.getText("body").insert(0, text);
   await note.saved();
+}
+
+/** A turn of both lanes, side by side; whether there is more to do. */
+export async function turn(archiver: Archiver, signal: AbortSignal): Promise<boolean> {
+  const turns = [archiver.turn("own", signal), archiver.turn("rest", signal)];
+  await Promise.allSettled(turns);
+  return (await Promise.all(turns)).includes(true);
 }
 
 /** Its thread looks at the log now and then, and what came from other peers waits for them to bring it. */

@@ -10,7 +10,7 @@ import { PeerArchive } from "../../src/archive/peer-archive.ts";
 import { readDocument } from "../../src/archive/read-archive.ts";
 import { withPast } from "../../src/past/open-past.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
-import { archived, write } from "./archived.ts";
+import { archived, turn, write } from "./archived.ts";
 import { MemoryPlace } from "./memory-place.ts";
 
 it("[ARC8] changes that left the history before they were archived are told as a gap, and no document is missing", async () => {
@@ -22,13 +22,13 @@ it("[ARC8] changes that left the history before they were archived are told as a
   const signal = new AbortController().signal;
   await write(peer, "note", "first ");
   const archiver = Archiver.open(parts)!;
-  while (await archiver.turn(signal));
+  while (await turn(archiver, signal));
   const before = withPast(folder, (store) => store.lastSequence());
   await write(peer, "note", "second ");
   await write(peer, "other", "x");
   await until(() => withPast(folder, (store) => store.prunedThrough()) > before);
   expect(reports).not.toContain("gap");
-  while (await archiver.turn(signal));
+  while (await turn(archiver, signal));
   expect(reports).toContain("gap");
   for (const name of ["note", "other"]) {
     const doc = new Y.Doc();

@@ -5,7 +5,7 @@ import { ArchiveReader } from "../../src/archive/archive-reader.ts";
 import { Archiver } from "../../src/archive/archiver.ts";
 import { readDocument } from "../../src/archive/read-archive.ts";
 import { startPeer, temporaryFolder } from "../peers.ts";
-import { write } from "./archived.ts";
+import { turn, write } from "./archived.ts";
 import { failing, MemoryPlace } from "./memory-place.ts";
 import { createRandom } from "./random.ts";
 
@@ -27,14 +27,14 @@ it.each([1, 2, 3, 4])("[ARC7] seed %i: whatever was committed is there after the
     if (random() < 0.3) archiver = undefined;
     try {
       archiver ??= open();
-      await archiver.turn(signal);
+      await turn(archiver, signal);
       await archiver.finish(signal);
     } catch {
       // The place failed, before or after it did what was asked.
     }
   }
   const last = open(place);
-  while (await last.turn(signal));
+  while (await turn(last, signal));
   await last.finish(signal);
   for (const name of names) {
     const expected = await peer.show(name);
