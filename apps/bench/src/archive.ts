@@ -1,154 +1,175 @@
 /**
- * Three peers that share an archive, and 20 characters more in each of some documents: what that writes there, and whether anybody is held up.
+ * Three peers that share an archive, and 20 characters more in one document of a hundred: what that writes there, and whether anybody is held up.
  * Then all peers are gone: single documents at random moments of the past, from a bucket on loopback, and the whole set on a new disk.
  */
+import { text } from "node:stream/consumers";
 import { pathToFileURL } from "node:url";
 import { connectControl, showArchived } from "@yarrow/core";
 import * as Y from "yjs";
 import { FolderBucket } from "./folder-bucket.ts";
 import { PeerSet } from "./peer-set.ts";
-import type { PeerProcess } from "./processes.ts";
+import { type PeerProcess, YARROW, launch } from "./processes.ts";
 import { type Progress, silent } from "./progress.ts";
-import type { Result } from "./results.ts";
+import { residentBytesOf } from "./resident-memory.ts";
+import type { Check, Result } from "./results.ts";
+import { CLUSTER, copyFolder, fillFolder } from "./size/filled-folder.ts";
+import { documentAt, firstUpdate } from "./size/folder.ts";
 import { quantile } from "./statistics.ts";
-import { pause, waitUntil } from "./waiting.ts";
+import { pause, waitUntil, within } from "./waiting.ts";
 
 export interface ArchiveOptions {
-  readonly documents?: number;
-  /** How many of them change. */
-  readonly changed?: number;
+  /** Sizes of the set, each measured by itself. */
+  readonly documents?: readonly number[];
+  /** Folders of `size --cache`: a million documents take minutes to make. */
+  readonly cache?: string;
   readonly progress?: Progress;
 }
 
+export const ARCHIVED_DOCUMENTS = [100_000, 1_000_000];
 const PEERS = 3;
+const CHANGED_EVERY = 100;
 /** Edits of one peer that are under way at once. */
 const AT_ONCE = 16;
 const READS = 50;
 const SETTLED_MS = 10_000;
-const TIMEOUT_MS = 600_000;
+const TIMEOUT_MS = 1_200_000;
 const BLOCKED_MS_MAX = 1_000;
 const RESTORED_PER_SECOND_MIN = 10_000;
-/** What a command takes that has nothing to do. */
-const START_SECONDS = 1;
+/** Of a smaller restore the start of its process takes much, and its pace is not judged. */
+const PACED_DOCUMENTS_MIN = 500_000;
 const SHARE_MAX = 3;
 const READ_MS_MAX = 1_000;
 const READ_BYTES_MAX = 1_000_000;
+/** Credentials that are given are looked for nowhere else. */
+const CREDENTIALS = { AWS_ACCESS_KEY_ID: "bench", AWS_SECRET_ACCESS_KEY: "bench", AWS_EC2_METADATA_DISABLED: "true" };
 const WORDS = "a quick note of what many people write about nothing in particular while others read".split(" ");
 
 export async function runArchive(options: ArchiveOptions = {}): Promise<Result> {
-  const { documents = 50_000, changed = 10_000, progress = silent } = options;
-  await using set = await PeerSet.make("archive");
-  const url = pathToFileURL(set.scratch.inside("archive")).href;
-  const peers = await set.addMesh(PEERS, { words: ["--archive", url] });
-  const names = Array.from({ length: documents }, (_, i) => `notes/${i}`);
-  const known = new Map<string, Uint8Array>();
-  progress.say(`writing ${documents} documents`);
-  await spread(peers, names, (name) => {
-    const doc = new Y.Doc();
-    doc.getText("body").insert(0, phrase(25));
-    const update = Y.encodeStateAsUpdate(doc);
-    known.set(name, update);
-    return update;
-  });
-  const before = await settled(peers, progress);
-  const toldMs = Date.now();
-  progress.say(`changing ${changed} of them`);
-  let updateBytes = 0;
-  const some = names.filter(
-    (_, i) => Math.floor((i * changed) / documents) !== Math.floor(((i + 1) * changed) / documents),
-  );
-  await spread(peers, some, (name) => {
-    const doc = new Y.Doc();
-    Y.applyUpdate(doc, known.get(name)!);
-    let update = new Uint8Array();
-    doc.on("update", (bytes: Uint8Array) => (update = new Uint8Array(bytes)));
-    doc.getText("body").insert(10, phrase(20).slice(0, 20));
-    updateBytes += update.length;
-    return update;
-  });
-  const after = await settled(peers, progress);
-  const written = after.bytes - before.bytes;
-  await Promise.all(peers.map((peer) => peer.kill()));
-
-  progress.say("reading single documents");
-  const reads = await readSome(set.scratch.inside("archive"), names, toldMs);
-  const ms = reads.map((read) => read.ms).sort((a, b) => a - b);
-  const readBytes = Math.max(...reads.map(({ bytes }) => bytes));
-  progress.say("restoring all");
-  const startedMs = performance.now();
-  const folder = set.scratch.inside("restored");
-  const restored = await peers[0]!.runFor(TIMEOUT_MS, "restore", url, "--data", folder, "--json");
-  const seconds = (performance.now() - startedMs) / 1_000;
+  const { documents = ARCHIVED_DOCUMENTS, cache, progress = silent } = options;
+  const found: Found[] = [];
+  for (const count of documents) found.push(await measure(count, cache, progress));
   progress.end();
-  const { alive } = (JSON.parse(restored.stdout) as { readonly documents: { readonly alive: number } }).documents;
-  const loopMs = Math.max(before.loopMs, after.loopMs);
-  return present({ documents, changed, updateBytes, written, loopMs, ms, readBytes, alive, seconds });
+  return {
+    workload: "archive",
+    summary: `one document in ${CHANGED_EVERY} gets 20 characters more, on ${PEERS} peers that share an archive`,
+    method: [
+      `Each document is a line of text. Then all peers are killed. ${READS} single documents are read at random instants from a bucket on loopback, listings included, and \`yarrow restore\` reads all from there.`,
+      "Its time is that of the whole process, its memory the most that was resident.",
+    ],
+    options: { documents },
+    tables: tablesOf(found),
+    checks: found.flatMap(judge),
+  };
 }
 
 interface Found {
   readonly documents: number;
-  readonly changed: number;
   readonly updateBytes: number;
   readonly written: number;
   readonly loopMs: number;
   /** Of single reads, ascending. */
   readonly ms: readonly number[];
   readonly readBytes: number;
-  readonly alive: number;
-  /** For the restore. */
-  readonly seconds: number;
+  readonly restored: { readonly alive: number; readonly seconds: number; readonly residentBytes: number };
 }
 
-function present(found: Found): Result {
-  const { documents, changed, updateBytes, written, loopMs, ms, readBytes, alive, seconds } = found;
-  const share = written / updateBytes;
+async function measure(documents: number, cache: string | undefined, progress: Progress): Promise<Found> {
+  await using set = await PeerSet.make(CLUSTER);
+  const { scratch } = set;
+  await fillFolder(scratch.inside("peer-0"), documents, cache, progress);
+  for (let at = 1; at < PEERS; at++) await copyFolder(scratch.inside("peer-0"), scratch.inside(`peer-${at}`));
+  const peers = await set.addMesh(PEERS, { words: ["--archive", pathToFileURL(scratch.inside("archive")).href] });
+  const before = await settled(peers, progress);
+  const toldMs = Date.now();
+  progress.say("changing documents");
+  const updateBytes = await change(peers, documents);
+  const after = await settled(peers, progress);
+  await Promise.all(peers.map((peer) => peer.kill()));
+
+  await using bucket = await FolderBucket.start(scratch.inside("archive"));
+  Object.assign(process.env, CREDENTIALS);
+  progress.say("reading single documents");
+  const reads = await readSome(bucket, documents, toldMs);
+  progress.say("restoring all");
   return {
-    workload: "archive",
-    summary: `${changed} of ${documents} documents changed on ${PEERS} peers that share an archive`,
-    options: { documents, changed },
-    tables: [
-      {
-        title: "The archive",
-        head: ["updates kB", "written kB", "bytes per byte", "one document p50 ms", "max ms", "max kB", "restored/s"],
-        rows: [
-          [updateBytes / 1e3, written / 1e3, share, quantile(ms, 0.5), ms.at(-1)!, readBytes / 1e3, alive / seconds],
-        ],
-      },
-    ],
-    checks: [
-      atMost("it writes at most three bytes for each byte of the updates", share, SHARE_MAX, ""),
-      atMost("the loop is never held up for a second", loopMs, BLOCKED_MS_MAX, " ms"),
-      atMost("one document is read within a second", ms.at(-1)!, READ_MS_MAX, " ms"),
-      atMost("and with less than a megabyte", readBytes, READ_BYTES_MAX, " bytes"),
-      { name: "every document is restored", good: alive === documents, found: `${alive} of ${documents}` },
-      {
-        name: "10,000 documents a second are restored, behind the start of the process",
-        good: alive / (seconds - START_SECONDS) >= RESTORED_PER_SECOND_MIN,
-        found: `${alive} in ${seconds.toFixed(1)} s`,
-      },
-    ],
+    documents,
+    updateBytes,
+    written: after.bytes - before.bytes,
+    loopMs: Math.max(before.loopMs, after.loopMs),
+    ms: reads.map(({ ms }) => ms).sort((a, b) => a - b),
+    readBytes: Math.max(...reads.map(({ bytes }) => bytes)),
+    restored: await restore(bucket.url, scratch.inside("restored")),
   };
+}
+
+function tablesOf(found: readonly Found[]): Result["tables"] {
+  return [
+    {
+      title: "Writing",
+      head: ["documents", "updates kB", "written kB", "bytes per byte", "longest loop delay ms"],
+      rows: found.map(({ documents, updateBytes, written, loopMs }) => [
+        documents,
+        updateBytes / 1e3,
+        written / 1e3,
+        written / updateBytes,
+        loopMs,
+      ]),
+    },
+    {
+      title: "Reading",
+      head: ["documents", "one document p50 ms", "max ms", "max kB", "restore s", "restored/s", "memory MB"],
+      rows: found.map(({ documents, ms, readBytes, restored: { alive, seconds, residentBytes } }) => [
+        documents,
+        quantile(ms, 0.5),
+        ms.at(-1),
+        readBytes / 1e3,
+        seconds,
+        alive / seconds,
+        residentBytes / 1e6,
+      ]),
+    },
+  ];
+}
+
+function judge({ documents, updateBytes, written, loopMs, ms, readBytes, restored }: Found): Check[] {
+  const { alive, seconds } = restored;
+  const pace = {
+    name: "10,000 a second are restored",
+    good: alive / seconds >= RESTORED_PER_SECOND_MIN,
+    found: `${alive} in ${seconds.toFixed(1)} s`,
+  };
+  return [
+    atMost("it writes at most three bytes for each byte of the updates", written / updateBytes, SHARE_MAX, ""),
+    atMost("the loop is never held up for a second", loopMs, BLOCKED_MS_MAX, " ms"),
+    atMost("one is read within a second", ms.at(-1)!, READ_MS_MAX, " ms"),
+    atMost("one is read with less than a megabyte", readBytes, READ_BYTES_MAX, " bytes"),
+    { name: "all are restored", good: alive === documents, found: `${alive} of ${documents}` },
+    ...(documents < PACED_DOCUMENTS_MIN ? [] : [pace]),
+  ].map((check) => ({ ...check, name: `${documents.toLocaleString("en")} documents: ${check.name}` }));
 }
 
 function phrase(words: number): string {
   return Array.from({ length: words }, () => WORDS[Math.floor(Math.random() * WORDS.length)]).join(" ");
 }
 
-/** Each peer takes its share of the updates. */
-async function spread(
-  peers: readonly PeerProcess[],
-  names: readonly string[],
-  make: (name: string) => Uint8Array,
-): Promise<void> {
-  let next = 0;
+/** Each peer takes its share of the updates. Returns their bytes. */
+async function change(peers: readonly PeerProcess[], documents: number): Promise<number> {
+  let [next, bytes] = [0, 0];
   const write = async (peer: PeerProcess): Promise<void> => {
     const control = await connectControl(peer.options.data);
-    for (let name = names[next++]; name !== undefined; name = names[next++]) {
-      await control.importUpdate(name, make(name));
+    for (let at = CHANGED_EVERY * next++; at < documents; at = CHANGED_EVERY * next++) {
+      const doc = new Y.Doc();
+      Y.applyUpdate(doc, firstUpdate(at));
+      const before = Y.encodeStateVector(doc);
+      doc.getText("text").insert(10, phrase(20).slice(0, 20));
+      const update = Y.encodeStateAsUpdate(doc, before);
+      bytes += update.length;
+      await control.importUpdate(documentAt(at), update);
     }
     await control.close();
   };
   await Promise.all(peers.flatMap((peer) => Array.from({ length: AT_ONCE }, () => write(peer))));
+  return bytes;
 }
 
 /** Waits until the archive holds everything. Returns what was written there, and the longest delay of a loop meanwhile. */
@@ -166,7 +187,9 @@ async function settled(
       scraped.map((text) => Number(new RegExp(`^${name} (\\S+)$`, "m").exec(text)?.[1]));
     bytes = read("yarrow_archive_written_bytes_total").reduce((sum, one) => sum + one, 0);
     loopMs = Math.max(loopMs, ...read('yarrow_loop_delay_seconds\\{quantile="1"\\}').map((s) => s * 1_000));
-    if (read("yarrow_archive_waiting_rows").some((rows) => rows > 0)) restlessMs = performance.now();
+    const statuses = await Promise.all(peers.map((peer) => peer.status()));
+    if (statuses.some(({ archive }) => archive?.isComplete !== true || archive.waitingRows > 0))
+      restlessMs = performance.now();
     await pause(500);
     return performance.now() - restlessMs > SETTLED_MS;
   };
@@ -176,17 +199,13 @@ async function settled(
 
 /** Single documents spread over the set, each at a moment since `fromMs`. */
 async function readSome(
-  folder: string,
-  names: readonly string[],
+  bucket: FolderBucket,
+  documents: number,
   fromMs: number,
 ): Promise<{ readonly ms: number; readonly bytes: number }[]> {
-  await using bucket = await FolderBucket.start(folder);
-  // Credentials that are given are looked for nowhere else.
-  const credentials = { AWS_ACCESS_KEY_ID: "bench", AWS_SECRET_ACCESS_KEY: "bench", AWS_EC2_METADATA_DISABLED: "true" };
-  Object.assign(process.env, credentials);
   const reads = [];
   for (let i = 0; i < READS; i++) {
-    const name = names[Math.floor((i * names.length) / READS)]!;
+    const name = documentAt(Math.floor((i * documents) / READS));
     const at = fromMs + Math.random() * (Date.now() - fromMs);
     const [startedMs, bytesBefore] = [performance.now(), bucket.bytes];
     const { state } = await showArchived(bucket.url, name, { at });
@@ -196,6 +215,18 @@ async function readSome(
   return reads;
 }
 
-function atMost(name: string, value: number, most: number, unit: string): Result["checks"][number] {
+async function restore(url: string, folder: string): Promise<Found["restored"]> {
+  const startedMs = performance.now();
+  const child = launch(process.execPath, [YARROW, "restore", url, "--data", folder, "--json"], CREDENTIALS);
+  let residentBytes = 0;
+  const watch = setInterval(() => (residentBytes = Math.max(residentBytes, residentBytesOf(child.pid!) ?? 0)), 100);
+  const ended = Promise.all([text(child.stdout!), text(child.stderr!)]);
+  const [said, errors] = await within(ended, TIMEOUT_MS, "the restore").finally(() => clearInterval(watch));
+  if (said === "") throw new Error(`The restore failed: ${errors}`);
+  const { alive } = (JSON.parse(said) as { readonly documents: { readonly alive: number } }).documents;
+  return { alive, seconds: (performance.now() - startedMs) / 1_000, residentBytes };
+}
+
+function atMost(name: string, value: number, most: number, unit: string): Check {
   return { name, good: value <= most, found: `${value.toFixed(value < 10 ? 2 : 0)}${unit}, allowed ${most}${unit}` };
 }

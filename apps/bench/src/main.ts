@@ -1,7 +1,7 @@
 /** `npm run bench -- <command>`: every workload by its name. Exit codes: 0 good, 1 a promise was not kept, 2 usage or not possible here. */
 import { join } from "node:path";
 import { Command, CommanderError, InvalidArgumentError } from "commander";
-import { runArchive } from "./archive.ts";
+import { ARCHIVED_DOCUMENTS, type ArchiveOptions, runArchive } from "./archive.ts";
 import { runBackup } from "./backup.ts";
 import { chaosResult, runChaos } from "./chaos.ts";
 import { type CompareOptions, runCompare } from "./compare/compare.ts";
@@ -209,11 +209,11 @@ program
 program
   .command("archive")
   .description("three peers that share an archive: what changes cost, one document of it, and all of it on a new disk")
-  .option("--documents <n>", "documents in the set", count, 50_000)
-  .option("--changed <n>", "how many of them get 20 characters more", count, 10_000)
-  .option("--small", "1,000 documents: shows that it runs")
-  .action(async ({ documents, changed, small }: { documents: number; changed: number; small?: boolean }) => {
-    const size = small === true ? { documents: 1_000, changed: 200 } : { documents, changed };
+  .option("--documents <list>", "sizes of the set", counts, ARCHIVED_DOCUMENTS)
+  .option("--cache <folder>", "use the data folders that `size --cache` keeps")
+  .option("--small", "10,000 documents: shows that it runs")
+  .action(async ({ small = false, ...chosen }: ArchiveOptions & { small?: boolean }) => {
+    const size = small ? { documents: [10_000] } : chosen;
     await conclude("archive", (progress) => runArchive({ ...size, progress }), small);
   });
 
@@ -409,9 +409,7 @@ async function runAll(quick: boolean): Promise<void> {
   const chaos = { kills: quick ? 20 : 200 };
   await conclude("folders", (progress) => runFolders({ progress }));
   await conclude("backup", (progress) => runBackup({ bytes: quick ? 20_000_000 : 1_000_000_000, progress }));
-  await conclude("archive", (progress) =>
-    runArchive({ ...(quick ? { documents: 1_000, changed: 200 } : {}), progress }),
-  );
+  await conclude("archive", (progress) => runArchive({ ...(quick ? { documents: [10_000] } : {}), progress }));
   await conclude("followers", (progress) => runFollowers({ updates: quick ? 500 : 10_000, progress }));
   await conclude("lag", (progress) => runLag({ seconds: quick ? 2 : 20, progress }));
   await conclude("history", (progress) => runHistory({ instants: quick ? 40 : 1_000, progress }));

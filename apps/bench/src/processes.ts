@@ -96,6 +96,7 @@ export interface Status {
     readonly bytes: number;
     readonly sinceMs?: number;
   }[];
+  readonly archive?: { readonly isComplete: boolean; readonly waitingRows: number } | null;
   readonly query: { readonly state: string };
   readonly store: { readonly bytes: number };
 }

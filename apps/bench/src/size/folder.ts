@@ -75,7 +75,7 @@ async function renew(folder: string): Promise<void> {
 }
 
 /** A line of text in the text `text`, as a Yjs update, encoding V1. */
-function firstUpdate(at: number): Uint8Array {
+export function firstUpdate(at: number): Uint8Array {
   const encoder = encoding.createEncoder();
   for (const number of [1, 1, clientAt(at), 0]) encoding.writeVarUint(encoder, number);
   const contentString = 4;
