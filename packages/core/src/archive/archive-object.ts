@@ -31,6 +31,8 @@ export interface ObjectIndex {
   readonly blocks: readonly Block[];
 }
 
+export type PackedRows = () => ArchiveRow[];
+
 const NOTHING = new Uint8Array(0);
 const MAGIC = "YARROWA1";
 const TRAILER_BYTES = 8 + MAGIC.length;
@@ -94,12 +96,12 @@ export function readIndex(object: string, bytes: number, end: Uint8Array): Objec
   return { bytes: (blocks.at(-1)?.to ?? 0) + length + TRAILER_BYTES, rows, blocks };
 }
 
-/** Errors: YARROW_ARCHIVE_DAMAGED. */
-export function readBlock(object: string, block: Block, bytes: Uint8Array): ArchiveRow[] {
+/** Checks a block at once, and unpacks it when the result is called: rows take many times its memory. Errors: YARROW_ARCHIVE_DAMAGED. */
+export function readBlock(object: string, block: Block, bytes: Uint8Array): PackedRows {
   if (zlib.crc32(bytes) !== block.checksum) {
     throw damaged(object, `bytes ${block.from} to ${block.to} have another checksum`);
   }
-  return decodeBlock(zlib.brotliDecompressSync(bytes));
+  return () => decodeBlock(zlib.brotliDecompressSync(bytes));
 }
 
 function encodeBlock(rows: readonly ArchiveRow[]): Uint8Array {

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { DocumentKey } from "@yarrow/protocol";
 import { readBlock, readIndex } from "./archive-object.ts";
-import type { Block, ObjectIndex } from "./archive-object.ts";
+import type { Block, ObjectIndex, PackedRows } from "./archive-object.ts";
 import type { ArchiveRow } from "./archive-row.ts";
 import type { Piece, Run } from "./contents.ts";
 import { ObjectGoneError } from "./object-gone.ts";
@@ -40,26 +40,26 @@ export class ArchiveReader {
     this.#signal = signal;
   }
 
-  /** The rows of a run that may lie in a range, in order, about so many compressed bytes at a time; the next are fetched meanwhile. */
+  /** The rows of a run that may lie in a range, in order, a block at a time. About so many bytes are fetched at once, and the next meanwhile. */
   async *read(run: Run, range: KeyRange, chunkBytes: number): AsyncGenerator<ArchiveRow[]> {
-    let ahead: Promise<ArchiveRow[]> | undefined;
+    let ahead: Promise<PackedRows[]> | undefined;
     for (const piece of within(run, range)) {
       const { index } = await this.#open(piece);
       for (const blocks of chunksOf(within(index.blocks, range), chunkBytes)) {
         const next = this.#readBlocks(piece, blocks);
         // It is awaited later, or never: a failure must not count as unheard of meanwhile.
         next.catch(() => undefined);
-        if (ahead !== undefined) yield await ahead;
+        for (const unpack of (await ahead) ?? []) yield unpack();
         ahead = next;
       }
     }
-    if (ahead !== undefined) yield await ahead;
+    for (const unpack of (await ahead) ?? []) yield unpack();
   }
 
   /** Every row of an object. */
   async readAll(piece: Pick<Piece, "key" | "bytes">): Promise<ArchiveRow[]> {
     const { index } = await this.#open(piece);
-    return this.#readBlocks(piece, index.blocks);
+    return (await this.#readBlocks(piece, index.blocks)).flatMap((unpack) => unpack());
   }
 
   async countRows(piece: Piece): Promise<number> {
@@ -83,10 +83,10 @@ export class ArchiveReader {
   }
 
   /** Errors: ObjectGoneError also for an object that was written anew since its index was read, because something in it was erased. */
-  async #readBlocks(piece: Pick<Piece, "key" | "bytes">, blocks: readonly Block[]): Promise<ArchiveRow[]> {
+  async #readBlocks(piece: Pick<Piece, "key" | "bytes">, blocks: readonly Block[]): Promise<PackedRows[]> {
     const before = await this.#open(piece);
     try {
-      return await this.#decodeBlocks(piece, blocks);
+      return await this.#fetchBlocks(piece, blocks);
     } catch (error) {
       this.#opened.delete(piece.key);
       const { index } = await this.#open(piece);
@@ -94,11 +94,11 @@ export class ArchiveReader {
     }
   }
 
-  async #decodeBlocks(piece: Pick<Piece, "key" | "bytes">, blocks: readonly Block[]): Promise<ArchiveRow[]> {
+  async #fetchBlocks(piece: Pick<Piece, "key" | "bytes">, blocks: readonly Block[]): Promise<PackedRows[]> {
     const [from, to] = [blocks[0]?.from ?? 0, blocks.at(-1)?.to ?? 0];
     const { whole } = await this.#open(piece);
     const bytes = whole?.subarray(from, to) ?? (await this.#get(piece, { from, to }));
-    return blocks.flatMap((block) => readBlock(piece.key, block, bytes.subarray(block.from - from, block.to - from)));
+    return blocks.map((block) => readBlock(piece.key, block, bytes.subarray(block.from - from, block.to - from)));
   }
 
   async #get({ key }: Pick<Piece, "key">, range: { readonly from: number; readonly to?: number }): Promise<Uint8Array> {

@@ -13,7 +13,7 @@ export interface ArchivedDocument {
 
 export const ALL_KEYS: KeyRange = { after: "", through: "f".repeat(16) as DocumentKey };
 
-/** Compressed bytes that are held of all runs together, about; each run has at least a block. In memory rows take ten times as much. */
+/** Compressed bytes that are held of all runs together, about; of each run one block is unpacked. */
 const HELD_BYTES = 4 * 1024 * 1024;
 const CHUNK_BYTES_MAX = 256 * 1024;
 /** Runs that are read at once: about as many as there are after a year, for each round costs the way to the store. */
@@ -55,7 +55,7 @@ async function readOn(sources: readonly Source[]): Promise<void> {
       else source.rows = source.rows.length === 0 ? next.value : [...source.rows, ...next.value];
     }
   };
-  await Promise.all(Array.from({ length: AT_ONCE }, work));
+  await Promise.all(Array.from({ length: Math.min(AT_ONCE, waiting.length) }, work));
 }
 
 function takeBefore(source: Source, key: string): ArchiveRow[] {
