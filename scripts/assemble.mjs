@@ -53,7 +53,8 @@ function installWorkspace() {
 }
 
 function build() {
-  run("tsc", ["-b", folders.core]);
+  // Whoever installs has no use for a check of our types, which takes a third of the time.
+  run("tsc", ["-b", folders.core, "--noCheck"]);
   for (const program of programs) run("npm", ["--prefix", program, "run", "--silent", "build"]);
 }
 
