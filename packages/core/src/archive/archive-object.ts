@@ -38,7 +38,7 @@ const MAGIC = "YARROWA1";
 const TRAILER_BYTES = 8 + MAGIC.length;
 const KEY_BYTES = 8;
 /** Before compression. Lower: less is read for one document, and more is stored. */
-const BLOCK_BYTES = 32 * 1024;
+const BLOCK_BYTES_MIN = 4 * 1024;
 /** Beyond this brotli takes twice the time for each percent. */
 const QUALITY = 5;
 
@@ -46,10 +46,12 @@ const QUALITY = 5;
 export function encodeObject(rows: readonly ArchiveRow[]): Uint8Array {
   const parts: Uint8Array[] = [];
   const blocks = encoding.createEncoder();
+  // For one document the index and a block are read: least where the two are of about one size.
+  const blockBytes = Math.max(BLOCK_BYTES_MIN, 8 * Math.sqrt(rows.reduce((sum, row) => sum + sizeOf(row), 0)));
   let count = 0;
   for (let from = 0; from < rows.length; count++) {
     let to = from;
-    for (let bytes = 0; to < rows.length && bytes < BLOCK_BYTES; to++) bytes += sizeOf(rows[to]!);
+    for (let bytes = 0; to < rows.length && bytes < blockBytes; to++) bytes += sizeOf(rows[to]!);
     const block = compress(encodeBlock(rows.slice(from, to)));
     parts.push(block);
     encoding.writeUint8Array(blocks, Buffer.from(rows[from]!.key, "hex"));
@@ -71,6 +73,11 @@ export function encodeObject(rows: readonly ArchiveRow[]): Uint8Array {
 /** What a row weighs before compression. */
 export function sizeOf({ name, fence, update }: ArchiveRow): number {
   return name.length + fence.length + update.length + 8;
+}
+
+/** So much of the end of an object holds its index, unless its rows were compressed to less than an eighth. */
+export function likelyEndBytes(bytes: number): number {
+  return TRAILER_BYTES + Math.ceil(5 * Math.sqrt(bytes));
 }
 
 /** Reads the index from the end of an object. A number: so many bytes of the end are needed. Errors: YARROW_ARCHIVE_DAMAGED. */

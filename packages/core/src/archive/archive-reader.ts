@@ -1,7 +1,7 @@
 /** Reads objects of a place in part, and keeps their indexes: objects never change. */
 import { isDeepStrictEqual } from "node:util";
 import type { DocumentKey } from "@yarrow/protocol";
-import { readBlock, readIndex } from "./archive-object.ts";
+import { likelyEndBytes, readBlock, readIndex } from "./archive-object.ts";
 import type { Block, ObjectIndex, PackedRows } from "./archive-object.ts";
 import type { ArchiveRow } from "./archive-row.ts";
 import type { Piece, Run } from "./contents.ts";
@@ -21,9 +21,7 @@ interface Opened {
 }
 
 /** Objects up to this size are read at once. */
-const WHOLE_BYTES = 8 * 1024;
-/** Read of a larger object first: holds the index of each that a peer writes. Higher: more is read for one document. */
-const END_BYTES = 4 * 1024;
+const WHOLE_BYTES = 4 * 1024;
 /** Some kilobytes each. Lower: indexes are read again. */
 const OPENED_MAX = 1_024;
 
@@ -69,7 +67,9 @@ export class ArchiveReader {
   async #open(piece: Pick<Piece, "key" | "bytes">): Promise<Opened> {
     const known = this.#opened.get(piece.key);
     if (known !== undefined) return known;
-    let end = await this.#get(piece, { from: -(piece.bytes > WHOLE_BYTES ? END_BYTES : piece.bytes) });
+    let end = await this.#get(piece, {
+      from: -(piece.bytes > WHOLE_BYTES ? likelyEndBytes(piece.bytes) : piece.bytes),
+    });
     let index = readIndex(piece.key, piece.bytes, end);
     if (typeof index === "number") {
       end = await this.#get(piece, { from: -index });
@@ -111,10 +111,10 @@ export class ArchiveReader {
 }
 
 /** Of parts in order those that may hold something of a range: the last rows of a part may have the first key of the next. */
-function within<T extends { readonly firstKey: DocumentKey | "" }>(parts: readonly T[], range: KeyRange): T[] {
-  return parts.filter(({ firstKey }, i) => {
-    const next = parts[i + 1];
-    return firstKey <= range.through && (next === undefined || next.firstKey > range.after);
+function within<T extends Pick<Piece, "firstKey" | "lastKey">>(parts: readonly T[], range: KeyRange): T[] {
+  return parts.filter(({ firstKey, lastKey }, i) => {
+    const end = lastKey ?? parts[i + 1]?.firstKey;
+    return firstKey <= range.through && (end === undefined || end > range.after);
   });
 }
 

@@ -18,7 +18,7 @@ export interface ArchiveRow {
 
 const NOTHING = new Uint8Array(0);
 const DIGEST_BYTES = 12;
-const KEY_DIGITS = 16;
+export const KEY_DIGITS = 16;
 
 export function createRow(
   row: Pick<ArchiveRow, "name" | "incarnation" | "arrivedMs"> & Partial<ArchiveRow>,

@@ -23,6 +23,8 @@ export interface Piece {
   readonly key: string;
   readonly bytes: number;
   readonly firstKey: DocumentKey | "";
+  /** No key in it is greater. */
+  readonly lastKey?: DocumentKey;
 }
 
 /** Objects whose rows are in order over all of them. */
@@ -112,10 +114,7 @@ export async function sourcesAt(
   }
   const heads = bases.filter(({ key }) => !held.has(key));
   const log = contents.log.filter(({ key, oldestMs }) => oldestMs <= timeMs && !held.has(key));
-  const runs = [
-    ...heads.map(({ base }) => base.pieces),
-    ...log.map(({ key, bytes }) => [{ key, bytes, firstKey: "" as const }]),
-  ];
+  const runs = [...heads.map(({ base }) => base.pieces), ...log.map((object) => [object])];
   return { runs, bases: heads, log };
 }
 

@@ -29,7 +29,7 @@ export async function eraseArchived(url: string, name: string): Promise<number> 
 
 export async function eraseFrom(place: Place, contents: Contents, name: string): Promise<number> {
   const reader = new ArchiveReader(place);
-  const objects: Piece[] = contents.log.map((object) => ({ ...object, firstKey: "" }));
+  const objects: Piece[] = [...contents.log];
   // As they are listed, not as bases name them: one that broke off has left pieces, too.
   for await (const piece of place.list("piece/")) objects.push({ ...piece, firstKey: "" });
   const key = documentKey(name);

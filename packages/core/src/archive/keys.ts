@@ -1,18 +1,23 @@
 /**
  * Names of what is in an archive. They tell what must be known before an object is read, so that one listing is a table of contents.
  *
- *   log/WRITTEN-OLDEST-NEWEST-PEER-BOOT-NUMBER    rows as they came
- *   base/NEWEST-WRITTEN-PEER-BOOT-NUMBER          a list of pieces: the whole set as it was
- *   piece/WRITTEN-PEER-BOOT-NUMBER                rows of a base, one for each document
- *   about/cluster-ID                              whose set it is
- *   about/since-TIME-PEER                         from when on the past can be told
+ *   log/WRITTEN-OLDEST-NEWEST-PEER-BOOT-NUMBER-FIRST-LAST    rows as they came
+ *   base/NEWEST-WRITTEN-PEER-BOOT-NUMBER                     a list of pieces: the whole set as it was
+ *   piece/WRITTEN-PEER-BOOT-NUMBER                           rows of a base, one for each document
+ *   about/cluster-ID                                         whose set it is
+ *   about/since-TIME-PEER                                    from when on the past can be told
  *
- * Times are ms since 1970 in 13 digits. WRITTEN is by the clock of whoever wrote it, the others are times of arrival.
+ * Times are ms since 1970 in 13 digits. WRITTEN is by the clock of whoever wrote it, the others are times of arrival. FIRST and LAST are how
+ * the least and the greatest key of a document in it begin; an object without them may hold any.
  */
-import type { ClusterId } from "@yarrow/protocol";
+import type { ClusterId, DocumentKey } from "@yarrow/protocol";
+import { KEY_DIGITS } from "./archive-row.ts";
+import type { ArchiveRow } from "./archive-row.ts";
 
 const MS_DIGITS = 13;
 const PEER_DIGITS = 12;
+const RANGE_DIGITS = 6;
+const LOG_KEY = /^log\/(\d{13})-(\d{13})-(\d{13})-(\w+)-\w+-\d+(?:-([0-9a-f]+)-([0-9a-f]+))?$/;
 
 export interface LogObject {
   readonly key: string;
@@ -22,6 +27,9 @@ export interface LogObject {
   readonly newestMs: number;
   /** The first digits of the peer's id. */
   readonly peer: string;
+  /** No key of a document in it is less than the first, or greater than the second. */
+  readonly firstKey: DocumentKey;
+  readonly lastKey: DocumentKey;
 }
 
 export interface BaseObject {
@@ -45,12 +53,14 @@ export class KeyMaker {
   }
 
   /** Of an object with these rows. */
-  log(rows: readonly { readonly arrivedMs: number }[]): string {
+  log(rows: readonly ArchiveRow[]): string {
     const [oldestMs, newestMs] = rows.reduce(
       ([oldest, newest], { arrivedMs }) => [Math.min(oldest, arrivedMs), Math.max(newest, arrivedMs)],
       [Infinity, 0],
     );
-    return `log/${digits(this.#now())}-${digits(oldestMs)}-${digits(newestMs)}-${this.#own()}`;
+    const keys = rows.map(({ key }) => key.slice(0, RANGE_DIGITS));
+    const [first, last] = [keys.reduce((a, b) => (a < b ? a : b)), keys.reduce((a, b) => (a > b ? a : b))];
+    return `log/${digits(this.#now())}-${digits(oldestMs)}-${digits(newestMs)}-${this.#own()}-${first}-${last}`;
   }
 
   base(newestMs: number): string {
@@ -81,9 +91,18 @@ export function logFrom(writtenMs: number): string {
 
 /** Undefined for what no release writes. */
 export function readLogKey(key: string, bytes: number): LogObject | undefined {
-  const [, written, oldest, newest, peer] = /^log\/(\d{13})-(\d{13})-(\d{13})-(\w+)-\w+-\d+$/.exec(key) ?? [];
+  const [, written, oldest, newest, peer, first = "", last = ""] = LOG_KEY.exec(key) ?? [];
   if (peer === undefined) return undefined;
-  return { key, bytes, peer, writtenMs: Number(written), oldestMs: Number(oldest), newestMs: Number(newest) };
+  return {
+    key,
+    bytes,
+    peer,
+    writtenMs: Number(written),
+    oldestMs: Number(oldest),
+    newestMs: Number(newest),
+    firstKey: first.padEnd(KEY_DIGITS, "0") as DocumentKey,
+    lastKey: last.padEnd(KEY_DIGITS, "f") as DocumentKey,
+  };
 }
 
 export function readBaseKey(key: string): BaseObject | undefined {

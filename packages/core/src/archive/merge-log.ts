@@ -36,7 +36,7 @@ export async function mergeLog(
   signal: AbortSignal,
 ): Promise<void> {
   const writer = new ObjectWriter(reader.place, (rows) => keys.log(rows), written);
-  const runs = objects.map(({ key, bytes }) => [{ key, bytes, firstKey: "" as const }]);
+  const runs = objects.map((object) => [object]);
   for await (const documents of readUnion(reader, runs)) {
     for (const { rows } of documents) await writer.add(joinSeconds(rows), signal);
   }
