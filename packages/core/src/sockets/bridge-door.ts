@@ -16,7 +16,7 @@ import { WebSocketServer } from "ws";
 import type { WebSocket } from "ws";
 import { answerJson, answerPlainly, targetOf } from "../http/http.ts";
 import { BRIDGE_DOCUMENTS_MAX, BRIDGE_GONE_MS, SESSION_FRAME_BYTES_MAX } from "../limits.ts";
-import { SessionWebSocket } from "./session-sockets.ts";
+import { SessionWebSocket } from "./session-web-socket.ts";
 import type { SessionInfo, SessionSockets } from "./session-sockets.ts";
 import { nameFromPath, nameProblem } from "./document-name.ts";
 

@@ -39,7 +39,6 @@ export class Denials {
 
   /** Returns false when the same was denied a while ago. */
   deny(webSocket: WebSocket, denial: Denial): boolean {
-    webSocket.on("error", () => undefined);
     // What it says is of no interest.
     webSocket.on("message", () => undefined);
     const close = (): void => {

@@ -9,7 +9,6 @@
 import type { IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
 import type { SubscriberId } from "@yarrow/replica";
-import type { WebSocket } from "ws";
 import { nameProblem } from "./document-name.ts";
 import {
   CLOSE_TIMEOUT_MS,
@@ -32,10 +31,11 @@ import {
 import type { HocuspocusFrame } from "./hocuspocus-frames.ts";
 import { CLOSE_GOING_AWAY, truncateReason } from "./session-sockets.ts";
 import type { SessionSockets, Voice } from "./session-sockets.ts";
+import type { SessionWebSocket } from "./session-web-socket.ts";
 import type { SignIn } from "./sign-in.ts";
 
 export interface HocuspocusParts {
-  readonly webSocket: WebSocket;
+  readonly webSocket: SessionWebSocket;
   readonly socket: Socket;
   readonly request: IncomingMessage;
   readonly address: string;
@@ -75,7 +75,6 @@ export class HocuspocusSocket {
     // Each session listens by itself.
     webSocket.setMaxListeners(0);
     socket.setMaxListeners(0);
-    webSocket.on("error", () => undefined);
     webSocket.on("close", () => clearTimeout(this.#idle));
     this.#restPerhaps();
     webSocket.on("message", (frame: Buffer, isBinary: boolean) => {
@@ -85,7 +84,7 @@ export class HocuspocusSocket {
 
   receive(frame: Buffer): void {
     if (frame.length === 1) {
-      if (frame[0] === HOCUSPOCUS.ping) this.#parts.webSocket.send(new Uint8Array([HOCUSPOCUS.pong]));
+      if (frame[0] === HOCUSPOCUS.ping) this.#parts.webSocket.answer(new Uint8Array([HOCUSPOCUS.pong]));
       return;
     }
     const read = readHocuspocusFrame(frame);
@@ -105,7 +104,7 @@ export class HocuspocusSocket {
     const [name = ""] = address.split("\0");
     const isFull = this.#channels.size >= HOCUSPOCUS_DOCUMENTS_MAX && !this.#channels.has(address);
     const problem = isFull ? `one connection carries ${HOCUSPOCUS_DOCUMENTS_MAX} documents` : nameProblem(name);
-    if (problem !== undefined) return this.#parts.webSocket.send(permissionDenied(address, problem));
+    if (problem !== undefined) return this.#parts.webSocket.answer(permissionDenied(address, problem));
     const waiting = this.#channels.get(address)?.waiting ?? [];
     const channel: Channel = { address, name, state: "asking", id: undefined, waiting };
     this.#channels.set(address, channel);
@@ -159,7 +158,7 @@ export class HocuspocusSocket {
     channel.state = "open";
     clearTimeout(this.#idle);
     if (grant !== undefined) signIn?.grants.hold(id, asking, channel.name, grant);
-    webSocket.send(authenticated(channel.address, grant?.access === "read"));
+    webSocket.answer(authenticated(channel.address, grant?.access === "read"));
     for (const read of this.#takeWaiting(channel)) this.#pass(channel, read);
   }
 
@@ -189,13 +188,13 @@ export class HocuspocusSocket {
     return {
       frame: (frame) => nameFrame(address, frame),
       saved: (edits, areKept) => {
-        for (let edit = 0; edit < edits; edit++) webSocket.send(syncStatus(address, areKept));
+        for (let edit = 0; edit < edits; edit++) webSocket.answer(syncStatus(address, areKept));
       },
       close: (code, reason) => {
         if (code < 4400 || code >= 4500) return true;
         channel.state = code === CLOSE_DENIED ? "denied" : "refused";
         channel.id = undefined;
-        webSocket.send(code === CLOSE_DENIED ? permissionDenied(address, reason) : closed(address, reason));
+        webSocket.answer(code === CLOSE_DENIED ? permissionDenied(address, reason) : closed(address, reason));
         this.#restPerhaps();
         return false;
       },
@@ -231,7 +230,7 @@ export class HocuspocusSocket {
   #refuse(channel: Channel, reason: string): void {
     channel.state = "denied";
     this.#takeWaiting(channel);
-    this.#parts.webSocket.send(permissionDenied(channel.address, reason));
+    this.#parts.webSocket.answer(permissionDenied(channel.address, reason));
   }
 
   #close(code: number, reason: string): void {

@@ -19,24 +19,10 @@ import {
   SESSION_DRAIN_MS,
   SESSION_HEARTBEAT_MS,
 } from "../limits.ts";
+import type { SessionWebSocket } from "./session-web-socket.ts";
 
-/** Close code of a document or frame over the limit; final for providers that know it, where 1009 would be retried for ever. */
-const CLOSE_TOO_LARGE = 4413;
 export const CLOSE_GOING_AWAY = 1012;
 const CLOSE_TRY_LATER = 1013;
-
-/** A server-side WebSocket that says 4413 where `ws` would say 1009. */
-export class SessionWebSocket extends WebSocket {
-  /** It stands for everybody who is at another server. */
-  isBridge = false;
-  /** What its address has in the place of the document's name. */
-  path: string | undefined;
-
-  override close(code?: number, reason?: string | Buffer): void {
-    if (code === 1009) super.close(CLOSE_TOO_LARGE, "frame too large");
-    else super.close(code, reason);
-  }
-}
 
 /** A browser session, as the program around the peer sees it. */
 export interface SessionInfo {
@@ -85,6 +71,7 @@ interface Session {
   heard: boolean;
   /** Set while the session is congested: when it fires, the session is cut off. */
   stalled: NodeJS.Timeout | undefined;
+  stopListening: (() => void) | undefined;
 }
 
 export interface SessionSocketsOptions {
@@ -158,18 +145,11 @@ export class SessionSockets {
       state: "open",
       heard: true,
       stalled: undefined,
+      stopListening: undefined,
     };
     this.#sessions.set(id, session);
     this.#options.counters.sessionsOpened += 1;
-    if (voice === undefined)
-      webSocket.on("message", (message: Buffer, isBinary: boolean) => this.#onMessage(session, message, isBinary));
-    // What `ws` objects to ends in `close`, which tells the relay.
-    webSocket.on("error", (error: NodeJS.ErrnoException) => {
-      if (error.code === "WS_ERR_UNSUPPORTED_MESSAGE_LENGTH") this.#options.tooLarge?.(session.info);
-    });
-    webSocket.on("pong", () => (session.heard = true));
-    webSocket.on("close", (code: number) => this.#onClose(session, code));
-    socket.on("drain", () => this.#onDrain(session));
+    session.stopListening = this.#listen(session);
     const rights = grant === undefined ? undefined : rightsOf(grant);
     this.#options.submit({
       type: "session-opened",
@@ -303,6 +283,26 @@ export class SessionSockets {
     }
   }
 
+  /** Until the result is called: a connection that is shared outlives any number of sessions. */
+  #listen(session: Session): () => void {
+    const { webSocket, socket } = session;
+    const onMessage = (message: Buffer, isBinary: boolean): void => this.#onMessage(session, message, isBinary);
+    // What `ws` objects to ends in `close`, which tells the relay.
+    const onError = (error: NodeJS.ErrnoException): void => {
+      if (error.code === "WS_ERR_UNSUPPORTED_MESSAGE_LENGTH") this.#options.tooLarge?.(session.info);
+    };
+    const onPong = (): void => void (session.heard = true);
+    const onClose = (code: number): void => this.#onClose(session, code);
+    const onDrain = (): void => this.#onDrain(session);
+    if (session.voice === undefined) webSocket.on("message", onMessage);
+    webSocket.on("error", onError).on("pong", onPong).on("close", onClose);
+    socket.on("drain", onDrain);
+    return () => {
+      webSocket.off("message", onMessage).off("error", onError).off("pong", onPong).off("close", onClose);
+      socket.off("drain", onDrain);
+    };
+  }
+
   #onMessage(session: Session, message: Uint8Array, isBinary: boolean): void {
     if (session.state !== "open" && !this.#stopping) return;
     session.heard = true;
@@ -325,6 +325,7 @@ export class SessionSockets {
 
   #end(session: Session, abnormal: boolean): void {
     clearTimeout(session.stalled);
+    session.stopListening?.();
     this.#sessions.delete(session.id);
     session.state = "closing";
     session.frame = undefined;

@@ -23,7 +23,8 @@ import { HocuspocusSocket } from "./hocuspocus-socket.ts";
 import { SessionLimit } from "./session-limit.ts";
 import type { SignIn } from "./sign-in.ts";
 import { TOO_MANY_ATTEMPTS } from "./sign-in-attempts.ts";
-import { CLOSE_GOING_AWAY, SessionWebSocket } from "./session-sockets.ts";
+import { SessionWebSocket } from "./session-web-socket.ts";
+import { CLOSE_GOING_AWAY } from "./session-sockets.ts";
 import type { SessionSockets } from "./session-sockets.ts";
 
 /** Who takes over what is let in. */
@@ -188,7 +189,15 @@ export class Upgrades {
     if (targets === undefined) return webSocket.close(CLOSE_GOING_AWAY);
     const { sessionSockets: sessions, signIn } = targets;
     const hasRoom = (): boolean => this.#limit.admits(sessions.size + this.#asking.size);
-    const shared = new HocuspocusSocket({ webSocket, socket, request, address, signIn, sessions, hasRoom });
+    const shared = new HocuspocusSocket({
+      webSocket: webSocket as SessionWebSocket,
+      socket,
+      request,
+      address,
+      signIn,
+      sessions,
+      hasRoom,
+    });
     this.#shared.add(shared);
     webSocket.once("close", () => this.#shared.delete(shared));
     shared.receive(first);
