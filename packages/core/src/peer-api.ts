@@ -30,11 +30,11 @@ import type { QueryOptions, QueryResult, QueryStatus } from "./query/query-api.t
 import type { PastMethods } from "./past/past-api.ts";
 import type { Authorize } from "./sockets/authorize.ts";
 import type { UpgradeOptions } from "./sockets/listener.ts";
-import type { SessionInfo } from "./sockets/session-sockets.ts";
+import type { SessionInfo, StatelessMessage } from "./sockets/session-sockets.ts";
 import type { UserLimitOptions } from "./sockets/user-limits.ts";
 import type { YjsModule } from "./documents/yjs-module.ts";
 
-export type { SessionInfo, UpgradeOptions, UserLimitOptions, YjsModule };
+export type { SessionInfo, StatelessMessage, UpgradeOptions, UserLimitOptions, YjsModule };
 export type { Access, AskingRequest, Authorize, AuthorizeAnswer, AuthorizeQuestion } from "./sockets/authorize.ts";
 
 /** What must have happened to an edit before its author is told that it is kept. */
@@ -295,6 +295,11 @@ export interface Peer<Doc = Y.Doc> extends AsyncDisposable, PastMethods<Doc> {
    */
   handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer, options?: UpgradeOptions): void;
   /**
+   * Sends a text to the pages that have a document open at this peer with a Hocuspocus provider. It is not stored, and goes to no other peer.
+   * Errors: YARROW_CONFIG_INVALID.
+   */
+  broadcastStateless(name: string, payload: string): void;
+  /**
    * The [HTTP interface](http.md) behind the program's own server: `server.on("request", peer.handleRequest)`, or `app.use("/yarrow",
    * peer.handleRequest)` where a framework takes the path off. What somebody may do, `authorize` says; without it callers on other machines are
    * refused unless `insecure` is set.
@@ -336,6 +341,8 @@ export interface PeerEvents {
   /** A browser has opened a document, or left it. */
   readonly "session-opened": SessionInfo;
   readonly "session-closed": SessionInfo;
+  /** A page has called `sendStateless` of its Hocuspocus provider. Readers may, too. */
+  readonly stateless: StatelessMessage;
 }
 
 /** A live document over the local replica. */

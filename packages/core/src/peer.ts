@@ -119,6 +119,8 @@ export class RunningPeer implements Peer {
   readonly history: Peer["history"] = (...request) => this.#past.history(...request);
   readonly revert: Peer["revert"] = (...request) => this.#past.revert(...request);
   readonly handleUpgrade: Peer["handleUpgrade"] = (...request) => this.#parts.listener.handleUpgrade(...request);
+  readonly broadcastStateless: Peer["broadcastStateless"] = (...request) =>
+    this.#sessions.broadcastStateless(...request);
   readonly backup: Peer["backup"] = (...request) => this.#backups.write(...request);
   readonly handleRequest: Peer["handleRequest"] = (...request) => void this.#serve(this.#service, ...request);
   readonly fetch: Peer["fetch"] = (request) =>
@@ -601,6 +603,7 @@ export class RunningPeer implements Peer {
         const message = "a browser sent more at once than a document may hold, and was sent away for good";
         this.#parts.options.log({ level: "warn", message, fields: { name, address } });
       },
+      stateless: (message) => this.#listeners.emit("stateless", message),
       spoke: (session) => this.#bridge.opened(session),
       closed: (session, id, hasSpoken) => {
         this.#signIn?.grants.release(id);

@@ -43,6 +43,32 @@ function join(where, name, token, Provider = Provider4, doc = new Y.Doc()) {
 describe.each(Object.keys(PROVIDERS))("@hocuspocus/provider %s", (release) => {
   const Provider = PROVIDERS[release];
 
+  it("[HOC6] the program hears a page's message, answers it, and tells all pages of that document", async () => {
+    const peer = await startPeer({ authorize });
+    peer.on("stateless", ({ name, user, payload, reply }) => {
+      reply("thanks");
+      peer.broadcastStateless(name, `${user}: ${payload}`);
+    });
+    const [rita, ann, elsewhere, eve] = [
+      ["notes", "rita"],
+      ["notes", "ann"],
+      ["other", "ann"],
+      ["notes", "eve"],
+    ].map(([name, token]) => {
+      const page = { ...join({ url: peer.url }, name, token, Provider), heard: [] };
+      page.provider.on("stateless", ({ payload }) => page.heard.push(payload));
+      return page;
+    });
+    await until(() => eve.told.length > 0 && [rita, ann, elsewhere].every(({ provider }) => provider.isSynced));
+    eve.provider.sendStateless("let me in");
+    rita.provider.sendStateless("grüß dich");
+    await expect.poll(() => [rita.heard, ann.heard]).toEqual([["thanks", "rita: grüß dich"], ["rita: grüß dich"]]);
+    peer.broadcastStateless("other", "last");
+    await expect.poll(() => elsewhere.heard).toEqual(["last"]);
+    expect(eve.heard).toEqual([]);
+    expect(() => peer.broadcastStateless("notes", {})).toThrow("must be a text");
+  });
+
   it("[HOC1] writes, reads, and is seen, beside a page with y-websocket at another peer", async () => {
     const peer = await startPeer({ cluster: "both" });
     const other = await startPeer({ cluster: "both", peers: [peer.url] });

@@ -11,6 +11,7 @@ export class PeerListeners {
     closed: new Set(),
     "session-opened": new Set(),
     "session-closed": new Set(),
+    stateless: new Set(),
   };
 
   constructor(log: (line: LogLine) => void) {

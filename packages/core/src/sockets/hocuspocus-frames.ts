@@ -75,6 +75,21 @@ export function readToken({ message }: HocuspocusFrame): string | undefined {
   }
 }
 
+/** The text of a `stateless` message; undefined when it has none. */
+export function readStateless(message: Uint8Array): string | undefined {
+  try {
+    return decodeText(new FrameReader(message.subarray(1)).varBytes());
+  } catch {
+    return undefined;
+  }
+}
+
+/** A whole frame, yet without a name: see {@link nameFrame}. */
+export function statelessFrame(payload: string): Uint8Array {
+  const text = encoding.encode((encoder) => encoding.writeVarString(encoder, payload));
+  return buildBinaryFrame(Uint8Array.of(HOCUSPOCUS.stateless), text);
+}
+
 /** Frames for all who read a document are made once, and so are these. */
 const named = new WeakMap<Uint8Array, Map<string, Buffer>>();
 

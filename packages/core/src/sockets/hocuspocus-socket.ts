@@ -176,7 +176,7 @@ export class HocuspocusSocket {
   }
 
   #pass({ id }: Channel, { type, message }: HocuspocusFrame): void {
-    if (id === undefined || type > HOCUSPOCUS.syncReply || type === HOCUSPOCUS.auth) return;
+    if (id === undefined || type > HOCUSPOCUS.stateless || type === HOCUSPOCUS.auth) return;
     // Between the two there is no difference to somebody who always asks back.
     if (type === HOCUSPOCUS.syncReply) message[0] = HOCUSPOCUS.sync;
     this.#parts.sessions.receive(id, message);

@@ -6,6 +6,7 @@
  * ours never land inside one. Invariant: nothing is written to a session after its close frame, whoever closed first.
  */
 import type { Socket } from "node:net";
+import { YarrowError } from "@yarrow/protocol";
 import type { SubscriberId } from "@yarrow/replica";
 import type { SessionEvent, SessionRights } from "@yarrow/relay";
 import { WebSocket } from "ws";
@@ -19,6 +20,7 @@ import {
   SESSION_DRAIN_MS,
   SESSION_HEARTBEAT_MS,
 } from "../limits.ts";
+import { HOCUSPOCUS, readStateless, statelessFrame } from "./hocuspocus-frames.ts";
 import type { SessionWebSocket } from "./session-web-socket.ts";
 
 export const CLOSE_GOING_AWAY = 1012;
@@ -35,6 +37,13 @@ export interface SessionInfo {
   readonly access: Access;
   /** How the address wrote the document's name, where that stood in it. */
   readonly path?: string | undefined;
+}
+
+/** What a page has sent with `sendStateless` of `@hocuspocus/provider`. */
+export interface StatelessMessage extends SessionInfo {
+  readonly payload: string;
+  /** Sends a text to that session, if it is still there. */
+  readonly reply: (payload: string) => void;
 }
 
 /** How a session speaks that shares its connection with others. */
@@ -86,6 +95,7 @@ export interface SessionSocketsOptions {
   readonly opened?: (session: SessionInfo) => void;
   /** A session sent a frame over the limit: it is closed for good, and what is typed there from now on goes nowhere. */
   readonly tooLarge?: (session: SessionInfo) => void;
+  readonly stateless?: (message: StatelessMessage) => void;
   /** A session has said its first word. */
   readonly spoke?: (session: SessionInfo) => void;
   readonly closed?: (session: SessionInfo, id: SubscriberId, hasSpoken: boolean) => void;
@@ -225,6 +235,15 @@ export class SessionSockets {
     }
   }
 
+  /** To those sessions of a document that know such messages. Errors: YARROW_CONFIG_INVALID. */
+  broadcastStateless(name: string, payload: string): void {
+    const hearing = [...this.#sessions.values()].filter(({ info, voice }) => voice !== undefined && info.name === name);
+    this.#sendStateless(
+      hearing.map(({ id }) => id),
+      payload,
+    );
+  }
+
   close(id: SubscriberId, code: number, reason: string): void {
     const line = this.#lines.get(id);
     this.#lines.delete(id);
@@ -312,11 +331,25 @@ export class SessionSockets {
     session.hasSpoken = true;
     this.#options.counters.receivedFrames += 1;
     this.#options.counters.receivedBytes += message.length;
-    this.#options.receive({ type: "session-frame", session: session.id, bytes: message }, message.length);
+    if (session.voice !== undefined && message[0] === HOCUSPOCUS.stateless) this.#onStateless(session, message);
+    else this.#options.receive({ type: "session-frame", session: session.id, bytes: message }, message.length);
     const { user, access } = session.info;
     // Who only reads goes on: there is nothing of his that could wait.
     if (this.#options.sent?.(user, message.length) === false && access !== "read")
       this.close(session.id, CLOSE_TRY_LATER, "you have sent as much as you may within an hour");
+  }
+
+  #onStateless({ id, info }: Session, message: Uint8Array): void {
+    const payload = readStateless(message);
+    if (payload === undefined) return;
+    this.#options.stateless?.({ ...info, payload, reply: (text) => this.#sendStateless([id], text) });
+  }
+
+  #sendStateless(ids: readonly SubscriberId[], payload: string): void {
+    if (typeof payload !== "string")
+      throw new YarrowError("YARROW_CONFIG_INVALID", "a stateless message must be a text");
+    this.send(ids, statelessFrame(payload));
+    this.flush();
   }
 
   #onClose(session: Session, code: number): void {
