@@ -1,6 +1,8 @@
 /** What a store says: the few elements of its XML that are needed, and what becomes of a refusal. */
 
 export interface Trouble {
+  /** Of the answer, where there was one. */
+  readonly status?: number;
   readonly code: string;
   readonly message: string;
   /** Where the bucket is, if it is not where it was asked for. */
@@ -54,6 +56,7 @@ export function readTrouble(status: number, headers: Headers, body: string): Tro
   const region = headers.get("x-amz-bucket-region") ?? textOf(body, "Region");
   const isFull = status === 507 || HINTS[code] === FULL;
   return {
+    status,
     code,
     message: `the store answers ${[String(status), code, said].filter((part) => part !== "").join(" ")}`.slice(
       0,

@@ -71,6 +71,7 @@ export class S3Client {
   readonly #patience: Patience;
   #region: string;
   #clockOffsetMs = 0;
+  #wasServed = false;
   /** What a try has now. */
   #answerMs: number;
 
@@ -88,10 +89,15 @@ export class S3Client {
     for (let tried = 1; ; tried++) {
       request.signal?.throwIfAborted();
       const outcome = await this.#try(request);
-      if ("bytes" in outcome) return outcome;
+      if ("bytes" in outcome) {
+        this.#wasServed = true;
+        return outcome;
+      }
       const { trouble, cause, retryAfterMs, lateAfterMs } = outcome;
       const isLast = tried >= tries || retryAfterMs > RETRY_AFTER_MS_MAX;
-      if (isLast || !(trouble.isPassing || (await this.#learn(outcome)))) {
+      // One refusal among a thousand answers would otherwise end a whole restore.
+      const isStray = this.#wasServed && trouble.status === 403;
+      if (isLast || !(trouble.isPassing || (await this.#learn(outcome)) || isStray)) {
         if (lateAfterMs !== undefined) this.#answerMs = Math.min(2 * lateAfterMs, ANSWER_MS_MAX);
         throw new YarrowError(
           trouble.isPassing ? "YARROW_ARCHIVE_UNREACHABLE" : "YARROW_ARCHIVE_REFUSED",

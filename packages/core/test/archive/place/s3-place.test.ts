@@ -111,6 +111,17 @@ test("a store that takes longer than it is given is given longer the next time",
   expect(refusals).toBeLessThan(20);
 });
 
+test("a refusal by a store that has served before is believed only when it lasts", async () => {
+  const double = await startS3Double();
+  const place = await openAt(double);
+  await place.put("a", bytes);
+  double.failures = [(response) => refuse(response, 403, "AccessDenied")];
+  expect(await place.get("a")).toEqual(bytes);
+  double.isLasting = true;
+  double.failures = [(response) => refuse(response, 403, "AccessDenied")];
+  expect(await errorOf(place.get("a"))).toMatchObject({ code: "YARROW_ARCHIVE_REFUSED" });
+});
+
 test("who waits for a store may stop waiting", async () => {
   const double = await startS3Double();
   const place = await openAt(double, { patience: { ...HURRY, pauseMs: 3_600_000 } });
