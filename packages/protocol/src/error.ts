@@ -270,7 +270,7 @@ export type YarrowErrorCode =
   | "YARROW_ARCHIVE_REFUSED"
   /**
    * Something in an archive cannot be read as it was written. The message names the object. `yarrow archive verify` names all of them;
-   * peers that hold the documents write them anew when they are started with a new place, or after theirs was emptied.
+   * [the rest can be read, and peers bring what is missing](../ARCHIVE.md#when-an-object-is-damaged).
    */
   | "YARROW_ARCHIVE_DAMAGED"
   // Queries

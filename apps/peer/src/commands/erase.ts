@@ -72,7 +72,7 @@ function describe(name: string, { was, archive, peers, backups }: Report): strin
 
 function describeArchive({ url, objects }: NonNullable<Report["archive"]>): string {
   if (objects === null)
-    return `not reached yet: the archive ${printable(url)}; it is taken out when that can be reached`;
+    return `not reached yet: the archive ${printable(url)}; that is away or slow, and the peer goes on until it is taken out`;
   const found = objects === 0 ? "holds nothing of it" : `held it in ${count(objects, "object")}, and does no more`;
   return `the archive ${printable(url)} ${found}; the peer looks again in ten minutes`;
 }

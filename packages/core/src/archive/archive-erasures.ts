@@ -4,6 +4,7 @@
  */
 import type { ArchiveRow } from "./archive-row.ts";
 import { lastErasure } from "@yarrow/protocol";
+import type { Incarnation } from "@yarrow/protocol";
 
 export interface ArchiveErasure {
   readonly name: string;
@@ -17,14 +18,23 @@ const AGAIN_MS = 10 * 60_000;
 /** Beyond it the oldest are done once only. */
 const ERASURES_MAX = 10_000;
 
-/** With those that log rows tell of. */
-export function withErased(
-  erasures: readonly ArchiveErasure[],
-  rows: readonly ArchiveRow[],
-  nowMs: number,
-): readonly ArchiveErasure[] {
-  const names = rows.filter(({ incarnation }) => incarnation > 0 && incarnation === lastErasure(incarnation));
-  return names.reduce((all, { name }) => withName(all, name, nowMs), erasures);
+/**
+ * Tells erasures by the rows of the log. Any row behind one tells of it: a peer that was away may get none of the erasure itself, only of what
+ * was written under the name since. What this forgets, at each start too, is looked for once more.
+ */
+export class ErasureWatch {
+  readonly #erasuresByName = new Map<string, Incarnation>();
+
+  /** Names with an erasure that no row before these has told of. */
+  news(rows: readonly ArchiveRow[]): string[] {
+    if (this.#erasuresByName.size > ERASURES_MAX) this.#erasuresByName.clear();
+    return rows.flatMap(({ name, incarnation }) => {
+      const erasure = lastErasure(incarnation);
+      if (erasure <= (this.#erasuresByName.get(name) ?? 0)) return [];
+      this.#erasuresByName.set(name, erasure);
+      return name;
+    });
+  }
 }
 
 export function withName(erasures: readonly ArchiveErasure[], name: string, nowMs: number): readonly ArchiveErasure[] {

@@ -162,6 +162,6 @@ function compress(bytes: Uint8Array): Uint8Array {
 
 function damaged(object: string, detail: string): YarrowError {
   return new YarrowError("YARROW_ARCHIVE_DAMAGED", `${object} in the archive is damaged: ${detail}`, {
-    hint: "`yarrow archive verify URL` tells what else is; a peer that holds the documents writes them anew.",
+    hint: "`yarrow archive verify URL` tells what else is. Move what it names away, and the rest can be read; a peer that is started without the file archive.json of its folder brings what is missing.",
   });
 }

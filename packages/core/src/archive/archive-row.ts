@@ -39,7 +39,7 @@ export function compareRows(a: ArchiveRow, b: ArchiveRow): number {
 }
 
 /** Equal for what says the same, wherever and whenever it arrived. */
-export function digestOf({ name, incarnation, update }: ArchiveRow): string {
-  const hash = createHash("sha256").update(`${incarnation}\0${name}\0`).update(update);
+export function digestOf({ name, incarnation, fence, update }: ArchiveRow): string {
+  const hash = createHash("sha256").update(`${incarnation}\0${name}\0${fence.length}\0`).update(fence).update(update);
   return hash.digest().toString("latin1", 0, DIGEST_BYTES);
 }

@@ -17,7 +17,7 @@ import { unlessAborted } from "../engine/unless-aborted.ts";
 import { ReplicaSource } from "../query/replica-source.ts";
 import { withPast } from "../past/open-past.ts";
 import { encodeObject, sizeOf } from "./archive-object.ts";
-import { afterDoing, nextDue, withErased, withName } from "./archive-erasures.ts";
+import { afterDoing, ErasureWatch, nextDue, withName } from "./archive-erasures.ts";
 import { readMark, writeMark } from "./archive-mark.ts";
 import type { ArchiveMark } from "./archive-mark.ts";
 import { ArchiveReader } from "./archive-reader.ts";
@@ -50,6 +50,8 @@ const LONG_FAILURE_MS = 15_000;
 const LITTLE_BYTES = 256 * 1024;
 /** For so long it is looked whether that little is there already. */
 const LITTLE_LOOK_MS = 1_500;
+/** While something changes it is looked this often whether the archive is still there. */
+const INTRODUCED_MS = 2 * 60_000;
 const RETRY_MS_MIN = 500;
 /** Higher: more is lost with a whole site soon after the place was away. */
 const RETRY_MS_MAX = 4_000;
@@ -79,11 +81,14 @@ export class Archiver {
   readonly #elsewhere: Elsewhere;
   #mark: ArchiveMark;
   readonly #ages = new LogAges();
+  readonly #erasures = new ErasureWatch();
   /** Until then other peers may still have much to bring. On the performance clock. */
   #othersUntil = 0;
   /** Of the lanes whose last turn failed. On the performance clock. */
   readonly #failuresByLane = new Map<Lane, { readonly sinceMs: number; readonly message: string }>();
   #introduction: Promise<void> | undefined;
+  /** On the performance clock. */
+  #introducedAt = 0;
   /** The last sequence, if all was told to be there; undefined while something waits. */
   #toldThrough: ArrivalSequence | undefined;
   #tidiedThrough: ArrivalSequence | undefined;
@@ -156,10 +161,11 @@ export class Archiver {
     }
   }
 
-  /** Takes a document that was erased here out of the archive as soon as it can. */
-  erase(name: string): void {
+  /** Takes documents that were erased here out of the archive as soon as it can. */
+  erase(names: readonly string[]): void {
+    if (names.length === 0) return;
     this.#hurriedThrough = this.#source.lastSequence();
-    this.#move({ erasures: withName(this.#mark.erasures, name, Date.now()) });
+    this.#move({ erasures: names.reduce((all, name) => withName(all, name, Date.now()), this.#mark.erasures) });
   }
 
   /** Nothing has come since it was told that everything is there: as most of the time in most sets. */
@@ -190,6 +196,7 @@ export class Archiver {
       return due > this.#mark.own && this.#bringOwn(last, signal);
     }
     const hasMoreOfOthers = await this.#bringOthers(signal);
+    if (performance.now() - this.#introducedAt > INTRODUCED_MS) await this.#introduce(signal);
     const isWalking = await this.#walk(signal);
     const isErasing = await this.#eraseNext(signal);
     return hasMoreOfOthers || isWalking || isErasing;
@@ -201,7 +208,7 @@ export class Archiver {
     if (due === undefined || this.#mark.own < this.#hurriedThrough) return false;
     const { place, report } = this.#parts;
     try {
-      const objects = await eraseFrom(place, await listContents(place, signal), due.name);
+      const objects = await eraseFrom(place, await listContents(place, signal), due.name, "erasure");
       this.#move({ erasures: afterDoing(this.#mark.erasures, due, Date.now()) });
       report({ kind: "erased", name: due.name, objects });
     } catch (error) {
@@ -217,8 +224,8 @@ export class Archiver {
     const tail = this.#read("own", after, through);
     await this.#put(tail.rows, signal);
     const isOthersToo = tail.isAll && this.#mark.others >= after;
-    const erasures = withErased(this.#mark.erasures, tail.rows, Date.now());
-    this.#move({ own: tail.through, ...(isOthersToo ? { others: tail.through } : {}), erasures });
+    this.erase(this.#erasures.news(tail.rows));
+    this.#move({ own: tail.through, ...(isOthersToo ? { others: tail.through } : {}) });
     return tail.through < through;
   }
 
@@ -236,6 +243,7 @@ export class Archiver {
     if (about.clusterId === undefined) {
       await this.#parts.place.put(clusterKey(clusterId), Buffer.from(`${clusterId}\n`), signal);
     }
+    this.#introducedAt = performance.now();
     // Whatever the mark says: the place was emptied, or is another one of the same name.
     if (about.sinceMs === undefined && this.#mark.walk === undefined)
       this.#move({ walk: beginWalk(this.#parts.folder) });
@@ -272,6 +280,7 @@ export class Archiver {
         signal,
       );
     }
+    this.erase(this.#erasures.news(tail.rows));
     this.#move({ others: tail.through });
     return tail.through < due;
   }
@@ -286,12 +295,13 @@ export class Archiver {
   async #walk(signal: AbortSignal): Promise<boolean> {
     const { walk } = this.#mark;
     if (walk === undefined) return false;
-    const { lacking, next } = await findLacking(this.#parts.folder, walk, this.#reader, signal);
+    const { lacking, unerased, next } = await findLacking(this.#parts.folder, walk, this.#reader, signal);
     for (let from = 0; from < lacking.length;) {
       const { rows, through } = this.#readWhole(lacking, from);
       await this.#put(rows, signal);
       from = through;
     }
+    this.erase(unerased);
     if (next === undefined) {
       const { sinceMs } = await listAbout(this.#parts.place, signal);
       const key = this.#keys.since(Math.max(Date.now(), this.#lastArrivalMs()));

@@ -16,6 +16,7 @@ import { lastOf } from "./fold.ts";
 import { openArchive } from "./open-archive.ts";
 import type { Place } from "./place/place.ts";
 import { keyBefore } from "./read-archive.ts";
+import { sideBySide } from "./side-by-side.ts";
 
 /**
  * Resolves to the number of objects that held something of it. While peers write there, one of them may have been merging objects that held
@@ -24,10 +25,16 @@ import { keyBefore } from "./read-archive.ts";
  */
 export async function eraseArchived(url: string, name: string): Promise<number> {
   const { place, contents } = await openArchive(url);
-  return eraseFrom(place, contents, name);
+  return eraseFrom(place, contents, name, "deletion");
 }
 
-export async function eraseFrom(place: Place, contents: Contents, name: string): Promise<number> {
+/** `until`: the last erasure of the name, or also a plain deletion behind it. */
+export async function eraseFrom(
+  place: Place,
+  contents: Contents,
+  name: string,
+  until: "erasure" | "deletion",
+): Promise<number> {
   const reader = new ArchiveReader(place);
   const objects: Piece[] = [...contents.log];
   // As they are listed, not as bases name them: one that broke off has left pieces, too.
@@ -35,7 +42,7 @@ export async function eraseFrom(place: Place, contents: Contents, name: string):
   const key = documentKey(name);
   const holding = new Map<Piece, Incarnation>();
   const told: ArchiveRow[] = [];
-  for (const object of objects) {
+  await sideBySide(objects, async (object) => {
     for await (const rows of reader.read([object], { after: keyBefore(key), through: key }, Infinity)) {
       const own = rows.filter((row) => row.name === name);
       told.push(...own);
@@ -43,11 +50,11 @@ export async function eraseFrom(place: Place, contents: Contents, name: string):
         if (isAlive(incarnation)) holding.set(object, Math.min(incarnation, holding.get(object) ?? incarnation));
       }
     }
-  }
+  });
   const { incarnation: last } = lastOf(told, Infinity);
   // A document that came back after it was erased keeps what it has been since.
-  const end = isAlive(last) ? lastErasure(last) : last;
-  if (isAlive(last) && end === 0) {
+  const end = isAlive(last) || until === "erasure" ? lastErasure(last) : last;
+  if (until === "deletion" && isAlive(last) && end === 0) {
     throw new YarrowError("YARROW_ARCHIVE_REFUSED", `${name} lives: only what was deleted can be erased`, {
       hint: "Delete it with `yarrow delete NAME`, wait until that is in the archive, and try again.",
     });

@@ -3,7 +3,7 @@
  * first time, and when rows have left its log before they were archived.
  */
 import type { ClusterId, DocumentKey } from "@yarrow/protocol";
-import { assert, isAlive, toHex } from "@yarrow/protocol";
+import { assert, isAlive, lastErasure, toHex } from "@yarrow/protocol";
 import { encodeDifference, Inspector, pastRecord, wholeDocument } from "@yarrow/replica";
 import type { DocumentRow, Store } from "@yarrow/replica";
 import { withPast } from "../past/open-past.ts";
@@ -21,6 +21,8 @@ const EMPTY_STATE_VECTOR = Uint8Array.of(0);
 
 export interface Step {
   readonly lacking: readonly DocumentRow[];
+  /** Names that were erased here, and of which the archive holds what came before. */
+  readonly unerased: readonly string[];
   /** Undefined: that was all. */
   readonly next: Walk | undefined;
   readonly compared: number;
@@ -48,13 +50,15 @@ export async function findLacking(
   const isLast = page.length < PAGE_DOCUMENTS;
   const rows = walk.hasWrapped && walk.start !== "" ? page.filter(({ key }) => key <= walk.start) : page;
   const last = rows.at(-1);
-  const lacking =
-    last === undefined ? [] : await compare(rows, clusterId, reader, { after: walk.after, through: last.key }, signal);
+  const found =
+    last === undefined
+      ? { lacking: [], unerased: [] }
+      : await compare(rows, clusterId, reader, { after: walk.after, through: last.key }, signal);
   const isDone = walk.hasWrapped && (isLast || rows.length < page.length);
   const next = isLast
     ? ({ ...walk, after: "", hasWrapped: true } as const)
     : { ...walk, after: last?.key ?? walk.after };
-  return { lacking, next: isDone ? undefined : next, compared: rows.length };
+  return { ...found, next: isDone ? undefined : next, compared: rows.length };
 }
 
 async function compare(
@@ -63,18 +67,23 @@ async function compare(
   reader: ArchiveReader,
   range: KeyRange,
   signal: AbortSignal,
-): Promise<DocumentRow[]> {
+): Promise<Pick<Step, "lacking" | "unerased">> {
+  const unerased: string[] = [];
   const lacking = new Map(rows.map((row) => [row.name, row]));
   for await (const documents of readDocuments(reader, Infinity, { range, signal })) {
     for (const archived of documents) {
       const row = lacking.get(archived.name);
-      const folded = row && fold(archived, Infinity);
-      if (row === undefined || folded?.incarnation !== row.incarnation) continue;
+      if (row === undefined) continue;
+      const erasure = lastErasure(row.incarnation);
+      if (archived.rows.some(({ incarnation }) => isAlive(incarnation) && incarnation < erasure))
+        unerased.push(row.name);
+      const folded = fold(archived, Infinity);
+      if (folded?.incarnation !== row.incarnation) continue;
       const { fingerprint } = pastRecord({ parts: folded.update === undefined ? [] : [folded.update] }, clusterId);
       if (toHex(fingerprint) === toHex(row.fingerprint)) lacking.delete(row.name);
     }
   }
-  return [...lacking.values()];
+  return { lacking: [...lacking.values()], unerased };
 }
 
 /** A document as it is now, as one row. Undefined for one that is damaged: it is archived when it is whole again. */

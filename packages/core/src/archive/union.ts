@@ -3,6 +3,7 @@ import type { DocumentKey } from "@yarrow/protocol";
 import type { ArchiveReader, KeyRange } from "./archive-reader.ts";
 import type { ArchiveRow } from "./archive-row.ts";
 import type { Run } from "./contents.ts";
+import { sideBySide } from "./side-by-side.ts";
 
 export interface ArchivedDocument {
   readonly key: DocumentKey;
@@ -16,8 +17,6 @@ export const ALL_KEYS: KeyRange = { after: "", through: "f".repeat(16) as Docume
 /** Compressed bytes that are held of all runs together, about; of each run one block is unpacked. */
 const HELD_BYTES = 4 * 1024 * 1024;
 const CHUNK_BYTES_MAX = 256 * 1024;
-/** Runs that are read at once: about as many as there are after a year, for each round costs the way to the store. */
-const AT_ONCE = 32;
 
 interface Source {
   readonly chunks: AsyncGenerator<ArchiveRow[]>;
@@ -35,7 +34,7 @@ export async function* readUnion(
   const sources = runs.map((run): Source => ({ chunks: reader.read(run, range, chunkBytes), rows: [], isDone: false }));
   let hungry = sources;
   while (hungry.length > 0 || sources.some(({ rows }) => rows.length > 0)) {
-    await readOn(hungry);
+    await sideBySide(hungry, readOn);
     const open = sources.filter(({ isDone }) => !isDone);
     // Beyond the key that one of them has reached, more may be to come from it; of that key itself, too.
     const reached = open.map(({ rows }) => rows.at(-1)!.key).reduce((a, b) => (a < b ? a : b), "~");
@@ -46,16 +45,10 @@ export async function* readUnion(
   }
 }
 
-async function readOn(sources: readonly Source[]): Promise<void> {
-  const waiting = [...sources];
-  const work = async (): Promise<void> => {
-    for (let source = waiting.pop(); source !== undefined; source = waiting.pop()) {
-      const next = await source.chunks.next();
-      if (next.done === true) source.isDone = true;
-      else source.rows = source.rows.length === 0 ? next.value : [...source.rows, ...next.value];
-    }
-  };
-  await Promise.all(Array.from({ length: Math.min(AT_ONCE, waiting.length) }, work));
+async function readOn(source: Source): Promise<void> {
+  const next = await source.chunks.next();
+  if (next.done === true) source.isDone = true;
+  else source.rows = source.rows.length === 0 ? next.value : [...source.rows, ...next.value];
 }
 
 function takeBefore(source: Source, key: string): ArchiveRow[] {

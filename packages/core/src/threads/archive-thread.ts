@@ -19,7 +19,7 @@ lowerThreadPriority(5);
 const closing = new AbortController();
 port.on("message", (command: ArchiveCommand) => {
   if (command === "close") closing.abort();
-  else archiver?.erase(command.erase);
+  else archiver?.erase([command.erase]);
 });
 const place = await openPlace(url);
 const report = (what: ArchiveReport): void => port.postMessage(what);

@@ -10,6 +10,8 @@ import { createRow } from "../../src/archive/archive-row.ts";
 import { listContents } from "../../src/archive/contents.ts";
 import { eraseArchived, eraseFrom } from "../../src/archive/erase-archived.ts";
 import { KeyMaker } from "../../src/archive/keys.ts";
+import { mergeLog } from "../../src/archive/merge-log.ts";
+import { readDocument } from "../../src/archive/read-archive.ts";
 import { restoreArchive } from "../../src/archive/offline.ts";
 import { openPlace } from "../../src/archive/place/open-place.ts";
 import { showArchived } from "../../src/archive/show-archived.ts";
@@ -95,7 +97,7 @@ it.each([
 
   const deletion = createRow({ name: "private", incarnation: 2, arrivedMs: startMs + 60_000 });
   await place.put(keys.log([deletion]), encodeObject([deletion]));
-  expect(await eraseFrom(place, await listContents(place), "private")).toBe(objects + left);
+  expect(await eraseFrom(place, await listContents(place), "private", "deletion")).toBe(objects + left);
   await upkeep.turn(signal);
   expect(place.objects.size).toBeGreaterThan(objects + 1 + left);
   const reader = new ArchiveReader(place);
@@ -104,4 +106,22 @@ it.each([
       for (const { update } of await reader.readAll(object)) expect(Buffer.from(update).includes("secret")).toBe(false);
     }
   }
+});
+
+it("[ARC10] all who wrote it stay fenced when its objects are merged", async () => {
+  const place = new MemoryPlace();
+  const keys = new KeyMaker("aaaaaaaaaaaa", "01");
+  const writers = [new Y.Doc(), new Y.Doc()];
+  const rows = writers.map((doc, arrivedMs) => {
+    doc.getText("body").insert(0, "secret");
+    return createRow({ name: "private", incarnation: 1, arrivedMs, update: Y.encodeStateAsUpdate(doc) });
+  });
+  rows.push(createRow({ name: "private", incarnation: 2, arrivedMs: 2 }));
+  await place.put(keys.log(rows), encodeObject(rows));
+  await eraseFrom(place, await listContents(place), "private", "deletion");
+  const { log } = await listContents(place);
+  await mergeLog(new ArchiveReader(place), keys, log, () => undefined, new AbortController().signal);
+  await place.remove(log.map(({ key }) => key));
+  const { fence } = await readDocument(new ArchiveReader(place), "private", Infinity);
+  expect(fence).toEqual(new Set(writers.map(({ clientID }) => clientID)));
 });

@@ -1,5 +1,7 @@
 /** What is due goes to the archive, whatever else is waited for, and only to the archive of its own cluster. */
-import { expect, it, onTestFinished } from "vitest";
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { ArchiveReader } from "../../src/archive/archive-reader.ts";
 import { Archiver } from "../../src/archive/archiver.ts";
 import type { Place } from "../../src/archive/place/place.ts";
@@ -17,13 +19,23 @@ async function start(cluster = "test") {
   await write(peer, "first", "x");
   const open = (place: Place) => Archiver.open({ folder, place, keepMs: undefined, report: () => undefined })!;
   const bringAll = async (place: Place) => {
-    for (const archiver = open(place); await turn(archiver, signal););
+    const archiver = open(place);
+    await archiver.turn("own", signal);
+    while (await turn(archiver, signal));
+    return archiver;
   };
-  return { peer, open, bringAll };
+  return { peer, folder, open, bringAll, loseMark: () => rmSync(join(folder, "archive.json")) };
 }
 
 async function holds(place: Place, name: string): Promise<boolean> {
   return (await readDocument(new ArchiveReader(place), name, Infinity)) !== undefined;
+}
+
+/** Of all rows, whatever time they are of. */
+async function contentOf(place: Place): Promise<string> {
+  const rows = [];
+  for await (const object of place.list("log/")) rows.push(...(await new ArchiveReader(place).readAll(object)));
+  return Buffer.concat(rows.map(({ update }) => update)).toString();
 }
 
 /** Never answers who asks what its log holds. */
@@ -69,6 +81,61 @@ it("[ARC13] a place that was emptied is filled again", async () => {
   place.objects.clear();
   await bringAll(place);
   expect(await holds(place, "first")).toBe(true);
+});
+
+it("[ARC13] also under a peer that runs", async () => {
+  const place = new MemoryPlace();
+  const archiver = await (await start()).bringAll(place);
+  place.objects.clear();
+  const now = performance.now.bind(performance);
+  const later = vi.spyOn(performance, "now").mockImplementation(() => now() + 3 * 60_000);
+  onTestFinished(() => later.mockRestore());
+  while (await turn(archiver, signal));
+  expect(await holds(place, "first")).toBe(true);
+});
+
+it("[ARC13] without its mark a peer brings what an object held that was taken away", async () => {
+  const { bringAll, loseMark } = await start();
+  const place = new MemoryPlace();
+  await bringAll(place);
+  await place.remove([...place.objects.keys()].filter((key) => key.startsWith("log/")));
+  loseMark();
+  await bringAll(place);
+  expect(await holds(place, "first")).toBe(true);
+});
+
+it.each([false, true])(
+  "[ARC11] an erasure is followed, and takes no later life with it (mark lost: %s)",
+  async (isLost) => {
+    const { peer, bringAll, loseMark } = await start();
+    const place = new MemoryPlace();
+    await write(peer, "private", "the secret");
+    await bringAll(place);
+    await peer.erase("private");
+    await write(peer, "private", "the next life");
+    if (isLost) loseMark();
+    else await peer.delete("private");
+    await bringAll(place);
+    expect(await contentOf(place)).not.toContain("the secret");
+    expect(await contentOf(place)).toContain("the next life");
+  },
+);
+
+it("[ARC11] an erasure is followed by a peer that was away until the name was written anew", async () => {
+  const { peer, folder, bringAll } = await start();
+  const place = new MemoryPlace();
+  await write(peer, "private", "the secret");
+  await bringAll(place);
+  const other = await startPeer({ cluster: "test", peers: [peer.url!] });
+  await until(() => rootsEqual([peer, other]));
+  await peer.close();
+  await other.erase("private");
+  await write(other, "private", "the next life");
+  const back = await startPeer({ data: folder, peers: [other.url!] });
+  await until(() => rootsEqual([back, other]));
+  await bringAll(place);
+  expect(await contentOf(place)).not.toContain("the secret");
+  expect(await contentOf(place)).toContain("the next life");
 });
 
 it("[ARC9] a peer that ends leaves nothing in the archive of another cluster", async () => {
