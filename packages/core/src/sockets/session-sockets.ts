@@ -22,6 +22,7 @@ import {
 } from "../limits.ts";
 import { HOCUSPOCUS, readStateless, statelessFrame } from "./hocuspocus-frames.ts";
 import type { SessionWebSocket } from "./session-web-socket.ts";
+import { writeAtOnce } from "./write-at-once.ts";
 
 export const CLOSE_GOING_AWAY = 1012;
 const CLOSE_TRY_LATER = 1013;
@@ -375,7 +376,7 @@ export class SessionSockets {
     // `ws` answers a client's close frame by itself, and the socket stays open until all that waits in it is read.
     if (webSocket.readyState !== WebSocket.OPEN || !socket.writable) return;
     if (frames.length === 0) {
-      socket.write(frame);
+      writeAtOnce(socket, frame);
     } else {
       socket.cork();
       socket.write(frame);
