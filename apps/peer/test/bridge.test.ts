@@ -1,11 +1,12 @@
 /** Moving from a y-websocket server while people write: the real one, stock clients on both sides, and cuts. */
+import { once } from "node:events";
 import { join } from "node:path";
 import { HocuspocusProvider } from "@hocuspocus/provider";
 import { Server } from "@hocuspocus/server";
 import { createPeer } from "@yarrow/core";
 import type { Peer } from "@yarrow/core";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import { WebSocket } from "ws";
+import { WebSocket, WebSocketServer } from "ws";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
 import { Bridge } from "../src/bridge/bridge.ts";
@@ -161,6 +162,41 @@ test("[BRI5] a document that is two there stops, and no other; none is deleted w
   await expect(peer.delete("alone")).rejects.toMatchObject({ code: "YARROW_DOCUMENT_BRIDGED" });
   await bridge.close();
   expect(await peer.delete("alone")).toBe(false);
+});
+
+test("[BRI8] what a name means in an address leads to no other document", async () => {
+  open(old.url, "secret").text.insert(0, "not for all");
+  const bridge = await start();
+  for (const path of [
+    "/mine/../secret",
+    "/mine/..\\secret",
+    "/mine/x/%2e%2e/%2E./secret",
+    "/secret#mine",
+    "/sec%09ret",
+  ]) {
+    // As it is written: a browser would resolve it.
+    const client = new WebSocket(here(), { finishRequest: (request) => Object.assign(request, { path }).end() });
+    toEnd.push(() => client.terminate());
+    await once(client, "open");
+    client.send(Uint8Array.of(0, 0, 1, 0));
+  }
+  await expect.poll(() => bridge.report()).toMatchObject({ documents: 5, waiting: 0 });
+  expect(bridge.report()).toMatchObject({ equal: 2, came: 0 });
+  expect(bridge.report().failed.map(({ reason }) => reason)).toEqual(
+    Array(3).fill(expect.stringContaining("another document")),
+  );
+});
+
+test("[BRI8] a frame of the other server that is cut off is told as its trouble", async () => {
+  const other = new WebSocketServer({ host: "127.0.0.1", port: 0 });
+  toEnd.push(() => other.close());
+  other.on("connection", (socket) => socket.send(Buffer.from("\x03cut\0")));
+  await once(other, "listening");
+  const bridge = await start({
+    server: { kind: "hocuspocus", url: `ws://127.0.0.1:${other.address().port}` },
+    rooms: ["cut"],
+  });
+  await expect.poll(() => bridge.report().trouble).toContain("no message of Yjs");
 });
 
 test("[BRI5] what was deleted here is not brought back", async () => {

@@ -10,7 +10,7 @@ import type { DocumentState } from "./bridged-document.ts";
 import { AGAIN_MS_MAX, CONNECTED_MAX, TURN_MS, UNUSED_MS, VISIT_MS } from "./limits.ts";
 import { PeerDoor } from "./peer-door.ts";
 import type { OtherServer } from "./other-server.ts";
-import { nameOfPath, pathOfName, pathOfRoom } from "./room.ts";
+import { leadsTo, nameOfPath, pathOfName, pathOfRoom } from "./room.ts";
 
 export interface BridgeOptions {
   readonly folder: string;
@@ -113,7 +113,8 @@ export class Bridge {
 
   #hear({ type, name, path }: BridgeNews): void {
     const isNamed = this.#options.server.kind === "hocuspocus";
-    const entry = this.#add(name, isNamed ? name : (path ?? this.#entries.get(name)?.path ?? pathOfName(name)));
+    const spelt = path !== undefined && leadsTo(path, name) ? path : undefined;
+    const entry = this.#add(name, isNamed ? name : (spelt ?? this.#entries.get(name)?.path ?? pathOfName(name)));
     entry.browsers += type === "opened" ? 1 : -1;
     this.#connect();
   }
@@ -122,7 +123,11 @@ export class Bridge {
   #add(name: string, path: string): Entry {
     const known = this.#entries.get(name);
     if (known === undefined) {
-      const entry: Entry = { name, path, browsers: 0, document: undefined, state: { kind: "connecting" }, leftAt: 0 };
+      const state: DocumentState =
+        this.#options.server.kind === "hocuspocus" || leadsTo(path, name)
+          ? { kind: "connecting" }
+          : { kind: "failed", reason: "in an address this name would lead to another document" };
+      const entry: Entry = { name, path, browsers: 0, document: undefined, state, leftAt: 0 };
       this.#entries.set(name, entry);
       return entry;
     }

@@ -62,7 +62,7 @@ class YWebsocketLine implements Line {
   ask(): void {
     const look = new WebSocket(this.#address, OPTIONS);
     look.on("error", () => undefined);
-    look.on("message", (frame: Buffer) => {
+    listen(look, this.#events, (frame) => {
       if (look.readyState !== WebSocket.OPEN || readSyncFrame(frame)?.kind !== "question") return;
       look.close();
       this.#events.hear(frame);
@@ -86,7 +86,7 @@ class HocuspocusLine implements Line {
       this.webSocket.send(tokenFrame(name, token));
       this.ask(undefined);
     });
-    this.webSocket.on("message", (frame: Buffer) => this.#hear(frame));
+    listen(this.webSocket, events, (frame) => this.#hear(frame));
   }
 
   send(frame: Uint8Array): void {
@@ -127,6 +127,18 @@ class HocuspocusLine implements Line {
     if (answer === HOCUSPOCUS_DENIED) this.#events.refused(`it refuses the token: ${text}`);
     else if (text === "readonly") this.#events.refused("the token lets nobody write");
   }
+}
+
+/** A frame that cannot be read ends the connections of its document alone. */
+function listen(webSocket: WebSocket, events: LineEvents, hear: (frame: Buffer) => void): void {
+  webSocket.on("message", (frame: Buffer) => {
+    try {
+      hear(frame);
+    } catch {
+      events.refused("it says what is no message of Yjs");
+      webSocket.terminate();
+    }
+  });
 }
 
 const HOCUSPOCUS_DENIED = 1;

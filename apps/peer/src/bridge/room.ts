@@ -7,7 +7,7 @@ export function pathOfRoom(room: string): string {
 
 /** For a document of which only the name here is known. */
 export function pathOfName(name: string): string {
-  return pathOfRoom(name.replaceAll("%", "%25").replaceAll("?", "%3F").replaceAll("#", "%23"));
+  return pathOfRoom(name.replaceAll(/[%?#\\\s]/g, (character) => encodeURIComponent(character)));
 }
 
 /** The name under which a peer knows what this path asks for. */
@@ -17,6 +17,14 @@ export function nameOfPath(path: string): string {
   } catch {
     return path;
   }
+}
+
+/**
+ * Whether a path asks for this document and no other. `..`, `\` and `#` mean something in an address, here or at a proxy: who may open
+ * `mine/../secret` would be given `secret`.
+ */
+export function leadsTo(path: string, name: string): boolean {
+  return nameOfPath(pathOfRoom(path)) === name && !name.split(/[/\\]/).includes("..");
 }
 
 /** The address of a document at the other server, whose own may have a path and a query with a token. */
