@@ -32,10 +32,16 @@ export const USER_BYTES_MAX = 4_096 * MIB;
 export const HOCUSPOCUS_DOCUMENTS_MAX = 1_000;
 /** Bytes that may come on such a connection before it is known who sends them. */
 export const HOCUSPOCUS_WAITING_BYTES_MAX = 1 * MIB;
+/** Characters of a token there: as many as the headers of a request may have. */
+export const HOCUSPOCUS_TOKEN_LENGTH_MAX = 16 * KIB;
+/** Characters behind a name there, by which a page tells its own sessions apart. */
+export const HOCUSPOCUS_SESSION_LENGTH_MAX = 128;
 /** A connection on which no document is open, or nobody has signed in yet, is closed after this long. */
 export const HOCUSPOCUS_IDLE_MS = 30_000;
 /** Whoever is to be refused, and has shown nothing yet, has this long to say that he speaks that protocol, and show it then. */
 export const FIRST_FRAME_MS = 2_000;
+/** The same at an address without a name, where hardly anybody else comes. Lower: pages that are slow to fetch their token never get in. */
+export const FIRST_FRAME_NAMELESS_MS = 10_000;
 
 /** TCP connections of the listener beside its sessions: links, and some room for health checks and refusals. */
 export const OTHER_CONNECTIONS_MAX = LINK_SOCKETS_MAX + 256;

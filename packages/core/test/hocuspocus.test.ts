@@ -1,13 +1,14 @@
 /** Providers of Hocuspocus, unmodified, at the port where those of y-websocket are. */
 import { once } from "node:events";
+import { createServer } from "node:http";
 import { HocuspocusProvider as Provider4, HocuspocusProviderWebsocket } from "@hocuspocus/provider";
 import { HocuspocusProvider as Provider2 } from "hocuspocus-provider-2";
 import { HocuspocusProvider as Provider3 } from "hocuspocus-provider-3";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
-import { SIGN_IN_FAILURES_MAX } from "../src/limits.ts";
-import { speaksHocuspocus } from "../src/sockets/hocuspocus-frames.ts";
+import { HOCUSPOCUS_IDLE_MS, SIGN_IN_FAILURES_MAX } from "../src/limits.ts";
+import { speaksHocuspocus, tokenFrame } from "../src/sockets/hocuspocus-frames.ts";
 import { startPeer, until } from "./peers.ts";
 import { connectSynced } from "./stock-client.ts";
 
@@ -211,6 +212,94 @@ it("[HOC1] a page's messages to its application reach nobody else, and cost noth
   ann.text.insert(0, "behind it");
   await until(() => bob.text.toString() === "behind it");
   expect(heard).toEqual([]);
+});
+
+it("[HOC6] a listener that rejects is told of, and ends nothing", async () => {
+  const told = [];
+  const peer = await startPeer({ log: ({ message }) => told.push(message) });
+  peer.on("stateless", async ({ payload }) => JSON.parse(payload));
+  const { provider } = join({ url: peer.url }, "notes");
+  await until(() => provider.isSynced);
+  provider.sendStateless("no JSON");
+  await expect.poll(() => told).toContain('a listener of "stateless" threw');
+});
+
+it.each(["", "/collaboration"])("[HOC2] a cursor may move while the token is fetched, at '%s'", async (path) => {
+  const peer = await startPeer();
+  const page = join({ url: peer.url + path }, "notes", async () => {
+    page.provider.setAwarenessField("cursor", 1);
+    return "ann";
+  });
+  await until(() => page.provider.isSynced || page.told.length > 0);
+  expect(page.told).toEqual([]);
+});
+
+it.each([
+  ["/?tenant=7&token=old", "Bearer ann", { url: "/?tenant=7", token: "Bearer ann" }],
+  ["/?token=ann", undefined, { url: "/?token=ann", token: "ann" }],
+])("[HOC2] the program is shown the address %s, and the token %s", async (path, token, shown) => {
+  const asked = [];
+  const peer = await startPeer({ authorize: ({ request: { url }, token }) => asked.push({ url, token }) && USERS.ann });
+  const page = join({ url: peer.url + path }, "notes", token);
+  await until(() => page.provider.isSynced || page.told.length > 0);
+  expect(asked).toEqual([shown]);
+});
+
+it("[HOC7] where the program has chosen the document, a page gets no other", async () => {
+  const peer = await startPeer();
+  const server = createServer().listen(0, "127.0.0.1");
+  server.on("upgrade", (...request) => peer.handleUpgrade(...request, { name: "public" }));
+  onTestFinished(() => void server.close());
+  await once(server, "listening");
+  const pages = ["public", "secret"].map((name) => join({ url: `ws://127.0.0.1:${server.address().port}` }, name));
+  await until(() => pages.every(({ provider, told }) => provider.isSynced || told.length > 0));
+  expect(pages.map(({ told }) => told[0])).toEqual([undefined, "this connection is for another document"]);
+  expect(peer.status().sessions).toBe(1);
+});
+
+describe("who has not signed in", () => {
+  async function knock(authorize) {
+    const client = new WebSocket((await startPeer({ authorize })).url);
+    onTestFinished(() => client.terminate());
+    await once(client, "open");
+    return client;
+  }
+
+  it.each([
+    ["a session's id", `notes\0${"x".repeat(1_000)}`, "eve"],
+    ["a token", "notes", "x".repeat(20_000)],
+  ])("[HOC8] is refused for %s that is too long", async (what, address, token) => {
+    const client = await knock(authorize);
+    client.send(tokenFrame(address, token));
+    expect(String((await once(client, "message"))[0])).toContain(`${what} has`);
+  });
+
+  it("[HOC8] is sent away for thousands of small frames that would have to wait, and heard no more", async () => {
+    const asked = [];
+    const answer = Promise.withResolvers();
+    const client = await knock(({ name }) => asked.push(name) && answer.promise);
+    client.send(tokenFrame("notes", "eve"));
+    for (let count = 0; count < 10_000; count++) client.send(frame(5, "notes", 3));
+    client.send(tokenFrame("behind", "eve"));
+    const [code, reason] = await once(client, "close");
+    answer.resolve(false);
+    expect([code, String(reason), asked]).toEqual([1013, expect.stringContaining("too much"), ["notes"]]);
+  });
+
+  it("[HOC8] gains no time by asking and leaving", async () => {
+    const client = await knock(authorize);
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+    onTestFinished(() => void vi.useRealTimers());
+    for (let time = 0; time < 2; time++) {
+      client.send(tokenFrame("notes", "eve"));
+      await once(client, "message");
+      client.send(frame(5, "notes", 7));
+      client.send(frame(PING));
+      await once(client, "message");
+      vi.advanceTimersByTime(HOCUSPOCUS_IDLE_MS / 2);
+    }
+    expect((await once(client, "close"))[0]).toBe(1000);
+  });
 });
 
 it("[AUT27] who shares an address with a crowd that is refused waits for a while, and keeps what he has", async () => {

@@ -1,7 +1,7 @@
-/** Listeners of the embedder. One that throws hurts neither the peer nor the others, and is not passed over in silence. */
+/** Listeners of the embedder. One that throws or rejects hurts neither the peer nor the others, and is not passed over in silence. */
 import type { LogLine, PeerEvents } from "../peer-api.ts";
 
-type Listener<K extends keyof PeerEvents> = (value: PeerEvents[K]) => void;
+type Listener<K extends keyof PeerEvents> = (value: PeerEvents[K]) => unknown;
 
 export class PeerListeners {
   readonly #log: (line: LogLine) => void;
@@ -29,7 +29,8 @@ export class PeerListeners {
     const listeners: Set<Listener<K>> = this.#listeners[event];
     for (const listener of listeners) {
       try {
-        listener(value);
+        const result = listener(value);
+        if (result instanceof Promise) result.catch((error: unknown) => this.report(error, `a listener of "${event}"`));
       } catch (error) {
         this.report(error, `a listener of "${event}"`);
       }

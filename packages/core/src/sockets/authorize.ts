@@ -156,7 +156,7 @@ export function readToken({ headers, url = "" }: AskingRequest): string | undefi
   const protocols = (headers["sec-websocket-protocol"] ?? "").split(",").map((protocol) => protocol.trim());
   const inProtocol = protocols.find((protocol) => protocol.startsWith("token."))?.slice("token.".length);
   if (inProtocol) return inProtocol;
-  return /^bearer +(\S+) *$/i.exec(headers.authorization ?? "")?.[1];
+  return /^bearer +(\S.*)/is.exec(headers.authorization ?? "")?.[1]?.trimEnd();
 }
 
 /** Programs are often written without types. What they hand back is read as strictly as what comes from outside. */

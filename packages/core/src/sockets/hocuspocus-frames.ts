@@ -48,6 +48,8 @@ export function speaksHocuspocus(frame: Uint8Array): boolean {
   if (read === undefined || isOfYWebsocket(frame)) return false;
   const [, next = -1] = read.message;
   if (read.type === HOCUSPOCUS.sync || read.type === HOCUSPOCUS.syncReply) return next >= 0 && next < SYNC_KINDS;
+  // While a page fetches its token, its provider already sends whatever else happens.
+  if (read.type === HOCUSPOCUS.awareness || read.type === HOCUSPOCUS.stateless) return isOfOnePart(read.message);
   return read.type === HOCUSPOCUS.auth && next === AUTH.token;
 }
 
@@ -55,9 +57,13 @@ export function speaksHocuspocus(frame: Uint8Array): boolean {
 function isOfYWebsocket(frame: Uint8Array): boolean {
   const [type] = frame;
   if (type === HOCUSPOCUS.queryAwareness) return frame.length === 1;
-  if (type !== HOCUSPOCUS.awareness) return type === HOCUSPOCUS.sync;
+  return type === HOCUSPOCUS.awareness ? isOfOnePart(frame) : type === HOCUSPOCUS.sync;
+}
+
+/** A type, a length, and just so many bytes. */
+function isOfOnePart(message: Uint8Array): boolean {
   try {
-    const reader = new FrameReader(frame.subarray(1));
+    const reader = new FrameReader(message.subarray(1));
     reader.varBytes();
     return reader.remaining === 0;
   } catch {

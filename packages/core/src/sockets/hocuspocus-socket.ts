@@ -14,6 +14,8 @@ import {
   CLOSE_TIMEOUT_MS,
   HOCUSPOCUS_DOCUMENTS_MAX,
   HOCUSPOCUS_IDLE_MS,
+  HOCUSPOCUS_SESSION_LENGTH_MAX,
+  HOCUSPOCUS_TOKEN_LENGTH_MAX,
   HOCUSPOCUS_WAITING_BYTES_MAX,
 } from "../limits.ts";
 import type { Grant } from "./authorize.ts";
@@ -39,6 +41,8 @@ export interface HocuspocusParts {
   readonly socket: Socket;
   readonly request: IncomingMessage;
   readonly address: string;
+  /** The one document that it may carry; undefined: any. */
+  readonly onlyName: string | undefined;
   readonly signIn: SignIn | undefined;
   readonly sessions: Pick<SessionSockets, "open" | "receive" | "end">;
   /** Whether there is room for one more session. */
@@ -61,6 +65,8 @@ const CLOSE_NORMAL = 1000;
 const CLOSE_OVERLOADED = 1013;
 /** How often somebody is tried again who shares an address with others whose sign-ins are refused all the time. */
 const ASK_AGAIN_MS = 1_000;
+/** Counted for each frame that waits, however short. */
+const KEPT_FRAME_BYTES = 128;
 
 export class HocuspocusSocket {
   readonly #parts: HocuspocusParts;
@@ -68,6 +74,7 @@ export class HocuspocusSocket {
   #waitingBytes = 0;
   #idle: NodeJS.Timeout | undefined;
   #isStopping = false;
+  #isClosed = false;
 
   constructor(parts: HocuspocusParts) {
     this.#parts = parts;
@@ -83,6 +90,7 @@ export class HocuspocusSocket {
   }
 
   receive(frame: Buffer): void {
+    if (this.#isClosed) return;
     if (frame.length === 1) {
       if (frame[0] === HOCUSPOCUS.ping) this.#parts.webSocket.answer(new Uint8Array([HOCUSPOCUS.pong]));
       return;
@@ -101,15 +109,26 @@ export class HocuspocusSocket {
 
   #begin(read: HocuspocusFrame): void {
     const { address } = read;
-    const [name = ""] = address.split("\0");
-    const isFull = this.#channels.size >= HOCUSPOCUS_DOCUMENTS_MAX && !this.#channels.has(address);
-    const problem = isFull ? `one connection carries ${HOCUSPOCUS_DOCUMENTS_MAX} documents` : nameProblem(name);
+    const [name = ""] = address.split("\0", 1);
+    const token = read.type === HOCUSPOCUS.auth ? readToken(read) : undefined;
+    const problem = this.#problemOf(address, name, token);
     if (problem !== undefined) return this.#parts.webSocket.answer(permissionDenied(address, problem));
     const waiting = this.#channels.get(address)?.waiting ?? [];
     const channel: Channel = { address, name, state: "asking", id: undefined, waiting };
     this.#channels.set(address, channel);
     if (read.type !== HOCUSPOCUS.auth) this.#keep(channel, read);
-    void this.#ask(channel, read.type === HOCUSPOCUS.auth ? readToken(read) : undefined);
+    void this.#ask(channel, token);
+  }
+
+  /** Why a document is refused before anything is kept or asked. */
+  #problemOf(address: string, name: string, token = ""): string | undefined {
+    if (name !== (this.#parts.onlyName ?? name)) return "this connection is for another document";
+    if (address.length - name.length > HOCUSPOCUS_SESSION_LENGTH_MAX)
+      return `a session's id has less than ${HOCUSPOCUS_SESSION_LENGTH_MAX} characters`;
+    if (token.length > HOCUSPOCUS_TOKEN_LENGTH_MAX)
+      return `a token has at most ${HOCUSPOCUS_TOKEN_LENGTH_MAX} characters`;
+    const isFull = this.#channels.size >= HOCUSPOCUS_DOCUMENTS_MAX && !this.#channels.has(address);
+    return isFull ? `one connection carries ${HOCUSPOCUS_DOCUMENTS_MAX} documents` : nameProblem(name);
   }
 
   /** A page that tries again may put its question first, and its token behind it. What it types without one costs no other document. */
@@ -117,7 +136,7 @@ export class HocuspocusSocket {
     if (read.type === HOCUSPOCUS.auth) return this.#begin(read);
     if (begins(read)) this.#takeWaiting(channel);
     else if (channel.waiting.length === 0) return;
-    if (this.#waitingBytes + read.message.length > HOCUSPOCUS_WAITING_BYTES_MAX) this.#takeWaiting(channel);
+    if (this.#waitingBytes + weightOf(read) > HOCUSPOCUS_WAITING_BYTES_MAX) this.#takeWaiting(channel);
     else this.#keep(channel, read);
   }
 
@@ -129,9 +148,9 @@ export class HocuspocusSocket {
     if (!attempts.mayTry(address)) return this.#askLater(channel, token);
     const asking = showing(request, token);
     await grants.ask(asking, channel.name, (answer) => {
+      if (!answer.granted) attempts.refused(answer, address);
       if (this.#channels.get(channel.address) !== channel) return;
       if (!answer.granted) {
-        attempts.refused(answer, address);
         if (answer.because === "failed") return this.#close(CLOSE_OVERLOADED, answer.reason);
         return this.#refuse(channel, answer.reason);
       }
@@ -157,6 +176,7 @@ export class HocuspocusSocket {
     channel.id = id;
     channel.state = "open";
     clearTimeout(this.#idle);
+    this.#idle = undefined;
     if (grant !== undefined) signIn?.grants.hold(id, asking, channel.name, grant);
     webSocket.answer(authenticated(channel.address, grant?.access === "read"));
     for (const read of this.#takeWaiting(channel)) this.#pass(channel, read);
@@ -164,13 +184,14 @@ export class HocuspocusSocket {
 
   #takeWaiting(channel: Channel): HocuspocusFrame[] {
     const waiting = channel.waiting.splice(0);
-    for (const { message } of waiting) this.#waitingBytes -= message.length;
+    for (const read of waiting) this.#waitingBytes -= weightOf(read);
     return waiting;
   }
 
   #keep(channel: Channel, read: HocuspocusFrame): void {
-    channel.waiting.push(read);
-    this.#waitingBytes += read.message.length;
+    // A copy, or all that was read from the socket with it would stay, too.
+    channel.waiting.push({ ...read, message: new Uint8Array(read.message) });
+    this.#waitingBytes += weightOf(read);
     if (this.#waitingBytes > HOCUSPOCUS_WAITING_BYTES_MAX)
       this.#close(CLOSE_OVERLOADED, "too much came before it was known who sent it");
   }
@@ -211,10 +232,9 @@ export class HocuspocusSocket {
 
   /** Whoever has no document open for a while is sent away, be it that he has not signed in. */
   #restPerhaps(): void {
-    clearTimeout(this.#idle);
     if (this.#hasOpen) return;
     if (this.#isStopping) return this.#close(CLOSE_GOING_AWAY, "the peer is stopping");
-    this.#idle = setTimeout(() => this.#close(CLOSE_NORMAL, "no document is open"), HOCUSPOCUS_IDLE_MS).unref();
+    this.#idle ??= setTimeout(() => this.#close(CLOSE_NORMAL, "no document is open"), HOCUSPOCUS_IDLE_MS).unref();
   }
 
   get #hasOpen(): boolean {
@@ -234,11 +254,17 @@ export class HocuspocusSocket {
   }
 
   #close(code: number, reason: string): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
     const { webSocket } = this.#parts;
     webSocket.close(code, truncateReason(reason));
     const timer = setTimeout(() => webSocket.terminate(), CLOSE_TIMEOUT_MS);
     webSocket.once("close", () => clearTimeout(timer));
   }
+}
+
+function weightOf({ message }: HocuspocusFrame): number {
+  return message.length + KEPT_FRAME_BYTES;
 }
 
 /** Whether a document is asked for anew by this. */
@@ -250,9 +276,12 @@ function begins({ type, message }: HocuspocusFrame): boolean {
 function showing(request: IncomingMessage, token: string | undefined): IncomingMessage {
   if (token === undefined || token === "") return request;
   const { "sec-websocket-protocol": _protocol, ...headers } = request.headers;
-  const [path] = (request.url ?? "").split("?");
+  const { url = "" } = request;
+  const [path = ""] = url.split("?", 1);
+  const query = new URLSearchParams(url.slice(path.length));
+  query.delete("token");
   return Object.create(request, {
     headers: { value: { ...headers, authorization: `Bearer ${token}` } },
-    url: { value: path },
+    url: { value: query.size === 0 ? path : `${path}?${query.toString()}` },
   }) as IncomingMessage;
 }

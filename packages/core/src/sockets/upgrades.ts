@@ -11,7 +11,13 @@ import { LINK_SUBPROTOCOL } from "@yarrow/protocol";
 import { WebSocketServer } from "ws";
 import type { WebSocket } from "ws";
 import { answerJson, answerPlainly, targetOf } from "../http/http.ts";
-import { FIRST_FRAME_MS, LINK_SOCKETS_MAX, LINK_SOCKET_FRAME_BYTES_MAX, SESSION_FRAME_BYTES_MAX } from "../limits.ts";
+import {
+  FIRST_FRAME_MS,
+  FIRST_FRAME_NAMELESS_MS,
+  LINK_SOCKETS_MAX,
+  LINK_SOCKET_FRAME_BYTES_MAX,
+  SESSION_FRAME_BYTES_MAX,
+} from "../limits.ts";
 import { readToken, SESSION_SUBPROTOCOL } from "./authorize.ts";
 import type { Grant, Refused } from "./authorize.ts";
 import { CLOSE_DENIED, CLOSE_EXPIRED, CLOSE_NAME_INVALID, Denials } from "./denials.ts";
@@ -60,6 +66,8 @@ interface Visit {
   readonly socket: Socket;
   readonly head: Buffer;
   readonly name: string;
+  /** The program has chosen the name: the connection is for no other. */
+  readonly onlyName: string | undefined;
   readonly address: string;
 }
 
@@ -128,7 +136,10 @@ export class Upgrades {
     if (!this.#limit.admits(targets.sessionSockets.size + this.#asking.size))
       return refuseForNow(request, socket, "too many sessions");
     const name = entrance.name ?? nameFromPath(targetOf(request).path);
-    this.#receive({ request, socket, head, name, address: targets.clientOf(request) ?? "" }, targets);
+    this.#receive(
+      { request, socket, head, name, onlyName: entrance.name, address: targets.clientOf(request) ?? "" },
+      targets,
+    );
   }
 
   #openLink(request: IncomingMessage, socket: Socket, head: Buffer, targets: UpgradeTargets): void {
@@ -184,7 +195,7 @@ export class Upgrades {
   }
 
   /** A connection that carries many documents, each with a token of its own. */
-  #carryMany({ request, socket, address }: Visit, webSocket: WebSocket, first: Buffer): void {
+  #carryMany({ request, socket, address, onlyName }: Visit, webSocket: WebSocket, first: Buffer): void {
     const targets = this.#targets;
     if (targets === undefined) return webSocket.close(CLOSE_GOING_AWAY);
     const { sessionSockets: sessions, signIn } = targets;
@@ -194,6 +205,7 @@ export class Upgrades {
       socket,
       request,
       address,
+      onlyName,
       signIn,
       sessions,
       hasRoom,
@@ -203,14 +215,14 @@ export class Upgrades {
     shared.receive(first);
   }
 
-  /** Who has shown nothing may be about to: a provider that carries many documents shows a token for each of them. */
+  /** Who has shown nothing, or named nothing, may be about to: a provider that carries many documents shows a token for each of them. */
   #deny(visit: Visit, denial: Denial, told: (isNews: boolean) => unknown = () => undefined): void {
-    const { request, socket, head } = visit;
+    const { request, socket, head, name } = visit;
     const deny = (webSocket: WebSocket): void => void told(this.#denials.deny(webSocket, denial));
     this.#sessions.handleUpgrade(request, socket, head, (webSocket) => {
       socket.off("error", ignoreSocketError);
-      if (readToken(request) !== undefined) return deny(webSocket);
-      const timer = setTimeout(() => settle(undefined), FIRST_FRAME_MS);
+      if (name !== "" && readToken(request) !== undefined) return deny(webSocket);
+      const timer = setTimeout(() => settle(undefined), name === "" ? FIRST_FRAME_NAMELESS_MS : FIRST_FRAME_MS);
       const hear = (first: Buffer): void => settle(first);
       const settle = (first: Buffer | undefined): void => {
         clearTimeout(timer);
