@@ -84,7 +84,8 @@ function isUnderstood(yjs: YjsModule): boolean {
 function requiredByProgram(): YjsModule | undefined {
   // Not imported: some bundlers put nothing in the place of `createRequire`.
   const { cache } = process.getBuiltinModule("node:module").createRequire(process.execPath);
-  const loaded = Object.values(cache).filter((module) => module !== undefined);
+  // Programs put stand-ins of their own there, which have nothing but exports.
+  const loaded = Object.values(cache).filter((module): module is NodeJS.Module => Array.isArray(module?.children));
   const copies = loaded.filter(({ filename }) => /[\\/]yjs[\\/]dist[\\/]yjs\.cjs$/.test(filename));
   const own = copies.filter((copy) => {
     const users = loaded.filter(({ children }) => children.includes(copy));

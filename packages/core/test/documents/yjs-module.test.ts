@@ -205,3 +205,10 @@ it("[API39] Yarrow itself works with the oldest Yjs that a package manager may g
   const { stdout } = await runProgram("service.mjs", program, { NODE_OPTIONS: `--import=${pathToFileURL(hook).href}` });
   expect(JSON.parse(stdout)).toEqual(["buy milk and bread", [{ done: false }], 64, false]);
 });
+
+it("[API35] a stand-in that a program has put into the cache of `require` keeps no document from opening", async () => {
+  require.cache["stand-in"] = { exports: {} };
+  onTestFinished(() => void delete require.cache["stand-in"]);
+  await using peer = await createPeer({ data: temporaryFolder() });
+  expect((await peer.open("n")).doc.getText("body").length).toBe(0);
+});
