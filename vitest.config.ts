@@ -20,9 +20,6 @@ class WaitingFirst extends BaseSequencer {
 }
 
 export default defineConfig({
-  // Tests run on the sources; only tests that start processes need a build.
-  resolve: { conditions: ["yarrow-src"] },
-  ssr: { resolve: { conditions: ["yarrow-src"] } },
   test: {
     // Bounds for what hangs, not for what takes long: the machine may have other work. No test has a bound of its own.
     testTimeout: 300_000,
@@ -30,8 +27,15 @@ export default defineConfig({
     expect: { poll: { timeout: 120_000, interval: 10 } },
     // Many tests wait for timers and other processes: with one for each processor, these would idle a third of the time.
     maxWorkers: 2 * availableParallelism(),
-    // Nearly all that a test makes is short-lived: with this room for it, collecting takes a tenth less of all processor time.
-    execArgv: ["--min-semi-space-size=16", "--max-semi-space-size=32"],
+    // Node runs the sources as they are: through Vite, each use of what another module exports is the call of a getter.
+    experimental: { viteModuleRunner: false, nodeLoader: false },
+    execArgv: [
+      // Tests run on the sources; only tests that start processes need a build.
+      "--conditions=yarrow-src",
+      // Nearly all that a test makes is short-lived: with this room for it, collecting takes a tenth less of all processor time.
+      "--min-semi-space-size=16",
+      "--max-semi-space-size=32",
+    ],
     // No test asks a machine for its role: elsewhere that address belongs to somebody else.
     env: { AWS_EC2_METADATA_DISABLED: "true" },
     // A lone or retried test is a check that is silently absent.
@@ -44,19 +48,10 @@ export default defineConfig({
       {
         extends: true,
         test: {
-          name: "packages",
-          include: ["packages/*/test/**/*.test.ts"],
+          name: "tests",
+          include: ["{packages,apps}/*/test/**/*.test.ts", "scripts/test/**/*.test.ts"],
           exclude: [HOURS, ...S3_SERVER],
           // They share their modules: loading the engine anew for each file took a third of all their processor time.
-          isolate: false,
-          sequence: { groupOrder: 1 },
-        },
-      },
-      {
-        extends: true,
-        test: {
-          name: "apps",
-          include: ["apps/*/test/**/*.test.ts", "scripts/test/**/*.test.ts"],
           isolate: false,
           sequence: { groupOrder: 1 },
         },
