@@ -37,6 +37,10 @@ class Relay {
   constructor(path: string, firstNode: string | undefined) {
     this.firstNode = firstNode;
     const database = new Database(path);
+    process.once("SIGTERM", () => {
+      database.close();
+      process.exit();
+    });
     database.pragma("journal_mode = WAL");
     database.pragma("synchronous = FULL");
     database.exec("CREATE TABLE IF NOT EXISTS log (id INTEGER PRIMARY KEY, document TEXT, frames BLOB)");
@@ -62,7 +66,10 @@ class Relay {
   private enter(socket: WebSocket, name: string): void {
     const room = this.rooms.get(name) ?? this.openRoom(name);
     room.sockets.add(socket);
-    socket.on("close", () => room.sockets.delete(socket));
+    socket.on("close", () => {
+      room.sockets.delete(socket);
+      if (room.sockets.size === 0 && room.arrived.length === 0 && this.firstNode === undefined) this.rooms.delete(name);
+    });
     socket.on("message", (frame: Buffer) => {
       const isQuestion = frame[0] === 0 && frame[1] === SYNC_STEP_1;
       if (isQuestion) void room.ready.then(() => socket.send(encodeStep2(EMPTY_UPDATE)));

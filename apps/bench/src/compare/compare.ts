@@ -43,6 +43,7 @@ export async function runCompare(options: CompareOptions = {}): Promise<Result> 
     method: [
       "The ceiling is a relay that commits everything of one turn of the event loop to SQLite, synced, before it passes it on, and never looks into an update.",
       "Processor time is the servers' own, with that of Redis for two nodes of Hocuspocus. What counts is the ratio within a line: the figures are of one machine at one hour.",
+      "An update is a message with an insert of 19 characters. At 200 a second each is committed and sent alone. A saturated writer keeps 64 unanswered and sends them in one write, so that up to 64 share a commit and a frame: the fewer do, the nearer its cost is to that of the first line.",
       ...otherWork,
     ],
     options: { only, small },

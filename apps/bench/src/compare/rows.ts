@@ -33,7 +33,7 @@ const READERS = 100;
 const RATE = 200;
 const WRITERS = { documents: 100, windowUpdates: 64, untilRest: false };
 const PAIR = { readers: 1, rate: 100, saturated: false, processors: undefined };
-/** A relay has no document to open, and none to keep. */
+/** A relay has no document to open. */
 const KEEPERS = CONTENDERS.filter((contender) => contender !== ceiling);
 
 export const ROWS: readonly Row[] = [
@@ -76,7 +76,7 @@ async function measureLongText(sizes: Sizes): Promise<Line[]> {
 }
 
 async function measureDocuments({ documents }: Sizes): Promise<Line[]> {
-  const visits = await measureVisits(KEEPERS, documents);
+  const visits = await measureVisits(CONTENDERS, documents);
   const what = `${documents.toLocaleString("en")} documents by tabs that come and go`;
   return [
     {

@@ -33,8 +33,11 @@ export async function measureVisits(contenders: readonly Contender[], documents:
   try {
     for (const [at, contender] of contenders.entries()) {
       const folder = scratch.inside(String(at));
+      // Stopped, as it is in the end: a running one has a log beside its database.
+      await (await contender.start(folder)).stop();
+      const emptyBytes = await bytesIn(folder);
       const server = await contender.start(folder);
-      lanes.push({ name: contender.name, folder, server, emptyBytes: await bytesIn(folder), cpuSeconds: 0 });
+      lanes.push({ name: contender.name, folder, server, emptyBytes, cpuSeconds: 0 });
     }
     for (let from = 0; from < documents; from += TURN_DOCUMENTS) {
       for (const lane of lanes) await takeTurn(lane, crowd, from, Math.min(documents, from + TURN_DOCUMENTS));
