@@ -116,6 +116,7 @@ export class Bridge {
     const spelt = path !== undefined && leadsTo(path, name) ? path : undefined;
     const entry = this.#add(name, isNamed ? name : (spelt ?? this.#entries.get(name)?.path ?? pathOfName(name)));
     entry.browsers += type === "opened" ? 1 : -1;
+    if (entry.state.kind === "failed") this.#options.changed();
     this.#connect();
   }
 

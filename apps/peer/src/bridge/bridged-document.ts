@@ -109,7 +109,8 @@ export class BridgedDocument {
 
   async #openHere(there: Line): Promise<void> {
     const hear = (here: WebSocket): void => {
-      this.#here = here;
+      // The other server may have been lost while this waited for its turn.
+      if (this.#there === there) this.#here = here;
       here.on("message", (frame: Buffer) => {
         if (this.#here === here) this.#hear("here", frame);
       });
