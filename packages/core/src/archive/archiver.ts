@@ -234,6 +234,8 @@ export class Archiver {
     const { clusterId } = this.#identity;
     const about = await listAbout(this.#parts.place, signal);
     if (about.clusterId !== undefined && about.clusterId !== clusterId) {
+      // Also where it was ours before: no lane goes on.
+      this.#introduction = undefined;
       throw new YarrowError(
         "YARROW_CLUSTER_MISMATCH",
         `${this.#parts.place.url} holds the archive of cluster ${about.clusterId}, and this peer is of ${clusterId}`,
