@@ -22,7 +22,7 @@ export interface RawClient {
   /** What the server answered to the state vector, as a frame of y-websocket. Content that came before it went to `received`. */
   readonly answer: Buffer;
   readonly socket: WebSocket;
-  /** Sends updates; many in one go share a system call. */
+  /** Sends updates. All of one tick share a system call, so that a server gets the same batches whether it echoes in one frame or in many. */
   send(updates: readonly Uint8Array[]): void;
   /** Says goodbye and resolves when the socket is closed. */
   close(): Promise<void>;
@@ -59,7 +59,7 @@ export async function openRawClient(url: string, name: string, received: (frame:
       const carrier = (socket as unknown as { _socket: Socket })._socket;
       carrier.cork();
       for (const update of updates) say(encodeUpdate(update));
-      carrier.uncork();
+      process.nextTick(() => carrier.uncork());
     },
     close: async () => {
       if (socket.readyState === WebSocket.CLOSED) return;
