@@ -103,7 +103,7 @@ program
 program
   .command("compare")
   .description(
-    "Yarrow beside @y/websocket-server, Hocuspocus and the least that a server can do; one table, ten minutes",
+    "Yarrow beside @y/websocket-server, Hocuspocus and the least that a server can do; one table, 15 minutes",
   )
   .option("--only <list>", `some of ${ROWS.map(({ name }) => name).join(", ")}`, words)
   .option("--redis <host:port>", "a Redis for two nodes of Hocuspocus, in place of the redis-server on the PATH")

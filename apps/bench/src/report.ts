@@ -31,7 +31,7 @@ const HEAD = [
 const COMPARING = `## Beside other servers
 
 \`npm run bench -- compare\` runs Yarrow, \`@y/websocket-server\` with LevelDB, Hocuspocus with SQLite, and a *ceiling* in turns, and writes one
-table and one picture into this page. It installs the others where they are missing, and takes ten minutes on a machine that does nothing else.
+table and one picture into this page. It installs the others where they are missing, and takes up to 15 minutes on a machine that does nothing else.
 
 - \`--only fanout,opening\` runs some of its rows: ${ROWS.map(({ name }) => name).join(", ")}.
 - \`pair\` is left out where Hocuspocus has no Redis: put \`redis-server\` on the PATH, or name one with \`--redis HOST:PORT\`.
@@ -39,7 +39,11 @@ table and one picture into this page. It installs the others where they are miss
 
 The ceiling is a relay that commits whatever arrived in one turn of the event loop to SQLite, synced, and passes it on without looking at it: what
 Node can do at all. Read the last column, which is Yarrow's cost in times of what is wanted of it; up to 1 is good. The figures themselves change
-with the machine and the hour, the ratios within a line hardly do. On a machine with other work they are rough, and the page says so.
+with the machine and the hour, the ratios within a line less so. On a machine with other work they are rough, and the page says so.
+
+The two saturated lines are the least sure. There the ceiling can be faster than its clients, and costs the less the more they send at once: with
+clients that took less processor time, it cost a third for 100 writers and two thirds for 100 readers, and Yarrow no less. A p99 rests on a dozen
+updates, and may differ twofold between runs.
 
 ${COSTS}`;
 

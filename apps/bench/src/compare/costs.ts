@@ -30,10 +30,14 @@ the same again, and syncs its own disk before it shows anything. A reader there 
 none.
 
 Sampled by \`perf record -e cpu-clock -F 1999 -g\` while both servers took turns of half a second, after 8,000 updates at least, on the two cores
-of an AMD EPYC that had other work. Node ran with \`--perf-basic-prof\`. A sample counts for the code that was running; built-in functions of V8
+of an AMD EPYC that had other work, with frames written through Node's streams (\`write-at-once.ts\` takes 5 % off fan-out). Node ran with \`--perf-basic-prof\`. A sample counts for the code that was running; built-in functions of V8
 count for whoever called them.
 
-A document that a tab opens, writes a line into and leaves costs 1.3 ms. Of that V8 takes 22 % for compiling and collecting in threads of its
+With saturated writers a commit is shared by so many updates that the work on each decides, of which the ceiling has none. Of 100 writers, 22 %
+go to checking updates and joining them, 19 % to compacting their documents, 14 % to V8's own threads, 12 % to the commit and 8 % to reading
+frames (sampled in the same way, on an Intel Xeon).
+
+On the EPYC, a document that a tab opens, writes a line into and leaves costs 1.3 ms. Of that V8 takes 22 % for compiling and collecting in threads of its
 own, the kernel 20 %, and the code of Yarrow 10 %; the rest is Node, \`ws\` and V8's own functions, which open and close a socket and answer an
 HTTP request for each visit. The first 3,000 visits cost 2.5 ms each, later ones 0.9: V8 compiles meanwhile. On the disk such a document takes
 232 bytes: 71 for its row, 65 for its update, 35 in the set tree, and 61 for three indexes, by name, by key, and of the log (SQLite's
