@@ -87,6 +87,12 @@ class S3Place implements Place {
     });
     if (status === 404) return undefined;
     if (status === 416) return new Uint8Array();
+    if (status === 206 && from < 0) {
+      // Some stores take "the last n bytes" for the first. They say how long the object is, though.
+      const total = Number(/\/(\d+)$/.exec(headers.get("content-range") ?? "")?.[1]);
+      const start = Math.max(0, total + from);
+      if (firstOf(headers) < start) return this.get(key, { from: start, to }, signal);
+    }
     // A store that does not know ranges sends the whole.
     const first = status === 206 ? firstOf(headers) : 0;
     const start = from >= 0 ? from : status === 206 ? first : Math.max(0, bytes.length + from);

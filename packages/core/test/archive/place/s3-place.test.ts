@@ -122,6 +122,14 @@ test("a refusal by a store that has served before is believed only when it lasts
   expect(await errorOf(place.get("a"))).toMatchObject({ code: "YARROW_ARCHIVE_REFUSED" });
 });
 
+test("the end of an object is read also from a store that sends its beginning for it", async () => {
+  const double = await startS3Double();
+  const place = await openAt(double);
+  await place.put("a", Buffer.from("0123456789"));
+  double.failures = [(response) => response.writeHead(206, { "content-range": "bytes 0-3/10" }).end("0123")];
+  expect(Buffer.from(await place.get("a", { from: -3 })).toString()).toBe("789");
+});
+
 test("who waits for a store may stop waiting", async () => {
   const double = await startS3Double();
   const place = await openAt(double, { patience: { ...HURRY, pauseMs: 3_600_000 } });
