@@ -62,7 +62,7 @@ export const BACKLOG_BYTES_MAX = 64 * MIB;
 export const SESSION_CONGESTED_BYTES = 1 * MIB;
 /** … and beyond which it is cut off without waiting: one document, and what may have come on top. */
 export const SESSION_BUFFER_BYTES_MAX = DOCUMENT_BYTES_MAX + 8 * MIB;
-/** Answers in a row that wait for a Hocuspocus provider to read; beyond them it is cut off. Higher: some 400 bytes each. */
+/** Answers in a row that wait for a Hocuspocus provider to read; beyond them it is cut off. Higher: more memory for who never reads. */
 export const SESSION_ANSWERS_UNREAD_MAX = 50_000;
 /**
  * A congested session has this long to drain, and one second more for each of these bytes that wait. Twice what the relay
