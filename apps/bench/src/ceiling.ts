@@ -9,10 +9,8 @@ import type { Socket } from "node:net";
 import { fileURLToPath } from "node:url";
 import Database from "better-sqlite3";
 import { WebSocket, WebSocketServer } from "ws";
-import { EMPTY_UPDATE, encodeStep2 } from "./wire.ts";
+import { EMPTY_UPDATE, SYNC_STEP_1, SYNC_UPDATE, encodeStep2 } from "./wire.ts";
 
-const SYNC_STEP_1 = 0;
-const SYNC_UPDATE = 2;
 /** Lengths up to this stand in the second byte of a WebSocket frame; then two or eight bytes follow. */
 const SHORT_BYTES_MAX = 125;
 const MEDIUM_BYTES_MAX = 0xffff;

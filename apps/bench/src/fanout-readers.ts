@@ -1,7 +1,7 @@
 /** The readers of a fan-out: a process of raw clients of one document that notes when each stamp arrived. */
 import { answerQuestions } from "./crowd.ts";
-import { clockMs, readStamps } from "./keystrokes.ts";
-import { type RawClient, openRawClient } from "./raw-client.ts";
+import { clockMs } from "./keystrokes.ts";
+import { type LoadClient, openLoadClient } from "./load-client.ts";
 import { quantile } from "./statistics.ts";
 
 /** Latencies kept for the quantiles; what comes after only counts as delivered. */
@@ -19,7 +19,7 @@ export interface ReadersAnswer {
   readonly p99Ms: number;
 }
 
-const clients: RawClient[] = [];
+const clients: LoadClient[] = [];
 const latencies = new Float32Array(LATENCIES_MAX);
 let kept = 0;
 let deliveries = 0;
@@ -33,12 +33,12 @@ answerQuestions(async (question: ReadersQuestion): Promise<ReadersAnswer> => {
 });
 
 async function open(url: string, name: string, readers: number): Promise<void> {
-  while (clients.length < readers) clients.push(await openRawClient(url, name, received));
+  while (clients.length < readers) clients.push(await openLoadClient(url, name, received));
 }
 
-function received(frame: Buffer): void {
+function received(stampsMs: readonly number[]): void {
   const nowMs = clockMs();
-  deliveries += readStamps(frame, (stampMs) => {
-    if (kept < LATENCIES_MAX) latencies[kept++] = nowMs - stampMs;
-  });
+  deliveries += stampsMs.length;
+  if (kept + stampsMs.length > LATENCIES_MAX) return;
+  for (const stampMs of stampsMs) latencies[kept++] = nowMs - stampMs;
 }

@@ -1,6 +1,5 @@
 /** The writer of a fan-out: strikes keys at a pace, or as fast as they are echoed. */
-import { KeystrokeWriter, clockMs, readStamps } from "./keystrokes.ts";
-import { type RawClient, openRawClient } from "./raw-client.ts";
+import { type LoadClient, openLoadClient } from "./load-client.ts";
 import { pause } from "./waiting.ts";
 
 /** Updates that a saturated writer keeps unanswered. */
@@ -16,17 +15,15 @@ export class FanoutWriter {
   sent = 0;
   private echoed = 0;
   private refill: (() => void) | undefined;
-  private readonly client: RawClient;
-  private readonly keystrokes: KeystrokeWriter;
+  private readonly client: LoadClient;
 
-  private constructor(client: RawClient) {
+  private constructor(client: LoadClient) {
     this.client = client;
-    this.keystrokes = new KeystrokeWriter(client.clientId);
   }
 
   static async open(url: string, name: string): Promise<FanoutWriter> {
     const later: { writer?: FanoutWriter } = {};
-    const client = await openRawClient(url, name, (frame) => later.writer?.received(frame));
+    const client = await openLoadClient(url, name, ({ length }) => later.writer?.received(length));
     return (later.writer = new FanoutWriter(client));
   }
 
@@ -34,8 +31,8 @@ export class FanoutWriter {
     await (pace.saturated ? this.writeSaturated(seconds) : this.writePaced(pace.rate, seconds));
   }
 
-  close(): Promise<void> {
-    return this.client.close();
+  close(): void {
+    this.client.close();
   }
 
   /** By the clock: an interval that comes late is made up for, so that the rate holds. */
@@ -58,12 +55,12 @@ export class FanoutWriter {
 
   private strike(count: number): void {
     if (count <= 0) return;
-    this.client.send(Array.from({ length: count }, () => this.keystrokes.next(clockMs())));
+    this.client.strike(count);
     this.sent += count;
   }
 
-  private received(frame: Buffer): void {
-    this.echoed += readStamps(frame);
+  private received(count: number): void {
+    this.echoed += count;
     this.refill?.();
   }
 }

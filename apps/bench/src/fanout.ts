@@ -21,6 +21,8 @@ import { waitUntil } from "./waiting.ts";
 const DOCUMENT = "fanout";
 /** The compilers of all servers are at rest then, after some 12,000 updates: they are paid for once, and users pay for days. */
 const WARM_UP_SECONDS = 24;
+/** As many updates take a saturated writer this long. More would only give the fastest server the largest document to go on with. */
+const WARM_UP_SATURATED_SECONDS = 2;
 /** Updates per second. What is compiled is what runs often, so haste saves time. */
 const WARM_UP_RATE = 500;
 /** Short, so that a machine that changes its pace within seconds changes it for all servers. */
@@ -122,7 +124,8 @@ export async function measureFanout(contenders: readonly Contender[], contest: F
 
 async function measure(lanes: readonly Lane[], contest: FanoutContest): Promise<FanoutRun[]> {
   const haste = { ...contest, rate: Math.max(contest.rate, WARM_UP_RATE) };
-  await takeTurns(lanes, haste, Math.min(WARM_UP_SECONDS, 4 * contest.seconds));
+  const warmUpSeconds = contest.saturated ? WARM_UP_SATURATED_SECONDS : WARM_UP_SECONDS;
+  await takeTurns(lanes, haste, Math.min(warmUpSeconds, 4 * contest.seconds));
   for (const lane of lanes) {
     await lane.crowd.ask({ kind: "reset" });
     lane.seconds = 0;

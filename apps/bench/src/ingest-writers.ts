@@ -1,7 +1,6 @@
 /** The writers of an ingest run: one raw client for each document, each with a window of updates that were not yet echoed. */
 import { answerQuestions } from "./crowd.ts";
-import { KeystrokeWriter, clockMs, readStamps } from "./keystrokes.ts";
-import { openRawClient } from "./raw-client.ts";
+import { openLoadClient } from "./load-client.ts";
 
 export type WritersQuestion =
   | { readonly kind: "open"; readonly url: string; readonly documents: number; readonly windowUpdates: number }
@@ -34,19 +33,14 @@ answerQuestions(async (question: WritersQuestion): Promise<WritersAnswer> => {
 });
 
 async function openWriter(url: string, name: string, windowUpdates: number): Promise<void> {
-  const client = await openRawClient(url, name, (frame) => {
-    const count = readStamps(frame);
-    echoed += count;
-    send(count);
+  const client = await openLoadClient(url, name, ({ length }) => {
+    echoed += length;
+    send(length);
   });
-  const keystrokes = new KeystrokeWriter(client.clientId);
   const send = (count: number) => {
     if (!writing) return;
     sent += count;
-    client.send(Array.from({ length: count }, () => keystrokes.next(clockMs())));
+    client.strike(count);
   };
-  client.socket.on("close", (code) => {
-    throw new Error(`The server closed ${name} with ${code}.`);
-  });
   starts.push(() => send(windowUpdates));
 }

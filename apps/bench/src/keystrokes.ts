@@ -5,14 +5,17 @@
  * endless run would make every update dearer for a server that encodes updates anew from its own document, and none would
  * spare it what real typing costs.
  */
-import * as encoding from "lib0/encoding";
 
 export const KEYSTROKE_ROOT = "text";
 const STAMP_MARK = "t=";
 /** Milliseconds since 1970 with three decimals: `1764000000000.123`. */
 const STAMP_DIGITS = 17;
 const STAMP_CHARS = STAMP_MARK.length + STAMP_DIGITS;
-const MARK_BYTES = Buffer.from(STAMP_MARK, "latin1");
+const [MARK_FIRST, MARK_SECOND] = Buffer.from(STAMP_MARK, "latin1");
+const ZERO = 0x30;
+const POINT = 0x2e;
+/** Three ids of 13 bytes at most, the stamp, and a few counts. */
+const UPDATE_BYTES_MAX = 64;
 
 /** Keystrokes in a run; the next run begins before the whole text. */
 const RUN_KEYSTROKES = 32;
@@ -36,45 +39,75 @@ export class KeystrokeWriter {
 
   /** The next keystroke as a Yjs update, encoding V1, stamped with `atMs`. */
   next(atMs: number): Uint8Array {
-    const encoder = encoding.createEncoder();
-    encoding.writeVarUint(encoder, 1);
-    encoding.writeVarUint(encoder, 1);
-    encoding.writeVarUint(encoder, this.clientId);
-    encoding.writeVarUint(encoder, this.count * STAMP_CHARS);
-    this.writeOrigins(encoder);
-    encoding.writeVarString(encoder, STAMP_MARK + atMs.toFixed(3));
-    encoding.writeVarUint(encoder, 0);
+    const bytes = Buffer.allocUnsafe(UPDATE_BYTES_MAX);
+    return Uint8Array.from(bytes.subarray(0, this.write(bytes, 0, stampOf(atMs))));
+  }
+
+  /** The same into `bytes` at `start`; returns its end. */
+  write(bytes: Buffer, start: number, stamp: Uint8Array): number {
+    // One client, with one struct.
+    bytes[start] = bytes[start + 1] = 1;
+    let at = this.writeOrigins(bytes, this.writeId(bytes, start + 2, this.count * STAMP_CHARS));
+    bytes[at++] = stamp.length;
+    bytes.set(stamp, at);
     this.count++;
-    return encoding.toUint8Array(encoder);
+    return writeNumber(bytes, at + stamp.length, 0);
   }
 
   /** After the keystroke before, save at the start of a run; and before the first character of the run before. */
-  private writeOrigins(encoder: encoding.Encoder): void {
+  private writeOrigins(bytes: Buffer, start: number): number {
     const run = Math.floor(this.count / RUN_KEYSTROKES);
-    const origin = this.count % RUN_KEYSTROKES === 0 ? undefined : this.count * STAMP_CHARS - 1;
-    const rightOrigin = run === 0 ? undefined : (run - 1) * RUN_KEYSTROKES * STAMP_CHARS;
-    const bits = (origin === undefined ? 0 : HAS_ORIGIN) | (rightOrigin === undefined ? 0 : HAS_RIGHT_ORIGIN);
-    encoding.writeUint8(encoder, CONTENT_STRING | bits);
-    for (const clock of [origin, rightOrigin]) {
-      if (clock === undefined) continue;
-      encoding.writeVarUint(encoder, this.clientId);
-      encoding.writeVarUint(encoder, clock);
-    }
-    if (bits !== 0) return;
-    encoding.writeVarUint(encoder, 1);
-    encoding.writeVarString(encoder, KEYSTROKE_ROOT);
+    const follows = this.count % RUN_KEYSTROKES > 0;
+    let at = start;
+    bytes[at++] = CONTENT_STRING | (follows ? HAS_ORIGIN : 0) | (run > 0 ? HAS_RIGHT_ORIGIN : 0);
+    if (follows) at = this.writeId(bytes, at, this.count * STAMP_CHARS - 1);
+    if (run > 0) at = this.writeId(bytes, at, (run - 1) * RUN_KEYSTROKES * STAMP_CHARS);
+    if (this.count > 0) return at;
+    bytes[at++] = 1;
+    bytes[at++] = KEYSTROKE_ROOT.length;
+    return at + bytes.write(KEYSTROKE_ROOT, at);
+  }
+
+  private writeId(bytes: Buffer, at: number, clock: number): number {
+    return writeNumber(bytes, writeNumber(bytes, at, this.clientId), clock);
   }
 }
 
+export function stampOf(atMs: number): Uint8Array {
+  return Buffer.from(STAMP_MARK + atMs.toFixed(3), "latin1");
+}
+
 /** Calls `found` with each stamp in a frame, in order; a server may have merged several updates into one. Returns their number. */
-export function readStamps(frame: Buffer, found?: (stampMs: number) => void): number {
+export function readStamps(bytes: Buffer, found?: (stampMs: number) => void, start = 0, end = bytes.length): number {
   let count = 0;
-  for (let at = frame.indexOf(MARK_BYTES); at >= 0; at = frame.indexOf(MARK_BYTES, at + 1)) {
-    const stamp = Number(frame.toString("latin1", at + STAMP_MARK.length, at + STAMP_CHARS));
+  for (let at = start; at + STAMP_CHARS <= end; at++) {
+    if (bytes[at] !== MARK_FIRST || bytes[at + 1] !== MARK_SECOND) continue;
+    const stampMs = readTime(bytes, at + STAMP_MARK.length);
     // Two bytes of a number can look like the mark; what follows then is no time.
-    if (!(stamp > 1e12)) continue;
+    if (stampMs === 0) continue;
     count++;
-    found?.(stamp);
+    found?.(stampMs);
+    at += STAMP_CHARS - 1;
   }
   return count;
+}
+
+/** 0 for what is none. */
+function readTime(bytes: Buffer, start: number): number {
+  let microseconds = 0;
+  for (let at = start; at < start + STAMP_DIGITS; at++) {
+    const digit = bytes[at]! - ZERO;
+    if (digit >= 0 && digit <= 9) microseconds = 10 * microseconds + digit;
+    else if (bytes[at] !== POINT) return 0;
+  }
+  return microseconds / 1_000;
+}
+
+/** Seven bits to the byte; returns its end. */
+function writeNumber(bytes: Buffer, start: number, value: number): number {
+  let at = start;
+  let rest = value;
+  for (; rest > 0x7f; rest = Math.floor(rest / 0x80)) bytes[at++] = 0x80 | (rest & 0x7f);
+  bytes[at] = rest;
+  return at + 1;
 }

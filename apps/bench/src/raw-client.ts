@@ -5,16 +5,10 @@
 import { randomInt } from "node:crypto";
 import { once } from "node:events";
 import type { Socket } from "node:net";
-import * as encoding from "lib0/encoding";
 import { WebSocket } from "ws";
-import { EMPTY_STATE_VECTOR, EMPTY_UPDATE, encodeEmptyToken, encodeStep1, encodeStep2, encodeUpdate } from "./wire.ts";
+import { EMPTY_UPDATE, SYNC_STEP_1, SYNC_STEP_2, dialectOf, encodeStep2, encodeUpdate } from "./wire.ts";
 import { within } from "./waiting.ts";
 
-const SYNC_STEP_1 = 0;
-const SYNC_STEP_2 = 1;
-/** A step that wants no question back, as Hocuspocus says it. */
-const SYNC_REPLY = 4;
-const HOCUSPOCUS = "hocuspocus+";
 const OPEN_TIMEOUT_MS = 30_000;
 
 export interface RawClient {
@@ -30,26 +24,22 @@ export interface RawClient {
 
 /** Opens a document and resolves when the server has answered the state vector. Every other content frame goes to `received`. */
 export async function openRawClient(url: string, name: string, received: (frame: Buffer) => void): Promise<RawClient> {
-  const isNamed = url.startsWith(HOCUSPOCUS);
-  const prefix = isNamed ? nameBytes(name) : Buffer.alloc(0);
-  const socket = new WebSocket(`${isNamed ? url.slice(HOCUSPOCUS.length) : url}/${name}`, { perMessageDeflate: false });
+  const { address, prefix, greeting, isSync } = dialectOf(url, name);
+  const socket = new WebSocket(address, { perMessageDeflate: false });
   const clientId = randomInt(2 ** 20, 2 ** 31);
-  const say = (frame: Uint8Array) => socket.send(isNamed ? Buffer.concat([prefix, frame]) : frame);
+  const say = (frame: Uint8Array) => socket.send(prefix.length > 0 ? Buffer.concat([prefix, frame]) : frame);
   const answered = new Promise<Buffer>((resolve, reject) => {
     socket.on("error", reject);
     socket.on("close", (code) => reject(new Error(`${url}/${name} was closed with ${code} before it was synced.`)));
     socket.on("message", (whole: Buffer) => {
       const frame = whole.subarray(prefix.length);
-      if (frame[0] !== 0 && !(isNamed && frame[0] === SYNC_REPLY)) return;
+      if (!isSync(frame[0])) return;
       if (frame[1] === SYNC_STEP_1) say(encodeStep2(EMPTY_UPDATE));
       else if (frame[1] === SYNC_STEP_2) resolve(frame);
       else received(frame);
     });
   });
-  socket.on("open", () => {
-    if (isNamed) say(encodeEmptyToken());
-    say(encodeStep1(EMPTY_STATE_VECTOR));
-  });
+  socket.on("open", () => greeting.forEach(say));
   const answer = await within(answered, OPEN_TIMEOUT_MS, `the answer of ${url}/${name}`);
   return {
     clientId,
@@ -68,10 +58,4 @@ export async function openRawClient(url: string, name: string, received: (frame:
       await closed;
     },
   };
-}
-
-function nameBytes(name: string): Buffer {
-  const encoder = encoding.createEncoder();
-  encoding.writeVarString(encoder, name);
-  return Buffer.from(encoding.toUint8Array(encoder));
 }

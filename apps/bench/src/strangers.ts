@@ -62,7 +62,7 @@ export async function runStrangers(options: StrangersOptions): Promise<Result> {
     found[who].push((await crowd.ask({ kind: "report" })).p50Ms);
     if (at % Object.keys(KNOCKS).length === 2) memory.push((await collectedBytes(peer)) / 1e6);
   }
-  await writer.close();
+  writer.close();
   progress.end();
   return judge({ perSecond, readers, seconds, runs }, found, { memory, unanswered });
 }

@@ -2,10 +2,25 @@
 import * as decoding from "lib0/decoding";
 import * as encoding from "lib0/encoding";
 
-const MESSAGE_SYNC = 0;
-const SYNC_STEP_1 = 0;
-const SYNC_STEP_2 = 1;
-const SYNC_UPDATE = 2;
+export const MESSAGE_SYNC = 0;
+export const SYNC_STEP_1 = 0;
+export const SYNC_STEP_2 = 1;
+export const SYNC_UPDATE = 2;
+
+const HOCUSPOCUS = "hocuspocus+";
+/** A step that wants no question back, as Hocuspocus says it. */
+const MESSAGE_SYNC_REPLY = 4;
+/** With this a client of Hocuspocus begins where nobody asks who it is. */
+const EMPTY_TOKEN = Uint8Array.of(2, 0, 0);
+
+/** How a client that has nothing speaks of one document. */
+export interface Dialect {
+  readonly address: string;
+  /** Stands before every message, both ways. */
+  readonly prefix: Uint8Array;
+  readonly greeting: readonly Uint8Array[];
+  readonly isSync: (type: number | undefined) => boolean;
+}
 
 export type SyncFrame =
   | { readonly kind: "step1"; readonly stateVector: Uint8Array }
@@ -34,13 +49,22 @@ export function encodeUpdate(update: Uint8Array): Uint8Array {
   return encodeFrame(SYNC_UPDATE, update);
 }
 
-/** With this a client of Hocuspocus begins where nobody asks who it is. */
-export function encodeEmptyToken(): Uint8Array {
-  return Uint8Array.of(2, 0, 0);
+/** That of Hocuspocus where the address begins with `hocuspocus+ws:`. */
+export function dialectOf(url: string, name: string): Dialect {
+  const question = encodeStep1(EMPTY_STATE_VECTOR);
+  const address = `${url.replace(HOCUSPOCUS, "")}/${name}`;
+  if (!url.startsWith(HOCUSPOCUS))
+    return { address, prefix: new Uint8Array(), greeting: [question], isSync: (type) => type === MESSAGE_SYNC };
+  return {
+    address,
+    prefix: encoding.encode((encoder) => encoding.writeVarString(encoder, name)),
+    greeting: [EMPTY_TOKEN, question],
+    isSync: (type) => type === MESSAGE_SYNC || type === MESSAGE_SYNC_REPLY,
+  };
 }
 
 /** The state vector and the update of an empty document. */
-export const EMPTY_STATE_VECTOR = Uint8Array.of(0);
+const EMPTY_STATE_VECTOR = Uint8Array.of(0);
 export const EMPTY_UPDATE = Uint8Array.of(0, 0);
 
 function encodeFrame(kind: number, bytes: Uint8Array): Uint8Array {

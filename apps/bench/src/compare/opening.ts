@@ -1,4 +1,5 @@
 /** A long text that nobody has opened since the server was started: how long its first reader waits, and what that costs the server. */
+import { cp } from "node:fs/promises";
 import type { Contender, Server } from "../contenders.ts";
 import { processorSeconds } from "../processor-time.ts";
 import { openRawClient } from "../raw-client.ts";
@@ -31,7 +32,10 @@ export async function measureOpenings(
   const openings: Opening[] = [];
   for (let round = 0; round < rounds; round++) {
     for (const [contender, folder] of folders) {
-      const opening = await withServer(contender, folder, (server) => open(server, typed));
+      // A copy each time: a server may tidy up what it opens, and the next opening would not be the first.
+      const copy = `${folder}-${round}`;
+      await cp(folder, copy, { recursive: true });
+      const opening = await withServer(contender, copy, (server) => open(server, typed));
       openings.push({ contender: contender.name, ...opening });
     }
   }
