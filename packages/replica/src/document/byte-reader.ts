@@ -7,6 +7,8 @@ import { CLIENT_ID_MAX, CLOCK_MAX } from "./update-limits.ts";
 
 /** Place value of the eighth byte of a variable-length number; a ninth would exceed 53 bits. */
 const LAST_PLACE = 2 ** 49;
+/** From here on it pays to make a view that reads words. */
+const LONG_TEXT_BYTES = 128;
 
 export class ByteReader {
   readonly bytes: Uint8Array;
@@ -101,19 +103,33 @@ export class ByteReader {
     const length = this.readVarUint();
     if (length > this.remaining()) this.fail("string longer than what follows");
     if (length > bytesMax) this.fail(`string of ${length} bytes exceeds ${bytesMax}`);
-    const { bytes } = this;
+    return this.skipCharacters(length);
+  }
+
+  /** The same behind the length, of so many bytes as are known to follow. */
+  skipCharacters(length: number): number {
     const end = this.offset + length;
-    let units = 0;
+    let units = length >= LONG_TEXT_BYTES ? this.skipAsciiWords(end) : 0;
     while (this.offset < end) {
       // Letters of the ASCII range first: they are nearly all of what is written.
-      if ((bytes[this.offset] as number) < 0x80) {
-        this.offset++;
-        units++;
-      } else {
-        units += this.skipWideCharacter(end);
-      }
+      const { bytes, offset } = this;
+      let at = offset;
+      while (at < end && (bytes[at] as number) < 0x80) at++;
+      units += at - offset;
+      this.offset = at;
+      if (at < end) units += this.skipWideCharacter(end);
     }
     return units;
+  }
+
+  /** Eight letters at a time, as long as all are ASCII. Returns how many. */
+  private skipAsciiWords(end: number): number {
+    const { bytes, offset } = this;
+    const words = new DataView(bytes.buffer, bytes.byteOffset, end);
+    let at = offset;
+    while (at + 8 <= end && ((words.getInt32(at, true) | words.getInt32(at + 4, true)) & 0x80808080) === 0) at += 8;
+    this.offset = at;
+    return at - offset;
   }
 
   /**

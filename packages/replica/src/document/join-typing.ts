@@ -7,8 +7,6 @@
  * document, so the result says the same; and it is shorter than Yjs's merge of the updates, which leaves every piece a struct of
  * its own. Anything else is left to Yjs.
  */
-import * as encoding from "lib0/encoding";
-import { equalBytes } from "@yarrow/protocol";
 import { ByteReader } from "./byte-reader.ts";
 
 const STRUCT_REF = 0x1f;
@@ -18,23 +16,30 @@ const HAS_RIGHT_ORIGIN = 0x40;
 const HAS_PARENT_SUB = 0x20;
 const PARENT_BY_NAME = 1;
 
+/** Up to here a loop copies faster than a view is made. */
+const SHORT_BYTES_MAX = 64;
+/** Of a number in an update. */
+const NUMBER_BYTES_MAX = 8;
+
+/** A struct, by offsets: a view of its bytes would cost more than all else that is done with it here. */
 interface Piece {
-  readonly client: number;
-  readonly clock: number;
+  readonly bytes: Uint8Array;
+  /** From its info byte to the string's length. */
+  readonly headerStart: number;
+  readonly headerEnd: number;
+  readonly textStart: number;
+  readonly textEnd: number;
   /** Length in UTF-16 units, as clocks count. */
   readonly length: number;
-  /** The struct from its info byte to the string's length. */
-  readonly header: Uint8Array;
-  readonly rightOrigin: Uint8Array;
-  readonly text: Uint8Array;
+  /** Of its right neighbour; -1 where it has none. */
+  readonly rightClient: number;
+  readonly rightClock: number;
   /** Typed right behind the character before it. */
   readonly follows: boolean;
 }
 
-interface Run {
-  readonly first: Piece;
-  readonly texts: Uint8Array[];
-}
+/** Pieces that become one struct. */
+type Run = [first: Piece, ...rest: Piece[]];
 
 interface Section {
   readonly client: number;
@@ -42,8 +47,6 @@ interface Section {
   end: number;
   readonly runs: Run[];
 }
-
-const NOTHING = new Uint8Array(0);
 
 /** Undefined when not all of the parts, which must have been checked, are plain typing without gaps. */
 export function joinTyping(parts: readonly Uint8Array[]): Uint8Array | undefined {
@@ -62,30 +65,25 @@ function addPart(sections: Map<number, Section>, part: Uint8Array): boolean {
   for (let clients = reader.readVarUint(); clients > 0; clients--) {
     let structs = reader.readVarUint();
     const client = reader.readVarUint();
-    let clock = reader.readVarUint();
+    const clock = reader.readVarUint();
+    let section = sections.get(client);
+    if (section === undefined) sections.set(client, (section = { client, clock, end: clock, runs: [] }));
+    if (clock !== section.end) return false;
     for (; structs > 0; structs--) {
-      const piece = readPiece(reader, client, clock);
-      if (piece === undefined || !addPiece(sections, piece)) return false;
-      clock += piece.length;
+      const piece = readPiece(reader, client, section.end);
+      if (piece === undefined) return false;
+      addPiece(section, piece);
     }
   }
   // Nothing follows but an empty delete set.
   return reader.offset + 1 === part.length;
 }
 
-function addPiece(sections: Map<number, Section>, piece: Piece): boolean {
-  const { client, clock, length } = piece;
-  const section = sections.get(client);
-  if (section === undefined) {
-    sections.set(client, { client, clock, end: clock + length, runs: [{ first: piece, texts: [piece.text] }] });
-    return true;
-  }
-  if (clock !== section.end) return false;
-  section.end += length;
-  const run = section.runs[section.runs.length - 1] as Run;
-  if (piece.follows && equalBytes(piece.rightOrigin, run.first.rightOrigin)) run.texts.push(piece.text);
-  else section.runs.push({ first: piece, texts: [piece.text] });
-  return true;
+function addPiece(section: Section, piece: Piece): void {
+  section.end += piece.length;
+  const run = piece.follows ? section.runs.at(-1) : undefined;
+  if (run?.[0].rightClock === piece.rightClock && run[0].rightClient === piece.rightClient) run.push(piece);
+  else section.runs.push([piece]);
 }
 
 function readPiece(reader: ByteReader, client: number, clock: number): Piece | undefined {
@@ -97,56 +95,63 @@ function readPiece(reader: ByteReader, client: number, clock: number): Piece | u
     const originClient = reader.readVarUint();
     follows = reader.readVarUint() === clock - 1 && originClient === client;
   }
-  const rightOrigin = (info & HAS_RIGHT_ORIGIN) === 0 ? NOTHING : takeId(reader);
+  const rightClient = (info & HAS_RIGHT_ORIGIN) === 0 ? -1 : reader.readVarUint();
+  const rightClock = (info & HAS_RIGHT_ORIGIN) === 0 ? -1 : reader.readVarUint();
   if ((info & (HAS_ORIGIN | HAS_RIGHT_ORIGIN)) === 0) skipParent(reader);
-  const header = bytes.subarray(headerStart, reader.offset);
+  const headerEnd = reader.offset;
   const textBytes = reader.readVarUint();
-  const text = bytes.subarray(reader.offset, reader.offset + textBytes);
-  reader.offset += textBytes;
-  return { client, clock, length: lengthInUtf16(text), header, rightOrigin, text, follows };
-}
-
-function takeId(reader: ByteReader): Uint8Array {
-  const start = reader.offset;
-  reader.readVarUint();
-  reader.readVarUint();
-  return reader.bytes.subarray(start, reader.offset);
+  const textStart = reader.offset;
+  const length = reader.skipCharacters(textBytes);
+  return { bytes, headerStart, headerEnd, textStart, textEnd: reader.offset, length, rightClient, rightClock, follows };
 }
 
 function skipParent(reader: ByteReader): void {
-  if (reader.readVarUint() !== PARENT_BY_NAME) return void takeId(reader);
-  const nameBytes = reader.readVarUint();
-  reader.offset += nameBytes;
-}
-
-/**
- * Bytes that begin a character count one, those that begin one beyond the basic plane two. By index, for every byte of a long text comes
- * through here, and an iterator takes three times as long.
- */
-function lengthInUtf16(text: Uint8Array): number {
-  let length = 0;
-  for (let index = 0; index < text.length; index++) {
-    const byte = text[index] as number;
-    if ((byte & 0xc0) !== 0x80) length += byte >= 0xf0 ? 2 : 1;
-  }
-  return length;
+  if (reader.readVarUint() === PARENT_BY_NAME) return reader.skip(reader.readVarUint());
+  reader.readClient();
+  reader.readClock();
 }
 
 function writeSections(sections: readonly Section[]): Uint8Array {
-  const encoder = encoding.createEncoder();
-  encoding.writeVarUint(encoder, sections.length);
+  const joined = new Uint8Array(bytesAtMost(sections));
+  let at = writeNumber(joined, 0, sections.length);
   for (const { client, clock, runs } of sections) {
-    encoding.writeVarUint(encoder, runs.length);
-    encoding.writeVarUint(encoder, client);
-    encoding.writeVarUint(encoder, clock);
-    for (const { first, texts } of runs) {
-      encoding.writeUint8Array(encoder, first.header);
-      let bytes = 0;
-      for (const text of texts) bytes += text.length;
-      encoding.writeVarUint(encoder, bytes);
-      for (const text of texts) encoding.writeUint8Array(encoder, text);
+    for (const number of [runs.length, client, clock]) at = writeNumber(joined, at, number);
+    for (const run of runs) {
+      at = copy(joined, at, run[0].bytes, run[0].headerStart, run[0].headerEnd);
+      at = writeNumber(joined, at, textBytesOf(run));
+      for (const { bytes, textStart, textEnd } of run) at = copy(joined, at, bytes, textStart, textEnd);
     }
   }
-  encoding.writeVarUint(encoder, 0);
-  return encoding.toUint8Array(encoder);
+  return joined.subarray(0, writeNumber(joined, at, 0));
+}
+
+function bytesAtMost(sections: readonly Section[]): number {
+  let bytes = (2 + 3 * sections.length) * NUMBER_BYTES_MAX;
+  for (const { runs } of sections) {
+    for (const run of runs) bytes += run[0].headerEnd - run[0].headerStart + NUMBER_BYTES_MAX + textBytesOf(run);
+  }
+  return bytes;
+}
+
+function textBytesOf(run: Run): number {
+  let bytes = 0;
+  for (const { textStart, textEnd } of run) bytes += textEnd - textStart;
+  return bytes;
+}
+
+/** Returns where to go on. */
+function writeNumber(target: Uint8Array, start: number, value: number): number {
+  let at = start;
+  let rest = value;
+  for (; rest > 0x7f; rest = Math.floor(rest / 0x80)) target[at++] = 0x80 | (rest & 0x7f);
+  target[at] = rest;
+  return at + 1;
+}
+
+/** Returns where to go on. */
+function copy(target: Uint8Array, at: number, source: Uint8Array, start: number, end: number): number {
+  const length = end - start;
+  if (length > SHORT_BYTES_MAX) target.set(source.subarray(start, end), at);
+  else for (let index = 0; index < length; index++) target[at + index] = source[start + index] as number;
+  return at + length;
 }

@@ -2,6 +2,7 @@ import * as encoding from "lib0/encoding";
 import { expect, test } from "vitest";
 import * as Y from "yjs";
 import { YarrowError, fromHex, toHex } from "@yarrow/protocol";
+import { ByteReader } from "../../src/document/byte-reader.ts";
 import { scanUpdate } from "../../src/document/scan-update.ts";
 import { createRandom, editRandomly, randomSession } from "./random-edits.ts";
 
@@ -215,3 +216,13 @@ function mutate(
   }
   return Uint8Array.from(bytes);
 }
+
+test("a long text is measured and checked wherever its first wide character stands", () => {
+  const skip = (bytes: Uint8Array) =>
+    new ByteReader(bytes.subarray(3), "YARROW_UPDATE_INVALID").skipCharacters(bytes.length - 3);
+  for (let at = 0; at <= 140; at++) {
+    const bytes = new TextEncoder().encode(`...${"a".repeat(at)}🌾${"b".repeat(140 - at)}`);
+    expect(skip(bytes)).toBe(142);
+    expect(() => skip(bytes.fill(0x61).with(3 + at, 0x80))).toThrow(`not UTF-8 at byte ${at} `);
+  }
+});
