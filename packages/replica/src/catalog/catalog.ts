@@ -10,7 +10,7 @@ import type { Incarnation } from "@yarrow/protocol";
 import { assert, DOCUMENT_BYTES_MAX, isAlive, YarrowError } from "@yarrow/protocol";
 import type { ReplicaConfig } from "../config.ts";
 import { absorb } from "../document/absorb.ts";
-import type { Contribution } from "../document/contribution.ts";
+import type { Absorbed } from "../document/absorb.ts";
 import type { FingerprintKey } from "../document/fingerprint.ts";
 import { Lattice } from "../document/lattice.ts";
 import type { ScannedUpdate } from "../document/scan-update.ts";
@@ -29,7 +29,7 @@ export interface Offered {
   /** `accepted`: it advanced the document. `known`: nothing new in it. `pending`: some or all of it waits. `cut`: that is not kept. */
   readonly outcome: "accepted" | "known" | "pending" | "cut";
   /** What the update holds, for whoever must later be told where it has arrived. */
-  readonly contribution: Contribution;
+  readonly absorbed: Pick<Absorbed, "contribution">;
   /** The row's segment that it became; undefined when nothing of it was new. */
   readonly own: LogSegment | undefined;
   /** Nothing of it had to wait for what it refers to. */
@@ -169,7 +169,8 @@ export class Catalog {
     const { entry } = staged;
     assert(entry.alive, "only an alive document takes updates");
     if (source === "local") this.#checkSize(entry, staged, scanned.bytes.length);
-    const { accepted, remainder, contribution } = absorb(entry.lattice, scanned);
+    const absorbed = absorb(entry.lattice, scanned);
+    const { accepted, remainder } = absorbed;
     const own = accepted === undefined ? undefined : { principal, source, update: accepted };
     if (own !== undefined) staged.accept(own);
     const whole = remainder === undefined;
@@ -184,12 +185,12 @@ export class Catalog {
       if (accepted !== undefined) promoted = promotePending(staged);
       this.#account(entry);
     }
-    if (!whole && rest === "drop") return { outcome: "cut", contribution, own, whole };
-    if (!waits) return { outcome: own === undefined ? "known" : "accepted", contribution, own, whole };
-    if (!promoted) return { outcome: "pending", contribution, own, whole };
+    if (!whole && rest === "drop") return { outcome: "cut", absorbed, own, whole };
+    if (!waits) return { outcome: own === undefined ? "known" : "accepted", absorbed, own, whole };
+    if (!promoted) return { outcome: "pending", absorbed, own, whole };
     const now = absorb(entry.lattice, scanned);
     const outcome = now.remainder === undefined ? "accepted" : "pending";
-    return { outcome, contribution: now.contribution, own, whole };
+    return { outcome, absorbed: now, own, whole };
   }
 
   /** False while it is not known whether a local edit fits into its document: see {@link Room}. */

@@ -18,7 +18,7 @@ import { addRanges, encodeDeleteSet } from "./delete-set.ts";
 import { Contribution } from "./contribution.ts";
 import type { Lattice } from "./lattice.ts";
 import { Ranges } from "./ranges.ts";
-import { resolveSections, type Resolution } from "./resolve-sections.ts";
+import { isNextRun, resolveSections, type Resolution } from "./resolve-sections.ts";
 import { scanUpdate, type ScannedDeletes, type ScannedUpdate } from "./scan-update.ts";
 import { encodeAccepted, encodeRemainder, replaceDeleteSet } from "./split-update.ts";
 import { MERGED_LIMITS } from "./update-limits.ts";
@@ -41,6 +41,38 @@ export interface Absorbed {
  * Advances the lattice by what is ready in the update. Linear in the update; `accepted` may be the update's own bytes.
  */
 export function absorb(lattice: Lattice, update: ScannedUpdate): Absorbed {
+  return absorbInsertion(lattice, update) ?? absorbAny(lattice, update);
+}
+
+/** A short cut for most of what editors send: the next insertion of one client, which moves one clock. Undefined for all else. */
+function absorbInsertion(lattice: Lattice, update: ScannedUpdate): Absorbed | undefined {
+  const { bytes, sections, deletes, implied } = update;
+  if (sections.length !== 1 || deletes.length > 0 || implied.length > 0) return undefined;
+  const section = sections[0]!;
+  if (!isNextRun(lattice.stateVector, bytes, section)) return undefined;
+  lattice.advance(section.client, section.end);
+  return new AbsorbedWhole(update);
+}
+
+/** Few ask for the contribution, whose tables cost more than all else that an insertion needs. */
+class AbsorbedWhole implements Absorbed {
+  readonly accepted: Uint8Array;
+  readonly remainder = undefined;
+  readonly advanced = true;
+  readonly #update: ScannedUpdate;
+
+  constructor(update: ScannedUpdate) {
+    this.accepted = update.bytes;
+    this.#update = update;
+  }
+
+  get contribution(): Contribution {
+    return contributionOf(this.#update);
+  }
+}
+
+/** {@link absorb} without its short cut. */
+export function absorbAny(lattice: Lattice, update: ScannedUpdate): Absorbed {
   const resolution = resolveSections(lattice.stateVector, update);
   const contribution = new Contribution();
   for (let index = 0; index < update.sections.length; index++) {

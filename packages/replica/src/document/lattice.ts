@@ -107,17 +107,22 @@ export class Lattice {
   join(contribution: Contribution): boolean {
     let advanced = false;
     for (const [client, clock] of contribution.clocks) {
-      const before = this.stateVector.get(client) ?? 0;
-      if (clock <= before) continue;
-      this.#moved ??= new Map();
-      if (!this.#moved.has(client)) this.#moved.set(client, before);
-      this.stateVector.set(client, clock);
-      advanced = true;
+      if (this.advance(client, clock)) advanced = true;
     }
     for (const [client, ranges] of contribution.deletes) {
       if (this.#joinDeletes(client, ranges)) advanced = true;
     }
     return advanced;
+  }
+
+  /** The same for the clock of one client. */
+  advance(client: number, clock: number): boolean {
+    const before = this.stateVector.get(client) ?? 0;
+    if (clock <= before) return false;
+    this.#moved ??= new Map();
+    if (!this.#moved.has(client)) this.#moved.set(client, before);
+    this.stateVector.set(client, clock);
+    return true;
   }
 
   /** True when a replica with this lattice holds all of it. */

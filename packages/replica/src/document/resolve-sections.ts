@@ -8,6 +8,7 @@
  * blocked for good: each on it waits for the next. Every push is paid for by a run accepted or a client blocked, so
  * the time is linear in the update.
  */
+import { ByteReader } from "./byte-reader.ts";
 import {
   RUN_CLOCK,
   RUN_DEPENDENT,
@@ -42,6 +43,17 @@ export function resolveSections(clocks: Clocks, update: ScannedUpdate): Resoluti
   return resolver.finish();
 }
 
+/** True for a section of one run that begins where its client stands, and lacks nothing: there is nothing to resolve then. */
+export function isNextRun(
+  clocks: Clocks,
+  bytes: Uint8Array,
+  { client, start, byteStart, runs }: ScannedSection,
+): boolean {
+  if (runs.length > RUN_FIELDS || runs[RUN_KIND] === RUN_SKIP || start !== (clocks.get(client) ?? 0)) return false;
+  if (runs[RUN_KIND] !== RUN_DEPENDENT) return true;
+  return findLacking(bytes, byteStart, client, (other) => clocks.get(other) ?? 0) === undefined;
+}
+
 /** One section while it is advanced. */
 interface Progress {
   readonly section: ScannedSection;
@@ -66,7 +78,6 @@ class Resolver {
   readonly #byClient = new Map<number, Progress>();
   /** What the run looked at last lacks. */
   #lackingClient = 0;
-  #offset = 0;
 
   constructor(before: Clocks, update: ScannedUpdate) {
     this.#before = before;
@@ -171,33 +182,28 @@ class Resolver {
 
   /** Whether all that the struct at `offset` refers to is there; else `#lackingClient` tells whose is not. */
   #isReady(client: number, offset: number): boolean {
-    this.#offset = offset;
-    const info = this.#bytes[this.#offset++] as number;
-    const hasOrigin = (info & 0x80) !== 0;
-    const hasRightOrigin = (info & 0x40) !== 0;
-    if (hasOrigin && !this.#hasReference(client)) return false;
-    if (hasRightOrigin && !this.#hasReference(client)) return false;
-    if (hasOrigin || hasRightOrigin) return true;
-    // No origin, and a run that depends on another client: its parent is a struct.
-    this.#offset++;
-    return this.#hasReference(client);
+    const lacking = findLacking(this.#bytes, offset, client, (other) => this.#clockOf(other));
+    if (lacking !== undefined) this.#lackingClient = lacking;
+    return lacking === undefined;
   }
+}
 
-  #hasReference(client: number): boolean {
-    const target = this.#readVarUint();
-    const clock = this.#readVarUint();
-    if (target === client || clock < this.#clockOf(target)) return true;
-    this.#lackingClient = target;
-    return false;
+/** The first other client that is not as far as the struct at `offset`, which begins a dependent run, needs it to be. */
+function findLacking(
+  bytes: Uint8Array,
+  offset: number,
+  client: number,
+  clockOf: (client: number) => number,
+): number | undefined {
+  const reader = new ByteReader(bytes, "YARROW_UPDATE_INVALID");
+  reader.skip(offset);
+  const info = reader.readByte();
+  const origins = (info >> 7) + ((info >> 6) & 1);
+  // Without an origin it is its parent that is a struct, which one byte says.
+  if (origins === 0) reader.skip(1);
+  for (let left = Math.max(1, origins); left > 0; left--) {
+    const target = reader.readVarUint();
+    if (reader.readVarUint() >= clockOf(target) && target !== client) return target;
   }
-
-  /** The bytes were checked by the scan. */
-  #readVarUint(): number {
-    let value = 0;
-    for (let place = 1; ; place *= 0x80) {
-      const byte = this.#bytes[this.#offset++] as number;
-      value += (byte & 0x7f) * place;
-      if (byte < 0x80) return value;
-    }
-  }
+  return undefined;
 }

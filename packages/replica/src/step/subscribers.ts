@@ -10,9 +10,9 @@
 import type { Incarnation, YarrowErrorCode } from "@yarrow/protocol";
 import { isAlive, YarrowError } from "@yarrow/protocol";
 import { Acknowledgements } from "./acknowledgements.ts";
-import type { Catalog } from "../catalog/catalog.ts";
+import type { Catalog, Offered } from "../catalog/catalog.ts";
 import type { Encoder } from "../catalog/encoder.ts";
-import type { StagedChange } from "../catalog/staged-change.ts";
+import type { StagedChange, WrittenEdit } from "../catalog/staged-change.ts";
 import { Contribution } from "../document/contribution.ts";
 import { checkName } from "../document/keys.ts";
 import { decodeStateVector } from "../document/state-vector.ts";
@@ -185,7 +185,7 @@ export class Subscribers {
         if (isAlive(subscriber.incarnation)) return void staged.edits.push({ subscriber: id, outcome: "echo", update });
         subscriber.incarnation = entry.incarnation;
       }
-      if (entry.isStale(new Map(scanned.sections.map(({ client, end }) => [client, end])))) {
+      if (entry.fence.size > 0 && entry.isStale(new Map(scanned.sections.map(({ client, end }) => [client, end])))) {
         return this.#evictStale(id, name);
       }
       if (this.#isRefused(edit, scanned, entry, now)) return;
@@ -203,18 +203,12 @@ export class Subscribers {
         catalog.move(staged, incarnation + 1, []);
         this.#rebind(name, incarnation, entry.incarnation);
       }
-      const { outcome, contribution, own, whole } = catalog.offer(
-        staged,
-        scanned,
-        principal,
-        "local",
-        edit.answersGaps === true ? "drop" : "keep",
-      );
-      subscriber.unconfirmed?.join(contribution);
-      subscriber.wrote?.join(contribution);
+      const offered = catalog.offer(staged, scanned, principal, "local", edit.answersGaps === true ? "drop" : "keep");
+      const { outcome, absorbed, own } = offered;
+      subscriber.unconfirmed?.join(absorbed.contribution);
+      subscriber.wrote?.join(absorbed.contribution);
       subscriber.edits++;
-      const starts = scanned.sections.map(({ client, start }) => [client, start] as const);
-      const written = this.#parts.confirmations.active ? { own, contribution, starts, whole } : undefined;
+      const written = this.#parts.confirmations.active ? writtenBy(scanned, offered) : undefined;
       staged.edits.push({ subscriber: id, outcome: EDIT_OUTCOMES[outcome], update, written });
       // Nobody else is given what is not kept here.
       const published = outcome === "cut" ? own?.update : outcome === "known" ? undefined : update;
@@ -438,6 +432,15 @@ const REFUSALS: { readonly [code in YarrowErrorCode]?: EvictReason } = {
   YARROW_DOCUMENT_TOO_LARGE: "too-large",
   YARROW_PENDING_FULL: "overloaded",
 };
+
+function writtenBy({ sections }: ScannedUpdate, { absorbed, own, whole }: Offered): WrittenEdit {
+  return {
+    own,
+    contribution: absorbed.contribution,
+    starts: sections.map(({ client, start }) => [client, start]),
+    whole,
+  };
+}
 
 function quote(name: string): string {
   return JSON.stringify(name);

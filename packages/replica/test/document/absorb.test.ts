@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import * as Y from "yjs";
 import { fromHex, toHex } from "@yarrow/protocol";
-import { absorb, type Absorbed } from "../../src/document/absorb.ts";
+import { absorb, absorbAny, type Absorbed } from "../../src/document/absorb.ts";
 import { createFingerprintKey, equalFingerprints } from "../../src/document/fingerprint.ts";
 import { clusterIdOf } from "../../src/document/keys.ts";
 import { Lattice } from "../../src/document/lattice.ts";
@@ -308,4 +308,23 @@ test("what is there already is not accepted again, however much of it an update 
   const short = new Lattice(KEY);
   take(short, Y.encodeStateAsUpdate(typed(3, "to").doc));
   expect(scanUpdate(take(short, long).accepted!).sections).toMatchObject([{ client: 3, start: 2, end: 8, structs: 1 }]);
+});
+
+test("the short cut for insertions answers as the long way does, in order or not", () => {
+  const said = ({ accepted, remainder, advanced, contribution }: Absorbed) => [
+    accepted,
+    remainder,
+    advanced,
+    contribution,
+  ];
+  for (let seed = 1; seed <= 12; seed++) {
+    const random = createRandom(seed);
+    const { updates } = randomSession(random, 3, 40);
+    const [short, long] = [new Lattice(KEY), new Lattice(KEY)];
+    for (const update of updates.flatMap((next) => [random.pick(updates), next])) {
+      const scanned = scanUpdate(update);
+      expect(said(absorb(short, scanned)), `seed ${seed}`).toEqual(said(absorbAny(long, scanned)));
+    }
+    expect([short.encode(), short.fingerprint]).toEqual([long.encode(), long.fingerprint]);
+  }
 });
