@@ -54,7 +54,7 @@ function installWorkspace() {
 
 function build() {
   // Whoever installs has no use for a check of our types, which takes a third of the time.
-  run("tsc", ["-b", folders.core, "--noCheck"]);
+  run("tsc", ["-b", folders.core, "--noCheck", "--checkers", "1"]);
   for (const program of programs) run("npm", ["--prefix", program, "run", "--silent", "build"]);
 }
 

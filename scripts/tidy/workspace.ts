@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { dirname, join, posix, relative, sep } from "node:path";
-import { parseSync } from "oxc-parser";
+import { parseSync, visitorKeys } from "oxc-parser";
 import type { Node, Program } from "oxc-parser";
 
 export interface Violation {
@@ -123,8 +123,11 @@ function parseModule(path: string, text: string): Module {
 export function visit(node: Node, see: (node: Node, parent: Node | undefined, key: string) => void): void {
   const descend = (current: Node, parent: Node | undefined, key: string): void => {
     see(current, parent, key);
-    for (const [name, value] of Object.entries(current)) {
-      for (const child of Array.isArray(value) ? value : [value]) if (isNode(child)) descend(child, current, name);
+    for (const name of visitorKeys[current.type] ?? Object.keys(current)) {
+      const value = (current as unknown as Record<string, Node | (Node | null)[] | null>)[name];
+      if (Array.isArray(value)) {
+        for (const child of value) if (child !== null) descend(child, current, name);
+      } else if (isNode(value)) descend(value, current, name);
     }
   };
   descend(node, undefined, "");
