@@ -41,6 +41,7 @@ export default defineConfig({
     // A lone or retried test is a check that is silently absent.
     allowOnly: false,
     retry: 0,
+    setupFiles: ["scripts/test/share-compiled.ts"],
     sequence: { sequencer: WaitingFirst },
     // The hours run first and alone: beside other tests they would take half as long again, and so would those.
     projects: [

@@ -2,7 +2,8 @@
  * `npm test`: installs, builds, runs every check the project is held to, then the tests, and ends with a table.
  *
  * It starts on whatever Node the machine has (20 is enough) and therefore uses no dependency and no newer syntax; every
- * step then runs on the project's own Node, which the install brings. `--checks-only` leaves the tests out.
+ * step then runs on the project's own Node, which the install brings. `--checks-only` leaves the tests out. `--all`, which CI
+ * gives, adds what takes longest: installs of the package into empty folders, and every simulated hour on a slow machine too.
  */
 import { spawn } from "node:child_process";
 import {
@@ -17,6 +18,7 @@ import {
   statfsSync,
   writeFileSync,
 } from "node:fs";
+import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { stripVTControlCharacters } from "node:util";
@@ -38,11 +40,12 @@ const shownLinesMax = 300;
 /** For a step that hangs: on a machine with much other work the tests alone may take half an hour. */
 const stepLimitMs = 60 * 60_000;
 
-const install = { name: "install", command: "npm", args: ["run", "--silent", "setup"] };
-const build = { name: "build", command: "npm", args: ["run", "--silent", "build"] };
+const install = { name: "install", command: "npm", args: ["run", "--silent", "setup"], counts: true };
+const build = { name: "build", command: "npm", args: ["run", "--silent", "build"], counts: true };
 const checks = [
   { name: "format", command: "oxfmt", args: ["--check"] },
-  { name: "lint", command: "npm", args: ["run", "--silent", "lint"] },
+  // Each further thread of the linter works out the same types anew.
+  { name: "lint", command: "npm", args: ["run", "--silent", "lint"], env: { GOMAXPROCS: "1", GOGC: "400" } },
   { name: "unused code", command: "knip", args: [] },
   { name: "house rules", command: "node", args: ["scripts/tidy.ts"] },
 ];
@@ -59,9 +62,9 @@ const tests = {
 process.exitCode = await main(process.argv.slice(2));
 
 async function main(args) {
-  const unknown = args.find((arg) => arg !== "--checks-only");
+  const unknown = args.find((arg) => arg !== "--checks-only" && arg !== "--all");
   if (unknown !== undefined) {
-    console.error(`unknown argument ${unknown}; usage: npm test [-- --checks-only]`);
+    console.error(`unknown argument ${unknown}; usage: npm test [-- --checks-only] [--all]`);
     return 2;
   }
   rmSync(results, { recursive: true, force: true });
@@ -71,15 +74,12 @@ async function main(args) {
   // Without an install nothing else can say anything true; after it, every step runs, so that one run tells all.
   if (done[0].ok) {
     done.push(await run(build));
-    // Installs wait for disks and registries half of their time.
-    const installed = run(packages);
-    for (const check of checks) done.push(await run(check));
-    if (!args.includes("--checks-only")) {
-      const folder = folderInMemory();
-      if (folder !== undefined) env.TMPDIR = folder;
-      done.push(await run(tests));
-    }
-    done.push(await installed);
+    if (done[1].ok) env.TEST_THREADS_URL = new URL("../apps/peer/dist/", import.meta.url).href;
+    if (args.includes("--all")) env.TEST_ALL = "1";
+    // Side by side: installs wait for registries, tests for timers, and most checks use one processor.
+    const lanes = [checks, args.includes("--all") ? [packages] : []];
+    if (!args.includes("--checks-only")) lanes.push([{ ...tests, env: { TMPDIR: folderInMemory() ?? tmpdir() } }]);
+    done.push(...(await Promise.all(lanes.map(runInOrder))).flat());
   }
   const failed = done.filter((step) => !step.ok);
   report(done, performance.now() - startedAt);
@@ -109,6 +109,12 @@ function folderInMemory() {
   }
 }
 
+async function runInOrder(steps) {
+  const done = [];
+  for (const step of steps) done.push(await run(step));
+  return done;
+}
+
 /** Runs one step. Its output streams through, or is kept and shown only when the step fails. */
 async function run(step) {
   const startedAt = performance.now();
@@ -118,7 +124,7 @@ async function run(step) {
   let verdict = { ok: code === 0, note: code === 0 ? "" : `exit ${code}` };
   if (step.judge !== undefined) verdict = step.judge(verdict);
   stop();
-  // Another step may be counting its seconds on this line.
+  // It may have counted its seconds on this line.
   if (process.stdout.isTTY) process.stdout.write("\r\x1b[K");
   console.log(`${mark(verdict.ok)} ${step.name} ${paint(2, `${seconds(elapsedMs())} ${verdict.note}`)}`);
   if (!verdict.ok && !step.streams) show(step, output);
@@ -143,24 +149,21 @@ function show(step, output) {
 function execute(step) {
   return new Promise((resolve) => {
     const stdio = ["ignore", step.streams ? "inherit" : "pipe", step.streams ? "inherit" : "pipe"];
-    const child = spawn(step.command, step.args, { cwd: root, env, stdio, detached: true });
+    const child = spawn(step.command, step.args, { cwd: root, env: { ...env, ...step.env }, stdio, detached: true });
     const chunks = [];
     // A step has its own process group, so that nothing it started outlives it, whether it hangs or we are stopped.
     const end = () => killGroup(child.pid);
-    const onSignal = () => {
-      end();
-      process.exit(130);
-    };
+    const onSignal = () => process.exit(130);
     const limit = setTimeout(() => {
       chunks.push(Buffer.from(`\nstopped: over the limit of ${stepLimitMs / 60_000} minutes\n`));
       end();
     }, stepLimitMs);
-    process.once("SIGINT", onSignal).once("SIGTERM", onSignal);
+    process.once("SIGINT", onSignal).once("SIGTERM", onSignal).once("exit", end);
     child.stdout?.on("data", (chunk) => chunks.push(chunk));
     child.stderr?.on("data", (chunk) => chunks.push(chunk));
     const finish = (code, text) => {
       clearTimeout(limit);
-      process.off("SIGINT", onSignal).off("SIGTERM", onSignal);
+      process.off("SIGINT", onSignal).off("SIGTERM", onSignal).off("exit", end);
       resolve({ code, output: text });
     };
     child.once("error", (error) => finish(127, `${step.command}: ${error.message}`));
@@ -200,9 +203,9 @@ function report(done, totalMs) {
   console.log(failed.length === 0 ? paint(32, "\nEverything holds.") : paint(31, `\nFailed: ${failed.join(", ")}.`));
 }
 
-/** Says that a step runs: a line that counts seconds on a terminal, a plain line elsewhere. */
+/** Says that a step runs: a line that counts seconds where it has a terminal to itself, a plain line elsewhere. */
 function announce(step, elapsedMs) {
-  if (step.streams || !process.stdout.isTTY) {
+  if (step.counts !== true || !process.stdout.isTTY) {
     console.log(`… ${step.name}`);
     return () => {};
   }

@@ -47,6 +47,10 @@ test("the tests of a CI run know that it is one", () => {
   expect(runCi('echo "CI is $CI"').stdout).toContain("CI is true\n");
 });
 
+test("a CI run leaves nothing out", () => {
+  expect(runCi('echo "asked for $1"').stdout).toContain("asked for --all\n");
+});
+
 /** Runs `.ci/run` in a folder of its own, where `npm test` is the given shell script. */
 function runCi(script: string, staleReport?: string): { status: number | null; stdout: string } {
   const root = mkdtempSync(join(tmpdir(), "yarrow-ci-"));

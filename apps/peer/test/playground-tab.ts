@@ -177,6 +177,7 @@ export class Tab {
 
   /** Keeps a picture of the tab as `NAME.png`, `whole` from top to bottom. */
   async picture(name: string, whole = false): Promise<void> {
+    if (process.env["TEST_ALL"] === undefined) return;
     mkdirSync(PICTURES, { recursive: true });
     await this.#page.evaluate(() => document.fonts.ready.then(() => undefined));
     await this.#page.screenshot({ path: join(PICTURES, `${name}.png`), fullPage: whole });

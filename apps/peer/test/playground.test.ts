@@ -1,6 +1,6 @@
 /**
- * The playground as a newcomer meets it: the built page in a real browser, peers as real processes. A picture of each
- * step is kept in test-results/playground.
+ * The playground as a newcomer meets it: the built page in a real browser, peers as real processes. `npm test -- --all`
+ * keeps a picture of each step in test-results/playground.
  */
 import assert from "node:assert/strict";
 import { join } from "node:path";

@@ -5,8 +5,8 @@ import { runHours } from "../src/run-hours.ts";
 
 /** Every planted bug is found by one of these. */
 const SEEDS = [1, 2, 6, 7];
-/** A machine that has other work as well gets through fewer hours, not later. They take about 20 s on two processors. */
-const BUDGET_MS = 90_000;
+/** A slow or busy machine gets through fewer hours, not later: after this none begins. One takes 8 to 20 s. */
+const BUDGET_MS = process.env["TEST_ALL"] === undefined ? 12_000 : 180_000;
 
 test("cluster-hours keep every promise while peers crash, part, forget, fill up and change their roles", async ({
   annotate,

@@ -1,5 +1,6 @@
 /** The words of `yarrow` that the workloads use, for the stand-in. Only who serves loads what that needs: questions are many. */
 import { readFileSync } from "node:fs";
+import { flushCompileCache } from "node:module";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 
@@ -21,12 +22,14 @@ const folder = String(values.data);
 
 if (positionals[0] === "serve") {
   const { serve } = await import("./serve.ts");
+  // Node would write it at an exit, which a killed process has not.
+  flushCompileCache();
   serve(folder, String(values.listen), (values.peer ?? []) as string[]);
-} else await ask();
+} else ask();
 
 /** `show` and `verify`, answered by the running peer. */
-async function ask(): Promise<void> {
+function ask(): void {
   const admin = readFileSync(join(folder, "admin"), "utf8");
   const path = positionals[0] === "show" ? `/show?name=${encodeURIComponent(positionals[1] ?? "")}` : "/status";
-  process.stdout.write(await (await fetch(admin + path)).text());
+  process.getBuiltinModule("node:http").get(admin + path, (answer) => answer.pipe(process.stdout));
 }

@@ -9,7 +9,9 @@ import { Worker } from "node:worker_threads";
 import type { WorkerOptions } from "node:worker_threads";
 
 /** Bundles in the format of CommonJS have no such address; then nothing lies beside it. */
-const here = (import.meta.url as string | undefined) ?? "file:///bundle.cjs";
+const own = (import.meta.url as string | undefined) ?? "file:///bundle.cjs";
+/** `npm test` has just bundled the sources, and names the folder: a thread starts from there in half the time. Built code never asks. */
+const here = (own.endsWith(".ts") ? process.env["TEST_THREADS_URL"] : undefined) ?? own;
 const fromSource = here.endsWith(".ts");
 
 const FILES = {

@@ -3,9 +3,12 @@
  * killed.
  */
 import fs from "node:fs";
+import { flushCompileCache } from "node:module";
 import { append } from "../../../replica/test/store-samples.ts";
 import { openSqliteStore } from "../../src/store/open-store.ts";
 
+// Node would write it at an exit, which a killed process has not.
+flushCompileCache();
 const folder = process.argv[2] ?? "";
 const store = openSqliteStore({ folder, durability: "full", now: () => 1 });
 for (;;) {

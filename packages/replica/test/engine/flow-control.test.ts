@@ -19,7 +19,7 @@ function linked() {
 
 /** Text that does not compress: nothing here compresses, but nobody should wonder. */
 function noise(length: number): string {
-  return Array.from({ length }, (_, i) => String.fromCharCode(97 + ((i * 7919) % 26))).join("");
+  return "".padEnd(length, Array.from({ length: 26 }, (_, i) => String.fromCharCode(97 + ((i * 7919) % 26))).join(""));
 }
 
 /** Bytes that one peer sends another in each second of `ms`. */

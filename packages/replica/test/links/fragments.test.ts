@@ -16,7 +16,7 @@ const KIB = 1024;
 const ping = encodeMessage({ type: "ping", sequence: 1 });
 
 function noise(length: number): Uint8Array {
-  return Uint8Array.from({ length }, (_, i) => (i * 2654435761) >>> 24);
+  return new Uint8Array(length).map((_, i) => Math.imul(i, 2654435761) >>> 24);
 }
 
 function piece(overrides: Partial<Fragment> = {}): Fragment {
