@@ -24,6 +24,7 @@ import { pause, waitUntil } from "./waiting.ts";
 
 /** V8 compiles for that long. */
 const WARM_UP_MS = 6_000;
+const TURN_MS = 500;
 const RATIO_MIN = 2;
 
 export interface IngestOptions {
@@ -103,7 +104,7 @@ interface Load {
   readonly untilRest: boolean;
 }
 
-export async function measureIngest(contender: Contender, load: Load): Promise<IngestRun> {
+async function measureIngest(contender: Contender, load: Load): Promise<IngestRun> {
   await using scratch = await makeScratch("ingest");
   const server = await contender.start(scratch.inside("server"));
   try {
@@ -131,6 +132,55 @@ export async function measureIngest(contender: Contender, load: Load): Promise<I
   } finally {
     await server.close();
   }
+}
+
+/**
+ * Processor seconds for a million updates, by the server's name. All are written to at once, and each stands still but in its turns: so a machine
+ * that changes its pace does so for all, and what one server has put off does not run in the turn of another.
+ */
+export async function measureIngestInTurns(
+  contenders: readonly Contender[],
+  load: Omit<Load, "untilRest">,
+): Promise<Map<string, number>> {
+  await using scratch = await makeScratch("ingest");
+  const lanes: {
+    readonly name: string;
+    readonly server: Server;
+    readonly crowd: Crowd<WritersQuestion, WritersAnswer>;
+  }[] = [];
+  const runFor = async (ms: number) => {
+    for (let left = ms; left > 0; left -= TURN_MS) {
+      for (const { server } of lanes) {
+        signal(server, "SIGCONT");
+        await pause(TURN_MS);
+        signal(server, "SIGSTOP");
+      }
+    }
+    return Promise.all(lanes.map(({ crowd, server }) => reading(crowd, server)));
+  };
+  try {
+    for (const [at, contender] of contenders.entries()) {
+      const server = await contender.start(scratch.inside(String(at)));
+      const crowd = startCrowd<WritersQuestion, WritersAnswer>("ingest-writers");
+      lanes.push({ name: contender.name, server, crowd });
+      await crowd.ask({ kind: "open", url: server.url, documents: load.documents, windowUpdates: load.windowUpdates });
+      signal(server, "SIGSTOP");
+      await crowd.ask({ kind: "start" });
+    }
+    const before = await runFor(Math.min(WARM_UP_MS, 4_000 * load.seconds));
+    const after = await runFor(1_000 * load.seconds);
+    const grown = (at: number, key: "cpu" | "echoed") => after[at]![key] - before[at]![key];
+    return new Map(lanes.map(({ name }, at) => [name, (1e6 * grown(at, "cpu")) / grown(at, "echoed")]));
+  } finally {
+    for (const { crowd, server } of lanes) {
+      await crowd[Symbol.asyncDispose]();
+      await server.close();
+    }
+  }
+}
+
+function signal({ pids }: Server, name: "SIGSTOP" | "SIGCONT"): void {
+  for (const pid of pids) process.kill(pid, name);
 }
 
 type Writers = Pick<Crowd<WritersQuestion, WritersAnswer>, "ask">;

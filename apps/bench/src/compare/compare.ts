@@ -19,7 +19,7 @@ export interface CompareOptions {
   readonly progress?: Progress;
 }
 
-const SIZES: Sizes = { seconds: 6, rounds: 3, keystrokes: 100_000, documents: 10_000 };
+const SIZES: Sizes = { seconds: 6, rounds: 5, keystrokes: 100_000, documents: 10_000 };
 const SMALL_SIZES: Sizes = { seconds: 0.5, rounds: 1, keystrokes: 1_000, documents: 100 };
 
 /** Errors: a name in `only` that is none of a row. */

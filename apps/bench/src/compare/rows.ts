@@ -1,7 +1,7 @@
 /** What is measured, line by line: who takes part, under which load, and what is wanted. */
-import { type Contender, ceiling } from "../contenders.ts";
+import { type Contender, ceiling, hocuspocus } from "../contenders.ts";
 import { type FanoutContest, type FanoutRun, measureFanout } from "../fanout.ts";
-import { measureIngest } from "../ingest.ts";
+import { measureIngestInTurns } from "../ingest.ts";
 import { shareProcessors } from "../processors.ts";
 import type { Progress } from "../progress.ts";
 import { CONTENDERS, type Line, atMost, nearTheCeiling, noMoreThanHocuspocus, shareOfTheBest } from "./lines.ts";
@@ -31,7 +31,7 @@ interface Row {
 
 const READERS = 100;
 const RATE = 200;
-const WRITERS = { documents: 100, windowUpdates: 64, untilRest: false };
+const WRITERS = { documents: 100, windowUpdates: 64 };
 const PAIR = { readers: 1, rate: 100, saturated: false, processors: undefined };
 /** A relay has no document to open. */
 const KEEPERS = CONTENDERS.filter((contender) => contender !== ceiling);
@@ -53,13 +53,11 @@ async function measureReaders({ seconds }: Sizes, saturated: boolean): Promise<L
   return [{ what, found: byName(runs, ({ cpuPerMillion }) => cpuPerMillion), wanted: nearTheCeiling }];
 }
 
-async function measureWriters({ seconds, rounds }: Sizes): Promise<Line[]> {
+async function measureWriters({ seconds }: Sizes): Promise<Line[]> {
   const cpu = new Map<string, number>();
-  for (let round = 0; round < rounds; round++) {
-    for (const contender of CONTENDERS) {
-      const { cpuPerMillion } = await measureIngest(contender, { ...WRITERS, seconds: seconds / rounds });
-      cpu.set(contender.name, (cpu.get(contender.name) ?? 0) + cpuPerMillion / rounds);
-    }
+  // Hocuspocus runs alone: it saves a document after two seconds without an edit, which the turns of others would give it each time.
+  for (const together of [CONTENDERS.filter((contender) => contender !== hocuspocus), [hocuspocus]]) {
+    for (const [name, cost] of await measureIngestInTurns(together, { ...WRITERS, seconds })) cpu.set(name, cost);
   }
   const what = `${WRITERS.documents} writers, saturated: CPU s per million updates`;
   return [{ what, found: cpu, wanted: nearTheCeiling }];
