@@ -38,6 +38,12 @@ async function contentOf(place: Place): Promise<string> {
   return Buffer.concat(rows.map(({ update }) => update)).toString();
 }
 
+function skipMinutes(minutes: number): void {
+  const now = performance.now.bind(performance);
+  const later = vi.spyOn(performance, "now").mockImplementation(() => now() + minutes * 60_000);
+  onTestFinished(() => later.mockRestore());
+}
+
 /** Never answers who asks what its log holds. */
 function silent(place: MemoryPlace): Place {
   return Object.assign(Object.create(place) as MemoryPlace, {
@@ -87,9 +93,7 @@ it("[ARC13] also under a peer that runs", async () => {
   const place = new MemoryPlace();
   const archiver = await (await start()).bringAll(place);
   place.objects.clear();
-  const now = performance.now.bind(performance);
-  const later = vi.spyOn(performance, "now").mockImplementation(() => now() + 3 * 60_000);
-  onTestFinished(() => later.mockRestore());
+  skipMinutes(3);
   while (await turn(archiver, signal));
   expect(await holds(place, "first")).toBe(true);
 });
@@ -146,4 +150,17 @@ it("[ARC9] a peer that ends leaves nothing in the archive of another cluster", a
   await write(peer, "of the second", "x");
   await archiver.finish(signal);
   expect(await holds(place, "of the second")).toBe(false);
+});
+
+it("[ARC9] a running peer stops writing to a place that another cluster has taken over", async () => {
+  const place = new MemoryPlace();
+  const { peer, bringAll } = await start("first");
+  const archiver = await bringAll(place);
+  place.objects.clear();
+  await (await start("second")).bringAll(place);
+  skipMinutes(3);
+  await expect(archiver.turn("rest", signal)).rejects.toMatchObject({ code: "YARROW_CLUSTER_MISMATCH" });
+  await write(peer, "of the first", "x");
+  await archiver.finish(signal);
+  expect(await holds(place, "of the first")).toBe(false);
 });
