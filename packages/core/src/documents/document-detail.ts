@@ -7,7 +7,7 @@ import { doJob } from "../engine/do-job.ts";
 import type { JobResult, WorkerPool } from "../engine/worker-pool.ts";
 import type { DescribeWork } from "./describe.ts";
 
-/** What is larger is read in the worker thread, which takes a tenth of a second to start. The worst content of this size takes 5 ms. */
+/** What is larger is read in the worker thread, which takes a tenth of a second to start. */
 const INLINE_BYTES_MAX = 512;
 
 /** Undefined when nothing of that name was ever written. Errors: YARROW_DOCUMENT_QUARANTINED when the content cannot be read. */
