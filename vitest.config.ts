@@ -26,7 +26,7 @@ export default defineConfig({
     hookTimeout: 300_000,
     expect: { poll: { timeout: 120_000, interval: 10 } },
     // Many tests wait for timers and other processes: with one for each processor, these would idle a third of the time.
-    maxWorkers: 2 * availableParallelism(),
+    maxWorkers: 2 * availableParallelism() + 1,
     // Node runs the sources as they are: through Vite, each use of what another module exports is the call of a getter.
     experimental: { viteModuleRunner: false, nodeLoader: false },
     execArgv: [
