@@ -1,5 +1,5 @@
 /** What somebody may use within a time, and how it comes back. */
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { Allowance } from "../../src/sockets/allowance.ts";
 import { SIGN_IN_FAILURES_MAX } from "../../src/limits.ts";
 import { SignInAttempts } from "../../src/sockets/sign-in-attempts.ts";
@@ -31,6 +31,9 @@ it.each([
   ["2001:db8:1:2::1", "2001:db8:1:3::1", true],
   ["::1", "2001:db8::1", true],
 ])("[AUT27] after refusals of %s, %s is heard: %s", (one, other, isHeard) => {
+  // A refusal is forgiven after a tenth of a second, which a busy machine may take for the loop below.
+  const clock = vi.spyOn(performance, "now").mockReturnValue(0);
+  onTestFinished(() => clock.mockRestore());
   const counters = { signInsRefused: 0, signInsUnheard: 0 };
   const attempts = new SignInAttempts(counters);
   for (let times = 0; times < SIGN_IN_FAILURES_MAX; times++)
