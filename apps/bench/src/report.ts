@@ -41,9 +41,9 @@ The ceiling is a relay that commits whatever arrived in one turn of the event lo
 Node can do at all. Read the last column, which is Yarrow's cost in times of what is wanted of it; up to 1 is good. The figures themselves change
 with the machine and the hour, the ratios within a line less so. On a machine with other work they are rough, and the page says so.
 
-The two saturated lines are the least sure. There the ceiling can be faster than its clients, and costs the less the more they send at once: with
-clients that took less processor time, it cost a third for 100 writers and two thirds for 100 readers, and Yarrow no less. A p99 rests on a dozen
-updates, and may differ twofold between runs.
+The two saturated lines are the least sure. The ceiling costs the less the more its clients send at once, so these write to bare sockets: with
+clients that use \`ws\` and cannot keep up, it costs three times as much for 100 writers, and Yarrow seems much nearer to it. A p99 rests on a
+dozen updates: its ratio may differ threefold between runs, and either server may be ahead.
 
 ${COSTS}`;
 

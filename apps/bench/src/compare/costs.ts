@@ -17,6 +17,18 @@ const ROWS = [
   ["all", "13.7", "11.3", "1,603", "778"],
 ];
 
+const SATURATED_HEAD = ["% of Yarrow's time", "100 readers", "100 writers"];
+
+const SATURATED_ROWS = [
+  ["reading sockets and frames", "3", "13"],
+  ["checking updates, and taking them in", "4", "16"],
+  ["the commit, and joining what is shown", "14", "21"],
+  ["writing to sockets", "27", "2"],
+  ["compaction, and the start of its thread", "9", "18"],
+  ["V8's threads: compiler and garbage", "28", "15"],
+  ["all else", "15", "15"],
+];
+
 export const COSTS = `### What a delivery costs, and where
 
 Processor time of all threads, for one reader. Fan-out is 200 updates a second for 100 readers. Two nodes are 100 a second, written at one and
@@ -33,9 +45,13 @@ Sampled by \`perf record -e cpu-clock -F 1999 -g\` while both servers took turns
 of an AMD EPYC that had other work, with frames written through Node's streams (\`write-at-once.ts\` takes 5 % off fan-out). Node ran with \`--perf-basic-prof\`. A sample counts for the code that was running; built-in functions of V8
 count for whoever called them.
 
-With saturated writers a commit is shared by so many updates that the work on each decides, of which the ceiling has none. Of 100 writers, 22 %
-go to checking updates and joining them, 19 % to compacting their documents, 14 % to V8's own threads, 12 % to the commit and 8 % to reading
-frames (sampled in the same way, on an Intel Xeon).
+With saturated writers a commit is shared by so many updates that the work on each decides, of which the ceiling has none. Sampled for five
+seconds on an Intel Xeon, each part with what it calls:
+
+${formatMarkdown(SATURATED_HEAD, SATURATED_ROWS)}
+
+Yarrow checks, stores and counts every update by itself. To join a writer's updates first would spare part of that, but history, lag and metrics
+would then count a burst as one. The readers are measured after two seconds of warm-up, while V8 still compiles.
 
 On the EPYC, a document that a tab opens, writes a line into and leaves costs 1.3 ms. Of that V8 takes 22 % for compiling and collecting in threads of its
 own, the kernel 20 %, and the code of Yarrow 10 %; the rest is Node, \`ws\` and V8's own functions, which open and close a socket and answer an

@@ -55,7 +55,7 @@ async function measureReaders({ seconds }: Sizes, saturated: boolean): Promise<L
 
 async function measureWriters({ seconds }: Sizes): Promise<Line[]> {
   const cpu = new Map<string, number>();
-  // Hocuspocus runs alone: it saves a document after two seconds without an edit, which the turns of others would give it each time.
+  // Hocuspocus runs alone: it saves a document after two seconds without an edit, which the turns of others could give it.
   for (const together of [CONTENDERS.filter((contender) => contender !== hocuspocus), [hocuspocus]]) {
     for (const [name, cost] of await measureIngestInTurns(together, { ...WRITERS, seconds })) cpu.set(name, cost);
   }
