@@ -100,6 +100,7 @@ function readPiece(reader: ByteReader, client: number, clock: number): Piece | u
   if ((info & (HAS_ORIGIN | HAS_RIGHT_ORIGIN)) === 0) skipParent(reader);
   const headerEnd = reader.offset;
   const textBytes = reader.readVarUint();
+  if (textBytes > reader.remaining()) return undefined;
   const textStart = reader.offset;
   const length = reader.skipCharacters(textBytes);
   return { bytes, headerStart, headerEnd, textStart, textEnd: reader.offset, length, rightClient, rightClock, follows };

@@ -68,6 +68,10 @@ describe("merging plain typing by its bytes", () => {
     }
   });
 
+  it("leaves a text that is cut short to whoever names the damage", () => {
+    expect(joinTyping([Uint8Array.of(1, 1, 1, 0, 4, 1, 1, 116, 200, 1, 97, 0)])).toBeUndefined();
+  });
+
   it("leaves anything else to Yjs: deletions, gaps, other content, whole states", () => {
     const doc = new Y.Doc();
     const updates: Uint8Array[] = [];
