@@ -10,10 +10,14 @@ const HOURS = "packages/simulator/test/hours.test.ts";
 const S3_SERVER =
   process.env["YARROW_TEST_S3"] === undefined ? ["packages/core/test/archive/place/s3-server.test.ts"] : [];
 
-/** Peers bring their changes to an archive every few seconds: tests of that wait most of their time, which others use if these begin. */
+/**
+ * Tests of archives and of real processes wait much of their time, which others use if these begin. In a new checkout files are otherwise
+ * sorted by size, and the shortest of them run longest.
+ */
 class WaitingFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const waits = ({ moduleId }: TestSpecification): boolean => moduleId.includes("/test/archive/");
+    const waits = ({ moduleId }: TestSpecification): boolean =>
+      /\/test\/archive\/|\/(bench|peer|simulator)\/test\//.test(moduleId);
     const sorted = await super.sort(files);
     return [...sorted.filter(waits), ...sorted.filter((file) => !waits(file))];
   }
