@@ -19,7 +19,7 @@ assert.equal(reader.getText("body").toString(), words);
 const note = await there.open("notes");
 assert.equal(note.doc.getText("body").length, words.length);
 // Queries and backups have threads and a process of their own, which take their time to start on a busy machine.
-const { rows } = await there.query("SELECT name FROM documents", { timeoutMs: 60_000 });
+const { rows } = await there.query("SELECT name FROM documents", [], { timeoutMs: 60_000 });
 assert.deepEqual(rows, [["notes"]]);
 assert.equal((await there.backup("./notes.backup")).documents.alive, 1);
 
