@@ -1,17 +1,26 @@
 /**
  * Prints the closing line of a CI run, `N passed, N failed`, from the test runner's report. Runs on any Node from 20.
  * A test file that failed before its first test counts as one failure; a missing report counts as one failure.
+ * What failed is named before it, for of a long log often only the end is kept.
  */
 import { existsSync, readFileSync } from "node:fs";
+import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
 
-const path = process.argv[2] ?? fileURLToPath(new URL("../test-results/vitest.json", import.meta.url));
-const { passed, failed } = existsSync(path) ? count(JSON.parse(readFileSync(path, "utf8"))) : { passed: 0, failed: 1 };
-console.log(`${passed} passed, ${failed} failed`);
+const namedMax = 20;
 
-function count(report) {
-  const brokenFiles = report.testResults.filter(
-    (file) => file.status === "failed" && !file.assertionResults.some((test) => test.status === "failed"),
-  );
-  return { passed: report.numPassedTests, failed: report.numFailedTests + brokenFiles.length };
+const path = process.argv[2] ?? fileURLToPath(new URL("../test-results/vitest.json", import.meta.url));
+if (existsSync(path)) {
+  const report = JSON.parse(readFileSync(path, "utf8"));
+  const failures = report.testResults.flatMap(describeFailures);
+  for (const failure of failures.slice(0, namedMax)) console.log(`failed: ${failure}`);
+  console.log(`${report.numPassedTests} passed, ${failures.length} failed`);
+} else console.log("0 passed, 1 failed");
+
+function describeFailures(file) {
+  const failures = file.assertionResults
+    .filter(({ status }) => status === "failed")
+    .map(({ title, failureMessages }) => `${title}: ${failureMessages[0]}`);
+  if (failures.length === 0 && file.status === "failed") failures.push(file.message);
+  return failures.map((failure) => `${relative(".", file.name)}: ${failure.split("\n")[0]}`);
 }

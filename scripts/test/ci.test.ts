@@ -6,9 +6,16 @@ import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
 
 const PASSED = { status: "passed", assertionResults: [{ status: "passed" }, { status: "passed" }] };
-const FAILED = { status: "failed", assertionResults: [{ status: "passed" }, { status: "failed" }] };
+const FAILED = {
+  name: "sum.test.ts",
+  status: "failed",
+  assertionResults: [
+    { status: "passed" },
+    { status: "failed", title: "adds", failureMessages: ["3 is not 2\n  at sum.ts"] },
+  ],
+};
 /** A file that threw before its first test: the runner counts it among no tests. */
-const BROKEN = { status: "failed", assertionResults: [] };
+const BROKEN = { name: "broken.test.ts", message: "no such module", status: "failed", assertionResults: [] };
 
 const good = reportOf(2, 0, [PASSED]);
 
@@ -36,6 +43,15 @@ test.for([
   const { status, stdout } = runCi(script);
   expect(stdout.trimEnd().split("\n").at(-1)).toBe(line);
   expect(status).toBe(exit);
+});
+
+test("the last lines name what failed, and why", () => {
+  const { stdout } = runCi(writing(reportOf(1, 1, [FAILED, BROKEN]), 1));
+  expect(stdout.trimEnd().split("\n").slice(-3)).toEqual([
+    "failed: sum.test.ts: adds: 3 is not 2",
+    "failed: broken.test.ts: no such module",
+    "1 passed, 2 failed",
+  ]);
 });
 
 test("a report of an earlier run is not counted", () => {
