@@ -45,9 +45,9 @@ export default defineConfig({
     // A lone or retried test is a check that is silently absent.
     allowOnly: false,
     retry: 0,
-    setupFiles: ["scripts/test/share-compiled.ts"],
+    setupFiles: ["scripts/test/shared-process.ts"],
     sequence: { sequencer: WaitingFirst },
-    // The hours run first and alone: beside other tests they would take half as long again, and so would those.
+    // The hours run before the other tests: beside them they would take half as long again, and so would those.
     projects: [
       { extends: true, test: { name: "hours", include: [HOURS], sequence: { groupOrder: 0 } } },
       {

@@ -51,7 +51,10 @@ function open(url: string, room: string, name = "somebody"): Tab {
     maxBackoffTime: 200,
   });
   provider.awareness.setLocalStateField("name", name);
-  toEnd.push(() => provider.destroy());
+  toEnd.push(() => {
+    provider.destroy();
+    doc.destroy();
+  });
   const people = (): string =>
     [...provider.awareness.getStates().values()]
       .map((state) => String(state["name"]))

@@ -1,8 +1,6 @@
 /** A peer in a program's tests that hold the time. */
-import { afterEach, expect, it, vi } from "vitest";
+import { expect, it, vi } from "vitest";
 import { startPeer } from "./peers.ts";
-
-afterEach(() => vi.useRealTimers());
 
 it.each(["before", "after"])("[API8] a peer that is opened %s time stands still goes on saving", async (when) => {
   const hold = (): void => void vi.useFakeTimers({ now: new Date("2020-02-02") });

@@ -37,7 +37,11 @@ function join(where, name, token, Provider = Provider4, doc = new Y.Doc()) {
   });
   // Of the newest release, where the connection is not its own.
   if (where.websocketProvider !== undefined) provider.attach?.();
-  onTestFinished(() => provider.destroy());
+  onTestFinished(() => {
+    provider.destroy();
+    // Release 2 leaves its connection open, and would dial that port for ever.
+    if (where.websocketProvider === undefined) provider.configuration.websocketProvider.destroy();
+  });
   return { provider, doc, told, text: doc.getText("body") };
 }
 
@@ -289,7 +293,6 @@ describe("who has not signed in", () => {
   it("[HOC8] gains no time by asking and leaving", async () => {
     const client = await knock(authorize);
     vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
-    onTestFinished(() => void vi.useRealTimers());
     for (let time = 0; time < 2; time++) {
       client.send(tokenFrame("notes", "eve"));
       await once(client, "message");

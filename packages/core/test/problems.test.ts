@@ -1,15 +1,13 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { afterEach, expect, it, onTestFinished, vi } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { AdminAddress } from "../src/http/admin-address.ts";
 import { Problems } from "../src/engine/problems.ts";
 import type { Sources } from "../src/http/route.ts";
 import { watchRoom } from "../src/store/room-watch.ts";
 import type { LogLine } from "../src/peer-api.ts";
 import { startPeer, until } from "./peers.ts";
-
-afterEach(() => vi.useRealTimers());
 
 /** Time is the test's, sockets are not. */
 const holdTimers = (): void => void vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "setInterval"] });

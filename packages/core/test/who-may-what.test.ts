@@ -67,6 +67,7 @@ async function bySession(peer, name, token) {
   const seen = await peer.open(name);
   onTestFinished(async () => {
     provider.destroy();
+    doc.destroy();
     await seen.close();
   });
   const closed = new Promise((resolve) => provider.on("connection-close", (event) => resolve(event?.code)));

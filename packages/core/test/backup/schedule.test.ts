@@ -3,7 +3,7 @@ import { existsSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "nod
 import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { PeerId } from "@yarrow/protocol";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { beforeEach, describe, expect, it, vi } from "vitest";
 import { encodeManifest } from "../../src/backup/manifest.ts";
 import type { BackupManifest } from "../../src/backup/manifest.ts";
 import { BACKUP_EVERY_MS_MIN, BACKUPS_KEPT_MAX, ScheduledBackups } from "../../src/backup/schedule.ts";
@@ -18,7 +18,6 @@ const HOUR_MS = 3_600_000;
 beforeEach(() =>
   vi.useFakeTimers({ now: Date.parse("2026-11-22T10:20:00Z"), toFake: ["setTimeout", "clearTimeout", "Date"] }),
 );
-afterEach(() => vi.useRealTimers());
 
 /** What the schedule looks for in a backup: where it stands in their order. */
 const writeOrder = (file: string, order?: number): void =>

@@ -63,7 +63,6 @@ describe("WorkerPool", () => {
 
   it("gives up on a worker that is silent for too long, and blames no job for a thread that is slow to start", async () => {
     vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
-    onTestFinished(() => void vi.useRealTimers());
     const pool = createPool({ timeoutMs: 1_000 });
     const compact = (): Promise<JobResult> => pool.run({ kind: "compact", parts: parts(3), deleteSet: NOTHING });
     const first = nextThread();

@@ -7,6 +7,7 @@ import { text } from "node:stream/consumers";
 import { request } from "node:http";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { connectControl } from "../../src/http/control-client.ts";
+import { CONTROL_ANSWER_MS } from "../../src/http/control-connect.ts";
 import { reportStatus } from "../../src/http/status-report.ts";
 import { CONTROL_CONNECTIONS_MAX } from "../../src/limits.ts";
 import { lockFolders } from "../../src/store/lock.ts";
@@ -142,9 +143,10 @@ describe("control socket", () => {
     onTestFinished(() => void server.close());
     await using control = await asked;
     vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
-    const [[status]] = await Promise.all([Promise.allSettled([control.status()]), vi.runAllTimersAsync()]);
+    const status = control.status();
+    vi.advanceTimersByTime(CONTROL_ANSWER_MS);
     vi.useRealTimers();
-    expect(status).toMatchObject({ status: "rejected", reason: { code: "YARROW_PEER_BUSY" } });
+    await expect(status).rejects.toMatchObject({ code: "YARROW_PEER_BUSY" });
     lock.release();
   });
 

@@ -1,11 +1,10 @@
 /** The grants of open sessions over time. */
-import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { beforeEach, expect, it, vi } from "vitest";
 import { Authorizer } from "../../src/sockets/authorize.ts";
 import type { AuthorizeAnswer, Grant } from "../../src/sockets/authorize.ts";
 import { Grants } from "../../src/sockets/grants.ts";
 
 beforeEach(() => void vi.useFakeTimers());
-afterEach(() => void vi.useRealTimers());
 
 const DAY_MS = 86_400_000;
 

@@ -59,7 +59,6 @@ it("[AUT29] a new certificate is taken over while sessions go on", async () => {
 
 it("[AUT28] a renewal that failed is told of until one succeeds", async () => {
   vi.useFakeTimers({ toFake: ["setInterval"] });
-  onTestFinished(() => void vi.useRealTimers());
   const { sign } = makeAuthority();
   const [files, next] = [sign("site"), sign("next")];
   const log = () => undefined;

@@ -1,14 +1,13 @@
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { StoreFailedError, StoreFullError } from "@yarrow/replica";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { beforeEach, describe, expect, it, vi } from "vitest";
 import { IdleCheckpoint } from "../../src/store/idle-checkpoint.ts";
 import { IDLE_CHECKPOINT_MS } from "../../src/limits.ts";
 import { startPeer, temporaryFolder } from "../peers.ts";
 
 describe("IdleCheckpoint", () => {
   beforeEach(() => void vi.useFakeTimers());
-  afterEach(() => void vi.useRealTimers());
 
   function createIdle(checkpoint: (mode: string) => boolean): { idle: IdleCheckpoint; failures: unknown[] } {
     const failures: unknown[] = [];
