@@ -10,6 +10,7 @@ export class IdleCheckpoint {
   readonly #store: Pick<SqliteStore, "checkpoint">;
   readonly #onFailed: (error: unknown) => void;
   #timer: NodeJS.Timeout | undefined;
+  #isStopped = false;
 
   constructor(store: Pick<SqliteStore, "checkpoint">, onFailed: (error: unknown) => void) {
     this.#store = store;
@@ -18,6 +19,7 @@ export class IdleCheckpoint {
 
   /** Something was committed: not now. */
   postpone(): void {
+    if (this.#isStopped) return;
     if (this.#timer === undefined) {
       this.#timer = setTimeout(() => {
         this.#timer = undefined;
@@ -35,8 +37,9 @@ export class IdleCheckpoint {
     }
   }
 
+  /** For good: a backup that the stop breaks off ends after it. */
   stop(): void {
     clearTimeout(this.#timer);
-    this.#timer = undefined;
+    this.#isStopped = true;
   }
 }

@@ -14,6 +14,13 @@ describe("IdleCheckpoint", () => {
     return { idle: new IdleCheckpoint({ checkpoint }, (error) => failures.push(error)), failures };
   }
 
+  it("sets no timer once it is stopped", () => {
+    const { idle } = createIdle(() => true);
+    idle.stop();
+    idle.postpone();
+    expect(vi.getTimerCount()).toBe(0);
+  });
+
   it("runs once after the last commit, not between commits", () => {
     const checkpoint = vi.fn<(mode: string) => boolean>(() => true);
     const { idle } = createIdle(checkpoint);
