@@ -60,6 +60,7 @@ class AbsorbedWhole implements Absorbed {
   readonly remainder = undefined;
   readonly advanced = true;
   readonly #update: ScannedUpdate;
+  #contribution: Contribution | undefined;
 
   constructor(update: ScannedUpdate) {
     this.accepted = update.bytes;
@@ -67,7 +68,7 @@ class AbsorbedWhole implements Absorbed {
   }
 
   get contribution(): Contribution {
-    return contributionOf(this.#update);
+    return (this.#contribution ??= contributionOf(this.#update));
   }
 }
 
