@@ -56,7 +56,8 @@ export interface ChaosReport {
 export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
   const { kills, everyMs = 300, clients = 8, peers = 3, paceMs = 20, progress = silent } = options;
   const seed = options.seed ?? Math.floor(Math.random() * 2 ** 32);
-  const random = seededRandom(seed);
+  // Writers draw as often as time allows; the plan of the kills must not depend on that.
+  const random = seededRandom(seed + 1);
   const startedAt = performance.now();
   await using set = await PeerSet.make("chaos", options.program);
   await set.addMesh(peers);
@@ -65,7 +66,7 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
     const document = DOCUMENTS[at % DOCUMENTS.length] ?? DOCUMENTS[0];
     return new ChaosWriter(pick(set.peers, at), document, recorder, random);
   });
-  const storm = new Storm(set.peers, writers, random);
+  const storm = new Storm(set.peers, writers, seededRandom(seed));
   try {
     await waitUntil(() => writers.every((writer) => writer.isServed), {
       describe: () => "all clients to be served",
