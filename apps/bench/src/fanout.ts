@@ -104,6 +104,8 @@ type Ending = () => PromiseLike<void> | void;
 export interface FanoutContest extends Pace {
   readonly readers: number;
   readonly seconds: number;
+  /** Of the turns that are measured; {@link TURN_SECONDS} when not given. */
+  readonly turnSeconds?: number;
   readonly processors: Processors | undefined;
 }
 
@@ -123,7 +125,7 @@ export async function measureFanout(contenders: readonly Contender[], contest: F
 }
 
 async function measure(lanes: readonly Lane[], contest: FanoutContest): Promise<FanoutRun[]> {
-  const haste = { ...contest, rate: Math.max(contest.rate, WARM_UP_RATE) };
+  const haste = { ...contest, rate: Math.max(contest.rate, WARM_UP_RATE), turnSeconds: TURN_SECONDS };
   const warmUpSeconds = contest.saturated ? WARM_UP_SATURATED_SECONDS : WARM_UP_SECONDS;
   await takeTurns(lanes, haste, Math.min(warmUpSeconds, 4 * contest.seconds));
   for (const lane of lanes) {
@@ -164,8 +166,9 @@ async function openLane(contender: Contender, contest: FanoutContest, endings: E
 
 /** So many seconds for each. */
 async function takeTurns(lanes: readonly Lane[], contest: FanoutContest, seconds: number): Promise<void> {
-  for (let left = seconds; left > 0; left -= TURN_SECONDS) {
-    for (const lane of lanes) await takeTurn(lane, contest, Math.min(left, TURN_SECONDS));
+  const { turnSeconds = TURN_SECONDS } = contest;
+  for (let left = seconds; left > 0; left -= turnSeconds) {
+    for (const lane of lanes) await takeTurn(lane, contest, Math.min(left, turnSeconds));
   }
 }
 

@@ -32,7 +32,8 @@ interface Row {
 const READERS = 100;
 const RATE = 200;
 const WRITERS = { documents: 100, windowUpdates: 64 };
-const PAIR = { readers: 1, rate: 100, saturated: false, processors: undefined };
+/** The first update of a turn finds its servers asleep. In short turns these would be more than one in a hundred, and so be the p99. */
+const PAIR = { readers: 1, rate: 100, turnSeconds: 5, saturated: false, processors: undefined };
 /** A relay has no document to open. */
 const KEEPERS = CONTENDERS.filter((contender) => contender !== ceiling);
 
@@ -94,7 +95,7 @@ async function measurePair({ sizes, redis, progress }: Surroundings): Promise<Li
     );
     return [];
   }
-  const runs = await measureFanout([hocuspocusPair, ceilingPair, yarrowPair], { ...PAIR, seconds: 2 * sizes.seconds });
+  const runs = await measureFanout([hocuspocusPair, ceilingPair, yarrowPair], { ...PAIR, seconds: 5 * sizes.seconds });
   const line = (unit: string, valueOf: (run: FanoutRun) => number): Line => ({
     what: `written at one node, read at another: ${unit}`,
     found: byName(runs, valueOf),
