@@ -3,7 +3,7 @@
  *
  * It starts on whatever Node the machine has (20 is enough) and therefore uses no dependency and no newer syntax; every
  * step then runs on the project's own Node, which the install brings. `--checks-only` leaves the tests out. `--all`, which CI
- * gives, adds what takes longest: installs of the package into empty folders, and every simulated hour on a slow machine too.
+ * gives, adds what takes longest: installs of the package into empty folders, and every round of tests with random input.
  */
 import { spawn } from "node:child_process";
 import {
@@ -41,12 +41,14 @@ const shownLinesMax = 300;
 const stepLimitMs = 60 * 60_000;
 
 const install = { name: "install", command: "npm", args: ["run", "--silent", "setup"], counts: true };
-const build = { name: "build", command: "npm", args: ["run", "--silent", "build"], counts: true };
-const checks = [
+const build = { name: "build", command: "npm", args: ["run", "--silent", "build"] };
+const checksOfSources = [
   { name: "format", command: "oxfmt", args: ["--check"] },
+  { name: "unused code", command: "knip", args: [] },
+];
+const checksAfterBuild = [
   // Each further thread of the linter works out the same types anew.
   { name: "lint", command: "npm", args: ["run", "--silent", "lint"], env: { GOMAXPROCS: "1", GOGC: "400" } },
-  { name: "unused code", command: "knip", args: [] },
   { name: "house rules", command: "node", args: ["scripts/tidy.ts"] },
 ];
 const packages = { name: "packages", command: "node", args: ["scripts/packages.ts"] };
@@ -73,13 +75,14 @@ async function main(args) {
   const done = [await run(install)];
   // Without an install nothing else can say anything true; after it, every step runs, so that one run tells all.
   if (done[0].ok) {
+    const checked = runInOrder(checksOfSources);
     done.push(await run(build));
     if (done[1].ok) env.TEST_THREADS_URL = new URL("../apps/peer/dist/", import.meta.url).href;
     if (args.includes("--all")) env.TEST_ALL = "1";
     // Side by side: installs wait for registries, tests for timers, and most checks use one processor.
-    const lanes = [checks, args.includes("--all") ? [packages] : []];
+    const lanes = [checksAfterBuild, args.includes("--all") ? [packages] : []];
     if (!args.includes("--checks-only")) lanes.push([{ ...tests, env: { TMPDIR: folderInMemory() ?? tmpdir() } }]);
-    done.push(...(await Promise.all(lanes.map(runInOrder))).flat());
+    done.push(...(await Promise.all([checked, ...lanes.map(runInOrder)])).flat());
   }
   const failed = done.filter((step) => !step.ok);
   report(done, performance.now() - startedAt);

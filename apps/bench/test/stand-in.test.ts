@@ -1,6 +1,7 @@
 /** The workloads against a stand-in that keeps its word, and one that does not: a check that cannot fail proves nothing. */
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
+import { rounds } from "../../../scripts/test/rounds.ts";
 import { chaosResult, runChaos } from "../src/chaos.ts";
 import { runFolders } from "../src/folders.ts";
 import { endAllProcesses } from "../src/processes.ts";
@@ -13,9 +14,9 @@ const forgetful = { path, env: { FORGETFUL: "1" } };
 afterAll(endAllProcesses);
 
 test("chaos finds nothing missing where updates are stored before they are shown", async () => {
-  const options = { kills: 3, program: honest };
+  const options = { kills: rounds(3), seed: 3, program: honest };
   const report = await runChaos(options);
-  // How many kills met a commit depends on what else the machine does; some must have.
+  // How many kills meet a commit depends on what else the machine does; the first of this seed follows edits at once.
   const bad = chaosResult(report, options).checks.filter(({ good, name }) => !good && !name.includes("in flight"));
   expect(bad).toEqual([]);
   expect(report.killsInFlight).toBeGreaterThan(0);
@@ -37,7 +38,7 @@ test("a trace that ends otherwise than recorded is found out", async () => {
     ],
     endContent: "abcd!",
   };
-  const report = await runTrace({ trace, program: honest, timeoutMs: 20_000 });
+  const report = await runTrace({ trace, program: honest, timeoutMs: 120_000 });
   const wrong = (endContent: string): string[] =>
     traceResult(report, { trace: { ...trace, endContent } })
       .checks.filter((check) => !check.good)

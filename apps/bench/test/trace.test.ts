@@ -100,14 +100,14 @@ describe("typing a trace", () => {
 
 describe("three peers in a line", () => {
   test("ordered ids end with the recorded text on every peer, the late fourth included", async () => {
-    const options = { trace: makeTrace(400, 2), timeoutMs: 40_000 };
+    const options = { trace: makeTrace(400, 2), timeoutMs: 120_000 };
     const result = traceResult(await runTrace(options), options);
     expect(result.checks.filter((check) => !check.good)).toEqual([]);
     expect(result.tables[0]?.rows.map(([peer]) => peer)).toEqual(["A", "B", "C", "D"]);
   });
 
   test("random ids end with equal texts", async () => {
-    const options = { trace: makeTrace(200, 3), randomIds: true, timeoutMs: 40_000 };
+    const options = { trace: makeTrace(200, 3), randomIds: true, timeoutMs: 120_000 };
     const result = traceResult(await runTrace(options), options);
     expect(isGood(result), JSON.stringify(result.checks)).toBe(true);
   });

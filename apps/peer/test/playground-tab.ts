@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Browser, BrowserContext, BrowserContextOptions, Locator, Page } from "playwright-core";
 import { expect } from "vitest";
+import { IS_FULL_RUN } from "../../../scripts/test/rounds.ts";
 
 /** Kept after the test, for people to look at. */
 const PICTURES = fileURLToPath(new URL("../../../test-results/playground/", import.meta.url));
@@ -177,7 +178,7 @@ export class Tab {
 
   /** Keeps a picture of the tab as `NAME.png`, `whole` from top to bottom. */
   async picture(name: string, whole = false): Promise<void> {
-    if (process.env["TEST_ALL"] === undefined) return;
+    if (!IS_FULL_RUN) return;
     mkdirSync(PICTURES, { recursive: true });
     await this.#page.evaluate(() => document.fonts.ready.then(() => undefined));
     await this.#page.screenshot({ path: join(PICTURES, `${name}.png`), fullPage: whole });

@@ -1,17 +1,18 @@
 /** Hours of a cluster in which things go wrong. They take all processors, so what needs one alone stands elsewhere. */
 import { expect, test } from "vitest";
+import { rounds } from "../../../scripts/test/rounds.ts";
 import { addCounters, createCounters, shortfallsOfRun } from "../src/counters.ts";
 import { runHours } from "../src/run-hours.ts";
 
 /** Every planted bug is found by one of these. */
 const SEEDS = [1, 2, 6, 7];
-/** A slow or busy machine gets through fewer hours, not later: after this none begins. One takes 8 to 20 s. */
-const BUDGET_MS = process.env["TEST_ALL"] === undefined ? 12_000 : 180_000;
+/** A slow or busy machine gets through fewer hours, not later: after this none begins. */
+const BUDGET_MS = 180_000;
 
 test("cluster-hours keep every promise while peers crash, part, forget, fill up and change their roles", async ({
   annotate,
 }) => {
-  const outcomes = await runHours({ seeds: SEEDS, budgetMs: BUDGET_MS });
+  const outcomes = await runHours({ seeds: SEEDS.slice(0, rounds(SEEDS.length)), budgetMs: BUDGET_MS });
   await annotate(`${outcomes.length} of ${SEEDS.length} hours`);
   const failures = outcomes.flatMap(({ seed, failure }) =>
     failure === undefined ? [] : [`npm run simulate -- --hours 1 --seed ${seed}: ${failure}`],

@@ -1,6 +1,7 @@
 /** An archiver that is ended anywhere, at a place that fails at random, leaves nothing out. */
 import { expect, it } from "vitest";
 import * as Y from "yjs";
+import { seeds } from "../../../../scripts/test/rounds.ts";
 import { ArchiveReader } from "../../src/archive/archive-reader.ts";
 import { Archiver } from "../../src/archive/archiver.ts";
 import { readDocument } from "../../src/archive/read-archive.ts";
@@ -9,7 +10,7 @@ import { turn, write } from "./archived.ts";
 import { failing, MemoryPlace } from "./memory-place.ts";
 import { createRandom } from "./random.ts";
 
-it.each([1, 2, 3, 4])("[ARC7] seed %i: whatever was committed is there after the next start", async (seed) => {
+it.each(seeds(4))("[ARC7] seed %i: whatever was committed is there after the next start", async (seed) => {
   const random = createRandom(seed);
   const folder = temporaryFolder();
   const peer = await startPeer({ data: folder, cluster: "test" });

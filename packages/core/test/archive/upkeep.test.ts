@@ -1,6 +1,7 @@
 /** Merging, bases and tidying change nothing of what an archive tells, whoever does them, however often, and wherever they are cut off. */
 import { expect, it } from "vitest";
 import * as Y from "yjs";
+import { seeds } from "../../../../scripts/test/rounds.ts";
 import { encodeObject } from "../../src/archive/archive-object.ts";
 import { ArchiveReader } from "../../src/archive/archive-reader.ts";
 import { compareRows, createRow } from "../../src/archive/archive-row.ts";
@@ -54,7 +55,7 @@ class History {
   }
 }
 
-it.each([1, 2, 3])("[ARC3] seed %i: every second is told as it was", async (seed) => {
+it.each(seeds(3))("[ARC3] seed %i: every second is told as it was", async (seed) => {
   const random = createRandom(seed);
   const place = new MemoryPlace();
   const flaky = failing(place, random, 0.01);

@@ -5,6 +5,7 @@ import path from "node:path";
 import { createInterface } from "node:readline";
 import Database from "better-sqlite3";
 import { expect, test } from "vitest";
+import { rounds } from "../../../../scripts/test/rounds.ts";
 import {
   append,
   plain,
@@ -41,7 +42,7 @@ async function killAfter(rows: number, folder: string): Promise<number[]> {
 test("[STO1] kill -9 during commits loses nothing that was acknowledged", async () => {
   const folder = makeTemporaryFolder();
   const acknowledged = new Set<number>();
-  for (let cycle = 0; cycle < 10; cycle++) {
+  for (let cycle = 0; cycle < rounds(10); cycle++) {
     for (const sequence of await killAfter(20 + cycle * 7, folder)) {
       expect(acknowledged.has(sequence)).toBe(false);
       acknowledged.add(sequence);
@@ -54,7 +55,7 @@ test("[STO1] kill -9 during commits loses nothing that was acknowledged", async 
     expect(store.counts().logRows).toBe(stored.size);
     store.close();
   }
-  expect(acknowledged.size).toBeGreaterThanOrEqual(10 * 20);
+  expect(acknowledged.size).toBeGreaterThanOrEqual(rounds(10) * 20);
 });
 
 test("[STO1] a store whose process died is read from its write-ahead log", () => {

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import * as Y from "yjs";
 import { fromHex, toHex } from "@yarrow/protocol";
+import { seeds } from "../../../../scripts/test/rounds.ts";
 import { absorb, absorbAny, type Absorbed } from "../../src/document/absorb.ts";
 import { createFingerprintKey, equalFingerprints } from "../../src/document/fingerprint.ts";
 import { clusterIdOf } from "../../src/document/keys.ts";
@@ -317,7 +318,7 @@ test("the short cut for insertions answers as the long way does, in order or not
     advanced,
     contribution,
   ];
-  for (let seed = 1; seed <= 12; seed++) {
+  for (const seed of seeds(12)) {
     const random = createRandom(seed);
     const { updates } = randomSession(random, 3, 40);
     const [short, long] = [new Lattice(KEY), new Lattice(KEY)];

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import * as Y from "yjs";
+import { seeds } from "../../../../scripts/test/rounds.ts";
 import { contentDigest } from "../../src/document/content-digest.ts";
 import { mergeUpdates } from "../../src/document/merge.ts";
 import { readRoots } from "../../src/document/read-roots.ts";
@@ -17,7 +18,7 @@ function written(edit: (doc: Y.Doc) => void, clientId = 1): Uint8Array {
 const digestOf = (...parts: readonly Uint8Array[]) => contentDigest(parts, NO_DELETES);
 
 test("the digest does not depend on order, merging, splitting, or garbage collection", () => {
-  for (let seed = 1; seed <= 40; seed++) {
+  for (const seed of seeds(40)) {
     const random = createRandom(seed * 17);
     const { docs, updates } = randomSession(random, 3, 25);
     const digest = digestOf(...updates);

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { fromHex } from "@yarrow/protocol";
 import * as Y from "yjs";
+import { seeds } from "../../../../scripts/test/rounds.ts";
 import { contentDigest } from "../../src/document/content-digest.ts";
 import { convertFromV2, isEncodingV2 } from "../../src/document/encoding-v2.ts";
 import { scanUpdate } from "../../src/document/scan-update.ts";
@@ -16,7 +16,7 @@ class KeysOnce extends Y.UpdateEncoderV2 {
 }
 
 test("updates of encoding V2 are told from those of V1, and become V1 with the same content", () => {
-  for (let seed = 1; seed <= 25; seed++) {
+  for (const seed of seeds(25)) {
     for (const doc of randomSession(createRandom(seed), 3, 40).docs) {
       const [v1, v2] = [Y.encodeStateAsUpdate(doc), Y.encodeStateAsUpdateV2(doc)];
       expect([isEncodingV2(v1), isEncodingV2(v2)], `seed ${seed}`).toEqual([false, true]);
@@ -35,14 +35,12 @@ test("bytes that only begin like encoding V2 are not said to be", () => {
   for (const bytes of others) expect(isEncodingV2(Uint8Array.from(bytes as number[])), bytes.join()).toBe(false);
 });
 
-test("a few bytes that say more than a document may hold are refused, however they do it", () => {
-  const structs = fromHex("0000010100000100010000000541fed9c4090180dac4090000");
+// The other way to say much, by millions of structs, is refused in the test of imports (API37).
+test("a few bytes that say more than a document may hold, by repeating a key, are refused", () => {
   const doc = new Y.Doc();
   const key = "k".repeat(1024 * 1024);
   for (let index = 0; index < 40; index++) doc.getText("t").insert(index, "x", { [key]: index });
   const keys = Y.diffUpdateV2(Y.encodeStateAsUpdate(doc), Uint8Array.of(0), Y.UpdateDecoderV1, KeysOnce);
   expect(keys.length).toBeLessThan(2 * key.length);
-  for (const bytes of [structs, keys]) {
-    expect(() => convertFromV2(bytes)).toThrow(expect.objectContaining({ code: "YARROW_UPDATE_TOO_LARGE" }));
-  }
+  expect(() => convertFromV2(keys)).toThrow(expect.objectContaining({ code: "YARROW_UPDATE_TOO_LARGE" }));
 });

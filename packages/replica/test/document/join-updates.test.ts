@@ -1,6 +1,7 @@
 /** Updates that follow each other are merged by their bytes, to the same document that Yjs makes of them. */
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
+import { seeds } from "../../../../scripts/test/rounds.ts";
 import { joinUpdates } from "../../src/document/join-updates.ts";
 import { encodeDeleteSet } from "../../src/document/delete-set.ts";
 import { Ranges } from "../../src/document/ranges.ts";
@@ -15,7 +16,7 @@ function docOf(updates: readonly Uint8Array[]): Y.Doc {
 
 describe("merging updates that follow each other", () => {
   it("says what all of them say, whatever they hold", () => {
-    for (let seed = 1; seed <= 100; seed++) {
+    for (const seed of seeds(100)) {
       const { updates } = randomSession(createRandom(seed), 3, 25);
       const joined = joinUpdates(updates)!;
       scanUpdate(joined);

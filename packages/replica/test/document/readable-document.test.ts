@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import * as Y from "yjs";
+import { rounds, seeds } from "../../../../scripts/test/rounds.ts";
 import { mergeUpdates } from "../../src/document/merge.ts";
 import { readRoots } from "../../src/document/read-roots.ts";
 import { ReadableDocument } from "../../src/document/readable-document.ts";
@@ -15,7 +16,7 @@ function written(edit: (doc: Y.Doc) => void): Uint8Array {
 
 test("[QRY2] the same state is the same body, kinds and text, however it came about", () => {
   let distinct = 0;
-  for (let seed = 1; seed <= 30; seed++) {
+  for (const seed of seeds(30)) {
     const random = createRandom(seed * 31);
     const { updates } = randomSession(random, 3, 25);
     const expected = new ReadableDocument(updates).read();
@@ -35,7 +36,7 @@ test("[QRY2] the same state is the same body, kinds and text, however it came ab
     ];
     for (const other of others) expect(other.read(), `seed ${seed}`).toEqual(expected);
   }
-  expect(distinct).toBeGreaterThan(20);
+  expect(distinct).toBeGreaterThan(rounds(20));
 });
 
 test("[QRY2] the body is JSON with sorted keys, each root under its name; the kinds stand beside it", () => {

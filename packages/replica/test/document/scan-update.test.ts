@@ -2,6 +2,7 @@ import * as encoding from "lib0/encoding";
 import { expect, test } from "vitest";
 import * as Y from "yjs";
 import { YarrowError, fromHex, toHex } from "@yarrow/protocol";
+import { rounds, seeds } from "../../../../scripts/test/rounds.ts";
 import { ByteReader } from "../../src/document/byte-reader.ts";
 import { scanUpdate } from "../../src/document/scan-update.ts";
 import { createRandom, editRandomly, randomSession } from "./random-edits.ts";
@@ -146,7 +147,7 @@ test("[DOC5] genuine updates of every kind are accepted, by one client or many, 
     expect(`${seed} ${verdict(bytes)}`).toBe(`${seed} accepted`);
     checked++;
   };
-  for (let seed = 1; seed <= 40; seed++) {
+  for (const seed of seeds(40)) {
     const random = createRandom(seed);
     const { docs, updates } = randomSession(random, 3, 40);
     for (const update of updates) accept(update, seed);
@@ -159,7 +160,7 @@ test("[DOC5] genuine updates of every kind are accepted, by one client or many, 
     for (const update of some) Y.applyUpdate(waiting, update);
     accept(Y.encodeStateAsUpdate(waiting), seed);
   }
-  expect(checked).toBeGreaterThan(1500);
+  expect(checked).toBeGreaterThan(rounds(1500));
 });
 
 test("what the scan accepts of damaged updates, Yjs applies, merges and encodes without a throw", () => {
@@ -167,7 +168,7 @@ test("what the scan accepts of damaged updates, Yjs applies, merges and encodes 
   const corpus: Uint8Array[] = [];
   for (let index = 0; index < 12; index++) corpus.push(...randomSession(random, 2, 20).updates);
   let accepted = 0;
-  for (let round = 0; round < 15_000; round++) {
+  for (let round = 0; round < rounds(15_000); round++) {
     const base = random.pick(corpus);
     const mutant = mutate(base, corpus, random);
     if (verdict(mutant) !== "accepted") continue;
@@ -190,7 +191,7 @@ test("what the scan accepts of damaged updates, Yjs applies, merges and encodes 
     }
   }
   // The test says nothing unless mutants get through.
-  expect(accepted).toBeGreaterThan(500);
+  expect(accepted).toBeGreaterThan(rounds(500));
 });
 
 const INTERESTING = [0, 1, 2, 3, 4, 10, 31, 63, 64, 68, 100, 117, 118, 127, 128, 132, 192, 255];

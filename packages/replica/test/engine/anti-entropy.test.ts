@@ -133,9 +133,7 @@ describe("a round", () => {
 
   it("carries a document of 3 MiB in pieces, while live pushes pass", () => {
     const { cluster, a, b } = apart(["live"]);
-    const letters = Array.from({ length: 3 * 1024 * 1024 }, (_, i) => String.fromCharCode(97 + ((i * 7919) % 26))).join(
-      "",
-    );
+    const letters = "".padEnd(3 * 1024 * 1024, "abcdefghijklmnopqrstuvwxyz");
     new Editor(cluster, a, "large").type(letters);
     cluster.run(0);
     cluster.records = true;
@@ -191,9 +189,7 @@ describe("a round", () => {
 
   it("the pieces of a large document are signs of life, however slow the link", () => {
     const { cluster, a, b } = apart(["n"], { roundTimeoutMs: 1_500 });
-    const letters = Array.from({ length: 4 * 1024 * 1024 }, (_, i) => String.fromCharCode(97 + ((i * 7919) % 26))).join(
-      "",
-    );
+    const letters = "".padEnd(4 * 1024 * 1024, "abcdefghijklmnopqrstuvwxyz");
     new Editor(cluster, a, "large").type(letters);
     cluster.run(0);
     a.mark();

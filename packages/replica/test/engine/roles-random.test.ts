@@ -1,5 +1,6 @@
 /** Roles that change at random while peers write, restart, and lose each other: what was acknowledged stays, and nobody gets stuck. */
 import { expect, it } from "vitest";
+import { seeds } from "../../../../scripts/test/rounds.ts";
 import type { Peer } from "./cluster.ts";
 import { Cluster, Editor, textOf } from "./cluster.ts";
 
@@ -116,7 +117,7 @@ class Run {
   }
 }
 
-it.each([1, 2, 3])("[ROL4, ROL9, ROL11] seed %i: every acknowledged write survives every change of roles", (seed) => {
+it.each(seeds(3))("[ROL4, ROL9, ROL11] seed %i: every acknowledged write survives every change of roles", (seed) => {
   const run = new Run(seed);
   const { cluster } = run;
   cluster.run(2_000);

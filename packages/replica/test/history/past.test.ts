@@ -1,5 +1,6 @@
 /** What a store tells of the past is what its replica served then. */
 import { describe, expect, it } from "vitest";
+import { seeds } from "../../../../scripts/test/rounds.ts";
 import { canonicalText } from "../../src/document/canonical-value.ts";
 import { contentDigest } from "../../src/document/content-digest.ts";
 import { readRoots } from "../../src/document/read-roots.ts";
@@ -41,55 +42,59 @@ function describeContent(
 }
 
 describe("the past", () => {
-  it.each([1, 2])("[HIS2, HIS3] is what was served then, whatever was compacted and retired since, run %i", (seed) => {
-    const random = createRandom(seed);
-    const cluster = new Cluster();
-    const config = { historyMs: 20_000, sweepIntervalMs: 1_000, compactTailBytes: 2_000, inlineWorkBytes: 4_000 };
-    const one = cluster.add({ config });
-    const two = cluster.add({ config, peers: [one.url] });
-    cluster.run(5_000);
-    const editors = new Map<string, Editor>();
-    const instants: { readonly timeMs: number; readonly names: string[]; readonly content: Map<string, string> }[] = [];
-    const counts = { compared: 0, gone: 0, deleted: 0 };
-    for (let turn = 0; turn < 220; turn++) {
-      const name = random.pick(NAMES);
-      const peer = random.pick([one, two]);
-      const key = `${name} ${peer === one ? 1 : 2}`;
-      let editor = editors.get(key);
-      if (editor?.evicted !== undefined || random.chance(0.05)) editor = undefined;
-      if (editor === undefined) editors.set(key, (editor = new Editor(cluster, peer, name)));
-      const { doc } = editor;
-      cluster.run(1 + random.below(150));
-      editor.take();
-      if (random.chance(0.05)) cluster.step(peer, { type: "delete", request: turn, name });
-      else if (random.chance(0.03)) cluster.step(peer, { type: "compact", request: turn });
-      else if (editor.evicted === undefined) doc.transact(() => editRandomly(doc, random));
-      cluster.run(1 + random.below(150));
-      const timeMs = cluster.now;
-      const content = new Map(NAMES.map((each) => [each, served(one, each, cluster.now)]));
-      const names = one.store.listDocuments({ limit: 9, include: "alive" }).map((row) => row.name);
-      instants.push({ timeMs, names, content });
-      cluster.run(1);
-    }
-    for (const { timeMs, names, content } of instants) {
-      if (timeMs < one.store.prunedThroughMs()) {
-        expect(readPast(one.store, "a", timeMs)).toEqual({ state: "gone", oldestMs: one.store.prunedThroughMs() });
-        expect(listPast(one.store, timeMs, { limit: 9, deleted: false })).toBeUndefined();
-        counts.gone++;
-        continue;
+  it.each(seeds(2))(
+    "[HIS2, HIS3] is what was served then, whatever was compacted and retired since, run %i",
+    (seed) => {
+      const random = createRandom(seed);
+      const cluster = new Cluster();
+      const config = { historyMs: 20_000, sweepIntervalMs: 1_000, compactTailBytes: 2_000, inlineWorkBytes: 4_000 };
+      const one = cluster.add({ config });
+      const two = cluster.add({ config, peers: [one.url] });
+      cluster.run(5_000);
+      const editors = new Map<string, Editor>();
+      const instants: { readonly timeMs: number; readonly names: string[]; readonly content: Map<string, string> }[] =
+        [];
+      const counts = { compared: 0, gone: 0, deleted: 0 };
+      for (let turn = 0; turn < 220; turn++) {
+        const name = random.pick(NAMES);
+        const peer = random.pick([one, two]);
+        const key = `${name} ${peer === one ? 1 : 2}`;
+        let editor = editors.get(key);
+        if (editor?.evicted !== undefined || random.chance(0.05)) editor = undefined;
+        if (editor === undefined) editors.set(key, (editor = new Editor(cluster, peer, name)));
+        const { doc } = editor;
+        cluster.run(1 + random.below(150));
+        editor.take();
+        if (random.chance(0.05)) cluster.step(peer, { type: "delete", request: turn, name });
+        else if (random.chance(0.03)) cluster.step(peer, { type: "compact", request: turn });
+        else if (editor.evicted === undefined) doc.transact(() => editRandomly(doc, random));
+        cluster.run(1 + random.below(150));
+        const timeMs = cluster.now;
+        const content = new Map(NAMES.map((each) => [each, served(one, each, cluster.now)]));
+        const names = one.store.listDocuments({ limit: 9, include: "alive" }).map((row) => row.name);
+        instants.push({ timeMs, names, content });
+        cluster.run(1);
       }
-      for (const name of NAMES)
-        expect(told(one, cluster, name, timeMs), `${name} at ${timeMs}`).toBe(content.get(name));
-      const listed = listPast(one.store, timeMs, { limit: 9, deleted: false })!;
-      expect(listed.map((row) => row.name)).toEqual(names);
-      counts.compared++;
-      if (names.length < NAMES.length) counts.deleted++;
-    }
-    expect(counts.compared).toBeGreaterThan(50);
-    expect(counts.gone).toBeGreaterThan(20);
-    expect(counts.deleted).toBeGreaterThan(0);
-    expect(one.facts("compacted").length).toBeGreaterThan(0);
-  });
+      for (const { timeMs, names, content } of instants) {
+        if (timeMs < one.store.prunedThroughMs()) {
+          expect(readPast(one.store, "a", timeMs)).toEqual({ state: "gone", oldestMs: one.store.prunedThroughMs() });
+          expect(listPast(one.store, timeMs, { limit: 9, deleted: false })).toBeUndefined();
+          counts.gone++;
+          continue;
+        }
+        for (const name of NAMES)
+          expect(told(one, cluster, name, timeMs), `${name} at ${timeMs}`).toBe(content.get(name));
+        const listed = listPast(one.store, timeMs, { limit: 9, deleted: false })!;
+        expect(listed.map((row) => row.name)).toEqual(names);
+        counts.compared++;
+        if (names.length < NAMES.length) counts.deleted++;
+      }
+      expect(counts.compared).toBeGreaterThan(50);
+      expect(counts.gone).toBeGreaterThan(20);
+      expect(counts.deleted).toBeGreaterThan(0);
+      expect(one.facts("compacted").length).toBeGreaterThan(0);
+    },
+  );
 
   function written() {
     const cluster = new Cluster();

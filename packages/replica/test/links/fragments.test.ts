@@ -66,7 +66,7 @@ describe("sending", () => {
       for (const _ of pieces) outgoing.fragmentTaken();
     }
     expect(most).toBe(FRAGMENTS_IN_FLIGHT_MAX);
-    expect(whole).toEqual(large);
+    expect(Buffer.compare(whole!, large)).toBe(0);
     expect(outgoing.waitingBytes).toBe(0);
   });
 

@@ -1,0 +1,11 @@
+/** How often a test repeats itself with other random input: in full with `npm test -- --all`, as in CI, and else a quarter as often. */
+export const IS_FULL_RUN = process.env["TEST_ALL"] !== undefined;
+
+export function rounds(inFullRun: number): number {
+  return IS_FULL_RUN ? inFullRun : Math.ceil(inFullRun / 4);
+}
+
+/** 1, 2, 3 and so on, one for each round. */
+export function seeds(inFullRun: number): number[] {
+  return Array.from({ length: rounds(inFullRun) }, (_, index) => index + 1);
+}
