@@ -20,7 +20,7 @@ import { pause, waitUntil } from "./waiting.ts";
 
 const STOCK = "failover/stock";
 const EMBEDDED = "failover/embedded";
-/** The kill comes at one of the first so many acknowledgements of a cycle. */
+/** The kill comes at one of the first so many acknowledgements of a cycle, from the first to the stock provider. */
 const KILL_AT_MAX = 20;
 /** Of the cycles, how many begin the end by cutting the primary off. */
 const CUT_SHARE = 0.2;
@@ -68,12 +68,12 @@ export async function runFailover(options: FailoverOptions): Promise<FailoverRep
   const roles = await takesWord("serve", "--role");
   await using set = await PeerSet.make("failover");
   const field = new Field(set, copies, roles, seededRandom(seed));
-  await field.fill(1 + (options.followers ?? 2));
   const total = { cuts: 0, stock: 0, embedded: 0, cut: 0 };
   const reachedNobody: string[] = [];
   const lost = new Set<string>();
   const kept = new Set<string>();
   for (let kill = 1; kill <= kills; kill++) {
+    await field.fill(1 + (options.followers ?? 2));
     const { acknowledged, cut, acknowledgedCut } = await field.killPrimary();
     total.stock += acknowledged.stock.size;
     total.embedded += acknowledged.embedded.size;
@@ -87,7 +87,6 @@ export async function runFailover(options: FailoverOptions): Promise<FailoverRep
       else kept.add(token);
     }
     for (const token of kept) if (!promoted.has(token)) lost.add(token);
-    await field.fill(1 + (options.followers ?? 2));
     progress.at(kill, kills, `${kill} of ${kills} kills, ${kept.size} acknowledged edits kept`);
   }
   progress.end();
@@ -147,7 +146,8 @@ class Field {
     const count = (): number => this.countAcknowledged(recorder);
     const enough = new Promise<void>((resolve) => {
       this.onAcknowledged = () => {
-        if (--due > 0 || killed !== undefined) return;
+        // A service writes before the stock provider is even connected.
+        if (recorder.echoedCount === 0 || --due > 0 || killed !== undefined) return;
         if (!cut) killed = victim.kill();
         resolve();
       };
