@@ -1,5 +1,5 @@
 /** What is due goes to the archive, whatever else is waited for, and only to the archive of its own cluster. */
-import { rmSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { ArchiveReader } from "../../src/archive/archive-reader.ts";
@@ -7,15 +7,16 @@ import { Archiver } from "../../src/archive/archiver.ts";
 import type { Place } from "../../src/archive/place/place.ts";
 import { readDocument } from "../../src/archive/read-archive.ts";
 import { unlessAborted } from "../../src/engine/unless-aborted.ts";
+import { withPast } from "../../src/past/open-past.ts";
 import { rootsEqual, startPeer, temporaryFolder, until } from "../peers.ts";
 import { turn, write } from "./archived.ts";
 import { MemoryPlace } from "./memory-place.ts";
 
 const { signal } = new AbortController();
 
-async function start(cluster = "test") {
+async function start(cluster = "test", options = {}) {
   const folder = temporaryFolder();
-  const peer = await startPeer({ data: folder, cluster });
+  const peer = await startPeer({ data: folder, cluster, ...options });
   await write(peer, "first", "x");
   const open = (place: Place) => Archiver.open({ folder, place, keepMs: undefined, report: () => undefined })!;
   const bringAll = async (place: Place) => {
@@ -140,6 +141,23 @@ it("[ARC11] an erasure is followed by a peer that was away until the name was wr
   await bringAll(place);
   expect(await contentOf(place)).not.toContain("the secret");
   expect(await contentOf(place)).toContain("the next life");
+});
+
+it("[ARC8, ARC11] an erasure that is due outlives a gap", async () => {
+  const { peer, folder, bringAll } = await start("test", { historyMs: 1, limits: { sweepIntervalMs: 20 } });
+  const place = new MemoryPlace();
+  await write(peer, "private", "the secret");
+  const archiver = await bringAll(place);
+  expect(await contentOf(place)).toContain("the secret");
+  await peer.erase("private");
+  archiver.erase(["private"]);
+  const before = withPast(folder, (store) => store.lastSequence());
+  await write(peer, "first", "y");
+  await until(() => withPast(folder, (store) => store.prunedThrough()) > before);
+  await archiver.turn("own", signal);
+  expect(JSON.parse(readFileSync(join(folder, "archive.json"), "utf8")).erasures).toHaveLength(1);
+  while (await turn(archiver, signal));
+  expect(await contentOf(place)).not.toContain("the secret");
 });
 
 it("[ARC9] a peer that ends leaves nothing in the archive of another cluster", async () => {
