@@ -1,11 +1,14 @@
 /** What measures must itself be right: stamps, ranges, quantiles, traces of system calls. */
+import { writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { describe, expect, test } from "vitest";
 import * as Y from "yjs";
 import { ClockSet, clocksOf } from "../src/clock-ranges.ts";
 import { KEYSTROKE_ROOT, KeystrokeWriter, readStamps } from "../src/keystrokes.ts";
 import { readList, shareProcessors } from "../src/processors.ts";
+import { makeScratch } from "../src/scratch.ts";
 import { median, quantile, seededRandom } from "../src/statistics.ts";
+import { watchStolenTime } from "../src/stolen-time.ts";
 import { orderOf, readSystemCalls } from "../src/system-calls.ts";
 import { formatTable } from "../src/table.ts";
 import { decodeSyncFrame, encodeStep1, encodeStep2, encodeUpdate } from "../src/wire.ts";
@@ -144,4 +147,14 @@ describe("system calls", () => {
     expect(order(append, begun, other, resumed).inOrder).toBe(false);
     expect(order(append, begun, resumed, other).inOrder).toBe(true);
   });
+});
+
+test("stolen time is a share of what has passed since, in which guests count once", async () => {
+  await using scratch = await makeScratch("stolen");
+  const path = scratch.inside("stat");
+  writeFileSync(path, "cpu  100 0 50 800 0 0 0 50 0 0\ncpu0 1 2 3\n");
+  const share = watchStolenTime(path);
+  expect(share()).toBe(0);
+  writeFileSync(path, "cpu  140 0 60 825 0 0 0 75 30 0\ncpu0 4 5 6\n");
+  expect(share()).toBe(0.25);
 });

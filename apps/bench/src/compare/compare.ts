@@ -6,6 +6,7 @@ import { availableParallelism, loadavg } from "node:os";
 import { competitorVersions, installCompetitors } from "../contenders.ts";
 import { type Progress, silent } from "../progress.ts";
 import type { Result } from "../results.ts";
+import { watchStolenTime } from "../stolen-time.ts";
 import { CONTENDERS, HEAD, type Line, describeFigures, judge, ratioOf, rowOf } from "./lines.ts";
 import { ROWS, type Sizes } from "./rows.ts";
 
@@ -21,6 +22,8 @@ export interface CompareOptions {
 
 const SIZES: Sizes = { seconds: 6, rounds: 5, keystrokes: 100_000, documents: 10_000 };
 const SMALL_SIZES: Sizes = { seconds: 0.5, rounds: 1, keystrokes: 1_000, documents: 100 };
+/** A p99 is the slowest hundredth: a host that takes more than that decides it. */
+const STOLEN_SHARE_MAX = 0.01;
 
 /** Errors: a name in `only` that is none of a row. */
 export async function runCompare(options: CompareOptions = {}): Promise<Result> {
@@ -32,10 +35,13 @@ export async function runCompare(options: CompareOptions = {}): Promise<Result> 
   const lines: Line[] = [];
   for (const row of ROWS.filter(({ name }) => only.includes(name))) {
     progress.say(row.name);
+    const stolenShare = watchStolenTime();
     const found = await row.measure({ sizes: small ? SMALL_SIZES : SIZES, redis, progress });
     for (const line of found) progress.say(`${line.what}: ${describeFigures(line)}`);
     lines.push(...found);
+    otherWork.push(...describeStolenTime(row.name, stolenShare()));
   }
+  for (const warning of otherWork) progress.say(warning);
   progress.end();
   return {
     workload: "compare",
@@ -68,5 +74,12 @@ function describeOtherWork(): string[] {
   if (load < processors / 2) return [];
   return [
     `The machine was busy with other work: a load of ${Math.round(load)} on ${processors} processors. So this run is rough.`,
+  ];
+}
+
+function describeStolenTime(row: string, share: number): string[] {
+  if (share <= STOLEN_SHARE_MAX) return [];
+  return [
+    `During \`${row}\` the machine's host took ${(100 * share).toFixed(1)} % of the processors' time, so that row is rough.`,
   ];
 }
