@@ -18,6 +18,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import type { Awareness } from "y-protocols/awareness";
 import type * as Y from "yjs";
+import type { WriteOptions } from "./documents/single-edit.ts";
 import type { ArchiveOptions, ArchiveStatus } from "./archive/archive-status.ts";
 import type { BackupOptions, BackupStatus } from "./backup/backups.ts";
 import type { BackupManifest } from "./backup/manifest.ts";
@@ -217,12 +218,9 @@ export interface Peer<Doc = Y.Doc> extends AsyncDisposable, PastMethods<Doc> {
    * Takes a document away with its past, here and on every peer, also one that was deleted before; its name stays. Resolves when nothing of it
    * is in the files of this peer, which are gone through for that; the signal ends the waiting alone. Errors: YARROW_DOCUMENT_NOT_FOUND where
    * nothing ever had that name, YARROW_FOLLOWER, YARROW_STORE_FULL; YARROW_TIMEOUT (default 2 minutes) where it is erased, and the files are
-   * not gone through yet.
+   * not gone through yet; YARROW_DOCUMENT_CHANGED where it is not what `expects` says.
    */
-  erase(
-    name: string,
-    options?: { readonly timeoutMs?: number | undefined; readonly signal?: AbortSignal | undefined },
-  ): Promise<EraseReport>;
+  erase(name: string, options?: Pick<WriteOptions, "expects" | "timeoutMs" | "signal">): Promise<EraseReport>;
   /** The place of now in the order of arrival: `changes({ since: cursor() })` misses nothing that comes later. */
   cursor(): string;
   /**

@@ -415,8 +415,8 @@ export class RunningPeer implements Peer {
 
   async erase(name: string, options: Parameters<Peer["erase"]>[1] = {}): Promise<EraseReport> {
     this.#assertOpen();
-    const was = await this.#erasures.erase(name);
-    const { signal, timeoutMs } = options;
+    const { expects, signal, timeoutMs } = options;
+    const was = await this.#erasures.erase(name, expects);
     const wiped = this.#erasures.wiped(signal, timeoutMs);
     const [archived] = await Promise.all([this.#erasures.unarchive(name, signal), wiped]);
     const { links, archive } = this.status();

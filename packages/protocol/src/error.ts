@@ -52,7 +52,7 @@ export type YarrowErrorCode =
    */
   | "YARROW_DOCUMENT_DELETED"
   /**
-   * A write was made for one state of a document (`If-Match` over HTTP, `expects` of `importUpdate`), and the document
+   * A write was made for one state of a document (`If-Match` over HTTP, `expects` of `importUpdate`, `revert` and `erase`), and the document
    * has another one by now, on the peer that was asked. Nothing was written. Read it anew, and decide again.
    */
   | "YARROW_DOCUMENT_CHANGED"

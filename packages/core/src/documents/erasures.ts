@@ -64,7 +64,7 @@ export class Erasures {
   }
 
   /** Resolves when the rows are gone. Errors: YARROW_DOCUMENT_NOT_FOUND, and those of a deletion. */
-  async erase(name: string): Promise<ErasedState> {
+  async erase(name: string, expects?: string): Promise<ErasedState> {
     checkName(name);
     const { store, requests, assertMayDelete } = this.#parts;
     assertMayDelete(name);
@@ -77,7 +77,13 @@ export class Erasures {
       this.#wipe();
       return "erased";
     }
-    const { failure } = await requests.ask<Deleted>((request) => ({ type: "delete", request, name, forGood: true }));
+    const { failure } = await requests.ask<Deleted>((request) => ({
+      type: "delete",
+      request,
+      name,
+      expects,
+      forGood: true,
+    }));
     if (failure !== undefined) throw new YarrowError(failure.code, `${name}: ${failure.detail}`);
     return isAlive(incarnation) ? "alive" : "deleted";
   }

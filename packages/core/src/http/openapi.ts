@@ -97,7 +97,7 @@ function parametersOf(key: string, { query }: Route): Parameter[] {
     const told = description === undefined ? {} : { description };
     parameters.push({ name, in: "query", required: required.includes(name), ...told, schema });
   }
-  if (/^(?:PUT|POST|DELETE) \/documents/.test(key)) {
+  if (/^(?:PUT|POST|DELETE) \/(?:documents|erase|revert)/.test(key)) {
     const description = "The ETag that the document must have, or *: it must be there.";
     parameters.push({ name: "If-Match", in: "header", required: false, description, schema: { type: "string" } });
   }

@@ -110,7 +110,7 @@ export interface DocumentChange {
   readonly damaged: number;
 }
 
-export type RevertOptions = Omit<WriteOptions, "expects">;
+export type RevertOptions = WriteOptions;
 
 export interface RevertResult {
   /** False when the document says already what it said then. */

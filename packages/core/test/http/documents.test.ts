@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import type { Peer } from "../../src/peer-api.ts";
 import { askPeer } from "../ask.ts";
-import { startPeer, temporaryFolder } from "../peers.ts";
+import { startPeer, temporaryFolder, until } from "../peers.ts";
 
 const BYTES = { "content-type": "application/octet-stream" };
 const TEXT = { "content-type": "text/plain; charset=utf-8" };
@@ -139,6 +139,20 @@ describe("a condition over HTTP", () => {
     // What a proxy that compresses makes of it.
     const weak = `W/${(await ask("GET", "/documents/a")).headers.etag}`;
     expect((await ask("PUT", "/documents/a", "z", { ...TEXT, "if-match": weak })).status).toBe(200);
+  });
+
+  it.each(["erase", "revert"])("so does %s", async (verb) => {
+    const { peer, ask } = await start();
+    const etag = async () => (await ask("GET", "/documents/a")).headers.etag;
+    await ask("PUT", "/documents/a", "x", TEXT);
+    const [stale, then] = [await etag(), peer.documents()[0].changedAt];
+    await until(() => Date.now() > then.getTime() + 1);
+    await ask("PUT", "/documents/a", "xy", TEXT);
+    const path = verb === "erase" ? "/erase/a" : `/revert/a?at=${then.getTime()}`;
+    expect((await ask("POST", path, undefined, { "if-match": stale })).status).toBe(412);
+    expect((await ask("GET", "/documents/a?format=text")).text).toBe("xy");
+    expect((await ask("POST", path, undefined, { "if-match": await etag() })).status).toBe(200);
+    expect((await peer.show("a")).roots.text?.value).toBe(verb === "erase" ? undefined : "x");
   });
 
   it("of writers who saw the same, one wins, whoever comes at the same moment", async () => {

@@ -174,8 +174,8 @@ export const documentRoutes = {
       backups: list(z.string()).describe("Files that are known to this peer, may hold the document, and stay."),
     }),
     manner: "long",
-    answer: async ({ peer, name, query, gone }) => {
-      const { peers, archive, ...report } = await peer.erase(name, { ...query, signal: gone });
+    answer: async ({ peer, name, query, expects, gone }) => {
+      const { peers, archive, ...report } = await peer.erase(name, { ...query, expects, signal: gone });
       const archived = archive === undefined ? null : { url: archive.url, objects: archive.objects ?? null };
       return {
         ...report,

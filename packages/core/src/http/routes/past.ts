@@ -113,7 +113,7 @@ export const pastRoutes = {
       recreated: z.boolean().describe("It was deleted since and has come back."),
     }),
     manner: "long",
-    answer: ({ peer, name, query: { at, ...query }, principal, gone }) =>
-      peer.revert(name, at, { principal, ...query, signal: gone }),
+    answer: ({ peer, name, query: { at, ...query }, principal, expects, gone }) =>
+      peer.revert(name, at, { principal, ...query, expects, signal: gone }),
   }),
 };
