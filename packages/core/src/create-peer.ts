@@ -18,7 +18,7 @@ import { followInvitation, joinCluster } from "./members/join.ts";
 import type { Peer, PeerOptions } from "./peer-api.ts";
 import { ArrivalTimes } from "./past/arrival-times.ts";
 import { RunningPeer } from "./peer.ts";
-import { hasOtherNames } from "./store/database-file.ts";
+import { hasOtherNames, isCutToNothing } from "./store/database-file.ts";
 import { networkDiskUnder } from "./store/network-disk.ts";
 import { openSqliteStore, recordBoot } from "./store/open-store.ts";
 import type { SqliteStore } from "./store/sqlite-store.ts";
@@ -45,6 +45,11 @@ async function openPeer(options: PeerOptions): Promise<Peer> {
   // Refused now, and not by a thread that would be started again and again.
   if (checked.archive !== undefined)
     await (await import("./archive/place/open-place.ts")).openPlace(checked.archive.url);
+  if (isCutToNothing(checked.folder)) {
+    const message =
+      "yarrow.db has no bytes, as after a copy that failed; if it had documents, stop this peer and copy or restore it again";
+    checked.log({ level: "warn", message, fields: { folder: checked.folder } });
+  }
   const clock = createClock();
   const store = openSqliteStore({ folder: checked.folder, durability: checked.durability, now: clock });
   const aheadMs = clock.startAfter(store.lastArrivalMs());

@@ -42,3 +42,9 @@ export function databaseFile(folder: string): string {
 export function hasOtherNames(folder: string): boolean {
   return fs.statSync(databaseFile(folder)).nlink > 1;
 }
+
+/** SQLite takes a file of no bytes for a new database, though it may be what a failed copy has left. */
+export function isCutToNothing(folder: string): boolean {
+  const file = path.join(folder, DATABASE_FILE);
+  return fs.existsSync(file) && fs.statSync(file).size === 0;
+}

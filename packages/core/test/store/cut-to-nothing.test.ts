@@ -1,0 +1,16 @@
+import { truncateSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { startPeer, temporaryFolder } from "../peers.ts";
+
+it("a database of no bytes is warned of, and neither a new nor a whole one", async () => {
+  const data = temporaryFolder();
+  const warningsOfAStart = async () => {
+    const lines = [];
+    await (await startPeer({ data, log: (line) => void lines.push(line) })).close();
+    return lines.filter(({ level, message }) => level === "warn" && message.includes("no bytes")).length;
+  };
+  expect([await warningsOfAStart(), await warningsOfAStart()]).toEqual([0, 0]);
+  truncateSync(join(data, "yarrow.db"));
+  expect(await warningsOfAStart()).toBe(1);
+});
