@@ -31,13 +31,14 @@ const LARGE_ANSWER_BYTES = QUERY_MEMORY_BYTES_MAX / 16;
 
 const turn = new Int32Array(new SharedArrayBuffer(2 * Int32Array.BYTES_PER_ELEMENT));
 
+// First, for on Linux a thread keeps the priority with which it began: the watch must get its turn on a busy machine, too.
+const watch: QueryWatch = { turn, bytesMax: QUERY_MEMORY_BYTES_MAX };
+startThread("query-watch", { workerData: watch });
 try {
   os.setPriority(Math.min(19, os.getPriority() + NICENESS));
 } catch {
   // Not everywhere allowed, nowhere needed.
 }
-const watch: QueryWatch = { turn, bytesMax: QUERY_MEMORY_BYTES_MAX };
-startThread("query-watch", { workerData: watch });
 
 const lines = createInterface({ input: process.stdin });
 lines.on("line", (line) => answer(JSON.parse(line) as QueryJob));
