@@ -6,7 +6,7 @@ import { EXIT_CODES } from "./exit-code.ts";
 import type { ExitCode } from "./exit-code.ts";
 import { createProgram } from "./program.ts";
 import { endWithTerminal } from "./signals.ts";
-import { endQuietlyWithReader } from "./stdout.ts";
+import { endQuietlyWithReader, hasStdoutFailed } from "./stdout.ts";
 
 /** The exit code; whatever had to be said is on stdout and stderr by then. `words` without the program's name. */
 export async function runCommandLine(words: readonly string[]): Promise<ExitCode> {
@@ -20,11 +20,14 @@ export async function runCommandLine(words: readonly string[]): Promise<ExitCode
   try {
     if (words.some((word, index) => word.startsWith("--") && words[index + 1]?.startsWith("--")))
       (await import("./usage.ts")).refuseMissingValue(program, words);
+    const odd = words.find((word) => word.includes("\uFFFD"));
+    if (odd !== undefined) (await import("./garbled-words.ts")).refuseIfGarbled(odd);
     if (words.length === 0)
       throw (await import("./failure.ts")).usageError(`which command?\n\n${program.helpInformation()}`);
     await program.parseAsync([...words], { from: "user" });
     return exitCode;
   } catch (error) {
+    if (hasStdoutFailed()) return EXIT_CODES.failed;
     // Commander throws for `--help` and `--version` too, once they are printed.
     if (error instanceof CommanderError && error.exitCode === 0) return EXIT_CODES.good;
     const failure =

@@ -4,6 +4,8 @@
 import { once } from "node:events";
 import { EXIT_CODES } from "./exit-code.ts";
 
+let isEnding = false;
+
 /** Writes, and waits while the reader is behind. */
 export async function print(chunk: string | Uint8Array): Promise<void> {
   if (!process.stdout.write(chunk)) await once(process.stdout, "drain");
@@ -28,9 +30,15 @@ export function outliveReader(tell: (detail: string) => void): void {
   process.stdout.off("error", onStdoutError).on("error", (error: Error) => tell(error.message));
 }
 
+/** Then this module says why, and ends the process. */
+export function hasStdoutFailed(): boolean {
+  return isEnding;
+}
+
 function onStdoutError(error: NodeJS.ErrnoException): void {
   if (error.code === "EPIPE") process.exit(0);
-  void endWithFailure(error);
+  if (!isEnding) void endWithFailure(error);
+  isEnding = true;
 }
 
 /** It came as an event, outside of whatever is awaited: nobody else could say it in words. */

@@ -76,6 +76,12 @@ async function backup(file: string, options: BackupCommandOptions): Promise<Exit
       `Start it with: yarrow serve --backup-dir DIR --backup-every ${options.every} --backup-keep 48`,
     );
   }
+  if (file === "-") {
+    throw usageError(
+      "a backup is a file, and goes through no pipe",
+      "Name a file; ./- is one of that name. `yarrow export -` writes documents to stdout.",
+    );
+  }
   const json = options.json ?? false;
   // The store is imported only where it is read here: every other command starts faster without.
   const { verifyBackup } = await import("@yarrow/core");

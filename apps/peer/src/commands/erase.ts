@@ -67,6 +67,7 @@ function describe(name: string, { was, archive, peers, backups }: Report): strin
       (peer) => `not erased: ${peer}, whose release only deletes it; it is erased there once that is upgraded`,
     ),
     ...backups.map((file) => `not erased: backup ${printable(file)}, which may hold it`),
+    ...(backups.length > 0 ? ["other backups and exports may hold it, too: this peer does not know them all"] : []),
   ];
 }
 

@@ -1,7 +1,7 @@
 /**
  * `yarrow export`: documents as Yjs updates, for other programs.
  */
-import { existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { countDocuments, exportDocuments, YarrowError } from "@yarrow/core";
 import type { Command } from "commander";
 import { EXIT_CODES } from "../exit-code.ts";
@@ -70,6 +70,11 @@ const lesson: readonly Block[] = [
 async function exportAll(place: string, options: ExportOptions): Promise<ExitCode> {
   const source = options.from ?? options.data;
   if (!existsSync(source)) throw new YarrowError("YARROW_USAGE", `${source} does not exist`);
+  if (place !== "-" && isSameFile(place, source)) {
+    throw new YarrowError("YARROW_USAGE", `${place} is what is exported, and would be lost`, {
+      hint: "Name another place.",
+    });
+  }
   const target = place === "-" ? stdoutTarget() : await openTarget(place, options);
   const bar = createProgressBar(options.json ?? false);
   const stop = onStopSignal();
@@ -99,6 +104,12 @@ async function exportAll(place: string, options: ExportOptions): Promise<ExitCod
   }
   await report(place, options, result);
   return result.damaged.length === 0 ? EXIT_CODES.good : EXIT_CODES.failed;
+}
+
+function isSameFile(place: string, source: string): boolean {
+  if (!existsSync(place)) return false;
+  const [one, other] = [statSync(place, { bigint: true }), statSync(source, { bigint: true })];
+  return one.isFile() && one.dev === other.dev && one.ino === other.ino;
 }
 
 async function report(

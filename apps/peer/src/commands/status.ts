@@ -26,6 +26,8 @@ interface StatusOptions extends ControlOptions {
 
 const INTERVAL_MS = 1_000;
 const INTERVAL_MS_MIN = 100;
+/** Node takes a longer timer for a millisecond. */
+const INTERVAL_MS_MAX = 2 ** 31 - 1;
 
 export function defineStatus(command: Command, end: (code: ExitCode) => void): void {
   command
@@ -70,13 +72,14 @@ async function watchStatus(options: StatusOptions): Promise<ExitCode> {
   const stop = onStopSignal();
   const ended = new AbortController();
   void stop.requested.then(() => ended.abort());
+  const intervalMs = Math.min(INTERVAL_MS_MAX, Math.max(INTERVAL_MS_MIN, options.interval));
   const screen = createScreen(process.stdout);
   try {
     let status: StatusReport | Absence = await withPeer(options, (peer) => peer.ask("GET /status"));
     while (!ended.signal.aborted) {
       if (options.json) await printJson(status);
       else screen.show("peerId" in status ? formatStatus(status) : formatAbsence(status));
-      await delay(Math.max(INTERVAL_MS_MIN, options.interval), undefined, { signal: ended.signal }).catch(() => {});
+      await delay(intervalMs, undefined, { signal: ended.signal }).catch(() => {});
       if (!ended.signal.aborted) status = await readStatus(options);
     }
     return EXIT_CODES.good;

@@ -22,6 +22,8 @@ const NUMBERED_DAY = /(?<![\d:./-])(\d{1,2})([./-])(\d{1,2})(?:\2(\d{4}|\d{2}))?
 const CLEAR_HOUR = /\d:\d|\d ?[ap]\.?m\b|\b(?:noon|midnight)\b/i;
 const DAY_PART = /\b(?:morning|afternoon|evening|night|tonight)\b/i;
 
+const DAY_MS = 86_400_000;
+
 const WAYS = "2026-11-23T14:30 or 2026-11-23T14:30:05Z, 2026-11-23, 14:30 (today), -2h or '2h ago'";
 
 /**
@@ -39,9 +41,30 @@ export async function parseInstant(text: string, now: number): Promise<Parsed<nu
   const duration = parseDuration(ago);
   if ("value" in duration && /[a-z]/i.test(ago)) return { value: now - duration.value };
   const value = readTime(words, now) ?? readDateTime(BACKUP_NAME.exec(words)?.[1] ?? words) ?? readSince1970(words);
+  if (value !== undefined && isHourWithoutZone(words) && occursTwice(value)) return twice(words);
   const parsed = value === undefined ? await readWords(words, now) : { value };
   if (parsed !== undefined && !("value" in parsed && Number.isNaN(parsed.value))) return parsed;
   return { problem: `"${text}" is not an instant; write ${WAYS}` };
+}
+
+function isHourWithoutZone(words: string): boolean {
+  const match = DATE_TIME.exec(words);
+  const [hours, zone] = [match?.[5], match?.[10]];
+  return TIME.test(words) || (hours !== undefined && zone === undefined);
+}
+
+/** Whether the clock on this wall shows that time once more, after it is set back. Of two such instants `Date` takes the first. */
+function occursTwice(ms: number): boolean {
+  const setBackMs = (laterMs: number): number =>
+    60_000 * (new Date(ms + laterMs).getTimezoneOffset() - new Date(ms).getTimezoneOffset());
+  const withinADayMs = setBackMs(DAY_MS);
+  return withinADayMs > 0 && setBackMs(withinADayMs) > 0;
+}
+
+function twice(words: string): Parsed<number> {
+  return {
+    problem: `"${words}" occurs twice, as the clocks are set back then; write day, time and offset, as in 2026-10-25T02:30+01:00`,
+  };
 }
 
 /** Each reader answers undefined for what is not of its form, and NaN for what is, and is no time. */
@@ -112,6 +135,7 @@ function settle(parts: ParsedResult["start"], words: string, now: number): Parse
   if (isKnown("day") && isKnown("weekday") && !isWeekday(parts)) return { problem: `"${words}" names another weekday` };
   if (!isKnown("day") && isKnown("weekday") && date.getTime() > now) date.setDate(date.getDate() - 7);
   if (isKnown("day") && !isKnown("year") && date.getTime() > now) date.setFullYear(date.getFullYear() - 1);
+  if (isKnown("hour") && !isKnown("timezoneOffset") && occursTwice(date.getTime())) return twice(words);
   return date.getTime() > now ? { problem: `"${words}" is still to come` } : { value: date.getTime() };
 }
 
