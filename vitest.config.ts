@@ -3,8 +3,13 @@ import { defineConfig } from "vitest/config";
 import { BaseSequencer } from "vitest/node";
 import type { TestSpecification } from "vitest/node";
 
-/** Hours of simulated clusters, which take all processors by themselves. */
-const HOURS = "packages/simulator/test/hours.test.ts";
+/** What runs before the other tests. */
+const FIRST = [
+  // They take all processors: beside other tests they would take half as long again, and so would those.
+  "packages/simulator/test/hours.test.ts",
+  // Queries have a time limit and a low priority: beside all other tests little time would be theirs.
+  "packages/core/test/query/query.test.ts",
+];
 
 /** Runs against a server of somebody else's, and only where one is named. */
 const S3_SERVER =
@@ -45,17 +50,19 @@ export default defineConfig({
     // A lone or retried test is a check that is silently absent.
     allowOnly: false,
     retry: 0,
+    // Also of a test that failed before it could do so itself.
+    restoreMocks: true,
+    unstubEnvs: true,
     setupFiles: ["scripts/test/shared-process.ts"],
     sequence: { sequencer: WaitingFirst },
-    // The hours run before the other tests: beside them they would take half as long again, and so would those.
     projects: [
-      { extends: true, test: { name: "hours", include: [HOURS], sequence: { groupOrder: 0 } } },
+      { extends: true, test: { name: "first", include: FIRST, sequence: { groupOrder: 0 } } },
       {
         extends: true,
         test: {
           name: "tests",
           include: ["{packages,apps}/*/test/**/*.test.ts", "scripts/test/**/*.test.ts"],
-          exclude: [HOURS, ...S3_SERVER],
+          exclude: [...FIRST, ...S3_SERVER],
           // They share their modules: loading the engine anew for each file took a third of all their processor time.
           isolate: false,
           sequence: { groupOrder: 1 },

@@ -16,7 +16,7 @@ import { type Progress, silent } from "./progress.ts";
 import type { Result } from "./results.ts";
 import { seededRandom } from "./statistics.ts";
 import { readThroughClient } from "./stock-client.ts";
-import { pause, waitUntil } from "./waiting.ts";
+import { pause, waitUntil, within } from "./waiting.ts";
 
 const STOCK = "failover/stock";
 const EMBEDDED = "failover/embedded";
@@ -27,6 +27,7 @@ const CUT_SHARE = 0.2;
 /** How long a primary that is cut off is written to. */
 const CUT_MS = 100;
 const PACE_MS = 4;
+const ACKNOWLEDGED_MS = 120_000;
 /** In fewer cycles no service need have come to be the primary for long enough. */
 const FEW_KILLS = 10;
 
@@ -154,7 +155,7 @@ class Field {
     });
     recorder.onEcho = () => this.onAcknowledged();
     writer.start(PACE_MS);
-    await enough;
+    await within(enough, ACKNOWLEDGED_MS, "edits to be acknowledged");
     let before = 0;
     if (cut) {
       const { code, stderr } = await victim.run("link", "pause");

@@ -7,9 +7,11 @@ import { endAllProcesses } from "../src/processes.ts";
 afterAll(endAllProcesses);
 
 test("[COP11] with copies nothing acknowledged is lost with the primary's disk", async () => {
-  const options = { kills: rounds(3), copies: 2, seed: 13 };
+  const options = { kills: rounds(3), copies: 2, seed: 8 };
   const report = await runFailover(options);
   expect([report.lost, report.reachedNobody]).toEqual([[], []]);
+  // Without a cut, edits reach the others in time whether or not anybody waits for that.
+  expect(report.cuts).toBeGreaterThan(0);
   const bad = failoverResult(report, options).checks.filter((check) => !check.good);
   expect(bad).toEqual([]);
 });

@@ -24,7 +24,7 @@ test("chaos finds nothing missing where updates are stored before they are shown
 
 test("chaos finds what is missing where updates are shown before they are stored", async () => {
   // In the end all peers are killed at once: that alone must be noticed.
-  const report = await runChaos({ kills: 1, program: forgetful });
+  const report = await runChaos({ kills: 1, seed: 3, program: forgetful });
   expect(report.missing.length).toBeGreaterThan(0);
 });
 

@@ -19,6 +19,7 @@ import type { AddressInfo, Server, Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { vi } from "vitest";
 import { COMMAND } from "./command.ts";
 import { say } from "./say.ts";
 
@@ -149,7 +150,7 @@ async function answer(socket: Socket, place: string, folder: string): Promise<vo
   const words = await readWords(socket);
   const home = process.cwd();
   process.chdir(place);
-  process.env["XDG_CONFIG_HOME"] = join(folder, "config");
+  vi.stubEnv("XDG_CONFIG_HOME", join(folder, "config"));
   try {
     const { code, stdout, stderr } = await say(words);
     writeFileSync(join(folder, "stdout"), stdout);

@@ -11,7 +11,14 @@ test("[QRY17, CLI1] yarrow query prints a table, JSON or CSV, and refuses what d
   const data = join(bench.folder, "query");
   const peer = await bench.start(["serve", "--data", data, "--listen", "127.0.0.1:0", "--query"]);
   const query = (...words: string[]) => say(["query", "--data", data, ...words]);
-  const table = await run(["query", "--data", data, "SELECT 7 AS seven, 'a\u001b[2J' AS word, NULL AS none"]);
+  const table = await run([
+    "query",
+    "--timeout",
+    "1m",
+    "--data",
+    data,
+    "SELECT 7 AS seven, 'a\u001b[2J' AS word, NULL AS none",
+  ]);
   expect(table.stderr).toBe("");
   expect(table.stdout.split("\n").slice(0, 2)).toEqual(["seven  word        none", "    7  a\\u{1b}[2J  null"]);
   expect(table.stdout).toMatch(/1 row; up to date, [\d.]+ m?s/);
@@ -52,7 +59,7 @@ test("[QRY20] yarrow query says of a follower that is cut off how far it is behi
   // On a busy machine the projection may not be whole in the time that a query has.
   const query = (...words: string[]) =>
     eventually(
-      () => say(["query", "--data", data, "SELECT 1 AS one", ...words]),
+      () => say(["query", "--timeout", "1m", "--data", data, "SELECT 1 AS one", ...words]),
       ({ code }) => code === 0,
     );
   // Milliseconds, or seconds on a busy machine.

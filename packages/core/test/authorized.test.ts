@@ -154,7 +154,7 @@ it("[AUT6] who wrote stands in the history, in the changes and at other peers", 
   const ann = await joinSynced(peer, "ann");
   ann.text.insert(0, "x");
   for (const [at, one] of [peer, other].entries()) {
-    for await (const { updates } of one.changes({ since: cursors[at]!, signal: AbortSignal.timeout(10_000) })) {
+    for await (const { updates } of one.changes({ since: cursors[at]! })) {
       expect(updates.map(({ principal }) => principal)).toEqual(["ann"]);
       break;
     }

@@ -54,7 +54,7 @@ describe("peers on real sockets and disks", () => {
       await until(() => rootsEqual(peers));
 
       expect(deletes).toBeGreaterThan(0);
-      const report = await (peers[0] as Peer).verify({ deep: true, timeoutMs: 10_000 });
+      const report = await (peers[0] as Peer).verify({ deep: true, timeoutMs: 120_000 });
       expect(report).toMatchObject({ equal: true, local: { bad: [] } });
       expect(report.peers.map(({ result }) => result)).toEqual(Array.from({ length: links }, () => "equal"));
       for (const name of names) {

@@ -89,7 +89,10 @@ const REQUESTS = {
   writes: (ask, name) => ask("PUT", `/documents/${name}?root=body`, "put"),
   deletes: (ask, name) => ask("DELETE", `/documents/${name}`),
   "lists, queries": async (ask) => {
-    const statuses = [await ask("GET", "/documents"), await ask("POST", "/query", { sql: "select 1" })];
+    const statuses = [
+      await ask("GET", "/documents"),
+      await ask("POST", "/query", { sql: "select 1", timeoutMs: 60_000 }),
+    ];
     expect(new Set(statuses.map((status) => status === 200)).size).toBe(1);
     return statuses[0];
   },

@@ -94,10 +94,13 @@ describe("document handles", () => {
     await handle.saved({ copies: 2 });
     expect((await c.show("n"))?.roots["body"]?.value).toBe("x");
     append(handle, "y");
-    const missing = await handle.saved({ copies: 3, timeoutMs: 300 }).catch((error: unknown) => error);
+    const miss = () => handle.saved({ copies: 3, timeoutMs: 300 }).catch((error: unknown) => error);
+    const missing = await miss();
     expect(missing).toBeInstanceOf(CopiesMissingError);
     expect(missing).toMatchObject({ code: "YARROW_COPIES_MISSING", wanted: 3 });
-    expect(new Set((missing as CopiesMissingError).reached)).toEqual(new Set([peers[1]?.peerId, c.peerId]));
+    await expect
+      .poll(async () => new Set(((await miss()) as CopiesMissingError).reached))
+      .toEqual(new Set([peers[1]?.peerId, c.peerId]));
     await handle.saved();
     await expect(handle.saved({ copies: -1 })).rejects.toMatchObject({ code: "YARROW_CONFIG_INVALID" });
   });

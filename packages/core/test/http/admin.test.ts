@@ -135,7 +135,10 @@ describe("queries over HTTP", () => {
   it("[QRY16, QRY1] POST /query answers programs, and no page of another origin", async () => {
     const { peer } = await startWithAdmin();
     await write(peer, "a", "words");
-    const good = await post(peer, '{"sql":"SELECT name FROM documents WHERE name = ?","params":["a"],"maxRows":5}');
+    const good = await post(
+      peer,
+      '{"sql":"SELECT name FROM documents WHERE name = ?","params":["a"],"maxRows":5,"timeoutMs":60000}',
+    );
     expect([good.status, await good.json()]).toEqual([
       200,
       {

@@ -7,6 +7,8 @@ import { createPeer } from "../../src/create-peer.ts";
 import type { Peer, QueryCell } from "../../src/peer-api.ts";
 import { rootsEqual, startPeer, temporaryFolder, until } from "../peers.ts";
 
+const PATIENT = { timeoutMs: 60_000 };
+
 async function write(peer: Peer, name: string, title: string, body = ""): Promise<void> {
   await using handle = await peer.open(name);
   const text = handle.doc.getText("title");
@@ -23,7 +25,7 @@ async function rowsOf(
   sql: string,
   params: readonly string[] = [],
 ): Promise<readonly (readonly QueryCell[])[]> {
-  return (await peer.query(sql, params)).rows;
+  return (await peer.query(sql, params, PATIENT)).rows;
 }
 
 const TITLES = "SELECT name, json_extract(body, '$.title') FROM documents ORDER BY name";
@@ -214,7 +216,7 @@ describe("the door", () => {
       await expect(asked).rejects.toMatchObject({ code: "YARROW_QUERY_TIMEOUT" });
       expect(await beside).toEqual([["n", "kept"]]);
     }
-    const greedy = peer.query("SELECT length(group_concat(hex(zeroblob(300000000))))", [], { timeoutMs: 20_000 });
+    const greedy = peer.query("SELECT length(group_concat(hex(zeroblob(300000000))))", [], PATIENT);
     await expect(greedy).rejects.toMatchObject({ code: "YARROW_QUERY_TOO_LARGE" });
     const aborted = peer.query(ENDLESS, [], { signal: AbortSignal.timeout(50) });
     await expect(aborted).rejects.toMatchObject({ name: "TimeoutError" });
@@ -227,7 +229,9 @@ describe("the door", () => {
     expect(await peer.query(count(1000))).toMatchObject({ truncated: false, rows: { length: 1000 } });
     expect(await peer.query(count(1001))).toMatchObject({ truncated: true, rows: { length: 1000 } });
     expect(await peer.query(count(3), [], { maxRows: 2 })).toMatchObject({ truncated: true, rows: [[1], [2]] });
-    expect(await peer.query("SELECT hex(zeroblob(500000)) FROM (VALUES (1), (2), (3), (4), (5))")).toMatchObject({
+    expect(
+      await peer.query("SELECT hex(zeroblob(500000)) FROM (VALUES (1), (2), (3), (4), (5))", [], PATIENT),
+    ).toMatchObject({
       truncated: true,
       rows: { length: 4 },
     });
