@@ -77,7 +77,13 @@ export async function checkTypes(folder: string): Promise<void> {
 
 /** Starts a demo, looks at its page and ends it. */
 async function openPlayground([command = "", ...args]: readonly string[], cwd: string): Promise<void> {
-  const demo = spawn(command, args, { cwd, env: withBinaries(cwd), stdio: ["ignore", "pipe", "inherit"] });
+  // In a group of its own, which is ended as a whole: `npx` passes no signal on.
+  const demo = spawn(command, args, {
+    cwd,
+    detached: true,
+    env: withBinaries(cwd),
+    stdio: ["ignore", "pipe", "inherit"],
+  });
   const ended = once(demo, "exit");
   try {
     for await (const line of createInterface(demo.stdout)) {
@@ -88,7 +94,7 @@ async function openPlayground([command = "", ...args]: readonly string[], cwd: s
     }
     throw new Error("the demo ended before it was ready");
   } finally {
-    demo.kill();
+    if (demo.pid !== undefined && (demo.exitCode ?? demo.signalCode) === null) process.kill(-demo.pid);
     await ended;
   }
 }
