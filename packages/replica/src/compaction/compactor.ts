@@ -84,7 +84,9 @@ export class Compactor {
   consider(entry: Entry): void {
     if (this.#isDue(entry)) this.#due.add(entry.name);
     this.#longTails.delete(entry.name);
-    if ((entry.row?.tailBytes ?? 0) < LONG_TAIL_BYTES) return;
+    const { headBytes = 0, tailBytes = 0 } = entry.row ?? {};
+    // Behind a large head every tail is long: the head is read through to join it, which doubles the time of an opening.
+    if (tailBytes < (headBytes > this.#parts.config.inlineWorkBytes ? 1 : LONG_TAIL_BYTES)) return;
     this.#longTails.add(entry.name);
     if (this.#longTails.size <= LONG_TAILS_MAX) return;
     for (const oldest of this.#longTails) return void this.#longTails.delete(oldest);

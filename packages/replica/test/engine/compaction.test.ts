@@ -161,6 +161,21 @@ it("before a peer ends, puts in order what would be slow to open, and leaves sma
   expect(peer.of("compacted")).toMatchObject([{}, { request: 8, documents: 0 }]);
 });
 
+it("before a peer ends, a large head takes in the shortest tail", () => {
+  const cluster = new Cluster();
+  const peer = cluster.add();
+  const writer = new Editor(cluster, peer, "n").type("x".repeat(200_000));
+  cluster.run(1_000);
+  writer.type("y");
+  cluster.run(1_000);
+  expect(rowOf(peer).tailBytes).toBeGreaterThan(0);
+  expect(rowOf(peer).tailBytes).toBeLessThan(100);
+  cluster.step(peer, { type: "compact", request: 7, onlyLongTails: true });
+  cluster.run(1_000);
+  expect(rowOf(peer).tailBytes).toBe(0);
+  expect(textOf(peer, "n", cluster.now)).toBe(writer.text);
+});
+
 describe("the compaction of a long tail", () => {
   const ROWS = 700;
 
