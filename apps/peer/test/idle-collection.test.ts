@@ -75,3 +75,52 @@ it("hands the empty pages back to the system", async () => {
   const [before, after] = JSON.parse(stdout) as [number, number];
   expect(before - after).toBeGreaterThan(30);
 });
+
+/** What a script prints, in a process with the daemon's flags and few descriptors. */
+async function runAsDaemon(script) {
+  const whole = `
+    import { setV8Flags } from "${import.meta.resolve("../src/serve/v8-flags.ts")}";
+    import { collectWhenIdle } from "${import.meta.resolve("../src/serve/idle-collection.ts")}";
+    import { setTimeout as pause } from "node:timers/promises";
+    setV8Flags();
+    ${script}`;
+  const node = [process.execPath, "--input-type=module", "-e", whole];
+  const { stdout } = await promisify(execFile)("sh", ["-c", 'ulimit -n 256; exec "$@"', "sh", ...node], {
+    timeout: 120_000,
+  });
+  return stdout.trim();
+}
+
+it("goes on when the process can open no more files", async () => {
+  const script = `
+    const { openSync, writeSync } = await import("node:fs");
+    let asked = 0;
+    collectWhenIdle({ on: () => () => {}, status: () => ({ sessions: asked++ === 0 ? 1 : 0 }) }, 10);
+    try {
+      for (let files = 0; files < 256; files++) openSync("/dev/null");
+    } catch ({ code }) {
+      while (asked < 8) await pause(10);
+      writeSync(1, code);
+    }`;
+  expect(await runAsDaemon(script)).toBe("EMFILE");
+});
+
+it("gives the memory of a busy time back though somebody goes on typing", async () => {
+  const script = `
+    let tell;
+    const status = () => (tell({ kind: "committed" }), { sessions: 1 });
+    collectWhenIdle({ on: (_, listener) => void (tell = listener), status }, 200);
+    const held = [new Array(16_000_000).fill(0.5)];
+    await pause(0);
+    const garbage = new WeakRef(held.pop());
+    while (garbage.deref() !== undefined) await pause(200);
+    console.log("collected");`;
+  expect(await runAsDaemon(script)).toBe("collected");
+});
+
+it("lets threads collect by themselves", async () => {
+  const script = `
+    const { Worker } = await import("node:worker_threads");
+    new Worker("console.log(typeof gc)", { eval: true, execArgv: [] });`;
+  expect(await runAsDaemon(script)).toBe("function");
+});

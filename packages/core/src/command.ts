@@ -7,6 +7,7 @@ export { assertNoFolder } from "./backup/assert-new.ts";
 export { BACKUP_EVERY_MS_MIN, BACKUPS_KEPT_MAX } from "./backup/schedule-limits.ts";
 export { createApplicationKey } from "./auth/application-key.ts";
 export { inspectToken, publicKeyOf, signToken } from "./auth/sign-token.ts";
+export { collectWhenCalm, THOROUGH_COLLECTION } from "./engine/calm-collection.ts";
 export type { Access } from "./sockets/authorize.ts";
 export type { ControlClient } from "./http/control-client.ts";
 export { connectControl, connectUrl } from "./http/control-client.ts";

@@ -1,12 +1,13 @@
 /**
  * Gives memory back after a busy time. V8 collects garbage when something allocates, so a peer that falls quiet would hold
  * the garbage of its busiest hour until the next one. Once nothing was committed and nobody has left for some intervals, one thorough
- * collection is asked for, which also hands the empty pages back to the system (a plain one keeps them: 310 MB stayed where 95 were
- * left after it). It costs 60 ms for a heap of 80 MB and more than twice as much for three times that, when nobody is writing.
+ * collection is asked for. It costs 60 ms for a heap of 80 MB and more than twice as much for three times that, when nobody is writing.
+ * A peer that is never that quiet gives memory back when it is calm and holds much more than before.
  */
-import { setFlagsFromString } from "node:v8";
+import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import type { Peer } from "@yarrow/core";
+import { collectWhenCalm, THOROUGH_COLLECTION } from "@yarrow/core/command";
 
 const INTERVAL_MS = 10_000;
 /** Half a minute at least: by then the documents that were in memory have been let go, after 20 s without use. */
@@ -17,7 +18,8 @@ const GROWTH_BYTES_MIN = 4 * 1024 * 1024;
 /** Watches a peer until the returned function is called. */
 export function collectWhenIdle(peer: Pick<Peer, "on" | "status">, intervalMs = INTERVAL_MS): () => void {
   setFlagsFromString("--expose-gc");
-  const collect = runInNewContext("gc") as (how: { readonly type: "major"; readonly flavor: "last-resort" }) => void;
+  const collect = runInNewContext("gc") as NodeJS.GCFunction;
+  const stopWatchingCalm = collectWhenCalm(collect, intervalMs);
   let quietIntervals = 0;
   let sessions = 0;
   let haveLeft = false;
@@ -35,17 +37,19 @@ export function collectWhenIdle(peer: Pick<Peer, "on" | "status">, intervalMs = 
     quietIntervals++;
     if (quietIntervals !== QUIET_INTERVALS || (!haveLeft && usedBytes() < floorBytes + GROWTH_BYTES_MIN)) return;
     haveLeft = false;
-    collect({ type: "major", flavor: "last-resort" });
+    collect(THOROUGH_COLLECTION);
     floorBytes = usedBytes();
   }, intervalMs);
   timer.unref();
   return () => {
     clearInterval(timer);
+    stopWatchingCalm();
     forget();
   };
 }
 
+/** Not by `process.memoryUsage`, which opens a file, and so throws when connections have taken all descriptors. */
 function usedBytes(): number {
-  const { heapUsed, external } = process.memoryUsage();
-  return heapUsed + external;
+  const heap = getHeapStatistics();
+  return heap.used_heap_size + heap.external_memory;
 }

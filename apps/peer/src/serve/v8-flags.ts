@@ -1,7 +1,7 @@
 /**
  * How V8 treats a process that runs for days. Its defaults are those of pages and commands: compile little, and give memory back
  * at every pause. Measured on a peer with 100 readers and 200 updates a second, long after it had started: the first takes 2 to 5 %
- * off its processor time, the others about 3, 2 and, where writers pause for a second now and then, 3 %.
+ * off its processor time, the next two about 3 and 2 %. The fourth takes 15 % off bursts of visits or writes with rests of 10 to 30 s between.
  *
  * All Node versions from 22 to 26 know them; one that does not would say so on stderr, which a test would see.
  */
@@ -13,8 +13,10 @@ const FLAGS = [
   // A function that is called with each update would wait for 3,000 of them before it is optimised, and the first stage for 400.
   "--invocation-count-for-turbofan=1000",
   "--invocation-count-for-maglev=100",
-  // A moment without a writer is no idleness, and what is compiled is needed again: `idle-collection.ts` waits for real quiet.
-  "--gc-memory-reducer-start-delay-ms=600000",
+  // A rest is no idleness, and what is compiled is needed again. `--no-memory-reducer` would come too late for a heap that is there.
+  "--memory-reducer-gc-count=0",
+  // So each thread collects by itself, after a longer quiet: `idle-collection.ts`, and `calm-collection.ts` of the core.
+  "--expose-gc",
 ];
 
 /** Call before anything of the engine has run. */

@@ -5,6 +5,7 @@ import { assert } from "@yarrow/protocol";
 import type { ArchiveCommand, ArchiveReport, ArchiveSetup } from "../archive/archive-status.ts";
 import { Archiver } from "../archive/archiver.ts";
 import { openPlace } from "../archive/place/open-place.ts";
+import { collectWhenCalm } from "../engine/calm-collection.ts";
 import { lowerThreadPriority } from "../engine/lower-priority.ts";
 
 const port = parentPort;
@@ -16,6 +17,7 @@ const LOOK_MS = 1_000;
 const LAST_MS = 4_000;
 
 lowerThreadPriority(5);
+collectWhenCalm(globalThis.gc);
 const closing = new AbortController();
 port.on("message", (command: ArchiveCommand) => {
   if (command === "close") closing.abort();

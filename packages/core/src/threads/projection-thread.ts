@@ -3,6 +3,7 @@ import { performance } from "node:perf_hooks";
 import { parentPort, workerData } from "node:worker_threads";
 import Database from "better-sqlite3";
 import { assert } from "@yarrow/protocol";
+import { collectWhenCalm } from "../engine/calm-collection.ts";
 import { lowerThreadPriority } from "../engine/lower-priority.ts";
 import type { ProjectionCommand, ProjectionReport, ProjectionSetup } from "../query/projection-message.ts";
 import { ProjectionTable, removeProjection, wipeProjection } from "../query/projection-table.ts";
@@ -14,6 +15,7 @@ assert(port !== null, "projection-thread runs as a worker only");
 const { folder, working, unreadable } = workerData as ProjectionSetup;
 
 lowerThreadPriority(2);
+collectWhenCalm(globalThis.gc);
 
 const source = new ReplicaSource(folder);
 let table: ProjectionTable | undefined;

@@ -1,0 +1,23 @@
+import { performance } from "node:perf_hooks";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { collectWhenCalm } from "../../src/engine/calm-collection.ts";
+
+it("collects once, when the thread has grown and was calm for 40 s on end", () => {
+  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+  const loop = vi.spyOn(performance, "eventLoopUtilization");
+  const collect = vi.fn();
+  onTestFinished(collectWhenCalm(collect));
+  const collectionsAfter = (seconds, utilization) => {
+    loop.mockReturnValue({ utilization });
+    vi.advanceTimersByTime(seconds * 1_000);
+    return collect.mock.calls.length;
+  };
+  expect(collectionsAfter(60, 0)).toBe(0);
+  // More than the garbage of other tests, which may go meanwhile; untouched, it takes no memory.
+  const held = new ArrayBuffer(2 ** 31);
+  onTestFinished(() => void held.transfer(0));
+  expect(collectionsAfter(60, 0.1)).toBe(0);
+  expect(collectionsAfter(30, 0.01)).toBe(0);
+  expect(collectionsAfter(10, 0.01)).toBe(1);
+  expect(collectionsAfter(600, 0)).toBe(1);
+});
