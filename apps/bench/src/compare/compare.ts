@@ -20,8 +20,8 @@ export interface CompareOptions {
   readonly progress?: Progress;
 }
 
-const SIZES: Sizes = { seconds: 6, rounds: 5, keystrokes: 100_000, documents: 10_000 };
-const SMALL_SIZES: Sizes = { seconds: 0.5, rounds: 1, keystrokes: 1_000, documents: 100 };
+const SIZES: Sizes = { seconds: 6, rounds: 5, keystrokes: 100_000, documents: 10_000, afterSeconds: 25 };
+const SMALL_SIZES: Sizes = { seconds: 0.5, rounds: 1, keystrokes: 1_000, documents: 100, afterSeconds: 0 };
 /** A p99 is the slowest hundredth: a host that takes more than that decides it. */
 const STOLEN_SHARE_MAX = 0.01;
 

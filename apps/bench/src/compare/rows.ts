@@ -15,6 +15,8 @@ export interface Sizes {
   readonly rounds: number;
   readonly keystrokes: number;
   readonly documents: number;
+  /** For so long after the last visit a server's work counts: Yarrow lets go of a document after 20 s. */
+  readonly afterSeconds: number;
 }
 
 interface Surroundings {
@@ -74,8 +76,8 @@ async function measureLongText(sizes: Sizes): Promise<Line[]> {
   ];
 }
 
-async function measureDocuments({ documents }: Sizes): Promise<Line[]> {
-  const visits = await measureVisits(CONTENDERS, documents);
+async function measureDocuments({ documents, afterSeconds }: Sizes): Promise<Line[]> {
+  const visits = await measureVisits(CONTENDERS, { documents, afterSeconds });
   const what = `${documents.toLocaleString("en")} documents by tabs that come and go`;
   return [
     {

@@ -2,10 +2,11 @@
 import { lstat, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { Contender, Server } from "../contenders.ts";
-import { type Crowd, startCrowd } from "../crowd.ts";
+import { startCrowd } from "../crowd.ts";
 import { processorSeconds } from "../processor-time.ts";
 import { atRest } from "../rest.ts";
 import { makeScratch } from "../scratch.ts";
+import { pause } from "../waiting.ts";
 import type { VisitorsQuestion } from "./visitors.ts";
 
 const TURN_DOCUMENTS = 1_000;
@@ -23,10 +24,13 @@ interface Lane {
   readonly server: Server;
   /** Of the folder before the first visit. */
   readonly emptyBytes: number;
-  cpuSeconds: number;
+  readonly cpuBefore: number;
 }
 
-export async function measureVisits(contenders: readonly Contender[], documents: number): Promise<Visits[]> {
+export async function measureVisits(
+  contenders: readonly Contender[],
+  { documents, afterSeconds }: { readonly documents: number; readonly afterSeconds: number },
+): Promise<Visits[]> {
   await using scratch = await makeScratch("visits");
   await using crowd = startCrowd<VisitorsQuestion, object>("compare/visitors");
   const lanes: Lane[] = [];
@@ -37,13 +41,19 @@ export async function measureVisits(contenders: readonly Contender[], documents:
       await (await contender.start(folder)).stop();
       const emptyBytes = await bytesIn(folder);
       const server = await contender.start(folder);
-      lanes.push({ name: contender.name, folder, server, emptyBytes, cpuSeconds: 0 });
+      await atRest(server);
+      lanes.push({ name: contender.name, folder, server, emptyBytes, cpuBefore: processorSeconds(...server.pids) });
     }
     for (let from = 0; from < documents; from += TURN_DOCUMENTS) {
-      for (const lane of lanes) await takeTurn(lane, crowd, from, Math.min(documents, from + TURN_DOCUMENTS));
+      for (const { server } of lanes) {
+        await crowd.ask({ url: server.url, from, to: Math.min(documents, from + TURN_DOCUMENTS) });
+        await atRest(server);
+      }
     }
+    await pause(1_000 * afterSeconds);
     const visits: Visits[] = [];
-    for (const { name, folder, server, emptyBytes, cpuSeconds } of lanes) {
+    for (const { name, folder, server, emptyBytes, cpuBefore } of lanes) {
+      const cpuSeconds = processorSeconds(...server.pids) - cpuBefore;
       await server.stop();
       const bytesEach = ((await bytesIn(folder)) - emptyBytes) / documents;
       visits.push({ contender: name, cpuMsEach: (cpuSeconds * 1_000) / documents, bytesEach });
@@ -52,14 +62,6 @@ export async function measureVisits(contenders: readonly Contender[], documents:
   } finally {
     for (const { server } of lanes) await server.close();
   }
-}
-
-async function takeTurn(lane: Lane, crowd: Crowd<VisitorsQuestion, object>, from: number, to: number): Promise<void> {
-  const { server } = lane;
-  const before = processorSeconds(...server.pids);
-  await crowd.ask({ url: server.url, from, to });
-  await atRest(server);
-  lane.cpuSeconds += processorSeconds(...server.pids) - before;
 }
 
 async function bytesIn(folder: string): Promise<number> {
