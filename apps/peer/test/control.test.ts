@@ -139,6 +139,13 @@ describe("status", () => {
     for (const line of lines) expect(JSON.parse(line)).toMatchObject({ peerId: first.announced["peerId"] });
     expect(await watch.end("SIGINT")).toBe(0);
   });
+
+  test("--watch takes an interval that is longer than any timer", async () => {
+    const watch = await bench.start(["status", "--watch", "--json", "--interval", "30d", "--data", a]);
+    await run(["status", "--data", a]);
+    expect(await watch.end("SIGINT")).toBe(0);
+    expect(watch.stdout).toHaveLength(1);
+  });
 });
 
 describe("documents", () => {

@@ -39,7 +39,9 @@ test("[QRY17, CLI1] yarrow query prints a table, JSON or CSV, and refuses what d
   const nothing = await query();
   expect([nothing.code, nothing.stderr]).toEqual([2, expect.stringMatching(/--rebuild/)]);
   expect((await query("--rebuild")).code).toBe(0);
-  expect(JSON.parse((await query("SELECT count(*) FROM documents", "--json")).stdout)).toMatchObject({ rows: [[0]] });
+  expect(JSON.parse((await query("SELECT count(*) FROM documents", "--json", "--timeout", "1m")).stdout)).toMatchObject(
+    { rows: [[0]] },
+  );
   expect(await peer.end()).toBe(0);
 });
 
