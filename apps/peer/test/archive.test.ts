@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, expect, test } from "vitest";
 import { eventually, run, Workbench } from "./command.ts";
+import { say } from "./say.ts";
 
 const bench = new Workbench();
 afterAll(() => bench.clean());
@@ -23,13 +24,13 @@ test("[ARC6] serve writes an archive; status, verify, list and show read it, and
     stderr: expect.stringContaining("no archive"),
   });
   const peer = await bench.start(serve);
-  for (const name of ["notes/a", "notes/b", "other"]) await run(["append", name, `line of ${name}`, "--data", data]);
+  for (const name of ["notes/a", "notes/b", "other"]) await say(["append", name, `line of ${name}`, "--data", data]);
   const read = async (path: string): Promise<string> => (await fetch(`${peer.announced["admin"]}${path}`)).text();
   await eventually(
     async () => JSON.parse(await read("/status")) as Status,
     ({ archive }) => archive.isComplete && archive.waitingRows === 0,
   );
-  expect((await run(["status", "--data", data])).stdout).toMatch(/^archive +file:.*; up to date$/m);
+  expect((await say(["status", "--data", data])).stdout).toMatch(/^archive +file:.*; up to date$/m);
   expect(await read("/metrics")).toMatch(/^yarrow_archive_behind_seconds 0$/m);
   expect(await peer.end()).toBe(0);
 
@@ -38,7 +39,7 @@ test("[ARC6] serve writes an archive; status, verify, list and show read it, and
   expect(JSON.parse(listed.stdout)).toMatchObject({ documents: [{ name: "notes/a" }, { name: "notes/b" }] });
   const shown = await run(["show", "notes/a", "--from", url, "--format", "text"]);
   expect(shown.stdout).toContain("line of notes/a");
-  expect(await run(["show", "notes/a", "--from", url, "--at", "2001-01-01"])).toMatchObject({ code: 1 });
+  expect(await say(["show", "notes/a", "--from", url, "--at", "2001-01-01"])).toMatchObject({ code: 1 });
   const restored = await run(["restore", url, "--data", join(bench.folder, "new"), "--json"]);
   expect(JSON.parse(restored.stdout)).toMatchObject({ documents: { alive: 3, deleted: 0 }, isComplete: true });
 

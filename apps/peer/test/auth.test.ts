@@ -21,12 +21,12 @@ test("[CLI50] a key is made once, and its public half told again", async () => {
   expect(publicKey).toMatch(/^es256:[\w-]{44}$/);
   expect(statSync(keyFile).mode & 0o777).toBe(0o600);
   expect((await run(["auth", "show", keyFile])).stdout.trim()).toBe(publicKey);
-  const again = await run(["auth", "new", "--out", keyFile]);
+  const again = await say(["auth", "new", "--out", keyFile]);
   expect([again.code, again.stderr]).toEqual([2, expect.stringContaining("it is there already")]);
-  expect((await run(["auth", "show", keyFile])).stdout.trim()).toBe(publicKey);
+  expect((await say(["auth", "show", keyFile])).stdout.trim()).toBe(publicKey);
   const wrong = join(bench.folder, "no.key");
   writeFileSync(wrong, "nothing");
-  expect((await run(["auth", "show", wrong])).stderr).toContain("holds no key");
+  expect((await say(["auth", "show", wrong])).stderr).toContain("holds no key");
 });
 
 test("[CLI51] what a token says is told, and what in it would not hold", async () => {
@@ -36,11 +36,11 @@ test("[CLI51] what a token says is told, and what in it would not hold", async (
   const told = JSON.parse(good.stdout) as { claims: object };
   expect(told).toMatchObject({ claims: { sub: "ann", docs: { "notes/*": "write" } }, problems: [] });
   const ended = Buffer.from(JSON.stringify({ ...told.claims, exp: 1 })).toString("base64url");
-  const old = await run(["token", "--inspect", signed.replace(/\..*\./, `.${ended}.`)]);
+  const old = await say(["token", "--inspect", signed.replace(/\..*\./, `.${ended}.`)]);
   expect([old.code, old.stdout]).toEqual([1, expect.stringContaining("! it ended")]);
-  expect((await run(["token", "--inspect", "nonsense"])).code).toBe(2);
-  expect((await run(["token", "no*tes", "--key", keyFile])).stderr).toContain("at the end alone");
-  expect((await run(["token", "--key", keyFile])).stderr).toContain("which documents");
+  expect((await say(["token", "--inspect", "nonsense"])).code).toBe(2);
+  expect((await say(["token", "no*tes", "--key", keyFile])).stderr).toContain("at the end alone");
+  expect((await say(["token", "--key", keyFile])).stderr).toContain("which documents");
 });
 
 test("[CLI52] a peer with --auth lets in who shows a token, in what it allows, and nobody else", async () => {
@@ -64,8 +64,8 @@ test("[CLI52] a peer with --auth lets in who shows a token, in what it allows, a
   ]).toEqual([401, 403, 200, 401]);
   expect(await (await fetch(`${url}/documents/notes/today?format=text&token=${writer}`)).text()).toContain("hello");
   // Whoever owns the folder needs no token.
-  expect((await run(["show", "notes/today", "--data", data, "--format", "text"])).stdout).toBe("hello\n");
-  expect((await run(["history", "notes/today", "--data", data])).stdout).toContain("ann");
+  expect((await say(["show", "notes/today", "--data", data, "--format", "text"])).stdout).toBe("hello\n");
+  expect((await say(["history", "notes/today", "--data", data])).stdout).toContain("ann");
   expect(await peer.end()).toBe(0);
   expect(peer.stderr).not.toContain(writer);
   expect(existsSync(keyFile) && readFileSync(keyFile, "utf8")).toContain("PRIVATE KEY");

@@ -32,13 +32,13 @@ test("[CLI38] what is exported is imported elsewhere, by lines and by files, and
   const written = await run(["export", place("files"), "--format", "update", "--data", place("source"), "--json"]);
   expect(JSON.parse(written.stdout)).toMatchObject({ documents: 4, damaged: [] });
   expect(readdirSync(place("files"))).toHaveLength(5);
-  expect(await run(["export", place("all.jsonl"), "--data", place("source")])).toMatchObject({
+  expect(await say(["export", place("all.jsonl"), "--data", place("source")])).toMatchObject({
     code: 1,
     stderr: expect.stringContaining("YARROW_BACKUP_EXISTS"),
   });
-  const intoFolder = await run(["export", place("files"), "--force", "--data", place("source")]);
+  const intoFolder = await say(["export", place("files"), "--force", "--data", place("source")]);
   expect(intoFolder).toMatchObject({ code: 1, stderr: expect.stringContaining(place("files/notes.jsonl")) });
-  await run(["export", place("all.jsonl.gz"), "--data", place("source")]);
+  await say(["export", place("all.jsonl.gz"), "--data", place("source")]);
   expect(gunzipSync(readFileSync(place("all.jsonl.gz")))).toEqual(readFileSync(place("all.jsonl")));
   await using target = await createPeer({ data: place("target") });
   expect(await say(["import", place("all.jsonl"), "--data", place("target")])).toMatchObject({

@@ -2,6 +2,7 @@
  * Honest clients beside an attack: a stock writer and a stock reader at the document that is attacked, and at another one of
  * the same peer. They write a word after another all the while, and every word must arrive.
  */
+import { setTimeout as pause } from "node:timers/promises";
 import { expect } from "vitest";
 import type { Peer } from "../src/peer-api.ts";
 import { until } from "./peers.ts";
@@ -9,6 +10,9 @@ import { connectSynced } from "./stock-client.ts";
 import type { StockClient } from "./stock-client.ts";
 
 const OTHER = "another document";
+/** Beside an attack that lasts longer than these, they write at the pace of a person. */
+const HASTY_WORDS = 100;
+const PACE_MS = 100;
 
 /** Of all honest clients of this process: no word comes twice at a peer that several tests share. */
 let wordsEver = 0;
@@ -78,7 +82,10 @@ export class HonestClients {
     await this.write();
     const attacking = { over: false };
     const writing = (async () => {
-      while (!attacking.over) await this.write();
+      for (let words = 0; !attacking.over; words++) {
+        if (words >= HASTY_WORDS) await pause(PACE_MS);
+        await this.write();
+      }
     })();
     let result: T;
     try {

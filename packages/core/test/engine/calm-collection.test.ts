@@ -5,7 +5,7 @@ import { collectWhenCalm } from "../../src/engine/calm-collection.ts";
 it("collects once, when the thread has grown and was calm for 40 s on end", () => {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
   const loop = vi.spyOn(performance, "eventLoopUtilization");
-  const collect = vi.fn();
+  const collect = vi.fn<() => void>();
   onTestFinished(collectWhenCalm(collect));
   const collectionsAfter = (seconds, utilization) => {
     loop.mockReturnValue({ utilization });
