@@ -11,6 +11,9 @@ const FIRST = [
   "packages/core/test/query/query.test.ts",
 ];
 
+/** Named by `npm test` without `--all`; `--exclude` does not reach projects. */
+const LEFT_OUT = process.env["TEST_LEFT_OUT"]?.match(/\S+/g) ?? [];
+
 /** Runs against a server of somebody else's, and only where one is named. */
 const S3_SERVER =
   process.env["YARROW_TEST_S3"] === undefined ? ["packages/core/test/archive/place/s3-server.test.ts"] : [];
@@ -62,7 +65,7 @@ export default defineConfig({
         test: {
           name: "tests",
           include: ["{packages,apps}/*/test/**/*.test.ts", "scripts/test/**/*.test.ts"],
-          exclude: [...FIRST, ...S3_SERVER],
+          exclude: [...FIRST, ...S3_SERVER, ...LEFT_OUT],
           // They share their modules: loading the engine anew for each file took a third of all their processor time.
           isolate: false,
           sequence: { groupOrder: 1 },

@@ -3,7 +3,7 @@
  *
  * It starts on whatever Node the machine has (20 is enough) and therefore uses no dependency and no newer syntax; every
  * step then runs on the project's own Node, which the install brings. `--checks-only` leaves the tests out. `--all`, which CI
- * gives, adds what takes longest: installs of the package into empty folders, and every round of tests with random input.
+ * gives, adds what takes longest: installs of the package into empty folders, every round of tests with random input, and `longTests`.
  */
 import { spawn } from "node:child_process";
 import {
@@ -52,6 +52,12 @@ const checksAfterBuild = [
   { name: "house rules", command: "node", args: ["scripts/tidy.ts"] },
 ];
 const packages = { name: "packages", command: "node", args: ["scripts/packages.ts"] };
+/** Whole workloads of the bench, and what proves the project's own tools: a sixth of the tests' processor time. */
+const longTests = [
+  "apps/bench/test/{folders,gossip,move,stand-in,trace}.test.ts",
+  "packages/simulator/test/{checkers*,planted,simulate-hour}.test.ts",
+  "scripts/test/ci.test.ts",
+];
 const testsReport = join(results, "vitest.json");
 const tests = {
   name: "tests",
@@ -69,6 +75,8 @@ async function main(args) {
     console.error(`unknown argument ${unknown}; usage: npm test [-- --checks-only] [--all]`);
     return 2;
   }
+  const runsTests = !args.includes("--checks-only");
+  const leftOut = runsTests && !args.includes("--all") ? longTests : [];
   rmSync(results, { recursive: true, force: true });
   mkdirSync(results, { recursive: true });
   const startedAt = performance.now();
@@ -79,13 +87,15 @@ async function main(args) {
     done.push(await run(build));
     if (done[1].ok) env.TEST_THREADS_URL = new URL("../apps/peer/dist/", import.meta.url).href;
     if (args.includes("--all")) env.TEST_ALL = "1";
+    env.TEST_LEFT_OUT = leftOut.join(" ");
     // Side by side: installs wait for registries, tests for timers, and most checks use one processor.
     const lanes = [checksAfterBuild, args.includes("--all") ? [packages] : []];
-    if (!args.includes("--checks-only")) lanes.push([{ ...tests, env: { TMPDIR: folderInMemory() ?? tmpdir() } }]);
+    if (runsTests) lanes.push([{ ...tests, env: { TMPDIR: folderInMemory() ?? tmpdir() } }]);
     done.push(...(await Promise.all([checked, ...lanes.map(runInOrder)])).flat());
   }
   const failed = done.filter((step) => !step.ok);
   report(done, performance.now() - startedAt);
+  if (leftOut.length > 0) console.log(["Not run, but by `npm test -- --all` and in CI:", ...leftOut].join("\n  "));
   writeFileSync(join(results, "steps.json"), `${JSON.stringify(done, undefined, 2)}\n`);
   return failed.length === 0 ? 0 : 1;
 }
