@@ -19,7 +19,7 @@ const GROWTH_BYTES_MIN = 4 * 1024 * 1024;
 export function collectWhenIdle(peer: Pick<Peer, "on" | "status">, intervalMs = INTERVAL_MS): () => void {
   setFlagsFromString("--expose-gc");
   const collect = runInNewContext("gc") as NodeJS.GCFunction;
-  const stopWatchingCalm = collectWhenCalm(collect, intervalMs);
+  let stopWatchingCalm = collectWhenCalm(collect, intervalMs);
   let quietIntervals = 0;
   let sessions = 0;
   let haveLeft = false;
@@ -39,6 +39,9 @@ export function collectWhenIdle(peer: Pick<Peer, "on" | "status">, intervalMs = 
     haveLeft = false;
     collect(THOROUGH_COLLECTION);
     floorBytes = usedBytes();
+    // What it has seen grow is given back.
+    stopWatchingCalm();
+    stopWatchingCalm = collectWhenCalm(collect, intervalMs);
   }, intervalMs);
   timer.unref();
   return () => {

@@ -7,9 +7,11 @@ import { getHeapStatistics } from "node:v8";
 
 const INTERVAL_MS = 10_000;
 const CALM_INTERVALS = 4;
-/** The share of its time that a calm thread works: somebody types, at most. */
-const CALM_UTILIZATION_MAX = 0.02;
-/** Less is not worth a pause that this somebody may notice. */
+/** Between two collections at least: calm work may make the heap grow again and again. */
+const APART_INTERVALS = 60;
+/** The share of its time that a calm thread works: one who types takes 1 to 2 %. */
+const CALM_UTILIZATION_MAX = 0.05;
+/** Less is not worth a pause that a writer may notice. */
 const GROWTH_BYTES_MIN = 32 * 1024 * 1024;
 
 /** Only this kind hands empty pages back to the system: after a plain one 310 MB stayed, after this 95. */
@@ -19,15 +21,22 @@ export const THOROUGH_COLLECTION = { type: "major", flavor: "last-resort" } as c
 export function collectWhenCalm(collect: NodeJS.GCFunction | undefined, intervalMs = INTERVAL_MS): () => void {
   if (collect === undefined) return () => {};
   let calmIntervals = 0;
+  let intervalsSince = APART_INTERVALS;
   let floorBytes = heldBytes();
+  // It stays so when the heap shrinks by itself, whose freed pages V8 keeps and does not count.
+  let hasGrown = false;
   let before = performance.eventLoopUtilization();
   const timer = setInterval(() => {
     const { utilization } = performance.eventLoopUtilization(before);
     calmIntervals = utilization <= CALM_UTILIZATION_MAX ? calmIntervals + 1 : 0;
+    intervalsSince++;
     const bytes = heldBytes();
     floorBytes = Math.min(floorBytes, bytes);
-    if (calmIntervals >= CALM_INTERVALS && bytes >= floorBytes + GROWTH_BYTES_MIN) {
+    hasGrown ||= bytes >= floorBytes + GROWTH_BYTES_MIN;
+    if (hasGrown && calmIntervals >= CALM_INTERVALS && intervalsSince >= APART_INTERVALS) {
       collect(THOROUGH_COLLECTION);
+      intervalsSince = 0;
+      hasGrown = false;
       floorBytes = heldBytes();
     }
     before = performance.eventLoopUtilization();

@@ -2,7 +2,7 @@ import { performance } from "node:perf_hooks";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { collectWhenCalm } from "../../src/engine/calm-collection.ts";
 
-it("collects once, when the thread has grown and was calm for 40 s on end", () => {
+it("collects when the thread has grown and was calm for 40 s on end, once in ten minutes at most", () => {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
   const loop = vi.spyOn(performance, "eventLoopUtilization");
   const collect = vi.fn<() => void>();
@@ -13,11 +13,17 @@ it("collects once, when the thread has grown and was calm for 40 s on end", () =
     return collect.mock.calls.length;
   };
   expect(collectionsAfter(60, 0)).toBe(0);
-  // More than the garbage of other tests, which may go meanwhile; untouched, it takes no memory.
-  const held = new ArrayBuffer(2 ** 31);
-  onTestFinished(() => void held.transfer(0));
-  expect(collectionsAfter(60, 0.1)).toBe(0);
-  expect(collectionsAfter(30, 0.01)).toBe(0);
-  expect(collectionsAfter(10, 0.01)).toBe(1);
-  expect(collectionsAfter(600, 0)).toBe(1);
+  const growForAWhile = () => {
+    // More than the garbage of other tests, which may go meanwhile; untouched, it takes no memory.
+    const held = new ArrayBuffer(2 ** 31);
+    collectionsAfter(60, 0.1);
+    held.transfer(0);
+  };
+  growForAWhile();
+  expect(collectionsAfter(30, 0.03)).toBe(0);
+  expect(collectionsAfter(10, 0.03)).toBe(1);
+  growForAWhile();
+  expect(collectionsAfter(530, 0)).toBe(1);
+  expect(collectionsAfter(10, 0)).toBe(2);
+  expect(collectionsAfter(700, 0)).toBe(2);
 });
