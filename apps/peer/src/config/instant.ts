@@ -128,6 +128,8 @@ function settle(parts: ParsedResult["start"], words: string, now: number): Parse
   if (isKnown("hour") ? !CLEAR_HOUR.test(words) : !isKnown("day") && !isKnown("weekday")) return undefined;
   if (!isKnown("hour")) date.setHours(0, 0, 0, 0);
   if (isKnown("timezoneOffset") && !/(?:\b(?:UTC|GMT)|[+-]\d{2}:?\d{2})\b/i.test(words)) {
+    // Chrono takes CET for whichever of summer and winter time comes first.
+    if (occursTwice(localDate(parts).getTime())) return twice(words);
     const isOurs = parts.get("timezoneOffset") === -date.getTimezoneOffset();
     if (!isOurs)
       return { problem: `"${words}" names a zone that several places call so; write its offset, as in +01:00` };

@@ -12,7 +12,7 @@ import { isDatabase } from "../backup/manifest.ts";
 import { refuseInUse } from "../backup/verify-backup.ts";
 import { withPast, withPastFile } from "../past/open-past.ts";
 import { translateError } from "../store/sqlite-error.ts";
-import { DATABASE_FILE } from "../store/database-file.ts";
+import { DATABASE_FILE, isCutToNothing } from "../store/database-file.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 
 export interface ExportedDocument {
@@ -48,6 +48,12 @@ function readerOf(source: string): <T>(read: (store: SqliteStore) => T) => T {
   const isFile = fs.statSync(source, { throwIfNoEntry: false })?.isFile() === true;
   if (!isFile && !fs.existsSync(path.join(source, DATABASE_FILE))) {
     throw new YarrowError("YARROW_CONFIG_INVALID", `${source} is no data folder: there is no ${DATABASE_FILE} in it`);
+  }
+  if (isCutToNothing(source)) {
+    throw new YarrowError(
+      "YARROW_CONFIG_INVALID",
+      `${DATABASE_FILE} in ${source} has no bytes, as after a copy that failed`,
+    );
   }
   // SQLite takes care of the locks of a database that it has open already, and of no other file.
   if (isFile) refuseInUse(source, isDatabase);

@@ -1,6 +1,7 @@
 import { truncateSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { countDocuments } from "../../src/transfer/export-documents.ts";
 import { startPeer, temporaryFolder } from "../peers.ts";
 
 it("a database of no bytes is warned of, and neither a new nor a whole one", async () => {
@@ -12,5 +13,6 @@ it("a database of no bytes is warned of, and neither a new nor a whole one", asy
   };
   expect([await warningsOfAStart(), await warningsOfAStart()]).toEqual([0, 0]);
   truncateSync(join(data, "yarrow.db"));
+  expect(() => countDocuments(data)).toThrow("has no bytes");
   expect(await warningsOfAStart()).toBe(1);
 });
