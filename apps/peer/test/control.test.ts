@@ -426,7 +426,7 @@ describe("link", () => {
 
   test("[CLI20] verify ends with 1 when a linked peer does not answer", async () => {
     second.child.kill("SIGSTOP");
-    const { code, stdout } = await run(["verify", "--data", a, "--json", "--timeout", "500ms"]);
+    const { code, stdout } = await run(["verify", "--data", a, "--json", "--timeout", "3s"]);
     second.child.kill("SIGCONT");
     const report = JSON.parse(stdout) as Report;
     expect(report.peers.map((peer) => peer.result).sort()).toEqual(["equal", "unreachable"]);

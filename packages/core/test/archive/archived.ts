@@ -23,6 +23,6 @@ export async function archived(...peers: Peer[]): Promise<void> {
   // Twice, two looks apart: what it said last may be older than what was written since.
   for (let time = 0; time < 2; time++) {
     const saidAt = Date.now();
-    await until(() => Date.now() > saidAt + 2_500 && peers.every((peer) => isThere(peer.status())), 40_000);
+    await until(() => Date.now() > saidAt + 2_500 && peers.every((peer) => isThere(peer.status())));
   }
 }

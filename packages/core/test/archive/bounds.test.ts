@@ -51,7 +51,7 @@ it("[ARC9] the archive of one cluster is not written by another, and a copy that
   await write(first, "note", "x");
   await archived(first);
   const second = await startPeer({ cluster: "second", archive: { url } });
-  await until(() => second.status().archive?.failure?.includes("the archive of cluster") === true, 20_000);
+  await until(() => second.status().archive?.failure?.includes("the archive of cluster") === true);
   const copy = await startPeer({ cluster: "first", apart: true, archive: { url } });
   await write(copy, "tried out", "x");
   await until(() => second.status().archive?.failure !== undefined);

@@ -23,7 +23,7 @@ it("[ARC5] a peer brings its changes to a bucket, however the store answers mean
   double.failures.push(refused(403));
   double.isLasting = true;
   await write(peer, "meanwhile", "x");
-  await until(() => peer.status().archive?.failure !== undefined, 30_000);
+  await until(() => peer.status().archive?.failure !== undefined);
   expect(peer.status().state).toBe("ready");
   double.isLasting = false;
   double.failures.splice(0, 1, refused(500), refused(503));

@@ -2,27 +2,52 @@
 import { renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { ArchiveReader } from "../../src/archive/archive-reader.ts";
+import { Archiver } from "../../src/archive/archiver.ts";
 import { listContents } from "../../src/archive/contents.ts";
 import { restoreArchive } from "../../src/archive/offline.ts";
-import { openPlace } from "../../src/archive/place/open-place.ts";
 import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../peers.ts";
-import { archived, write } from "./archived.ts";
+import { archived, turn, write } from "./archived.ts";
+import { MemoryPlace } from "./memory-place.ts";
 
+// Turn by turn: left to themselves on a busy machine, peers rightly bring what another is seconds late with.
 it("[ARC4] what peers share is stored once, and what a peer cannot bring the others bring", async () => {
+  const { signal } = new AbortController();
+  const place = new MemoryPlace();
+  const peers = [];
+  const archivers = [];
+  for (const folder of [temporaryFolder(), temporaryFolder(), temporaryFolder()]) {
+    peers.push(await startPeer({ data: folder, cluster: "test", peers: peers.slice(-1).map(({ url }) => url) }));
+    const open = () => Archiver.open({ folder, place, keepMs: undefined, report: () => undefined });
+    archivers.push(await vi.waitUntil(open, 120_000));
+    while (await turn(archivers.at(-1), signal));
+  }
+  for (let i = 0; i < 30; i++) await write(peers[i % 3], `note ${i}`, `text ${i}`);
+  await until(() => rootsEqual(peers));
+  const clock = vi.spyOn(performance, "now").mockReturnValue(performance.now());
+  const rowsAfter = async (seconds) => {
+    for (let second = 0; second < seconds; second++) {
+      clock.mockReturnValue(performance.now() + 1_000);
+      // The third never comes to it.
+      for (const archiver of archivers.slice(0, 2)) while (await turn(archiver, signal));
+    }
+    const reader = new ArchiveReader(place);
+    let rows = 0;
+    for (const object of (await listContents(place)).log) rows += (await reader.readAll(object)).length;
+    return rows;
+  };
+  expect(await rowsAfter(5)).toBe(20);
+  expect(await rowsAfter(15)).toBe(30);
+  clock.mockRestore();
+});
+
+it("[ARC4] running peers fill one archive, also with what one wrote that has none", async () => {
   const above = temporaryFolder();
   const url = pathToFileURL(join(above, "archive")).href;
   const [first, second, third] = await startLine(3, { archive: { url } });
   await archived(first!, second!, third!);
   for (let i = 0; i < 30; i++) await write([first!, second!, third!][i % 3]!, `note ${i}`, `text ${i}`);
-  await until(() => rootsEqual([first!, second!, third!]));
-  await archived(first!, second!, third!);
-  const place = await openPlace(url);
-  const reader = new ArchiveReader(place);
-  let rows = 0;
-  for (const object of (await listContents(place)).log) rows += (await reader.readAll(object)).length;
-  expect(rows).toBe(30);
 
   // This one writes no archive, as one that is killed before it could.
   const mute = await startPeer({ cluster: "test", peers: [first!.url!] });

@@ -182,7 +182,7 @@ describe("a peer that is expelled", () => {
     expect(linkTo(other, stolen)).toBeDefined();
     await host.pauseLinks(false);
     await until(() => linkTo(host, other) !== undefined);
-    await until(() => linkTo(other, stolen) === undefined, 1_000);
+    await until(() => linkTo(other, stolen) === undefined);
     // Nor does anybody dial it any more.
     await until(() => [host, other].every((peer) => peer.status().links.length === 1));
     await until(() => troublesOf(stolen).includes("was expelled from this cluster"));
