@@ -42,8 +42,8 @@ Node can do at all. Read the last column, which is Yarrow's cost in times of wha
 with the machine and the hour, the ratios within a line less so. On a machine with other work they are rough, and the page says so.
 
 The two saturated lines are the least sure. The ceiling costs the less the more its clients send at once, so these write to bare sockets: with
-clients that use \`ws\` and cannot keep up, it costs three times as much for 100 writers, and Yarrow seems much nearer to it. Writers that
-come for seconds, with long rests between, cost Yarrow more than steady ones.
+clients that use \`ws\` and cannot keep up, it costs three times as much for 100 writers, and Yarrow seems much nearer to it. After half a
+minute without a write the daemon gives memory back, and with it compiled code: the next writers pay for compiling it again.
 
 The p99 of two nodes rests on 30 of 3,000 updates. On a virtual machine it follows the time that the host takes away, which the run tells where it
 is more than 1 %. It may differ severalfold between runs.
