@@ -17,6 +17,8 @@ const FLAGS = [
   "--memory-reducer-gc-count=0",
   // So each thread collects by itself, after a longer quiet: `idle-collection.ts`, and `calm-collection.ts` of the core.
   "--expose-gc",
+  // Once the reducer is done, V8 lets the heap grow in small steps, which costs 100 writers a fifth more. This is its own largest step.
+  "--heap-growing-percent=300",
 ];
 
 /** Call before anything of the engine has run. */
