@@ -1,6 +1,7 @@
 /** Test runner configuration: projects, file order and timeouts. */
 import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
+import type { TestProjectInlineConfiguration } from "vitest/config";
 import { BaseSequencer } from "vitest/node";
 import type { TestSpecification } from "vitest/node";
 
@@ -18,6 +19,19 @@ const LEFT_OUT = process.env["TEST_LEFT_OUT"]?.match(/\S+/g) ?? [];
 /** The tests against a real S3 server, which run only if one is configured. */
 const S3_SERVER =
   process.env["YARROW_TEST_S3"] === undefined ? ["packages/core/test/archive/object-store/s3-server.test.ts"] : [];
+
+/** The tests of the image, chart and packages. They need root and the programs that .ci/prepare.sh installs. */
+const DEPLOY: TestProjectInlineConfiguration = {
+  extends: true,
+  test: {
+    name: "deploy",
+    include: ["apps/peer/deploy/test/**/*.test.ts"],
+    // Their hooks build images and start Kubernetes.
+    hookTimeout: 1_200_000,
+    // They run last, because their builds would starve the other tests.
+    sequence: { groupOrder: 2 },
+  },
+};
 
 /**
  * Starts the archive and process tests first, because they mostly wait and other tests can use that time. Without
@@ -72,6 +86,7 @@ export default defineConfig({
           sequence: { groupOrder: 1 },
         },
       },
+      ...(process.env["YARROW_TEST_DEPLOY"] === undefined ? [] : [DEPLOY]),
     ],
   },
 });

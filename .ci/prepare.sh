@@ -1,22 +1,40 @@
-# Sourced by .ci/run. Installs the programs that the tests need and starts an S3 server for the archive tests.
+# Sourced by .ci/run and .ci/deploy. Installs the programs that the tests need, and starts an S3 server for the archive
+# tests.
 
 SEAWEEDFS_VERSION=4.18
+KUBERNETES_VERSION=1.34
 TOOLS=${XDG_CACHE_HOME:-$HOME/.cache}/yarrow-ci
+
+# Usage: run_apt ARGUMENTS. Updates the package lists on first use.
+run_apt() {
+  command -v apt-get >/dev/null || return
+  local apt=(env DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=300)
+  [ "$(id -u)" -eq 0 ] || apt=(sudo -n "${apt[@]}")
+  [ -n "${apt_updated:-}" ] || "${apt[@]}" update || return
+  apt_updated=1
+  "${apt[@]}" "$@" >/dev/null
+}
 
 # Usage: install_debian PROGRAM PACKAGE
 install_debian() {
   command -v "$1" >/dev/null && return
-  command -v apt-get >/dev/null || return
-  local root=(env DEBIAN_FRONTEND=noninteractive)
-  [ "$(id -u)" -eq 0 ] || root=(sudo -n "${root[@]}")
   echo "… installing $2"
-  "${root[@]}" apt-get update -qq && "${root[@]}" apt-get install -y -qq --no-install-recommends "$2" >/dev/null
+  run_apt install -y --no-install-recommends "$2"
 }
 
-# Usage: install_conda PROGRAM PACKAGE
-install_conda() {
-  PATH=$PATH:$TOOLS/$1/bin
+# Usage: unpack_debian PROGRAM PACKAGE. For a package whose installation would start a service.
+unpack_debian() {
+  PATH=$PATH:$TOOLS/$1/usr/bin
   command -v "$1" >/dev/null && return
+  echo "… unpacking $2"
+  mkdir -p "$TOOLS/$1" &&
+    (cd "$TOOLS/$1" && run_apt -o APT::Sandbox::User=root download "$2" && dpkg-deb --extract ./*.deb . && rm -f ./*.deb)
+}
+
+# Usage: install_conda PROGRAM PACKAGE. It takes precedence over the machine's own copy, which may be any version.
+install_conda() {
+  PATH=$TOOLS/$1/bin:$PATH
+  [ -x "$TOOLS/$1/bin/$1" ] && return
   echo "… installing $2"
   micromamba create -y -q -p "$TOOLS/$1" --override-channels -c conda-forge "$2" >/dev/null
 }
@@ -68,9 +86,28 @@ stop_s3() {
   rm -rf "$s3_folder"
 }
 
-# Fails if the S3 server cannot be started. A missing browser or nginx fails the tests that need it.
-prepare() {
+# Installs the programs for the tests in apps/peer/deploy/test, and turns those tests on.
+prepare_deploy() {
   PATH=$PATH:/usr/sbin
+  export YARROW_TEST_DEPLOY=1
+  install_debian buildah buildah
+  install_debian bwrap bubblewrap
+  install_debian ip iproute2
+  install_debian mmdebstrap mmdebstrap
+  install_debian systemd-analyze systemd
+  install_debian umoci umoci
+  unpack_debian promtool prometheus
+  install_conda docker-compose docker-compose
+  install_conda etcd etcd
+  install_conda helm kubernetes-helm
+  install_conda kube-apiserver "kubernetes-server=$KUBERNETES_VERSION"
+  install_conda kubectl "kubernetes-client=$KUBERNETES_VERSION"
+  install_conda traefik traefik
+}
+
+# Fails if the S3 server cannot be started. Any other missing program fails the tests that need it.
+prepare() {
+  prepare_deploy
   # Without a system Chromium, the tests fall back to the one in an npm package.
   [ -n "${CHROMIUM_PATH:-}" ] || install_debian chromium chromium
   install_debian nginx nginx || install_conda nginx nginx

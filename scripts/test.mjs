@@ -98,6 +98,8 @@ async function main(args) {
   report(done, performance.now() - startedAt);
   if (leftOut.length > 0)
     console.log(["Skipped here; `npm test -- --all` and CI run these too:", ...leftOut].join("\n  "));
+  if (runsTests && env.YARROW_TEST_DEPLOY === undefined)
+    console.log("Skipped here; `.ci/deploy` and CI run these too:\n  apps/peer/deploy/test/");
   writeFileSync(join(results, "steps.json"), `${JSON.stringify(done, undefined, 2)}\n`);
   return failed.length === 0 ? 0 : 1;
 }
