@@ -91,6 +91,7 @@ const OPTIONS: { readonly [option in keyof Required<PeerOptions>]: true } = {
   discovery: true,
   advertise: true,
   cluster: true,
+  spaces: true,
   apart: true,
   durability: true,
   historyMs: true,

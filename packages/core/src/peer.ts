@@ -487,6 +487,15 @@ export class RunningPeer implements Peer {
     const { outcome, detail } = await this.#requests.ask<Released>((request) => ({ type: "release", request, name }));
     return { outcome, detail };
   }
+
+  space(name: string): never {
+    throw new YarrowError("YARROW_SPACE_UNKNOWN", `this peer has no spaces, so it has none named ${name}`);
+  }
+
+  async setSpaces(): Promise<void> {
+    throw new YarrowError("YARROW_CONFIG_INVALID", "this peer was started without spaces; restart it to add them");
+  }
+
   // Events and shutdown
 
   async recheck(user?: string): Promise<void> {

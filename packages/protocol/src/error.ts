@@ -139,6 +139,34 @@ export type YarrowErrorCode =
    * `--history`, or restore a backup from that time.
    */
   | "YARROW_HISTORY_GONE"
+  // Spaces
+  /**
+   * The document lies in no space that this peer lists, or there is no such space. Nothing was stored. WebSocket
+   * clients get close code 4404, and HTTP returns 421. Start the name with a listed space and a slash, correct the
+   * router, or add the space to the `spaces` setting.
+   */
+  | "YARROW_SPACE_UNKNOWN"
+  /**
+   * The space is listed as `away`: other peers host it. WebSocket clients get close code 1013 and keep trying, and HTTP
+   * returns 421. Direct the client or the router to a peer that hosts the space.
+   */
+  | "YARROW_SPACE_AWAY"
+  /**
+   * The space is closed to clients, is starting, or has failed and is being retried; `yarrow status` says which, and
+   * why. WebSocket clients get close code 1013 and keep trying, and HTTP returns 503. Other spaces are not affected.
+   */
+  | "YARROW_SPACE_UNAVAILABLE"
+  /**
+   * A request for one space names a document of another, or a copy or rename would cross from one space to another.
+   * Nothing was stored. Send the request to the document's own space. To move content between spaces, read it from one
+   * and write it to the other.
+   */
+  | "YARROW_SPACE_MISMATCH"
+  /**
+   * The peer hosts spaces, and the request does not say which one it is for. Add `--space NAME` to a command or
+   * `?space=NAME` to a URL, or call the method on `peer.space(name)`.
+   */
+  | "YARROW_SPACE_REQUIRED"
   // Links
   /**
    * The other peer belongs to a different cluster, or `--cluster` does not match the data folder. A link is rejected

@@ -6,6 +6,7 @@ import type { ArchiveOptions } from "./archive.ts";
 import type { WebhookOptions } from "./consumers.ts";
 import type { BackupSchedule } from "./backup.ts";
 import type { Authorize, UserLimitOptions } from "./auth.ts";
+import type { SpaceList } from "./spaces.ts";
 import type { LogLine } from "../base/log.ts";
 import type { Problem } from "../base/problems.ts";
 
@@ -51,6 +52,12 @@ export interface PeerOptions<Doc = Y.Doc> {
   readonly advertise?: readonly string[];
   /** The cluster name, 1 to 64 characters. */
   readonly cluster?: string;
+  /**
+   * Hosts up to 256 [spaces](../guides/spaces.md) behind one port. A space holds the documents whose names start with
+   * its name and a slash, and is a cluster of its own. Other names are refused, unless the data folder already holds
+   * documents outside spaces. The other options apply to every space. Default: one set with all names.
+   */
+  readonly spaces?: SpaceList | undefined;
   /**
    * Isolated mode, for inspecting a copy of a data folder: the peer makes and accepts no links, regardless of `peers`
    * and `cluster`. The folder stays isolated until it is started with `peers` or `cluster` and without this option, or

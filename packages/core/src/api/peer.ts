@@ -29,6 +29,7 @@ import type { AuthorMethods } from "./authors.ts";
 import type { VersionMethods } from "./versions.ts";
 import type { PastMethods } from "./history.ts";
 import type { BroadcastStatelessOptions, UpgradeOptions, SessionInfo, StatelessMessage } from "./sessions.ts";
+import type { SpaceList } from "./spaces.ts";
 import type { PeerStatus } from "./status.ts";
 
 /** An embedded peer. Close it, or declare it with `await using`. */
@@ -208,6 +209,18 @@ export interface Peer<Doc = Y.Doc>
    * resolves.
    */
   recheck(user?: string): Promise<void>;
+  /**
+   * Returns one of the `spaces` as a peer of its own, which accepts only that space's names. It closes when the space
+   * stops, and the `space` event announces its successor. Closing it yourself restarts the space.
+   * Errors: YARROW_SPACE_UNKNOWN, YARROW_SPACE_AWAY, YARROW_SPACE_UNAVAILABLE.
+   */
+  space(name: string): Peer<Doc>;
+  /**
+   * Replaces the list of `spaces`. New spaces start, removed ones stop and keep their folders, and a space restarts if
+   * an option other than `closed` has changed. An invalid list changes nothing. A space that cannot start is reported
+   * in `status().spaces` and retried. Errors: YARROW_CONFIG_INVALID, also if the peer was created without `spaces`.
+   */
+  setSpaces(spaces: SpaceList): Promise<void>;
   on<K extends keyof PeerEvents>(event: K, listener: (value: PeerEvents[K]) => void): () => void;
   /**
    * Stops accepting connections, finishes work in progress, closes every session with code 1012, and closes the store.
@@ -238,4 +251,6 @@ export interface PeerEvents {
   readonly "session-closed": SessionInfo;
   /** A client called `sendStateless` on its Hocuspocus provider. Read-only clients can do this too. */
   readonly stateless: StatelessMessage;
+  /** A space has started, so `peer.space(name)` returns a new peer, or it has stopped. */
+  readonly space: { readonly name: string; readonly running: boolean };
 }

@@ -12,6 +12,7 @@ import type { ArchiveStatus } from "./archive.ts";
 import type { BackupStatus } from "./backup.ts";
 import type { ConsumerStatus } from "./consumers.ts";
 import type { QueryStatus } from "./query.ts";
+import type { SpaceStatus } from "./spaces.ts";
 import type { Problem } from "../base/problems.ts";
 
 /** The status of a peer. `status --json` and `GET /status` have the same keys, with null for undefined. */
@@ -97,6 +98,11 @@ export interface PeerStatus {
    * keys alone. Undefined if authentication is off.
    */
   readonly signInKeys: readonly string[] | undefined;
+  /**
+   * Every listed space, by name; undefined without the `spaces` option. With it, `documents`, `sessions`, `store` and
+   * `problems` cover the whole process. The other fields describe the documents outside spaces, if there are any.
+   */
+  readonly spaces?: readonly SpaceStatus[] | undefined;
 }
 
 export interface MembersStatus {

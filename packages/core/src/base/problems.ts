@@ -81,6 +81,7 @@ export interface Problem {
    * - `log`: the reader of the log output.
    * - `peers`: an invited peer has no address to dial, and no other peer has dialled it.
    * - `proxy`: a reverse proxy drops WebSocket headers.
+   * - `space`: a space has failed, has a full disk, or cannot reach a peer for its initial sync.
    * - `trust`: the list of trusted keys could not be reloaded.
    * - `webhook`: the webhook's receiver keeps failing or is too slow.
    */
@@ -100,6 +101,7 @@ export interface Problem {
     | "log"
     | "peers"
     | "proxy"
+    | "space"
     | "trust"
     | "webhook";
   readonly detail: string;

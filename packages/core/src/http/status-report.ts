@@ -67,6 +67,22 @@ const backupProgress = z.object({
   total: amount,
 });
 
+const spaceReport = z.object({
+  name: z.string(),
+  state: z.enum(["starting", "joining", "ready", "read-only", "failed", "away"]),
+  closed: z.boolean(),
+  failure: z.object({ code: z.string().nullable(), detail: z.string() }).nullable(),
+  role: role.nullable(),
+  peerId: peerId.nullable(),
+  clusterId: text<ClusterId>().nullable(),
+  root: z.string().nullable(),
+  documents: amount,
+  bytes: amount,
+  sessions: amount,
+  links: amount.describe("Open links."),
+  equalLinks: amount.describe("Open links whose peer had the same documents at the last comparison."),
+});
+
 /** New keys go at the end, so that existing keys keep their order in the output. */
 export const statusReport: z.ZodType<StatusReport> = z.object({
   peerId,
@@ -178,6 +194,7 @@ export const statusReport: z.ZodType<StatusReport> = z.object({
   signInKeys: list(z.string())
     .nullable()
     .describe("Public keys that verify access tokens. Null if authentication is off."),
+  spaces: list(spaceReport).nullable().describe("Every listed space. Null without the `spaces` setting."),
 });
 
 export function reportStatus(status: PeerStatus): StatusReport {

@@ -1,0 +1,46 @@
+/** Names of spaces, and the folders and URLs that derive from them. A space is the first segment of a document's name. */
+import path from "node:path";
+
+/** The most spaces that one process lists, including those that are away. */
+export const SPACES_MAX = 256;
+
+/** The subfolder for spaces in a data folder, a backup folder and an archive. */
+export const SPACES_FOLDER = "spaces";
+
+const DNS_LABEL = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
+
+/** First segments of the peer's own HTTP paths. A router could not tell such a space from the route. */
+const RESERVED: ReadonlySet<string> = new Set(
+  (
+    "alive authors backup bridge changes compact console console-url copy documents erase healthz history links " +
+    "members metrics past quarantine query readyz rename revert role search status stop verify versions wait writers"
+  ).split(" "),
+);
+
+/** Returns why a name is not valid for a space, or undefined if it is valid. */
+export function spaceNameProblem(name: string): string | undefined {
+  if (typeof name === "string" && DNS_LABEL.test(name))
+    return RESERVED.has(name) ? `"${name}" cannot name a space, because /${name} is a path of the HTTP API` : undefined;
+  return (
+    `${JSON.stringify(String(name).slice(0, 80))} is not a valid space name; use 1 to 63 lowercase letters, digits ` +
+    "and hyphens, with no hyphen at either end"
+  );
+}
+
+/** The space that a document name or prefix would lie in: the part before its first slash, if that is a valid name. */
+export function spaceOf(name: string): string | undefined {
+  const end = name.indexOf("/");
+  const space = name.slice(0, Math.max(end, 0));
+  return DNS_LABEL.test(space) && !RESERVED.has(space) ? space : undefined;
+}
+
+/** A space's own folder inside a data folder or a backup folder. */
+export function spaceFolder(folder: string, space: string): string {
+  return path.join(folder, SPACES_FOLDER, space);
+}
+
+/** A space's own location inside an archive. The URL's query is kept. */
+export function spaceArchiveUrl(url: string, space: string): string {
+  const [location = ""] = url.split(/[?#]/, 1);
+  return `${location.replace(/\/$/, "")}/${SPACES_FOLDER}/${space}${url.slice(location.length)}`;
+}
