@@ -31,6 +31,6 @@ export { recordKeysInUse, SIGN_IN_WITHDRAWN } from "./members/auth-keys.ts";
 export { defaultAuthorities, readAuthorities, setDefaultAuthorities } from "./base/trusted-authorities.ts";
 export { Owner } from "./members/owner.ts";
 export { normalOrigin } from "./auth/origins.ts";
-export { checkImport, joinUpdates } from "./documents/prepare-import.ts";
+export { checkImport, checkImportState, joinUpdates } from "./documents/prepare-import.ts";
 export { decodeSavedText, SavedTextDecoder } from "./base/text-decoding.ts";
 export { COPIES_MAX, lastErasure, readPeerAddress, YarrowError } from "@yarrow/protocol";

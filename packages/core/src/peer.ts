@@ -89,6 +89,7 @@ import { watchDiskSpace } from "./store/disk-space-watch.ts";
 import { watchSyncs } from "./store/sync-watch.ts";
 import type { SqliteStore } from "./store/sqlite-store.ts";
 import { doJob } from "./threads/do-job.ts";
+import { importState } from "./documents/import-state.ts";
 import { importUpdate } from "./documents/import-update.ts";
 import { Seeds } from "./documents/seed-document.ts";
 
@@ -396,6 +397,13 @@ export class RunningPeer implements Peer {
   async importUpdate<Token extends string | void>(...request: Parameters<Peer["importUpdate"]>): Promise<Token> {
     this.#assertOpen();
     return (await importUpdate({ handles: this.#handleHost, pool: this.#pool }, ...request)) as Token;
+  }
+
+  async importState(...request: Parameters<Peer["importState"]>): ReturnType<Peer["importState"]> {
+    this.#assertOpen();
+    const { store, options } = this.#parts;
+    const { assertMayDelete } = this.#bridge;
+    return importState({ handles: this.#handleHost, store, policy: options.copies, assertMayDelete }, ...request);
   }
 
   async seed(...request: Parameters<Peer["seed"]>): Promise<boolean> {

@@ -101,7 +101,11 @@ const REQUESTS = {
     expect(await ask("PATCH", `/documents/${name}?root=meta`, { patched: true })).toBe(status);
     return status;
   },
-  deletes: (ask, name) => ask("DELETE", `/documents/${name}`),
+  deletes: async (ask, name) => {
+    const status = await ask("DELETE", `/documents/${name}`);
+    expect(await ask("POST", `/import/${name}`, { incarnation: 4 })).toBe(status);
+    return status;
+  },
   "lists, queries": async (ask) => {
     const statuses = [
       await ask("GET", "/documents"),

@@ -5,7 +5,7 @@
  * A *subscriber* has one document open. It is a client session (through the relay) or an embedded handle. It attaches
  * with its state vector, sends edits, receives updates, and detaches.
  */
-import type { DocumentKey, Role } from "@yarrow/protocol";
+import type { DocumentKey, Incarnation, Role } from "@yarrow/protocol";
 import type { Sender } from "./history/own-edit.ts";
 import type { WorkResult } from "./work/work.ts";
 
@@ -26,6 +26,7 @@ export type Event =
   | Edit
   | Detach
   | DeleteDocument
+  | ImportState
   | AwaitCopies
   | AwaitToken
   | AwaitFresh
@@ -107,6 +108,27 @@ export interface DeleteDocument {
   /** Also erase its history on every peer, even if it is already deleted. Does nothing if it is already erased. */
   readonly forGood?: true;
   readonly expects?: Expected;
+}
+
+/**
+ * Merges a document's state from another cluster; see `step/importer.ts`. Answered by a `copies` effect, which fails
+ * with YARROW_DOCUMENT_DELETED if this replica has a later incarnation, and with YARROW_DOCUMENT_EXISTS if an unrelated
+ * document would be discarded.
+ */
+export interface ImportState {
+  readonly type: "import";
+  readonly request: RequestId;
+  readonly name: string;
+  readonly incarnation: Incarnation;
+  readonly fence: readonly number[];
+  /** An unvalidated Yjs update, encoding V1, with the whole document. Ignored if the incarnation is a deletion. */
+  readonly update: Uint8Array;
+  /** Merge even if the documents are unrelated. */
+  readonly force: boolean;
+  /** Other peers to wait for. Undefined applies the replica's policy. */
+  readonly copies: number | undefined;
+  /** Milliseconds from the commit. */
+  readonly timeoutMs: number;
 }
 
 /**

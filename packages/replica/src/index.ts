@@ -42,7 +42,7 @@ export type { WholeDocument } from "./history/set-writer.ts";
 export { SetWriter } from "./history/set-writer.ts";
 export { wholeDocument } from "./catalog/whole-document.ts";
 export { decodeFence, encodeFence } from "./document/fence.ts";
-export { MERGED_LIMITS } from "./document/update-limits.ts";
+export { DIFFERENCE_LIMITS, MERGED_LIMITS } from "./document/update-limits.ts";
 export type { PastRecord } from "./history/past-record.ts";
 export { pastRecord } from "./history/past-record.ts";
 export type { PreparedRevert, RevertEdit } from "./history/prepare-revert.ts";

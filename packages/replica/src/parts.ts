@@ -32,6 +32,7 @@ import { Membership } from "./membership/membership.ts";
 import { MergeRecords } from "./anti-entropy/merge-records.ts";
 import { Isolation } from "./quarantine/isolation.ts";
 import { Interest } from "./presence/interest.ts";
+import { Importer } from "./step/importer.ts";
 import { Publisher } from "./step/publisher.ts";
 import { Quarantine } from "./quarantine/quarantine.ts";
 import { Repairs } from "./quarantine/repairs.ts";
@@ -154,6 +155,7 @@ export function assembleParts(options: PartsOptions) {
     filling,
     ...spreading,
     replication,
+    importer: new Importer({ ...options, ...documents, ...spreading, replication, joining, refusal }),
     reconciler,
     publisher,
     lag,

@@ -272,6 +272,8 @@ export class Replica {
       case "delete":
         if (this.#parts.isolation.guard(event.name, now, () => this.#delete(event, now))) return;
         return this.#notDeleted(event, now);
+      case "import":
+        return this.#parts.importer.take(event, now);
       case "await-copies":
         return this.#awaitCopies(event);
       case "await-token":

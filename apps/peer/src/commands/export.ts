@@ -1,6 +1,6 @@
 /** `yarrow export`: writes documents as Yjs updates that other programs can read. */
 import { existsSync, statSync } from "node:fs";
-import { countDocuments, exportDocuments, YarrowError } from "@yarrow/core";
+import { countDocuments, exportDocuments, exportStates, hasDeleted, YarrowError } from "@yarrow/core";
 import type { Command } from "commander";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
@@ -10,7 +10,7 @@ import { printable } from "../terminal/paint.ts";
 import { createProgressBar } from "../terminal/progress-bar.ts";
 import { count, formatBytes } from "../terminal/quantity.ts";
 import { jsonLine, openExport, writeLine } from "../transfer/write-export.ts";
-import type { ExportTarget } from "../transfer/write-export.ts";
+import type { Exported, ExportTarget } from "../transfer/write-export.ts";
 import { choiceOption, pathArgument, folderOptions, tlsCaOption } from "./options.ts";
 import type { ControlOptions } from "./options.ts";
 import { examples, addHelp } from "./help.ts";
@@ -21,12 +21,22 @@ interface ExportOptions extends ControlOptions {
   readonly format: "update" | "jsonl";
   readonly from?: string;
   readonly force?: true;
+  readonly full?: true;
+}
+
+interface Totals {
+  /** Live documents. */
+  documents: number;
+  bytes: number;
+  readonly damaged: string[];
+  /** Only in a full export. */
+  deleted?: number;
 }
 
 export function defineExport(command: Command, end: (code: ExitCode) => void): void {
   command
     .description(
-      "Export each document as one Yjs update, to a JSON Lines file or to a folder with one file per document. Deleted documents are skipped. The command reads the data " +
+      "Export each document as one Yjs update, to a JSON Lines file or to a folder with one file per document. Deleted documents are skipped unless you pass --full. The command reads the data " +
         "folder directly, so the peer need not be running. Each document is consistent in itself; for a consistent snapshot of all documents, " +
         "export from a backup.",
     )
@@ -37,6 +47,7 @@ export function defineExport(command: Command, end: (code: ExitCode) => void): v
     )
     .option("--from <backup>", "read this backup instead of the data folder", pathArgument)
     .option("--prefix <text>", "export only names that start with this prefix")
+    .option("--full", "also export deletions, versions and authors, to move documents to another cluster or space")
     .addOption(
       choiceOption(
         "--format <format>",
@@ -53,11 +64,13 @@ export function defineExport(command: Command, end: (code: ExitCode) => void): v
 }
 
 const helpText: readonly Block[] = [
-  "Damaged documents are skipped and listed, and the exit code is then 1. With --json: {documents, bytes, damaged[]}.",
+  "Damaged documents are skipped and listed, and the exit code is then 1. With --json: {documents, bytes, damaged[]}, and with --full also {deleted}.",
   'Each line has the form {"name":"notes/today","update":"…"}, where update is a Yjs V1 update in base64.',
+  "With --full, lines have the keys name, incarnation, fence, content and companion instead. `yarrow import` merges them as replication would, so deleted documents stay deleted. Releases before 0.2.0 reject such an export.",
   examples(
     "yarrow export notes.jsonl --data ./a",
     "yarrow export ./updates --format update --data ./a --prefix notes/",
+    "yarrow export - --full --data ./a --prefix shop-7/ | yarrow import - --data ./b",
     "yarrow export - --from /backup/notes.backup | gzip > notes.jsonl.gz",
     [
       "yarrow backup rome.backup --url http://127.0.0.1:9464",
@@ -74,24 +87,28 @@ async function exportAll(place: string, options: ExportOptions): Promise<ExitCod
       hint: "Choose another output file.",
     });
   }
+  if (options.full && options.format === "update") {
+    throw new YarrowError("YARROW_USAGE", "--full cannot be used with --format update", {
+      hint: "A file with one update cannot hold a deletion. Leave out --format.",
+    });
+  }
   const target = place === "-" ? stdoutTarget() : await openTarget(place, options);
   const bar = createProgressBar(options.json ?? false);
   const stop = onStopSignal();
   let stopped = false;
   void stop.requested.then(() => (stopped = true));
-  const result = { documents: 0, bytes: 0, damaged: [] as string[] };
+  const result: Totals = { documents: 0, bytes: 0, damaged: [], ...(options.full ? { deleted: 0 } : {}) };
   try {
     const total = countDocuments(source);
-    for (const { name, update } of exportDocuments(source, options.prefix)) {
+    for (const [name, exported] of readAll(source, options)) {
       if (stopped) throw new YarrowError("YARROW_BACKUP_FAILED", "the export was interrupted by a signal");
       bar.at("exporting documents", result.documents, total);
-      if (update === undefined) {
-        result.damaged.push(name);
+      if (exported === undefined) {
+        if (result.damaged.at(-1) !== name) result.damaged.push(name);
         continue;
       }
-      await target.write(name, update);
-      result.documents += 1;
-      result.bytes += update.length;
+      await target.write(name, exported);
+      addTo(result, exported);
     }
     await target.finish();
   } catch (error) {
@@ -101,8 +118,26 @@ async function exportAll(place: string, options: ExportOptions): Promise<ExitCod
     bar.end();
     stop.release();
   }
+  if (!options.full && options.prefix !== undefined && hasDeleted(source, options.prefix))
+    process.stderr.write(NOT_FULL);
   await report(place, options, result);
   return result.damaged.length === 0 ? EXIT_CODES.good : EXIT_CODES.failed;
+}
+
+const NOT_FULL =
+  "deleted documents were left out; if you are moving this prefix, pass --full so that they stay deleted\n";
+
+function* readAll(source: string, { full, prefix }: ExportOptions): Generator<[string, Exported | undefined], void> {
+  if (full) for (const { name, state } of exportStates(source, prefix)) yield [name, state];
+  else for (const { name, update } of exportDocuments(source, prefix)) yield [name, update];
+}
+
+function addTo(totals: Totals, exported: Exported): void {
+  const { update, incarnation = 1, companion } = exported instanceof Uint8Array ? { update: exported } : exported;
+  totals.bytes += update.length;
+  if (companion !== undefined) return;
+  if (incarnation % 2 === 1) totals.documents += 1;
+  else totals.deleted = (totals.deleted ?? 0) + 1;
 }
 
 function isSameFile(place: string, source: string): boolean {
@@ -111,15 +146,15 @@ function isSameFile(place: string, source: string): boolean {
   return one.isFile() && one.dev === other.dev && one.ino === other.ino;
 }
 
-async function report(
-  place: string,
-  { json }: ExportOptions,
-  result: { documents: number; bytes: number; damaged: string[] },
-): Promise<void> {
+async function report(place: string, { json }: ExportOptions, result: Totals): Promise<void> {
   for (const name of result.damaged) process.stderr.write(`skipped damaged document: ${printable(name)}\n`);
   if (place === "-") return;
+  const deletions = result.deleted ? ` and ${count(result.deleted, "deletion")}` : "";
   if (json) await printJson(result);
-  else await printLine(`${count(result.documents, "document")}, ${formatBytes(result.bytes)}, to ${printable(place)}`);
+  else
+    await printLine(
+      `${count(result.documents, "document")}${deletions}, ${formatBytes(result.bytes)}, to ${printable(place)}`,
+    );
 }
 
 async function openTarget(place: string, { format, force }: ExportOptions): Promise<ExportTarget> {
@@ -142,7 +177,7 @@ function explain(error: unknown, place: string): unknown {
 function stdoutTarget(): ExportTarget {
   const nothing = (): Promise<void> => Promise.resolve();
   return {
-    write: (name, update) => writeLine(process.stdout, jsonLine(name, update)),
+    write: (name, exported) => writeLine(process.stdout, jsonLine(name, exported)),
     finish: nothing,
     discard: nothing,
   };

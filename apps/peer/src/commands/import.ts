@@ -1,10 +1,12 @@
 /**
  * `yarrow import`: merges documents into a running peer.
  */
-import { YarrowError, checkImport } from "@yarrow/core/command";
+import type { ImportStateResult } from "@yarrow/core";
+import { YarrowError, checkImport, checkImportState } from "@yarrow/core/command";
 import { Option } from "commander";
 import type { Command } from "commander";
 import { withPeer } from "../control.ts";
+import type { ControlClient } from "../control.ts";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { printJson, printLine } from "../stdout.ts";
@@ -13,8 +15,10 @@ import { createProgressBar } from "../terminal/progress-bar.ts";
 import { count, formatBytes } from "../terminal/quantity.ts";
 import { DESCRIPTIONS, KINDS, findStore } from "../transfer/from/formats.ts";
 import { readStore } from "../transfer/from/read-store.ts";
+import { AT_ONCE, importConcurrently } from "../transfer/import-concurrently.ts";
 import { readImport } from "../transfer/read-import.ts";
 import type { ImportedDocument } from "../transfer/read-import.ts";
+import { stateFields } from "../transfer/write-export.ts";
 import { choiceOption, durationArgument, pathArgument, peerOptions } from "./options.ts";
 import type { ControlOptions } from "./options.ts";
 import { examples, addHelp } from "./help.ts";
@@ -25,17 +29,14 @@ interface ImportOptions extends ControlOptions {
   readonly dryRun?: true;
   readonly prefix?: string;
   readonly into?: string;
+  readonly force?: true;
   readonly timeout: number;
 }
 
+type Merge = (name: string, document: ImportedDocument) => Promise<ImportStateResult["outcome"]>;
+
 /** Per document. A large document on a slow disk takes longer than an edit. */
 const TIMEOUT_MS = 30_000;
-
-/**
- * Documents sent to the peer concurrently. The peer commits them together and waits for their replicas together.
- * Higher: uses more memory and more of the peer's command connections.
- */
-const AT_ONCE = 4;
 
 /** The progress so far. A later failure does not undo it. */
 interface Imported {
@@ -44,6 +45,9 @@ interface Imported {
   readonly skipped: string[];
   /** The skipped documents with their reasons. */
   readonly leftOut: { readonly name: string; readonly reason: string }[];
+  /** Only for a full export: its deletions, and its documents that have been deleted here since. */
+  deleted?: number;
+  superseded?: number;
 }
 
 /** Errors that concern a single document, so that the import of another server's store can continue. */
@@ -54,6 +58,14 @@ const OF_ONE_DOCUMENT: readonly string[] = [
   "YARROW_DOCUMENT_TOO_LARGE",
   "YARROW_DOCUMENT_QUARANTINED",
   "YARROW_PENDING_FULL",
+] satisfies YarrowError["code"][];
+
+/** The same for a full export. An invalid line stops the import instead, because the file is damaged. */
+const OF_ONE_STATE: readonly string[] = [
+  "YARROW_DOCUMENT_EXISTS",
+  "YARROW_UPDATE_TOO_LARGE",
+  "YARROW_DOCUMENT_TOO_LARGE",
+  "YARROW_DOCUMENT_QUARANTINED",
 ] satisfies YarrowError["code"][];
 
 export function defineImport(command: Command, end: (code: ExitCode) => void): void {
@@ -71,6 +83,7 @@ export function defineImport(command: Command, end: (code: ExitCode) => void): v
     .option("--dry-run", "read and validate everything without changing anything; needs no running peer")
     .option("--prefix <text>", "import only names that start with this prefix")
     .option("--into <text>", "add this prefix to every name")
+    .option("--force", "with a full export, apply deletions even to unrelated documents of the same name")
     .addOption(
       new Option(
         "--timeout <duration>",
@@ -85,9 +98,10 @@ export function defineImport(command: Command, end: (code: ExitCode) => void): v
 }
 
 const helpText: readonly Block[] = [
-  "The input may also contain multi-line objects or arrays, and may be UTF-16 or gzipped. In a folder without documents.jsonl, each *.yupdate file is a document: notes/today.yupdate becomes notes/today. History and authors are not transferred; use a backup to keep them.",
+  "The input may also contain multi-line objects or arrays, and may be UTF-16 or gzipped. In a folder without documents.jsonl, each *.yupdate file is a document: notes/today.yupdate becomes notes/today. History is not transferred; use a backup to keep it.",
+  "The output of `yarrow export --full` also has deletions, versions and authors. It is merged as replication would merge it, so it can delete and erase documents, and needs the right to manage them. If that would discard a document that shares only its name with the other one, it is skipped and listed, and the exit code is 1.",
   `From another server's store, every document is imported in full. The store is only read, so the server may keep running; import again after stopping it to get the last changes. Unreadable documents are skipped and listed. Kinds of store:\n${DESCRIPTIONS.map((line) => `  ${line}`).join("\n")}`,
-  "With --json: {documents, bytes, skipped[], leftOut[{name, reason}]}.",
+  "With --json: {documents, bytes, skipped[], leftOut[{name, reason}]}, and for a full export also {deleted, superseded}.",
   "A document that was deleted on this peer does not accept its old content. It is skipped and listed, and the exit code is 1; use --into to import it under another name. If too few peers confirm a document in time, the import stops with YARROW_COPIES_MISSING. Documents sent until then stay on this peer and replicate later.",
   examples(
     "yarrow import notes.jsonl --data ./a",
@@ -98,27 +112,40 @@ const helpText: readonly Block[] = [
 ];
 
 async function importAll(place: string, options: ImportOptions): Promise<ExitCode> {
-  const { dryRun = false, json = false, timeout } = options;
+  const { dryRun = false, json = false } = options;
   const done = dryRun
-    ? await mergeAll(checkImport, place, options)
-    : await withPeer({ ...options, atOnce: AT_ONCE }, (peer) =>
-        mergeAll((name, update) => peer.importUpdate(name, update, { timeoutMs: timeout }), place, options),
-      );
-  const { documents, bytes, leftOut } = done;
+    ? await mergeAll(checkOnly, place, options)
+    : await withPeer({ ...options, atOnce: AT_ONCE }, (peer) => mergeAll(mergeInto(peer, options), place, options));
+  const { documents, bytes, leftOut, deleted, superseded } = done;
   for (const { name, reason } of leftOut) process.stderr.write(`${sayLeftOut(name, reason)}\n`);
+  if (leftOut.some(({ reason }) => reason.includes("an unrelated document"))) process.stderr.write(UNRELATED_HINT);
+  const deletions = deleted ? ` and ${count(deleted, "deletion")}` : "";
+  const rest = superseded ? `; ${superseded} had already been deleted here` : "";
+  const summary = `${count(documents, "document")}${deletions}, ${formatBytes(bytes)}${rest}`;
   if (json) await printJson(done);
-  else await printLine(`${dryRun ? "would merge" : "merged"} ${count(documents, "document")}, ${formatBytes(bytes)}`);
+  else await printLine(`${dryRun ? "would merge" : "merged"} ${summary}`);
   return leftOut.length === 0 ? EXIT_CODES.good : EXIT_CODES.failed;
 }
 
-async function mergeAll(
-  merge: (name: string, update: Uint8Array) => Promise<void>,
-  place: string,
-  options: ImportOptions,
-): Promise<Imported> {
+const checkOnly: Merge = async (name, { update, state }) => {
+  await (state === undefined ? checkImport(name, update) : checkImportState(name, state));
+  return "merged";
+};
+
+function mergeInto(peer: ControlClient, { timeout: timeoutMs, force }: ImportOptions): Merge {
+  return async (name, { update, state }) => {
+    if (state === undefined) return peer.importUpdate(name, update, { timeoutMs }).then(() => "merged");
+    const body = stateFields(state);
+    return (await peer.ask("POST /import/{name}", { name, query: { timeoutMs, force }, body })).outcome;
+  };
+}
+
+async function mergeAll(merge: Merge, place: string, options: ImportOptions): Promise<Imported> {
   const { prefix = "", into = "", dryRun = false } = options;
   const result: Imported = { documents: 0, bytes: 0, skipped: [], leftOut: [] };
+  const skipped = new Set<string>();
   const leaveOut = (name: string, reason: string): void => {
+    skipped.add(name);
     result.skipped.push(name);
     result.leftOut.push({ name, reason });
   };
@@ -126,27 +153,28 @@ async function mergeAll(
   try {
     const { isStore, documents } = await openSource(place, options, leaveOut);
     let isEmpty = true;
-    const mergeOne = async ({ name, update, done, total }: ImportedDocument): Promise<void> => {
+    const mergeOne = async (document: ImportedDocument): Promise<void> => {
+      const { name, state, done, total } = document;
       isEmpty = false;
       bar.at(dryRun ? "reading documents" : "merging documents", done, total);
-      if (!name.startsWith(prefix)) return;
+      // The versions and authors of a skipped document must not be attached to the one that is here.
+      if (!name.startsWith(prefix) || (state?.companion !== undefined && skipped.has(name))) return;
       try {
-        await merge(into + name, update);
-        result.documents += 1;
-        result.bytes += update.length;
+        addTo(result, document, await merge(into + name, document));
       } catch (error) {
-        const isAlone = error instanceof YarrowError && isStore && OF_ONE_DOCUMENT.includes(error.code);
-        if (isDeleted(error)) leaveOut(name, DELETED);
-        else if (isAlone) leaveOut(name, error.message);
+        if (!(error instanceof YarrowError)) throw error;
+        const skips = isStore ? OF_ONE_DOCUMENT : state === undefined ? [] : OF_ONE_STATE;
+        if (error.code === "YARROW_DOCUMENT_DELETED") leaveOut(name, DELETED);
+        else if (skips.includes(error.code)) leaveOut(name, error.message);
         else throw error;
       }
     };
-    await takeAll(documents, mergeOne);
+    await importConcurrently(documents, mergeOne);
     // In a pipeline, this may be the only sign that the previous command failed.
     if (isEmpty) process.stderr.write(`${printable(place === "-" ? "stdin" : place)} contains no documents\n`);
     return result;
   } catch (error) {
-    const before = result.documents;
+    const before = result.documents + (result.deleted ?? 0);
     if (before > 0 && !dryRun)
       process.stderr.write(`merged ${count(before, "document")} before the failure; these changes are kept\n`);
     throw error;
@@ -155,21 +183,13 @@ async function mergeAll(
   }
 }
 
-/**
- * Processes up to {@link AT_ONCE} documents concurrently. After a failure it starts no more, and waits for those in
- * progress.
- */
-async function takeAll(
-  documents: AsyncGenerator<ImportedDocument, void>,
-  take: (document: ImportedDocument) => Promise<void>,
-): Promise<void> {
-  const takeSome = async (): Promise<void> => {
-    // The workers share the generator, so one that leaves the loop early ends it for all of them.
-    for await (const document of documents) await take(document);
-  };
-  const ended = await Promise.allSettled(Array.from({ length: AT_ONCE }, takeSome));
-  const failed = ended.find(({ status }) => status === "rejected");
-  if (failed?.status === "rejected") throw failed.reason;
+function addTo(result: Imported, { update, state }: ImportedDocument, outcome: ImportStateResult["outcome"]): void {
+  if (outcome === "merged") result.bytes += update.length;
+  if (state === undefined) return void (result.documents += 1);
+  result.deleted ??= 0;
+  result.superseded ??= 0;
+  if (state.companion !== undefined) return;
+  result[outcome === "superseded" ? "superseded" : state.incarnation % 2 === 1 ? "documents" : "deleted"] += 1;
 }
 
 interface Source {
@@ -193,12 +213,8 @@ async function openSource(
   return { isStore: true, documents: readStore(store, { prefix, leaveOut, say }) };
 }
 
-/** Whether the update belongs to an incarnation of the document that was deleted. */
-function isDeleted(error: unknown): boolean {
-  return error instanceof YarrowError && error.code === "YARROW_DOCUMENT_DELETED";
-}
-
 const DELETED = "it was deleted here";
+const UNRELATED_HINT = "use --into to keep both documents, or --force to let the later deletion win\n";
 
 /** The peer's error messages usually contain the document name already. */
 function sayLeftOut(name: string, reason: string): string {

@@ -5,6 +5,7 @@
 import { createReadStream, existsSync } from "node:fs";
 import { readdir, readFile, stat } from "node:fs/promises";
 import { basename, join, relative, sep } from "node:path";
+import type { DocumentState } from "@yarrow/core";
 import { shellQuote, YarrowError } from "@yarrow/core/command";
 import { readObjects } from "./read-objects.ts";
 import type { ReadObject } from "./read-objects.ts";
@@ -13,10 +14,14 @@ import { DATABASE_FILE, LIST_FILE, UPDATE_SUFFIX } from "./write-export.ts";
 export interface ImportedDocument {
   readonly name: string;
   readonly update: Uint8Array;
+  /** Set for a line of a full export. The peer validates its values. */
+  readonly state?: DocumentState | undefined;
   /** Progress, in bytes for a file and in documents for a folder. */
   readonly done: number;
   readonly total: number;
 }
+
+const STATE_KEYS = ["name", "companion", "incarnation", "fence", "content"];
 
 /** Metadata files that operating systems leave in folders. */
 const STRAY = /^(?:\.DS_Store|\.localized|desktop\.ini|Thumbs\.db|\._.*|__MACOSX)$/i;
@@ -47,10 +52,27 @@ async function* readLines(
   total: number,
 ): AsyncGenerator<ImportedDocument, void> {
   for await (const object of readObjects(bytes, place)) {
-    const update = bytesOf(object.value["update"]);
-    if (update === undefined) throw invalid(place, object.line, "has no update in base64");
-    yield { name: nameIn(object, place), update, done: object.done, total: Math.max(total, object.done) };
+    const { value, line, done } = object;
+    // Earlier releases ignored other keys next to `update`, so such a line is never read as a state.
+    const state = "incarnation" in value && !("update" in value) ? stateIn(object, place) : undefined;
+    const update = state?.update ?? bytesOf(value["update"]);
+    if (update === undefined) throw invalid(place, line, "has no update in base64");
+    yield { name: nameIn(object, place), update, state, done, total: Math.max(total, done) };
   }
+}
+
+function stateIn({ value, line }: ReadObject, place: string): DocumentState {
+  // Tools that rewrite JSON may add nulls for missing keys.
+  const update = bytesOf(value["content"] ?? "");
+  if (update === undefined) throw invalid(place, line, "has content that is not base64");
+  const { incarnation, fence, companion } = value;
+  // A listing of documents also has names and incarnations, and must not be taken for their deletion.
+  const unknown = Object.keys(value).find((key) => !STATE_KEYS.includes(key));
+  if (unknown !== undefined)
+    throw invalid(place, line, `has no update, and has the unknown key ${JSON.stringify(unknown)}`);
+  if (typeof incarnation !== "number") throw invalid(place, line, "has an incarnation that is not a number");
+  if (!Array.isArray(fence ?? [])) throw invalid(place, line, "has a fence that is not a list");
+  return { incarnation, fence: fence ?? [], companion: companion ?? undefined, update } as DocumentState;
 }
 
 async function* readFolder(folder: string, passOver: (file: string) => void): AsyncGenerator<ImportedDocument, void> {

@@ -2,6 +2,7 @@
  * Writes an export, either as one JSON Lines file or as a folder with one file per document and a list of them. Both
  * are written under a temporary name and renamed when complete.
  */
+import assert from "node:assert";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
@@ -10,15 +11,31 @@ import type { FileHandle } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
 import { YarrowError } from "@yarrow/core";
+import type { DocumentState } from "@yarrow/core";
 import { assertNoFolder } from "@yarrow/core/command";
 
 /** A line of a JSON Lines export, or of the list in a folder export. */
 export type ExportLine =
   | { readonly name: string; readonly update: string }
-  | { readonly name: string; readonly file: string };
+  | { readonly name: string; readonly file: string }
+  | ({ readonly name: string } & StateFields);
+
+/**
+ * The fields of a line of a full export. It has no `update`, so that an older release or a script that knows nothing
+ * about deletions rejects the first line instead of ignoring them.
+ */
+interface StateFields {
+  readonly companion?: string | undefined;
+  readonly incarnation: number;
+  readonly fence?: number[] | undefined;
+  readonly content?: string | undefined;
+}
+
+/** A document's content, or its state in a full export. */
+export type Exported = Uint8Array | DocumentState;
 
 export interface ExportTarget {
-  write(name: string, update: Uint8Array): Promise<void>;
+  write(name: string, exported: Exported): Promise<void>;
   /** Renames the export to its final name. */
   finish(): Promise<void>;
   /** Removes what was written. */
@@ -66,8 +83,21 @@ export async function writeLine(stream: NodeJS.WritableStream, line: ExportLine)
   if (!stream.write(`${JSON.stringify(line)}\n`)) await once(stream, "drain");
 }
 
-export function jsonLine(name: string, update: Uint8Array): ExportLine {
-  return { name, update: Buffer.from(update.buffer, update.byteOffset, update.byteLength).toString("base64") };
+export function jsonLine(name: string, exported: Exported): ExportLine {
+  return exported instanceof Uint8Array ? { name, update: base64(exported) } : { name, ...stateFields(exported) };
+}
+
+export function stateFields({ companion, incarnation, fence, update }: DocumentState): StateFields {
+  return {
+    companion,
+    incarnation,
+    fence: fence.length === 0 ? undefined : [...fence],
+    content: update.length === 0 ? undefined : base64(update),
+  };
+}
+
+function base64(bytes: Uint8Array): string {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("base64");
 }
 
 /** Characters per gzip block when the export's name ends in .gz. Larger blocks would barely compress better. */
@@ -89,8 +119,8 @@ class LinesTarget implements ExportTarget {
     this.#packs = /\.gz$/i.test(place);
   }
 
-  async write(name: string, update: Uint8Array): Promise<void> {
-    const line = jsonLine(name, update);
+  async write(name: string, exported: Exported): Promise<void> {
+    const line = jsonLine(name, exported);
     if (!this.#packs) return appendLine(this.#lines, line);
     const text = `${JSON.stringify(line)}\n`;
     this.#waiting.push(text);
@@ -129,7 +159,8 @@ class FolderTarget implements ExportTarget {
     this.#list = list;
   }
 
-  async write(name: string, update: Uint8Array): Promise<void> {
+  async write(name: string, update: Exported): Promise<void> {
+    assert(update instanceof Uint8Array, "a full export is written as lines");
     const file = fileNameOf(name);
     await writeFile(join(this.#partial, file), update, { mode: 0o600, flush: true });
     await appendLine(this.#list, { name, file });

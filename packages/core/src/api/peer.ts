@@ -24,6 +24,7 @@ import type { BackupOptions, BackupManifest } from "./backup.ts";
 import type { Counters } from "../base/counters.ts";
 import type { QueryParams, QueryOptions, QueryResult } from "./query.ts";
 import type { CopyMethods } from "./copy.ts";
+import type { TransferMethods } from "./transfer.ts";
 import type { SearchMethods } from "./search.ts";
 import type { AuthorMethods } from "./authors.ts";
 import type { VersionMethods } from "./versions.ts";
@@ -34,7 +35,14 @@ import type { PeerStatus } from "./status.ts";
 
 /** An embedded peer. Close it, or declare it with `await using`. */
 export interface Peer<Doc = Y.Doc>
-  extends AsyncDisposable, PastMethods<Doc>, VersionMethods<Doc>, AuthorMethods, SearchMethods, CopyMethods {
+  extends
+    AsyncDisposable,
+    PastMethods<Doc>,
+    VersionMethods<Doc>,
+    AuthorMethods,
+    SearchMethods,
+    CopyMethods,
+    TransferMethods {
   readonly peerId: PeerId;
   readonly processId: ProcessId;
   /** The URL for clients and peers, `ws://host:port`. Undefined if the peer does not listen. */

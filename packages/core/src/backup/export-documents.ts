@@ -6,9 +6,11 @@
 import fs from "node:fs";
 import path from "node:path";
 import Database from "better-sqlite3";
-import { YarrowError } from "@yarrow/protocol";
-import type { ClusterId } from "@yarrow/protocol";
+import { YarrowError, isAlive } from "@yarrow/protocol";
 import { encodeCopy, Inspector, listVisible } from "@yarrow/replica";
+import type { DocumentRow } from "@yarrow/replica";
+import type { DocumentState, ExportedState } from "../api/transfer.ts";
+import { companionName, familyOf } from "../companions/names.ts";
 import { isDatabase } from "./manifest.ts";
 import { refuseInUse } from "./verify-backup.ts";
 import { withSnapshot, withFileSnapshot } from "../history/open-history.ts";
@@ -25,6 +27,18 @@ export interface ExportedDocument {
   readonly update: Uint8Array | undefined;
 }
 
+interface Selection {
+  readonly prefix: string;
+  /** Include deleted documents and companions. */
+  readonly isFull: boolean;
+}
+
+/** A place in the export: a document, or one of its companions. */
+interface Position {
+  readonly name: string;
+  readonly companion?: string | undefined;
+}
+
 /** A read transaction ends after this many documents or bytes. Memory use is this plus one document. */
 const PAGE_DOCUMENTS = 100;
 const PAGE_BYTES = 8 * 1024 * 1024;
@@ -34,14 +48,21 @@ const PAGE_BYTES = 8 * 1024 * 1024;
  * YARROW_BACKUP_DAMAGED, YARROW_STORE_FAILED.
  */
 export function* exportDocuments(source: string, prefix = ""): Generator<ExportedDocument, void> {
-  const read = readerOf(source);
-  let after: string | undefined;
-  for (;;) {
-    const page = read((store) => readPage(store, prefix, after));
-    yield* page;
-    after = page.at(-1)?.name;
-    if (page.length === 0) return;
-  }
+  for (const { name, state } of readPages(source, { prefix, isFull: false })) yield { name, update: state?.update };
+}
+
+/**
+ * Yields everything that `Peer.importState` needs to move documents to another cluster: the live and the deleted
+ * documents by name, each followed by the companions that hold its versions and authors. Errors: those of
+ * {@link exportDocuments}.
+ */
+export function* exportStates(source: string, prefix = ""): Generator<ExportedState, void> {
+  yield* readPages(source, { prefix, isFull: true });
+}
+
+/** Whether a data folder or a backup has a deleted document whose name starts with the prefix. */
+export function hasDeleted(source: string, prefix: string): boolean {
+  return readerOf(source)((store) => listVisible(store, { prefix, include: "deleted", limit: 1 }).length > 0);
 }
 
 /** Counts the live documents in a data folder or a backup. */
@@ -82,24 +103,71 @@ function explain(error: unknown, source: string, isFile: boolean): unknown {
   });
 }
 
-function readPage(store: SqliteStore, prefix: string, after: string | undefined): ExportedDocument[] {
+function* readPages(source: string, selection: Selection): Generator<ExportedState, void> {
+  const read = readerOf(source);
+  let after: Position | undefined;
+  for (;;) {
+    const page = read((store) => readPage(store, selection, after));
+    if (page.length === 0) return;
+    for (const { position, state } of page) yield { name: position.name, state };
+    after = page.at(-1)?.position;
+  }
+}
+
+function readPage(
+  store: SqliteStore,
+  selection: Selection,
+  after: Position | undefined,
+): { position: Position; state: DocumentState | undefined }[] {
   const clusterId = store.readClusterId();
   if (clusterId === undefined) return [];
-  const from = after === undefined ? {} : { after };
-  const rows = listVisible(store, { prefix, ...from, include: "alive", limit: PAGE_DOCUMENTS });
-  const page: ExportedDocument[] = [];
+  const inspector = new Inspector(store, clusterId);
+  const keepDeleted = store.readKeepDeleted() === "now";
+  const page = [];
   let bytes = 0;
-  for (const { name } of rows) {
-    const update = readUpdate(store, clusterId, name);
-    page.push({ name, update });
-    bytes += update?.length ?? 0;
-    if (bytes >= PAGE_BYTES) break;
+  for (const position of positionsAfter(store, selection, after)) {
+    const state = readState(inspector, position, keepDeleted);
+    page.push({ position, state });
+    bytes += (state?.update.length ?? 0) + 8 * (state?.fence.length ?? 0);
+    if (bytes >= PAGE_BYTES || page.length >= PAGE_DOCUMENTS) break;
   }
   return page;
 }
 
-function readUpdate(store: SqliteStore, clusterId: ClusterId, name: string): Uint8Array | undefined {
-  const document = new Inspector(store, clusterId).document(name);
+/** Yields at least a page of positions, or all that remain. A page may end among one document's companions. */
+function* positionsAfter(
+  store: SqliteStore,
+  { prefix, isFull }: Selection,
+  after: Position | undefined,
+): Generator<Position, void> {
+  const unfinished = isFull && after !== undefined ? store.readDocument(after.name) : undefined;
+  if (unfinished !== undefined) yield* companionsOf(store, unfinished, after?.companion);
+  const from = after === undefined ? {} : { after: after.name };
+  for (const row of listVisible(store, { prefix, ...from, include: isFull ? "all" : "alive", limit: PAGE_DOCUMENTS })) {
+    yield { name: row.name };
+    if (isFull) yield* companionsOf(store, row, undefined);
+  }
+}
+
+/** Leaves out the companions from before the document's last erasure. */
+function companionsOf(store: SqliteStore, { name, incarnation }: DocumentRow, after: string | undefined): Position[] {
+  const family = familyOf(name);
+  const from = after === undefined ? {} : { after: family + after };
+  const prefix = companionName(name, incarnation, "");
+  const rows = store.listDocuments({ prefix, ...from, include: "all", limit: PAGE_DOCUMENTS });
+  return rows.map((row) => ({ name, companion: row.name.slice(family.length) }));
+}
+
+function readState(
+  inspector: Inspector,
+  { name, companion }: Position,
+  keepDeleted: boolean,
+): DocumentState | undefined {
+  const document = inspector.document(companion === undefined ? name : familyOf(name) + companion);
   if (document === undefined || document.damage !== undefined) return undefined;
-  return encodeCopy(document.parts(), document.deleteSet(), store.readKeepDeleted() === "now");
+  const { incarnation } = document.row;
+  const update = isAlive(incarnation)
+    ? encodeCopy(document.parts(), document.deleteSet(), keepDeleted)
+    : new Uint8Array();
+  return { incarnation, fence: [...document.fence], update, companion };
 }

@@ -186,7 +186,7 @@ export const BRIDGE_DOCUMENTS_MAX = 200;
  */
 export const BRIDGE_GONE_MS = 30_000;
 
-/** Concurrent command connections to one peer. An import uses up to four, and other commands use one. */
+/** Concurrent command connections to one peer. An import uses up to 16, and other commands use one. */
 export const CONTROL_CONNECTIONS_MAX = 64;
 /** The longest portable path of a Unix socket. */
 export const SOCKET_PATH_BYTES_MAX = 100;

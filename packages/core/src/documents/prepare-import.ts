@@ -1,4 +1,5 @@
 /** Merges and validates updates for `yarrow import`. The engine code is loaded on first use to keep start-up fast. */
+import type { DocumentState } from "../api/transfer.ts";
 
 /**
  * Merges `parts` into one update, keeping deleted content. No parts give an empty update. Errors:
@@ -14,4 +15,9 @@ export async function joinUpdates(parts: readonly Uint8Array[]): Promise<Uint8Ar
  */
 export async function checkImport(name: string, update: Uint8Array): Promise<void> {
   (await import("./checked-updates.ts")).checkImport(name, update);
+}
+
+/** Like {@link checkImport}, for a state of a full export. */
+export async function checkImportState(name: string, state: DocumentState): Promise<void> {
+  (await import("./checked-updates.ts")).checkImportState(name, state);
 }

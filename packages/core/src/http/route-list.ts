@@ -12,6 +12,7 @@ import { authorRoutes } from "./routes/authors.ts";
 import { versionRoutes } from "./routes/versions.ts";
 import { historyRoutes } from "./routes/history.ts";
 import { copyRoutes } from "./routes/copy.ts";
+import { importRoutes } from "./routes/import.ts";
 import { searchRoutes } from "./routes/search.ts";
 import { listingRoutes } from "./routes/listing.ts";
 import { readingRoutes } from "./routes/reading.ts";
@@ -34,6 +35,7 @@ export const ROUTES = {
   ...searchRoutes,
   ...documentRoutes,
   ...copyRoutes,
+  ...importRoutes,
   ...contentRoutes,
   ...historyRoutes,
   ...versionRoutes,

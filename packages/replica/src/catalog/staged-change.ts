@@ -44,11 +44,13 @@ export class StagedChange {
   fenceGrew = false;
   /** The incarnation changed locally or through a repair, so other peers must be notified even without content. */
   announce = false;
+  /** It includes a state that was imported on this replica. */
+  imported = false;
   /** A repair added content that will not be pushed to other peers. */
   unpushed = false;
   /** Updates to broadcast as this peer's own, in their original form. */
   publish: Segment[] = [];
-  /** Set if processing the document threw. The change is then not committed. */
+  /** Set if processing the document threw, or its commit failed. The change is then not committed. */
   failure: YarrowError | undefined;
   edits: StagedEdit[] = [];
   readonly deletions: RequestId[] = [];

@@ -19,6 +19,11 @@ import { findClients, scanUpdate } from "./scan-update.ts";
 /** Seed ids lie between this value and 2^53, so they all encode to the same number of bytes. */
 const FIRST_ID = 2 ** 52;
 
+/** Whether a client id is in the range of seed ids, where equal ids do not imply a common history. */
+export function isSeedId(client: number): boolean {
+  return client >= FIRST_ID;
+}
+
 /**
  * Normalizes a V1 update into a template for {@link seedUpdate}. Returns undefined if it has no content. Throws
  * YARROW_UPDATE_INVALID if it is not a whole document, or Yjs's own error for unreadable content.

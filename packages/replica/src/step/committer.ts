@@ -95,6 +95,7 @@ export class Committer {
     if (error.code === "YARROW_DOCUMENT_QUARANTINED" && isolation.closed(name, now) === undefined) {
       isolation.close(name, error.cause, now);
     }
+    change.failure = error;
     catalog.evict(name);
     subscribers.failed(change, error);
     for (const request of change.deletions) {

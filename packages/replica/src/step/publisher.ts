@@ -53,7 +53,7 @@ export class Publisher {
         sequence: gossip.nextSequence(),
         name: entry.name,
         incarnation: entry.incarnation,
-        fence: moved ? [...entry.fence] : [],
+        fence: moved || change.imported ? [...entry.fence] : [],
         segments,
         ageMs: 0,
         ordinal: written ? gossip.nextOrdinal() : 0,
@@ -135,14 +135,14 @@ export class Publisher {
   }
 }
 
-/** True if the change includes an edit or a deletion made on this replica. */
-function isOriginated({ edits, deletions }: StagedChange): boolean {
-  return deletions.length > 0 || edits.some(({ outcome }) => outcome !== "echo");
+/** True if the change includes an edit, a deletion or an import made on this replica. */
+function isOriginated({ edits, deletions, imported }: StagedChange): boolean {
+  return imported || deletions.length > 0 || edits.some(({ outcome }) => outcome !== "echo");
 }
 
 /** If the change consists only of a repair from one link, returns that link, which need not be sent the change. */
-function onlyRepairedBy({ edits, deletions, repairs }: StagedChange): LinkId | undefined {
-  if (edits.length > 0 || deletions.length > 0 || repairs.size !== 1) return undefined;
+function onlyRepairedBy({ edits, deletions, imported, repairs }: StagedChange): LinkId | undefined {
+  if (imported || edits.length > 0 || deletions.length > 0 || repairs.size !== 1) return undefined;
   const [link] = repairs;
   return link;
 }

@@ -2,8 +2,8 @@
  * Applies messages from other peers to local documents: broadcasts, anti-entropy differences, awareness, and requests
  * for replica acknowledgements. It stages changes, and passes work that needs the commit to `later`.
  *
- * This is the only place that compares incarnations. A lower one is dropped and answered with ours, a higher one
- * replaces ours, and only equal ones are merged.
+ * Incarnations are compared here. A lower one is dropped and answered with ours, a higher one replaces ours, and only
+ * equal ones are merged.
  */
 import type {
   Acknowledge,
@@ -86,7 +86,7 @@ export class Replication {
       return this.#parts.later((then) => gossip.forward({ ...message, ageMs }, then, link.id));
     }
     const staged = catalog.staged(entry);
-    let changed = this.#meet(staged, message);
+    let changed = this.meet(staged, message);
     const usable: Segment[] = [];
     for (const segment of message.segments) {
       const outcome = this.#offer(link, staged, segment.update, segment.principal, "broadcast");
@@ -123,7 +123,7 @@ export class Replication {
     const entry = catalog.entry(difference.name, now);
     if (difference.incarnation < entry.incarnation || difference.incarnation === 0) return false;
     const staged = catalog.staged(entry);
-    let advanced = this.#meet(staged, difference);
+    let advanced = this.meet(staged, difference);
     // A new document that is too large to push is announced by a digest, so that no peer sees it as empty.
     if (staged.moved && (pushed || (push && !entry.alive))) staged.announce = true;
     if (difference.update.length > 0) {
@@ -184,7 +184,7 @@ export class Replication {
   }
 
   /** Merges the remote incarnation and fence into ours. Returns true if either changed. */
-  #meet(staged: StagedChange, theirs: RemoteChange): boolean {
+  meet(staged: StagedChange, theirs: RemoteChange): boolean {
     const { catalog } = this.#parts;
     const { entry } = staged;
     if (theirs.incarnation > entry.incarnation) {

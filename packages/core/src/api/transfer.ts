@@ -1,0 +1,42 @@
+/** Public types: moving documents between clusters together with their deletions, versions and authors. */
+import type { Incarnation } from "@yarrow/protocol";
+import type { WriteOptions } from "./documents.ts";
+
+/** Everything that replication knows about a document, or about one of its companions. */
+export interface DocumentState {
+  /** Counts the name's creations and deletions. It is even if the document is deleted. */
+  readonly incarnation: Incarnation;
+  /** The Yjs client ids that wrote to deleted incarnations. Clients that still have their content are rejected. */
+  readonly fence: readonly number[];
+  /** The whole content as one Yjs update in V1 encoding. Ignored if the document is deleted. */
+  readonly update: Uint8Array;
+  /** If set, this is the state of a hidden companion, which holds the document's authors or a part of a version. */
+  readonly companion?: string | undefined;
+}
+
+export interface ExportedState {
+  readonly name: string;
+  /** Undefined if the stored document or companion is damaged. */
+  readonly state: DocumentState | undefined;
+}
+
+export interface ImportStateOptions extends Pick<WriteOptions, "copies" | "signal"> {
+  /** Merge even if that discards a document that shares only its name with the other one. */
+  readonly force?: boolean | undefined;
+  /** How long to wait for the required copies, in milliseconds. */
+  readonly timeoutMs?: number | undefined;
+}
+
+export interface ImportStateResult {
+  /** `superseded`: this state has since been deleted here, so nothing changed. */
+  readonly outcome: "merged" | "superseded";
+}
+
+export interface TransferMethods {
+  /**
+   * Merges a state from `exportStates` as replication would: a later incarnation replaces an earlier one, and equal
+   * ones are merged. It can therefore delete or erase the document on all peers. Repeating it changes nothing.
+   * Errors: YARROW_DOCUMENT_EXISTS (see `force`), YARROW_DOCUMENT_BRIDGED, and those of `importUpdate`.
+   */
+  importState(name: string, state: DocumentState, options?: ImportStateOptions): Promise<ImportStateResult>;
+}

@@ -1,0 +1,35 @@
+/** The route behind `yarrow import` for the lines of a full export. */
+import { DOCUMENT_BYTES_MAX, FENCE_IDS_MAX } from "@yarrow/protocol";
+import { z } from "zod";
+import { flag, jsonBody, route, waiting, whole } from "../route.ts";
+
+/** The largest document in base64, a full fence of 16-digit ids, and the other fields. */
+const BODY_BYTES_MAX = Math.ceil(DOCUMENT_BYTES_MAX / 3) * 4 + FENCE_IDS_MAX * 18 + 4_096;
+
+const body = z.object({
+  incarnation: z.number().describe("Odd if the document exists, and even if it is deleted."),
+  fence: z.array(z.number()).describe("The Yjs client ids that wrote to deleted incarnations.").optional(),
+  content: z.string().describe("The whole document as a Yjs V1 update in base64, unless it is deleted.").optional(),
+  companion: z.string().describe("Set for the document's authors and versions. Only for operators.").optional(),
+});
+
+export const importRoutes = {
+  "POST /import/{name}": route({
+    summary: "Merge one line of `yarrow export --full` as replication would, which may delete or erase the document",
+    right: "manage",
+    query: {
+      force: flag().describe("Merge even if that discards an unrelated document of the same name.").optional(),
+      copies: whole(0, 1_000).describe("Wait until this many other peers have the result.").optional(),
+      timeoutMs: waiting.describe("How long to wait for the other peers, in milliseconds.").optional(),
+    },
+    body: jsonBody(body, BODY_BYTES_MAX),
+    result: z.object({
+      outcome: z.enum(["merged", "superseded"]).describe("superseded: this state has since been deleted here."),
+    }),
+    handle: async ({ peer, name, query, body: { content = "", fence = [], ...rest }, caller, demand, signal }) => {
+      // Companions name authors, and users may write only under their own name.
+      if (rest.companion !== undefined && caller.user !== undefined) await demand("operate", { name });
+      return peer.importState(name, { ...rest, fence, update: Buffer.from(content, "base64") }, { ...query, signal });
+    },
+  }),
+};

@@ -1,0 +1,155 @@
+/**
+ * Merges a document's replicated state that was exported from another cluster: its incarnation, fence and content.
+ *
+ * Invariants
+ * 1. The result is what replication would produce, and it is published as a change made on this replica.
+ * 2. Two clusters may use one name for unrelated documents, and comparing their incarnations would then discard one of
+ *    them. Unless forced, such an import is rejected and changes nothing.
+ */
+import { assert, DOCUMENT_BYTES_MAX, isAlive, lastErasure, YarrowError } from "@yarrow/protocol";
+import type { Catalog } from "../catalog/catalog.ts";
+import type { Entry } from "../catalog/entry.ts";
+import type { StagedChange } from "../catalog/staged-change.ts";
+import type { Confirmations } from "../copies/confirmations.ts";
+import type { CopiesPolicy } from "../copies/copies-policy.ts";
+import type { CopyRequests } from "../copies/copies.ts";
+import { absorb } from "../document/absorb.ts";
+import { Contribution } from "../document/contribution.ts";
+import { Lattice } from "../document/lattice.ts";
+import type { ScannedUpdate } from "../document/scan-update.ts";
+import { isSeedId } from "../document/seed.ts";
+import type { Copies, Effect } from "../effect.ts";
+import type { ImportState } from "../event.ts";
+import type { Isolation } from "../quarantine/isolation.ts";
+import type { RoleRefusal } from "../roles.ts";
+import type { Replication } from "./replication.ts";
+
+export interface ImporterParts {
+  readonly catalog: Catalog;
+  readonly replication: Replication;
+  readonly isolation: Isolation;
+  readonly copies: CopyRequests;
+  readonly confirmations: Confirmations;
+  readonly copiesPolicy: CopiesPolicy;
+  readonly joining: () => boolean;
+  readonly refusal: () => RoleRefusal | undefined;
+  readonly emit: (effect: Effect) => void;
+  /** Schedules a task for after this batch's commit. */
+  readonly later: (task: (now: number) => void) => void;
+}
+
+type Failure = NonNullable<Copies["failure"]>;
+
+/** A validated update that holds a whole document. */
+interface Content {
+  readonly scanned: ScannedUpdate;
+  readonly contribution: Contribution;
+}
+
+export class Importer {
+  readonly #parts: ImporterParts;
+
+  constructor(parts: ImporterParts) {
+    this.#parts = parts;
+  }
+
+  take(event: ImportState, now: number): void {
+    const { isolation, joining, refusal } = this.#parts;
+    const refused = joining() ? JOINING : refusal();
+    if (refused !== undefined) return this.#fail(event, refused);
+    let content: Content | undefined;
+    try {
+      // Outside the guard, because invalid input must not quarantine the document.
+      content = isAlive(event.incarnation) ? this.#scan(event.update) : undefined;
+    } catch (error) {
+      if (!(error instanceof YarrowError)) throw error;
+      return this.#fail(event, { code: error.code, detail: error.message });
+    }
+    if (isolation.guard(event.name, now, () => this.#stage(event, content, now))) return;
+    const detail = isolation.closed(event.name, now)?.detail ?? "internal error";
+    this.#fail(event, { code: "YARROW_DOCUMENT_QUARANTINED", detail });
+  }
+
+  #scan(update: Uint8Array): Content {
+    const { catalog } = this.#parts;
+    const scanned = catalog.scan(update, "repair");
+    const { remainder, contribution } = absorb(new Lattice(catalog.key), scanned);
+    if (remainder === undefined) return { scanned, contribution };
+    throw new YarrowError("YARROW_UPDATE_INVALID", "the update is not a whole document: it depends on other updates");
+  }
+
+  #stage(event: ImportState, content: Content | undefined, now: number): void {
+    const { catalog, replication, later } = this.#parts;
+    assert(event.incarnation > 0, "an imported document has existed");
+    const entry = catalog.entry(event.name, now);
+    const contribution = content?.contribution ?? new Contribution();
+    const refused = refusalOf(event, entry, contribution);
+    if (refused !== undefined) return this.#fail(event, refused);
+    const staged = catalog.staged(entry);
+    let changed = replication.meet(staged, event);
+    // Like a difference from another peer, it may repeat the whole document and contain text that is already deleted.
+    if (content !== undefined && catalog.offer(staged, content.scanned, "", "repair").outcome !== "known") {
+      staged.publish.push({ principal: "", update: event.update });
+      changed = true;
+    }
+    if (changed) staged.imported = staged.announce = true;
+    later((then) => this.#committed(event, staged, contribution, then));
+  }
+
+  #committed(event: ImportState, { entry, failure }: StagedChange, contribution: Contribution, now: number): void {
+    if (failure !== undefined) return this.#fail(event, { code: failure.code, detail: failure.message });
+    const { copies, confirmations, copiesPolicy } = this.#parts;
+    const { name, incarnation } = event;
+    const wanted = event.copies ?? (confirmations.synchronous ? copiesPolicy.copies : 0);
+    // Missing copies must degrade the peer as they do after an edit. Otherwise every document would wait in vain.
+    if (confirmations.synchronous && copiesPolicy.whenMissing === "degrade" && entry.incarnation === incarnation) {
+      confirmations.take(entry, { contribution, starts: new Map(), edits: 1 }, new Map(), now);
+    }
+    copies.start({ ...event, copies: wanted }, { name, incarnation, contribution }, now, () => {});
+  }
+
+  #fail({ request }: ImportState, failure: Failure): void {
+    this.#parts.emit({ type: "copies", request, reached: [], failure });
+  }
+}
+
+const JOINING: Failure = { code: "YARROW_CLUSTER_UNDECIDED", detail: "this peer has not joined its cluster yet" };
+
+function refusalOf(event: ImportState, entry: Entry, contribution: Contribution): Failure | undefined {
+  const { incarnation } = event;
+  const loss = event.force ? undefined : lossOf(event, entry);
+  if (loss !== undefined && !areRelated(event, entry, contribution)) {
+    return { code: "YARROW_DOCUMENT_EXISTS", detail: `an unrelated document has used this name here, and ${loss}` };
+  }
+  if (incarnation < entry.incarnation) {
+    return { code: "YARROW_DOCUMENT_DELETED", detail: "it has been deleted here since" };
+  }
+  // The size limit for edits would count a repeated import twice. This one keeps a document below twice the limit.
+  const bytes = (entry.row?.headBytes ?? 0) + (entry.row?.tailBytes ?? 0);
+  if (incarnation === entry.incarnation && bytes > DOCUMENT_BYTES_MAX && !entry.lattice.covers(contribution)) {
+    return { code: "YARROW_DOCUMENT_TOO_LARGE", detail: `it has ${bytes} bytes; the limit is ${DOCUMENT_BYTES_MAX}` };
+  }
+  return undefined;
+}
+
+/** Describes what merging would discard. Undefined if both sides keep everything. */
+function lossOf({ incarnation }: ImportState, entry: Entry): string | undefined {
+  if (incarnation < entry.incarnation) {
+    return isAlive(incarnation) ? "its deletion would discard the imported content" : undefined;
+  }
+  if (incarnation > entry.incarnation && entry.alive) return "the import would delete it";
+  const hasHistory = entry.incarnation > lastErasure(entry.incarnation);
+  return hasHistory && lastErasure(incarnation) > entry.incarnation ? "the import would erase its history" : undefined;
+}
+
+/**
+ * Client ids are random, so one that wrote to both documents shows a common history. Seed ids are derived from the
+ * content and may be equal by coincidence. They suffice only if the side that loses has no other writer.
+ */
+function areRelated({ incarnation, fence }: ImportState, entry: Entry, { clocks }: Contribution): boolean {
+  const theirs = new Set([...fence, ...clocks.keys()]);
+  const ours = new Set([...entry.fence, ...entry.lattice.clientIds()]);
+  const [loser, winner] = incarnation < entry.incarnation ? [theirs, ours] : [ours, theirs];
+  const shared = [...loser].filter((client) => winner.has(client));
+  return shared.length === loser.size || shared.some((client) => !isSeedId(client));
+}
