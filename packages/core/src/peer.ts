@@ -51,7 +51,7 @@ import { perform } from "./perform.ts";
 import type { Targets } from "./perform.ts";
 import { Problems } from "./base/problems.ts";
 import { Requests } from "./engine/requests.ts";
-import { Watchdog, watchLoopDelay } from "./engine/watchdog.ts";
+import { Watchdog } from "./engine/watchdog.ts";
 import { WorkerPool } from "./engine/worker-pool.ts";
 import { VERSION } from "./base/version.ts";
 import { AdminAddress } from "./http/admin-address.ts";
@@ -62,6 +62,7 @@ import type { ControlServer } from "./http/control-server.ts";
 import { CursorCipher } from "./http/prefix-cursors.ts";
 import type { Sources } from "./http/route.ts";
 import { LAST_COMPACTION_MS, VERIFY_TIMEOUT_MS } from "./base/limits.ts";
+import { shareReplicaBudgets } from "./base/memory-budget.ts";
 import { MemberAdmin } from "./members/member-admin.ts";
 import type { CheckedOptions } from "./options.ts";
 import type { ArrivalTimes } from "./history/arrival-times.ts";
@@ -532,7 +533,8 @@ export class RunningPeer implements Peer {
     const auth = { authorities, log, problems: this.#problems, recheck: () => this.recheck() };
     return [
       this.#authentication?.authorizer.attach(auth) ?? (() => undefined),
-      watchLoopDelay(this.#counters, (ms) => watchdog.windowEnded(ms)),
+      watchdog.start(),
+      shareReplicaBudgets(this.#parts.replica.config, options.config),
       watchTrust(trust, () => this.#loop.submit({ type: "credentials-changed" }), log, this.#problems),
       watchSyncs(store.syncs, this.#problems),
       watchDiskSpace({ store, log, onFailed: (error) => void this.#fail(error) }),

@@ -1,5 +1,7 @@
-/** Messages between a peer and its archive thread. */
+/** Messages between a peer and the archive thread. */
 import type { ArchiveOptions } from "../api/archive.ts";
+import type { ThreadFailure } from "../backup/run-backup.ts";
+import type { ProbedArchive } from "./open-archive.ts";
 
 export type ArchiveReport =
   | { readonly kind: "written"; readonly bytes: number }
@@ -15,8 +17,13 @@ export type ArchiveReport =
   | { readonly kind: "erased"; readonly name: string; readonly objects: number }
   | ArchiveState;
 
-/** A command to the archive thread: upload what is left and exit, or erase a document from the archive now. */
-export type ArchiveCommand = "close" | { readonly erase: string };
+/** The only report of a tenant that probes an archive. */
+export type ProbeReport = { readonly kind: "done"; readonly result: ProbedArchive | undefined } | ThreadFailure;
+
+/** Erases a document from the archive now. */
+export interface ArchiveCommand {
+  readonly erase: string;
+}
 
 export interface ArchiveState {
   readonly kind: "state";
@@ -31,6 +38,4 @@ export interface ArchiveState {
 
 export interface ArchiveSetup extends ArchiveOptions {
   readonly folder: string;
-  /** The certificates from the peer's CA file, as PEM. */
-  readonly extraCas: readonly string[];
 }

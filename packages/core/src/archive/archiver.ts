@@ -1,6 +1,6 @@
 /**
- * Continuous archiving: uploads a peer's committed changes to an archive. Runs in its own thread and reads the peer's
- * database. The work is split into three concurrent loops, called lanes.
+ * Continuous archiving: uploads a peer's committed changes to an archive. Runs in the archive thread and reads the
+ * peer's database. The work is split into three concurrent loops, called lanes.
  *
  * Invariants
  * 1. The mark advances only after the rows are uploaded. A crash in between stores them twice.
@@ -16,6 +16,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { YarrowError } from "@yarrow/protocol";
 import type { ClusterId, PeerId } from "@yarrow/protocol";
 import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
+import { SharedBudget } from "../base/memory-budget.ts";
+import { onInterval } from "../base/shared-timer.ts";
 import { unlessAborted } from "../base/unless-aborted.ts";
 import { ReplicaSource } from "../query/replica-source.ts";
 import { withSnapshot } from "../history/open-history.ts";
@@ -72,6 +74,11 @@ const RETRY_MS_MIN = 500;
 /** The maximum retry delay. Higher: more is lost if a whole site fails soon after an outage of the object store. */
 const RETRY_MS_MAX = 4_000;
 
+/** With many archivers in a thread, batches shrink, but not below this size. */
+const BATCH_BYTES_MIN = 512 * 1024;
+
+const batches = new SharedBudget();
+
 export interface ArchiverParts {
   readonly folder: string;
   readonly storage: ObjectStore;
@@ -115,6 +122,9 @@ export class Archiver {
   #maintainedThrough: ArrivalSequence | undefined;
   /** Rows up to this one may record an erasure, so they are uploaded at once, before anything is erased. */
   #urgentThrough: ArrivalSequence;
+  #batchBytes = BATCH_BYTES;
+  /** The lanes that wait for the next poll because they have nothing to do. */
+  readonly #idleLanes: (() => void)[] = [];
 
   /**
    * Returns undefined while the folder is isolated (`apart`) or in its initial sync, when nothing may be archived.
@@ -151,8 +161,13 @@ export class Archiver {
     this.#ages.look(this.#urgentThrough, 0, -Infinity);
   }
 
-  /** Runs until the signal aborts. Errors from the object store are reported and retried. */
-  async run(signal: AbortSignal): Promise<void> {
+  /**
+   * Runs until the signal aborts. Errors from the object store are reported and retried. Any other error stops all lanes
+   * before it is thrown.
+   */
+  async run(closing: AbortSignal): Promise<void> {
+    const failed = new AbortController();
+    const signal = AbortSignal.any([closing, failed.signal]);
     const { storage, keepMs, report } = this.#parts;
     const written = ({ bytes }: { readonly bytes: number }): void => report({ kind: "written", bytes });
     const hasChanged = (): boolean => {
@@ -161,21 +176,34 @@ export class Archiver {
       return last !== before;
     };
     const maintenance = new Maintenance({ storage, keepMs, keys: this.#keys, written, now: Date.now, hasChanged });
-    await Promise.all([
+    const wake = (): void => this.#idleLanes.splice(0).forEach((resume) => resume());
+    signal.addEventListener("abort", wake);
+    const stopPolling = onInterval(TURN_MS, wake);
+    const leave = batches.join((share) => (this.#batchBytes = Math.max(BATCH_BYTES_MIN, BATCH_BYTES * share)));
+    const loops = [
       this.#runLane("own", signal),
       this.#runLane("rest", signal),
       this.#runLane("audit", signal),
       maintenance.run(signal, (error) =>
         report({ kind: "maintenance", failure: error === undefined ? undefined : messageOf(error) }),
       ),
-    ]);
+    ];
+    await Promise.all(loops.map((loop) => loop.catch((error: unknown) => failed.abort(error))));
+    stopPolling();
+    leave();
+    failed.signal.throwIfAborted();
+  }
+
+  /** Closes the database connection. */
+  close(): void {
+    this.#source.close();
   }
 
   async #runLane(lane: Lane, signal: AbortSignal): Promise<void> {
     for (let failures = 0; !signal.aborted;) {
       let waitMs = TURN_MS;
       if (lane === "audit" ? !this.#hasAuditWork() : this.#isUpToDate()) {
-        await sleep(waitMs, undefined, { signal }).catch(() => undefined);
+        await new Promise<void>((resume) => this.#idleLanes.push(resume));
         continue;
       }
       try {
@@ -426,7 +454,7 @@ export class Archiver {
     return withSnapshot(this.#parts.folder, (store) => {
       const rows: ArchiveRow[] = [];
       let through = from;
-      for (let bytes = 0; through < unarchived.length && bytes < BATCH_BYTES; through++) {
+      for (let bytes = 0; through < unarchived.length && bytes < this.#batchBytes; through++) {
         const row = readWhole(store, this.#identity.clusterId, unarchived[through]!);
         if (row === undefined) continue;
         rows.push(row);
@@ -438,7 +466,7 @@ export class Archiver {
 
   #read(whose: "own" | "others", after: ArrivalSequence, through: ArrivalSequence): ReturnType<typeof readTail> {
     if (after >= through) return { rows: [], through: after, isAll: true };
-    const range = { after, through, bytesMax: BATCH_BYTES };
+    const range = { after, through, bytesMax: this.#batchBytes };
     return withSnapshot(this.#parts.folder, (store) => readTail(store, whose, range));
   }
 

@@ -6,11 +6,13 @@ import { YarrowError } from "@yarrow/protocol";
 import type { ClusterId } from "@yarrow/protocol";
 import type { ArchiveOptions } from "../api/archive.ts";
 import { hasReplica } from "../backup/restore-target.ts";
-import { runInBackupThread } from "../backup/run-backup.ts";
+import { backupSlots, errorOf, runInBackupThread } from "../backup/run-backup.ts";
 import type { LogLine } from "../base/log.ts";
 import type { Authorities } from "../base/trusted-authorities.ts";
+import type { ProbeReport } from "./archive-messages.ts";
 import { openObjectStore } from "./object-store/open-object-store.ts";
 import type { ProbeArchive, ProbedArchive } from "./open-archive.ts";
+import { joinArchiveThread } from "./peer-archive.ts";
 import type { RestoreArchive, RestoredArchive } from "./restore-archive.ts";
 
 export interface StartParts {
@@ -32,9 +34,8 @@ const CHECK_TIMEOUT_MS = 5_000;
 export async function prepareArchive({ url, restoreIfEmpty }: ArchiveOptions, parts: StartParts): Promise<void> {
   const storage = await openObjectStore(url);
   if (hasReplica(parts.folder)) return;
-  // In a thread, where the peer's own CA file can be the default without affecting the embedding program.
   const probe = (timeoutMs?: number): Promise<ProbedArchive | undefined> =>
-    runInBackupThread({ kind: "probe-archive", url, timeoutMs } as ProbeArchive, {}, parts.authorities.extra);
+    probeInThread({ kind: "probe-archive", url, timeoutMs }, parts.authorities);
   if (restoreIfEmpty === true) return restore(url, await probe(), parts);
   if (parts.peers.length > 0 || parts.apart) return;
   // If the store is unreachable, the archive thread reports that, and later any documents that this peer lacks.
@@ -49,6 +50,14 @@ export async function prepareArchive({ url, restoreIfEmpty }: ArchiveOptions, pa
       hint: "Add --restore-if-empty (option archive.restoreIfEmpty) to restore them first, or --peer to copy them from a running peer. To start without them, use a new archive URL.",
     },
   );
+}
+
+/** In the archive thread, the peer's own CA file can be the default without affecting the embedding program. */
+async function probeInThread(job: ProbeArchive, authorities: Authorities): Promise<ProbedArchive | undefined> {
+  let report: ProbeReport | undefined;
+  const { failure } = await joinArchiveThread(authorities, job, (only: ProbeReport) => (report = only)).ended;
+  if (report?.kind === "done") return report.result;
+  throw errorOf(report ?? { kind: "failed", message: `checking the archive failed: ${failure}` });
 }
 
 async function restore(url: string, archive: ProbedArchive | undefined, parts: StartParts): Promise<void> {
@@ -67,7 +76,9 @@ async function restore(url: string, archive: ProbedArchive | undefined, parts: S
   }
   log({ level: "info", message: "restoring the empty data folder from the archive", fields });
   const job: RestoreArchive = { kind: "restore-archive", url, folder, timeMs: undefined, clusterId, atStart: true };
-  const { documents, sinceMs } = await runInBackupThread<RestoredArchive>(job, {}, parts.authorities.extra);
+  const { documents, sinceMs } = await backupSlots.run(() =>
+    runInBackupThread<RestoredArchive>(job, {}, parts.authorities.extra),
+  );
   log({ level: "info", message: "restored from the archive", fields: { ...fields, ...documents } });
   if (sinceMs !== undefined) return;
   log({ level: "warn", message: "the archive had no complete copy; documents may be missing", fields });

@@ -4,6 +4,7 @@
  * loses nothing.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { Slots } from "../base/shared-slots.ts";
 import { ArchiveReader } from "./archive-reader.ts";
 import { listContents, sourcesAt } from "./contents.ts";
 import type { Contents } from "./contents.ts";
@@ -33,6 +34,9 @@ const PRESENT_MS = 10 * 60_000;
 
 /** How long merged objects are kept, so that a concurrent listing sees either them or their replacement. */
 const REPLACED_KEPT_MS = 5 * 60_000;
+
+/** The spaces of a process start together, so their rounds would coincide. Each holds several objects in memory. */
+const rounds = new Slots(4, RETRY_MS);
 
 export interface MaintenanceParts {
   readonly storage: ObjectStore;
@@ -70,7 +74,7 @@ export class Maintenance {
       due = Math.max(0, due - 1);
       idleMs = 0;
       try {
-        await this.turn(signal);
+        await rounds.run(() => this.turn(signal), signal);
         failures = 0;
         ended();
       } catch (error) {

@@ -1,15 +1,17 @@
 /**
- * The main-thread side of archiving: starts the archive thread, restarts it if it exits, and turns its reports into
- * status, log lines and problems. The peer never waits for an upload.
+ * The main-thread side of archiving: joins the archive thread, joins again if the archiver fails, and turns its reports
+ * into status, log lines and problems. The peer never waits for an upload.
  */
-import type { Worker } from "node:worker_threads";
 import type { Problems } from "../base/problems.ts";
 import { unlessAborted } from "../base/unless-aborted.ts";
 import type { LogLine } from "../base/log.ts";
+import { joinThread } from "../base/shared-thread.ts";
+import type { Tenancy } from "../base/shared-thread.ts";
 import { startThread } from "../base/start-thread.ts";
 import type { Authorities } from "../base/trusted-authorities.ts";
 import type { ArchiveOptions, ArchiveStatus } from "../api/archive.ts";
-import type { ArchiveCommand, ArchiveReport, ArchiveSetup, ArchiveState } from "./archive-messages.ts";
+import type { ArchiveCommand, ArchiveReport, ArchiveSetup, ArchiveState, ProbeReport } from "./archive-messages.ts";
+import type { ProbeArchive } from "./open-archive.ts";
 
 /**
  * How long unarchived rows are kept beyond the history window. After that they are pruned, leaving a gap in the
@@ -29,10 +31,23 @@ export interface PeerArchiveParts {
   readonly log: (line: LogLine) => void;
 }
 
+/**
+ * A thread has one set of certificate authorities, and reads credentials from its own copy of the environment. Peers
+ * therefore share it only if both are the same. Throws if the thread cannot be started.
+ */
+export function joinArchiveThread(
+  { extra }: Authorities,
+  setup: ArchiveSetup | ProbeArchive,
+  onReport: ((report: ArchiveReport) => void) | ((report: ProbeReport) => void),
+): Tenancy<ArchiveCommand> {
+  const key = JSON.stringify(["archive", extra, process.env]);
+  return joinThread({ key, start: () => startThread("archive", { workerData: extra }) }, setup, onReport);
+}
+
 export class PeerArchive {
   readonly #parts: PeerArchiveParts;
   #problems: Problems | undefined;
-  #worker: Worker | undefined;
+  #tenancy: Tenancy<ArchiveCommand> | undefined;
   #restart: NodeJS.Timeout | undefined;
   #state: ArchiveState | undefined;
   #written = { objects: 0, bytes: 0 };
@@ -43,7 +58,6 @@ export class PeerArchive {
   #isClosed = false;
   /** Listeners for documents that have been erased from the archive. */
   readonly #erasing = new Set<(name: string, objects: number) => void>();
-  #ended: Promise<void> = Promise.resolve();
 
   constructor(parts: PeerArchiveParts) {
     this.#parts = parts;
@@ -84,7 +98,7 @@ export class PeerArchive {
       told = (erasedName, objects) => erasedName === name && resolve(objects);
       this.#erasing.add(told);
     });
-    this.#command({ erase: name });
+    this.#tenancy?.send({ erase: name });
     try {
       return await unlessAborted(erased, deadline);
     } catch {
@@ -95,35 +109,30 @@ export class PeerArchive {
     }
   }
 
-  /** Resolves when the thread has exited. It first spends up to a few seconds uploading the last changes. */
+  /** Resolves when the archiver has stopped. It first spends up to a few seconds uploading the last changes. */
   async close(): Promise<void> {
     this.#isClosed = true;
     clearTimeout(this.#restart);
-    this.#command("close");
-    await this.#ended;
-  }
-
-  #command(command: ArchiveCommand): void {
-    this.#worker?.postMessage(command, []);
+    this.#tenancy?.leave();
+    await this.#tenancy?.ended;
   }
 
   #run(): void {
-    const { options, folder } = this.#parts;
-    const worker = startThread("archive", {
-      workerData: { ...options, folder, extraCas: this.#parts.authorities.extra } satisfies ArchiveSetup,
-    });
-    this.#worker = worker;
-    worker.on("message", (report: ArchiveReport) => this.#onReport(report));
-    worker.on("error", (error: Error) => {
-      this.#threadFailure = error.message;
-      this.#updateProblem();
-    });
-    this.#ended = new Promise((resolve) => {
-      worker.once("exit", () => {
-        if (!this.#isClosed) this.#restart = setTimeout(() => this.#run(), RESTART_MS).unref();
-        resolve();
-      });
-    });
+    const { options, folder, authorities } = this.#parts;
+    const onReport = (report: ArchiveReport): void => this.#onReport(report);
+    try {
+      this.#tenancy = joinArchiveThread(authorities, { ...options, folder }, onReport);
+      void this.#tenancy.ended.then(({ failure }) => this.#ended(failure));
+    } catch (error) {
+      // The system may be out of threads for the moment.
+      this.#ended(error instanceof Error ? error.message : String(error));
+    }
+  }
+
+  #ended(failure: string | undefined): void {
+    this.#threadFailure = failure;
+    if (failure !== undefined) this.#updateProblem();
+    if (!this.#isClosed) this.#restart = setTimeout(() => this.#run(), RESTART_MS).unref();
   }
 
   #onReport(report: ArchiveReport): void {

@@ -11,7 +11,7 @@ import type { Problems } from "../base/problems.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 import type { BackupManifest, BackupOptions, BackupStatus, BackupSchedule, BackupProgress } from "../api/backup.ts";
 import { mayHold } from "./may-hold.ts";
-import { runBackup } from "./run-backup.ts";
+import { backupSlots, runBackup } from "./run-backup.ts";
 import { ScheduledBackups } from "./schedule.ts";
 import { readOrder } from "./verify-backup.ts";
 import type { WriteBackup } from "./write-backup.ts";
@@ -86,18 +86,19 @@ export class Backups {
     options.signal?.throwIfAborted();
     const before = this.#current;
     const job = { file: path.resolve(file), force, bytesPerSecond: maxBytesPerSecond, order };
-    const run = this.#turn(before, options).then(() => this.#run(job, options));
+    const signal = AbortSignal.any([this.#closing.signal, ...(options.signal === undefined ? [] : [options.signal])]);
+    const begin = (): Promise<BackupManifest> => backupSlots.run(() => this.#run(job, options), signal);
+    const run = this.#turn(before, signal, options).then(begin);
     this.#current = Promise.allSettled([before, run]);
     return run;
   }
 
   /** Waits for the earlier backups, so that two never run at once. Rejects if this one is cancelled first. */
-  async #turn(before: Promise<unknown>, { signal, onProgress }: BackupOptions): Promise<void> {
-    const given = signal === undefined ? this.#closing.signal : AbortSignal.any([signal, this.#closing.signal]);
+  async #turn(before: Promise<unknown>, signal: AbortSignal, { onProgress }: BackupOptions): Promise<void> {
     const tell = ({ done, total }: BackupProgress): void => onProgress?.({ stage: "wait", done, total });
     this.#waiting.add(tell);
     try {
-      await unlessAborted(before, given);
+      await unlessAborted(before, signal);
     } finally {
       this.#waiting.delete(tell);
     }

@@ -5,6 +5,8 @@
 import { YarrowError } from "@yarrow/protocol";
 import type { YarrowErrorCode } from "@yarrow/protocol";
 import { checkThreads } from "../base/check-threads.ts";
+import { BACKUP_LONG_MS, BACKUPS_AT_ONCE_MAX } from "../base/limits.ts";
+import { Slots } from "../base/shared-slots.ts";
 import { startThread } from "../base/start-thread.ts";
 import type { BackupManifest, BackupProgress } from "../api/backup.ts";
 import type { RestoreBackup, RestoredBackup } from "./restore-backup.ts";
@@ -23,19 +25,25 @@ type ResultOf<J extends BackupJob> = J extends RestoreBackup
 export type BackupThreadMessage =
   | { readonly kind: "progress"; readonly progress: BackupProgress }
   | { readonly kind: "done"; readonly result: unknown }
-  | {
-      readonly kind: "failed";
-      readonly message: string;
-      readonly name?: string;
-      readonly code?: YarrowErrorCode;
-      readonly hint?: string | undefined;
-    };
+  | ThreadFailure;
+
+/** An error in a form that can be sent between threads. */
+export interface ThreadFailure {
+  readonly kind: "failed";
+  readonly message: string;
+  readonly name?: string;
+  readonly code?: YarrowErrorCode;
+  readonly hint?: string | undefined;
+}
 
 export interface BackupWatch {
   /** Cancels the job. Partial results are removed, and then the promise rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((progress: BackupProgress) => void) | undefined;
 }
+
+/** Limits the backups and restores that the peers of a process run at once. */
+export const backupSlots: Slots = new Slots(BACKUPS_AT_ONCE_MAX, BACKUP_LONG_MS);
 
 export function runBackup<J extends BackupJob>(job: J, watch?: BackupWatch): Promise<ResultOf<J>> {
   return runInBackupThread(job, watch);
@@ -79,7 +87,13 @@ export async function runInBackupThread<Result>(
   }
 }
 
-function errorOf({ message, name, code, hint }: Extract<BackupThreadMessage, { kind: "failed" }>): Error {
+export function describeFailure(error: unknown): ThreadFailure {
+  const message = error instanceof Error ? error.message : String(error);
+  const known = error instanceof YarrowError ? { name: error.name, code: error.code, hint: error.hint } : {};
+  return { kind: "failed", message, ...known };
+}
+
+export function errorOf({ message, name, code, hint }: ThreadFailure): Error {
   if (code === undefined) return new Error(message);
   return Object.assign(new YarrowError(code, message, hint === undefined ? {} : { hint }), name && { name });
 }

@@ -126,6 +126,10 @@ export const WORK_TIMEOUT_MS = 60_000;
 export const WORK_EARLY_MS = 5_000;
 /** An idle worker thread exits after this time to release its memory. */
 export const WORK_IDLE_MS = 30_000;
+/** When a job has run for this long, the waiting jobs of other spaces get another worker thread. */
+export const WORK_LONG_MS = 250;
+/** Worker threads of a process for each kind of job. One space uses only one of them. Higher: more memory at once. */
+export const WORK_THREADS_MAX = 3;
 /** Young-generation heap of a worker thread. More made no measured job faster, and is held until the worker exits. */
 export const WORK_YOUNG_HEAP_MIB = 16;
 
@@ -193,6 +197,11 @@ export const SOCKET_PATH_BYTES_MAX = 100;
 
 /** A backup is aborted when the write-ahead log, which grows during the backup, reaches this size. */
 export const BACKUP_WAL_BYTES_MAX = 4_096 * MIB;
+
+/** Concurrent backups and restores of all spaces in a process. Each takes a thread. Further ones are queued. */
+export const BACKUPS_AT_ONCE_MAX = 2;
+/** A backup or restore that has run for this long no longer counts, so that it cannot hold up other spaces. */
+export const BACKUP_LONG_MS = 30_000;
 
 /** Concurrent connections to the admin listener. */
 export const ADMIN_CONNECTIONS_MAX = 128;

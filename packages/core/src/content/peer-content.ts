@@ -44,7 +44,7 @@ export class PeerContent {
 
   constructor(parts: PeerContentParts) {
     this.#parts = parts;
-    this.#pool = new WorkerPool(parts.runJob);
+    this.#pool = new WorkerPool(parts.runJob, { kind: "content" });
   }
 
   /** See `Peer.read`. */

@@ -1,9 +1,10 @@
 /**
- * Event loop watchdog: reports what blocked the loop. `watchLoopDelay` measures the loop's delay in fixed windows. The
+ * Event loop watchdog: reports what blocked the loop. One timer measures the loop's delay in fixed windows. The
  * `Watchdog` remembers the longest batch of each window, so that the log can name the events, the document and the
  * phase of the step that caused the delay.
  *
- * It logs at most one line per window, and keeps nothing about fast batches.
+ * The peers of a process share one sampler. It logs at most one line per window, through the peer that had the longest
+ * batch, and keeps nothing about fast batches.
  */
 import { createHistogram } from "node:perf_hooks";
 import type { Counters } from "../base/counters.ts";
@@ -22,16 +23,23 @@ const BLAME_SHARE = 0.5;
 /** Number of event types that a log line names, most frequent first. */
 const KINDS_MAX = 4;
 
+/** The delays of one window, in ms. */
+interface LoopDelays {
+  readonly p50Ms: number;
+  readonly p99Ms: number;
+  readonly maxMs: number;
+  readonly totalMs: number;
+  readonly samples: number;
+}
+
 /**
- * Writes each window's statistics to the counters, and passes its longest delay to `windowEnded`. Returns a function
- * that stops the sampling.
+ * Passes each window's statistics to `windowEnded`. Returns a function that stops the sampling.
  *
  * Node's `monitorEventLoopDelay` loses a delay that is in progress when it is reset, and that may be the important one.
  * Here a single timer both samples and ends the windows.
  */
-export function watchLoopDelay(
-  counters: Counters,
-  windowEnded: (ms: number) => void,
+function watchLoopDelay(
+  windowEnded: (delays: LoopDelays) => void,
   windowMs: number = LOOP_DELAY_WINDOW_MS,
 ): () => void {
   const histogram = createHistogram();
@@ -43,14 +51,14 @@ export function watchLoopDelay(
     lookedAt = now;
     if (now < windowEndsAt) return;
     windowEndsAt = now + windowMs;
-    counters.loopDelayP50Ms = delayMs(histogram.percentile(50));
-    counters.loopDelayP99Ms = delayMs(histogram.percentile(99));
-    counters.loopDelayMaxMs = delayMs(histogram.max);
-    // A window without samples has no mean.
-    if (histogram.count > 0) counters.loopDelayTotalMs += histogram.count * delayMs(histogram.mean);
-    counters.loopLooks += histogram.count;
+    windowEnded({
+      p50Ms: delayMs(histogram.percentile(50)),
+      p99Ms: delayMs(histogram.percentile(99)),
+      maxMs: delayMs(histogram.max),
+      totalMs: histogram.count * delayMs(histogram.mean),
+      samples: histogram.count,
+    });
     histogram.reset();
-    windowEnded(counters.loopDelayMaxMs);
   }, RESOLUTION_MS);
   timer.unref();
   return () => clearInterval(timer);
@@ -77,12 +85,40 @@ export interface WatchdogOptions {
 }
 
 export class Watchdog {
+  static readonly #started = new Set<Watchdog>();
+  static #stopSampling: (() => void) | undefined;
   readonly #options: WatchdogOptions;
   #commitMsBefore = 0;
   #longest: Suspect | undefined;
 
   constructor(options: WatchdogOptions) {
     this.#options = options;
+  }
+
+  /** Updates the counters and the log after each window, until the returned function is called. */
+  start(windowMs?: number): () => void {
+    const started = Watchdog.#started;
+    if (started.size === 0) Watchdog.#stopSampling = watchLoopDelay(Watchdog.#endWindow, windowMs);
+    started.add(this);
+    return () => {
+      if (started.delete(this) && started.size === 0) Watchdog.#stopSampling?.();
+    };
+  }
+
+  static #endWindow(this: void, delays: LoopDelays): void {
+    const longestMs = (watchdog: Watchdog): number => watchdog.#longest?.ms ?? 0;
+    const all = [...Watchdog.#started];
+    const reporter = all.reduce((found, each) => (longestMs(each) > longestMs(found) ? each : found));
+    // The spaces of a peer share one set of counters.
+    for (const counters of new Set(all.map((watchdog) => watchdog.#options.counters))) {
+      counters.loopDelayP50Ms = delays.p50Ms;
+      counters.loopDelayP99Ms = delays.p99Ms;
+      counters.loopDelayMaxMs = delays.maxMs;
+      counters.loopDelayTotalMs += delays.totalMs;
+      counters.loopLooks += delays.samples;
+    }
+    reporter.windowEnded(delays.maxMs);
+    for (const watchdog of all) watchdog.#longest = undefined;
   }
 
   /** Call after every batch. */

@@ -1,25 +1,22 @@
 /**
- * Runs long jobs one at a time in a worker thread, so that they do not block the event loop. The thread starts with the
- * first job, or earlier on request, and is replaced if it dies or hangs. It exits after an idle period, because its
- * heap grows with the largest documents it handled and would dominate an idle peer's memory.
- *
- * If no thread can be started (the system's thread limit is reached, an upgrade removed its file, or the machine is too
- * busy), the document is not at fault. The job then runs on the main thread and blocks the loop. A job's timeout starts
- * when its thread is ready.
+ * A peer's queue of long jobs. They run one at a time in a worker thread, so that they do not block the event loop. All
+ * peers of a process share the threads (`shared-workers.ts`).
  *
  * Buffers are copied to the worker, because the replica still reads the originals, and several may share one
  * ArrayBuffer.
  */
-import type { Worker } from "node:worker_threads";
-import { WORK_EARLY_MS, WORK_IDLE_MS, WORK_TIMEOUT_MS, WORK_YOUNG_HEAP_MIB } from "../base/limits.ts";
+import { WORK_EARLY_MS, WORK_IDLE_MS, WORK_TIMEOUT_MS } from "../base/limits.ts";
 import type { LogLine } from "../base/log.ts";
-import { startThread } from "../base/start-thread.ts";
 import type { Job, JobResult } from "./jobs.ts";
+import { SharedWorkers } from "./shared-workers.ts";
+import type { Task } from "./shared-workers.ts";
 
-/** The thread sends `ready` once, then one result per job. */
-export type WorkThreadMessage = { readonly kind: "ready" } | JobResult;
+/** Each kind has its own threads, so that browsing history or converting content never delays the replica's jobs. */
+const WORKERS = { replica: new SharedWorkers(), history: new SharedWorkers(), content: new SharedWorkers() };
 
 export interface PoolOptions {
+  /** The default is `replica`. */
+  readonly kind?: keyof typeof WORKERS;
   readonly timeoutMs?: number;
   readonly idleMs?: number;
   /** The thread starts after `earlyMs` even if there is nothing to do yet. */
@@ -36,30 +33,31 @@ interface Waiting {
   readonly done: (result: JobResult) => void;
 }
 
+const CLOSED: JobResult = { kind: "failed", detail: "the peer is closed" };
+
 export class WorkerPool {
   /** For jobs too small to be worth a thread, and for when no thread can be started. */
   readonly runInline: RunJob;
-  readonly #timeoutMs: number;
-  readonly #idleMs: number;
-  readonly #log: PoolOptions["log"];
-  #worker: Worker | undefined;
-  /** The thread has loaded its modules. */
-  #isReady = false;
-  #current: Waiting | undefined;
-  #queue: Waiting[] = [];
-  #timer: NodeJS.Timeout | undefined;
+  readonly #options: PoolOptions;
+  readonly #workers: SharedWorkers;
+  /** The first job has been handed to the workers as `#task`. */
+  readonly #queue: Waiting[] = [];
+  #task: Task | undefined;
   readonly #starting: NodeJS.Timeout | undefined;
-  #closed = false;
+  #closing: Promise<void> | undefined;
 
   constructor(runInline: RunJob, options: PoolOptions = {}) {
     this.runInline = runInline;
-    this.#timeoutMs = options.timeoutMs ?? WORK_TIMEOUT_MS;
-    this.#idleMs = options.idleMs ?? WORK_IDLE_MS;
-    this.#log = options.log;
+    this.#options = options;
+    this.#workers = WORKERS[options.kind ?? "replica"];
+    this.#workers.join();
     if (options.early !== true) return;
     this.#starting = setTimeout(() => {
-      const worker = this.#thread();
-      if (this.#current === undefined) worker?.unref();
+      try {
+        this.#workers.warmUp();
+      } catch (error) {
+        this.#warn(error instanceof Error ? error.message : String(error));
+      }
     }, options.earlyMs ?? WORK_EARLY_MS).unref();
   }
 
@@ -67,129 +65,48 @@ export class WorkerPool {
    * Runs a job and never rejects. A job that throws, times out or is interrupted by `close` gives a `failed` result.
    */
   run(job: Job): Promise<JobResult> {
-    if (this.#closed) return Promise.resolve({ kind: "failed", detail: "the peer is closed" });
+    if (this.#closing !== undefined) return Promise.resolve(CLOSED);
     return new Promise((done) => {
       this.#queue.push({ job, done });
-      this.#next();
+      if (this.#task === undefined) this.#next();
     });
   }
 
-  async close(): Promise<void> {
-    this.#closed = true;
+  close(): Promise<void> {
     clearTimeout(this.#starting);
-    const waiting = this.#current === undefined ? this.#queue : [this.#current, ...this.#queue];
-    this.#queue = [];
-    this.#current = undefined;
-    clearTimeout(this.#timer);
-    for (const { done } of waiting) done({ kind: "failed", detail: "the peer is closed" });
-    const worker = this.#worker;
-    this.#worker = undefined;
-    await worker?.terminate();
+    for (const { done } of this.#queue.splice(0)) done(CLOSED);
+    return (this.#closing ??= this.#workers.leave(this.#task));
   }
 
   #next(): void {
-    if (this.#current !== undefined) return;
-    const next = this.#queue.shift();
-    if (next === undefined) return this.#idle();
-    this.#current = next;
-    const worker = this.#thread();
-    if (worker === undefined) return;
-    worker.ref();
-    this.#watch(worker);
-    const { packed, buffers } = packJob(next.job);
-    worker.postMessage(packed, buffers);
-  }
-
-  #watch(worker: Worker): void {
-    clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => {
-      if (this.#isReady) return this.#fail(worker, `no result after ${this.#timeoutMs} ms`);
-      worker.terminate().catch(() => undefined);
-      this.#runOnMainThread(new Error(`the worker was not ready after ${this.#timeoutMs} ms`));
-    }, this.#timeoutMs);
-  }
-
-  /** While idle, the thread does not keep the process alive, and is terminated after `idleMs`. */
-  #idle(): void {
-    const worker = this.#worker;
-    if (worker === undefined || this.#closed) return;
-    worker.unref();
-    this.#timer = setTimeout(() => {
-      this.#worker = undefined;
-      worker.terminate().catch(() => undefined);
-    }, this.#idleMs).unref();
-  }
-
-  /**
-   * Returns the thread, starting it if needed. If it cannot be started, runs the current job inline and returns
-   * undefined.
-   */
-  #thread(): Worker | undefined {
-    try {
-      return (this.#worker ??= this.#start());
-    } catch (error) {
-      this.#runOnMainThread(error);
-      return undefined;
-    }
-  }
-
-  #start(): Worker {
-    const worker = startThread("work", { resourceLimits: { maxYoungGenerationSizeMb: WORK_YOUNG_HEAP_MIB } });
-    this.#isReady = false;
-    worker.on("message", (message: WorkThreadMessage) => {
-      if (message.kind !== "ready") return this.#finish(worker, message);
-      if (worker !== this.#worker) return;
-      this.#isReady = true;
-      if (this.#current !== undefined) this.#watch(worker);
-    });
-    worker.on("error", (error) => {
-      if (worker !== this.#worker) return;
-      if (this.#isReady) this.#fail(worker, messageOf(error));
-      else this.#runOnMainThread(error);
-    });
-    worker.on("exit", (code) => this.#fail(worker, `the worker ended with code ${code}`));
-    return worker;
-  }
-
-  #finish(worker: Worker, result: JobResult): void {
-    if (worker !== this.#worker) return;
-    clearTimeout(this.#timer);
-    const current = this.#current;
-    this.#current = undefined;
-    current?.done(result);
-    this.#next();
-  }
-
-  #runOnMainThread(cause: unknown): void {
-    this.#worker = undefined;
-    clearTimeout(this.#timer);
-    const message = "cannot start a worker thread; long jobs run on the main thread and delay all clients";
-    this.#log?.({ level: "warn", message, fields: { detail: messageOf(cause) } });
-    const current = this.#current;
-    if (current === undefined) return;
-    void this.runInline(current.job).then((result) => {
-      if (this.#current !== current) return;
-      this.#current = undefined;
-      current.done(result);
+    this.#task = undefined;
+    const job = this.#queue[0]?.job;
+    if (job === undefined) return;
+    const { timeoutMs = WORK_TIMEOUT_MS, idleMs = WORK_IDLE_MS } = this.#options;
+    const finish = (result: JobResult): void => {
+      this.#queue.shift()?.done(result);
       this.#next();
-    });
+    };
+    this.#task = {
+      timeoutMs,
+      idleMs,
+      done: finish,
+      post: (worker) => {
+        const { packed, buffers } = packJob(job);
+        worker.postMessage(packed, buffers);
+      },
+      runInline: (cause) => {
+        this.#warn(cause);
+        void this.runInline(job).then(finish);
+      },
+    };
+    this.#workers.submit(this.#task);
   }
 
-  #fail(worker: Worker, detail: string): void {
-    if (worker !== this.#worker) return;
-    this.#worker = undefined;
-    // The worker is abandoned in any case, so errors during termination do not matter.
-    worker.terminate().catch(() => undefined);
-    clearTimeout(this.#timer);
-    const current = this.#current;
-    this.#current = undefined;
-    current?.done({ kind: "failed", detail });
-    this.#next();
+  #warn(detail: string): void {
+    const message = "cannot start a worker thread; long jobs run on the main thread and delay all clients";
+    this.#options.log?.({ level: "warn", message, fields: { detail } });
   }
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }
 
 /**

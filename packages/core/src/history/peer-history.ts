@@ -47,7 +47,7 @@ export class PeerHistory {
 
   constructor(parts: PeerHistoryParts) {
     this.#parts = parts;
-    this.pool = new WorkerPool(parts.runJob);
+    this.pool = new WorkerPool(parts.runJob, { kind: "history" });
   }
 
   /** Errors: YARROW_CONFIG_INVALID. */

@@ -18,6 +18,7 @@ export class OpenDocuments {
   /** Ordered from least to most recently used. */
   readonly #open = new Map<DocumentId, OpenDocument>();
   #bytes = 0;
+  #share = 1;
 
   constructor(documentsMax: number = OPEN_DOCUMENTS_MAX) {
     this.#documentsMax = documentsMax;
@@ -37,10 +38,13 @@ export class OpenDocuments {
     this.drop(id);
     this.#open.set(id, { document, incarnation, sequence: lastSequence, bytes });
     this.#bytes += bytes;
-    for (const oldest of this.#open.keys()) {
-      if (this.#bytes <= OPEN_BYTES_MAX && this.#open.size <= this.#documentsMax) break;
-      this.drop(oldest);
-    }
+    this.#evict();
+  }
+
+  /** Limits the cache to this share of its full size. */
+  resize(share: number): void {
+    this.#share = share;
+    this.#evict();
   }
 
   clear(): void {
@@ -53,5 +57,12 @@ export class OpenDocuments {
     if (open === undefined) return;
     this.#open.delete(id);
     this.#bytes -= open.bytes;
+  }
+
+  #evict(): void {
+    for (const oldest of this.#open.keys()) {
+      if (this.#bytes <= OPEN_BYTES_MAX * this.#share && this.#open.size <= this.#documentsMax * this.#share) break;
+      this.drop(oldest);
+    }
   }
 }

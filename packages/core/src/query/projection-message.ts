@@ -33,5 +33,4 @@ export type ProjectionReport =
       readonly building: { readonly through: DocumentId; readonly last: DocumentId } | undefined;
       readonly done: boolean;
     }
-  | { readonly kind: "wiped" }
-  | { readonly kind: "failed"; readonly detail: string };
+  | { readonly kind: "wiped" };

@@ -4,6 +4,7 @@ import path from "node:path";
 import Database from "better-sqlite3";
 import type { ArrivalSequence, DocumentId, ReadableContent } from "@yarrow/replica";
 import { FreeSpaceScrubber } from "../store/free-space-scrub.ts";
+import { sharePageCache } from "../store/shared-page-cache.ts";
 import { createDataFile } from "../base/private-file.ts";
 import { PROJECTION_FILE, PROJECTION_SCHEMA, PROJECTION_VERSION } from "./projection-schema.ts";
 import type { SourceDocument } from "./replica-source.ts";
@@ -26,8 +27,6 @@ export type ProjectionError = "too large" | "damaged" | "unreadable";
 /** The write-ahead log is truncated to this size after a checkpoint. */
 const JOURNAL_BYTES_MAX = 64 * 1024 * 1024;
 const BUSY_TIMEOUT_MS = 5_000;
-/** SQLite reads a negative cache size as KiB. */
-const CACHE_SIZE = -16_384;
 
 export class ProjectionTable {
   readonly #database: Database.Database;
@@ -38,6 +37,7 @@ export class ProjectionTable {
   readonly #index: Database.Statement;
   readonly #unindex: Database.Statement;
   readonly #moveTo: Database.Statement;
+  readonly #releaseCache: () => void;
   #position: ProjectionPosition | undefined;
 
   /** Opens the file, and recreates it if it has another version. Throws SQLite's error if it is damaged. */
@@ -48,7 +48,7 @@ export class ProjectionTable {
       database.close();
       removeProjection(folder);
       database = open(file);
-      database.exec(`BEGIN; ${PROJECTION_SCHEMA} PRAGMA user_version = ${PROJECTION_VERSION}; COMMIT;`);
+      createSchema(database);
     }
     this.#database = database;
     this.#find = database.prepare("SELECT text, name FROM documents WHERE id = ?");
@@ -71,6 +71,7 @@ export class ProjectionTable {
       "INSERT OR REPLACE INTO projection (id, cursor, sequence, swept_through) VALUES (1, ?, ?, ?)",
     );
     this.#position = this.#readPosition();
+    this.#releaseCache = sharePageCache(database);
   }
 
   /** Undefined if nothing has been projected yet. */
@@ -140,6 +141,7 @@ export class ProjectionTable {
   }
 
   close(): void {
+    this.#releaseCache();
     this.#database.close();
   }
 
@@ -185,6 +187,16 @@ function wipeFile(name: string): boolean {
   }
 }
 
+/** Closes the database if this fails, as it does on a full disk. The thread lives on for other peers. */
+function createSchema(database: Database.Database): void {
+  try {
+    database.exec(`BEGIN; ${PROJECTION_SCHEMA} PRAGMA user_version = ${PROJECTION_VERSION}; COMMIT;`);
+  } catch (error) {
+    database.close();
+    throw error;
+  }
+}
+
 function open(file: string): Database.Database {
   createDataFile(file);
   const database = new Database(file, { timeout: BUSY_TIMEOUT_MS });
@@ -195,7 +207,6 @@ function open(file: string): Database.Database {
     database.pragma(`journal_size_limit = ${JOURNAL_BYTES_MAX}`);
     database.pragma("trusted_schema = OFF");
     database.pragma("cell_size_check = ON");
-    database.pragma(`cache_size = ${CACHE_SIZE}`);
     return database;
   } catch (error) {
     database.close();

@@ -4,18 +4,23 @@
  *
  * 1. At most one `follow` is in flight. While nothing is committed, there are no timers and no messages.
  * 2. If the thread dies or hangs on a document, its successor records that document as unreadable.
- * 3. After `rebuild`, the state changes only with reports from that rebuild, which is repeated if the thread dies first.
+ * 3. All peers of a process share the thread. A peer whose document crashed or hung it moves to a second thread, which
+ *    is shared by such peers only. The others continue in a new thread at once, without reporting a failure.
+ * 4. After `rebuild`, the state changes only with reports from that rebuild, which is repeated if the thread dies first.
  */
 import { performance } from "node:perf_hooks";
 import type { Worker } from "node:worker_threads";
 import type { ArrivalSequence, DocumentId } from "@yarrow/replica";
 import type { LogLine } from "../base/log.ts";
+import { joinThread } from "../base/shared-thread.ts";
+import type { Tenancy, TenantEnd } from "../base/shared-thread.ts";
 import { startThread } from "../base/start-thread.ts";
 import { CommitMarks } from "./commit-marks.ts";
 import type { ProjectionCommand, ProjectionReport, ProjectionSetup } from "./projection-message.ts";
 import {
   PROJECTION_HEAP_MIB,
   PROJECTION_INTERVAL_MS,
+  PROJECTION_LEAVE_MS,
   PROJECTION_RETRY_MAX_MS,
   PROJECTION_RETRY_MIN_MS,
   PROJECTION_STUCK_MS,
@@ -39,7 +44,13 @@ export class Projection {
   readonly #working = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   readonly #unreadable = new Set<DocumentId>();
   readonly #touched = new Set<string>();
-  #worker: Worker | undefined;
+  #tenancy: Tenancy<ProjectionCommand> | undefined;
+  /** Resolves when no earlier tenancy uses the folder any more. */
+  #left: Promise<unknown> = Promise.resolve();
+  #isIsolated = false;
+  /** The number of reports so far, and that number when a shared thread last died. */
+  #reports = 0;
+  #reportsAtDeath: number | undefined;
   readonly #marks: CommitMarks;
   #sequence: ArrivalSequence = 0;
   #state: ProjectionState = { state: "building", through: 0, last: 0 };
@@ -132,12 +143,10 @@ export class Projection {
   async close(): Promise<void> {
     this.#closed = true;
     clearTimeout(this.#timer);
-    clearInterval(this.#stuck);
-    const worker = this.#worker;
-    this.#worker = undefined;
+    this.#leave();
     this.#wake();
     this.#wiped();
-    await worker?.terminate();
+    await this.#left;
   }
 
   /** Schedules the next `follow`, immediately if the interval has already passed. */
@@ -156,7 +165,7 @@ export class Projection {
     this.#followedMs = performance.now();
     this.#dirty = false;
     // Repeat a pending rebuild or wipe, because the thread that received it may have died.
-    if (this.#worker === undefined && this.#reportedBuild < this.#builds)
+    if (this.#tenancy === undefined && this.#reportedBuild < this.#builds)
       this.#send({ kind: "rebuild", build: this.#builds });
     if (this.#wiping.length > 0) this.#send({ kind: "wipe" });
     const touched = [...this.#touched];
@@ -168,15 +177,15 @@ export class Projection {
     if (this.#closed) return;
     this.#following = true;
     try {
-      this.#worker ??= this.#start();
+      this.#tenancy ??= this.#join();
     } catch (error) {
       // The system may be out of threads for the moment, so retry later.
       return this.#failed(error instanceof Error ? error.message : String(error));
     }
-    this.#worker.postMessage(command, []);
+    this.#tenancy.send(command);
   }
 
-  #start(): Worker {
+  #join(): Tenancy<ProjectionCommand> {
     Atomics.store(this.#working, 0, 0);
     const { folder } = this.#options;
     const setup: ProjectionSetup = {
@@ -185,35 +194,41 @@ export class Projection {
       unreadable: [...this.#unreadable],
       build: this.#reportedBuild,
     };
-    const worker = startThread("projection", {
-      resourceLimits: { maxOldGenerationSizeMb: PROJECTION_HEAP_MIB },
-      workerData: setup,
+    const thread = { key: this.#isIsolated ? "isolated projection" : "projection", start: startProjectionThread };
+    const tenancy = joinThread<ProjectionCommand>(thread, setup, (report: ProjectionReport) => {
+      if (tenancy === this.#tenancy) this.#take(report);
     });
-    worker.unref();
-    worker.on("message", (report: ProjectionReport) => this.#take(worker, report));
-    worker.on("error", (error) => this.#died(worker, error instanceof Error ? error.message : String(error)));
-    worker.on("exit", (code) => this.#died(worker, `the thread ended with code ${code}`));
-    this.#watch(worker);
-    return worker;
+    void tenancy.ended.then((end) => tenancy === this.#tenancy && this.#ended(end));
+    this.#watch(tenancy);
+    return tenancy;
+  }
+
+  /** Stops using the thread. Its other tenants are interrupted only if it does not respond. */
+  #leave(): void {
+    clearInterval(this.#stuck);
+    const tenancy = this.#tenancy;
+    this.#tenancy = undefined;
+    if (tenancy === undefined) return;
+    const terminate = (): void => tenancy.terminate("the thread did not respond to a closing peer");
+    if (tenancy.hasOthers()) tenancy.leave();
+    else terminate();
+    const timer = setTimeout(terminate, PROJECTION_LEAVE_MS);
+    this.#left = Promise.all([this.#left, tenancy.ended]).then(() => clearTimeout(timer));
   }
 
   /** Treats the thread as hung if two consecutive checks find it on the same document with no report in between. */
-  #watch(worker: Worker): void {
+  #watch(tenancy: Tenancy<ProjectionCommand>): void {
     let seen: { readonly id: DocumentId; readonly reports: number } = { id: 0, reports: 0 };
-    let reports = 0;
-    worker.on("message", () => reports++);
-    clearInterval(this.#stuck);
     this.#stuck = setInterval(() => {
       const id = Atomics.load(this.#working, 0);
-      if (id !== 0 && seen.id === id && seen.reports === reports)
-        this.#died(worker, "the thread is stuck on one document");
-      seen = { id, reports };
+      if (id !== 0 && seen.id === id && seen.reports === this.#reports)
+        tenancy.terminate("the thread is stuck on one document");
+      seen = { id, reports: this.#reports };
     }, PROJECTION_STUCK_MS).unref();
   }
 
-  #take(worker: Worker, report: ProjectionReport): void {
-    if (worker !== this.#worker) return;
-    if (report.kind === "failed") return this.#died(worker, report.detail);
+  #take(report: ProjectionReport): void {
+    this.#reports++;
     if (report.kind === "wiped") return this.#wiped();
     const { build, sequence, building, documents, ms, done } = report;
     // This report was already on its way when the rebuild was requested.
@@ -232,12 +247,16 @@ export class Projection {
     this.#wake();
   }
 
-  #died(worker: Worker, detail: string): void {
-    if (worker !== this.#worker) return;
-    this.#worker = undefined;
+  /** Invariants 2 and 3. If the thread dies twice without a report in between, that is a failure for every peer. */
+  #ended({ failure = "the projection stopped", others = 0 }: TenantEnd): void {
     clearInterval(this.#stuck);
-    worker.terminate().catch(() => undefined);
-    this.#failed(detail);
+    this.#tenancy = undefined;
+    const isCause = Atomics.load(this.#working, 0) !== 0;
+    if (others === 0) return this.#failed(failure);
+    this.#isIsolated ||= isCause;
+    if (isCause || this.#reportsAtDeath === this.#reports) return this.#failed(failure);
+    this.#reportsAtDeath = this.#reports;
+    this.#follow();
   }
 
   /** Retries with exponential backoff. */
@@ -265,4 +284,10 @@ export class Projection {
   #wake(): void {
     for (const resolve of this.#waiting.splice(0)) resolve();
   }
+}
+
+function startProjectionThread(): Worker {
+  const worker = startThread("projection", { resourceLimits: { maxOldGenerationSizeMb: PROJECTION_HEAP_MIB } });
+  worker.unref();
+  return worker;
 }

@@ -32,6 +32,8 @@ export const OPEN_BYTES_MIN = 1 * KIB;
 export const PROJECTION_HEAP_MIB = 512;
 /** A document that takes longer than this to project is recorded as unreadable. */
 export const PROJECTION_STUCK_MS = 30_000;
+/** How long a closing space waits for the shared projection thread. Then the thread is restarted for the others. */
+export const PROJECTION_LEAVE_MS = 1_000;
 /** The first and the longest delay before a failed projection is retried. The delay doubles each time. */
 export const PROJECTION_RETRY_MIN_MS = 1_000;
 export const PROJECTION_RETRY_MAX_MS = 60_000;
@@ -48,8 +50,8 @@ export const QUERY_PARAMS_BYTES_MAX = 1 * MIB;
 /** The most queries that may wait in the queue. Beyond that, the user with the most loses their newest. */
 export const QUERIES_WAITING_MAX = 64;
 /**
- * The most query subprocesses. The second starts only when a query would have to wait. Higher: each takes another 70
- * MiB of memory and leaves less for the peer.
+ * The most query subprocesses of one space. All spaces of a process together use one more. Each starts only when a query
+ * would have to wait. Higher: each takes another 70 MiB of memory and leaves less for the peer.
  */
 export const QUERY_PROCESSES_MAX = 2;
 /** The default and the largest timeout of a query, including time spent in the queue. */

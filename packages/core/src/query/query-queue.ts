@@ -1,17 +1,16 @@
 /**
- * A fair queue of queries, served by a small pool of subprocesses. The first process starts with the first query and
- * stays until it has been idle for a while. Another starts only while queries are waiting, so that one runaway query
- * does not block the rest.
+ * A peer's fair queue of queries, served by the subprocesses of `query-pool.ts`.
  *
  * Each application user has a FIFO lane for searches, and all other queries share one lane. No lane can starve another:
  * 1. Lanes take turns.
- * 2. A user never occupies every process.
+ * 2. A user never occupies every process that the peer may use.
  * 3. When the queue is full, the longest lane loses its newest query.
  */
 import { YarrowError } from "@yarrow/protocol";
-import { QueryChild } from "./query-child.ts";
-import type { QueryReply } from "./query-child.ts";
-import { QUERIES_WAITING_MAX, QUERY_IDLE_MS, QUERY_PROCESSES_MAX } from "./query-limits.ts";
+import type { QueryChild, QueryReply } from "./query-child.ts";
+import { QUERIES_WAITING_MAX, QUERY_PROCESSES_MAX } from "./query-limits.ts";
+import { dispatchQueries, joinPool, leavePool } from "./query-pool.ts";
+import type { PoolUser } from "./query-pool.ts";
 import type { QueryJob } from "./run-query.ts";
 
 interface Waiting {
@@ -24,11 +23,10 @@ interface Waiting {
 }
 
 export class QueryQueue {
-  readonly #children = new Set<QueryChild>();
+  readonly #poolUser: PoolUser = { next: () => this.#next() };
   /** The lanes that are not empty, in the order of their turns. */
   readonly #lanes = new Map<string | undefined, Waiting[]>();
-  readonly #running = new Set<Waiting>();
-  #idle: NodeJS.Timeout | undefined;
+  readonly #running = new Map<Waiting, QueryChild>();
   #closedBy: Error | undefined;
 
   /**
@@ -44,7 +42,8 @@ export class QueryQueue {
       signal.addEventListener("abort", onAbort, { once: true });
       const own = [...(this.#lanes.get(user) ?? []), waiting];
       this.#lanes.set(user, own);
-      this.#next();
+      joinPool(this.#poolUser);
+      dispatchQueries();
       const lanes = [...this.#lanes.values()];
       if (lanes.flat().length <= QUERIES_WAITING_MAX) return;
       const longest = lanes.reduce((found, lane) => (lane.length > found.length ? lane : found), own);
@@ -55,9 +54,9 @@ export class QueryQueue {
   /** Rejects all waiting, running and future queries. */
   close(reason: Error): void {
     this.#closedBy = reason;
-    clearTimeout(this.#idle);
     for (const waiting of [...this.#lanes.values()].flat()) this.#cancel(waiting, reason);
-    for (const child of [...this.#children]) child.kill(reason);
+    for (const child of this.#running.values()) child.kill(reason);
+    leavePool(this.#poolUser);
   }
 
   #cancel(waiting: Waiting, reason: unknown): void {
@@ -72,33 +71,30 @@ export class QueryQueue {
     if (lane.length === 0) this.#lanes.delete(waiting.user);
   }
 
-  #next(): void {
-    clearTimeout(this.#idle);
-    // A lane that is moved to the end is visited again by this loop.
-    for (const [user, lane] of this.#lanes) {
-      if (!this.#mayStart(user)) continue;
-      const child = this.#freeChild();
-      if (child === undefined) return;
+  #next(): ReturnType<PoolUser["next"]> {
+    if (this.#running.size >= QUERY_PROCESSES_MAX) return undefined;
+    const found = [...this.#lanes].find(([user]) => this.#mayStart(user));
+    if (found === undefined) return undefined;
+    const [user, lane] = found;
+    return (child) => {
       const waiting = lane[0]!;
       this.#lanes.delete(user);
       this.#lanes.set(user, lane);
       this.#remove(waiting);
       void this.#start(child, waiting);
-    }
-    if (this.#children.size > 0) this.#idle = setTimeout(() => this.#endIdle(), QUERY_IDLE_MS).unref();
+    };
   }
 
   #mayStart(user: string | undefined): boolean {
-    return (
-      user === undefined || [...this.#running].filter((each) => each.user === user).length < QUERY_PROCESSES_MAX - 1
-    );
+    const running = [...this.#running.keys()].filter((each) => each.user === user);
+    return user === undefined || running.length < QUERY_PROCESSES_MAX - 1;
   }
 
   async #start(child: QueryChild, waiting: Waiting): Promise<void> {
     const { job, signal, resolve, reject } = waiting;
     const kill = (): void => child.kill(signal.reason);
     signal.addEventListener("abort", kill, { once: true });
-    this.#running.add(waiting);
+    this.#running.set(waiting, child);
     try {
       resolve(await child.run(job));
     } catch (error) {
@@ -106,20 +102,8 @@ export class QueryQueue {
     } finally {
       this.#running.delete(waiting);
       signal.removeEventListener("abort", kill);
-      if (this.#closedBy === undefined) this.#next();
+      dispatchQueries();
     }
-  }
-
-  #freeChild(): QueryChild | undefined {
-    for (const child of this.#children) if (child.isFree) return child;
-    if (this.#children.size >= QUERY_PROCESSES_MAX) return undefined;
-    const child: QueryChild = new QueryChild(() => this.#children.delete(child));
-    this.#children.add(child);
-    return child;
-  }
-
-  #endIdle(): void {
-    for (const child of [...this.#children]) if (child.isFree) child.kill(undefined);
   }
 }
 

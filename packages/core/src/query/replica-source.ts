@@ -12,6 +12,7 @@ import { logSeed } from "../store/log-table.ts";
 import { decodeSegments } from "../store/segment-codec.ts";
 import { snapshotSeed } from "../store/snapshot-table.ts";
 import { DATABASE_FILE } from "../store/database-file.ts";
+import { sharePageCache } from "../store/shared-page-cache.ts";
 import { syncSnapshot } from "../store/sync-file.ts";
 import { LAST_SEQUENCE } from "../store/totals.ts";
 
@@ -52,13 +53,23 @@ export class ReplicaSource {
   /** Log rows that are not indexed yet (see `store/log-index.ts`), by document. Valid for the current `read`. */
   #fresh: Map<DocumentId, ArrivalSequence[]> | undefined;
 
+  /** Prepared once, because the archiver polls with them. */
+  readonly #numbers = new Map<string, Database.Statement>();
+  readonly #releaseCache: () => void;
+
   constructor(folder: string) {
     const database = new Database(path.join(folder, DATABASE_FILE), { readonly: true, fileMustExist: true });
-    database.pragma("query_only = ON");
     this.#database = database;
-    this.#changes = database.prepare(
-      "SELECT sequence, document FROM update_log WHERE sequence > ? ORDER BY sequence LIMIT ?",
-    );
+    try {
+      database.pragma("query_only = ON");
+      this.#changes = database.prepare(
+        "SELECT sequence, document FROM update_log WHERE sequence > ? ORDER BY sequence LIMIT ?",
+      );
+    } catch (error) {
+      // The first statement reads the schema, so a damaged file fails here. The thread lives on for other peers.
+      database.close();
+      throw error;
+    }
     this.#document = database.prepare(`${DOCUMENT} WHERE id = ?`);
     this.#documentByName = database.prepare(`${DOCUMENT} WHERE name = ?`);
     this.#documentsAfter = database.prepare(`${DOCUMENT} WHERE id > ? ORDER BY id LIMIT ?`);
@@ -74,6 +85,7 @@ export class ReplicaSource {
       )
       .raw(true);
     this.#row = database.prepare<[number], StoredRow>(`SELECT ${ROW} FROM update_log l WHERE l.sequence = ?`).raw(true);
+    this.#releaseCache = sharePageCache(database);
   }
 
   read<T>(body: () => T): T {
@@ -161,6 +173,7 @@ export class ReplicaSource {
   }
 
   close(): void {
+    this.#releaseCache();
     this.#database.close();
   }
 
@@ -179,7 +192,8 @@ export class ReplicaSource {
 
   /** Runs a query that returns a single number. No row counts as 0. */
   #number(sql: string): number {
-    return Number(this.#database.prepare(sql).pluck().get() ?? 0);
+    if (!this.#numbers.has(sql)) this.#numbers.set(sql, this.#database.prepare(sql).pluck());
+    return Number(this.#numbers.get(sql)!.get() ?? 0);
   }
 }
 

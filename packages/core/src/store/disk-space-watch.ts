@@ -1,5 +1,6 @@
 /** Polls a full disk for free space, so that the status shows the recovery before the next client writes. */
 import type { LogLine } from "../base/log.ts";
+import { onInterval } from "../base/shared-timer.ts";
 import type { SqliteStore } from "./sqlite-store.ts";
 
 const POLL_MS = 5_000;
@@ -18,7 +19,7 @@ interface DiskSpaceWatch {
 export function watchDiskSpace({ store, log, onFailed }: DiskSpaceWatch): () => void {
   let isLogged = store.full;
   if (isLogged) log({ level: "error", message: "the disk is full; writes are rejected, reads still work", fields: {} });
-  const timer = setInterval(() => {
+  return onInterval(POLL_MS, () => {
     try {
       if (store.full) store.probeSpace();
     } catch (error) {
@@ -27,6 +28,5 @@ export function watchDiskSpace({ store, log, onFailed }: DiskSpaceWatch): () => 
     if (store.full || !isLogged) return;
     isLogged = false;
     log({ level: "info", message: "disk space is available again; writes have resumed", fields: {} });
-  }, POLL_MS).unref();
-  return () => clearInterval(timer);
+  });
 }

@@ -13,6 +13,7 @@ import { lockFolders } from "./lock.ts";
 import { migrate } from "./migrations.ts";
 import { createDataFile, createPrivateFolder } from "../base/private-file.ts";
 import { openWithReservedSpace } from "./reserved-space.ts";
+import { sharePageCache } from "./shared-page-cache.ts";
 import { translateError } from "./sqlite-error.ts";
 import { SqliteStore } from "./sqlite-store.ts";
 
@@ -46,13 +47,21 @@ export function openSqliteStore(options: SqliteStoreOptions): SqliteStore {
   if (!fs.existsSync(file)) checkFreeSpace(beside);
   checkWritable(beside);
   checkRights(folder, [folder, path.join(folder, LOCK_FILE), file, `${file}-wal`, `${file}-shm`]);
-  const lock = lockFolders([folder, beside]);
+  const folders = lockFolders([folder, beside]);
+  let releaseCache: (() => void) | undefined;
+  const lock = {
+    release: (): void => {
+      releaseCache?.();
+      folders.release();
+    },
+  };
   let connection: Connection | undefined;
   try {
     if (!fs.existsSync(file)) refuseHalfRestored(folder);
     createDataFile(file);
     const hadLog = fs.existsSync(`${file}-wal`);
     const database = openWithReservedSpace(beside, () => openDatabase(file, folder));
+    releaseCache = sharePageCache(database);
     connection = new Connection(database, folder, options.durability);
     if (options.maxPages !== undefined) connection.limitPages(options.maxPages);
     return new SqliteStore({ folder, connection, lock, now: options.now, hadLog });

@@ -1,22 +1,22 @@
 /**
- * The entry point of the archive thread, started by `peer-archive.ts`. It uploads the peer's commits until the peer
- * closes.
+ * The entry point of the archive thread, started by `peer-archive.ts`. It uploads the commits of every peer in the
+ * process, each until it closes.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { parentPort, workerData } from "node:worker_threads";
-import { assert } from "@yarrow/protocol";
-import type { ArchiveCommand, ArchiveReport, ArchiveSetup } from "../archive/archive-messages.ts";
+import { workerData } from "node:worker_threads";
+import type { ArchiveCommand, ArchiveReport, ArchiveSetup, ProbeReport } from "../archive/archive-messages.ts";
 import { Archiver } from "../archive/archiver.ts";
 import { openObjectStore } from "../archive/object-store/open-object-store.ts";
+import { probeArchive } from "../archive/open-archive.ts";
+import type { ProbeArchive } from "../archive/open-archive.ts";
+import { describeFailure } from "../backup/run-backup.ts";
 import { collectWhenIdle } from "../base/idle-gc.ts";
 import { lowerThreadPriority } from "../base/lower-priority.ts";
+import { serveTenants } from "../base/shared-thread.ts";
+import type { Tenant } from "../base/shared-thread.ts";
 import { Authorities, setDefaultAuthorities } from "../base/trusted-authorities.ts";
 import { withSnapshot } from "../history/open-history.ts";
 
-const port = parentPort;
-assert(port !== null, "archive-thread runs as a worker only");
-const { url, folder, keepMs, extraCas } = workerData as ArchiveSetup;
-setDefaultAuthorities(new Authorities(extraCas));
 /** How often to check whether a folder that is isolated or in its initial sync can be archived yet. */
 const LOOK_MS = 1_000;
 /** The time limit for the final upload at shutdown. The rest is uploaded after the next start. */
@@ -25,25 +25,36 @@ const LAST_MS = 4_000;
 const APART =
   "nothing is archived while this restored folder is isolated (apart); run `yarrow link resume`, or start the peer with --cluster or --peer";
 
+setDefaultAuthorities(new Authorities(workerData as readonly string[]));
 lowerThreadPriority(5);
 collectWhenIdle(globalThis.gc);
-const startedMs = Date.now();
-const closing = new AbortController();
-port.on("message", (command: ArchiveCommand) => {
-  if (command === "close") closing.abort();
-  else archiver?.erase([command.erase]);
-});
-const storage = await openObjectStore(url);
-const report = (what: ArchiveReport): void => port.postMessage(what);
 
-let archiver = Archiver.open({ folder, storage, keepMs, report }, true);
-while (archiver === undefined && !closing.signal.aborted) {
-  if (withSnapshot(folder, (store) => store.readPhase()) === "apart") {
-    report({ kind: "state", failure: APART, isComplete: false, waitingRows: 0, waitingSinceMs: startedMs });
+serveTenants<ArchiveSetup | ProbeArchive, ArchiveCommand, ArchiveReport | ProbeReport>(async ({ setup, ...tenant }) => {
+  if ("folder" in setup) return archive({ setup, ...tenant });
+  tenant.report(await probeArchive(setup).then((result) => ({ kind: "done", result }) as const, describeFailure));
+});
+
+async function archive(tenant: Tenant<ArchiveSetup, ArchiveCommand, ArchiveReport>): Promise<void> {
+  const { setup, signal, report } = tenant;
+  const { url, folder, keepMs } = setup;
+  const startedMs = Date.now();
+  let archiver: Archiver | undefined;
+  const erasures: string[] = [];
+  tenant.onCommand(({ erase }) => (archiver === undefined ? erasures.push(erase) : archiver.erase([erase])));
+  const parts = { folder, storage: await openObjectStore(url), keepMs, report };
+  archiver = Archiver.open(parts, true);
+  while (archiver === undefined && !signal.aborted) {
+    if (withSnapshot(folder, (store) => store.readPhase()) === "apart") {
+      report({ kind: "state", failure: APART, isComplete: false, waitingRows: 0, waitingSinceMs: startedMs });
+    }
+    await sleep(LOOK_MS, undefined, { signal }).catch(() => undefined);
+    archiver = Archiver.open(parts);
   }
-  await sleep(LOOK_MS, undefined, { signal: closing.signal }).catch(() => undefined);
-  archiver = Archiver.open({ folder, storage, keepMs, report });
+  try {
+    archiver?.erase(erasures);
+    await archiver?.run(signal);
+    await archiver?.finish(AbortSignal.timeout(LAST_MS));
+  } finally {
+    archiver?.close();
+  }
 }
-await archiver?.run(closing.signal);
-await archiver?.finish(AbortSignal.timeout(LAST_MS));
-port.close();

@@ -1,14 +1,13 @@
 /** The entry point of the backup thread, started by `run-backup.ts`. It runs one job and exits. */
 import { parentPort, workerData } from "node:worker_threads";
-import { assert, YarrowError } from "@yarrow/protocol";
-import { probeArchive } from "../archive/open-archive.ts";
-import type { ProbeArchive } from "../archive/open-archive.ts";
+import { assert } from "@yarrow/protocol";
 import { restoreArchive } from "../archive/restore-archive.ts";
 import type { RestoreArchive } from "../archive/restore-archive.ts";
 import { verifyArchive } from "../archive/verify-archive.ts";
 import type { VerifyArchive } from "../archive/verify-archive.ts";
 import { lowerThreadPriority } from "../base/lower-priority.ts";
 import { Authorities, setDefaultAuthorities } from "../base/trusted-authorities.ts";
+import { describeFailure } from "../backup/run-backup.ts";
 import type { BackupJob, BackupThreadMessage } from "../backup/run-backup.ts";
 import { Report } from "../backup/progress.ts";
 import { restoreBackup } from "../backup/restore-backup.ts";
@@ -16,7 +15,7 @@ import { restorePast } from "../backup/restore-past.ts";
 import { verifyBackup } from "../backup/verify-backup.ts";
 import { writeBackup } from "../backup/write-backup.ts";
 
-type Job = BackupJob | ProbeArchive | RestoreArchive | VerifyArchive;
+type Job = BackupJob | RestoreArchive | VerifyArchive;
 
 const port = parentPort;
 assert(port !== null, "backup-thread runs as a worker only");
@@ -28,9 +27,7 @@ const report = new Report((progress) => say({ kind: "progress", progress }), sto
 try {
   say({ kind: "done", result: await run(job) });
 } catch (error) {
-  const message = error instanceof Error ? error.message : String(error);
-  const known = error instanceof YarrowError ? { name: error.name, code: error.code, hint: error.hint } : {};
-  say({ kind: "failed", message, ...known });
+  say(describeFailure(error));
 }
 
 function run(wanted: Job): unknown {
@@ -45,8 +42,6 @@ function run(wanted: Job): unknown {
       return restorePast(wanted, report);
     case "restore-archive":
       return restoreArchive(wanted, report);
-    case "probe-archive":
-      return probeArchive(wanted);
     case "verify-archive":
       return verifyArchive(wanted, report);
   }

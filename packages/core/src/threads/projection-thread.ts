@@ -1,117 +1,139 @@
 /**
- * The worker thread that maintains the query index (projection). It follows the replica's database and writes
- * `query.db`. `projection.ts` starts it.
+ * The worker thread that maintains the query index (projection) of every peer in the process. It follows each replica's
+ * database and writes its `query.db`. `projection.ts` starts it.
  */
 import { performance } from "node:perf_hooks";
-import { parentPort, workerData } from "node:worker_threads";
 import Database from "better-sqlite3";
-import { assert } from "@yarrow/protocol";
 import { collectWhenIdle } from "../base/idle-gc.ts";
 import { lowerThreadPriority } from "../base/lower-priority.ts";
+import { SharedBudget } from "../base/memory-budget.ts";
+import { serveTenants } from "../base/shared-thread.ts";
+import type { Tenant } from "../base/shared-thread.ts";
+import { OpenDocuments } from "../query/open-documents.ts";
 import type { ProjectionCommand, ProjectionReport, ProjectionSetup } from "../query/projection-message.ts";
 import { ProjectionTable, removeProjection, wipeProjection } from "../query/projection-table.ts";
 import { Projector } from "../query/projector.ts";
 import { ReplicaSource } from "../query/replica-source.ts";
 
-const port = parentPort;
-assert(port !== null, "projection-thread runs as a worker only");
-const setup = workerData as ProjectionSetup;
-const { folder, working, unreadable } = setup;
+type ProjectionTenant = Tenant<ProjectionSetup, ProjectionCommand, ProjectionReport>;
 
-lowerThreadPriority(2);
-collectWhenIdle(globalThis.gc);
+/** The thread's heap limit allows for one full cache of decoded documents. */
+const caches = new SharedBudget(1);
 
-const source = new ReplicaSource(folder);
-let table: ProjectionTable | undefined;
-let projector: Projector | undefined;
-let { build } = setup;
-let scheduled = false;
-/** The current stage of scrubbing erased content, or undefined if none is requested. */
-let wiping: "words" | "bytes" | undefined;
+/** Runs one peer's passes. Each takes its own event loop turn, so that commands and other peers get theirs in between. */
+class PassRunner {
+  readonly #tenant: ProjectionTenant;
+  readonly #source: ReplicaSource;
+  readonly #cache = new OpenDocuments();
+  #table: ProjectionTable | undefined;
+  #projector: Projector | undefined;
+  #build: number;
+  #scheduled: NodeJS.Immediate | undefined;
+  /** The current stage of scrubbing erased content, or undefined if none is requested. */
+  #wiping: "words" | "bytes" | undefined;
+  #fail: (error: unknown) => void = () => undefined;
 
-port.on("message", (command: ProjectionCommand) => {
-  if (command.kind === "rebuild") {
-    ({ build } = command);
-    attempt(() => opened().clear());
-  } else if (command.kind === "wipe") wiping = "words";
-  else for (const name of command.touched) attempt(() => opened().touch(name));
-  schedule();
-});
+  constructor(tenant: ProjectionTenant) {
+    this.#tenant = tenant;
+    this.#source = new ReplicaSource(tenant.setup.folder);
+    this.#build = tenant.setup.build;
+  }
 
-/** Runs each pass in its own event loop turn, so that commands are handled between passes. */
-function schedule(): void {
-  if (scheduled) return;
-  scheduled = true;
-  setImmediate(() => {
-    scheduled = false;
-    attempt(onePass);
-  });
-}
-
-function onePass(): void {
-  const started = performance.now();
-  const { position, more, documents, lastDocument } = opened().pass();
-  const { sequence, sweptThrough } = position;
-  report({
-    kind: "progress",
-    build,
-    sequence,
-    documents,
-    ms: performance.now() - started,
-    building: sweptThrough === undefined ? undefined : { through: sweptThrough, last: lastDocument },
-    done: !more,
-  });
-  if (more) schedule();
-  else wipe();
-}
-
-function wipe(): void {
-  if (wiping === undefined || table === undefined) return;
-  if (wiping === "words") table.mergeIndex();
-  wiping = "bytes";
-  if (!table.emptyLog()) return schedule();
-  close();
-  wipeProjection(folder);
-  wiping = undefined;
-  report({ kind: "wiped" });
-  schedule();
-}
-
-function opened(): Projector {
-  table ??= new ProjectionTable(folder);
-  projector ??= new Projector(source, table, unreadable, (id) => Atomics.store(working, 0, id));
-  return projector;
-}
-
-/** The next pass reopens the table. */
-function close(): void {
-  table?.close();
-  table = undefined;
-  projector = undefined;
-}
-
-/**
- * Reports any failure, after which the thread is replaced. A damaged index is also deleted, which is safe because it
- * can be rebuilt.
- */
-function attempt(act: () => void): void {
-  try {
-    act();
-  } catch (error) {
-    const code = error instanceof Database.SqliteError ? error.code : "";
-    const detail = error instanceof Error ? error.message : String(error);
-    if (isDamage(code)) {
-      close();
-      removeProjection(folder);
+  /** Resolves when the peer leaves, and rejects at the first failure. A damaged index is deleted, to be rebuilt. */
+  async run(): Promise<void> {
+    const leave = caches.join((share) => this.#cache.resize(share));
+    try {
+      await new Promise((resolve, reject) => {
+        this.#fail = reject;
+        this.#tenant.signal.addEventListener("abort", resolve);
+        this.#tenant.onCommand((command) => this.#attempt(() => this.#obey(command)));
+      });
+    } catch (error) {
+      if (!(error instanceof Database.SqliteError)) throw error;
+      this.#closeTable();
+      if (isDamage(error.code)) removeProjection(this.#tenant.setup.folder);
+      throw new Error(`${error.code}: ${error.message}`, { cause: error });
+    } finally {
+      leave();
+      clearImmediate(this.#scheduled);
+      this.#closeTable();
+      this.#source.close();
     }
-    report({ kind: "failed", detail: code === "" ? detail : `${code}: ${detail}` });
+  }
+
+  #obey(command: ProjectionCommand): void {
+    if (command.kind === "rebuild") {
+      this.#build = command.build;
+      this.#opened().clear();
+    } else if (command.kind === "wipe") this.#wiping = "words";
+    else for (const name of command.touched) this.#opened().touch(name);
+    this.#schedule();
+  }
+
+  #schedule(): void {
+    this.#scheduled ??= setImmediate(() => {
+      this.#scheduled = undefined;
+      this.#attempt(() => this.#pass());
+    });
+  }
+
+  #pass(): void {
+    const started = performance.now();
+    const { position, more, documents, lastDocument } = this.#opened().pass();
+    const { sequence, sweptThrough } = position;
+    this.#tenant.report({
+      kind: "progress",
+      build: this.#build,
+      sequence,
+      documents,
+      ms: performance.now() - started,
+      building: sweptThrough === undefined ? undefined : { through: sweptThrough, last: lastDocument },
+      done: !more,
+    });
+    if (more) this.#schedule();
+    else this.#wipe();
+  }
+
+  #wipe(): void {
+    if (this.#wiping === undefined || this.#table === undefined) return;
+    if (this.#wiping === "words") this.#table.mergeIndex();
+    this.#wiping = "bytes";
+    if (!this.#table.emptyLog()) return this.#schedule();
+    this.#closeTable();
+    wipeProjection(this.#tenant.setup.folder);
+    this.#wiping = undefined;
+    this.#tenant.report({ kind: "wiped" });
+    this.#schedule();
+  }
+
+  #opened(): Projector {
+    const { folder, unreadable, working } = this.#tenant.setup;
+    const announce = (id: number): void => void Atomics.store(working, 0, id);
+    this.#table ??= new ProjectionTable(folder);
+    return (this.#projector ??= new Projector(this.#source, this.#table, unreadable, announce, this.#cache));
+  }
+
+  /** The next pass reopens the table. */
+  #closeTable(): void {
+    this.#cache.clear();
+    this.#table?.close();
+    this.#table = undefined;
+    this.#projector = undefined;
+  }
+
+  #attempt(act: () => void): void {
+    try {
+      act();
+    } catch (error) {
+      this.#fail(error);
+    }
   }
 }
 
+lowerThreadPriority(2);
+collectWhenIdle(globalThis.gc);
+serveTenants((tenant: ProjectionTenant) => new PassRunner(tenant).run());
+
 function isDamage(code: string): boolean {
   return code.startsWith("SQLITE_CORRUPT") || code === "SQLITE_NOTADB" || code.startsWith("SQLITE_CONSTRAINT");
-}
-
-function report(message: ProjectionReport): void {
-  port?.postMessage(message);
 }

@@ -1,12 +1,12 @@
 /**
- * The worker thread that `worker-pool.ts` starts. It lowers its priority before loading the job code, reports that it
+ * The worker thread that `shared-workers.ts` starts. It lowers its priority before loading the job code, reports that it
  * is ready, and then runs jobs one at a time.
  */
 import { parentPort } from "node:worker_threads";
 import { assert } from "@yarrow/protocol";
 import { collectWhenIdle } from "../base/idle-gc.ts";
 import { lowerThreadPriority } from "../base/lower-priority.ts";
-import type { WorkThreadMessage } from "../engine/worker-pool.ts";
+import type { WorkThreadMessage } from "../engine/shared-workers.ts";
 import type { Job } from "../engine/jobs.ts";
 
 lowerThreadPriority(5);

@@ -1,0 +1,57 @@
+/**
+ * A FIFO semaphore for background jobs that all peers of a process tend to start at the same moment, such as scheduled
+ * backups. A job that runs for long gives up its slot and continues, so that it cannot hold up the other peers. Each peer
+ * runs one such job at a time, which bounds both the queue and the long jobs.
+ */
+
+export class Slots {
+  readonly #longMs: number;
+  readonly #waiting = new Set<() => void>();
+  #free: number;
+
+  constructor(count: number, longMs: number) {
+    this.#free = count;
+    this.#longMs = longMs;
+  }
+
+  /** Runs `job` when a slot is free. Rejects with the signal's reason if it aborts before that. */
+  async run<T>(job: () => Promise<T>, signal?: AbortSignal): Promise<T> {
+    signal?.throwIfAborted();
+    if (this.#free > 0) this.#free--;
+    else await this.#wait(signal);
+    let isHeld = true;
+    const release = (): void => {
+      if (isHeld) this.#passOn();
+      isHeld = false;
+    };
+    const timer = setTimeout(release, this.#longMs).unref();
+    try {
+      return await job();
+    } finally {
+      clearTimeout(timer);
+      release();
+    }
+  }
+
+  #wait(signal: AbortSignal | undefined): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const onAbort = (): void => {
+        this.#waiting.delete(begin);
+        reject(signal?.reason);
+      };
+      const begin = (): void => {
+        signal?.removeEventListener("abort", onAbort);
+        resolve();
+      };
+      signal?.addEventListener("abort", onAbort, { once: true });
+      this.#waiting.add(begin);
+    });
+  }
+
+  #passOn(): void {
+    const [next] = this.#waiting;
+    if (next === undefined) return void this.#free++;
+    this.#waiting.delete(next);
+    next();
+  }
+}

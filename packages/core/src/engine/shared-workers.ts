@@ -1,0 +1,159 @@
+/**
+ * The worker threads that run one kind of long job for all peers of a process. See `worker-pool.ts` for a peer's view.
+ *
+ * A thread starts with the first job and is replaced if it dies or hangs. It exits after an idle period, because its
+ * heap grows with the largest documents it handled and would dominate an idle peer's memory.
+ *
+ * Invariants
+ * 1. Peers take turns, and each has at most one job running. A single peer therefore uses a single thread.
+ * 2. Another thread starts only while every running job is long, so one peer's huge job does not hold up the others.
+ * 3. A thread that dies, hangs or is cancelled fails only the job that it was running.
+ * 4. If no thread can be started (the system's thread limit is reached, an upgrade removed its file, or the machine is
+ *    too busy), the document is not at fault. The job then runs on the main thread and blocks the loop. A job's timeout
+ *    starts when its thread is ready.
+ */
+import type { Worker } from "node:worker_threads";
+import { WORK_LONG_MS, WORK_THREADS_MAX, WORK_YOUNG_HEAP_MIB } from "../base/limits.ts";
+import { startThread } from "../base/start-thread.ts";
+import type { JobResult } from "./jobs.ts";
+
+/** The thread sends `ready` once, then one result per job. */
+export type WorkThreadMessage = { readonly kind: "ready" } | JobResult;
+
+/** A job that a peer has handed over. Exactly one of `done` and `runInline` is called, unless it is cancelled. */
+export interface Task {
+  readonly timeoutMs: number;
+  /** How long the thread stays after this task if no other follows. */
+  readonly idleMs: number;
+  readonly post: (worker: Worker) => void;
+  readonly done: (result: JobResult) => void;
+  readonly runInline: (cause: string) => void;
+}
+
+interface Thread {
+  readonly worker: Worker;
+  /** The thread has loaded its modules. */
+  isReady: boolean;
+  task: Task | undefined;
+  /** When the task began to run, on the performance clock. */
+  sinceMs: number;
+  /** The task's timeout, or the end of the idle period. */
+  timer: NodeJS.Timeout | undefined;
+}
+
+export class SharedWorkers {
+  readonly #threads = new Set<Thread>();
+  /** At most one task per peer, oldest first. */
+  readonly #waiting = new Set<Task>();
+  #peers = 0;
+  #growing: NodeJS.Timeout | undefined;
+
+  join(): void {
+    this.#peers++;
+  }
+
+  /** Cancels the peer's task, and ends the threads if it was the last peer. Resolves when those threads have exited. */
+  async leave(task: Task | undefined): Promise<void> {
+    this.#peers--;
+    if (task !== undefined) this.#waiting.delete(task);
+    const ending = [...this.#threads].filter((each) => this.#peers === 0 || (task !== undefined && each.task === task));
+    const exits = ending.map((thread) => this.#end(thread));
+    this.#dispatch();
+    await Promise.all(exits);
+  }
+
+  submit(task: Task): void {
+    this.#waiting.add(task);
+    this.#dispatch();
+  }
+
+  /** Starts a thread ahead of the first job, unless there is one. It stays until that job. Throws if it cannot start. */
+  warmUp(): void {
+    if (this.#threads.size === 0) this.#start().worker.unref();
+  }
+
+  #dispatch(): void {
+    clearTimeout(this.#growing);
+    for (const task of this.#waiting) {
+      const free = [...this.#threads].find((thread) => thread.task === undefined);
+      if (free === undefined && !this.#mayGrow()) return;
+      this.#waiting.delete(task);
+      let thread: Thread;
+      try {
+        thread = free ?? this.#start();
+      } catch (error) {
+        task.runInline(messageOf(error));
+        continue;
+      }
+      thread.task = task;
+      thread.worker.ref();
+      this.#watch(thread, task);
+      task.post(thread.worker);
+    }
+  }
+
+  /** Invariant 2. Call it when all threads are busy. If it is too early, it checks again later. */
+  #mayGrow(): boolean {
+    if (this.#threads.size >= WORK_THREADS_MAX) return false;
+    const now = performance.now();
+    const runningMs = Math.min(...[...this.#threads].map(({ isReady, sinceMs }) => (isReady ? now - sinceMs : 0)));
+    if (runningMs >= WORK_LONG_MS) return true;
+    this.#growing = setTimeout(() => this.#dispatch(), Math.ceil(WORK_LONG_MS - runningMs)).unref();
+    return false;
+  }
+
+  #start(): Thread {
+    const worker = startThread("work", { resourceLimits: { maxYoungGenerationSizeMb: WORK_YOUNG_HEAP_MIB } });
+    const thread: Thread = { worker, isReady: false, task: undefined, sinceMs: 0, timer: undefined };
+    this.#threads.add(thread);
+    worker.on("message", (message: WorkThreadMessage) => {
+      if (!this.#threads.has(thread)) return;
+      if (message.kind !== "ready") return this.#finish(thread, message);
+      thread.isReady = true;
+      if (thread.task !== undefined) this.#watch(thread, thread.task);
+    });
+    worker.on("error", (error) => this.#fail(thread, messageOf(error), !thread.isReady));
+    worker.on("exit", (code) => this.#fail(thread, `the worker ended with code ${code}`, false));
+    return thread;
+  }
+
+  #watch(thread: Thread, { timeoutMs }: Task): void {
+    clearTimeout(thread.timer);
+    thread.sinceMs = performance.now();
+    thread.timer = setTimeout(() => {
+      const what = thread.isReady ? "no result" : "the worker was not ready";
+      this.#fail(thread, `${what} after ${timeoutMs} ms`, !thread.isReady);
+    }, timeoutMs);
+  }
+
+  /** While idle, the thread does not keep the process alive. */
+  #finish(thread: Thread, result: JobResult): void {
+    const { task } = thread;
+    if (task === undefined) return;
+    thread.task = undefined;
+    thread.worker.unref();
+    clearTimeout(thread.timer);
+    thread.timer = setTimeout(() => void this.#end(thread), task.idleMs).unref();
+    task.done(result);
+    this.#dispatch();
+  }
+
+  #fail(thread: Thread, detail: string, couldNotStart: boolean): void {
+    if (!this.#threads.has(thread)) return;
+    void this.#end(thread);
+    if (couldNotStart) thread.task?.runInline(detail);
+    else thread.task?.done({ kind: "failed", detail });
+    this.#dispatch();
+  }
+
+  async #end(thread: Thread): Promise<void> {
+    this.#threads.delete(thread);
+    clearTimeout(thread.timer);
+    // The worker is abandoned in any case, so errors during termination do not matter.
+    await thread.worker.terminate().catch(() => undefined);
+  }
+}
+
+function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
