@@ -5,7 +5,8 @@ import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
 import { Acknowledgements } from "./acknowledgements.ts";
 import type { ClientDocument, ClientError, DocumentState, SavedOptions } from "./api.ts";
-import { Failover, MESSAGE_SYNC, SYNC_STEP_1, TICK_MS } from "./failover.ts";
+import { Failover, MESSAGE_SYNC, SYNC_STEP_1 } from "./failover.ts";
+import { COPIES_TIMEOUT_MS, FORWARD_TICKS, STORAGE_TICKS, TICK_MS } from "./limits.ts";
 import { openCopy } from "./offline-copy.ts";
 import type { OfflineCopy } from "./offline-copy.ts";
 import { request } from "./peers.ts";
@@ -15,17 +16,10 @@ import { Store, clientError, stateError } from "./store.ts";
 const MESSAGE_AUTH = 2;
 const AUTH_DENIED = 0;
 
-/** How long `saved` waits for copies by default. */
-const COPIES_TIMEOUT_MS = 10_000;
-/** How long another tab gets to save its own edits before this one sends them. */
-const FORWARD_TICKS = 3;
-/** How long the first connection waits for the offline copy. Storage that hangs must not keep the page offline. */
-const STORAGE_TICKS = 8;
-
 export class OpenDocument extends Store<DocumentState> implements ClientDocument {
-  readonly name: string;
+  declare readonly name: string;
   readonly doc = new Y.Doc();
-  readonly provider: WebsocketProvider;
+  declare readonly provider: WebsocketProvider;
 
   readonly #token: Token;
   /** The name of the offline copy and of the channel to other tabs. Undefined if there are none. */
@@ -205,6 +199,8 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
     this.#acknowledgements.track(transaction, isReceived && this.#isApplying);
     if (this.#acknowledgements.queued === queued) return;
     if (isReceived) this.#ticksToForward = FORWARD_TICKS;
+    // The first edit of an empty document creates it.
+    if (transaction.local && !transaction.beforeState.size) this.emit("local");
     this.#publish({ copies: 0 });
   }
 

@@ -12,24 +12,9 @@
 import type { WebsocketProvider } from "y-websocket";
 
 import type { ClientError, DocumentState } from "./api.ts";
+import { BUSY_TICKS, IDLE_TICKS, RETURN_TICKS, RETURN_TICKS_MAX, TIMEOUT_TICKS } from "./limits.ts";
 import type { Peers, Token } from "./peers.ts";
 import { clientError } from "./store.ts";
-
-export const TICK_MS = 250;
-/** Silence after which the peer is probed: while edits wait for it, and otherwise. */
-const BUSY_TICKS = 4;
-const IDLE_TICKS = 40;
-/**
- * Further silence after which the peer is abandoned. It doubles whenever all peers have timed out, because a large
- * message on a slow network also looks like silence.
- */
-const TIMEOUT_TICKS = 8;
-/**
- * Time between checks of a more preferred peer. It doubles with each return, up to the maximum, because a follower or a
- * peer with a full disk passes the check and then rejects edits.
- */
-const RETURN_TICKS = 20;
-const RETURN_TICKS_MAX = 1_200;
 
 export const MESSAGE_SYNC = 0;
 export const SYNC_STEP_1 = 0;

@@ -22,13 +22,13 @@ const page = globalThis as Partial<EventTarget>;
 
 class PeerClient extends Emitter implements Client {
   // `extras.ts` reads these three fields.
-  readonly peers: Peers;
-  readonly token: ClientOptions["token"];
+  declare readonly peers: Peers;
+  declare readonly token: ClientOptions["token"];
   /** The prefix of the names of this user's offline copies. */
-  readonly offline: string | undefined;
+  declare readonly offline: string | undefined;
   readonly #tabs: InstanceType<typeof BroadcastChannel> | undefined;
   readonly #documents = new Map<string, OpenDocument>();
-
+  readonly #lists = new Set<LiveList>();
   #isClosed = false;
 
   constructor({ peers, token, offline }: ClientOptions) {
@@ -54,8 +54,8 @@ class PeerClient extends Emitter implements Client {
   list(prefix = "", listener?: (state: ListState) => void): DocumentList {
     this.#assertOpen();
     const list = new LiveList(prefix, this.peers, new Token(this.token, { prefix }), this.offline);
-    const unsubscribe = this.on("closed", () => list.close());
-    list.on("closed", unsubscribe);
+    this.#lists.add(list);
+    list.on("closed", () => this.#lists.delete(list));
     if (listener) list.subscribe(listener);
     return list;
   }
@@ -77,12 +77,13 @@ class PeerClient extends Emitter implements Client {
     page.removeEventListener?.("online", this.#wake);
     this.#tabs?.close();
     this.#documents.forEach((document) => document.end());
-    this.emit("closed");
+    this.#lists.forEach((list) => list.close());
   }
 
   #create(name: string): OpenDocument {
     const document = new OpenDocument(name, this.peers, new Token(this.token, { name }), this.offline);
     this.#documents.set(name, document);
+    document.on("local", () => this.#lists.forEach((list) => list.add(name)));
     document.on("closed", (isDeleted) => {
       this.#documents.delete(name);
       if (isDeleted) this.#tabs?.postMessage([name, ...document.doc.store.clients.keys()]);

@@ -1,16 +1,10 @@
 /** A live list of documents: reads the list once, then long-polls the change feed. */
 import type { ClientError, DocumentList, ListState, ListedDocument } from "./api.ts";
+import { PAUSE_MS, POLL_MS, RESPONSE_MS } from "./limits.ts";
 import { listCopies } from "./offline-copy.ts";
 import { request } from "./peers.ts";
 import type { Peers, Token } from "./peers.ts";
 import { Store } from "./store.ts";
-
-/** How long a peer holds a poll when nothing changes. */
-const POLL_MS = 10_000;
-/** How long a response may take beyond that. It grows by the same amount whenever all peers have failed. */
-const RESPONSE_MS = 3_000;
-/** Pause between polls, so that typing does not cause a request per keystroke. */
-const PAUSE_MS = 200;
 
 interface Page {
   readonly documents: readonly Required<ListedDocument>[];
@@ -31,6 +25,7 @@ export class LiveList extends Store<ListState> implements DocumentList {
   readonly #token: Token;
   readonly #abort = new AbortController();
   #timer: ReturnType<typeof setTimeout> | undefined;
+  #documents = new Map<string, ListedDocument>();
   #index: number;
   #failures = 0;
 
@@ -42,12 +37,19 @@ export class LiveList extends Store<ListState> implements DocumentList {
     this.#index = peers.current;
     if (!peers.error) this.#start();
     if (!namespace) return;
-    const { documents } = this.state;
+    // If a peer answers first, its list replaces this map.
+    const documents = this.#documents;
     void listCopies(namespace + prefix).then((keys) => {
-      // A peer may have answered first.
-      if (this.state.documents !== documents) return;
-      this.set({ documents: sorted(keys.map((key) => ({ name: key.slice(namespace.length) }))) });
+      for (const name of keys.map((key) => key.slice(namespace.length))) documents.set(name, { name });
+      this.#publish();
     });
+  }
+
+  /** Lists a document that has been created here, because no peer may be reachable to report it. */
+  add(name: string): void {
+    if (this.#documents.has(name) || !name.startsWith(this.#prefix)) return;
+    this.#documents.set(name, { name });
+    this.#publish();
   }
 
   close(): void {
@@ -79,6 +81,7 @@ export class LiveList extends Store<ListState> implements DocumentList {
       [page] = await this.#get<Page>("documents", page ? { after: page.next } : {});
       for (const { name, changedAt } of page!.documents) documents.set(name, { name, changedAt });
     } while (page!.next);
+    this.#documents = documents;
     while (!this.#abort.signal.aborted) {
       for (const { kind, name, at } of lines) {
         if (kind === "delete") documents.delete(name);
@@ -87,7 +90,7 @@ export class LiveList extends Store<ListState> implements DocumentList {
       }
 
       if (this.state.connection !== "connected" || lines.length > 1)
-        this.set({ connection: "connected", error: undefined, documents: sorted([...documents.values()]) });
+        this.#publish({ connection: "connected", error: undefined });
       await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
       lines = await this.#get<Line>(
         "changes",
@@ -96,6 +99,13 @@ export class LiveList extends Store<ListState> implements DocumentList {
       );
       this.#failures = 0;
     }
+  }
+
+  #publish(changes?: Partial<ListState>): void {
+    this.set({
+      ...changes,
+      documents: Object.freeze([...this.#documents.values()].sort((a, b) => (a.name < b.name ? -1 : 1))),
+    });
   }
 
   /** Returns the JSON lines of a response. */
@@ -107,8 +117,4 @@ export class LiveList extends Store<ListState> implements DocumentList {
     const text = await request(`${urls[this.#index]}/${route}`, params, { signal });
     return text.match(/[^\n]+/g)!.map((line) => JSON.parse(line) as Result);
   }
-}
-
-function sorted(documents: ListedDocument[]): readonly ListedDocument[] {
-  return Object.freeze(documents.sort((a, b) => (a.name < b.name ? -1 : 1)));
 }

@@ -1,14 +1,7 @@
 /** The list of peers, the retry policy, access tokens and HTTP requests. */
 import type { ClientError, ClientOptions, TokenScope } from "./api.ts";
+import { BACKOFF_MAX_MS, BACKOFF_MS, FAILOVER_MS, TOKEN_TIMEOUT_MS } from "./limits.ts";
 import { clientError } from "./store.ts";
-
-/** Longest delay before the next peer is tried. It spreads the clients of a failed peer over time. */
-const FAILOVER_MS = 400;
-/** Longest delay after all peers have failed once. It doubles with each further round, up to `BACKOFF_MAX_MS`. */
-const BACKOFF_MS = 1_000;
-const BACKOFF_MAX_MS = 10_000;
-/** How long the application's token function may take. */
-const TOKEN_TIMEOUT_MS = 10_000;
 
 export class Peers {
   /** WebSocket URLs without a trailing slash. Empty if the configuration is invalid. */

@@ -17,7 +17,7 @@ export class Emitter {
 }
 
 export class Store<State extends object> extends Emitter implements Subscribable<State> {
-  state: State;
+  declare state: State;
   readonly getState = (): State => this.state;
   // Pass the latest state, because an earlier listener may have changed it again.
   readonly subscribe = (listener: (state: State) => void): (() => void) => this.on("state", () => listener(this.state));

@@ -281,6 +281,14 @@ describe("offline copies", () => {
 });
 
 describe("a live list", () => {
+  it("includes the documents that the client creates while no peer is reachable", () => {
+    const client = startClient({ peers: [] });
+    const list = client.list("notes/");
+    for (const name of ["notes/b", "other", "notes/a"]) textOf(client.open(name)).insert(0, "new");
+    client.open("notes/only-opened");
+    expect(list.state.documents).toEqual([{ name: "notes/a" }, { name: "notes/b" }]);
+  });
+
   it("[WEB11] follows creations and deletions below its prefix, across a failover and a token change", async () => {
     let valid = "first";
     const [a, b] = await startTwo({

@@ -1,0 +1,47 @@
+/** The client's time limits. A bundler inlines imported constants, which keeps the client within its size limit. */
+
+// Failover
+
+export const TICK_MS = 250;
+/** Silence after which the peer is probed: while edits wait for it, and otherwise. */
+export const BUSY_TICKS = 4;
+export const IDLE_TICKS = 40;
+/**
+ * Further silence after which the peer is abandoned. It doubles whenever all peers have timed out, because a large
+ * message on a slow network also looks like silence.
+ */
+export const TIMEOUT_TICKS = 8;
+/**
+ * Time between checks of a more preferred peer. It doubles with each return, up to the maximum, because a follower or a
+ * peer with a full disk passes the check and then rejects edits.
+ */
+export const RETURN_TICKS = 20;
+export const RETURN_TICKS_MAX = 1_200;
+
+// Retries and tokens
+
+/** Longest delay before the next peer is tried. It spreads the clients of a failed peer over time. */
+export const FAILOVER_MS = 400;
+/** Longest delay after all peers have failed once. It doubles with each further round, up to `BACKOFF_MAX_MS`. */
+export const BACKOFF_MS = 1_000;
+export const BACKOFF_MAX_MS = 10_000;
+/** How long the application's token function may take. */
+export const TOKEN_TIMEOUT_MS = 10_000;
+
+// Documents
+
+/** How long `saved` waits for copies by default. */
+export const COPIES_TIMEOUT_MS = 10_000;
+/** How long another tab gets to save its own edits before this one sends them. */
+export const FORWARD_TICKS = 3;
+/** How long the first connection waits for the offline copy. Storage that hangs must not keep the page offline. */
+export const STORAGE_TICKS = 8;
+
+// Lists
+
+/** How long a peer holds a poll when nothing changes. */
+export const POLL_MS = 10_000;
+/** How long a response may take beyond that. It grows by the same amount whenever all peers have failed. */
+export const RESPONSE_MS = 3_000;
+/** Pause between polls, so that typing does not cause a request per keystroke. */
+export const PAUSE_MS = 200;
