@@ -43,5 +43,5 @@ export function App(): ReactNode {
 
 function OpenNote({ name }: { name: string }): ReactNode {
   const note = useDocument(name);
-  return note ? <Note note={note} /> : <main />;
+  return note ? <Note key={note.doc.guid} note={note} /> : <main />;
 }

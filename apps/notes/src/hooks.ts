@@ -8,17 +8,28 @@ export function useLive<State>(source: Subscribable<State>): State {
   return useSyncExternalStore(source.subscribe, source.getState);
 }
 
-/** Keeps a document open while the component is mounted. */
+/** Keeps a document open while the component is mounted. If it is deleted and created again, opens the new one. */
 export function useDocument(name: string): ClientDocument | undefined {
-  const { client } = useSession();
+  const { client, list } = useSession();
   const [note, setNote] = useState<ClientDocument>();
+  const [incarnation, setIncarnation] = useState(0);
+  useEffect(() => {
+    let wasUnlisted = false;
+    const check = (): void => {
+      const isListed = list.state.documents.some((listed) => listed.name === name);
+      if (isListed && wasUnlisted && note?.state.connection === "deleted") setIncarnation((count) => count + 1);
+      wasUnlisted = !isListed;
+    };
+    check();
+    return list.subscribe(check);
+  }, [list, name, note]);
   useEffect(() => {
     const opened = client.open(name);
     // Keep listening after unmounting, because a note with unsaved edits stays connected in the background.
     opened.on("deleted", (deletion) => recover(client, name, deletion));
     setNote(opened);
     return () => opened.close();
-  }, [client, name]);
+  }, [client, name, incarnation]);
   return note;
 }
 

@@ -1,5 +1,5 @@
 /** The sidebar: the live list of notes, search, and the user's account. */
-import type { ListState, ListedDocument } from "@yarrow/core/client";
+import type { ListedDocument } from "@yarrow/core/client";
 import { LogOut, Search, SquarePen } from "lucide-react";
 import { useEffect, useRef, useState } from "react";
 import type { ReactNode } from "react";
@@ -18,7 +18,7 @@ const LISTED_MAX = 200;
 
 export function Sidebar({ current }: { current: string | undefined }): ReactNode {
   const session = useSession();
-  const { documents, connection, addDraft } = useNotes();
+  const { documents, connection } = useLive(session.list);
   const [words, setWords] = useState("");
   const [question, setQuestion] = useState<Question>();
   const search = useRef<HTMLInputElement>(null);
@@ -36,7 +36,7 @@ export function Sidebar({ current }: { current: string | undefined }): ReactNode
       <header>
         <img src="/icon.svg" alt="" width={26} height={26} />
         <strong>Yarrow Notes</strong>
-        <IconButton icon={SquarePen} label="New note" onClick={() => setQuestion(newNote(session, addDraft))} />
+        <IconButton icon={SquarePen} label="New note" onClick={() => setQuestion(newNote(session))} />
       </header>
       <label className="search">
         <Search />
@@ -69,19 +69,6 @@ export function Sidebar({ current }: { current: string | undefined }): ReactNode
   );
 }
 
-/** The live list, and the notes that were created here and that no peer has listed yet. */
-function useNotes(): ListState & { addDraft: (name: string) => void } {
-  const state = useLive(useSession().list);
-  const [drafts, setDrafts] = useState<string[]>([]);
-  const unlisted = drafts.filter((draft) => !state.documents.some(({ name }) => name === draft));
-  if (unlisted.length < drafts.length) setDrafts(unlisted);
-  return {
-    ...state,
-    documents: [...unlisted.map((name) => ({ name })), ...state.documents],
-    addDraft: (name) => setDrafts([...new Set([name, ...drafts])]),
-  };
-}
-
 function Recent(props: { documents: readonly ListedDocument[]; current: string | undefined }): ReactNode {
   const timeOf = ({ changedAt }: ListedDocument): number => (changedAt ? Date.parse(changedAt) : Number.MAX_VALUE);
   const newestFirst = props.documents.toSorted((a, b) => timeOf(b) - timeOf(a));
@@ -93,7 +80,7 @@ function Recent(props: { documents: readonly ListedDocument[]; current: string |
   ));
 }
 
-function newNote({ client, list }: Session, onCreate: (name: string) => void): Question {
+function newNote({ client, list }: Session): Question {
   return {
     title: "New note",
     field: { label: "Title", value: "", maxLength: TITLE_LENGTH_MAX },
@@ -105,7 +92,6 @@ function newNote({ client, list }: Session, onCreate: (name: string) => void): Q
       const note = client.open(name);
       note.doc.getXmlFragment("default").push([new Y.XmlElement("paragraph")]);
       note.close();
-      onCreate(name);
       location.hash = linkTo(name);
     },
   };

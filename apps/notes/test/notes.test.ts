@@ -133,6 +133,28 @@ test("a note can be duplicated, renamed and deleted, and other users keep its te
   await soon(() => titles(ben)).not.toContain("Zoo 2");
 });
 
+test("creating a note under the title of a deleted note that is still open shows the new note", async () => {
+  await press(ann, "New note");
+  await answer(ann, "Phoenix");
+  await ann.append("old text");
+  await open(ben, "Phoenix");
+  await soon(ben.text).toContain("old text");
+  await choose(ann, "Delete");
+  await press(ann, "Delete");
+  await soon(() => ben.page.getByRole("alert").textContent()).toBe("This note was deleted or renamed.");
+  await soon(() => titles(ben)).not.toContain("Phoenix");
+  await press(ben, "New note");
+  await answer(ben, "Phoenix");
+  await soon(ben.text).not.toContain("old text");
+  await ben.append("new text");
+  await open(ann, "Phoenix");
+  await soon(ann.text).toContain("new text");
+  expect(await ben.text()).toBe("new text");
+  await choose(ann, "Delete");
+  await press(ann, "Delete");
+  await soon(() => titles(ben)).not.toContain("Phoenix");
+});
+
 test("the backend job corrects a note while a user types, and others see the user's cursor", async () => {
   await Promise.all([open(ann, "Welcome"), open(ben, "Welcome")]);
   await press(ann, "Proofread");
