@@ -1,4 +1,5 @@
 /** The client for the peer's HTTP API. The token exists only in this module's memory. */
+import { readSpace } from "./location.ts";
 
 type Query = Readonly<Record<string, string | number | boolean | null | undefined>>;
 
@@ -30,11 +31,14 @@ let token: string | undefined;
 /** Dispatches `unauthorized` when the peer asks for a token. */
 export const session = new EventTarget();
 
-/** `path` is relative to the API's root. Throws an {@link ApiError}, or the error of `fetch` if there is no response. */
+/**
+ * `path` is relative to the API's root. The request goes to the selected space, unless its query sets `space`. Throws
+ * an {@link ApiError}, or the error of `fetch` if there is no response.
+ */
 export async function ask<Result>(path: string, request: Request = {}): Promise<Result> {
   const sent = token;
   try {
-    return await send<Result>(`../${path}`, request, sent);
+    return await send<Result>(`../${path}`, { ...request, query: { space: readSpace(), ...request.query } }, sent);
   } catch (error) {
     if (error instanceof ApiError && error.status === 401 && sent === token)
       session.dispatchEvent(new Event("unauthorized"));
@@ -80,6 +84,8 @@ async function send<Result>(path: string, request: Request, bearer: string | und
 }
 
 export function describeError(error: unknown): string {
+  if (error instanceof ApiError && error.code === "YARROW_SPACE_REQUIRED")
+    return "This works in one space at a time. Choose a space at the top of the page.";
   if (error instanceof ApiError) return error.message.charAt(0).toUpperCase() + error.message.slice(1);
   return error instanceof TypeError ? "The peer is unreachable." : String(error);
 }

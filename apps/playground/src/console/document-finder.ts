@@ -64,6 +64,16 @@ export class DocumentFinder {
     this.#draw();
   }
 
+  /** Discards the results, which came from another space. They are loaded again when the view is shown. */
+  restart(): void {
+    this.#task.cancel();
+    this.#page = undefined;
+    this.#earlier = [];
+    this.#text.value = "";
+    render(byId("results"));
+    render(byId("results-note"));
+  }
+
   /** Reloads a list of names. A full-text search costs the peer more, so it runs only on request. */
   refresh(): void {
     if (!this.#task.isRunning && !this.#isFullText) this.#load(this.#earlier);

@@ -1,4 +1,4 @@
-/** The page's location, kept in the URL's fragment so that bookmarks and the Back button work. */
+/** The page's location, kept in the URL so that bookmarks and the Back button work. */
 
 export const VIEWS = ["overview", "documents", "sql"] as const;
 
@@ -16,6 +16,17 @@ export function readLocation(): PageLocation {
   };
 }
 
+/** The selected space. It is in the query, so that links to another fragment keep it. */
+export function readSpace(): string | undefined {
+  return new URLSearchParams(location.search).get("space") || undefined;
+}
+
+/** The current view in another space, without the open document. */
+export function spaceHref(space: string | undefined): string {
+  const query = space === undefined ? "" : `?${new URLSearchParams({ space }).toString()}`;
+  return `${location.pathname}${query}#view=${readLocation().view}`;
+}
+
 export function documentHref(name: string): string {
   return `#${new URLSearchParams({ view: "documents", name }).toString()}`;
 }
@@ -23,6 +34,6 @@ export function documentHref(name: string): string {
 /** Returns the one-time code from `yarrow console`, if there is one, and removes it from the address bar. */
 export function takeCode(): string | undefined {
   const code = new URLSearchParams(location.hash.slice(1)).get("code");
-  if (code !== null) history.replaceState(null, "", location.pathname);
+  if (code !== null) history.replaceState(null, "", location.pathname + location.search);
   return code ?? undefined;
 }

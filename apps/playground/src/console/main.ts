@@ -12,12 +12,13 @@ import { ApiError, describeError, session, signIn } from "./api.ts";
 import { DocumentFinder } from "./document-finder.ts";
 import { DocumentReader } from "./document-reader.ts";
 import { formatTime, shortId } from "./format.ts";
-import { readLocation, takeCode, VIEWS } from "./location.ts";
+import { readLocation, readSpace, takeCode, VIEWS } from "./location.ts";
 import { Overview } from "./overview.ts";
 import { inputById, render } from "./render.ts";
+import { showSpaceChoice, startSpaceChoice } from "./spaces.ts";
 import { startSqlView } from "./sql-view.ts";
 import { pollStatus } from "./status-poller.ts";
-import type { Status } from "./status.ts";
+import type { Report } from "./status-poller.ts";
 
 /** How often the document list and the open document are checked for changes. */
 const REFRESH_MS = 1_000;
@@ -30,7 +31,13 @@ let lastContactMs: number | undefined;
 let refreshedMs = 0;
 
 startTheme(byId("theme-choice"));
-startSqlView();
+const clearSqlResult = startSqlView();
+startSpaceChoice(() => {
+  overview.clear();
+  finder.restart();
+  clearSqlResult();
+  showView();
+});
 session.addEventListener("unauthorized", () => {
   needsToken = true;
   showView();
@@ -89,9 +96,13 @@ function refreshDocuments(): void {
   reader.refresh();
 }
 
-function onStatus(status: Status): void {
+function onStatus({ peer, space }: Report): void {
+  const status = space === undefined || space instanceof ApiError ? peer : space;
+  showSpaceChoice(peer.spaces);
+  byId("space-problem").hidden = !(space instanceof ApiError);
+  render(byId("space-problem"), space instanceof ApiError ? describeError(space) : "");
   lastContactMs = Date.now();
-  document.title = `${shortId(status.peerId)} · Yarrow console`;
+  document.title = `${readSpace() ?? shortId(status.peerId)} · Yarrow console`;
   document.body.dataset["reachable"] = "true";
   render(byId("unreachable"));
   overview.show(status);

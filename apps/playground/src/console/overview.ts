@@ -9,14 +9,16 @@ import { findProblems } from "./problems.ts";
 import type { Problem } from "./problems.ts";
 import { badge, render, table, withCode } from "./render.ts";
 import type { Child } from "./render.ts";
-import type { Archive, Status, Tone } from "./status.ts";
+import { drawSpaces } from "./spaces.ts";
+import type { Archive, Space, Status, Tone } from "./status.ts";
 
 export class Overview {
-  readonly #tracker = new LinkTracker();
+  #tracker = new LinkTracker();
   readonly #fingerprint = new FingerprintView();
+  readonly #set = element("p", { class: "set" }, "All documents", this.#fingerprint.root);
 
   constructor() {
-    byId("health").append(element("p", { class: "set" }, "All documents", this.#fingerprint.root));
+    byId("health").append(this.#set);
     this.#fingerprint.show(undefined, "unknown");
   }
 
@@ -25,16 +27,30 @@ export class Overview {
     const problems = findProblems(status, links);
     const tone = problems[0]?.tone ?? "good";
     const word = problems.length === 0 ? "Healthy" : count(problems.length, "problem");
-    this.#showHealth(tone, word, summarize(links));
+    const { spaces } = status;
+    // A process that keeps no documents outside its spaces has no cluster, links or fingerprint of its own.
+    const isReplica = spaces === null || status.clusterId !== null || status.filling !== null;
+    this.#showHealth(tone, word, spaces === null ? summarize(links) : summarizeSpaces(spaces));
+    this.#set.hidden = spaces !== null;
     render(byId("identity"), element("code", {}, shortId(status.peerId)), badge(tone, word));
     this.#fingerprint.show(status.root, "");
     render(
       byId("report"),
       element("ul", { class: "problems", "aria-label": "Problems" }, ...problems.map(drawProblem)),
       drawFigures(status, links),
-      drawLinks(status, links),
-      element("div", { class: "pair" }, drawArchive(status.archive), drawPeer(status)),
+      ...(spaces === null ? [] : [card("Spaces", "", drawSpaces(spaces))]),
+      ...(isReplica
+        ? [drawLinks(status, links), element("div", { class: "pair" }, drawArchive(status.archive), drawPeer(status))]
+        : []),
     );
+  }
+
+  /** Removes the figures and links of the previous space. */
+  clear(): void {
+    this.#tracker = new LinkTracker();
+    this.#fingerprint.show(undefined, "unknown");
+    this.#showHealth("unknown", "Loading", "");
+    render(byId("report"));
   }
 
   showUnreachable(): void {
@@ -55,6 +71,10 @@ function summarize(links: readonly LinkView[]): string {
   return `This peer is linked with ${up === links.length ? "" : `${up} of `}${count(links.length, "other peer")}.`;
 }
 
+function summarizeSpaces(spaces: readonly Space[]): string {
+  return `This peer hosts ${count(spaces.filter(({ state }) => state !== "away").length, "space")}.`;
+}
+
 function countUp(links: readonly LinkView[]): number {
   return links.filter(({ state }) => LINK_STATES[state].isUp).length;
 }
@@ -68,14 +88,16 @@ function drawProblem({ tone, title, detail, remedy }: Problem): HTMLElement {
   );
 }
 
-function drawFigures({ documents, sessions, store }: Status, links: readonly LinkView[]): HTMLElement {
+function drawFigures({ documents, sessions, store, spaces }: Status, links: readonly LinkView[]): HTMLElement {
   const lags = links.flatMap(({ lagMs }) => lagMs ?? []);
   const lag = lags.length === 0 ? "lag not known" : `highest lag ${formatDuration(Math.max(...lags))}`;
   const pending = documents.pending === 0 ? "" : `, ${formatNumber(documents.pending)} waiting for changes`;
   const figures = [
     ["Documents", formatNumber(documents.alive), `${formatNumber(documents.deleted)} deleted${pending}`],
     ["Sessions", formatNumber(sessions), "open on this peer"],
-    ["Links up", `${countUp(links)} of ${links.length}`, links.length === 0 ? "no other peers" : lag],
+    spaces === null
+      ? ["Links up", `${countUp(links)} of ${links.length}`, links.length === 0 ? "no other peers" : lag]
+      : countSpaces(spaces),
     ["Storage", formatBytes(store.bytes), count(store.logRows, "log row")],
   ] as const;
   const tiles = figures.map(([name, value, more]) =>
@@ -88,6 +110,11 @@ function drawFigures({ documents, sessions, store }: Status, links: readonly Lin
     ),
   );
   return element("dl", { class: "figures" }, ...tiles);
+}
+
+function countSpaces(spaces: readonly Space[]): readonly [string, string, string] {
+  const [ready, away] = ["ready", "away"].map((wanted) => spaces.filter(({ state }) => state === wanted).length);
+  return ["Spaces ready", `${ready} of ${spaces.length - away!}`, `${away} hosted elsewhere`];
 }
 
 function drawLinks(status: Status, links: readonly LinkView[]): HTMLElement {

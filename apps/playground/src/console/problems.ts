@@ -40,6 +40,8 @@ const PARTS: Readonly<Record<string, readonly [title: string, remedy: string]>> 
   log: ["Log lines are being dropped", "Restart the log collector, or free space on its disk."],
   peers: ["This peer has no address to dial", "Start it with `--peer`."],
   proxy: ["A proxy is blocking WebSockets", "Make the reverse proxy forward the `Upgrade` and `Connection` headers."],
+  settings: ["The list of spaces cannot be reloaded", "Fix the configuration file. It is reloaded automatically."],
+  space: ["A space is not working", "Fix the cause. The space is retried, and the other spaces keep working."],
   trust: ["The trusted keys cannot be reloaded", "Fix the file. It is reloaded automatically."],
   webhook: [
     "Webhook deliveries are failing or behind",

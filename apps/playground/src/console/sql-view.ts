@@ -27,7 +27,8 @@ const EXAMPLES = {
     "SELECT substr(name, 1, instr(name, '/')) AS folder, count(*) AS documents, sum(bytes) AS bytes\nFROM documents\nGROUP BY 1\nORDER BY 2 DESC",
 };
 
-export function startSqlView(): void {
+/** Returns a function that cancels the query and removes its result. */
+export function startSqlView(): () => void {
   const editor = inputById("sql-text");
   const task = new LatestTask((message) => {
     render(byId("sql-note"));
@@ -54,6 +55,11 @@ export function startSqlView(): void {
     });
     byId("sql-examples").append(button);
   }
+  return () => {
+    task.cancel();
+    render(byId("sql-note"));
+    render(byId("sql-result"));
+  };
 }
 
 function showResult({ columns, rows, truncated, ms }: Result): void {

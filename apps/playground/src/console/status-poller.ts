@@ -3,6 +3,7 @@
  * regular heartbeat takes 15 seconds to reveal a link that drops packets silently.
  */
 import { ApiError, ask } from "./api.ts";
+import { readSpace } from "./location.ts";
 import type { Status } from "./status.ts";
 
 const POLL_MS = 300;
@@ -11,8 +12,15 @@ const RETRY_MS = 1_000;
 const OVERDUE_MS = 1_500;
 const TIMEOUT_MS = 10_000;
 
+export interface Report {
+  /** The status of the whole process. */
+  readonly peer: Status;
+  /** The status of the selected space, or the reason why it has none. */
+  readonly space: Status | ApiError | undefined;
+}
+
 export interface StatusListener {
-  readonly onStatus: (status: Status) => void;
+  readonly onStatus: (report: Report) => void;
   readonly onUnreachable: (reason: string) => void;
 }
 
@@ -22,15 +30,32 @@ export async function pollStatus({ onStatus, onUnreachable }: StatusListener): P
       await new Promise((resolve) => document.addEventListener("visibilitychange", resolve, { once: true }));
     const overdue = setTimeout(() => onUnreachable("It is not responding."), OVERDUE_MS);
     const signal = AbortSignal.timeout(TIMEOUT_MS);
-    let status: Status | undefined;
+    const space = readSpace();
+    let report: Report | undefined;
     try {
-      [status] = await Promise.all([ask<Status>("status", { signal }), ask("links/probe", { method: "POST", signal })]);
+      report = await readReport(space, signal);
     } catch (error) {
       if (error instanceof ApiError) onUnreachable(`Its address returns an error: ${error.message}.`);
       else if (!signal.aborted) onUnreachable("The connection failed.");
     }
     clearTimeout(overdue);
-    if (status !== undefined) onStatus(status);
-    await new Promise((resolve) => setTimeout(resolve, status === undefined ? RETRY_MS : POLL_MS));
+    // The user may have chosen another space meanwhile.
+    if (report !== undefined && space === readSpace()) onStatus(report);
+    await new Promise((resolve) => setTimeout(resolve, report === undefined ? RETRY_MS : POLL_MS));
   }
+}
+
+async function readReport(name: string | undefined, signal: AbortSignal): Promise<Report> {
+  const ofProcess = { query: { space: undefined }, signal };
+  const [peer, space] = await Promise.all([
+    ask<Status>("status", ofProcess),
+    name === undefined ? undefined : ask<Status>("status", { signal }).catch(keepRefusal),
+    ask("links/probe", { ...ofProcess, method: "POST" }),
+  ]);
+  return { peer, space };
+}
+
+function keepRefusal(error: unknown): ApiError {
+  if (error instanceof ApiError) return error;
+  throw error;
 }

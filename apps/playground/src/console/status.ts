@@ -28,6 +28,21 @@ export interface Status {
   readonly archive: Archive | null;
   readonly problems: readonly { readonly part: string; readonly detail: string; readonly sinceMs: number }[];
   readonly signInKeys: readonly string[] | null;
+  /** Null for a peer without spaces, and in the status of one space. */
+  readonly spaces: readonly Space[] | null;
+}
+
+export interface Space {
+  readonly name: string;
+  readonly state: "starting" | "joining" | "ready" | "read-only" | "failed" | "away";
+  readonly closed: boolean;
+  /** Null while the space is not running. */
+  readonly role: string | null;
+  readonly documents: number;
+  readonly bytes: number;
+  readonly sessions: number;
+  readonly links: number;
+  readonly equalLinks: number;
 }
 
 export interface Link {
