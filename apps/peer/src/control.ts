@@ -1,6 +1,6 @@
 /** Connects a command to a running peer, through the control socket in its data folder or through its HTTP API. */
-import { connectControl, connectUrl } from "@yarrow/core/command";
-import type { ControlClient, ResultOf } from "@yarrow/core/command";
+import { connectControl, connectUrl, YarrowError } from "@yarrow/core/command";
+import type { ControlClient, ResultOf, StatusReport } from "@yarrow/core/command";
 
 export type { ControlClient, StatusReport } from "@yarrow/core/command";
 export type VerifyReport = ResultOf<"POST /verify">;
@@ -12,6 +12,8 @@ export interface PeerTarget {
   readonly url?: string | undefined;
   /** The token for `url`, needed for anything but reading. */
   readonly adminToken?: string | undefined;
+  /** The space that requests go to, on a peer that has spaces. */
+  readonly space?: string | undefined;
   /** The maximum number of concurrent requests over the control socket (default: 1). */
   readonly atOnce?: number;
 }
@@ -21,17 +23,46 @@ export interface PeerTarget {
  * the peer returns.
  */
 export async function withPeer<T>(
-  { data, url, adminToken, atOnce }: PeerTarget,
+  { data, url, adminToken, atOnce, space }: PeerTarget,
   ask: (peer: ControlClient) => Promise<T>,
   signal?: AbortSignal,
 ): Promise<T> {
-  const client = url === undefined ? await connectControl(data, atOnce) : connectUrl(url, adminToken);
+  const client = url === undefined ? await connectControl(data, atOnce, space) : connectUrl(url, adminToken, space);
   signal?.addEventListener("abort", () => void client.close(), { once: true });
   try {
     return await ask(client);
   } catch (error) {
-    throw signal?.aborted === true ? signal.reason : error;
+    if (signal?.aborted === true) throw signal.reason;
+    if (!(error instanceof YarrowError) || error.code !== "YARROW_SPACE_REQUIRED") throw error;
+    // An access token may not be allowed to read the status.
+    const status = await client.ask("GET /status").catch(() => undefined);
+    throw spaceRequired(status === undefined ? undefined : hostedSpaces(status));
   } finally {
     await client.close();
   }
+}
+
+/** Returns the status of one replica, for commands that act on its links or members. Errors: YARROW_SPACE_REQUIRED. */
+export async function replicaStatus(peer: ControlClient): Promise<StatusReport> {
+  const status = await peer.ask("GET /status");
+  if (hasOnlySpaces(status)) throw spaceRequired(hostedSpaces(status));
+  return status;
+}
+
+/** Whether this is the status of a whole process that keeps no documents outside its spaces. */
+export function hasOnlySpaces({ spaces, clusterId, filling }: StatusReport): boolean {
+  return Array.isArray(spaces) && clusterId === null && filling === null;
+}
+
+/** The names of the spaces that are not away. Earlier releases report no spaces. */
+export function hostedSpaces({ spaces }: StatusReport): string[] {
+  return (spaces ?? []).filter(({ state }) => state !== "away").map(({ name }) => name);
+}
+
+/** Creates the error for a command that needs `--space`. `names` are the choices, if they are known. */
+export function spaceRequired(names: readonly string[] | undefined): YarrowError {
+  const choices = names === undefined ? "" : ` This peer has ${names.length === 0 ? "none" : names.join(", ")}.`;
+  return new YarrowError("YARROW_SPACE_REQUIRED", "this command applies to one space, but none was given", {
+    hint: `Choose a space with --space NAME.${choices}`,
+  });
 }

@@ -50,6 +50,7 @@ export function exitCodeOf(error: unknown): ExitCode {
     case "YARROW_USAGE":
     case "YARROW_CONFIG_INVALID":
     case "YARROW_QUERY_INVALID":
+    case "YARROW_SPACE_REQUIRED":
       return EXIT_CODES.usage;
     case "YARROW_PEER_NOT_RUNNING":
       return EXIT_CODES.notRunning;

@@ -5,7 +5,8 @@
 import { COPIES_MAX } from "@yarrow/core/command";
 import { Option } from "commander";
 import type { Command } from "commander";
-import { withPeer } from "../control.ts";
+import { hostedSpaces, withPeer } from "../control.ts";
+import type { ControlClient, StatusReport } from "../control.ts";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { usageError } from "../failure.ts";
@@ -72,12 +73,12 @@ async function append(name: string, line: string, options: AppendOptions): Promi
   const { root, copies, timeout } = options;
   return withPeer(options, async (peer) => {
     // A token that is limited to some documents may append to them, but may not read the status.
-    const status = copies === undefined ? await peer.ask("GET /status").catch(() => undefined) : undefined;
+    const status = copies === undefined ? await statusFor(peer, name).catch(() => undefined) : undefined;
     const before = status?.copies;
     const query = { root, timeoutMs: timeout, ...(copies === undefined ? {} : { copies }) };
     const { token, others } = await peer.ask("POST /documents/{name}", { name, query, body: line });
     // A degraded peer acknowledges without replicas, and counts the edits for which it did not wait.
-    const skips = before !== undefined && before.skipped !== (await peer.ask("GET /status")).copies.skipped;
+    const skips = before !== undefined && before.skipped !== (await statusFor(peer, name)).copies.skipped;
     const reached = copies ?? (skips ? 0 : (before?.wanted ?? 0));
     if (others.length > 0) process.stderr.write(`${printable(whereElse(name, root, others))}\n`);
     if (options.json) await printJson({ name, root, copies: reached, token });
@@ -88,6 +89,13 @@ async function append(name: string, line: string, options: AppendOptions): Promi
       );
     return EXIT_CODES.good;
   });
+}
+
+/** The status of the replica that holds a document. */
+async function statusFor(peer: ControlClient, name: string): Promise<StatusReport> {
+  const status = await peer.ask("GET /status");
+  const space = hostedSpaces(status).find((hosted) => name.startsWith(`${hosted}/`));
+  return space === undefined ? status : peer.ask("GET /status", { space });
 }
 
 /** Warns that the line went to a new root, because an editor shows only the root that it is bound to. */

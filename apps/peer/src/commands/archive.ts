@@ -11,15 +11,17 @@ import { ink, printable } from "../terminal/paint.ts";
 import { count, formatBytes, formatDuration, formatInstant } from "../terminal/quantity.ts";
 import { formatFacts, formatTable } from "../terminal/table.ts";
 import { withBackupProgress } from "./backup.ts";
-import { archiveArgument, instantOption, jsonOption, tlsCaOption } from "./options.ts";
+import { archiveArgument, instantOption, jsonOption, spaceOption, tlsCaOption } from "./options.ts";
+import { archiveOf, inArchiveOf } from "./spaces.ts";
+import type { SpaceOption } from "./spaces.ts";
 import { examples, addHelp } from "./help.ts";
 import type { Block } from "./help.ts";
 
-interface JsonOption {
+interface ArchiveOptions extends SpaceOption {
   readonly json?: true;
 }
 
-interface ListOptions extends JsonOption {
+interface ListOptions extends ArchiveOptions {
   readonly at?: number;
   readonly prefix?: string;
   readonly deleted?: true;
@@ -36,18 +38,18 @@ export function defineArchive(command: Command, end: (code: ExitCode) => void): 
     .command("status")
     .description("Show how far back an archive reaches, its size, and which peers wrote to it last.")
     .argument(...URL_ARGUMENT)
-    .action(async (url: string, options: JsonOption) => end(await showStatus(url, options)));
+    .action(async (url: string, options: ArchiveOptions) => end(await showStatus(archiveOf(url, options), options)));
   command
     .command("verify")
     .description("Read every object of an archive and report those that are damaged or missing.")
     .argument(...URL_ARGUMENT)
-    .action(async (url: string, options: JsonOption) => end(await verify(url, options)));
+    .action(async (url: string, options: ArchiveOptions) => end(await verify(archiveOf(url, options), options)));
   command
     .command("erase")
     .description("Erase a deleted document's content from the whole history of an archive. Its name remains.")
     .argument(...URL_ARGUMENT)
     .argument("<name>", "name of the document")
-    .action(async (url: string, name: string, options: JsonOption) => end(await erase(url, name, options)));
+    .action(async (url: string, name: string, options: ArchiveOptions) => end(await erase(url, name, options)));
   const list = command
     .command("list")
     .description("List the documents in an archive by name. This reads the whole archive.")
@@ -63,7 +65,8 @@ export function defineArchive(command: Command, end: (code: ExitCode) => void): 
     .option("--prefix <text>", "list only names that start with this text")
     .option("--deleted", "include deleted documents")
     .action(async (url: string, options: ListOptions) => end(await listDocuments(url, options)));
-  for (const part of command.commands) part.addOption(jsonOption());
+  for (const part of command.commands)
+    part.addOption(spaceOption("use the archive of this space")).addOption(jsonOption());
   for (const part of command.commands) tlsCaOption(part);
   addHelp(command, ...lesson);
 }
@@ -79,7 +82,7 @@ const lesson: readonly Block[] = [
   ),
 ];
 
-async function showStatus(url: string, { json }: JsonOption): Promise<ExitCode> {
+async function showStatus(url: string, { json }: ArchiveOptions): Promise<ExitCode> {
   const { summarizeArchive } = await import("@yarrow/core");
   const summary = await summarizeArchive(url);
   if (json) await printJson({ ...summary, since: summary.since ?? null });
@@ -103,7 +106,7 @@ function formatSummary({ url, clusterId, since, peers, log, bases }: ArchiveSumm
   ]);
 }
 
-async function verify(url: string, { json }: JsonOption): Promise<ExitCode> {
+async function verify(url: string, { json }: ArchiveOptions): Promise<ExitCode> {
   const { verifyArchive } = await import("@yarrow/core");
   const verified = await withBackupProgress(json ?? false, (onProgress, signal) =>
     verifyArchive(url, { onProgress, signal }),
@@ -122,10 +125,10 @@ async function verify(url: string, { json }: JsonOption): Promise<ExitCode> {
   return bad.length === 0 ? EXIT_CODES.good : EXIT_CODES.failed;
 }
 
-async function erase(url: string, name: string, { json }: JsonOption): Promise<ExitCode> {
+async function erase(url: string, name: string, options: ArchiveOptions): Promise<ExitCode> {
   const { eraseArchived } = await import("@yarrow/core");
-  const objects = await eraseArchived(url, name);
-  if (json) await printJson({ name, objects });
+  const objects = await inArchiveOf(name, url, options, (from) => eraseArchived(from, name));
+  if (options.json) await printJson({ name, objects });
   else if (objects === 0) await printLine(`the archive holds no content of ${printable(name)}`);
   else {
     await printLine(`erased ${printable(name)} from ${count(objects, "object")}`);
@@ -136,13 +139,14 @@ async function erase(url: string, name: string, { json }: JsonOption): Promise<E
   return EXIT_CODES.good;
 }
 
-async function listDocuments(url: string, { json, at, prefix = "", deleted }: ListOptions): Promise<ExitCode> {
+async function listDocuments(url: string, options: ListOptions): Promise<ExitCode> {
+  const { json, at, prefix = "", deleted = false } = options;
   const { listArchived } = await import("@yarrow/core");
   const bar = createProgressBar(json ?? false);
   const onProgress = (done: number, total: number): void => bar.at("reading documents", done, total);
-  const documents = await listArchived(url, { at, prefix, deleted: deleted ?? false, onProgress }).finally(() =>
-    bar.end(),
-  );
+  const documents = await inArchiveOf(prefix, url, options, (from) =>
+    listArchived(from, { at, prefix, deleted, onProgress }),
+  ).finally(() => bar.end());
   if (json) await printJson({ documents });
   else {
     const rows = documents.map(({ name, state, changedAt }) => [

@@ -18,6 +18,7 @@ import { findStore } from "../transfer/from/formats.ts";
 import { listStore } from "../transfer/from/read-store.ts";
 import { choiceOption, pathArgument, peerOptions } from "./options.ts";
 import type { ControlOptions } from "./options.ts";
+import { spaceFolder } from "./spaces.ts";
 import { examples, addHelp } from "./help.ts";
 import type { Block } from "./help.ts";
 
@@ -67,7 +68,7 @@ const helpText: readonly Block[] = [
 async function bridge(
   url: string,
   names: readonly string[],
-  { data, url: elsewhere, json, documents, store, kind }: BridgeCommandOptions,
+  { data, space, url: elsewhere, json, documents, store, kind }: BridgeCommandOptions,
 ): Promise<ExitCode> {
   if (elsewhere !== undefined)
     throw usageError("the bridge must run on the peer's machine; use --data instead of --url");
@@ -78,7 +79,7 @@ async function bridge(
   const stop = onStopSignal();
   void stop.requested.then(() => ended.abort());
   let wake = (): void => {};
-  const running = new Bridge({ folder: data, server, rooms, stored, changed: () => wake() });
+  const running = new Bridge({ folder: spaceFolder({ data, space }), server, rooms, stored, changed: () => wake() });
   const reporter = new Reporter(json === true);
   try {
     await running.start();

@@ -36,6 +36,7 @@ const helpText: readonly Block[] = [
 
 async function openConsole(options: ConsoleOptions): Promise<ExitCode> {
   const url = await findUrl(options);
+  if (options.space !== undefined) url.search = `space=${options.space}`;
   if (options.json) {
     await printJson({ url: url.href });
     return EXIT_CODES.good;
@@ -51,7 +52,8 @@ async function openConsole(options: ConsoleOptions): Promise<ExitCode> {
 
 /** With `--url`, the given address is kept, because it may be a tunnel whose port differs from the peer's. */
 async function findUrl(options: ConsoleOptions): Promise<URL> {
-  return withPeer(options, async (peer) => {
+  // The console belongs to the process, and also shows a space that is not running.
+  return withPeer({ ...options, space: undefined }, async (peer) => {
     if (options.url === undefined) return new URL((await peer.ask("POST /console-url")).url);
     await peer.ask("GET /alive");
     const url = URL.parse(`${options.url.replace(/\/+$/, "")}/console/`);

@@ -1,7 +1,7 @@
 /** `yarrow expel`: removes a peer from the cluster. */
 import type { Command } from "commander";
 import { YarrowError } from "@yarrow/core/command";
-import { withPeer } from "../control.ts";
+import { replicaStatus, withPeer } from "../control.ts";
 import type { StatusReport } from "../control.ts";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
@@ -39,7 +39,7 @@ export function defineExpel(command: Command, end: (code: ExitCode) => void): vo
 
 async function expel(given: string, options: ExpelOptions): Promise<ExitCode> {
   return withPeer(options, async (peer) => {
-    const status = await peer.ask("GET /status");
+    const status = await replicaStatus(peer);
     const member = findMember(status, given);
     if (member.publicKey === status.publicKey) {
       throw usageError(

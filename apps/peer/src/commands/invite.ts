@@ -5,7 +5,7 @@
 import { Option } from "commander";
 import type { Command } from "commander";
 import { SIGN_IN_UNTOLD, YarrowError } from "@yarrow/core/command";
-import { withPeer } from "../control.ts";
+import { replicaStatus, withPeer } from "../control.ts";
 import type { ControlClient, StatusReport } from "../control.ts";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
@@ -72,7 +72,7 @@ async function invite(options: InviteOptions): Promise<ExitCode> {
   const { for: forMs, role, json } = options;
   if (forMs < 1_000 || forMs > FOR_MS_MAX) throw usageError("--for must be between 1 second and 30 days");
   return withPeer(options, async (peer) => {
-    const status = await peer.ask("GET /status");
+    const status = await replicaStatus(peer);
     if (
       status.members.known.some(({ publicKey, standing }) => publicKey === status.publicKey && standing === "expelled")
     )
@@ -80,7 +80,7 @@ async function invite(options: InviteOptions): Promise<ExitCode> {
         "this peer was expelled and cannot admit others",
         "Run the command on a member, with --data DIR or --url.",
       );
-    const address = addressOf(status, options.address);
+    const address = addressOf(status, options);
     const cluster = findOwner(status, options.ownerKey);
     const { clusterId, owner, file } = cluster;
     if (status.members.owner === null) await own(peer, status, cluster);
@@ -91,7 +91,9 @@ async function invite(options: InviteOptions): Promise<ExitCode> {
     const invitation = owner.invite({ clusterId, host: status.publicKey, address, signInKeys, role, at, until });
     if (json) await printJson({ invitation, role, until: new Date(until).toISOString(), ownerKey: file });
     else await printLine(invitation);
-    note(`admits one ${role} within ${formatDuration(forMs)}: yarrow serve --join INVITATION`);
+    const usage =
+      options.space === undefined ? "--join INVITATION" : `--spaces '${options.space}: { join: INVITATION }'`;
+    note(`admits one ${role} within ${formatDuration(forMs)}: yarrow serve ${usage}`);
     if (isUntold) {
       note(
         "the invitation does not include this peer's authentication settings; start the new peer with the same --auth",
@@ -141,11 +143,12 @@ async function own(
   );
 }
 
-function addressOf({ addresses }: StatusReport, given: string | undefined): string {
+function addressOf({ addresses }: StatusReport, { address: given, space }: InviteOptions): string {
   if (given !== undefined) {
     const parsed = parsePeerUrl(given);
     if ("problem" in parsed) throw usageError(`--address: ${parsed.problem}`);
-    return parsed.value;
+    // A link chooses its space by the last segment of the path.
+    return space === undefined || parsed.value.endsWith(`/${space}`) ? parsed.value : `${parsed.value}/${space}`;
   }
   const [address] = addresses;
   if (address !== undefined) return address;

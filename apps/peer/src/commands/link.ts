@@ -1,7 +1,7 @@
 /** `yarrow link`: lists, pauses, resumes and rate-limits the links to other peers, and forgets removed peers. */
 import type { Command } from "commander";
 import { readPeerAddress, YarrowError } from "@yarrow/core/command";
-import { withPeer } from "../control.ts";
+import { replicaStatus, withPeer } from "../control.ts";
 import type { StatusReport } from "../control.ts";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
@@ -70,7 +70,7 @@ const lesson: readonly Block[] = [
 
 async function listLinks(options: ControlOptions): Promise<ExitCode> {
   return withPeer(options, async (peer) => {
-    const { links, paused, apart } = await peer.ask("GET /status");
+    const { links, paused, apart } = await replicaStatus(peer);
     if (options.json) await printJson({ paused, links, apart });
     else await printLine(formatLinks({ links, paused, apart }));
     return EXIT_CODES.good;
@@ -83,12 +83,12 @@ async function pauseLinks(
   options: ControlOptions,
 ): Promise<ExitCode> {
   return withPeer(options, async (peer) => {
-    const named = other === undefined ? undefined : resolveLink(verb, other, (await peer.ask("GET /status")).links);
+    const named = other === undefined ? undefined : resolveLink(verb, other, (await replicaStatus(peer)).links);
     await peer.pauseLinks(verb === "pause", named);
     if (options.json) await printJson({ paused: verb === "pause", peer: named ?? null });
     else {
       const which = named === undefined ? "all links" : `the link to ${printable(named)}`;
-      const all = verb === "resume" && (await peer.ask("GET /status")).paused ? "; all links are still paused" : "";
+      const all = verb === "resume" && (await replicaStatus(peer)).paused ? "; all links are still paused" : "";
       await printLine(
         verb === "pause" ? `paused ${which}; undo this with \`yarrow link resume\`` : `resumed ${which}${all}`,
       );
@@ -105,7 +105,7 @@ async function limitLink(other: string, rate: string, options: ControlOptions): 
     const named = resolveLink(
       bytesPerSecond === undefined ? "resume" : "pause",
       other,
-      (await peer.ask("GET /status")).links,
+      (await replicaStatus(peer)).links,
     );
     await peer.limitLink(named, bytesPerSecond);
     if (options.json) await printJson({ peer: named, limit: bytesPerSecond ?? null });
@@ -120,7 +120,7 @@ async function limitLink(other: string, rate: string, options: ControlOptions): 
 async function forgetPeer(other: string, options: ControlOptions): Promise<ExitCode> {
   return withPeer(options, async (peer) => {
     // A peer may still be remembered after it has left the list, so a full id or address is passed on unchecked.
-    const named = resolveLink("forget", other, (await peer.ask("GET /status")).links);
+    const named = resolveLink("forget", other, (await replicaStatus(peer)).links);
     await peer.forgetPeer(named);
     if (options.json) await printJson({ peer: named, forgotten: true });
     else await printLine(`forgot ${printable(named)}; it reappears if any peer links with it again`);

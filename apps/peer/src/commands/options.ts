@@ -1,5 +1,5 @@
 /** Command-line options that several commands share, and parsers for option values. */
-import { readAuthorities, setDefaultAuthorities } from "@yarrow/core/command";
+import { readAuthorities, setDefaultAuthorities, spaceNameProblem } from "@yarrow/core/command";
 import { InvalidArgumentError, Option } from "commander";
 import type { Command } from "commander";
 import { findDataFolder } from "../config/data-folder.ts";
@@ -18,6 +18,7 @@ export interface ControlOptions {
   /** The HTTP API address of a remote peer, used instead of the folder. */
   readonly url?: string;
   readonly adminToken?: string;
+  readonly space?: string;
   readonly json?: true;
 }
 
@@ -46,6 +47,7 @@ export function folderOptions(command: Command, ...instead: readonly string[]): 
   command
     .option("--data <dir>", "use the peer in this data folder (default: from its configuration, or ./yarrow-data)")
     .option("--config <file>", "find the data folder in this configuration file (default: YARROW_CONFIG, if set)")
+    .addOption(spaceOption())
     .addOption(jsonOption())
     .hook("preAction", async () => {
       if (instead.some((option) => command.getOptionValue(option) !== undefined)) return;
@@ -65,6 +67,17 @@ export function tlsCaOption(command: Command): void {
     if ("problem" in path) throw usageError(`option '--tls-ca': ${path.problem}`);
     setDefaultAuthorities(readAuthorities(path.value));
   });
+}
+
+export function spaceOption(description = "use this space of a peer that has spaces"): Option {
+  return new Option("--space <name>", description).argParser(
+    asArgument((text): Parsed<string> => {
+      // Shell completion and document prefixes leave a trailing slash.
+      const value = plainWords(text).replace(/\/$/, "");
+      const problem = spaceNameProblem(value);
+      return problem === undefined ? { value } : { problem };
+    }),
+  );
 }
 
 export function jsonOption(): Option {

@@ -1,9 +1,9 @@
 /** `yarrow query`: runs SQL over the documents of a running peer. */
 import { YarrowError } from "@yarrow/core/command";
 import type { QueryCell, QueryResult, QueryValue } from "@yarrow/core";
-import { Argument } from "commander";
+import { Argument, Option } from "commander";
 import type { Command } from "commander";
-import { withPeer } from "../control.ts";
+import { hasOnlySpaces, hostedSpaces, withPeer } from "../control.ts";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { print, printJson, printLine } from "../stdout.ts";
@@ -22,8 +22,10 @@ interface QueryOptions extends ControlOptions {
   readonly maxRows?: number;
   readonly after?: string;
   readonly rebuild?: true;
+  readonly allSpaces?: true;
 }
 
+const ROWS_DEFAULT = 1_000;
 const ROWS_MAX = 100_000;
 /** Tables truncate longer cells. JSON and CSV print them in full. */
 const CELL_LENGTH_MAX = 80;
@@ -45,6 +47,12 @@ export function defineQuery(command: Command, end: (code: ExitCode) => void): vo
     )
     .option("--timeout <duration>", "cancel the query after this time (default: 5s)", durationArgument)
     .option("--max-rows <n>", "return at most this many rows (default: 1000)", wholeArgument(1, ROWS_MAX))
+    .addOption(
+      new Option("--all-spaces", "run the statement in each space of this peer, and concatenate the rows").conflicts([
+        "space",
+        "after",
+      ]),
+    )
     .option("--csv", "print CSV with a header line")
     .option("--rebuild", "first rebuild the query index from the stored documents")
     .action(async (sql: string | undefined, options: QueryOptions) => end(await query(sql, options)));
@@ -55,37 +63,76 @@ export function defineQuery(command: Command, end: (code: ExitCode) => void): vo
 const helpText: readonly Block[] = [
   "Integers above 2^53 are returned as strings of digits, and blobs as base64. The line below the result shows how far the query index is behind this peer, and at most how far this peer is behind its writers. The two lags add up.",
   "With --json: {columns, rows, truncated, projectionLagMs, replicaLagMs, ms}. Exit codes: 1 the query hit a limit or the index is not ready; 2 the input is not a single read-only statement.",
+  "--all-spaces adds a first column, space. Sorting, LIMIT, aggregates and --timeout apply to each space separately, and --max-rows to the total. The command fails if a hosted space is not running.",
   "The table documents has the columns name, body (the content as JSON), text, kinds, bytes, changed_at (ms since 1970), incarnation, fingerprint and error; documents_fts has name and text, for MATCH.",
   examples(
     `yarrow query "SELECT name, json_extract(body, '$.title') FROM documents" --data ./a`,
     'yarrow query "SELECT name FROM documents_fts WHERE documents_fts MATCH ?" --param oranges --data ./a',
     'yarrow query "SELECT sum(bytes) FROM documents WHERE name LIKE :p" --param "p=notes/%" --json --data ./a',
+    'yarrow query "SELECT count(*) FROM documents" --all-spaces --data ./hq',
     "yarrow query --rebuild --data ./a",
   ),
 ];
 
 async function query(sql: string | undefined, options: QueryOptions): Promise<ExitCode> {
-  const { param = [], timeout, maxRows, after, rebuild, json, csv } = options;
+  const { rebuild, json, csv, allSpaces } = options;
   if (sql === undefined && rebuild === undefined)
     throw new YarrowError("YARROW_USAGE", "missing SQL statement; pass one, or use --rebuild");
   if (json && csv) throw new YarrowError("YARROW_USAGE", "--json and --csv cannot be combined");
-  return withPeer(options, async (peer) => {
-    if (rebuild) await peer.rebuildProjection();
-    if (sql === undefined) {
-      if (json) await printJson({ rebuilding: true });
-      else await printLine("rebuilding the query index; queries wait until it is ready");
-      return EXIT_CODES.good;
-    }
-    const result = await peer.query(sql, paramsFor(sql, param), {
+  const spaces = allSpaces ? await listSpaces(options) : [options.space];
+  if (rebuild) for (const space of spaces) await withPeer({ ...options, space }, (peer) => peer.rebuildProjection());
+  if (sql === undefined) {
+    if (json) await printJson({ rebuilding: true });
+    else await printLine("rebuilding the query index; queries wait until it is ready");
+    return EXIT_CODES.good;
+  }
+  const result = await (allSpaces ? queryEach(sql, spaces, options) : queryOne(sql, options.space, options));
+  if (json) await printJson({ ...result, replicaLagMs: result.replicaLagMs ?? null });
+  else if (csv) await printAsCsv(result);
+  else await printAsTable(result);
+  return EXIT_CODES.good;
+}
+
+/** Undefined stands for the documents outside all spaces. */
+async function listSpaces(options: QueryOptions): Promise<(string | undefined)[]> {
+  const status = await withPeer(options, (peer) => peer.ask("GET /status"));
+  return [...(hasOnlySpaces(status) ? [] : [undefined]), ...hostedSpaces(status)];
+}
+
+function queryOne(sql: string, space: string | undefined, options: QueryOptions): Promise<QueryResult> {
+  const { param = [], timeout, maxRows, after } = options;
+  return withPeer({ ...options, space }, (peer) =>
+    peer.query(sql, paramsFor(sql, param), {
       ...(timeout === undefined ? {} : { timeoutMs: timeout }),
       ...(maxRows === undefined ? {} : { maxRows }),
       ...(after === undefined ? {} : { after }),
-    });
-    if (json) await printJson({ ...result, replicaLagMs: result.replicaLagMs ?? null });
-    else if (csv) await printAsCsv(result);
-    else await printAsTable(result);
-    return EXIT_CODES.good;
-  });
+    }),
+  );
+}
+
+/** Queries one space at a time, because they share the peer's query processes. Reports the highest lags. */
+async function queryEach(
+  sql: string,
+  spaces: readonly (string | undefined)[],
+  options: QueryOptions,
+): Promise<QueryResult> {
+  let all: QueryResult = { columns: ["space"], rows: [], truncated: false, projectionLagMs: 0, replicaLagMs: 0, ms: 0 };
+  for (const space of spaces) {
+    const left = (options.maxRows ?? ROWS_DEFAULT) - all.rows.length;
+    // When no more rows fit, asking for one shows whether any are left out.
+    const part = await queryOne(sql, space, { ...options, maxRows: Math.max(1, left) });
+    const lags = [all.replicaLagMs, part.replicaLagMs];
+    all = {
+      columns: ["space", ...part.columns],
+      rows: [...all.rows, ...part.rows.slice(0, left).map((row) => [space ?? null, ...row])],
+      truncated: part.truncated || part.rows.length > left,
+      projectionLagMs: Math.max(all.projectionLagMs, part.projectionLagMs),
+      replicaLagMs: lags.every((lag) => lag !== undefined) ? Math.max(...lags) : undefined,
+      ms: all.ms + part.ms,
+    };
+    if (all.truncated) break;
+  }
+  return all;
 }
 
 /** Binds by name if every value starts with a name that occurs in the statement, and by position otherwise. */

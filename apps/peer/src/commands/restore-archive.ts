@@ -11,7 +11,7 @@ import { withBackupProgress } from "./backup.ts";
 export interface RestoreArchiveOptions {
   readonly data: string;
   readonly at?: number;
-  readonly cluster?: string;
+  readonly cluster?: string | undefined;
   readonly acceptDamage?: true;
   readonly json?: true;
 }

@@ -1,7 +1,7 @@
 /** `yarrow restore`: creates the data folder of a new peer from a backup or an archive. */
 import type { Command } from "commander";
 import type { RestoredBackup, RestoredPast } from "@yarrow/core";
-import { shellQuote } from "@yarrow/core/command";
+import { shellQuote, spaceFolder } from "@yarrow/core/command";
 import { isArchiveUrl } from "../config/archive-url.ts";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
@@ -10,15 +10,17 @@ import { printJson, printLine } from "../stdout.ts";
 import { printable } from "../terminal/paint.ts";
 import { count } from "../terminal/quantity.ts";
 import { formatManifest, withBackupProgress, withoutParts } from "./backup.ts";
-import { instantOption, jsonOption, pathArgument, sourceArgument, tlsCaOption } from "./options.ts";
+import { instantOption, jsonOption, pathArgument, sourceArgument, spaceOption, tlsCaOption } from "./options.ts";
 import { restoreFromArchive } from "./restore-archive.ts";
+import { archiveOf } from "./spaces.ts";
 import { examples, addHelp } from "./help.ts";
 import type { Block } from "./help.ts";
 
 interface RestoreOptions {
   readonly data: string;
   readonly at?: number;
-  readonly cluster?: string;
+  readonly cluster?: string | undefined;
+  readonly space?: string;
   readonly acceptDamage?: true;
   readonly json?: true;
 }
@@ -41,8 +43,9 @@ export function defineRestore(command: Command, end: (code: ExitCode) => void): 
     )
     .option("--cluster <name>", "assign the folder to this cluster; a different cluster never syncs with the original")
     .option("--accept-damage", "restore what is left if a backup has damaged rows or an archive has missing objects")
+    .addOption(spaceOption("restore this space into spaces/NAME in the data folder, which may hold other spaces"))
     .addOption(jsonOption())
-    .action(async (file: string, options: RestoreOptions) => end(await restore(file, options)));
+    .action(async (file: string, options: RestoreOptions) => end(await restore(...inSpace(file, options))));
   tlsCaOption(command);
   addHelp(command, ...lesson);
 }
@@ -60,8 +63,19 @@ const lesson: readonly Block[] = [
     ],
     "yarrow serve --data ./then --listen 127.0.0.1:4999",
     ["yarrow restore s3://notes-archive/live --data ./new", "restore the latest archived state"],
+    ["yarrow restore s3://notes-archive/live --space shop-7 --data ./hq", "restore one space"],
   ),
 ];
+
+/** Derives a space's archive, folder and cluster name from those of its peer, as the peer itself does. */
+function inSpace(source: string, options: RestoreOptions): [source: string, options: RestoreOptions] {
+  const { data, cluster, space } = options;
+  if (space === undefined) return [source, options];
+  return [
+    isArchiveUrl(source) ? archiveOf(source, options) : source,
+    { ...options, data: spaceFolder(data, space), cluster: cluster === undefined ? undefined : `${cluster}/${space}` },
+  ];
+}
 
 async function restore(file: string, options: RestoreOptions): Promise<ExitCode> {
   const { data, at, cluster, acceptDamage, json } = options;
@@ -103,8 +117,12 @@ function membershipOf({
 /** Prints which cluster the folder belongs to and how to start it. */
 async function printNextSteps(
   { apart, isSameCluster, knowsKeys }: Membership,
-  { data, cluster }: Pick<RestoreOptions, "data" | "cluster">,
+  { data, cluster, space }: Pick<RestoreOptions, "data" | "cluster" | "space">,
 ): Promise<void> {
+  if (space !== undefined) {
+    const joins = apart ? "; it links to other peers once that peer has --cluster, or the space has a peer" : "";
+    return printLine(`to serve it, list ${space} in the spaces setting of the peer${joins}`);
+  }
   const start = `yarrow serve --data ${printable(shellQuote(data))}`;
   if (apart) {
     await printLine(

@@ -3,7 +3,7 @@
  * without closing sessions.
  */
 import type { Command } from "commander";
-import { withPeer } from "../control.ts";
+import { replicaStatus, withPeer } from "../control.ts";
 import type { ControlClient, StatusReport } from "../control.ts";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
@@ -57,10 +57,10 @@ export function defineDemote(command: Command, end: (code: ExitCode) => void): v
 
 async function changeRole(role: Role, options: RoleOptions): Promise<ExitCode> {
   return withPeer(options, async (peer) => {
-    const before = await peer.ask("GET /status");
+    const before = await replicaStatus(peer);
     if (role === "writer") await letWrite(peer, before, options.ownerKey);
     await peer.setRole(role);
-    const { peerId, writers } = await peer.ask("GET /status");
+    const { peerId, writers } = await replicaStatus(peer);
     const others = before.writers.filter((writer) => writer.peerId !== peerId);
     if (options.json) await printJson({ peerId, role, before: before.role, writers });
     else {

@@ -55,6 +55,7 @@ function addNetworkOptions(command: Command): void {
     )
     .addOption(setting("join", "<invitation>"))
     .addOption(setting("cluster", "<name>"))
+    .addOption(setting("spaces", "<list>"))
     .addOption(setting("role", "<writer|follower>", "writer"))
     .addOption(
       setting("advertise", "<url>", undefined, "; may be repeated (default: the listening address)").argParser(collect),
@@ -103,6 +104,7 @@ const helpText: readonly Block[] = [
     "yarrow serve --data ./b --listen 127.0.0.1:4322 --peer ws://127.0.0.1:4321",
     ["yarrow serve --data ./a --copies 1 --when-missing degrade", "acknowledge an edit once a second peer has it"],
     "yarrow serve --data ./c --listen 127.0.0.1:4323 --peer ws://127.0.0.1:4321 --role follower",
+    ["yarrow serve --data ./hq --cluster acme --spaces shop-7,shop-8", "host two spaces"],
     "yarrow serve --config /etc/yarrow.yaml",
   ),
   {

@@ -16,6 +16,7 @@ import { formatFacts } from "../terminal/table.ts";
 import { missingDocument } from "./missing-document.ts";
 import { archiveArgument, choiceOption, durationArgument, instantOption, peerOptions } from "./options.ts";
 import type { ControlOptions } from "./options.ts";
+import { inArchiveOf } from "./spaces.ts";
 import { examples, addHelp } from "./help.ts";
 import type { Block } from "./help.ts";
 
@@ -144,7 +145,8 @@ async function readArchived(url: string, name: string, options: ShowOptions): Pr
   const { showArchived } = await import("@yarrow/core");
   // A negative value is a relative time. No peer is involved here, so this machine's clock resolves it.
   const at = options.at !== undefined && options.at < 0 ? Date.now() + options.at : options.at;
-  return onlyRoot(asPast(await showArchived(url, name, { at, ...rootAs(options) })), name, options.root);
+  const shown = await inArchiveOf(name, url, options, (from) => showArchived(from, name, { at, ...rootAs(options) }));
+  return onlyRoot(asPast(shown), name, options.root);
 }
 
 function rootAs({ root, as }: ShowOptions): ShowRequest {

@@ -1,10 +1,12 @@
 /** Formats a peer's status for the terminal. */
+import { hasOnlySpaces } from "../control.ts";
 import type { StatusReport } from "../control.ts";
 import { bar } from "../terminal/bar.ts";
 import { ink, printable } from "../terminal/paint.ts";
 import { count, formatBytes, formatDuration, formatNumber } from "../terminal/quantity.ts";
 import { formatFacts, formatTable } from "../terminal/table.ts";
 import type { Column } from "../terminal/table.ts";
+import { formatSpaces } from "./spaces-view.ts";
 
 const LINK_COLUMNS: readonly Column[] = [
   { title: "PEER" },
@@ -32,6 +34,23 @@ const MEMBERS_SHOWN = 16;
 
 /** Formats the whole status, without a trailing newline. */
 export function formatStatus(status: StatusReport): string {
+  if (!status.spaces) return formatReplica(status);
+  return `${hasOnlySpaces(status) ? formatProcess(status) : formatReplica(status)}\n\n${formatSpaces(status.spaces)}`;
+}
+
+/** The totals and problems of all spaces. */
+function formatProcess({ state, url, documents, sessions, store, problems }: StatusReport): string {
+  const facts = formatFacts([
+    ["peer", stateInColour(state)],
+    ["address", url ?? "not listening"],
+    ["documents", formatDocuments(documents)],
+    ["sessions", String(sessions)],
+    ["store", `${formatBytes(store.bytes)}, durability ${store.synchronous}`],
+  ]);
+  return facts + problems.map(formatProblem).join("");
+}
+
+function formatReplica(status: StatusReport): string {
   const { documents, store } = status;
   const facts = formatFacts([
     ["peer", `${ink(status.peerId, "bold")}  ${stateInColour(status.state)}  ${roleOf(status)}`],

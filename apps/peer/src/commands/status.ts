@@ -48,6 +48,7 @@ export function defineStatus(command: Command, end: (code: ExitCode) => void): v
 const lesson: readonly Block[] = [
   "LAG is an upper bound on how far this peer is behind the other. `merged` lines show the changes received from peers that had been disconnected, and when the two were last known to be equal. --watch continues across restarts of the peer.",
   "With --json: the PeerStatus type of docs/reference/api.md, with null for absent values.",
+  "On a peer with spaces, the status lists every space. With --space, it shows the details of one.",
   "Two peers with the same fingerprint hold the same documents, byte for byte.",
   examples(
     "yarrow status --data ./a",

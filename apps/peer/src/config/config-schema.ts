@@ -20,6 +20,7 @@ import type { Parsed } from "./parsed.ts";
 import { parsePath, splitPaths } from "./path.ts";
 import { parseSwitch, plainWords, splitList, unwrapped } from "./plain-text.ts";
 import { parseRate, parseSize } from "./size.ts";
+import { spacesSchema } from "./spaces.ts";
 
 const CLUSTER_NAME_LENGTH_MAX = 64;
 
@@ -53,6 +54,8 @@ const clusterName = z.preprocess(
     .max(CLUSTER_NAME_LENGTH_MAX, `must have at most ${CLUSTER_NAME_LENGTH_MAX} characters`),
 );
 
+const role = choice(["writer", "follower"]);
+
 /** `more` is additional text for the settings reference. Its links are relative to docs/reference. */
 export const configSchema = z.object({
   data: parsedBy(parsePath)
@@ -64,7 +67,7 @@ export const configSchema = z.object({
   peer: peerUrls
     .describe("Connect to another peer at ws://HOST:PORT")
     .meta({ more: "Also accepts wss:// and a path, for proxies. One reachable peer is enough." }),
-  role: choice(["writer", "follower"])
+  role: role
     .describe("Run as a writer or as a read-only follower; a role set by promote or demote overrides this")
     .meta({ more: "See [failover](../guides/failover.md)." }),
   discovery: flag
@@ -76,6 +79,11 @@ export const configSchema = z.object({
   join: parsedBy(parseJoin).describe("Join a cluster with an invitation from `yarrow invite`").meta({
     more: "The invitation contains an address, the cluster, the role and the token-signing keys. The data folder stores them, so later starts do not need it. See [peer authentication](../guides/peer-authentication.md).",
   }),
+  spaces: spacesSchema({ peer: peerUrls, role, closed: flag, join: parsedBy(parseJoin), trust: parsedBy(parsePath) })
+    .describe("Host these spaces, each with its own replica: a list of names, or a YAML map from names to settings")
+    .meta({
+      more: "A space is `away`, or has the optional settings `peer`, `role`, `closed`, `join` and `trust`. A list in the configuration file is reloaded when the file changes. See [spaces](../guides/spaces.md).",
+    }),
   apart: flag
     .describe("Run in isolated mode, without links, to inspect a copy of a data folder")
     .meta({ more: "Overrides `peer` and `cluster`. See [backup and restore](../guides/backup-and-restore.md)." }),

@@ -4,7 +4,7 @@
  * time.
  */
 import { nearestName, YarrowError } from "@yarrow/core/command";
-import { isSameKey, readConfigFile } from "./config-file.ts";
+import { isSameKey, pathOf, readConfigFile } from "./config-file.ts";
 import { CONFIG_DEFAULTS } from "./config-defaults.ts";
 import { CONFIG_KEYS, VARIABLE_PREFIX, configSchema, variableOf } from "./config-schema.ts";
 import type { ConfigKey, ServeConfig, Settings } from "./config-schema.ts";
@@ -35,12 +35,18 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
     findings.warnings.push(`${variableOf("auth")} is empty and is ignored, so it does not turn on authentication`);
   const flags = checkSource(sources.flags, (key) => `--${key}`, findings);
   const variables = checkSource(readVariables(sources.environment), variableOf, findings);
-  const path = sources.file ?? sources.environment["YARROW_CONFIG"];
-  const file = path === undefined || path === "" ? {} : loadFile(path, findings);
+  const path = configFileOf(sources);
+  const file = path === undefined ? {} : loadFile(path, findings);
   const given: Settings = { ...file, ...variables, ...flags };
   const problems = [...findings.problems, ...unmetDependencies(given)];
   if (problems.length > 0) throw configError(problems);
   return { config: { ...CONFIG_DEFAULTS, peer: [...CONFIG_DEFAULTS.peer], ...given }, warnings: findings.warnings };
+}
+
+/** The path of the configuration file, if there is one. */
+export function configFileOf({ file, environment }: ConfigSources): string | undefined {
+  const typed = file ?? environment["YARROW_CONFIG"];
+  return typed === undefined || typed === "" ? undefined : pathOf(typed);
 }
 
 /** Problems and warnings from all sources, each prefixed with its source. */
@@ -75,8 +81,8 @@ function loadFile(path: string, findings: Findings): Settings {
     if (key === undefined) findings.problems.push(`${placeOf(name)}: unknown key "${name}"${suggestKey(name)}`);
     else if (places.has(key)) findings.problems.push(`${placeOf(name)}: ${key} is already set at ${places.get(key)}`);
     else if (value !== undefined && value !== "") known.set(key, value);
-    // An empty `auth` is an error, so that an oversight cannot turn authentication off.
-    else if (key === "auth") known.set(key, "");
+    // These are errors when empty, so that an oversight cannot turn off authentication or the check of names.
+    else if (key === "auth" || key === "spaces") known.set(key, "");
     else if (key === "trust")
       findings.warnings.push(`${placeOf(name)}: trust names no file, so peer keys are not checked against a list`);
     if (key !== undefined) places.set(key, placeOf(name));

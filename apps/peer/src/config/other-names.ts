@@ -7,6 +7,7 @@ const NAMES: Readonly<Record<string, string>> = {
   cluster: "clustername clusterid name group namespace",
   advertise: "publicurl externalurl announce advertiseaddr public",
   join: "invitation invite token jointoken",
+  spaces: "space shards shard tenants partitions",
   role: "mode readonly replica follower writer",
   history: "retention ttl keep window",
   durability: "fsync sync synchronous",

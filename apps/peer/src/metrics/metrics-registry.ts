@@ -11,6 +11,7 @@ import { Instruments } from "./instruments.ts";
 import { METRICS } from "./metrics.ts";
 import type { MetricName } from "./metrics.ts";
 import { readCounters, readStatus } from "./read-peer.ts";
+import { SpaceMetrics } from "./read-spaces.ts";
 
 export interface PeerMetrics {
   /** Starts observing a peer. Call it once, when the peer is created. */
@@ -40,16 +41,20 @@ export function createMetrics(version: string): PeerMetrics {
   }
   const instruments = new Instruments(registry);
   let followed: Peer | undefined;
+  let spaces: SpaceMetrics | undefined;
   return {
     follow(peer) {
       followed = peer;
+      spaces = new SpaceMetrics(peer, instruments);
       peer.on("fact", (fact) => countFact(instruments, fact));
       registry.registerMetric(batchDurations(peer));
       registry.registerMetric(loopDelays(peer));
     },
     async scrape() {
       if (followed !== undefined) {
-        readStatus(instruments, followed.status(), version);
+        const status = followed.status();
+        readStatus(instruments, status, version);
+        spaces?.read(status.spaces);
         readCounters(instruments, followed.counters());
       }
       return { contentType: registry.contentType, body: (await registry.metrics()).replaceAll(MISTYPED, "$1 untyped") };

@@ -438,6 +438,64 @@ export const METRICS = {
     help: "Times the event loop was blocked for longer than the limit",
     worry: "rising",
   },
+  yarrow_space_state: {
+    kind: "gauge",
+    help: "1 for the current state of each listed space, including those that are away",
+    labels: ["space", "state"],
+  },
+  yarrow_space_ready: {
+    kind: "gauge",
+    help: "1 while a hosted space is ready or read-only; 0 while it is starting, joining or failed",
+    worry: "0 for minutes: see [spaces](../guides/spaces.md)",
+    labels: ["space"],
+  },
+  yarrow_space_closed: {
+    kind: "gauge",
+    help: "1 while a hosted space is closed to clients",
+    labels: ["space"],
+  },
+  yarrow_space_problems: {
+    kind: "gauge",
+    help: "Number of parts of a space that are not working",
+    worry: "above 0: run `yarrow status --space NAME`",
+    labels: ["space"],
+  },
+  yarrow_space_documents: {
+    kind: "gauge",
+    help: "Documents that exist in a space",
+    labels: ["space"],
+  },
+  yarrow_space_sessions: {
+    kind: "gauge",
+    help: "Open client sessions of a space",
+    labels: ["space"],
+  },
+  yarrow_space_store_bytes: {
+    kind: "gauge",
+    help: "Size of a space's files on disk",
+    labels: ["space"],
+  },
+  yarrow_space_links: {
+    kind: "gauge",
+    help: "Open links of a space",
+    worry: "0 for a space that has other peers",
+    labels: ["space"],
+  },
+  yarrow_space_lag_seconds: {
+    kind: "gauge",
+    help: "Upper bound on the replication lag of a space; absent while unknown",
+    labels: ["space"],
+  },
+  yarrow_space_archive_behind_seconds: {
+    kind: "gauge",
+    help: "Age of a space's oldest change that may not be archived yet",
+    labels: ["space"],
+  },
+  yarrow_space_committed_updates_total: {
+    kind: "counter",
+    help: "Updates committed in a space, which shows the busiest spaces",
+    labels: ["space"],
+  },
 } as const satisfies Readonly<Record<string, MetricDefinition>>;
 
 export type MetricName = keyof typeof METRICS;

@@ -1,5 +1,5 @@
 /** The daemon's lifecycle: loads the configuration, starts a peer, prints the ready line and shuts down cleanly. */
-import { createPeer, parseInvitation, readSignInKeys, SIGN_IN_UNTOLD, YarrowError } from "@yarrow/core";
+import { createPeer, SIGN_IN_UNTOLD, YarrowError } from "@yarrow/core";
 import type { Peer, PeerOptions, Problem } from "@yarrow/core";
 import { collectWhenIdle, readAuthorities, setDefaultAuthorities } from "@yarrow/core/command";
 import type { Logger } from "pino";
@@ -13,9 +13,10 @@ import type { PeerMetrics } from "../metrics/metrics-registry.ts";
 import { onReloadSignal, onStopSignal } from "../signals.ts";
 import { outliveReader } from "../stdout.ts";
 import { VERSION } from "../version.ts";
+import { invitedKeys } from "./invited-keys-of-spaces.ts";
 import { createAuthorize } from "./read-auth.ts";
 import { readEditorSchema } from "./read-editor-schema.ts";
-import { reloadSettings } from "./reload-settings.ts";
+import { SettingsReloader } from "./reload-settings.ts";
 import { exposedGc, setV8Flags } from "./v8-flags.ts";
 
 /** Options that control startup and are not settings. */
@@ -38,15 +39,17 @@ export async function runPeer(flags: ReadonlyMap<ConfigKey, unknown>, start: Sta
   if (config["tls-ca"] !== undefined) setDefaultAuthorities(readAuthorities(config["tls-ca"]));
   const { log, problem } = createLog(config["log-level"]);
   for (const warning of warnings) log.warn(warning);
-  const problems = (): readonly Problem[] => [problem()].filter((found) => found !== undefined);
+  const settings = new SettingsReloader(sources, config, log);
+  const problems = (): readonly Problem[] => [problem(), settings.problem].filter((found) => found !== undefined);
   outliveReader((detail) => log.warn({ detail }, "cannot write the ready line because stdout is closed"));
-  const stopReloading = onReloadSignal(reloadSettings(sources, config, log));
+  const stopReloading = onReloadSignal((signal) => void settings.reload({ signal }));
   const stop = onStopSignal();
   try {
-    await serve(config, { log, problems }, [stop.requested, ...(start.endWithParent ? [parentGone()] : [])]);
+    await serve(config, { log, problems, settings }, [stop.requested, ...(start.endWithParent ? [parentGone()] : [])]);
   } finally {
     setTimeout(() => process.exit(), EXIT_FLUSH_MS).unref();
     stopReloading();
+    settings.close();
     stop.release();
   }
   if (process.connected) process.disconnect(); // An open channel to the parent would keep the process alive.
@@ -55,6 +58,7 @@ export async function runPeer(flags: ReadonlyMap<ConfigKey, unknown>, start: Sta
 
 interface Around {
   readonly log: Logger;
+  readonly settings: SettingsReloader;
   readonly problems: () => readonly Problem[];
 }
 
@@ -66,6 +70,7 @@ async function serve(config: ServeConfig, around: Around, reasons: readonly Prom
     throw explainFolder(error, config.data);
   });
   metrics?.follow(peer);
+  around.settings.follow(peer);
   const stopCollecting = collectWhenIdle(exposedGc(), { peer });
   const failed = new Promise<Error>((resolve) => peer.on("failed", resolve));
   const closed = new Promise<string>((resolve) => peer.on("closed", (by) => resolve(`closed by ${by}`)));
@@ -93,6 +98,7 @@ function optionsFor(config: ServeConfig, { log, problems }: Around, metrics: Pee
     problems,
     listen: config.listen,
     peers: config.peer,
+    spaces: config.spaces,
     discovery: config.discovery,
     durability: {
       synchronous: config.durability,
@@ -156,14 +162,6 @@ function authFor(config: ServeConfig): Pick<PeerOptions, "authorize"> {
       },
     );
   return { authorize: createAuthorize(auth, config) };
-}
-
-function invitedKeys({ join, data }: ServeConfig): readonly string[] {
-  const invitation = join === undefined ? undefined : parseInvitation(join);
-  return readSignInKeys(
-    data,
-    invitation !== undefined && "value" in invitation ? invitation.value.signInKeys : undefined,
-  );
 }
 
 /** The secret is not a setting, so that it cannot appear in a process list or a configuration file. */

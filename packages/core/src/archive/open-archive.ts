@@ -1,6 +1,7 @@
 /** Opens an existing archive for reading: its object store and a listing of its contents. */
 import { YarrowError } from "@yarrow/protocol";
 import type { ClusterId } from "@yarrow/protocol";
+import { SPACES_FOLDER, SPACES_MAX } from "../base/space-name.ts";
 import { listContents } from "./contents.ts";
 import type { Contents } from "./contents.ts";
 import { readManifests } from "./manifest.ts";
@@ -54,9 +55,26 @@ export async function openArchive(url: string): Promise<OpenedArchive> {
   const storage = await openObjectStore(url);
   const archive = await findArchive(storage);
   if (archive !== undefined) return archive;
+  const spaces = await archivedSpaces(storage);
   throw new NoArchiveError("YARROW_RESTORE_REFUSED", `there is no archive at ${storage.url}`, {
-    hint: "Check the URL. To create an archive, start a peer with --archive URL.",
+    hint:
+      spaces.length === 0
+        ? "Check the URL. To create an archive, start a peer with --archive URL."
+        : `Choose a space with --space NAME. This location has archives of ${spaces.join(", ")}.`,
   });
+}
+
+/** Makes one request per space: it reads the first key, and then skips the rest of that space. */
+async function archivedSpaces(storage: ObjectStore): Promise<string[]> {
+  const spaces: string[] = [];
+  for (let after: string | undefined; spaces.length < SPACES_MAX; after = `${SPACES_FOLDER}/${spaces.at(-1)}/~`) {
+    const keys = storage.list(`${SPACES_FOLDER}/`, after)[Symbol.asyncIterator]();
+    const first = await keys.next();
+    await keys.return?.();
+    if (first.done === true) break;
+    spaces.push(first.value.key.split("/")[1] ?? "");
+  }
+  return spaces;
 }
 
 /** Errors: YARROW_ARCHIVE_DAMAGED if the archive no longer says which cluster it belongs to. */

@@ -81,6 +81,7 @@ export interface Problem {
    * - `log`: the reader of the log output.
    * - `peers`: an invited peer has no address to dial, and no other peer has dialled it.
    * - `proxy`: a reverse proxy drops WebSocket headers.
+   * - `settings`: the daemon could not reload its list of spaces.
    * - `space`: a space has failed, has a full disk, or cannot reach a peer for its initial sync.
    * - `trust`: the list of trusted keys could not be reloaded.
    * - `webhook`: the webhook's receiver keeps failing or is too slow.
@@ -101,6 +102,7 @@ export interface Problem {
     | "log"
     | "peers"
     | "proxy"
+    | "settings"
     | "space"
     | "trust"
     | "webhook";

@@ -39,6 +39,8 @@ interface AskOptions {
   readonly onProgress?: ((progress: never) => void) | undefined;
   /** Closes the connection, which cancels the work on the peer. */
   readonly signal?: AbortSignal | undefined;
+  /** Overrides the space of the client. */
+  readonly space?: string | undefined;
   /** Additional headers, such as `if-match`. */
   readonly headers?: Readonly<Record<string, string>> | undefined;
 }
@@ -55,6 +57,8 @@ export interface ClientParts {
   readonly agent?: Agent;
   /** Sent as a bearer token. */
   readonly token?: string | undefined;
+  /** Sent with every request, to select a space on a peer that has several. */
+  readonly space?: string | undefined;
   /** Creates the error for a lost connection or an invalid response. */
   readonly lost: (cause: Error) => Error;
 }
@@ -115,13 +119,13 @@ export class HttpClient {
 
   #send(
     route: RouteName | "OPTIONS /alive",
-    { name, query = {}, body, headers, signal }: AnyAsk,
+    { name, query = {}, body, headers, signal, space = this.#parts.space }: AnyAsk,
   ): Promise<IncomingMessage> {
     const { url, agent, token, lost } = this.#parts;
     const [method = "", path = ""] = route.split(" ");
     const { protocol, hostname, port, pathname } = new URL(url);
     const search = new URLSearchParams();
-    for (const [key, value] of Object.entries(query)) {
+    for (const [key, value] of Object.entries({ space, ...query })) {
       const text = parameterOf(value);
       if (text !== undefined) search.set(key, text);
     }

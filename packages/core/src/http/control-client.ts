@@ -32,12 +32,12 @@ export type ControlClient = Omit<PeerClient, never>;
 /**
  * Connects to the peer that runs on a data folder. Requests are sent in order, unless `atOnce` allows several at a
  * time. Errors: YARROW_PEER_NOT_RUNNING, YARROW_PEER_UNREACHABLE, YARROW_PEER_BUSY. The first request can also fail
- * with YARROW_PEER_BUSY.
+ * with YARROW_PEER_BUSY. With `space`, every request goes to that space.
  */
-export async function connectControl(folder: string, atOnce = 1): Promise<ControlClient> {
+export async function connectControl(folder: string, atOnce = 1, space?: string): Promise<ControlClient> {
   const agent = new ControlAgent(folder, await connectToPeer(folder), atOnce);
   const lost = (cause: Error): Error => agent.lost(cause);
-  const http = new HttpClient({ url: "http://localhost", agent, lost });
+  const http = new HttpClient({ url: "http://localhost", agent, space, lost });
   return new PeerClient(http, agent, () => agent.lost(busy(folder, SILENT)));
 }
 
@@ -45,7 +45,7 @@ export async function connectControl(folder: string, atOnce = 1): Promise<Contro
  * Creates a client for the HTTP API at a URL, which may have a sub-path. Errors: YARROW_USAGE. Connection errors come
  * with the first request.
  */
-export function connectUrl(url: string, token?: string): ControlClient {
+export function connectUrl(url: string, token?: string, space?: string): ControlClient {
   if (!/^https?:\/\//i.test(url) || !URL.canParse(url))
     throw new YarrowError("YARROW_USAGE", `invalid peer URL: "${url}"`, {
       hint: "Use the form http://HOST:PORT or https://HOST/PATH.",
@@ -59,7 +59,7 @@ export function connectUrl(url: string, token?: string): ControlClient {
     new YarrowError("YARROW_PEER_UNREACHABLE", `no peer responds at ${url}: ${cause.message}`, {
       cause,
     });
-  const http = new HttpClient({ url: url.replace(/\/+$/, ""), agent, token, lost });
+  const http = new HttpClient({ url: url.replace(/\/+$/, ""), agent, token, space, lost });
   return new PeerClient(http, agent, () => lost(new Error(SILENT)));
 }
 
