@@ -31,6 +31,7 @@ export { formatKey, readPublicKey } from "./members/credentials.ts";
 export { parseInvitation, SIGN_IN_UNTOLD } from "./members/invitation.ts";
 export { recordKeysInUse, SIGN_IN_WITHDRAWN } from "./members/auth-keys.ts";
 export { defaultAuthorities, readAuthorities, setDefaultAuthorities } from "./base/trusted-authorities.ts";
+export { ensureKeyFile, publicKeyOfFile } from "./members/key-file.ts";
 export { Owner } from "./members/owner.ts";
 export { normalOrigin } from "./auth/origins.ts";
 export { checkImport, checkImportState, joinUpdates } from "./documents/prepare-import.ts";

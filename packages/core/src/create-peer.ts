@@ -10,6 +10,8 @@ import { PeerArchive } from "./archive/peer-archive.ts";
 import { checkThreads } from "./base/check-threads.ts";
 import { createCredentials } from "./members/credentials.ts";
 import { addressesToDial } from "./members/inviter.ts";
+import { adoptOwner } from "./members/owner-option.ts";
+import { createAddressResolver } from "./links/address-resolver.ts";
 import { createClock } from "./base/clock.ts";
 import type { Clock } from "./base/clock.ts";
 import { formatHostPort, isWildcard } from "./base/host-port.ts";
@@ -105,12 +107,13 @@ async function openPeer(options: PeerOptions): Promise<Peer> {
 
 function assemble(options: CheckedOptions, store: SqliteStore, listener: Listener, clock: Clock): RunningPeer {
   const times = new ArrivalTimes(clock, store);
-  const credentials = createCredentials(options.folder, options.trust, options.log);
-  const hasMembers = options.join !== undefined || credentials.statements.owned !== undefined;
-  if (hasMembers || options.authorize !== undefined) store.markAccessControlled();
+  const credentials = createCredentials(options.folder, options.trust, options.log, options);
+  const checksKeys = (options.join ?? options.key ?? options.owner ?? credentials.statements.owned) !== undefined;
+  if (checksKeys || options.authorize !== undefined) store.markAccessControlled();
   const givenRole = joinCluster(credentials.statements, store, options);
   const { clusterId, minted } = decideCluster(store, options.cluster, options.peers.length > 0);
   if (minted) options.log({ level: "info", message: "created a new cluster", fields: { clusterId } });
+  adoptOwner(credentials.statements, options.owner, clusterId);
   decidePhase(store, options);
   store.recordKeepDeleted((options.config.keepDeleted ?? 0) > 0);
   recordBoot(store, clock());
@@ -126,6 +129,7 @@ function assemble(options: CheckedOptions, store: SqliteStore, listener: Listene
     release: VERSION,
     peers: addressesToDial(options, credentials.statements, store),
     discovery: options.discovery,
+    catchUp: options.catchUp && !options.apart ? createAddressResolver() : undefined,
     role: options.role ?? givenRole ?? "writer",
     credentials,
     config: { ...replicaBudgets(), ...options.config },

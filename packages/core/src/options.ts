@@ -1,4 +1,5 @@
 /** Validates the options of `createPeer` before anything is opened. Each error names the option and the reason. */
+import type { KeyObject } from "node:crypto";
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { inspect } from "node:util";
@@ -18,6 +19,8 @@ import type { HostPort } from "./base/host-port.ts";
 import { hashClusterName } from "./base/cluster-name.ts";
 import { SESSIONS_MAX } from "./base/limits.ts";
 import { nearestName } from "./base/nearest-name.ts";
+import { readKeyFile } from "./members/key-file.ts";
+import { checkOwner } from "./members/owner-option.ts";
 import { parseInvitation } from "./members/invitation.ts";
 import type { Invitation } from "./members/invitation.ts";
 import type { Authorize, UserLimitOptions } from "./api/auth.ts";
@@ -36,6 +39,7 @@ export interface CheckedOptions {
   readonly folder: string;
   readonly listen: HostPort | undefined;
   readonly admin: HostPort | undefined;
+  readonly metricsListen: HostPort | undefined;
   readonly peers: readonly string[];
   readonly discovery: boolean;
   /** Undefined when none was given. */
@@ -61,6 +65,10 @@ export interface CheckedOptions {
   readonly copies: CopiesPolicy;
   /** Undefined: there is no list of trusted peer keys. */
   readonly trust: TrustedKeys | undefined;
+  /** The key that this peer shares with others. Undefined: it uses the key in its data folder. */
+  readonly key: KeyObject | undefined;
+  readonly owner: Uint8Array | undefined;
+  readonly catchUp: boolean;
   readonly join: Invitation | undefined;
   readonly query: boolean | undefined;
   readonly earlyWorker: boolean;
@@ -86,6 +94,7 @@ const OPTIONS: { readonly [option in keyof Required<PeerOptions>]: true } = {
   data: true,
   listen: true,
   admin: true,
+  metricsListen: true,
   peers: true,
   role: true,
   discovery: true,
@@ -99,6 +108,9 @@ const OPTIONS: { readonly [option in keyof Required<PeerOptions>]: true } = {
   editorSchema: true,
   authors: true,
   trust: true,
+  key: true,
+  owner: true,
+  catchUp: true,
   join: true,
   query: true,
   earlyWorker: true,
@@ -126,6 +138,7 @@ const OPTIONS: { readonly [option in keyof Required<PeerOptions>]: true } = {
 const FLAGS = [
   "discovery",
   "apart",
+  "catchUp",
   "keepDeleted",
   "authors",
   "query",
@@ -163,6 +176,7 @@ export function checkOptions(options: PeerOptions): CheckedOptions {
     folder: checkFolder("data", options.data),
     listen: checkListen(options),
     admin: checkAdmin(options),
+    metricsListen: checkMetricsListen(options),
     peers: checkUrls("peers", options.peers ?? []),
     discovery: options.discovery ?? true,
     role: checkRole(options.role),
@@ -179,6 +193,9 @@ export function checkOptions(options: PeerOptions): CheckedOptions {
     durability: synchronous,
     copies,
     trust: options.trust === undefined ? undefined : new TrustedKeys(checkText("trust", options.trust)),
+    key: options.key === undefined ? undefined : readKeyFile(checkText("key", options.key)),
+    owner: checkOwner(options),
+    catchUp: options.catchUp ?? false,
     join: options.join === undefined ? undefined : checkInvitation(options.join),
     query: options.query,
     authors: options.authors ?? false,
@@ -306,6 +323,12 @@ function checkAdmin(options: PeerOptions): HostPort | undefined {
   const address = parseHostPort(options.admin, "admin");
   if (!isLoopback(address.host)) throw invalid(`admin must be a loopback address, not ${formatHostPort(address)}`);
   return address;
+}
+
+function checkMetricsListen({ metricsListen, metrics }: PeerOptions): HostPort | undefined {
+  if (metricsListen === undefined) return undefined;
+  if (!metrics) throw invalid("metricsListen needs the metrics option, which produces the response");
+  return parseHostPort(metricsListen, "metricsListen");
 }
 
 function checkUrls(option: string, given: readonly string[]): readonly string[] {

@@ -54,7 +54,7 @@ import { Requests } from "./engine/requests.ts";
 import { Watchdog } from "./engine/watchdog.ts";
 import { WorkerPool } from "./engine/worker-pool.ts";
 import { VERSION } from "./base/version.ts";
-import { AdminAddress } from "./http/admin-address.ts";
+import { AdminAddress, MetricsAddress } from "./http/admin-address.ts";
 import type { AdminKeys } from "./http/admin-server.ts";
 import { readAdminToken } from "./http/admin-token.ts";
 import { startControlServer } from "./http/control-server.ts";
@@ -151,6 +151,7 @@ export class RunningPeer implements Peer {
   readonly #factLog: FactLog;
   readonly #problems: Problems;
   readonly #admin: AdminAddress | undefined;
+  readonly #metrics: MetricsAddress;
   readonly #sessions: SessionSockets;
   /** Undefined if authentication is off. */
   readonly #authentication: Authentication | undefined;
@@ -252,11 +253,16 @@ export class RunningPeer implements Peer {
     this.#interface = this.#createInterface();
     this.#endpoints = this.#createEndpoints(guard);
     this.#admin = this.#createAdmin();
+    this.#metrics = new MetricsAddress(options, this.#problems);
     this.#watches = this.#watch(watchdog);
   }
 
   get adminUrl(): string | undefined {
     return this.#admin?.url;
+  }
+
+  get metricsUrl(): string | undefined {
+    return this.#metrics.url;
   }
 
   get role(): Role {
@@ -268,6 +274,7 @@ export class RunningPeer implements Peer {
     this.#bridge.start();
     await this.#takeCommands();
     await this.#admin?.open();
+    await this.#metrics.open();
     this.#backups.start();
     this.#parts.archive?.start(this.#problems);
     this.#queries.start();
@@ -322,6 +329,7 @@ export class RunningPeer implements Peer {
       paused: status.paused,
       apart: status.apart,
       filling: status.filling,
+      catchingUp: status.catchingUp,
       duplicateIdentity: status.duplicateIdentity,
       merged: status.merged,
       rolledBack: status.rolledBack,
@@ -341,10 +349,10 @@ export class RunningPeer implements Peer {
     return [{ peerId: this.peerId, url: this.#parts.options.advertise?.[0] ?? this.url }, ...writers];
   }
 
-  #state({ clusterId, filling }: ReplicaStatus): PeerStatus["state"] {
+  #state({ clusterId, filling, catchingUp }: ReplicaStatus): PeerStatus["state"] {
     if (this.#lifecycle === "starting") return "starting";
     if (this.#lifecycle !== "ready") return "closing";
-    if (clusterId === undefined || filling !== undefined) return "joining";
+    if (clusterId === undefined || filling !== undefined || catchingUp !== undefined) return "joining";
     return this.#parts.store.full ? "read-only" : "ready";
   }
 
@@ -814,6 +822,7 @@ export class RunningPeer implements Peer {
       this.#queries.close(reason),
       this.#erasures.close(reason),
       this.#admin?.close(),
+      this.#metrics.close(),
       this.#control?.close(),
       this.#parts.listener.close(),
     ]);

@@ -146,6 +146,8 @@ export interface ReplicaConfig {
    * empty documents.
    */
   readonly fillStuckMs: number;
+  /** With catch-up, how long a peer that has data waits for the configured peers before it reports ready anyway. */
+  readonly catchUpMs: number;
   /** Concurrent waits for a consistency token or a lag bound. Further ones fail with YARROW_TIMEOUT. */
   readonly waitsMax: number;
   /** Concurrent anti-entropy rounds. Higher: more memory and processor time while many links catch up. */
@@ -308,6 +310,7 @@ export const REPLICA_DEFAULTS: ReplicaConfig = {
   lagReportMs: 1_000,
   fillAloneMs: 10_000,
   fillStuckMs: 60_000,
+  catchUpMs: 30_000,
   waitsMax: 10_000,
   roundsAtOnceMax: 2,
   roundTimeoutMs: 30_000,

@@ -328,6 +328,15 @@ export type Fact =
    * (`stuck`).
    */
   | { readonly kind: "not-filled"; readonly because: "alone" | "stuck"; readonly ms: number }
+  /**
+   * Catch-up after `ms`: the peer is ready (`caught-up`), is ready without the `missing` peers (`catch-up-timed-out`),
+   * or is new and keeps waiting for them (`catch-up-overdue`).
+   */
+  | {
+      readonly kind: "caught-up" | "catch-up-timed-out" | "catch-up-overdue";
+      readonly ms: number;
+      readonly missing: readonly string[];
+    }
   /** Edits reached the required number of other peers, `ms` after their commit. */
   | { readonly kind: "copies-confirmed"; readonly edits: number; readonly ms: number }
   /** Edits were acknowledged without reaching enough peers, because replication has degraded to asynchronous. */

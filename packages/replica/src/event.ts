@@ -184,6 +184,8 @@ export interface LinkOpened {
   readonly link: LinkId;
   /** The address that this peer dialled; undefined for an incoming link. */
   readonly dialled: string | undefined;
+  /** The IP address that the dial reached. */
+  readonly address?: string | undefined;
   /** The public key that the other peer proved through peer-to-peer TLS, if the link uses it. */
   readonly key?: Uint8Array | undefined;
   /** If set, the other end must prove one of these public keys in the handshake. */

@@ -56,3 +56,4 @@ export { compareNames, endOfPrefix } from "./document/name-order.ts";
 export type { RoleRefusal } from "./roles.ts";
 export type { ReadableContent, RootKind, RootValue } from "./content.ts";
 export { ReadableDocument, contentDigest, doWork, readRoots } from "./content.ts";
+export type { CatchingUp } from "./phase/readiness.ts";

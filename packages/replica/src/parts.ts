@@ -19,6 +19,8 @@ import type { LinkId } from "./event.ts";
 import { Confirmations } from "./copies/confirmations.ts";
 import { CopyRequests } from "./copies/copies.ts";
 import { Filling } from "./phase/filling.ts";
+import { Readiness } from "./phase/readiness.ts";
+import type { Resolve } from "./phase/readiness.ts";
 import { FolderPhase } from "./phase/folder-phase.ts";
 import { Gossip } from "./gossip/gossip.ts";
 import type { Credentials } from "./links/credentials.ts";
@@ -26,6 +28,7 @@ import { Lag } from "./lag/lag.ts";
 import { FreshReads } from "./lag/fresh-reads.ts";
 import type { Link } from "./links/link.ts";
 import { Links } from "./links/links.ts";
+import type { LinksOptions } from "./links/links-options.ts";
 import { Directory } from "./membership/directory.ts";
 import { HighWater } from "./membership/high-water.ts";
 import { Membership } from "./membership/membership.ts";
@@ -59,6 +62,7 @@ export interface PartsOptions {
   readonly release?: string;
   readonly peers: readonly string[];
   readonly discovery: boolean;
+  readonly catchUp?: Resolve | undefined;
   readonly credentials?: Credentials | undefined;
   readonly now: number;
   readonly olderThan?: ((ageMs: number) => number) | undefined;
@@ -95,7 +99,7 @@ export interface Waking {
 const UNDECIDED = "00000000000000000000000000000000" as ClusterId;
 
 export function assembleParts(options: PartsOptions) {
-  const { config, store, peerId, processId, emit, now } = options;
+  const { config, store, peerId, processId, emit } = options;
   const documents = assembleDocuments(options);
   const { highWater, surplus, merges, catalog } = documents;
   const joining = (): boolean => options.clusterId() === undefined;
@@ -105,17 +109,9 @@ export function assembleParts(options: PartsOptions) {
   const role = (): Role => roles.role;
   const refusal = (): RoleRefusal | undefined => roles.refusal();
 
-  const directory = createDirectory(options);
-  const membership: Membership = new Membership({ ...options, directory, role, links: () => links }, now);
-  const links: Links = new Links({
-    ...options,
-    ...membership.linksOptions(),
+  const linking = assembleLinks(options, documents, {
     role,
-    directory,
-    lastSequence: () => highWater.own,
-    features: () => filling.features,
-    opened: options.linkOpened,
-    ended: options.linkEnded,
+    askDigest,
     timed: (link) => lag.timed(link),
     drained: (link, at) => publisher.drained(link, at),
     followed: (link) => {
@@ -123,7 +119,8 @@ export function assembleParts(options: PartsOptions) {
       reconciler.sendDigest(link, false);
     },
   });
-  const filling = new Filling({ ...options, ...documents, directory, membership, links, askDigest }, now);
+  const links: Links = linking.links;
+  const { filling } = linking;
   const lag: Lag = new Lag({ config, links, peerId, role, suspect });
   const freshReads = new FreshReads({ ...options, catalog, lagMs: (at) => lag.lagMs(at) });
   const spreading = assembleGossip(options, links, suspect);
@@ -149,10 +146,7 @@ export function assembleParts(options: PartsOptions) {
     ...assembleMaintenance(options, documents, links),
     roles,
     subscribers,
-    directory,
-    links,
-    membership,
-    filling,
+    ...linking,
     ...spreading,
     replication,
     importer: new Importer({ ...options, ...documents, ...spreading, replication, joining, refusal }),
@@ -180,6 +174,7 @@ export function timedParts(parts: Parts): readonly Waking[] {
     { when: "afterCommit", part: parts.highWater },
     { when: "afterCommit", part: parts.phase },
     { when: "afterCommit", part: parts.filling },
+    { when: "afterCommit", part: parts.readiness },
     { when: "afterCommit", part: parts.compactor },
     { when: "afterCommit", part: parts.sweeper },
     { when: "afterCommit", part: parts.scrubber },
@@ -191,6 +186,31 @@ export function timedParts(parts: Parts): readonly Waking[] {
     { when: "afterCommit", part: parts.gossip },
     { when: "afterCommit", part: parts.interest },
   ];
+}
+
+/** Builds the parts that find other peers, link with them, and decide when this peer has synced enough to serve. */
+function assembleLinks(
+  options: PartsOptions,
+  documents: ReturnType<typeof assembleDocuments>,
+  hooks: Pick<LinksOptions, "role" | "timed" | "drained" | "followed"> & { readonly askDigest: (link: Link) => void },
+) {
+  const { now } = options;
+  const directory = createDirectory(options);
+  const common = { ...options, ...hooks, directory };
+  const isCatchingUp = (): boolean => readiness.isWaiting;
+  const membership: Membership = new Membership({ ...common, isCatchingUp, links: () => links }, now);
+  const links: Links = new Links({
+    ...common,
+    ...membership.linksOptions(),
+    lastSequence: () => documents.highWater.own,
+    features: () => filling.features,
+    greeted: (link, hello) => readiness.greeted(link, hello),
+    opened: options.linkOpened,
+    ended: options.linkEnded,
+  });
+  const readiness: Readiness = new Readiness({ ...common, links, isNew: () => filling.isNew }, now);
+  const filling: Filling = new Filling({ ...common, ...documents, membership, links, readiness }, now);
+  return { directory, membership, links, readiness, filling };
 }
 
 /** Creates the address directory with the configured peers. */

@@ -54,6 +54,8 @@ export interface ReplicaOptions {
   readonly peers: readonly string[];
   /** Learn more addresses from other peers, and dial them. */
   readonly discovery: boolean;
+  /** Turns on catch-up readiness, and resolves the host names in `peers` for it. */
+  readonly catchUp?: ((url: string) => readonly string[]) | undefined;
   /** How this peer authenticates itself and other peers. If omitted, links are not authenticated. */
   readonly credentials?: Credentials;
   readonly config?: Partial<ReplicaConfig>;

@@ -7,6 +7,7 @@ import type { Reconciler } from "./anti-entropy/reconciler.ts";
 import type { Catalog } from "./catalog/catalog.ts";
 import type { Confirmations, CopiesStatus } from "./copies/confirmations.ts";
 import type { Filling } from "./phase/filling.ts";
+import type { CatchingUp, Readiness } from "./phase/readiness.ts";
 import type { FolderPhase } from "./phase/folder-phase.ts";
 import type { Gossip } from "./gossip/gossip.ts";
 import type { GossipStatus } from "./gossip/plumtree.ts";
@@ -103,6 +104,8 @@ export interface ReplicaStatus {
   readonly apart: boolean;
   /** The stage of a new peer's initial sync. Undefined once it is complete. */
   readonly filling: Exclude<Filling["stage"], "filled"> | undefined;
+  /** What catch-up is waiting for. Undefined if it is off or has ended. */
+  readonly catchingUp: CatchingUp | undefined;
   readonly duplicateIdentity: boolean;
   /** Peers, possibly including this one, that restarted with older data and have not caught up yet. */
   readonly rolledBack: readonly RolledBack[];
@@ -137,6 +140,7 @@ export interface StatusParts {
   readonly quarantine: Quarantine;
   readonly phase: FolderPhase;
   readonly filling: Filling;
+  readonly readiness: Readiness;
   readonly now: number;
 }
 
@@ -156,6 +160,7 @@ export function describeStatus(parts: StatusParts): ReplicaStatus {
     paused: parts.links.paused,
     apart: parts.phase.current === "apart",
     filling: parts.filling.stage === "filled" ? undefined : parts.filling.stage,
+    catchingUp: parts.readiness.status,
     duplicateIdentity: parts.links.duplicateIdentity,
     subscribers: parts.subscribers.size,
     rolledBack: parts.highWater.list(),

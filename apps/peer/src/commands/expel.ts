@@ -40,6 +40,7 @@ export function defineExpel(command: Command, end: (code: ExitCode) => void): vo
 async function expel(given: string, options: ExpelOptions): Promise<ExitCode> {
   return withPeer(options, async (peer) => {
     const status = await replicaStatus(peer);
+    assertNotShared(status, given.trim());
     const member = findMember(status, given);
     if (member.publicKey === status.publicKey) {
       throw usageError(
@@ -60,6 +61,22 @@ async function expel(given: string, options: ExpelOptions): Promise<ExitCode> {
     else await printLine(`expelled peer ${member.peerId}; other members learn of this as soon as they are linked`);
     return EXIT_CODES.good;
   });
+}
+
+/** Membership belongs to a key. An operator who names one peer must not expel all holders of its key unawares. */
+function assertNotShared(status: StatusReport, given: string): void {
+  const peers = [status, ...status.links, ...status.members.known].filter(({ publicKey }) => publicKey !== null);
+  const named = peers.filter(({ peerId }) => given !== "" && peerId?.startsWith(given) === true);
+  if (new Set(named.map(({ peerId }) => peerId)).size !== 1) return;
+  const key = named[0]!.publicKey;
+  const ids = new Set(peers.filter(({ publicKey }) => publicKey === key).map(({ peerId }) => peerId));
+  if (ids.size === 1) return;
+  throw usageError(
+    `peer ${printable(given)} shares its key with other peers, and cannot be expelled alone`,
+    key === status.publicKey
+      ? "Stop that peer. If the key was stolen, restart the others with a new --key."
+      : `To expel all of them, run \`yarrow expel ${key}\`.`,
+  );
 }
 
 function findMember({ members }: StatusReport, given: string): Member {

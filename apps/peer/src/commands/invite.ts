@@ -84,6 +84,8 @@ async function invite(options: InviteOptions): Promise<ExitCode> {
     const cluster = findOwner(status, options.ownerKey);
     const { clusterId, owner, file } = cluster;
     if (status.members.owner === null) await own(peer, status, cluster);
+    else if (!status.members.known.some(({ publicKey }) => publicKey === status.publicKey))
+      await enrolHost(peer, status, cluster);
     const at = afterAll(status);
     const until = at + forMs;
     const isUntold = status.signInKeys?.length === 0;
@@ -122,9 +124,8 @@ async function own(
     );
   }
   const at = Date.now();
-  const statements = [status, ...linked].map(({ peerId, publicKey, role }) =>
-    owner.say({ clusterId, peerId: peerId!, publicKey: publicKey!, standing: role!, at }),
-  );
+  const keys = new Set([status, ...linked].map(({ publicKey }) => publicKey!));
+  const statements = [...keys].map((key) => owner.say({ clusterId, ...describeKey(status, key), at }));
   await peer.ask("POST /members", { body: { owner: owner.publicKey, statements } });
   if (isNew)
     note(
@@ -139,8 +140,21 @@ async function own(
   const names = linked.map(({ peerId }) => printable(peerId ?? "").slice(0, 12)).join(", ");
   note(
     `these linked peers are now members, but do not check membership themselves yet: ${names}`,
-    "Restart each of them once with its own invitation (--join).",
+    `Restart each of them once with --owner ${owner.publicKey}, or with its own invitation (--join).`,
   );
+}
+
+/** A peer that learned its owner from `--owner` is no member yet, so the invited peer would reject it. */
+async function enrolHost(peer: ControlClient, status: StatusReport, { clusterId, owner }: OwnedCluster): Promise<void> {
+  const statement = owner.say({ clusterId, ...describeKey(status, status.publicKey), at: afterAll(status) });
+  await peer.ask("POST /members", { body: { owner: owner.publicKey, statements: [statement] } });
+}
+
+/** A statement applies to every peer that shares the key, so the key may write if one of them is a writer. */
+function describeKey(status: StatusReport, publicKey: string) {
+  const holders = [status, ...status.links].filter((holder) => holder.publicKey === publicKey);
+  const standing = holders.some(({ role }) => role === "writer") ? "writer" : "follower";
+  return { peerId: holders[0]!.peerId!, publicKey, standing } as const;
 }
 
 function addressOf({ addresses }: StatusReport, { address: given, space }: InviteOptions): string {

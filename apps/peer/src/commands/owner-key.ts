@@ -38,7 +38,7 @@ export function findOwner({ clusterId, members }: StatusReport, given: string | 
     "YARROW_CONFIG_INVALID",
     `changing the members requires the cluster owner's key, but ${file} ${what}`,
     {
-      hint: `Pass the file that the first invitation created, with --owner-key FILE. Its public key is ${members.owner}.`,
+      hint: `Pass it with --owner-key FILE. Unless you created it yourself, the first invitation did. Its public key is ${members.owner}.`,
     },
   );
 }

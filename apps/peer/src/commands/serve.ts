@@ -47,6 +47,7 @@ function addNetworkOptions(command: Command): void {
     .addOption(setting("user-bytes", "<size>", "4GiB"))
     .addOption(setting("editor-schema", "<file>", "Tiptap's StarterKit"))
     .addOption(setting("admin", "<host:port>"))
+    .addOption(setting("metrics", "<host:port>"))
     .addOption(setting("log-level", "<debug|info|warn|error>", CONFIG_DEFAULTS["log-level"]))
     .option("--config <file>", "read settings from this YAML file (default: YARROW_CONFIG, if set)")
     .optionsGroup("Other peers:")
@@ -63,6 +64,9 @@ function addNetworkOptions(command: Command): void {
     .option("--no-discovery", "link only with the listed peers, for a fixed topology")
     .addOption(new Option("--discovery <yes|no>").hideHelp())
     .addOption(new Option("--apart", describe("apart")))
+    .addOption(new Option("--catch-up [yes|no]", describe("catch-up")))
+    .addOption(setting("key", "<file>"))
+    .addOption(setting("owner", "<public-key>"))
     .addOption(setting("trust", "<file>"))
     .addOption(new Option("--insecure-links [yes|no]", describe("insecure-links")))
     .addOption(setting("tls-ca", "<file>"));

@@ -60,6 +60,7 @@ function formatReplica(status: StatusReport): string {
     ["cluster", status.clusterId ?? "not decided yet: it will join the cluster of the first peer it reaches"],
     ...formatMembers(status),
     ...formatPhase(status),
+    ...formatCatchUp(status),
     ["fingerprint", `${status.root}  ${ink("of all documents", "dim")}`],
     ...formatMembership(status.membership),
     ["documents", formatDocuments(documents)],
@@ -90,14 +91,26 @@ function formatPhase({ apart, filling }: StatusReport): (readonly [string, strin
   return filling === null ? [] : [["new", `browsers wait for the initial sync; ${FILLING[filling]}`]];
 }
 
+const AWAITED = { unresolved: "has no DNS record", unlinked: "is not linked", syncing: "is syncing" } as const;
+
+/** One row for each peer that `--catch-up` is waiting for. Earlier releases do not report the key. */
+function formatCatchUp({ catchingUp }: StatusReport): (readonly [string, string])[] {
+  return (catchingUp?.waitingFor ?? []).map(({ url, address, state }) => [
+    "waiting for",
+    `${printable(url)}${address === null ? "" : ` at ${address}`}, which ${AWAITED[state]}`,
+  ]);
+}
+
 /** No row if every peer of the cluster is allowed to link. */
-function formatMembers({ peerId, members }: StatusReport): (readonly [string, string])[] {
+function formatMembers({ publicKey, members }: StatusReport): (readonly [string, string])[] {
   if (members.decidedBy === "nobody") return [];
+  if (members.decidedBy === "key") return [["members", "peers with the same key (--key)"]];
   if (members.decidedBy === "list") return [["members", "peers on the list of trusted keys (--trust)"]];
   const named = members.known.map((member) => {
-    const here = member.peerId === peerId ? " (this peer)" : "";
+    const here = member.publicKey === publicKey ? " (this peer)" : "";
     return `${printable(member.peerId).slice(0, 12)} ${member.standing}${here}`;
   });
+  if (named.length === 0) return [["members", `none invited yet; the owner is ${members.owner ?? ""}`]];
   const more = named.length > MEMBERS_SHOWN ? [`${named.length - MEMBERS_SHOWN} more with --json`] : [];
   return [["members", [...named.slice(0, MEMBERS_SHOWN), ...more].join(", ")]];
 }

@@ -143,6 +143,18 @@ export const configSchema = z.object({
   trust: parsedBy(parsePath)
     .describe("Link only with peers whose keys this file lists, one `ROLE KEY` per line")
     .meta({ more: "See [peer authentication](../guides/peer-authentication.md)." }),
+  metrics: parsedBy(parseListen)
+    .describe("Serve only metrics on HOST:PORT, without a token; other machines may reach it")
+    .meta({ more: "See [monitoring](../guides/monitoring.md)." }),
+  key: parsedBy(parseKeyPath)
+    .describe("Use the private key in this file, and link with the peers that share it")
+    .meta({ more: "`yarrow key --file` creates one. See [peer authentication](../guides/peer-authentication.md)." }),
+  owner: parsedBy((value) => ({ value: unwrapped(value) }))
+    .describe("Admit the members that the cluster owner with this public key has signed")
+    .meta({ more: "See [peer authentication](../guides/peer-authentication.md)." }),
+  "catch-up": flag
+    .describe("Report ready only after syncing with every peer behind --peer")
+    .meta({ more: "For rolling upgrades. See [monitoring](../guides/monitoring.md)." }),
   query: flag.describe("Build the SQL projection at startup instead of on the first query").meta({
     more: "`false` disables queries and search, and removes the projection. By default a projection is maintained once it has been used, also after a restart.",
   }),
@@ -229,6 +241,13 @@ function parseJoin(value: string): Parsed<string> {
   const parsed = parseInvitation(value);
   if ("value" in parsed) return { value };
   return "value" in parsePeerUrl(value) ? { problem: `is an address: did you mean --peer ${value}?` } : parsed;
+}
+
+/** Errors about a path quote it, so a key that was given instead of its path is rejected first. */
+function parseKeyPath(value: string): Parsed<string> {
+  return value.includes("PRIVATE KEY")
+    ? { problem: "must be the path of a file, not the key itself" }
+    : parsePath(value);
 }
 
 function parseAdmin(value: string): Parsed<string> {

@@ -14,6 +14,7 @@ export function remarkOn(key: ConfigKey, settings: Settings): string | undefined
     case "data":
     case "backup-dir":
     case "trust":
+    case "key":
     case "editor-schema":
     case "tls-cert":
     case "tls-key":

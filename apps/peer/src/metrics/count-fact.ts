@@ -76,6 +76,9 @@ export function countFact(to: Instruments, fact: Fact): void {
     case "joined":
     case "filled":
     case "not-filled":
+    case "caught-up":
+    case "catch-up-timed-out":
+    case "catch-up-overdue":
     case "role":
       return; // These are reflected in gauges, which are read from the status.
     case "erased":

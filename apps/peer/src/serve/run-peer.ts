@@ -83,9 +83,9 @@ async function serve(config: ServeConfig, around: Around, reasons: readonly Prom
   log.info("closed");
 }
 
-/** Metrics are served only on the admin address. Without one, the metrics library is not loaded. */
-async function metricsFor({ admin }: ServeConfig): Promise<PeerMetrics | undefined> {
-  if (admin === undefined) return undefined;
+/** Without an admin or metrics address, the metrics library is not loaded. */
+async function metricsFor({ admin, metrics }: ServeConfig): Promise<PeerMetrics | undefined> {
+  if (admin === undefined && metrics === undefined) return undefined;
   const { createMetrics } = await import("../metrics/metrics-registry.ts");
   return createMetrics(VERSION);
 }
@@ -97,8 +97,12 @@ function optionsFor(config: ServeConfig, { log, problems }: Around, metrics: Pee
     serveRegardless: true,
     problems,
     listen: config.listen,
+    metricsListen: config.metrics,
     peers: config.peer,
     spaces: config.spaces,
+    key: config.key,
+    owner: config.owner,
+    catchUp: config["catch-up"],
     discovery: config.discovery,
     durability: {
       synchronous: config.durability,
@@ -196,6 +200,7 @@ function writeReadyLine(peer: Peer): void {
     admin: peer.adminUrl ?? null,
     peerId: peer.peerId,
     clusterId: peer.status().clusterId ?? null,
+    metrics: peer.metricsUrl,
   };
   process.stdout.write(`${JSON.stringify(line)}\n`);
 }

@@ -38,6 +38,7 @@ const PARTS: Readonly<Record<string, readonly [title: string, remedy: string]>> 
     "Authenticate them with `yarrow invite` or `--trust`, and remove the insecure setting.",
   ],
   log: ["Log lines are being dropped", "Restart the log collector, or free space on its disk."],
+  metrics: ["The metrics address is in use", "Stop the process that uses it, or change `--metrics`."],
   peers: ["This peer has no address to dial", "Start it with `--peer`."],
   proxy: ["A proxy is blocking WebSockets", "Make the reverse proxy forward the `Upgrade` and `Connection` headers."],
   settings: ["The list of spaces cannot be reloaded", "Fix the configuration file. It is reloaded automatically."],

@@ -39,6 +39,11 @@ export interface PeerOptions<Doc = Y.Doc> {
   readonly listen?: string;
   /** `host:port` for metrics and status, on a loopback address. Default: none. */
   readonly admin?: string;
+  /**
+   * `host:port` on which only `GET /metrics` is served, without a token. It need not be a loopback address. Requires
+   * `metrics`. Default: none.
+   */
+  readonly metricsListen?: string | undefined;
   /** WebSocket URLs of other peers, such as `ws://host:port`. One reachable peer is enough. */
   readonly peers?: readonly string[];
   /**
@@ -88,6 +93,18 @@ export interface PeerOptions<Doc = Y.Doc> {
    * ed25519:…`. Both ends of a link must then prove their key. The file is reloaded when it changes.
    */
   readonly trust?: string;
+  /**
+   * Path of an Ed25519 private key in PEM format, to use instead of the key in the data folder. Peers with the same key
+   * admit each other and link over TLS. Other keys are admitted only by `trust` or by the cluster's owner.
+   */
+  readonly key?: string | undefined;
+  /** The public key (`ed25519:…`) of the cluster's owner. The peer then admits the members that this key has signed. */
+  readonly owner?: string | undefined;
+  /**
+   * Reports ready (`/readyz`, `status().state`) only after a sync with every peer behind `peers`. A peer that has data
+   * waits at most 30 seconds. An empty one waits for a peer with data, unless all are new. Default false.
+   */
+  readonly catchUp?: boolean | undefined;
   /**
    * An invitation from `yarrow invite`, which contains a member's address, the cluster and this peer's role. The
    * membership is stored in the data folder, so later starts do not need it.
@@ -159,7 +176,7 @@ export interface PeerOptions<Doc = Y.Doc> {
   readonly archive?: ArchiveOptions;
   /** Sends a signed POST request for each changed, deleted or erased document. Default: none. */
   readonly webhook?: WebhookOptions | undefined;
-  /** Produces the response to each `GET /metrics` on the admin address. If unset, that route returns 404. */
+  /** Produces the response to each `GET /metrics` (see `admin`, `metricsListen`). If unset, it returns 404. */
   readonly metrics?: () => Promise<{ readonly contentType: string; readonly body: string }>;
   /**
    * Starts even if the admin address is unavailable, keeps retrying it, and reports it in `status().problems`. Meant

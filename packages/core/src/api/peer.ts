@@ -49,6 +49,8 @@ export interface Peer<Doc = Y.Doc>
   readonly url: string | undefined;
   /** The URL for metrics and status, `http://host:port`. Undefined without the `admin` option. */
   readonly adminUrl: string | undefined;
+  /** `http://host:port` of the `metricsListen` address, while it is bound. */
+  readonly metricsUrl: string | undefined;
   status(): PeerStatus;
   /**
    * Returns counters for sockets and the event loop. The object is updated in place: do not modify it, and copy it if

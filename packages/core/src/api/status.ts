@@ -1,6 +1,7 @@
 /** Public types: the status of a peer. */
 import type { PeerId, ProcessId, ClusterId, Role } from "@yarrow/protocol";
 import type {
+  CatchingUp,
   CopiesStatus,
   GossipStatus,
   RolledBack,
@@ -66,6 +67,8 @@ export interface PeerStatus {
    * peers are linked and are new as well.
    */
   readonly filling: "searching" | "receiving" | "agreed" | undefined;
+  /** What the `catchUp` option is waiting for, while `state` is `joining`. Undefined if it is off or has ended. */
+  readonly catchingUp: CatchingUp | undefined;
   /** Whether two running processes with the same peer id have been seen. */
   readonly duplicateIdentity: boolean;
   /** The last 32 merges of changes from peers that had been disconnected, since this process started, oldest first. */
@@ -108,9 +111,9 @@ export interface PeerStatus {
 export interface MembersStatus {
   /**
    * What controls admission. `nobody`: every peer of the cluster may link. `list`: the `trust` list. `owner`: the
-   * cluster owner's signed statements, listed in `known`.
+   * cluster owner's signed statements, listed in `known`. `key`: only peers with the same `key` may link.
    */
-  readonly decidedBy: "nobody" | "list" | "owner";
+  readonly decidedBy: "nobody" | "list" | "owner" | "key";
   /** The public key of the cluster's owner, if it has one. */
   readonly owner: string | undefined;
   readonly known: readonly MemberStatus[];

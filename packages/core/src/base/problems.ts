@@ -18,6 +18,7 @@ const MESSAGES = {
   edits: "recent edits may be missing",
   files: "too many open files; rejecting new connections",
   links: "peers can link without a key although authentication is on",
+  metrics: "cannot listen on the metrics address; retrying",
   peers: "this invited peer has no address to dial",
   proxy: "a reverse proxy is blocking WebSocket connections",
   trust: "cannot reload the list of trusted keys",
@@ -79,6 +80,7 @@ export interface Problem {
    * - `files`: the open file limit.
    * - `links`: authentication is on, but a setting lets peers link without a credential.
    * - `log`: the reader of the log output.
+   * - `metrics`: the HTTP listener that serves only metrics.
    * - `peers`: an invited peer has no address to dial, and no other peer has dialled it.
    * - `proxy`: a reverse proxy drops WebSocket headers.
    * - `settings`: the daemon could not reload its list of spaces.
@@ -100,6 +102,7 @@ export interface Problem {
     | "files"
     | "links"
     | "log"
+    | "metrics"
     | "peers"
     | "proxy"
     | "settings"

@@ -51,6 +51,9 @@ const LOG_ENTRIES: { readonly [K in Fact["kind"]]: LogEntry | undefined } = {
     level: "warn",
     message: "found no peer for the initial sync; accepting clients with the local data only",
   },
+  "caught-up": { level: "info", message: "caught up with every configured peer; ready" },
+  "catch-up-timed-out": { level: "warn", message: "could not catch up with every configured peer; ready anyway" },
+  "catch-up-overdue": { level: "warn", message: "this new peer stays unready until it has completed its initial sync" },
   "copies-confirmed": undefined,
   "copies-skipped": undefined,
   "copies-degraded": {

@@ -1,12 +1,16 @@
 /**
- * Binds the admin address. With `serveRegardless`, a peer whose admin port is in use runs without it and retries until
- * the port is free.
+ * Binds the admin and metrics addresses. With `serveRegardless`, a peer whose port is in use runs without it and
+ * retries until the port is free.
  */
 import { YarrowError } from "@yarrow/protocol";
+import type { PeerOptions } from "../api/options.ts";
 import type { HostPort } from "../base/host-port.ts";
+import type { LogLine } from "../base/log.ts";
 import type { Problems } from "../base/problems.ts";
 import { startAdminServer } from "./admin-server.ts";
 import type { AdminKeys, AdminServer } from "./admin-server.ts";
+import { startMetricsServer } from "./metrics-server.ts";
+import type { MetricsServer } from "./metrics-server.ts";
 import type { Sources } from "./route.ts";
 
 const TRY_AGAIN_MS = 10_000;
@@ -20,24 +24,35 @@ export interface AdminAddressParts {
   readonly serveRegardless: boolean;
 }
 
-export class AdminAddress {
-  readonly #parts: AdminAddressParts;
-  #server: AdminServer | undefined;
+export interface MetricsSettings {
+  readonly metricsListen: HostPort | undefined;
+  readonly metrics: PeerOptions["metrics"];
+  readonly serveRegardless: boolean;
+  readonly log: (line: LogLine) => void;
+}
+
+interface AddressParts<Server> {
+  readonly part: "admin" | "metrics";
+  /** Resolves to undefined if the address is not configured. */
+  readonly start: () => Promise<Server | undefined>;
+  readonly problems: Problems;
+  readonly serveRegardless: boolean;
+}
+
+class RetriedAddress<Server extends MetricsServer> {
+  protected server: Server | undefined;
+  readonly #parts: AddressParts<Server>;
   #timer: NodeJS.Timeout | undefined;
   #opening: Promise<void> | undefined;
   #isClosed = false;
 
-  constructor(parts: AdminAddressParts) {
+  constructor(parts: AddressParts<Server>) {
     this.#parts = parts;
   }
 
   /** `http://host:port`, or undefined while the address is not bound. */
   get url(): string | undefined {
-    return this.#server?.url;
-  }
-
-  consoleUrl(): string | undefined {
-    return this.#server?.consoleUrl();
+    return this.server?.url;
   }
 
   /** Errors: YARROW_LISTEN_FAILED. */
@@ -50,20 +65,37 @@ export class AdminAddress {
     this.#isClosed = true;
     clearTimeout(this.#timer);
     await this.#opening?.catch(() => undefined);
-    await this.#server?.close();
+    await this.server?.close();
   }
 
   async #open(): Promise<void> {
-    const { address, keys, sources, problems, serveRegardless } = this.#parts;
+    const { part, start, problems, serveRegardless } = this.#parts;
     try {
-      this.#server = await startAdminServer(address, keys(), sources);
-      problems.end("admin");
+      this.server = await start();
+      problems.end(part);
     } catch (error) {
       // Any other error comes from the configuration, so retrying would not help.
       if (!serveRegardless || !isTaken(error)) throw error;
-      problems.report("admin", error.message);
+      problems.report(part, error.message);
       if (!this.#isClosed) this.#timer = setTimeout(() => void this.open(), TRY_AGAIN_MS).unref();
     }
+  }
+}
+
+export class AdminAddress extends RetriedAddress<AdminServer> {
+  constructor({ address, keys, sources, problems, serveRegardless }: AdminAddressParts) {
+    super({ part: "admin", start: () => startAdminServer(address, keys(), sources), problems, serveRegardless });
+  }
+
+  consoleUrl(): string | undefined {
+    return this.server?.consoleUrl();
+  }
+}
+
+export class MetricsAddress extends RetriedAddress<MetricsServer> {
+  constructor({ metricsListen, metrics, serveRegardless, log }: MetricsSettings, problems: Problems) {
+    const start = async () => metricsListen && metrics && startMetricsServer(metricsListen, metrics, log);
+    super({ part: "metrics", start, problems, serveRegardless });
   }
 }
 

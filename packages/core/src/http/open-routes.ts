@@ -22,6 +22,12 @@ export interface OpenTargets {
 /** Any allowed origin may read `/writers`, because a page whose writes were rejected here needs to find a writer. */
 const TO_PAGES = { "access-control-allow-origin": "*" };
 
+const AWAITED = {
+  unresolved: ["host name to resolve", "host names to resolve"],
+  unlinked: ["peer to link", "peers to link"],
+  syncing: ["peer to sync", "peers to sync"],
+} as const;
+
 /** Paths that this module serves even when the HTTP API is on. */
 const OWN = ["/", "*", "/healthz", "/readyz", "/writers"];
 
@@ -86,9 +92,22 @@ function readMaxLag(search: URLSearchParams): number | undefined {
  * Returns why the peer is not ready or lags too much, or undefined if it is ready. Links affect the result only through
  * `maxLagMs`.
  */
-export function notReady({ state, lag }: PeerStatus, maxLagMs: number | undefined): string | undefined {
+export function notReady(status: PeerStatus, maxLagMs: number | undefined): string | undefined {
+  const { state, lag, catchingUp } = status;
+  if (catchingUp !== undefined) return `catching up: waiting for ${describeWait(status, catchingUp.waitingFor)}`;
   if (state === "joining") return "joining";
   if (maxLagMs === undefined) return undefined;
   if (lag.lagMs === undefined) return "this peer's replication lag is not known yet";
   return lag.lagMs > maxLagMs ? `${lag.lagMs} ms behind; the limit is ${maxLagMs} ms` : undefined;
+}
+
+/** Gives counts only, because the caller is anonymous. The status has the addresses. */
+function describeWait({ clusterId, filling }: PeerStatus, awaited: readonly { readonly state: string }[]): string {
+  const counts = Object.entries(AWAITED).flatMap(([state, [one, several]]) => {
+    const { length } = awaited.filter((peer) => peer.state === state);
+    return length === 0 ? [] : `${length} ${length === 1 ? one : several}`;
+  });
+  if (counts.length > 0) return counts.join(", ");
+  if (clusterId === undefined) return "a peer that knows the cluster; set --cluster";
+  return filling === "receiving" ? "the initial sync" : "a peer with data, or confirmation that all peers are new";
 }

@@ -177,7 +177,9 @@ export const statusReport: z.ZodType<StatusReport> = z.object({
     }),
   ),
   members: z.object({
-    decidedBy: z.enum(["nobody", "list", "owner"]).describe("`nobody` means that every peer of the cluster may link."),
+    decidedBy: z
+      .enum(["nobody", "list", "owner", "key"])
+      .describe("`nobody` means that every peer of the cluster may link."),
     owner: z.string().nullable().describe("Public key of the cluster's owner."),
     known: list(
       z.object({
@@ -194,6 +196,18 @@ export const statusReport: z.ZodType<StatusReport> = z.object({
   signInKeys: list(z.string())
     .nullable()
     .describe("Public keys that verify access tokens. Null if authentication is off."),
+  catchingUp: z
+    .object({
+      waitingFor: list(
+        z.object({
+          url: z.string(),
+          address: z.string().nullable(),
+          state: z.enum(["unresolved", "unlinked", "syncing"]),
+        }),
+      ),
+    })
+    .nullable()
+    .describe("The peers that `--catch-up` is waiting for. Null if it is off or has ended."),
   spaces: list(spaceReport).nullable().describe("Every listed space. Null without the `spaces` setting."),
 });
 

@@ -161,7 +161,8 @@ export class LinkSockets {
       giveUp();
       submit({ type: "dial-failed", url, code: "CLOSED", reason: "the connection closed before the handshake" });
     } else if (refusal === undefined) {
-      this.#open(webSocket.off("error", giveUp), response.socket, { dialled: url, key, expectedKeys });
+      const address = response.socket.remoteAddress;
+      this.#open(webSocket.off("error", giveUp), response.socket, { dialled: url, address, key, expectedKeys });
       webSocket.resume();
     } else {
       giveUp();

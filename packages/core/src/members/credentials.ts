@@ -1,13 +1,14 @@
 /**
  * A peer's credentials: the key pair in its data folder, and its list of trusted keys. The private key never leaves the
- * folder, so a copied folder is the same peer, while a restored backup is a new one.
+ * folder, so a copied folder is the same peer, while a restored backup is a new one. Alternatively, several peers share
+ * a key from a file. A key only admits a peer: the peer id identifies it, and always comes from the data folder.
  */
 import { createPrivateKey, generateKeyPairSync, randomBytes } from "node:crypto";
 import type { KeyObject } from "node:crypto";
 import fs from "node:fs";
 import path from "node:path";
 import { stripVTControlCharacters } from "node:util";
-import { NONCE_BYTES, YarrowError } from "@yarrow/protocol";
+import { equalBytes, NONCE_BYTES, YarrowError } from "@yarrow/protocol";
 import type { Role } from "@yarrow/protocol";
 import type { Credentials } from "@yarrow/replica";
 import { EncryptedPeers } from "./encrypted-peers.ts";
@@ -42,42 +43,58 @@ export interface PeerCredentials extends Credentials {
   readonly demandsTls: () => boolean;
 }
 
+/** The admission rules, which depend on how the peer is configured. */
+type Policy = Pick<PeerCredentials, "roleOf" | "whyNot" | "whyNotClear" | "demandsTls">;
+
+const NOT_SHARED = "does not have this peer's key; start both with the same --key file";
+const NOT_ENCRYPTED = "did not use peer TLS, which peers with a shared key require";
+
 /**
  * A peer admits the keys in its list of trusted keys, if it has one, or else the cluster's members, if the cluster has
- * an owner. Otherwise it checks no keys, and only `auth/admission.ts` applies. Errors: YARROW_STORE_FAILED.
+ * an owner. A peer with a shared `key` also admits that key. A peer with none of the three checks no keys, and only
+ * `auth/admission.ts` applies. Errors: YARROW_STORE_FAILED.
  */
 export function createCredentials(
   folder: string,
   trust: TrustedKeys | undefined,
   log: (line: LogLine) => void = () => undefined,
+  { key: shared }: { readonly key?: KeyObject | undefined } = {},
 ): PeerCredentials {
-  const key = readKey(folder);
+  const key = shared ?? readKey(folder);
   const members = new Members({ folder, key, log });
   const encrypted = new EncryptedPeers(folder);
-  const common = {
+  const others = trust === undefined ? memberPolicy(members) : listPolicy(trust, encrypted);
+  const policy = shared === undefined ? others : withSharedKey(others, members.publicKey);
+  return {
     publicKey: members.publicKey,
     nonce: () => new Uint8Array(randomBytes(NONCE_BYTES)),
-    sign: (statement: Uint8Array) => signBytes(key, statement),
+    sign: (statement) => signBytes(key, statement),
     verify: isSignedBy,
     statements: members,
     tls: new PeerTls(folder, key),
-    encrypted: (theirs: Uint8Array) => encrypted.add(theirs),
-  };
-  if (trust !== undefined) {
-    return {
-      ...common,
-      roleOf: (theirs) => trust.roleOf(theirs),
-      // A `wss` address may be a proxy that terminates TLS, which the operator has chosen to trust.
-      whyNotClear: (theirs, dialled) =>
-        dialled?.startsWith("ws://") === true && encrypted.has(theirs)
-          ? `linked over TLS before and now answers without it; if that is intended, remove its key from ${encrypted.file}`
-          : undefined,
-      demandsTls: () => false,
-    };
-  }
-  return {
-    ...common,
+    encrypted: (theirs) => encrypted.add(theirs),
+    ...policy,
     // A getter, because the cluster may get its owner while the peer runs.
+    get roleOf() {
+      return policy.roleOf;
+    },
+  };
+}
+
+function listPolicy(trust: TrustedKeys, encrypted: EncryptedPeers): Policy {
+  return {
+    roleOf: (theirs) => trust.roleOf(theirs),
+    // A `wss` address may be a proxy that terminates TLS, which the operator has chosen to trust.
+    whyNotClear: (theirs, dialled) =>
+      dialled?.startsWith("ws://") === true && encrypted.has(theirs)
+        ? `linked over TLS before and now answers without it; if that is intended, remove its key from ${encrypted.file}`
+        : undefined,
+    demandsTls: () => false,
+  };
+}
+
+function memberPolicy(members: Members): Policy {
+  return {
     get roleOf() {
       return members.owned === undefined ? undefined : (theirs: Uint8Array) => members.roleOf(theirs);
     },
@@ -87,6 +104,20 @@ export function createCredentials(
     whyNotClear: () =>
       members.owned === undefined ? undefined : "did not use peer TLS, which members of a cluster require",
     demandsTls: () => members.owned !== undefined,
+  };
+}
+
+/**
+ * Also admits the peer's own key, as a writer unless the list or the owner makes it a follower. Such links always need
+ * peer TLS, because without it a third party could relay the handshake between two holders of the key.
+ */
+function withSharedKey(others: Policy, own: Uint8Array): Policy {
+  const isOnlyKey = (): boolean => others.roleOf === undefined;
+  return {
+    roleOf: (theirs) => others.roleOf?.(theirs) ?? (equalBytes(theirs, own) ? "writer" : undefined),
+    whyNot: others.whyNot && ((theirs) => (isOnlyKey() ? NOT_SHARED : others.whyNot!(theirs))),
+    whyNotClear: (theirs, dialled) => (equalBytes(theirs, own) ? NOT_ENCRYPTED : others.whyNotClear?.(theirs, dialled)),
+    demandsTls: () => isOnlyKey() || others.demandsTls(),
   };
 }
 

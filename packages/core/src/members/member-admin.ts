@@ -14,7 +14,7 @@ import { formatKey, parseKey } from "./public-key.ts";
 
 export interface MemberAdminParts {
   readonly members: Members;
-  readonly settings: DialSettings;
+  readonly settings: DialSettings & { readonly key?: unknown };
   readonly problems: Problems;
   /** Whether the peer uses a list of trusted keys instead of membership. */
   readonly hasList: boolean;
@@ -47,10 +47,10 @@ export class MemberAdmin {
   }
 
   get status(): MembersStatus {
-    const { members, hasList } = this.#parts;
+    const { members, hasList, settings } = this.#parts;
     const { owned, known } = members;
     return {
-      decidedBy: hasList ? "list" : owned === undefined ? "nobody" : "owner",
+      decidedBy: hasList ? "list" : owned !== undefined ? "owner" : settings.key === undefined ? "nobody" : "key",
       owner: owned === undefined ? undefined : formatKey(owned.owner),
       known: known.map(({ peerId, publicKey, standing, at, invited }) => ({
         peerId,

@@ -2,7 +2,10 @@
  * This peer's view of the cluster's membership, and the handling of invitations. A peer that knows of no owner checks
  * no membership.
  *
- * Invariant: an invitation is recorded on disk as used before its holder is admitted.
+ * Invariants
+ * 1. An invitation is recorded on disk as used before its holder is admitted.
+ * 2. Peers that share a key can all accept its invitations. Each therefore also records the admissions that the others
+ *    have signed. Two that are cut off from each other can still admit one peer each, which is logged afterwards.
  */
 import type { KeyObject } from "node:crypto";
 import { equalBytes, YarrowError } from "@yarrow/protocol";
@@ -14,6 +17,7 @@ import { readMemberFile, writeMemberFile } from "./member-file.ts";
 import type { UsedInvitations } from "./member-file.ts";
 import { MemberList, MEMBERS_MAX } from "./member-list.ts";
 import type { Owned } from "./member-list.ts";
+import type { Permission } from "./permission.ts";
 import { formatKey, publicBytes } from "./public-key.ts";
 import { isApplication, readShown, showApplication } from "./statement.ts";
 import type { Shown, Statement } from "./statement.ts";
@@ -130,7 +134,11 @@ export class Members implements KnownStatements {
         fields: { limit: MEMBERS_MAX },
       });
     }
-    for (const one of heard) if (typeof one === "object") this.#heard(one);
+    for (const one of heard) {
+      if (typeof one !== "object") continue;
+      this.#heard(one);
+      this.#heardAdmission(list, one);
+    }
     if (news.length > 0) this.#keep(list);
     return news;
   }
@@ -186,9 +194,10 @@ export class Members implements KnownStatements {
    */
   #admit(list: MemberList, bytes: Uint8Array): Uint8Array | undefined {
     const shown = readShown(list.owned.owner, bytes);
-    if (shown === undefined) return undefined;
+    // One key and one owner may serve several clusters.
+    if (shown?.permission.cluster !== list.owned.cluster) return undefined;
     const { publicKey, permission } = shown;
-    const [by, secretKey] = [formatKey(publicKey), formatKey(permission.secretKey)];
+    const by = formatKey(publicKey);
     const refusal = this.#refusalOf(list, shown);
     this.#refusals.delete(by);
     if (refusal !== undefined) {
@@ -196,10 +205,27 @@ export class Members implements KnownStatements {
       this.#refusals.set(by, refusal);
       return undefined;
     }
-    const now = this.#now();
-    const used = new Map([...this.#used].filter(([, { until }]) => until >= now));
-    this.#used = used.set(secretKey, { by, until: permission.until });
+    this.#markUsed(permission, by);
     return this.#keep(list) ? shown.admitted(this.#options.key) : undefined;
+  }
+
+  /** The record outlasts the admission itself, which a later statement such as an expulsion replaces. */
+  #markUsed({ secretKey, until }: Permission, by: string): void {
+    const now = this.#now();
+    const used = new Map([...this.#used].filter(([, other]) => other.until >= now));
+    this.#used = used.set(formatKey(secretKey), { by, until });
+  }
+
+  /** Records an admission that was signed with this peer's key, possibly by another peer (invariant 2). */
+  #heardAdmission(list: MemberList, { peerId, publicKey, invited }: Statement): void {
+    if (invited === undefined || !equalBytes(invited.host, this.publicKey)) return;
+    const earlier = this.#used.get(formatKey(invited.secretKey))?.by;
+    if (earlier === undefined) return this.#markUsed(invited, formatKey(publicKey));
+    if (earlier === formatKey(publicKey)) return;
+    const first = list.all.find((member) => formatKey(member.publicKey) === earlier)?.peerId ?? earlier;
+    const message = "one invitation admitted two peers, at peers that share a key and were not linked";
+    const hint = "If you did not invite one of them, remove it with `yarrow expel`.";
+    this.#options.log({ level: "warn", message, fields: { peers: [first, peerId], hint } });
   }
 
   #refusalOf(list: MemberList, { publicKey, permission }: Shown): string | undefined {

@@ -57,7 +57,7 @@ export interface ReconcilerParts {
   readonly emit: (effect: Effect) => void;
   readonly equal: (link: Link, now: number) => void;
   readonly lag: Pick<Lag, "verified">;
-  readonly filling: Pick<Filling, "isNew" | "held">;
+  readonly filling: Pick<Filling, "needsRounds" | "held">;
 }
 
 export class Reconciler {

@@ -16,15 +16,19 @@ const FILLING_SLICES = 4;
  */
 export function isAsker(
   link: Link,
-  self: { readonly processId: ProcessId; readonly config: ReplicaConfig; readonly filling: Pick<Filling, "isNew"> },
+  self: {
+    readonly processId: ProcessId;
+    readonly config: ReplicaConfig;
+    readonly filling: Pick<Filling, "needsRounds">;
+  },
   mine: number,
   theirs: number,
 ): boolean {
   if (!link.feedsUs || !link.takesOurs) return link.feedsUs;
   if (mine === 0 || theirs === 0) return mine === 0;
-  // A new peer can prove that it has everything only with its own rounds, because two busy replicas are rarely exactly
-  // equal.
-  if (self.filling.isNew) return true;
+  // A peer that is new or catching up can prove that it has everything only with its own rounds, because two busy
+  // replicas are rarely exactly equal.
+  if (self.filling.needsRounds) return true;
   if (Math.abs(mine - theirs) >= FILLING_SLICES * self.config.sliceDocumentsMin) return mine < theirs;
   return self.processId < (link.processId ?? "");
 }

@@ -38,6 +38,7 @@ export class Greeting {
     if (link.state.kind !== "greeting")
       return this.#links.refuse(link, "YARROW_FRAME_INVALID", "unexpected second hello", now);
     const hello = { ...said, addresses: said.addresses.flatMap((address) => normalPeerAddress(address) ?? []) };
+    this.#options.greeted?.(link, hello);
     const verdict = judgeHello({ processId, clusterId: clusterId() }, hello);
     const isKnown =
       hello.processId === processId || this.#links.open().some((one) => one.processId === hello.processId);

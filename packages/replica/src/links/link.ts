@@ -65,6 +65,8 @@ export class Link {
   state: LinkState;
   /** The other peer's hello, set once the link has been reported as open. Its end must then be reported too. */
   announced: Hello | undefined;
+  /** The IP address that our dial reached. */
+  address: string | undefined;
   /** The other end's public key in peer TLS. Undefined if the link does not use peer TLS. */
   key: Uint8Array | undefined;
   /** If set, the other peer must prove one of these public keys in the handshake. */

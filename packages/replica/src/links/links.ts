@@ -85,13 +85,14 @@ export class Links {
     return this.#links.get(id);
   }
 
-  linkOpened({ link: id, dialled, key, expectedKeys }: LinkOpened, now: number): void {
+  linkOpened({ link: id, dialled, address, key, expectedKeys }: LinkOpened, now: number): void {
     if (this.#links.has(id)) return;
     const { config } = this.#options;
     const role = this.#options.role();
     const own = { role, follows: role === "follower" && this.#isConfigured(dialled) };
     const wish = dialled === undefined ? "low" : this.#options.wish(dialled);
     const link = new Link(id, dialled, { ...own, wish }, now, config.helloTimeoutMs);
+    link.address = address;
     link.key = key;
     link.expectedKeys = expectedKeys;
     this.#links.set(id, link);

@@ -41,6 +41,7 @@ export interface DiallerParts {
   readonly views: Views;
   readonly role: () => Role;
   readonly discovery: boolean;
+  readonly isCatchingUp?: () => boolean;
   readonly isLinked: (peerId: PeerId) => boolean;
   /** Whether no link is open. */
   readonly isAlone: () => boolean;
@@ -240,14 +241,14 @@ export class Dialler {
     return peerId === undefined ? undefined : this.#parts.roster.get(peerId);
   }
 
-  /** Whether the operator asked for this specific link: in a fixed topology, or as a follower's upstream. */
+  /** Whether the operator asked for this specific link: in a fixed topology, as an upstream, or for catch-up. */
   #keeps({ configured }: Target): boolean {
     return configured && this.#keepsSome;
   }
 
   get #keepsSome(): boolean {
-    const { discovery, role } = this.#parts;
-    return !discovery || role() === "follower";
+    const { discovery, role, isCatchingUp } = this.#parts;
+    return !discovery || role() === "follower" || isCatchingUp?.() === true;
   }
 
   /** Picks up to `count` targets at random, each of a different peer. */

@@ -235,11 +235,11 @@ export class Directory {
     }
   }
 
-  /** Makes every waiting address due now, after the operator has resumed links. */
-  hurry(now: number): void {
+  /** Makes the waiting addresses that match `among` due now, for example after the operator has resumed links. */
+  hurry(now: number, among: (target: Target) => boolean = () => true): void {
     this.#soonest = undefined;
     for (const target of this.#targets.values()) {
-      if (target.state !== "waiting") continue;
+      if (target.state !== "waiting" || !among(target)) continue;
       target.failures = 0;
       target.dueAt = now;
     }

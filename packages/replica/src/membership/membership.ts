@@ -32,6 +32,7 @@ export interface MembershipParts {
   readonly role: () => Role;
   readonly clusterId: () => ClusterId | undefined;
   readonly discovery: boolean;
+  readonly isCatchingUp?: () => boolean;
   readonly addresses: readonly string[];
 }
 

@@ -10,7 +10,8 @@
  *    with one exception.
  * 3. The exception is when no peer could have more: all configured peers are linked and equal, and each reports the
  *    same of itself.
- * 4. The wait is bounded, both when no filled peer is reachable and when one is reachable but sends nothing.
+ * 4. The wait is bounded, both when no filled peer is reachable and when one is reachable but sends nothing. With
+ *    catch-up (`readiness.ts`) it is not, and that module decides whether all configured peers are linked.
  * 5. A peer that has not joined a cluster accepts no clients anyway. The timeouts start when it joins.
  */
 import type { ClusterId, Features, Filling as Stage } from "@yarrow/protocol";
@@ -23,6 +24,7 @@ import type { Link } from "../links/link.ts";
 import type { Links } from "../links/links.ts";
 import type { Directory, Target } from "../membership/directory.ts";
 import type { Membership } from "../membership/membership.ts";
+import type { Readiness } from "./readiness.ts";
 import type { HighWater } from "../membership/high-water.ts";
 
 /** From this protocol version on, a peer announces changes to the features in its handshake. */
@@ -55,6 +57,7 @@ export interface FillingParts {
   readonly membership: Membership;
   readonly links: Links;
   readonly highWater: HighWater;
+  readonly readiness: Readiness;
   /** Where others can dial this peer. */
   readonly addresses: readonly string[];
   /** Requests a digest from the other side. */
@@ -95,6 +98,11 @@ export class Filling {
     return this.#stage !== "filled";
   }
 
+  /** True while this peer must prove with its own rounds that it has what its neighbours have. */
+  get needsRounds(): boolean {
+    return this.isNew || this.#parts.readiness.isWaiting;
+  }
+
   /** The stage, encoded for the handshake. */
   get features(): number {
     return FILLINGS.indexOf(this.#stage);
@@ -125,6 +133,7 @@ export class Filling {
 
   /** Records that we have everything the other side had at `asOf`. */
   held(link: Link, asOf: number): void {
+    this.#parts.readiness.held(link);
     const neighbour = this.#neighbours.get(link.id);
     if (neighbour !== undefined) neighbour.heldAsOf = Math.max(neighbour.heldAsOf, asOf);
   }
@@ -145,7 +154,7 @@ export class Filling {
     this.#watch(open, now);
     const end = this.#endOf(open, now);
     if (end !== undefined) return this.#end(end, now);
-    this.#become(this.#isReceiving(open) ? "receiving" : this.#hasAll(open) ? "agreed" : "searching");
+    this.#become(this.#isReceiving(open) ? "receiving" : this.#hasAll(open, now) ? "agreed" : "searching");
     if (this.#stage === "searching") this.#search(open, now);
   }
 
@@ -159,7 +168,8 @@ export class Filling {
   }
 
   #search(open: readonly Link[], now: number): void {
-    const { membership, directory } = this.#parts;
+    const { membership, directory, readiness } = this.#parts;
+    if (readiness.isWaiting) return;
     if (now >= this.#hurryAt) {
       this.#hurryAt = now + HURRY_MS;
       if (membership.linksToAll) directory.hurry(now);
@@ -171,7 +181,7 @@ export class Filling {
   }
 
   nextDeadline(): number {
-    if (!this.isNew) return Number.POSITIVE_INFINITY;
+    if (!this.isNew || this.#parts.readiness.isWaiting) return Number.POSITIVE_INFINITY;
     const { fillAloneMs, fillStuckMs } = this.#parts.config;
     if (!this.#hasCluster) return this.#isHurried ? this.#searchAt : Number.POSITIVE_INFINITY;
     const searchAt = this.#stage === "searching" ? this.#searchAt : Number.POSITIVE_INFINITY;
@@ -190,12 +200,20 @@ export class Filling {
   #endOf(open: readonly Link[], now: number): Pick<End, "kind" | "because"> | undefined {
     const { fillAloneMs, fillStuckMs } = this.#parts.config;
     const neighbours = open.flatMap(({ id }) => this.#neighbours.get(id) ?? []);
-    if (neighbours.some(({ stage, since, heldAsOf }) => stage === "filled" && heldAsOf >= since))
-      return { kind: "filled", because: "equal" };
-    if (this.#hasAll(open) && neighbours.every(({ stage }) => stage === "agreed"))
+    if (open.some((link) => this.#isFilledBy(link, now))) return { kind: "filled", because: "equal" };
+    if (this.#hasAll(open, now) && neighbours.every(({ stage }) => stage === "agreed"))
       return { kind: "filled", because: "agreed" };
+    if (this.#parts.readiness.isWaiting) return undefined;
     if (now - this.#reachedAt >= fillAloneMs) return { kind: "not-filled", because: "alone" };
     return now - this.#movedAt >= fillStuckMs ? { kind: "not-filled", because: "stuck" } : undefined;
+  }
+
+  #isFilledBy(link: Link, now: number): boolean {
+    const { readiness, highWater } = this.#parts;
+    const neighbour = this.#neighbours.get(link.id);
+    if (neighbour?.stage !== "filled" || neighbour.heldAsOf < neighbour.since) return false;
+    // A peer without catch-up also reports `filled` after giving up. If it had nothing to send, it proves nothing.
+    return !readiness.isWaiting || highWater.own > 0 || readiness.expects(link) || readiness.isLinkedToAll(now);
   }
 
   /** True if we receive from a filled peer, directly or through a peer that is itself receiving. */
@@ -207,8 +225,11 @@ export class Filling {
   }
 
   /** True if all configured peers are linked, and all linked peers are equal to us. */
-  #hasAll(open: readonly Link[]): boolean {
-    if (open.length === 0 || !open.every(({ equal }) => equal)) return false;
+  #hasAll(open: readonly Link[], now: number): boolean {
+    const { readiness } = this.#parts;
+    if (!open.every(({ equal }) => equal)) return false;
+    if (readiness.isWaiting) return readiness.isLinkedToAll(now);
+    if (open.length === 0) return false;
     const given = this.#parts.directory.targets().filter(({ configured }) => configured);
     return given.every((target) => this.#isMet(target, open));
   }

@@ -1,0 +1,33 @@
+/** Resolves the host names of configured peers, so that catch-up knows how many peers are behind each. */
+import { lookup } from "node:dns/promises";
+
+/** The shortest time between two lookups of a name. */
+const REFRESH_MS = 500;
+
+interface Answer {
+  addresses: readonly string[];
+  /** Infinity while a lookup is running, so that a slow resolver never has two for one name. */
+  refreshAt: number;
+}
+
+/**
+ * Returns a function that gives the IP addresses last found for a URL, or none if the lookup failed. Each call may
+ * start a refresh in the background, so lookups stop when the calls do.
+ */
+export function createAddressResolver(): (url: string) => readonly string[] {
+  const answers = new Map<string, Answer>();
+  return (url) => {
+    const answer = answers.get(url) ?? { addresses: [], refreshAt: 0 };
+    answers.set(url, answer);
+    if (performance.now() >= answer.refreshAt) void refresh(url, answer);
+    return answer.addresses;
+  };
+}
+
+async function refresh(url: string, answer: Answer): Promise<void> {
+  answer.refreshAt = Number.POSITIVE_INFINITY;
+  const host = new URL(url).hostname.replace(/^\[(.*)\]$/, "$1");
+  const found = await lookup(host, { all: true }).catch(() => []);
+  answer.addresses = [...new Set(found.map(({ address }) => address))].toSorted();
+  answer.refreshAt = performance.now() + REFRESH_MS;
+}
