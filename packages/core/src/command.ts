@@ -14,8 +14,15 @@ export { createApplicationKey } from "./auth/application-key.ts";
 export { inspectToken, publicKeyOf, signToken } from "./auth/sign-token.ts";
 export { budgetOf } from "./base/memory-budget.ts";
 export { collectWhenCalm, collectWhenIdle, THOROUGH_COLLECTION } from "./base/idle-gc.ts";
-export { SPACES_MAX, spaceArchiveUrl, spaceFolder, spaceNameProblem, spaceOf } from "./base/space-name.ts";
 export { followFiles } from "./base/watch-files.ts";
+export {
+  SPACES_MAX,
+  spaceArchiveUrl,
+  spaceClusterName,
+  spaceFolder,
+  spaceNameProblem,
+  spaceOf,
+} from "./base/space-name.ts";
 export { shellQuote } from "./base/shell-quote.ts";
 export type { Access } from "./api/auth.ts";
 export type { ControlClient } from "./http/control-client.ts";

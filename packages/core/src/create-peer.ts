@@ -1,6 +1,8 @@
 /** `createPeer`: opens a data folder and starts a peer on it. */
 import { replicaBudgets } from "./base/memory-budget.ts";
 import { randomBytes } from "node:crypto";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { YarrowError } from "@yarrow/protocol";
 import type { ClusterId, ProcessId } from "@yarrow/protocol";
 import { Replica } from "@yarrow/replica";
@@ -14,7 +16,8 @@ import { adoptOwner } from "./members/owner-option.ts";
 import { createAddressResolver } from "./links/address-resolver.ts";
 import { createClock } from "./base/clock.ts";
 import type { Clock } from "./base/clock.ts";
-import { formatHostPort, isWildcard } from "./base/host-port.ts";
+import { SPACES_FOLDER } from "./base/space-name.ts";
+import type { Hosting } from "./server/hosting.ts";
 import { Listener } from "./server/listener.ts";
 import { checkOptions } from "./options.ts";
 import type { CheckedOptions } from "./options.ts";
@@ -24,10 +27,17 @@ import type { PeerOptions } from "./api/options.ts";
 import { ArrivalTimes } from "./history/arrival-times.ts";
 import { VERSION } from "./base/version.ts";
 import { RunningPeer } from "./peer.ts";
-import { hasOtherNames, isCutToNothing } from "./store/database-file.ts";
+import { DATABASE_FILE, hasOtherNames, isCutToNothing } from "./store/database-file.ts";
 import { networkDiskUnder } from "./store/network-disk.ts";
 import { openSqliteStore, recordBoot } from "./store/open-store.ts";
 import type { SqliteStore } from "./store/sqlite-store.ts";
+
+interface Opened {
+  readonly store: SqliteStore;
+  readonly listener: Listener;
+  readonly clock: Clock;
+  readonly hosting: Hosting | undefined;
+}
 
 /** A clock that is behind the store by at least this much is logged. */
 const CLOCK_BEHIND_MS = 1_000;
@@ -43,14 +53,29 @@ const ISOLATED =
  */
 export async function createPeer<Doc = Y.Doc>(options: PeerOptions<Doc>): Promise<Peer<Doc>> {
   // The cast is safe: documents are created with the copy of Yjs in the options.
-  return (await openPeer(options as PeerOptions)) as unknown as Peer<Doc>;
+  return (await open(options as PeerOptions)) as unknown as Peer<Doc>;
 }
 
-async function openPeer(options: PeerOptions): Promise<Peer> {
-  const checked = followInvitation(checkOptions(options));
+async function open(options: PeerOptions): Promise<Peer> {
+  const checked = checkOptions(options);
   checkThreads();
   if (checked.editorSchema !== undefined)
     (await import("./content/editor-schema.ts")).parseSchemaSpec(checked.editorSchema);
+  if (options.spaces !== undefined) return (await import("./create-host.ts")).openHost(options, checked, openPeer);
+  refuseFolderOfSpaces(checked.folder);
+  return openPeer(followInvitation(checked));
+}
+
+/** A replica created here would look like data loss, and would later accept the names that no space holds. */
+function refuseFolderOfSpaces(folder: string): void {
+  if (existsSync(join(folder, DATABASE_FILE)) || !existsSync(join(folder, SPACES_FOLDER))) return;
+  throw new YarrowError("YARROW_CONFIG_INVALID", `the data folder ${folder} holds spaces, but none are configured`, {
+    hint: `List them in the spaces setting, or use ${join(folder, SPACES_FOLDER, "NAME")} as the data folder to run one alone.`,
+  });
+}
+
+/** Starts a peer on one data folder, by itself or as part of a host. */
+async function openPeer(checked: CheckedOptions, hosting?: Hosting): Promise<Peer> {
   // Also rejects a bad archive URL now, instead of in a thread that would restart forever.
   if (checked.archive !== undefined)
     await (await import("./archive/before-start.ts")).prepareArchive(checked.archive, checked);
@@ -80,19 +105,15 @@ async function openPeer(options: PeerOptions): Promise<Peer> {
     const message = "the database file has another hard link, which is not a copy; never start a peer on both paths";
     checked.log({ level: "warn", message, fields: { folder: checked.folder } });
   }
-  const listener = new Listener(checked.listen);
+  const listener = hosting?.listener ?? new Listener(checked.listen);
   let peer: RunningPeer;
   try {
     // Bind first, because the engine advertises the address. Requests get 503 until the peer is ready.
-    await listener.listen();
-    if (listener.isHidden) {
-      const message =
-        "the listen host name resolves to a loopback address, which other machines cannot reach; use this machine's IP address or 0.0.0.0";
-      checked.log({ level: "warn", message, fields: { host: listener.bound?.host } });
-    }
-    peer = assemble(checked, store, listener, clock);
+    if (hosting === undefined) await listener.listen(checked.log);
+    else hosting.prepareFolder(checked.folder);
+    peer = assemble(checked, { store, listener, clock, hosting });
   } catch (error) {
-    await listener.close();
+    if (hosting === undefined) await listener.close();
     store.close();
     throw error;
   }
@@ -105,13 +126,14 @@ async function openPeer(options: PeerOptions): Promise<Peer> {
   return peer;
 }
 
-function assemble(options: CheckedOptions, store: SqliteStore, listener: Listener, clock: Clock): RunningPeer {
+function assemble(options: CheckedOptions, opened: Opened): RunningPeer {
+  const { store, listener, clock, hosting } = opened;
   const times = new ArrivalTimes(clock, store);
   const credentials = createCredentials(options.folder, options.trust, options.log, options);
   const checksKeys = (options.join ?? options.key ?? options.owner ?? credentials.statements.owned) !== undefined;
   if (checksKeys || options.authorize !== undefined) store.markAccessControlled();
   const givenRole = joinCluster(credentials.statements, store, options);
-  const { clusterId, minted } = decideCluster(store, options.cluster, options.peers.length > 0);
+  const { clusterId, minted } = decideCluster(store, options);
   if (minted) options.log({ level: "info", message: "created a new cluster", fields: { clusterId } });
   adoptOwner(credentials.statements, options.owner, clusterId);
   decidePhase(store, options);
@@ -119,7 +141,7 @@ function assemble(options: CheckedOptions, store: SqliteStore, listener: Listene
   recordBoot(store, clock());
   const archive = options.archive && new PeerArchive({ ...options, options: options.archive });
   const processId = randomBytes(8).toString("hex") as ProcessId;
-  const addresses = options.advertise ?? ownAddresses(listener);
+  const addresses = options.advertise ?? listener.ownAddresses.map((url) => url + (hosting?.path ?? ""));
   const replica = new Replica({
     store,
     random: Math.random,
@@ -147,6 +169,7 @@ function assemble(options: CheckedOptions, store: SqliteStore, listener: Listene
     store,
     replica,
     listener,
+    hosting,
     processId,
     clock,
     times,
@@ -161,8 +184,7 @@ function assemble(options: CheckedOptions, store: SqliteStore, listener: Listene
  */
 function decideCluster(
   store: Store,
-  wanted: ClusterId | undefined,
-  knowsPeers: boolean,
+  { cluster: wanted, defaultCluster, peers }: CheckedOptions,
 ): { readonly clusterId: ClusterId | undefined; readonly minted: boolean } {
   const stored = store.readClusterId();
   if (stored !== undefined) {
@@ -178,10 +200,11 @@ function decideCluster(
       },
     );
   }
-  if (wanted === undefined && knowsPeers) return { clusterId: undefined, minted: false };
-  const clusterId = wanted ?? (randomBytes(16).toString("hex") as ClusterId);
+  const named = wanted ?? defaultCluster;
+  if (named === undefined && peers.length > 0) return { clusterId: undefined, minted: false };
+  const clusterId = named ?? (randomBytes(16).toString("hex") as ClusterId);
   store.transaction(() => store.writeClusterId(clusterId));
-  return { clusterId, minted: wanted === undefined };
+  return { clusterId, minted: named === undefined };
 }
 
 /**
@@ -213,11 +236,6 @@ function phaseOf(
 
 function isUnused(store: Store): boolean {
   return store.listBoots().length === 0 && store.lastSequence() === 0;
-}
-
-/** The default advertised address. A wildcard address cannot be advertised. */
-function ownAddresses({ bound }: Listener): readonly string[] {
-  return bound === undefined || isWildcard(bound.host) ? [] : [`ws://${formatHostPort(bound)}`];
 }
 
 /** Logs a warning when the stored role overrides the configured one. */

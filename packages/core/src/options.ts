@@ -47,6 +47,8 @@ export interface CheckedOptions {
   readonly advertise: readonly string[] | undefined;
   /** Hash of the cluster's name; undefined when none was given. */
   readonly cluster: ClusterId | undefined;
+  /** The cluster of a new folder if `cluster` is undefined. Without it, the peer creates a cluster or joins one. */
+  readonly defaultCluster?: ClusterId;
   readonly apart: boolean;
   /** Undefined if no origins were configured. */
   readonly allowOrigins: readonly string[] | undefined;
@@ -101,6 +103,7 @@ const OPTIONS: { readonly [option in keyof Required<PeerOptions>]: true } = {
   advertise: true,
   cluster: true,
   spaces: true,
+  keepUnlisted: true,
   apart: true,
   durability: true,
   historyMs: true,
@@ -140,6 +143,7 @@ const FLAGS = [
   "apart",
   "catchUp",
   "keepDeleted",
+  "keepUnlisted",
   "authors",
   "query",
   "earlyWorker",
@@ -234,7 +238,7 @@ function refuseUnknown(
 }
 
 /** Checks that an option is an object with known keys only. */
-function checkParts<T extends object>(
+export function checkParts<T extends object>(
   option: string,
   given: T,
   known: { readonly [part in keyof Required<T>]: true },
@@ -292,9 +296,9 @@ function checkUserLimits(limits: UserLimitOptions = {}): UserLimitOptions {
   return limits;
 }
 
-function checkRole(role: PeerOptions["role"]): Role | undefined {
+export function checkRole(role: PeerOptions["role"], option = "role"): Role | undefined {
   if (role === undefined || role === "writer" || role === "follower") return role;
-  throw invalid(`role must be writer or follower, not "${String(role)}"`);
+  throw invalid(`${option} must be writer or follower, not "${String(role)}"`);
 }
 
 function checkListen(options: PeerOptions): HostPort | undefined {
@@ -331,7 +335,7 @@ function checkMetricsListen({ metricsListen, metrics }: PeerOptions): HostPort |
   return parseHostPort(metricsListen, "metricsListen");
 }
 
-function checkUrls(option: string, given: readonly string[]): readonly string[] {
+export function checkUrls(option: string, given: readonly string[]): readonly string[] {
   const urls = checkTexts(option, given);
   if (urls.length > ADDRESSES_MAX)
     throw invalid(`${option} can list at most ${ADDRESSES_MAX} addresses, not ${urls.length}`);
@@ -348,10 +352,10 @@ function checkOrigin(text: string): string {
   throw invalid(`allowOrigins must be origins like https://notes.example, or "*", not "${text}"`);
 }
 
-function checkInvitation(given: string): Invitation {
-  const parsed = parseInvitation(checkText("join", given));
+export function checkInvitation(given: string, option = "join"): Invitation {
+  const parsed = parseInvitation(checkText(option, given));
   if ("value" in parsed) return parsed.value;
-  throw invalid(`join ${parsed.problem}`);
+  throw invalid(`${option} ${parsed.problem}`);
 }
 
 function checkBackups(schedule: BackupSchedule | undefined): BackupSchedule | undefined {
@@ -416,7 +420,7 @@ function checkFolder(option: string, given: string | URL): string {
   return resolve(text);
 }
 
-function checkText(option: string, given: string): string {
+export function checkText(option: string, given: string): string {
   return mustBe(option, "a string", given, typeof given === "string");
 }
 
@@ -430,7 +434,7 @@ function checkFunction<T>(option: string, given: T): T {
 }
 
 /** A runtime type check, because many callers are untyped or take options from the environment. */
-function mustBe<T>(option: string, what: string, given: T, isRight: boolean): T {
+export function mustBe<T>(option: string, what: string, given: T, isRight: boolean): T {
   if (isRight) return given;
   throw invalid(`${option} must be ${what}, not ${inspect(given, { depth: -1, customInspect: false })}`);
 }
@@ -449,6 +453,6 @@ function reasonOf(error: unknown): string {
   return (error instanceof Error ? error.message : String(error)).replace(/^assertion failed: /, "");
 }
 
-function invalid(message: string): YarrowError {
+export function invalid(message: string): YarrowError {
   return new YarrowError("YARROW_CONFIG_INVALID", message);
 }

@@ -32,7 +32,7 @@ import { Consumers } from "./consumers/consumers.ts";
 import { ChangeFeed } from "./documents/change-feed.ts";
 import { DocumentCopier } from "./documents/copy.ts";
 import { Erasures } from "./documents/erasures.ts";
-import { describeDocument, listDocuments } from "./documents/document-detail.ts";
+import { checkPageLimit, describeDocument, listDocuments } from "./documents/document-detail.ts";
 import { LiveDocument } from "./documents/document-handle.ts";
 import type { HandleHost } from "./documents/document-handle.ts";
 import { checkTimeout, encodeTokenText, waitForToken, waitUntilFresh } from "./documents/fresh-reads.ts";
@@ -54,11 +54,6 @@ import { Requests } from "./engine/requests.ts";
 import { Watchdog } from "./engine/watchdog.ts";
 import { WorkerPool } from "./engine/worker-pool.ts";
 import { VERSION } from "./base/version.ts";
-import { AdminAddress, MetricsAddress } from "./http/admin-address.ts";
-import type { AdminKeys } from "./http/admin-server.ts";
-import { readAdminToken } from "./http/admin-token.ts";
-import { startControlServer } from "./http/control-server.ts";
-import type { ControlServer } from "./http/control-server.ts";
 import { CursorCipher } from "./http/prefix-cursors.ts";
 import type { Sources } from "./http/route.ts";
 import { LAST_COMPACTION_MS, VERIFY_TIMEOUT_MS } from "./base/limits.ts";
@@ -74,12 +69,16 @@ import { Queries } from "./query/queries.ts";
 import { BridgeEndpoint } from "./sessions/bridge-endpoint.ts";
 import { formatKey } from "./members/credentials.ts";
 import type { PeerCredentials } from "./members/credentials.ts";
-import { formatHostPort } from "./base/host-port.ts";
 import { adviceFor } from "./links/link-advice.ts";
 import { LinkGuard } from "./links/link-guard.ts";
 import { LinkSockets } from "./links/link-sockets.ts";
+import { notReady } from "./http/open-routes.ts";
+import { ServedNames } from "./base/served-names.ts";
+import { createLinkTargets } from "./server/backend.ts";
+import { ProcessFrontend } from "./server/frontend.ts";
+import type { Frontend } from "./server/frontend.ts";
+import type { Hosting, PeerBackend } from "./server/hosting.ts";
 import type { Listener } from "./server/listener.ts";
-import { Endpoints } from "./server/endpoints.ts";
 import { createAuthentication } from "./sessions/authentication.ts";
 import type { Authentication } from "./sessions/authentication.ts";
 import { SessionSockets } from "./sessions/session-sockets.ts";
@@ -100,6 +99,8 @@ export interface PeerParts {
   readonly store: SqliteStore;
   readonly replica: Replica;
   readonly listener: Listener;
+  /** Set if the peer shares its process's endpoints with others. */
+  readonly hosting?: Hosting | undefined;
   readonly processId: ProcessId;
   readonly credentials: PeerCredentials;
   /** The URLs that this peer advertises to other peers. */
@@ -121,37 +122,41 @@ export class RunningPeer implements Peer {
   readonly peerId: PeerId;
   readonly processId: ProcessId;
   readonly url: string | undefined;
-  readonly at: Peer["at"] = (...request) => this.#history.at(...request);
-  readonly history: Peer["history"] = (...request) => this.#history.history(...request);
-  readonly revert: Peer["revert"] = (...request) => this.#history.revert(...request);
+  readonly history: Peer["history"] = async (name, ...rest) => this.#history.history(this.#names.check(name), ...rest);
+  readonly revert: Peer["revert"] = async (name, ...rest) => this.#history.revert(this.#names.check(name), ...rest);
   readonly search: Peer["search"] = (text, options) => this.#queries.search(text, options);
-  readonly copy: Peer["copy"] = (...request) => this.#interface.copier.copy(...request);
-  readonly rename: Peer["rename"] = (...request) => this.#interface.copier.rename(...request);
-  readonly read: Peer["read"] = (...request) => this.#content.read(...request);
-  readonly write: Peer["write"] = (...request) => this.#content.write(...request);
-  readonly saveVersion: Peer["saveVersion"] = (...request) => this.#versions.save(...request);
-  readonly versions: Peer["versions"] = (name) => this.#versions.list(name);
-  readonly openVersion: Peer["openVersion"] = (...request) => this.#versions.open(...request);
-  readonly restoreVersion: Peer["restoreVersion"] = (...request) => this.#versions.restore(...request);
-  readonly removeVersion: Peer["removeVersion"] = (...request) => this.#versions.remove(...request);
-  readonly authors: Peer["authors"] = (...request) => this.#versions.authors(...request);
-  readonly handleUpgrade: Peer["handleUpgrade"] = (...request) => this.#parts.listener.handleUpgrade(...request);
-  readonly broadcastStateless: Peer["broadcastStateless"] = (...request) =>
-    this.#sessions.broadcastStateless(...request);
+  readonly copy: Peer["copy"] = async (from, to, options) =>
+    this.#interface.copier.copy(this.#names.check(from), this.#names.check(to), options);
+  readonly rename: Peer["rename"] = async (from, to, options) =>
+    this.#interface.copier.rename(this.#names.check(from), this.#names.check(to), options);
+  readonly read: Peer["read"] = async (name, ...rest) => this.#content.read(this.#names.check(name), ...rest);
+  readonly write: Peer["write"] = async (name, ...rest) => this.#content.write(this.#names.check(name), ...rest);
+  readonly saveVersion: Peer["saveVersion"] = async (name, ...rest) =>
+    this.#versions.save(this.#names.check(name), ...rest);
+  readonly versions: Peer["versions"] = async (name) => this.#versions.list(this.#names.check(name));
+  readonly openVersion: Peer["openVersion"] = async (name, ...rest) =>
+    this.#versions.open(this.#names.check(name), ...rest);
+  readonly restoreVersion: Peer["restoreVersion"] = async (name, ...rest) =>
+    this.#versions.restore(this.#names.check(name), ...rest);
+  readonly removeVersion: Peer["removeVersion"] = async (name, ...rest) =>
+    this.#versions.remove(this.#names.check(name), ...rest);
+  readonly authors: Peer["authors"] = async (name, ...rest) => this.#versions.authors(this.#names.check(name), ...rest);
+  readonly handleUpgrade: Peer["handleUpgrade"] = (...request) => this.#frontend.handleUpgrade(...request);
+  readonly broadcastStateless: Peer["broadcastStateless"] = (name, ...rest) =>
+    this.#sessions.broadcastStateless(this.#names.check(name), ...rest);
   readonly backup: Peer["backup"] = (...request) => this.#backups.write(...request);
   readonly consume: Peer["consume"] = (...request) => this.#consumers.consume(...request);
-  readonly handleRequest: Peer["handleRequest"] = (...request) => this.#endpoints.handleRequest(...request);
-  readonly fetch: Peer["fetch"] = (request) => this.#endpoints.fetch(request);
+  readonly handleRequest: Peer["handleRequest"] = (...request) => this.#frontend.handleRequest(...request);
+  readonly fetch: Peer["fetch"] = (request) => this.#frontend.fetch(request);
   readonly #parts: PeerParts;
   readonly #relay: Relay;
   /** The root as of the last disk sync. */
   readonly #root: () => string;
   readonly #loop: Loop;
-  readonly #counters: Counters = createCounters();
+  readonly #counters: Counters;
+  readonly #names: ServedNames;
   readonly #factLog: FactLog;
   readonly #problems: Problems;
-  readonly #admin: AdminAddress | undefined;
-  readonly #metrics: MetricsAddress;
   readonly #sessions: SessionSockets;
   /** Undefined if authentication is off. */
   readonly #authentication: Authentication | undefined;
@@ -179,36 +184,37 @@ export class RunningPeer implements Peer {
   readonly #erasures: Erasures;
   readonly #members: MemberAdmin;
   readonly #interface: Sources;
-  readonly #endpoints: Endpoints;
-  #nextSubscriber: SubscriberId = 1;
+  readonly #frontend: Frontend;
+  #lastSubscriber: SubscriberId = 0;
   #lifecycle: Lifecycle = "starting";
   #failure: Error | undefined;
   #storeFull = false;
   #role: Role;
   #lastStatus: ReplicaStatus;
-  #control: ControlServer | undefined;
   #closing: Promise<void> | undefined;
 
   constructor(parts: PeerParts) {
     this.#parts = parts;
-    const { listener, options, replica, store, random, clock } = parts;
+    const { listener, options, replica, store, random, clock, hosting } = parts;
+    const names = (this.#names = hosting?.names ?? new ServedNames());
     this.peerId = store.readPeerId();
     this.#lastStatus = replica.status(clock());
     this.#role = this.#lastStatus.role;
     this.processId = parts.processId;
-    const scheme = options.tls === undefined ? "ws" : "wss";
-    this.url = listener.bound === undefined ? undefined : `${scheme}://${formatHostPort(listener.bound)}`;
+    this.url = listener.urlFor(options.tls !== undefined)?.concat(hosting?.path ?? "");
     this.#root = store.syncs.view(() => replica.root());
     this.#relay = new Relay({ replica, random });
-    const counters = this.#counters;
+    const counters = (this.#counters = hosting?.counters ?? createCounters());
     const watchdog = new Watchdog({ counters, commitMs: () => store.commitMs, log: options.log });
     this.#loop = this.#createLoop(watchdog);
     this.#pool = new WorkerPool(doJob, { early: options.earlyWorker, log: options.log });
     const submit = (event: Parameters<Loop["submit"]>[0]): void => this.#loop.submit(event);
     const receive = (event: Parameters<Loop["submit"]>[0], bytes: number): void => this.#loop.receive(event, bytes);
     this.#sessions = this.#createSessions({ submit, receive, counters });
-    this.#bridge = new BridgeEndpoint({ ...options, sessions: this.#sessions, submit, role: () => this.#role });
-    this.#authentication = createAuthentication(options, { sessions: this.#sessions, counters, store });
+    this.#bridge = new BridgeEndpoint({ ...options, names, sessions: this.#sessions, submit, role: () => this.#role });
+    this.#authentication =
+      hosting?.authentication ??
+      createAuthentication(options, { sessions: this.#sessions, counters, isKnown: this.#isKnown });
     this.#problems = new Problems(options.log);
     const { authorities } = options;
     const guard = new LinkGuard(options, parts.credentials, this.#problems);
@@ -217,9 +223,9 @@ export class RunningPeer implements Peer {
     this.#requests = new Requests(submit);
     this.#handleHost = this.#createHandleHost();
     this.#targets = this.#createTargets();
-    this.#consumers = new Consumers({ ...parts, awareness: this.#handleHost, problems: this.#problems });
-    this.#feed = new ChangeFeed(store, () => store.syncs.synced());
-    this.#queries = new Queries({ ...options, enabled: options.query, peer: this, store, counters });
+    this.#consumers = new Consumers({ ...parts, names, awareness: this.#handleHost, problems: this.#problems });
+    this.#feed = new ChangeFeed(store, () => store.syncs.synced(), names);
+    this.#queries = new Queries({ ...options, enabled: options.query, peer: this, names, store, counters });
     this.#listeners = new PeerListeners(options.log);
     this.#factLog = new FactLog(options.log, clock);
     if (store.lacksLog) this.#problems.report("edits", NO_LOG);
@@ -251,18 +257,17 @@ export class RunningPeer implements Peer {
     this.#erasures = this.#createErasures();
     this.#members = this.#createMemberAdmin();
     this.#interface = this.#createInterface();
-    this.#endpoints = this.#createEndpoints(guard);
-    this.#admin = this.#createAdmin();
-    this.#metrics = new MetricsAddress(options, this.#problems);
+    const backend = this.#createBackend(guard);
+    this.#frontend = hosting?.createFrontend(backend) ?? new ProcessFrontend(parts, backend);
     this.#watches = this.#watch(watchdog);
   }
 
   get adminUrl(): string | undefined {
-    return this.#admin?.url;
+    return this.#frontend.adminUrl;
   }
 
   get metricsUrl(): string | undefined {
-    return this.#metrics.url;
+    return this.#frontend.metricsUrl;
   }
 
   get role(): Role {
@@ -272,9 +277,8 @@ export class RunningPeer implements Peer {
   /** Starts serving. Errors: YARROW_LISTEN_FAILED. Called once, by `createPeer`. */
   async start(): Promise<void> {
     this.#bridge.start();
-    await this.#takeCommands();
-    await this.#admin?.open();
-    await this.#metrics.open();
+    await this.#clearHandOvers();
+    await this.#frontend.openToOperators();
     this.#backups.start();
     this.#parts.archive?.start(this.#problems);
     this.#queries.start();
@@ -282,18 +286,17 @@ export class RunningPeer implements Peer {
     this.#authors.start();
     await this.#consumers.start();
     this.#lifecycle = "ready";
-    this.#endpoints.open();
+    this.#frontend.openToClients();
     await this.#loop.settled();
     if (this.#failure !== undefined) throw this.#failure;
   }
 
-  /** The peer keeps serving even if its control socket cannot be opened. */
-  async #takeCommands(): Promise<void> {
-    try {
-      this.#control = await startControlServer(this.#parts.options.folder, this.#interface, this.#bridge);
-    } catch (error) {
-      this.#problems.report("commands", error instanceof Error ? error.message : String(error));
-    }
+  /** Removes backups that were prepared for download and never fetched. */
+  async #clearHandOvers(): Promise<void> {
+    await this.#interface.handOvers.clear().catch((error: unknown) => {
+      const message = "cannot remove backups that were prepared for download";
+      this.#parts.options.log({ level: "warn", message, fields: { detail: String(error) } });
+    });
   }
 
   // Status
@@ -364,7 +367,7 @@ export class RunningPeer implements Peer {
 
   async open(name: string, options: Parameters<Peer["open"]>[1] = {}): Promise<DocumentHandle> {
     this.#assertOpen();
-    checkName(name);
+    checkName(this.#names.check(name));
     options.signal?.throwIfAborted();
     const handle = new LiveDocument(this.#handleHost, name, { principal: checkPrincipal(options.principal) });
     await handle.opened(options.signal);
@@ -373,25 +376,35 @@ export class RunningPeer implements Peer {
 
   documents(options: Parameters<Peer["documents"]>[0] = {}): ReturnType<Peer["documents"]> {
     this.#assertOpen();
-    return listDocuments(this.#parts.store, options);
+    return this.#names.list(options, checkPageLimit(options.limit), (page) => listDocuments(this.#parts.store, page));
   }
+
+  readonly at: Peer["at"] = (instant) => {
+    const past = this.#history.at(instant);
+    return {
+      at: past.at,
+      open: async (name, options) => past.open(this.#names.check(name), options),
+      documents: async (options = {}) =>
+        this.#names.listAsync(options, checkPageLimit(options.limit), (page) => past.documents(page)),
+    };
+  };
 
   async show(name: string, options: Parameters<Peer["show"]>[1] = {}): ReturnType<Peer["show"]> {
     this.#assertOpen();
-    checkName(name);
+    checkName(this.#names.check(name));
     await this.#synced();
     return describeDocument(this.#parts.replica, this.#pool, name, this.#parts.clock(), options);
   }
 
   async delete(name: string): Promise<boolean> {
     this.#assertOpen();
-    return this.#writes.delete(name);
+    return this.#writes.delete(this.#names.check(name));
   }
 
   async erase(name: string, options: Parameters<Peer["erase"]>[1] = {}): Promise<EraseReport> {
     this.#assertOpen();
     const { expects, signal, timeoutMs } = options;
-    const was = await this.#erasures.erase(name, expects);
+    const was = await this.#erasures.erase(this.#names.check(name), expects);
     const wiped = this.#erasures.wiped(signal, timeoutMs);
     const [archived] = await Promise.all([this.#erasures.unarchive(name, signal), wiped]);
     const { links, archive } = this.status();
@@ -405,11 +418,13 @@ export class RunningPeer implements Peer {
 
   async importUpdate<Token extends string | void>(...request: Parameters<Peer["importUpdate"]>): Promise<Token> {
     this.#assertOpen();
+    this.#names.check(request[0]);
     return (await importUpdate({ handles: this.#handleHost, pool: this.#pool }, ...request)) as Token;
   }
 
   async importState(...request: Parameters<Peer["importState"]>): ReturnType<Peer["importState"]> {
     this.#assertOpen();
+    this.#names.check(request[0]);
     const { store, options } = this.#parts;
     const { assertMayDelete } = this.#bridge;
     return importState({ handles: this.#handleHost, store, policy: options.copies, assertMayDelete }, ...request);
@@ -417,6 +432,7 @@ export class RunningPeer implements Peer {
 
   async seed(...request: Parameters<Peer["seed"]>): Promise<boolean> {
     this.#assertOpen();
+    this.#names.check(request[0]);
     return this.#seeds.seed(...request);
   }
 
@@ -506,7 +522,7 @@ export class RunningPeer implements Peer {
   }
 
   space(name: string): never {
-    throw new YarrowError("YARROW_SPACE_UNKNOWN", `this peer has no spaces, so it has none named ${name}`);
+    throw new YarrowError("YARROW_SPACE_UNKNOWN", `this peer hosts no spaces, so it has none named ${name}`);
   }
 
   async setSpaces(): Promise<void> {
@@ -536,11 +552,11 @@ export class RunningPeer implements Peer {
 
   /** Starts the background monitors and returns a stop function for each. */
   #watch(watchdog: Watchdog): (() => void)[] {
-    const { options, store } = this.#parts;
+    const { options, store, hosting } = this.#parts;
     const { trust, log, authorities } = options;
     const auth = { authorities, log, problems: this.#problems, recheck: () => this.recheck() };
     return [
-      this.#authentication?.authorizer.attach(auth) ?? (() => undefined),
+      (hosting ? undefined : this.#authentication?.authorizer.attach(auth)) ?? (() => undefined),
       watchdog.start(),
       shareReplicaBudgets(this.#parts.replica.config, options.config),
       watchTrust(trust, () => this.#loop.submit({ type: "credentials-changed" }), log, this.#problems),
@@ -572,7 +588,7 @@ export class RunningPeer implements Peer {
   #createSessions(engine: Pick<SessionSocketsOptions, "submit" | "receive" | "counters">): SessionSockets {
     return new SessionSockets({
       ...engine,
-      nextSubscriber: () => this.#nextSubscriber++,
+      nextSubscriber: this.#nextSubscriber,
       sent: (user, bytes) => this.#authentication?.users.sent(user, bytes) ?? true,
       opened: (session) => this.#listeners.emit("session-opened", session),
       tooLarge: ({ name, address }) => {
@@ -587,6 +603,7 @@ export class RunningPeer implements Peer {
       spoke: (session) => this.#bridge.opened(session),
       closed: (session, id, hasSpoken) => {
         this.#authentication?.grants.release(id);
+        this.#parts.hosting?.sessionClosed(id);
         if (hasSpoken) this.#bridge.left(session);
         this.#listeners.emit("session-closed", session);
       },
@@ -630,13 +647,6 @@ export class RunningPeer implements Peer {
     };
   }
 
-  #createAdmin(): AdminAddress | undefined {
-    const { admin: address, folder, serveRegardless, authorize } = this.#parts.options;
-    if (address === undefined) return undefined;
-    const keys = (): AdminKeys => ({ token: readAdminToken(folder), isOpen: authorize === undefined });
-    return new AdminAddress({ address, keys, sources: this.#interface, problems: this.#problems, serveRegardless });
-  }
-
   #createVersions(): PeerVersions {
     const { store, options } = this.#parts;
     const parts = { store, host: this.#handleHost, history: this.#history, recorder: this.#authors };
@@ -669,23 +679,46 @@ export class RunningPeer implements Peer {
     });
   }
 
-  #createEndpoints(linkGuard: LinkGuard): Endpoints {
-    return new Endpoints({
-      ...this.#parts,
+  #createBackend(guard: LinkGuard): PeerBackend {
+    const linkTargets = createLinkTargets({ ...this.#parts, guard, links: this.#links });
+    return {
+      peer: this,
+      sources: this.#interface,
       problems: this.#problems,
       authentication: this.#authentication,
+      isOpenToPages: this.#parts.store.isOpenToPages,
       sessions: this.#sessions,
-      links: this.#links,
-      linkGuard,
-      sources: this.#interface,
-      status: () => this.status(),
-    });
+      router: undefined,
+      linkTargets: () => linkTargets,
+      api: () => this.#interface,
+      operatorApi: this.#interface,
+      bridge: (...request) => this.#bridge.upgrade(...request),
+      notReady: (maxLagMs) => notReady(this.status(), maxLagMs),
+      writers: () => this.status(),
+      isKnown: this.#isKnown,
+      namesChanged: () => this.#namesChanged(),
+    };
+  }
+
+  readonly #nextSubscriber = (): SubscriberId => this.#parts.hosting?.nextSubscriber() ?? ++this.#lastSubscriber;
+
+  /** This only decides whether a name counts towards a quota, so it need not wait for a disk sync. */
+  readonly #isKnown = (name: string): boolean => {
+    const { store } = this.#parts;
+    return store.syncs.peek(() => store.listDocuments({ prefix: name, limit: 1, include: "all" }))[0]?.name === name;
+  };
+
+  #namesChanged(): void {
+    const ended = this.#handles.endSome((name) => (this.#names.has(name) ? undefined : this.#names.refusal(name)));
+    for (const subscriber of ended) this.#loop.submit({ type: "detach", subscriber });
+    this.#queries.namesChanged();
   }
 
   #createInterface(): Sources {
     const { folder, metrics, log } = this.#parts.options;
     return {
       peer: this,
+      names: this.#names,
       writes: this.#writes,
       copier: new DocumentCopier({
         carry: (rename, options) => this.#versions.carry(rename, options),
@@ -707,8 +740,8 @@ export class RunningPeer implements Peer {
       handOvers: new HandOvers(folder),
       members: this.#members,
       probeLinks: () => this.#loop.submit({ type: "probe-links" }),
-      consoleUrl: () => this.#admin?.consoleUrl(),
-      stop: () => void this.#close("control"),
+      consoleUrl: () => this.#frontend.consoleUrl(),
+      stop: this.#parts.hosting ? undefined : () => void this.#close("control"),
     };
   }
 
@@ -719,7 +752,7 @@ export class RunningPeer implements Peer {
       copiesWanted: this.#parts.options.copies.copies,
       submit: (event) => this.#loop.submit(event),
       settled: () => this.#loop.settled(),
-      nextSubscriber: () => this.#nextSubscriber++,
+      nextSubscriber: this.#nextSubscriber,
       token: (subscriber, name) => encodeTokenText(this.#parts.replica.token(subscriber, name)),
       refusal: () => this.#parts.replica.refusal(),
       readOnly: () => this.#storeFull || this.#role === "follower",
@@ -754,7 +787,7 @@ export class RunningPeer implements Peer {
   async #shutDown(by: PeerEvents["closed"]): Promise<void> {
     if (this.#isOver()) return;
     this.#lifecycle = "closing";
-    this.#parts.listener.stopAccepting();
+    this.#frontend.stopAccepting();
     this.#bridge.close();
     await this.#consumers.close();
     // Commit and acknowledge pending edits, then close the client sessions. Links close last, so that other peers
@@ -788,7 +821,7 @@ export class RunningPeer implements Peer {
     const error = cause instanceof Error ? cause : new Error(String(cause));
     this.#failure = error;
     this.#parts.options.log(describeStop(error));
-    this.#parts.listener.stopAccepting();
+    this.#frontend.stopAccepting();
     this.#bridge.close();
     this.#sessions.terminateAll();
     this.#links.terminateAll();
@@ -806,7 +839,6 @@ export class RunningPeer implements Peer {
     this.#loop.stop();
     this.#sessions.stop();
     for (const stop of this.#watches) stop();
-    this.#endpoints.close();
     this.#problems.close();
     this.#idle.stop();
     this.#handles.endAll(reason);
@@ -821,10 +853,7 @@ export class RunningPeer implements Peer {
       this.#parts.archive?.close(),
       this.#queries.close(reason),
       this.#erasures.close(reason),
-      this.#admin?.close(),
-      this.#metrics.close(),
-      this.#control?.close(),
-      this.#parts.listener.close(),
+      this.#frontend.close().then(() => this.#clearHandOvers()),
     ]);
   }
 }

@@ -85,6 +85,9 @@ async function connectOne(): Promise<{
     listener.serve({
       refusal: () => undefined,
       clientRefusal: () => undefined,
+      linkTargets() {
+        return this;
+      },
       admitLink: async () => ({}),
       clientOf: ({ socket }) => socket.remoteAddress,
       notReady: () => undefined,

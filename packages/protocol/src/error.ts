@@ -142,7 +142,7 @@ export type YarrowErrorCode =
   // Spaces
   /**
    * The document lies in no space that this peer lists, or there is no such space. Nothing was stored. WebSocket
-   * clients get close code 4404, and HTTP returns 421. Start the name with a listed space and a slash, correct the
+   * clients get close code 4421, and HTTP returns 421. Start the name with a listed space and a slash, correct the
    * router, or add the space to the `spaces` setting.
    */
   | "YARROW_SPACE_UNKNOWN"

@@ -64,6 +64,11 @@ export interface PeerOptions<Doc = Y.Doc> {
    */
   readonly spaces?: SpaceList | undefined;
   /**
+   * With `spaces`, keeps unlisted names in the data folder's own set even if the folder is new. Set it on a peer that
+   * joins or replaces one with such documents. Default false.
+   */
+  readonly keepUnlisted?: boolean | undefined;
+  /**
    * Isolated mode, for inspecting a copy of a data folder: the peer makes and accepts no links, regardless of `peers`
    * and `cluster`. The folder stays isolated until it is started with `peers` or `cluster` and without this option, or
    * all links are resumed. A restored folder starts isolated. Default false.

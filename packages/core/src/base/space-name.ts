@@ -1,8 +1,10 @@
 /** Names of spaces, and the folders and URLs that derive from them. A space is the first segment of a document's name. */
 import path from "node:path";
 
-/** The most spaces that one process lists, including those that are away. */
+/** The most spaces that one process hosts. */
 export const SPACES_MAX = 256;
+/** The most spaces in a list, including those that are away. */
+export const SPACES_LISTED_MAX = 10_000;
 
 /** The subfolder for spaces in a data folder, a backup folder and an archive. */
 export const SPACES_FOLDER = "spaces";
@@ -12,8 +14,9 @@ const DNS_LABEL = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
 /** First segments of the peer's own HTTP paths. A router could not tell such a space from the route. */
 const RESERVED: ReadonlySet<string> = new Set(
   (
-    "alive authors backup bridge changes compact console console-url copy documents erase healthz history links " +
-    "members metrics past quarantine query readyz rename revert role search status stop verify versions wait writers"
+    "alive authors backup bridge changes compact console console-url copy documents erase healthz history import " +
+    "links members metrics past quarantine query readyz rename revert role search status stop verify versions wait " +
+    "writers"
   ).split(" "),
 );
 
@@ -43,4 +46,9 @@ export function spaceFolder(folder: string, space: string): string {
 export function spaceArchiveUrl(url: string, space: string): string {
   const [location = ""] = url.split(/[?#]/, 1);
   return `${location.replace(/\/$/, "")}/${SPACES_FOLDER}/${space}${url.slice(location.length)}`;
+}
+
+/** The name of a space's cluster. `cluster` is that of the process, if it has one. */
+export function spaceClusterName(cluster: string | undefined, space: string): string {
+  return `${cluster ?? ""}/${space}`;
 }

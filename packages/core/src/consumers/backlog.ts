@@ -11,6 +11,7 @@
 import type { DocumentKey } from "@yarrow/protocol";
 import { isReservedName } from "@yarrow/replica";
 import type { DocumentRow, Store } from "@yarrow/replica";
+import type { ServedNames } from "../base/served-names.ts";
 import { CONSUMER_PAGE_ROWS, CONSUMER_QUEUE_MAX, CONSUMER_RECEIPTS_MAX } from "./consumer-limits.ts";
 import { BEFORE_ALL, readCursor, writeCursor } from "./cursor-file.ts";
 import type { Cursor } from "./cursor-file.ts";
@@ -21,6 +22,7 @@ export interface BacklogOptions {
   readonly file: string;
   readonly scope: string;
   readonly prefix: string;
+  readonly names: ServedNames;
   readonly existing: boolean;
 }
 
@@ -171,6 +173,7 @@ export class Backlog {
   #add(row: DocumentRow, arrivedMs: number, now: number): void {
     // Incarnation 0 has only pending updates, so the document does not exist yet.
     if (row.incarnation === 0 || isReservedName(row.name) || !row.name.startsWith(this.#options.prefix)) return;
+    if (!this.#options.names.has(row.name)) return;
     const queued = this.queue.get(row.key);
     if (queued === undefined) this.queue.set(row.key, newlyQueued(row, arrivedMs, now));
     else queued.lastAt = now;

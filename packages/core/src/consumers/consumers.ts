@@ -5,6 +5,7 @@ import type { Replica } from "@yarrow/replica";
 import type { ConsumeHandler, ConsumeOptions, Consumer, ConsumerStatus } from "../api/consumers.ts";
 import type { LogLine } from "../base/log.ts";
 import type { Problems } from "../base/problems.ts";
+import type { ServedNames } from "../base/served-names.ts";
 import type { Authorities } from "../base/trusted-authorities.ts";
 import { encodeTokenText } from "../documents/fresh-reads.ts";
 import type { AwarenessHost } from "../documents/handle-awareness.ts";
@@ -23,6 +24,7 @@ export interface ConsumersParts {
     readonly log: (line: LogLine) => void;
   };
   readonly store: SqliteStore;
+  readonly names: ServedNames;
   readonly replica: Replica;
   readonly clock: () => number;
   readonly awareness: AwarenessHost;
@@ -99,9 +101,10 @@ export class Consumers {
   }
 
   #host(): DispatcherHost {
-    const { store, awareness, replica, clock, options } = this.#parts;
+    const { store, names, awareness, replica, clock, options } = this.#parts;
     return {
       store,
+      names,
       synced: () => store.syncs.synced(),
       awareness,
       log: options.log,

@@ -13,6 +13,7 @@ import type { DocumentKey } from "@yarrow/protocol";
 import type { DocumentRow, Phase, Store } from "@yarrow/replica";
 import type { ConsumeHandler, ConsumerStatus } from "../api/consumers.ts";
 import type { LogLine } from "../base/log.ts";
+import type { ServedNames } from "../base/served-names.ts";
 import { unlessAborted } from "../base/unless-aborted.ts";
 import type { AwarenessHost } from "../documents/handle-awareness.ts";
 import { Backlog } from "./backlog.ts";
@@ -27,6 +28,7 @@ import { CircuitBreaker, retryDelayMs } from "./retry-policy.ts";
 /** The peer's services that a consumer uses. */
 export interface DispatcherHost {
   readonly store: Store;
+  readonly names: ServedNames;
   /** Resolves when the store can be read without blocking on a disk sync. */
   readonly synced: () => Promise<void>;
   readonly awareness: AwarenessHost;
@@ -89,7 +91,7 @@ export class Dispatcher {
     const now = performance.now();
     this.#host = host;
     this.#options = options;
-    this.#backlog = new Backlog({ ...options, store: host.store }, now);
+    this.#backlog = new Backlog({ ...options, store: host.store, names: host.names }, now);
     if (this.#backlog.wasLost) {
       const message = "a consumer's cursor is damaged or belongs to another database; checking all documents";
       host.log({ level: "warn", message, fields: { group: options.group, file: options.file } });

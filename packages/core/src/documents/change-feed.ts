@@ -9,6 +9,7 @@ import { YarrowError, isAlive } from "@yarrow/protocol";
 import { isReservedName } from "@yarrow/replica";
 import type { ArrivalRow, ArrivalSequence, BootRow, LogSegment, Store } from "@yarrow/replica";
 import { FEED_PAGE_ROWS } from "../base/limits.ts";
+import { ServedNames } from "../base/served-names.ts";
 import type { Change, ChangesOptions } from "../api/documents.ts";
 
 export type FeedStore = Pick<Store, "readChanges" | "listArrivals" | "listBoots" | "lastSequence" | "prunedThrough">;
@@ -25,6 +26,7 @@ export const CURSOR = /^([0-9a-f]{1,32})\.([0-9]{1,15})$/;
 
 /** One consumer's filter and position. */
 interface Reader {
+  readonly names: ServedNames;
   readonly prefix: string;
   readonly updates: boolean;
   /** Every row up to this one has been delivered or does not match. */
@@ -36,10 +38,12 @@ export class ChangeFeed {
   readonly #synced: (() => Promise<void>) | undefined;
   /** Readers that have caught up, each with the function that wakes it. */
   readonly #waiting = new Map<Reader, () => void>();
+  readonly #names: ServedNames;
   #closedBy: Error | undefined;
 
   /** `synced` resolves when the store can be read without blocking on a disk sync. */
-  constructor(store: FeedStore, synced?: () => Promise<void>) {
+  constructor(store: FeedStore, synced?: () => Promise<void>, names = new ServedNames()) {
+    this.#names = names;
     this.#store = store;
     this.#synced = synced;
   }
@@ -62,7 +66,7 @@ export class ChangeFeed {
    */
   async *poll(options: PollOptions): AsyncGenerator<Change | { readonly cursor: string }, void> {
     const { limit, waitMs, signal } = options;
-    const reader = readerAt(this.#startOf(options), options);
+    const reader = readerAt(this.#startOf(options), options, this.#names);
     const late = new AbortController();
     const timer = setTimeout(() => late.abort(), waitMs);
     const ended = signal === undefined ? late.signal : AbortSignal.any([signal, late.signal]);
@@ -108,7 +112,7 @@ export class ChangeFeed {
   }
 
   async *#follow(start: ArrivalSequence | YarrowError, options: ChangesOptions): AsyncGenerator<Change, void> {
-    const reader = readerAt(start, options);
+    const reader = readerAt(start, options, this.#names);
     for (;;) {
       yield* this.#catchUp(reader, options.signal);
       await this.#arrival(reader, options.signal);
@@ -165,13 +169,17 @@ export class ChangeFeed {
   }
 }
 
-function readerAt(start: ArrivalSequence | YarrowError, { prefix = "", updates = true }: ChangesOptions): Reader {
+function readerAt(
+  start: ArrivalSequence | YarrowError,
+  { prefix = "", updates = true }: ChangesOptions,
+  names: ServedNames,
+): Reader {
   if (typeof start !== "number") throw start;
-  return { prefix, updates, after: start };
+  return { names, prefix, updates, after: start };
 }
 
-function matches({ prefix }: Reader, name: string): boolean {
-  return name.startsWith(prefix) && !isReservedName(name);
+function matches({ prefix, names }: Reader, name: string): boolean {
+  return name.startsWith(prefix) && !isReservedName(name) && names.has(name);
 }
 
 function changeOf(row: ArrivalRow, segments: readonly LogSegment[], boots: readonly BootRow[]): Change {

@@ -50,13 +50,17 @@ async function read(pool: WorkerPool, job: DescribeWork): Promise<JobResult> {
 
 /** Throws YARROW_CONFIG_INVALID. */
 export function listDocuments(store: Pick<Store, "listDocuments">, options: ListOptions): DocumentInfo[] {
-  const { limit = DOCUMENTS_PAGE, deleted = false, prefix, after } = options;
-  if (!Number.isInteger(limit) || limit < 1 || limit > DOCUMENTS_PAGE_MAX) {
-    const message = `limit must be a whole number from 1 to ${DOCUMENTS_PAGE_MAX}, not ${limit}`;
-    throw new YarrowError("YARROW_CONFIG_INVALID", message);
-  }
+  const { deleted = false, prefix, after } = options;
+  const limit = checkPageLimit(options.limit);
   const place = { ...(prefix === undefined ? {} : { prefix }), ...(after === undefined ? {} : { after }) };
   return listVisible(store, { ...place, limit, include: deleted ? "all" : "alive" }).map(documentInfo);
+}
+
+/** Returns the size of a page of documents. Errors: YARROW_CONFIG_INVALID. */
+export function checkPageLimit(limit: number = DOCUMENTS_PAGE): number {
+  if (Number.isInteger(limit) && limit >= 1 && limit <= DOCUMENTS_PAGE_MAX) return limit;
+  const message = `limit must be a whole number from 1 to ${DOCUMENTS_PAGE_MAX}, not ${limit}`;
+  throw new YarrowError("YARROW_CONFIG_INVALID", message);
 }
 
 function documentInfo(row: DocumentRow): DocumentInfo {

@@ -61,6 +61,15 @@ export class Handles {
     }
   }
 
+  /** Ends the handles of the documents for which `reasonFor` returns an error, and returns their subscribers. */
+  endSome(reasonFor: (name: string) => Error | undefined): SubscriberId[] {
+    return [...this.#bySubscriber].flatMap(([subscriber, handle]) => {
+      const reason = reasonFor(handle.name);
+      if (reason !== undefined) handle.end(reason);
+      return reason === undefined ? [] : [subscriber];
+    });
+  }
+
   endAll(reason: Error): void {
     for (const handle of [...this.#bySubscriber.values()]) handle.end(reason);
     this.#bySubscriber.clear();

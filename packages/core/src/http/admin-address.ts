@@ -11,7 +11,7 @@ import { startAdminServer } from "./admin-server.ts";
 import type { AdminKeys, AdminServer } from "./admin-server.ts";
 import { startMetricsServer } from "./metrics-server.ts";
 import type { MetricsServer } from "./metrics-server.ts";
-import type { Sources } from "./route.ts";
+import type { Api } from "./respond.ts";
 
 const TRY_AGAIN_MS = 10_000;
 
@@ -19,7 +19,7 @@ export interface AdminAddressParts {
   readonly address: HostPort;
   /** Called when the address is opened. */
   readonly keys: () => AdminKeys;
-  readonly sources: Sources;
+  readonly sources: Api;
   readonly problems: Problems;
   readonly serveRegardless: boolean;
 }

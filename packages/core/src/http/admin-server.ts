@@ -15,8 +15,9 @@ import { refuseUnreadable, serve } from "./http.ts";
 import { targetOf } from "../base/http-messages.ts";
 import { HttpError, errorReply } from "./error-reply.ts";
 import { respond } from "./respond.ts";
+import type { Api } from "./respond.ts";
 import type { Guard, HttpRequest } from "./guard.ts";
-import type { Caller, Right, Sources } from "./route.ts";
+import type { Caller, Right } from "./route.ts";
 
 export interface AdminKeys {
   readonly token: string;
@@ -36,7 +37,7 @@ export interface AdminServer {
 export async function startAdminServer(
   address: HostPort,
   { token, isOpen }: AdminKeys,
-  sources: Sources,
+  sources: Api,
 ): Promise<AdminServer> {
   const access = new ConsoleAccess(token);
   const guard = new AdminGuard(token, access, isOpen ? "read" : "observe");

@@ -11,6 +11,7 @@ import type { Server, Socket } from "node:net";
 import { YarrowError } from "@yarrow/protocol";
 import { asksForWebSocket, declineUpgrade } from "../base/http-messages.ts";
 import { CONTROL_CONNECTIONS_MAX } from "../base/limits.ts";
+import type { Problems } from "../base/problems.ts";
 import type { BridgeEndpoint } from "../sessions/bridge-endpoint.ts";
 import { claimSocketLocations } from "./control-path.ts";
 import type { SocketLocation } from "./control-path.ts";
@@ -18,10 +19,18 @@ import { refuseUnreadable, serve } from "./http.ts";
 import { HttpError } from "./error-reply.ts";
 import { respond } from "./respond.ts";
 import type { Guard } from "./guard.ts";
-import type { Sources } from "./route.ts";
+import type { Api } from "./respond.ts";
 
 export interface ControlServer {
   close(): Promise<void>;
+}
+
+export type BridgeUpgrade = BridgeEndpoint["upgrade"];
+
+interface ControlParts {
+  readonly api: Api;
+  readonly bridge: BridgeUpgrade;
+  readonly problems: Problems;
 }
 
 /** File permissions do the authentication: only the folder's owner can open the socket. */
@@ -30,24 +39,29 @@ const GUARD: Guard = {
   refuse: () => new HttpError(403, "not allowed"),
 };
 
+/** Reports a problem and returns undefined if the socket cannot be opened. The peer keeps serving without it. */
+export async function openControlSocket(folder: string, parts: ControlParts): Promise<ControlServer | undefined> {
+  try {
+    return await startControlServer(folder, parts);
+  } catch (error) {
+    parts.problems.report("commands", error instanceof Error ? error.message : String(error));
+    return undefined;
+  }
+}
+
 /** Errors: YARROW_LISTEN_FAILED if no location can hold a socket. */
-export async function startControlServer(
-  folder: string,
-  sources: Sources,
-  bridge: BridgeEndpoint,
-): Promise<ControlServer> {
-  await sources.handOvers.clear();
+async function startControlServer(folder: string, { api, bridge }: ControlParts): Promise<ControlServer> {
   const open = new Set<Socket>();
   // Clients are trusted local programs, so connections have no timeouts.
   const answer = (request: IncomingMessage, response: ServerResponse): void => {
-    void serve(request, response, (asked, done) => respond(asked, GUARD, sources, done));
+    void serve(request, response, (asked, done) => respond(asked, GUARD, api, done));
   };
   const http = createHttpServer({ keepAliveTimeout: 0, requestTimeout: 0, headersTimeout: 0 }, answer);
   http.on("upgrade", (request, socket: Socket, head) => {
     if (!asksForWebSocket(request)) return declineUpgrade(request, socket, head);
     // A bridge connection has its own limits, and the peer closes it separately.
     open.delete(socket);
-    bridge.upgrade(request, socket, head, answer);
+    bridge(request, socket, head, answer);
   });
   http.on("clientError", refuse);
   const server = createServer((socket) => {
@@ -65,7 +79,6 @@ export async function startControlServer(
         server.close(() => resolve());
         for (const socket of open) socket.destroySoon();
       });
-      await sources.handOvers.clear();
       await rm(location.file, { force: true });
       await location.release();
     },

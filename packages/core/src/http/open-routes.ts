@@ -2,13 +2,16 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from "node:http";
 import { answerOptions, READ_METHODS, withoutLastSlash } from "./http.ts";
 import { answerJson, targetOf } from "../base/http-messages.ts";
+import { splitSpacePath } from "./space-path.ts";
 import type { PeerStatus } from "../api/status.ts";
 
 export interface OpenTargets {
   /** Returns why the peer is not ready, or undefined if it is. */
-  readonly notReady: (maxLagMs: number | undefined) => string | undefined;
+  readonly notReady: (maxLagMs: number | undefined, space: string | undefined) => string | undefined;
   /** The body of `GET /writers`. */
-  readonly writers: () => object;
+  readonly writers: (space: string | undefined) => object;
+  /** Whether a request can name a space, with `/NAME/readyz` or `?space=NAME`. */
+  readonly hasSpaces?: boolean;
   /**
    * The origin check. Returns why a web page may not use this peer, or undefined if it may or the caller is not a page.
    */
@@ -43,7 +46,10 @@ export function respondOpen(
   targets: OpenTargets | undefined,
 ): void {
   if (request.headers["sec-websocket-key"] !== undefined) return answerLostUpgrade(response, targets);
-  const { path, search } = targetOf(request);
+  const { path: whole, search } = targetOf(request);
+  const { path, space = search.get("space") ?? undefined } = targets?.hasSpaces
+    ? splitSpacePath(whole)
+    : { path: whole };
   const route = withoutLastSlash(path);
   if (targets?.respond !== undefined && !OWN.includes(route)) return targets.respond(request, response);
   const toPages = route === "/writers" && targets?.refusal(request.headers) === undefined ? TO_PAGES : {};
@@ -52,11 +58,11 @@ export function respondOpen(
     return answerJson(response, 405, { error: "method not allowed" }, { allow: READ_METHODS });
   if (route === "/healthz") return answerJson(response, 200, { status: "ok" });
   // Load balancers check `/` by default, and other Yjs servers respond there.
-  if (route === "/readyz" || route === "/") return respondReady(response, search, targets);
+  if (route === "/readyz" || route === "/") return respondReady(response, search, targets, space);
   if (route === "/writers") {
     return targets === undefined
       ? answerJson(response, 503, { status: "starting" }, toPages)
-      : answerJson(response, 200, targets.writers(), toPages);
+      : answerJson(response, 200, targets.writers(space), toPages);
   }
   const error = "this is a WebSocket address; plain HTTP is served only at /healthz, /readyz and /writers";
   answerJson(response, 426, { error }, { upgrade: "websocket", connection: "Upgrade" });
@@ -71,11 +77,16 @@ function answerLostUpgrade(response: ServerResponse, targets: OpenTargets | unde
   answerJson(response, 426, { error }, { upgrade: "websocket", connection: "Upgrade" });
 }
 
-function respondReady(response: ServerResponse, search: URLSearchParams, targets: OpenTargets | undefined): void {
+function respondReady(
+  response: ServerResponse,
+  search: URLSearchParams,
+  targets: OpenTargets | undefined,
+  space: string | undefined,
+): void {
   const maxLagMs = readMaxLag(search);
   if (Number.isNaN(maxLagMs))
     return answerJson(response, 400, { error: "maxLagMs must be a whole number of ms, given once" });
-  const reason = targets === undefined ? "starting" : targets.notReady(maxLagMs);
+  const reason = targets === undefined ? "starting" : targets.notReady(maxLagMs, space);
   return reason === undefined
     ? answerJson(response, 200, { status: "ready" })
     : answerJson(response, 503, { status: reason });

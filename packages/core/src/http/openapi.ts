@@ -18,12 +18,20 @@ interface Parameter {
   readonly schema: object;
 }
 
+const SPACE: Parameter = {
+  name: "space",
+  in: "query",
+  required: false,
+  description: "The space, if no document name or prefix selects one. `/SPACE` before the path has the same effect.",
+  schema: { type: "string" },
+};
+
 /** `routes` is keyed by method and path. */
-export function describeRoutes(routes: Readonly<Record<string, Route>>): object {
+export function describeRoutes(routes: Readonly<Record<string, Route>>, hasSpaces = false): object {
   const paths: Record<string, Record<string, object>> = {};
   for (const [key, route] of Object.entries(routes)) {
     const [method = "", path = ""] = key.split(" ");
-    (paths[path] ??= {})[method.toLowerCase()] = describeRoute(key, route);
+    (paths[path] ??= {})[method.toLowerCase()] = describeRoute(key, route, hasSpaces);
   }
   return {
     openapi: "3.1.0",
@@ -55,7 +63,7 @@ export function describeRoutes(routes: Readonly<Record<string, Route>>): object 
   };
 }
 
-function describeRoute(key: string, route: Route): object {
+function describeRoute(key: string, route: Route, hasSpaces: boolean): object {
   const { summary, right, body, kind, otherTypes, result } = route;
   const schema = schemaOf(result);
   const json = kind === "lines" ? { [NDJSON]: { schema } } : { "application/json": { schema } };
@@ -67,7 +75,7 @@ function describeRoute(key: string, route: Route): object {
     operationId: operationId(key),
     summary,
     description: `Requires the right \`${right}\`.`,
-    parameters: parametersOf(key, route),
+    parameters: [...parametersOf(key, route), ...(hasSpaces ? [SPACE] : [])],
     ...(body === undefined
       ? {}
       : {

@@ -2,6 +2,7 @@
  * The HTTP request pipeline, shared by all endpoints: routing, authorization, validation, the handler, and the
  * response. Every outcome, including an error, becomes a {@link Reply}.
  */
+import { YarrowError } from "@yarrow/protocol";
 import type { z } from "zod";
 import { readBody } from "./body.ts";
 import { conditionalRead, expectationOf } from "./conditions.ts";
@@ -10,17 +11,30 @@ import type { ErrorBody } from "./error-reply.ts";
 import { RequestAccess } from "./guard.ts";
 import type { Guard, HttpRequest } from "./guard.ts";
 import { Reply, includes } from "./route.ts";
-import type { Route, RouteContext, Sources } from "./route.ts";
+import type { Route, RouteContext, Scope, Sources } from "./route.ts";
 import { findRoute, ROUTES } from "./route-list.ts";
+import { splitSpacePath } from "./space-path.ts";
 import { LatestProgress, NDJSON, NDJSON_HEADERS, progressLines, streamLines } from "./streaming.ts";
 
 export type { HttpRequest } from "./guard.ts";
+
+/** What an endpoint serves: one peer, or the spaces of a host. */
+export type Api = Sources | SourceRouter;
+
+export interface SourceRouter {
+  readonly log: Sources["log"];
+  /**
+   * Chooses the peer for an authorized request. `spaces` are those that the request names in its path or parameters.
+   * Errors: the YARROW_SPACE_ codes.
+   */
+  select(route: Route, scope: Scope, spaces: readonly string[]): Sources;
+}
 
 /** One request and everything needed to answer it. */
 interface Exchange {
   readonly request: HttpRequest;
   readonly guard: Guard;
-  readonly sources: Sources;
+  readonly api: Api;
   readonly access: RequestAccess;
   readonly progress: LatestProgress;
 }
@@ -28,33 +42,39 @@ interface Exchange {
 const PATHS = [...new Set(Object.keys(ROUTES).map((key) => key.slice(key.indexOf(" ") + 1)))].join(", ");
 
 /** The caller must abort `done` when the response has been sent or the client has disconnected. */
-export async function respond(request: HttpRequest, guard: Guard, sources: Sources, done: AbortSignal): Promise<Reply> {
-  const exchange = { request, guard, sources, access: new RequestAccess(guard, done), progress: new LatestProgress() };
+export async function respond(request: HttpRequest, guard: Guard, api: Api, done: AbortSignal): Promise<Reply> {
+  const exchange = { request, guard, api, access: new RequestAccess(guard, done), progress: new LatestProgress() };
   const reply = await dispatch(exchange).catch((error: unknown) => errorReply(error, describe(exchange, error)));
   const common = { "cache-control": "no-store", ...guard.corsHeaders?.(request) };
   return new Reply(reply.status, { ...common, ...reply.headers }, reply.body);
 }
 
 async function dispatch(exchange: Exchange): Promise<Reply> {
-  const { method, path, search } = exchange.request;
+  const { method, path: whole, search } = exchange.request;
+  const { path, space } = "select" in exchange.api ? splitSpacePath(whole) : { path: whole, space: undefined };
   const found = findRoute(method, path);
-  if (found === undefined) throw new HttpError(404, `not found: ${path}; the available paths are ${PATHS}`);
+  if (found === undefined) throw new HttpError(404, `not found: ${whole}; the available paths are ${PATHS}`);
   const { route, encodedName, allow } = found;
   if (method === "OPTIONS") return new Reply(204, { allow });
   if (route === undefined) throw new HttpError(405, `method not allowed; use one of ${allow}`, { allow });
   const name = encodedName === undefined ? undefined : decodeName(encodedName, search);
-  return run(exchange, route, await createContext(exchange, route, name));
+  const spaces = [...(space === undefined ? [] : [space]), ...search.getAll("space")];
+  search.delete("space");
+  return run(exchange, route, await createContext(exchange, route, name, spaces));
 }
 
 /** Authorizes the request, then reads and validates its input. */
 async function createContext(
-  { request: received, guard, sources, access, progress }: Exchange,
+  { request: received, guard, api, access, progress }: Exchange,
   route: Route,
   name: string | undefined,
+  spaces: readonly string[],
 ): Promise<RouteContext<unknown, unknown>> {
   const known = Object.keys((route.query as unknown as z.ZodObject).shape);
   const request = known.includes("token") ? withoutUrlToken(received) : received;
-  const caller = await access.demand(request, route.right, route.scope?.(request.search) ?? { name });
+  const scope = route.scope?.(request.search) ?? { name };
+  const caller = await access.demand(request, route.right, scope);
+  const sources = "select" in api ? api.select(route, scope, spaces) : withoutSpaces(api, spaces);
   const query = readQuery(route, known, request.search);
   const { signal } = access;
   const countBytes = (bytes: number): void => guard.received?.(caller.user ?? "", bytes);
@@ -63,6 +83,8 @@ async function createContext(
   if (route.right !== "observe") await sources.synced();
   // An upload can take longer than its credential lasts.
   await access.confirm();
+  // The names in operators' routes are those of backups and of stored documents, which may be hidden ones.
+  if (name !== undefined && route.right !== "operate") sources.names.check(name);
   return {
     ...sources,
     name: name ?? "",
@@ -77,6 +99,11 @@ async function createContext(
     signal,
     onProgress: (report) => progress.report(report),
   };
+}
+
+function withoutSpaces(sources: Sources, [space]: readonly string[]): Sources {
+  if (space === undefined) return sources;
+  throw new YarrowError("YARROW_SPACE_UNKNOWN", "this peer has no spaces", { hint: "Leave out the space." });
 }
 
 async function run(exchange: Exchange, route: Route, context: RouteContext<unknown, unknown>): Promise<Reply> {
@@ -101,9 +128,9 @@ async function run(exchange: Exchange, route: Route, context: RouteContext<unkno
 }
 
 /** Builds the error body for this caller, and logs a cause that the caller is not shown. */
-function describe({ request: { method, path }, sources, access }: Exchange, error: unknown): ErrorBody {
+function describe({ request: { method, path }, api, access }: Exchange, error: unknown): ErrorBody {
   if (access.isUser && isInternal(error) && !access.signal.aborted)
-    sources.log({ level: "error", message: "an HTTP request failed", fields: { method, path, error: String(error) } });
+    api.log({ level: "error", message: "an HTTP request failed", fields: { method, path, error: String(error) } });
   return errorBody(error, access.isUser);
 }
 

@@ -24,7 +24,7 @@ const aboutRoutes = {
     summary: "Get the OpenAPI description of this API",
     right: "observe",
     result: z.looseObject({ openapi: z.string() }),
-    handle: (): Reply => jsonReply(200, describeRoutes(ROUTES)),
+    handle: ({ peer }): Reply => jsonReply(200, describeRoutes(ROUTES, peer.status().spaces !== undefined)),
   }),
 };
 

@@ -5,6 +5,7 @@
 import { z } from "zod";
 import type { HandOvers } from "../backup/hand-over.ts";
 import type { LogLine } from "../base/log.ts";
+import type { ServedNames } from "../base/served-names.ts";
 import type { DocumentCopier } from "../documents/copy.ts";
 import type { ChangeFeed } from "../documents/change-feed.ts";
 import type { CursorCipher } from "./prefix-cursors.ts";
@@ -51,6 +52,7 @@ export interface Caller {
 /** The parts of a peer that handlers use. */
 export interface Sources {
   readonly peer: Peer;
+  readonly names: ServedNames;
   readonly writes: Writes;
   readonly copier: DocumentCopier;
   readonly content: PeerContent;
@@ -67,8 +69,8 @@ export interface Sources {
   readonly probeLinks: () => void;
   /** Returns a URL that opens the console, or undefined if the peer is not listening on an admin address. */
   readonly consoleUrl: () => string | undefined;
-  /** Shuts the peer down. */
-  readonly stop: () => void;
+  /** Shuts the peer down. Undefined for a space, which stops with its process. */
+  readonly stop: (() => void) | undefined;
 }
 
 /** The argument of a route handler. */

@@ -1,8 +1,11 @@
 /** Messages between the main thread and the projection thread. */
 import type { ArrivalSequence, DocumentId } from "@yarrow/replica";
+import type { NameScope } from "../base/served-names.ts";
 
 export interface ProjectionSetup {
   readonly folder: string;
+  /** Undefined: all names. */
+  readonly scope: NameScope | undefined;
   /**
    * Shared memory holding the id of the document being processed, or 0. It is still readable after the thread has died.
    */
@@ -16,7 +19,7 @@ export type ProjectionCommand =
   /** Catch up with new commits. */
   | { readonly kind: "follow"; readonly touched: readonly string[] }
   /** Rebuild the projection from the stored documents. */
-  | { readonly kind: "rebuild"; readonly build: number }
+  | { readonly kind: "rebuild"; readonly build: number; readonly scope: NameScope | undefined }
   /** Catch up, then scrub removed content from the file. */
   | { readonly kind: "wipe" };
 

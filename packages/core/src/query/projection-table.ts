@@ -121,6 +121,15 @@ export class ProjectionTable {
     this.#position = position;
   }
 
+  /** Removes all rows if they were projected for other names; see `ServedNames.checksum`. */
+  requireScope(checksum: number): void {
+    if (this.#database.pragma("application_id", { simple: true }) === checksum) return;
+    this.transaction(() => {
+      this.clear();
+      this.#database.pragma(`application_id = ${checksum}`);
+    });
+  }
+
   /** Removes all rows. */
   clear(): void {
     this.#database.exec(

@@ -12,6 +12,7 @@ import { performance } from "node:perf_hooks";
 import type { Worker } from "node:worker_threads";
 import type { ArrivalSequence, DocumentId } from "@yarrow/replica";
 import type { LogLine } from "../base/log.ts";
+import type { ServedNames } from "../base/served-names.ts";
 import { joinThread } from "../base/shared-thread.ts";
 import type { Tenancy, TenantEnd } from "../base/shared-thread.ts";
 import { startThread } from "../base/start-thread.ts";
@@ -28,6 +29,8 @@ import {
 
 export interface ProjectionOptions {
   readonly folder: string;
+  /** Default: all names. Call `rebuild` after they have changed. */
+  readonly names?: ServedNames;
   readonly lastSequence: ArrivalSequence;
   readonly log: (line: LogLine) => void;
   readonly onProgress: (documents: number, ms: number) => void;
@@ -129,7 +132,7 @@ export class Projection {
     this.#seen = 0;
     this.#unreadable.clear();
     this.#state = { state: "building", through: 0, last: 0 };
-    this.#send({ kind: "rebuild", build: this.#builds });
+    this.#send({ kind: "rebuild", build: this.#builds, scope: this.#options.names?.scope });
   }
 
   /** Resolves at the next report, or when `signal` is aborted. */
@@ -166,7 +169,7 @@ export class Projection {
     this.#dirty = false;
     // Repeat a pending rebuild or wipe, because the thread that received it may have died.
     if (this.#tenancy === undefined && this.#reportedBuild < this.#builds)
-      this.#send({ kind: "rebuild", build: this.#builds });
+      this.#send({ kind: "rebuild", build: this.#builds, scope: this.#options.names?.scope });
     if (this.#wiping.length > 0) this.#send({ kind: "wipe" });
     const touched = [...this.#touched];
     this.#touched.clear();
@@ -190,6 +193,7 @@ export class Projection {
     const { folder } = this.#options;
     const setup: ProjectionSetup = {
       folder,
+      scope: this.#options.names?.scope,
       working: this.#working,
       unreadable: [...this.#unreadable],
       build: this.#reportedBuild,

@@ -11,6 +11,7 @@
  */
 import { ReadableDocument, isReservedName } from "@yarrow/replica/content";
 import type { ArrivalSequence, DocumentId, ReadableContent } from "@yarrow/replica";
+import { ServedNames } from "../base/served-names.ts";
 import { formatCursor, parseCursor } from "../documents/change-feed.ts";
 import { OpenDocuments } from "./open-documents.ts";
 import type { OpenDocument } from "./open-documents.ts";
@@ -58,6 +59,7 @@ export class Projector {
   /** Documents that crashed or hung an earlier projector. */
   readonly #unreadable: ReadonlySet<DocumentId>;
   readonly #announce: Announce;
+  readonly #names: ServedNames;
   readonly #touched = new Set<string>();
 
   constructor(
@@ -66,7 +68,10 @@ export class Projector {
     unreadable: Iterable<DocumentId> = [],
     announce: Announce = () => undefined,
     open: OpenDocuments = new OpenDocuments(),
+    names: ServedNames = new ServedNames(),
   ) {
+    table.requireScope(names.checksum);
+    this.#names = names;
     this.#open = open;
     this.#source = source;
     this.#table = table;
@@ -170,7 +175,7 @@ export class Projector {
 
   #load(document: SourceDocument, prunedThrough: ArrivalSequence): Loaded {
     // An even incarnation means deleted, and 0 means never created.
-    if (document.incarnation % 2 === 0 || isReservedName(document.name))
+    if (document.incarnation % 2 === 0 || isReservedName(document.name) || !this.#names.has(document.name))
       return { document, open: undefined, parts: "gone" };
     if (this.#unreadable.has(document.id)) return { document, open: undefined, parts: "unreadable" };
     if (document.bytes > PROJECTED_DOCUMENT_BYTES_MAX) return { document, open: undefined, parts: "too large" };

@@ -18,6 +18,7 @@ import type { Counters } from "../base/counters.ts";
 import type { Peer } from "../api/peer.ts";
 import type { QueryOptions, QueryResult, QueryStatus } from "../api/query.ts";
 import type { LogLine } from "../base/log.ts";
+import type { ServedNames } from "../base/served-names.ts";
 import type { SearchOptions, SearchResults } from "../api/search.ts";
 import { checkSearch, within } from "./check-search.ts";
 import { checkQuery, invalid } from "./check-sql.ts";
@@ -44,6 +45,7 @@ export interface QueriesOptions {
   readonly enabled: boolean | undefined;
   readonly peer: Pick<Peer, "status" | "waitFor">;
   readonly store: Pick<Store, "lastSequence">;
+  readonly names: ServedNames;
   readonly counters: Counters;
   readonly log: (line: LogLine) => void;
 }
@@ -128,6 +130,11 @@ export class Queries {
     else this.#projection.rebuild();
   }
 
+  /** The served names have changed, so an existing projection is rebuilt. */
+  namesChanged(): void {
+    this.#projection?.rebuild();
+  }
+
   /** Scrubs removed documents from the projection's file. */
   async wipe(): Promise<void> {
     await this.#projection?.wipe();
@@ -198,9 +205,10 @@ export class Queries {
   }
 
   #open(): Projection {
-    const { folder, store, counters, log } = this.#options;
+    const { folder, names, store, counters, log } = this.#options;
     this.#projection = new Projection({
       folder,
+      names,
       lastSequence: store.lastSequence(),
       log,
       onProgress: (documents, ms) => {

@@ -3,7 +3,6 @@
  * its admission guard, origin check and TLS here. The policy itself is in `auth/admission.ts`.
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
-import type { Socket } from "node:net";
 import { YarrowError } from "@yarrow/protocol";
 import type { Authorize } from "../api/auth.ts";
 import type { PeerStatus } from "../api/status.ts";
@@ -11,34 +10,29 @@ import { ClientGuard } from "../auth/admission-guard.ts";
 import { OriginGuard } from "../auth/origins.ts";
 import type { Proxies } from "../auth/proxies.ts";
 import type { Certificate } from "../base/certificate.ts";
-import { isEncrypted } from "../base/http-messages.ts";
 import type { LogLine } from "../base/log.ts";
-import type { Problems } from "../base/problems.ts";
+import { SPACES_MAX } from "../base/space-name.ts";
 import { errorReply } from "../http/error-reply.ts";
 import { answerFetch } from "../http/fetch.ts";
 import { serve } from "../http/http.ts";
-import { notReady } from "../http/open-routes.ts";
 import { respond } from "../http/respond.ts";
 import type { HttpRequest } from "../http/respond.ts";
-import type { Reply, Sources } from "../http/route.ts";
+import type { Reply } from "../http/route.ts";
 import { ServiceGuard } from "../http/service-guard.ts";
-import type { LinkGuard } from "../links/link-guard.ts";
-import type { LinkSockets } from "../links/link-sockets.ts";
-import type { PeerCredentials, TrustedKeys } from "../members/credentials.ts";
-import { peerKeyOf } from "../members/peer-tls.ts";
-import type { Authentication } from "../sessions/authentication.ts";
+import type { PeerTls } from "../members/peer-tls.ts";
 import { SessionLimit } from "../sessions/session-limit.ts";
-import type { SessionSockets } from "../sessions/session-sockets.ts";
+import type { Backend } from "./backend.ts";
 import type { Listener } from "./listener.ts";
+import type { LinkTargets } from "./upgrades.ts";
 import { serveWebTls } from "./web-tls.ts";
 
 interface EndpointOptions {
   readonly authorize: Authorize | undefined;
   readonly allowOrigins: readonly string[] | undefined;
   readonly insecure: boolean;
+  readonly insecureLinks: boolean;
   readonly proxies: Proxies;
   readonly tls: Certificate | undefined;
-  readonly trust: TrustedKeys | undefined;
   readonly maxSessions: number;
   readonly hocuspocus: boolean;
   readonly log: (line: LogLine) => void;
@@ -47,66 +41,62 @@ interface EndpointOptions {
 export interface EndpointParts {
   readonly options: EndpointOptions;
   readonly listener: Listener;
-  readonly credentials: PeerCredentials;
-  readonly store: { readonly isOpenToPages: boolean };
+  readonly credentials: { readonly tls: PeerTls };
   readonly clock: () => number;
-  readonly problems: Problems;
-  /** Undefined if clients are not authenticated. */
-  readonly authentication: Authentication | undefined;
-  readonly sessions: SessionSockets;
-  readonly links: LinkSockets;
-  readonly linkGuard: LinkGuard;
-  readonly sources: Sources;
-  readonly status: () => PeerStatus;
 }
 
 /** Rejected connections come in bursts. A burst is reported as one problem, which ends after this much quiet. */
 const BURST_MS = 60_000;
+
+/** Further connections that the port accepts with spaces, each of which has its own links. */
+const SPACE_LINKS_MAX = 8 * SPACES_MAX;
 
 const UPGRADE_LOST =
   "WebSocket requests arrive without their Upgrade and Connection headers; configure the proxy to forward them";
 
 export class Endpoints {
   readonly #parts: EndpointParts;
+  readonly #backend: Backend;
   /** Guards HTTP requests from the embedding program's server. Undefined until {@link open}. */
   #embedded: ServiceGuard | undefined;
   #stopTls: (() => void) | undefined;
 
-  constructor(parts: EndpointParts) {
+  constructor(parts: EndpointParts, backend: Backend) {
+    this.#backend = backend;
     this.#parts = parts;
   }
 
   /** Starts accepting clients and links. Call it once the engine can serve them. */
   open(): void {
-    const { options, listener, store, clock, problems, authentication, sessions, links, linkGuard, status } =
-      this.#parts;
+    const { options, listener, clock } = this.#parts;
+    const backend = this.#backend;
+    const { problems, authentication, router } = backend;
     const { log, proxies } = options;
-    listener.limitSessions(new SessionLimit({ ...options, clock }));
+    listener.limitSessions(new SessionLimit({ ...options, clock }), router === undefined ? 0 : SPACE_LINKS_MAX);
     this.#openTls();
-    const own = this.#guards("listener", store.isOpenToPages);
+    const own = this.#guards("listener", backend.isOpenToPages);
     // The first release had no embedded endpoints, so its data folders need no exception from the origin check there.
     const embedded = this.#guards("embedded", false);
     this.#embedded = embedded.http;
     listener.serve({
       refusal: (headers) => own.origins.refusal(headers),
       clientRefusal: (request, endpoint) => (endpoint === "listener" ? own : embedded).clients.refusal(request),
-      admitLink: async (request, endpoint) => {
-        // A web page can request the link subprotocol too.
-        const refusal = (endpoint === "listener" ? own : embedded).origins.refusal(request.headers);
-        return refusal === undefined ? linkGuard.incoming(request, endpoint) : { refusal };
+      linkTargets: (request, via) => {
+        const targets = backend.linkTargets(request, via);
+        const { origins } = via.endpoint === "listener" ? own : embedded;
+        return typeof targets === "string" ? targets : checkingOrigin(targets, origins);
       },
       clientOf: (request) => proxies.clientOf(request),
       authentication,
-      notReady: (maxLagMs) => notReady(status(), maxLagMs),
-      links: () => links.size,
-      writers: () => describeWriters(status()),
+      router,
+      hasSpaces: router !== undefined,
+      notReady: backend.notReady,
+      writers: (space) => describeWriters(backend.writers(space)),
       // Without authentication, the port lets a client open a document by name, but not list all documents.
       respond:
         authentication === undefined ? undefined : (request, response) => this.#serve(own.http, request, response),
-      sessionSockets: sessions,
+      sessionSockets: backend.sessions,
       hocuspocus: options.hocuspocus,
-      openLink: (...link) => links.accept(...link),
-      needsPeerTls: (socket) => this.#needsPeerTls(socket),
       nameRefused: (reason, address) =>
         log({ level: "warn", message: "a client requested an invalid document name", fields: { reason, address } }),
       upgradeLost: () => problems.report("proxy", UPGRADE_LOST, BURST_MS),
@@ -114,12 +104,12 @@ export class Endpoints {
     });
   }
 
-  handleRequest(request: IncomingMessage, response: ServerResponse): void {
-    this.#serve(this.#embedded, request, response);
+  handleRequest(request: IncomingMessage, response: ServerResponse, space?: string): void {
+    this.#serve(this.#embedded, request, response, space);
   }
 
-  fetch(request: Request): Promise<Response> {
-    return answerFetch(request, (asked, gone) => this.#respond(this.#embedded, asked, gone));
+  fetch(request: Request, space?: string): Promise<Response> {
+    return answerFetch(request, (asked, gone) => this.#respond(this.#embedded, asked, gone, space));
   }
 
   /** Stops watching the certificate files. */
@@ -131,10 +121,13 @@ export class Endpoints {
     endpoint: "listener" | "embedded",
     isOpen: boolean,
   ): { readonly origins: OriginGuard; readonly clients: ClientGuard; readonly http: ServiceGuard } {
-    const { options, authentication, linkGuard } = this.#parts;
+    const { options } = this.#parts;
+    const { authentication } = this.#backend;
     const { log, proxies } = options;
+    // Peer keys play no part in admitting clients.
+    const settings = { ...options, authenticates: options.authorize !== undefined, checksKeys: false };
     const origins = new OriginGuard({ ...options, authorizes: options.authorize !== undefined, isOpen }, log);
-    const clients = new ClientGuard({ endpoint, settings: linkGuard.settings, origins, proxies, log });
+    const clients = new ClientGuard({ endpoint, settings: () => settings, origins, proxies, log });
     const http = new ServiceGuard({
       authentication,
       clientOf: (request) => proxies.clientOf(request),
@@ -144,7 +137,8 @@ export class Endpoints {
   }
 
   #openTls(): void {
-    const { options, listener, credentials, problems } = this.#parts;
+    const { options, listener, credentials } = this.#parts;
+    const { problems } = this.#backend;
     listener.openTls("peers", credentials.tls.createServer());
     if (options.tls === undefined) return;
     const web = serveWebTls(options.tls, { problems, log: options.log });
@@ -152,26 +146,34 @@ export class Endpoints {
     this.#stopTls = web.stop;
   }
 
-  #needsPeerTls(socket: Socket): boolean {
-    const { options, credentials } = this.#parts;
-    if (peerKeyOf(socket) !== undefined) return false;
-    return (
-      credentials.demandsTls() || (options.tls !== undefined && options.trust === undefined && !isEncrypted(socket))
-    );
+  #serve(guard: ServiceGuard | undefined, request: IncomingMessage, response: ServerResponse, space?: string): void {
+    void serve(request, response, (asked, gone) => this.#respond(guard, asked, gone, space));
   }
 
-  #serve(guard: ServiceGuard | undefined, request: IncomingMessage, response: ServerResponse): void {
-    void serve(request, response, (asked, gone) => this.#respond(guard, asked, gone));
-  }
-
-  async #respond(guard: ServiceGuard | undefined, request: HttpRequest, gone: AbortSignal): Promise<Reply> {
+  async #respond(
+    guard: ServiceGuard | undefined,
+    request: HttpRequest,
+    gone: AbortSignal,
+    space: string | undefined,
+  ): Promise<Reply> {
     if (guard === undefined) return errorReply(new YarrowError("YARROW_PEER_CLOSED", "the peer is closed"));
-    return respond(request, guard, this.#parts.sources, gone);
+    return respond(request, guard, this.#backend.api(space), gone);
   }
 }
 
+/** A web page can request the link subprotocol too. */
+function checkingOrigin(targets: LinkTargets, origins: OriginGuard): LinkTargets {
+  return {
+    ...targets,
+    admitLink: async (request, endpoint) => {
+      const refusal = origins.refusal(request.headers);
+      return refusal === undefined ? targets.admitLink(request, endpoint) : { refusal };
+    },
+  };
+}
+
 /** The response to `GET /writers`, which tells a client of a follower where it can write. */
-function describeWriters({ role, writers, upstream }: PeerStatus): object {
+function describeWriters({ role, writers, upstream }: Pick<PeerStatus, "role" | "writers" | "upstream">): object {
   const present = writers.map(({ peerId, url }) => ({ peerId, url: url ?? null }));
   return { role, writers: present, upstream: upstream.map(({ peerId, url }) => ({ peerId, url: url ?? null })) };
 }

@@ -13,8 +13,9 @@ import { bind } from "../base/bind.ts";
 import type { Binding } from "../base/bind.ts";
 import { HELD_MAX } from "../sessions/rejections.ts";
 import { FileLimit } from "../base/file-limit.ts";
-import { isLoopback } from "../base/host-port.ts";
+import { formatHostPort, isLoopback, isWildcard } from "../base/host-port.ts";
 import type { HostPort } from "../base/host-port.ts";
+import type { LogLine } from "../base/log.ts";
 import { refuseUnreadable } from "../http/http.ts";
 import { answerJson, isEncrypted } from "../base/http-messages.ts";
 import { OTHER_CONNECTIONS_MAX } from "../base/limits.ts";
@@ -60,8 +61,9 @@ export class Listener {
   }
 
   /** Binds the port. Requests get 503 until {@link serve} is called. Errors: YARROW_LISTEN_FAILED. */
-  async listen(): Promise<void> {
+  async listen(log?: (line: LogLine) => void): Promise<void> {
     if (this.#address !== undefined) this.#binding = await bind(this.#server, this.#address);
+    if (this.isHidden) log?.({ level: "warn", message: HIDDEN, fields: { host: this.bound?.host } });
   }
 
   /** Enables TLS on the port, for other peers or for clients. The given server must not be listening itself. */
@@ -75,6 +77,16 @@ export class Listener {
     return this.#binding?.address;
   }
 
+  /** The URL for clients. Undefined if there is no bound address. */
+  urlFor(hasTls: boolean): string | undefined {
+    return this.bound && `${hasTls ? "wss" : "ws"}://${formatHostPort(this.bound)}`;
+  }
+
+  /** The default advertised address. A wildcard address cannot be advertised. */
+  get ownAddresses(): readonly string[] {
+    return this.bound === undefined || isWildcard(this.bound.host) ? [] : [`ws://${formatHostPort(this.bound)}`];
+  }
+
   /**
    * Whether a host name other than localhost resolved only to loopback, as Debian's hosts file does for the machine's
    * own name.
@@ -84,10 +96,10 @@ export class Listener {
     return address !== undefined && !isLoopback(address.host) && addresses.every(isLoopback);
   }
 
-  /** Overrides the default session limit. Call it before {@link serve}. */
-  limitSessions(limit: SessionLimit): void {
+  /** Overrides the default session limit. Call it before {@link serve}. `others` allows further connections. */
+  limitSessions(limit: SessionLimit, others = 0): void {
     this.#upgrades.limitSessions(limit);
-    this.#server.maxConnections = limit.max + HELD_MAX + OTHER_CONNECTIONS_MAX;
+    this.#server.maxConnections = limit.max + HELD_MAX + OTHER_CONNECTIONS_MAX + others;
   }
 
   serve(targets: ListenerTargets): void {
@@ -96,7 +108,13 @@ export class Listener {
   }
 
   /** Takes over an upgrade request from the embedding program's server. Errors: YARROW_CONFIG_INVALID. */
-  handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer, { name }: UpgradeOptions = {}): void {
+  handleUpgrade(
+    request: IncomingMessage,
+    socket: Duplex,
+    head: Buffer,
+    { name }: UpgradeOptions = {},
+    space?: string,
+  ): void {
     if (name !== undefined && typeof name !== "string")
       throw new YarrowError("YARROW_CONFIG_INVALID", "name of handleUpgrade must be a string");
     this.#upgrades.handle(request, socket, head, {
@@ -107,6 +125,7 @@ export class Listener {
         return isCrowded;
       },
       name,
+      space,
     });
   }
 
@@ -152,4 +171,6 @@ export class Listener {
   }
 }
 
+const HIDDEN =
+  "the listen host name resolves to a loopback address, which other machines cannot reach; use this machine's IP address or 0.0.0.0";
 const TLS_REQUIRED = "this address requires TLS; use https:// or wss://";

@@ -30,7 +30,7 @@ import {
   CLOSE_NAME_INVALID,
   Denials,
 } from "../sessions/rejections.ts";
-import type { Denial } from "../sessions/rejections.ts";
+import type { Denial, Refusal } from "../sessions/rejections.ts";
 import { LINK_REFUSED, TLS_DEMAND } from "../links/dial-failure.ts";
 import type { IncomingEndpoint, LinkVerdict } from "../links/link-guard.ts";
 import { LOCAL_PROOF_HEADER } from "../members/local-proof.ts";
@@ -44,18 +44,34 @@ import { SessionWebSocket } from "../sessions/session-web-socket.ts";
 import { FirstFrames } from "../sessions/first-frame.ts";
 import type { SessionSockets } from "../sessions/session-sockets.ts";
 
+/** The parts of a peer that admit links and take them over. */
+export interface LinkTargets {
+  readonly links: () => number;
+  readonly admitLink: (request: IncomingMessage, endpoint: IncomingEndpoint) => Promise<LinkVerdict>;
+  readonly openLink: (webSocket: WebSocket, socket: Socket, expectedKeys: LinkVerdict["expectedKeys"]) => void;
+  /** Whether a link must use peer TLS but this socket does not. */
+  readonly needsPeerTls?: (socket: Socket) => boolean;
+}
+
+/** Decides which documents a client connection can reach, on a peer with spaces. */
+export interface ClientRouter {
+  /** Finds the document that a request names, and the space to which its connection is confined, if any. */
+  locate(request: IncomingMessage, via: Endpoint): { readonly name: string; readonly space: string | undefined };
+  /** Returns why a document cannot be opened. It reveals which spaces exist, so call it only after authentication. */
+  refusal(name: string, space: string | undefined): Refusal | undefined;
+}
+
 /** The parts of the peer that admit connections and take them over. */
 export interface UpgradeTargets {
   readonly sessionSockets: Pick<SessionSockets, "size" | "open" | "receive" | "end" | "allow" | "rejectTooLarge">;
-  readonly links: () => number;
-  readonly openLink: (webSocket: WebSocket, socket: Socket, expectedKeys: LinkVerdict["expectedKeys"]) => void;
+  /** Returns the peer that a link is for, or why there is none. */
+  readonly linkTargets: (request: IncomingMessage, via: Endpoint) => LinkTargets | string;
+  /** Undefined without spaces. */
+  readonly router?: ClientRouter | undefined;
   /** Returns why a client is rejected before authentication, or undefined. */
   readonly clientRefusal: (request: IncomingMessage, endpoint: IncomingEndpoint) => string | undefined;
-  readonly admitLink: (request: IncomingMessage, endpoint: IncomingEndpoint) => Promise<LinkVerdict>;
   /** Returns the client's address. */
   readonly clientOf: (request: IncomingMessage) => string | undefined;
-  /** Whether a link must use peer TLS but this socket does not. */
-  readonly needsPeerTls?: (socket: Socket) => boolean;
   /** Reports an invalid document name to the operator, since a web page does not show the reason. */
   readonly nameRefused?: (problem: string, address: string) => void;
   /** Undefined if clients are not authenticated. */
@@ -73,6 +89,8 @@ export interface Endpoint {
   readonly isCrowded: (socket: Socket) => boolean;
   /** The document name. If undefined, it is taken from the path. */
   readonly name?: string | undefined;
+  /** Set if the program has confined the connection to one space. */
+  readonly space?: string | undefined;
 }
 
 /** A client connection that may become a session. */
@@ -83,6 +101,8 @@ interface PendingClient {
   readonly name: string;
   /** Set if the program has restricted the connection to this document. */
   readonly onlyName: string | undefined;
+  /** Set if the connection is confined to this space. */
+  readonly space: string | undefined;
   readonly address: string;
 }
 
@@ -154,21 +174,24 @@ export class Upgrades {
     if (via.isCrowded(socket)) return refuseForNow(request, socket, "too many files are open");
     if (!this.#limit.admits(targets.sessionSockets.size + this.#asking.size))
       return refuseForNow(request, socket, "too many sessions");
-    const name = via.name ?? nameFromPath(targetOf(request).path);
-    this.#receive(
-      { request, socket, head, name, onlyName: via.name, address: targets.clientOf(request) ?? "" },
-      targets,
-    );
+    const { name, space } = targets.router?.locate(request, via) ?? {
+      name: via.name ?? nameFromPath(targetOf(request).path),
+      space: undefined,
+    };
+    const address = targets.clientOf(request) ?? "";
+    this.#receive({ request, socket, head, name, onlyName: via.name, space, address }, targets);
   }
 
   async #openLink(
     request: IncomingMessage,
     socket: Socket,
     head: Buffer,
-    { endpoint }: Endpoint,
-    targets: UpgradeTargets,
+    via: Endpoint,
+    all: UpgradeTargets,
   ): Promise<void> {
-    const { refusal, expectedKeys, reply } = await targets.admitLink(request, endpoint);
+    const targets = all.linkTargets(request, via);
+    if (typeof targets === "string") return refuseLinkForNow(request, socket, targets);
+    const { refusal, expectedKeys, reply } = await targets.admitLink(request, via.endpoint);
     if (this.#targets === undefined) return refuseForNow(request, socket, "the peer is stopping");
     if (refusal !== undefined) return refuseLink(request, socket, refusal);
     if (targets.links() >= LINK_SOCKETS_MAX) return refuseForNow(request, socket, "too many links");
@@ -189,7 +212,7 @@ export class Upgrades {
         { code: CLOSE_NAME_INVALID, reason: problem, same: [client.address] },
         (isNews) => isNews && nameRefused?.(problem, client.address),
       );
-    if (authentication === undefined) return this.#admit(client, undefined);
+    if (authentication === undefined) return this.#denyMisrouted(client) ? undefined : this.#admit(client, undefined);
     const { request, socket, name, address } = client;
     const { grants, attempts, users } = authentication;
     if (!attempts.mayTry(address)) return refuseForNow(request, socket, TOO_MANY_ATTEMPTS, 429);
@@ -198,10 +221,19 @@ export class Upgrades {
       // The peer has stopped in the meantime and has already answered.
       if (!this.#asking.delete(client)) return;
       if (!answer.granted) return this.#deny(client, denialOf(answer, client), () => attempts.refused(answer, address));
+      if (this.#denyMisrouted(client)) return;
       const tooMuch = users.refuseSession(answer, name);
       if (tooMuch === undefined) this.#admit(client, answer);
       else refuseForNow(request, socket, tooMuch, 429);
     });
+  }
+
+  /** Rejects a client whose document is in no space that can serve it. Returns whether it did. */
+  #denyMisrouted(client: PendingClient): boolean {
+    const { name, space, address } = client;
+    const refusal = this.#targets?.router?.refusal(name, space);
+    if (refusal !== undefined) this.#deny(client, { ...refusal, same: [name, address] });
+    return refusal !== undefined;
   }
 
   #admit(client: PendingClient, grant: Grant | undefined): void {
@@ -225,14 +257,18 @@ export class Upgrades {
   }
 
   /** Switches the connection to the Hocuspocus protocol, where each document has its own token. */
-  #serveHocuspocus({ request, socket, address, onlyName }: PendingClient, webSocket: WebSocket, first: Buffer): void {
+  #serveHocuspocus(
+    { request, socket, address, onlyName, space }: PendingClient,
+    webSocket: WebSocket,
+    first: Buffer,
+  ): void {
     const targets = this.#targets;
     if (targets === undefined) return webSocket.close(CLOSE_GOING_AWAY);
     if (targets.hocuspocus === false) {
       const reason = "the Hocuspocus protocol is disabled on this peer";
       return void this.#denials.deny(webSocket, { code: CLOSE_DENIED, reason, same: [address, reason] });
     }
-    const { sessionSockets: sessions, authentication } = targets;
+    const { sessionSockets: sessions, authentication, router } = targets;
     const hasRoom = (): boolean => this.#limit.admits(sessions.size + this.#asking.size);
     const shared = new HocuspocusSocket({
       webSocket: webSocket as SessionWebSocket,
@@ -243,6 +279,7 @@ export class Upgrades {
       authentication,
       sessions,
       hasRoom,
+      refusal: (name) => router?.refusal(name, space),
     });
     this.#shared.add(shared);
     webSocket.once("close", () => this.#shared.delete(shared));
@@ -251,10 +288,11 @@ export class Upgrades {
 
   /**
    * Rejects a client. One without a token or a name may be a Hocuspocus provider, which sends both in its first frame,
-   * so the rejection waits for that.
+   * so the rejection waits for that. A path that is only a space counts as no name.
    */
   #deny(client: PendingClient, denial: Denial, told: (isNews: boolean) => unknown = () => undefined): void {
-    const { request, socket, head, name } = client;
+    const { request, socket, head, space } = client;
+    const name = space !== undefined && [space, `${space}/`].includes(client.name) ? "" : client.name;
     const deny = (webSocket: WebSocket): void => void told(this.#denials.deny(webSocket, denial));
     this.#sessions.handleUpgrade(request, socket, head, (webSocket) => {
       socket.off("error", ignoreSocketError);
@@ -279,6 +317,14 @@ function refuseLink(request: IncomingMessage, socket: Socket, error: string): vo
   answerPlainly(request, socket, (_asked, response) => {
     response.statusMessage = LINK_REFUSED.message;
     answerJson(response, LINK_REFUSED.status, { error });
+  });
+}
+
+/** The explanation is in the status line, for the same reason. */
+function refuseLinkForNow(request: IncomingMessage, socket: Socket, error: string): void {
+  answerPlainly(request, socket, (_asked, response) => {
+    response.statusMessage = error;
+    answerJson(response, 421, { error });
   });
 }
 

@@ -1,5 +1,4 @@
 /** Authentication and per-user limits, assembled once and shared by WebSocket sessions and the HTTP API. */
-import type { SqliteStore } from "../store/sqlite-store.ts";
 import type { Counters } from "../base/counters.ts";
 import type { Authorize, UserLimitOptions } from "../api/auth.ts";
 import type { LogLine } from "../base/log.ts";
@@ -24,21 +23,19 @@ interface AuthenticationOptions {
 }
 
 interface AuthenticationParts {
-  readonly sessions: SessionSockets;
+  readonly sessions: Pick<SessionSockets, "allow" | "close">;
   readonly counters: Counters;
-  readonly store: Pick<SqliteStore, "listDocuments" | "syncs">;
+  /** Whether a document with this name has ever existed. */
+  readonly isKnown: (name: string) => boolean;
 }
 
 /** Returns undefined if the peer has no `authorize` function. */
 export function createAuthentication(
   { authorize, log, userLimits }: AuthenticationOptions,
-  { sessions, counters, store }: AuthenticationParts,
+  { sessions, counters, isKnown }: AuthenticationParts,
 ): Authentication | undefined {
   if (authorize === undefined) return undefined;
   const authorizer = new Authorizer({ authorize, log });
-  // This only decides whether a name counts towards a quota, so it need not wait for a disk sync.
-  const isKnown = (name: string): boolean =>
-    store.syncs.peek(() => store.listDocuments({ prefix: name, limit: 1, include: "all" }))[0]?.name === name;
   const users = new UserLimits(userLimits, { isKnown, counters });
   return {
     authorizer,

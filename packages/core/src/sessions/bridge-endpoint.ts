@@ -18,6 +18,7 @@ import { WebSocketServer } from "ws";
 import type { WebSocket } from "ws";
 import { answerJson, answerPlainly, targetOf } from "../base/http-messages.ts";
 import { BRIDGE_DOCUMENTS_MAX, BRIDGE_GONE_MS, SESSION_FRAME_BYTES_MAX } from "../base/limits.ts";
+import type { ServedNames } from "../base/served-names.ts";
 import { SessionWebSocket } from "./session-web-socket.ts";
 import type { SessionSockets } from "./session-sockets.ts";
 import type { SessionInfo } from "../api/sessions.ts";
@@ -25,6 +26,7 @@ import { nameFromPath, nameProblem } from "../base/document-name.ts";
 
 export interface BridgeEndpointParts {
   readonly folder: string;
+  readonly names: ServedNames;
   readonly sessions: SessionSockets;
   readonly submit: (event: SessionEvent) => void;
   readonly role: () => Role;
@@ -83,11 +85,14 @@ export class BridgeEndpoint {
     answer: (request: IncomingMessage, response: ServerResponse) => void,
   ): void {
     const { path } = targetOf(request);
+    const { names } = this.#parts;
     const isLine = path === LINE;
     if (request.headers.upgrade?.toLowerCase() !== "websocket" || !(isLine || path.startsWith(`${LINE}/`)))
       return answerPlainly(request, socket, answer);
     const name = nameFromPath(path.slice(LINE.length));
-    const problem = isLine ? undefined : nameProblem(name);
+    const problem = isLine
+      ? undefined
+      : (nameProblem(name) ?? (names.has(name) ? undefined : names.refusal(name).message));
     const error = problem ?? (isLine ? this.#refusal() : this.#refusalOfDocument());
     // An invalid name is permanent (400), whereas the other refusals may pass (409).
     const status = problem === undefined ? 409 : 400;

@@ -27,6 +27,7 @@ import {
 } from "./hocuspocus-frames.ts";
 import type { Credentials } from "./hocuspocus-frames.ts";
 import { CLOSE_DENIED, CLOSE_EXPIRED, CLOSE_GOING_AWAY, CLOSE_TRY_LATER, isPermanent } from "./rejections.ts";
+import type { Refusal } from "./rejections.ts";
 import type { SessionSockets, SharedTransport } from "./session-sockets.ts";
 import type { SessionWebSocket } from "./session-web-socket.ts";
 import { UnsyncedChanges } from "./unsynced-changes.ts";
@@ -43,6 +44,8 @@ export interface HocuspocusParts {
   readonly sessions: Pick<SessionSockets, "open" | "receive" | "end" | "allow" | "rejectTooLarge">;
   /** Whether the peer has capacity for one more session. */
   readonly hasRoom: () => boolean;
+  /** Returns why an authenticated client cannot open a document here, if there is a reason. */
+  readonly refusal: (name: string) => Refusal | undefined;
 }
 
 /** What a document needs from its connection. */
@@ -204,6 +207,9 @@ export class HocuspocusDocument {
   #accept(grant: Grant | undefined, asking: IncomingMessage): void {
     const { authentication, sessions, hasRoom, webSocket } = this.#connection;
     const session = this.#session;
+    const refusal = session === undefined ? this.#connection.refusal(this.#name) : undefined;
+    if (refusal !== undefined)
+      return isPermanent(refusal.code) ? this.#deny(refusal.reason, false) : this.#fail(refusal.code, refusal.reason);
     if (session === undefined && !hasRoom()) return this.#fail(CLOSE_TRY_LATER, "too many sessions");
     const isNewUser = grant !== undefined && (session === undefined || grant.user !== this.#user);
     const overLimit = isNewUser ? authentication?.users.refuseSession(grant, this.#name) : undefined;

@@ -17,6 +17,8 @@ export const CLOSE_NAME_INVALID = 4400;
 export const CLOSE_TOO_LARGE = 4413;
 /** Access is denied, and retrying with the same credential will not help. */
 export const CLOSE_DENIED = 4401;
+/** The document lies in no space that this connection can reach. */
+export const CLOSE_WRONG_SPACE = 4421;
 /** A new token or a later attempt may succeed. Every provider reconnects after this code. */
 export const CLOSE_EXPIRED = 4501;
 
@@ -28,14 +30,20 @@ const HOLD_MS = 25_000;
  * Initial delay of a repeated temporary rejection, during which the page can fetch a new token. It doubles each time.
  */
 const HOLD_FIRST_MS = 500;
+/** Delay of a repeated request to try later. It stays short, so that clients return soon after a space has opened. */
+const HOLD_BRIEFLY_MS = 1_000;
 /** Connections held at once. Beyond this, repeated rejections close immediately. */
 export const HELD_MAX = 1_000;
 /** Rejections remembered. Beyond this, the oldest is forgotten. */
 const REMEMBERED_MAX = 10_000;
 
-export interface Denial {
+export interface Refusal {
+  /** A WebSocket close code. */
   readonly code: number;
   readonly reason: string;
+}
+
+export interface Denial extends Refusal {
   /**
    * The values that identify a repeat. An address alone is rarely enough, because all clients behind a proxy share one.
    */
@@ -70,8 +78,7 @@ export class Denials {
       close();
       return repeats === 0;
     }
-    const mayReturn = denial.code === CLOSE_EXPIRED;
-    const timer = setTimeout(close, mayReturn ? Math.min(HOLD_MS, HOLD_FIRST_MS * 2 ** (repeats - 1)) : HOLD_MS);
+    const timer = setTimeout(close, holdMs(denial.code, repeats));
     this.#held.set(webSocket, timer);
     webSocket.on("close", () => {
       clearTimeout(timer);
@@ -105,4 +112,9 @@ export class Denials {
     }
     return times;
   }
+}
+
+function holdMs(code: number, repeats: number): number {
+  if (code === CLOSE_TRY_LATER) return HOLD_BRIEFLY_MS;
+  return code === CLOSE_EXPIRED ? Math.min(HOLD_MS, HOLD_FIRST_MS * 2 ** (repeats - 1)) : HOLD_MS;
 }

@@ -7,6 +7,7 @@ import Database from "better-sqlite3";
 import { collectWhenIdle } from "../base/idle-gc.ts";
 import { lowerThreadPriority } from "../base/lower-priority.ts";
 import { SharedBudget } from "../base/memory-budget.ts";
+import { ServedNames } from "../base/served-names.ts";
 import { serveTenants } from "../base/shared-thread.ts";
 import type { Tenant } from "../base/shared-thread.ts";
 import { OpenDocuments } from "../query/open-documents.ts";
@@ -28,6 +29,7 @@ class PassRunner {
   #table: ProjectionTable | undefined;
   #projector: Projector | undefined;
   #build: number;
+  #names: ServedNames;
   #scheduled: NodeJS.Immediate | undefined;
   /** The current stage of scrubbing erased content, or undefined if none is requested. */
   #wiping: "words" | "bytes" | undefined;
@@ -37,6 +39,7 @@ class PassRunner {
     this.#tenant = tenant;
     this.#source = new ReplicaSource(tenant.setup.folder);
     this.#build = tenant.setup.build;
+    this.#names = new ServedNames(tenant.setup.scope);
   }
 
   /** Resolves when the peer leaves, and rejects at the first failure. A damaged index is deleted, to be rebuilt. */
@@ -64,6 +67,8 @@ class PassRunner {
   #obey(command: ProjectionCommand): void {
     if (command.kind === "rebuild") {
       this.#build = command.build;
+      this.#names = new ServedNames(command.scope);
+      this.#projector = undefined;
       this.#opened().clear();
     } else if (command.kind === "wipe") this.#wiping = "words";
     else for (const name of command.touched) this.#opened().touch(name);
@@ -110,7 +115,14 @@ class PassRunner {
     const { folder, unreadable, working } = this.#tenant.setup;
     const announce = (id: number): void => void Atomics.store(working, 0, id);
     this.#table ??= new ProjectionTable(folder);
-    return (this.#projector ??= new Projector(this.#source, this.#table, unreadable, announce, this.#cache));
+    return (this.#projector ??= new Projector(
+      this.#source,
+      this.#table,
+      unreadable,
+      announce,
+      this.#cache,
+      this.#names,
+    ));
   }
 
   /** The next pass reopens the table. */

@@ -53,6 +53,9 @@ async function createPair(): Promise<{
     notReady: () => undefined,
     refusal: () => undefined,
     clientRefusal: () => undefined,
+    linkTargets() {
+      return this;
+    },
     admitLink: async () => ({}),
     clientOf: ({ socket }) => socket.remoteAddress,
     sessionSockets: { size: 0, receive: () => undefined, end: () => undefined, open: () => 1 },

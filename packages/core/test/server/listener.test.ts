@@ -47,6 +47,9 @@ async function startListener(
     notReady: () => undefined,
     refusal: () => undefined,
     clientRefusal: () => undefined,
+    linkTargets() {
+      return this;
+    },
     admitLink: async () => ({}),
     clientOf: ({ socket }) => socket.remoteAddress,
     sessionSockets: {

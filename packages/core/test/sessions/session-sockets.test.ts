@@ -45,6 +45,9 @@ async function createRig(heartbeatMs = 60_000): Promise<Rig> {
     notReady: () => undefined,
     refusal: () => undefined,
     clientRefusal: () => undefined,
+    linkTargets() {
+      return this;
+    },
     admitLink: async () => ({}),
     clientOf: ({ socket }) => socket.remoteAddress,
     sessionSockets: sessions,

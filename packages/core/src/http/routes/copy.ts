@@ -40,8 +40,9 @@ export const copyRoutes = {
 async function authorizeTarget(
   context: RouteContext<z.output<z.ZodObject<typeof target>>, undefined>,
 ): Promise<CopyOptions> {
-  const { query, demand, countBytes, principal, expects, signal } = context;
+  const { query, names, demand, countBytes, principal, expects, signal } = context;
   checkName(query.to);
   await demand("write", { name: query.to });
+  names.check(query.to);
   return { copies: query.copies, timeoutMs: query.timeoutMs, principal, expects, signal, onWrite: countBytes };
 }

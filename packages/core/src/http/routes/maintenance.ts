@@ -202,6 +202,10 @@ export const maintenanceRoutes = {
     right: "operate",
     result: nothing,
     handle: ({ stop, signal }) => {
+      if (stop === undefined) {
+        const hint = "Remove the space from the `spaces` setting, or stop the whole peer without naming a space.";
+        throw new HttpError(400, "a space cannot be stopped by itself", {}, hint);
+      }
       signal.addEventListener("abort", stop, { once: true });
       return null;
     },

@@ -1,0 +1,159 @@
+/** `createPeer` with `spaces`: derives each space's options from those of the process, and starts the host. */
+import { clusterIdOf } from "@yarrow/replica";
+import type { PeerOptions } from "./api/options.ts";
+import type { Peer } from "./api/peer.ts";
+import type { SpaceList, SpaceOptions } from "./api/spaces.ts";
+import { hasReplica } from "./backup/restore-target.ts";
+import { createPrivateFolder } from "./base/private-file.ts";
+import {
+  SPACES_LISTED_MAX,
+  SPACES_MAX,
+  spaceArchiveUrl,
+  spaceClusterName,
+  spaceFolder,
+  spaceNameProblem,
+} from "./base/space-name.ts";
+import { followInvitation } from "./join.ts";
+import { createCredentials, TrustedKeys } from "./members/credentials.ts";
+import { checkInvitation, checkParts, checkRole, checkText, checkUrls, invalid, mustBe } from "./options.ts";
+import type { CheckedOptions } from "./options.ts";
+import type { Hosting } from "./server/hosting.ts";
+import { Listener } from "./server/listener.ts";
+import { Host } from "./spaces/host.ts";
+import { createHostPeer } from "./spaces/host-peer.ts";
+import type { Plans, SpacePlan } from "./spaces/space-set.ts";
+import { refuseHalfRestored } from "./store/database-file.ts";
+import { lockFolders } from "./store/lock.ts";
+
+type OpenPeer = (options: CheckedOptions, hosting: Hosting) => Promise<Peer>;
+
+/** The options of the process. `clusterName` is the `cluster` option as it was given. */
+interface Process {
+  readonly options: CheckedOptions;
+  readonly clusterName: string | undefined;
+  readonly open: OpenPeer;
+  /** Whether the list replaces an earlier one. */
+  readonly isRunning: boolean;
+}
+
+const SPACE_OPTIONS = { peer: true, peers: true, role: true, closed: true, join: true, trust: true } as const;
+
+/** Errors: as `createPeer`, except that those of a single space appear in the status instead. */
+export async function openHost(given: PeerOptions, options: CheckedOptions, open: OpenPeer): Promise<Peer> {
+  const { folder, log, archive } = options;
+  const process = { options, clusterName: given.cluster, open, isRunning: false };
+  const plans = planSpaces(given.spaces as SpaceList, process);
+  const hasRoot = Boolean(given.keepUnlisted) || hasReplica(folder);
+  const isInvitedToSpace = options.join !== undefined && plans.has(lastSegment(options.join.address));
+  if (options.join !== undefined && !isInvitedToSpace && !hasRoot)
+    throw invalid(`the invitation is for ${options.join.address}, which names none of the listed spaces`);
+  // A bad URL would otherwise fail in every space, forever.
+  if (archive !== undefined)
+    await (await import("./archive/object-store/open-object-store.ts")).openObjectStore(archive.url);
+  const rootOptions = { ...options, join: isInvitedToSpace ? undefined : options.join, problems: () => [] };
+  const startRoot = hasRoot ? (hosting: Hosting) => open(followInvitation(rootOptions), hosting) : undefined;
+  if (hasRoot) log({ level: "info", message: "names outside spaces stay in the data folder's own set", fields: {} });
+  createPrivateFolder(folder);
+  const lock = hasRoot ? undefined : lockFolders([folder]);
+  const unlock = (): void => lock?.release();
+  const listener = new Listener(options.listen);
+  let host: Host | undefined;
+  try {
+    if (!hasRoot) refuseHalfRestored(folder);
+    await listener.listen(log);
+    const credentials = createCredentials(folder, undefined, log, options);
+    host = new Host({ options, listener, credentials, clock: () => performance.now(), startRoot, unlock });
+    await host.start(plans);
+    return createHostPeer(host, (spaces) => planSpaces(spaces, { ...process, isRunning: true }));
+  } catch (error) {
+    await (host?.close("owner") ?? listener.close().then(unlock));
+    throw error;
+  }
+}
+
+/** Errors: YARROW_CONFIG_INVALID. */
+function planSpaces(spaces: SpaceList, process: Process): Plans {
+  const isPlain = typeof spaces === "object" && spaces !== null && !(Symbol.iterator in spaces);
+  mustBe("spaces", 'an object with a key for each space, such as { "shop-7": {} }', spaces, isPlain);
+  const entries = Object.entries(spaces).toSorted(([a], [b]) => (a < b ? -1 : 1));
+  const hosted = entries.filter(([, entry]) => entry !== "away").length;
+  if (hosted > SPACES_MAX)
+    throw invalid(`one process can host at most ${SPACES_MAX} spaces, not ${hosted}; spread them over more peers`);
+  if (entries.length > SPACES_LISTED_MAX)
+    throw invalid(`spaces can list at most ${SPACES_LISTED_MAX} names, not ${entries.length}`);
+  const plans = new Map<string, SpacePlan | "away">();
+  for (const [name, entry] of entries) {
+    const problem = spaceNameProblem(name);
+    if (problem !== undefined) throw invalid(`spaces: ${problem}`);
+    mustBe(
+      `spaces.${name}`,
+      'an object or "away"',
+      entry,
+      entry === "away" || (typeof entry === "object" && !Array.isArray(entry)),
+    );
+    plans.set(name, entry === "away" ? entry : planSpace(name, entry ?? {}, process));
+  }
+  return plans;
+}
+
+function planSpace(name: string, entry: SpaceOptions, process: Process): SpacePlan {
+  const option = `spaces.${name}`;
+  const { peer, peers = peer, role, closed = false, join, trust } = checkParts(option, entry, SPACE_OPTIONS);
+  if (peer !== undefined && peers !== peer) throw invalid(`${option} has both peer and peers; use one of them`);
+  mustBe(`${option}.closed`, "true or false", closed, typeof closed === "boolean");
+  const inherited = inheritOptions(name, process);
+  const urls = peers === undefined ? inherited.peers : checkUrls(`${option}.peer`, [peers].flat());
+  const own = {
+    ...inherited,
+    peers: withSpace(urls, name),
+    role: checkRole(role, `${option}.role`) ?? inherited.role,
+    join: join === undefined ? inherited.join : checkInvitation(join, `${option}.join`),
+    trust: trust === undefined ? inherited.trust : new TrustedKeys(checkText(`${option}.trust`, trust)),
+  };
+  // An invitation to another space would fill this one with its documents.
+  const address = own.join?.address ?? name;
+  if (own.join !== undefined && ![name, ""].includes(lastSegment(address)))
+    throw invalid(`${option}.join is an invitation to ${address}, not to this space`);
+  return {
+    closed,
+    identity: JSON.stringify([own.peers, own.role, own.trust?.file, join]),
+    start: async (hosting) => {
+      // The list of keys is followed only while the space runs, so it is read again.
+      const current = { ...own, trust: own.trust && new TrustedKeys(own.trust.file) };
+      // A change of options restarts the space on all its peers at once, and they must not wait for each other.
+      const isRestart = process.isRunning && hasReplica(own.folder);
+      return process.open(followInvitation(isRestart ? { ...current, catchUp: false } : current), hosting);
+    },
+  };
+}
+
+/**
+ * Without a cluster name, a new folder still gets a cluster that derives from the space's name. It must never adopt the
+ * cluster of the first peer that it reaches, or a wrong address would fill it with another set.
+ */
+function inheritOptions(name: string, { options, clusterName }: Process): CheckedOptions {
+  const { advertise, archive, backups, join, log } = options;
+  const clusterId = clusterIdOf(spaceClusterName(clusterName, name));
+  return {
+    ...options,
+    folder: spaceFolder(options.folder, name),
+    advertise: advertise && withSpace(advertise, name),
+    cluster: clusterName === undefined ? undefined : clusterId,
+    defaultCluster: clusterId,
+    join: join !== undefined && lastSegment(join.address) === name ? join : undefined,
+    archive: archive && { ...archive, url: spaceArchiveUrl(archive.url, name) },
+    backups: backups && { ...backups, folder: spaceFolder(String(backups.folder), name) },
+    problems: () => [],
+    log: (line) => log({ ...line, fields: { space: name, ...line.fields } }),
+  };
+}
+
+/** Errors: YARROW_CONFIG_INVALID if an address becomes too long. */
+function withSpace(urls: readonly string[], name: string): readonly string[] {
+  const extended = urls.map((url) => (lastSegment(url) === name ? url : `${url}/${name}`));
+  return checkUrls(`spaces.${name}`, [...new Set(extended)]);
+}
+
+function lastSegment(url: string): string {
+  return new URL(url).pathname.split("/").at(-1) ?? "";
+}

@@ -1,0 +1,56 @@
+/** The interface between a process's endpoints and what they serve: one peer, or the spaces of a host. */
+import type { Socket } from "node:net";
+import type { PeerStatus } from "../api/status.ts";
+import { isEncrypted } from "../base/http-messages.ts";
+import type { Problems } from "../base/problems.ts";
+import type { BridgeUpgrade } from "../http/control-server.ts";
+import type { Api } from "../http/respond.ts";
+import type { LinkGuard } from "../links/link-guard.ts";
+import type { LinkSockets } from "../links/link-sockets.ts";
+import type { PeerCredentials } from "../members/credentials.ts";
+import { peerKeyOf } from "../members/peer-tls.ts";
+import type { Authentication } from "../sessions/authentication.ts";
+import type { ClientRouter, LinkTargets, UpgradeTargets } from "./upgrades.ts";
+
+/** A `space` parameter is the space that the request or the program has named, if any. */
+export interface Backend {
+  readonly problems: Problems;
+  /** Undefined if clients are not authenticated. */
+  readonly authentication: Authentication | undefined;
+  /** Whether the data folder allows every origin, as those of the first release do. */
+  readonly isOpenToPages: boolean;
+  readonly sessions: UpgradeTargets["sessionSockets"];
+  /** Undefined without spaces. */
+  readonly router: ClientRouter | undefined;
+  readonly linkTargets: UpgradeTargets["linkTargets"];
+  /** The HTTP API for applications. */
+  readonly api: (space: string | undefined) => Api;
+  /** The HTTP API for the control socket and the admin address. */
+  readonly operatorApi: Api;
+  readonly bridge: BridgeUpgrade;
+  /** Returns why clients should go elsewhere, or undefined if they can be served. */
+  readonly notReady: (maxLagMs: number | undefined, space: string | undefined) => string | undefined;
+  readonly writers: (space: string | undefined) => Pick<PeerStatus, "role" | "writers" | "upstream">;
+}
+
+interface LinkParts {
+  readonly options: { readonly tls: unknown; readonly trust: unknown };
+  readonly credentials: PeerCredentials;
+  readonly guard: LinkGuard;
+  readonly links: LinkSockets;
+}
+
+/** Admits incoming links for one peer. */
+export function createLinkTargets({ options, credentials, guard, links }: LinkParts): LinkTargets {
+  const needsPeerTls = (socket: Socket): boolean => {
+    if (peerKeyOf(socket) !== undefined) return false;
+    if (credentials.demandsTls()) return true;
+    return options.tls !== undefined && options.trust === undefined && !isEncrypted(socket);
+  };
+  return {
+    links: () => links.size,
+    admitLink: (request, endpoint) => guard.incoming(request, endpoint),
+    openLink: (...link) => links.accept(...link),
+    needsPeerTls,
+  };
+}

@@ -1,0 +1,39 @@
+/** The interface between a peer and a host that runs it next to others; see `spaces/host.ts`. */
+import type { SubscriberId } from "@yarrow/replica";
+import type { Peer } from "../api/peer.ts";
+import type { Counters } from "../base/counters.ts";
+import type { ServedNames } from "../base/served-names.ts";
+import type { Sources } from "../http/route.ts";
+import type { Authentication } from "../sessions/authentication.ts";
+import type { SessionSockets } from "../sessions/session-sockets.ts";
+import type { Backend } from "./backend.ts";
+import type { Frontend } from "./frontend.ts";
+import type { Listener } from "./listener.ts";
+
+/** What a host provides in place of the parts that a peer would create for itself. */
+export interface Hosting {
+  /** Already bound. The peer only reads its address. */
+  readonly listener: Listener;
+  /** Follows the address in the peer's URLs: `/NAME` for a space. */
+  readonly path: string;
+  readonly names: ServedNames;
+  readonly counters: Counters;
+  readonly authentication: Authentication | undefined;
+  /** Returns an id that is unique among the subscribers of all peers of the host. */
+  readonly nextSubscriber: () => SubscriberId;
+  readonly sessionClosed: (id: SubscriberId) => void;
+  /** Called once the peer has locked its folder, and before it reads its key. */
+  readonly prepareFolder: (folder: string) => void;
+  readonly createFrontend: (backend: PeerBackend) => Frontend;
+}
+
+/** The backend of a single peer, with the parts that a host routes to. */
+export interface PeerBackend extends Backend {
+  readonly peer: Peer;
+  readonly sources: Sources;
+  readonly sessions: SessionSockets;
+  /** Whether a document with this name has ever existed. */
+  readonly isKnown: (name: string) => boolean;
+  /** Call after changing `Hosting.names`. Ends the handles of hidden documents, and updates the query index. */
+  readonly namesChanged: () => void;
+}

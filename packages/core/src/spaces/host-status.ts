@@ -1,0 +1,142 @@
+/** The status of a host: a summary of each space, totals, and the problems of all of them. */
+import { createHash } from "node:crypto";
+import type { SpaceStatus } from "../api/spaces.ts";
+import type { PeerStatus } from "../api/status.ts";
+import type { Problem } from "../base/problems.ts";
+import type { Directory } from "./directory.ts";
+import type { Space } from "./space.ts";
+
+/** The fields that describe the process itself. */
+export type ProcessStatus = Pick<
+  PeerStatus,
+  | "peerId"
+  | "incarnation"
+  | "version"
+  | "publicKey"
+  | "role"
+  | "state"
+  | "url"
+  | "addresses"
+  | "signInKeys"
+  | "problems"
+> & { readonly synchronous: PeerStatus["store"]["synchronous"] };
+
+/** The other fields, on a host without a root set. */
+const NO_SET = {
+  clusterId: undefined,
+  rememberedRole: undefined,
+  writers: [],
+  upstream: [],
+  links: [],
+  gossip: { origins: 0, eagerLinks: 0, lazyLinks: 0, wanted: 0, payloadBytes: 0 },
+  membership: { mode: "mesh", peers: 0, active: 0, passive: 0 },
+  copies: {
+    wanted: 0,
+    whenMissing: "wait",
+    timeoutMs: 0,
+    state: "off",
+    waiting: { edits: 0, documents: 0, oldestMs: 0 },
+    degradations: 0,
+    skipped: 0,
+    peers: [],
+  },
+  query: { state: "idle", lagMs: undefined, progress: undefined },
+  lag: { lagMs: 0, updatesBehind: 0, bytesBehind: 0, verifiedMs: undefined, writers: [] },
+  paused: false,
+  apart: false,
+  filling: undefined,
+  catchingUp: undefined,
+  duplicateIdentity: false,
+  merged: [],
+  rolledBack: [],
+  backup: { running: undefined, last: undefined, taken: 0, failures: 0, lastFailure: undefined },
+  archive: undefined,
+  consumers: [],
+  members: { decidedBy: "nobody", owner: undefined, known: [] },
+} as const satisfies Partial<PeerStatus>;
+
+export class HostStatus {
+  readonly #directory: Directory;
+  /** When the current trouble of each space was first seen. */
+  readonly #troubledSince = new WeakMap<Space, number>();
+
+  constructor(directory: Directory) {
+    this.#directory = directory;
+  }
+
+  read({ synchronous, ...own }: ProcessStatus): PeerStatus {
+    const root = this.#directory.root?.peer.status();
+    const all = root === undefined ? [] : [root];
+    const spaces: SpaceStatus[] = [];
+    const problems = [...own.problems, ...(root?.problems ?? [])];
+    for (const [name, space] of this.#directory.listed) {
+      const status = space === "away" ? undefined : space.backend?.peer.status();
+      if (status !== undefined) all.push(status);
+      spaces.push(summarize(name, space, status));
+      if (space !== "away") problems.push(...this.#problemsOf(space, status));
+    }
+    const sum = (of: (status: PeerStatus) => number): number => all.reduce((total, status) => total + of(status), 0);
+    const count = (state: keyof PeerStatus["documents"]): number => sum(({ documents }) => documents[state]);
+    return {
+      ...(root ?? { ...NO_SET, ...own, root: rootOf(spaces) }),
+      state: own.state === "ready" ? (root?.state ?? own.state) : own.state,
+      documents: {
+        alive: count("alive"),
+        deleted: count("deleted"),
+        pending: count("pending"),
+        quarantined: count("quarantined"),
+      },
+      sessions: sum(({ sessions }) => sessions),
+      store: { bytes: sum(({ store }) => store.bytes), logRows: sum(({ store }) => store.logRows), synchronous },
+      problems,
+      spaces,
+    };
+  }
+
+  #problemsOf(space: Space, status: PeerStatus | undefined): Problem[] {
+    const trouble = status === undefined ? space.failure?.detail : troubleOf(status);
+    const sinceMs = this.#troubledSince.get(space) ?? Date.now();
+    if (trouble === undefined) this.#troubledSince.delete(space);
+    else this.#troubledSince.set(space, sinceMs);
+    const own: Problem[] = trouble === undefined ? [] : [{ part: "space", detail: trouble, sinceMs }];
+    return [...own, ...(status?.problems ?? [])].map((one) => ({
+      ...one,
+      detail: `space ${space.name}: ${one.detail}`,
+    }));
+  }
+}
+
+function troubleOf({ state, links }: PeerStatus): string | undefined {
+  if (state === "read-only") return "the disk is full, so writes are refused";
+  if (state !== "joining" || links.some((link) => link.state === "open")) return undefined;
+  const cause = links.find(({ trouble }) => trouble !== undefined)?.trouble?.detail;
+  return cause === undefined ? undefined : `no peer can be reached for the initial sync: ${cause}`;
+}
+
+function summarize(name: string, space: Space | "away", status: PeerStatus | undefined): SpaceStatus {
+  const { closed = false, failure = undefined } = space === "away" ? {} : space;
+  const open = status?.links.filter(({ state }) => state === "open") ?? [];
+  const stopped = space === "away" ? "away" : failure === undefined ? "starting" : "failed";
+  return {
+    name,
+    state: status === undefined || status.state === "closing" ? stopped : status.state,
+    closed,
+    failure: status === undefined ? failure : undefined,
+    role: status?.role,
+    peerId: status?.peerId,
+    clusterId: status?.clusterId,
+    root: status?.root,
+    documents: status?.documents.alive ?? 0,
+    bytes: status?.store.bytes ?? 0,
+    sessions: status?.sessions ?? 0,
+    links: open.length,
+    equalLinks: open.filter(({ equal }) => equal).length,
+  };
+}
+
+/** Equal on hosts that run the same spaces with the same content. */
+function rootOf(spaces: readonly SpaceStatus[]): string {
+  const hash = createHash("sha256");
+  for (const { name, root } of spaces) if (root !== undefined) hash.update(`${name} ${root}\n`);
+  return hash.digest("hex").slice(0, 32);
+}

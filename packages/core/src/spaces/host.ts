@@ -1,0 +1,273 @@
+/**
+ * A process that hosts spaces. Each space is an ordinary peer with its own folder, cluster and members. The host owns
+ * what they share: the port and its key, authentication, the limits on connections and users, and the counters.
+ *
+ * 1. A request reaches a peer only through the {@link Directory}, and only after it has been authenticated.
+ * 2. The failure of a space ends nothing but that space. The root set holds the data folder's lock, so its failure ends
+ *    the host, as it would without spaces.
+ */
+import { createHash, randomBytes } from "node:crypto";
+import { hostname } from "node:os";
+import type { PeerId, ProcessId, Role } from "@yarrow/protocol";
+import type { SubscriberId } from "@yarrow/replica";
+import type { UserLimitOptions } from "../api/auth.ts";
+import type { Peer, PeerEvents } from "../api/peer.ts";
+import type { PeerStatus } from "../api/status.ts";
+import { signInKeysOf } from "../auth/token-authorize.ts";
+import { createCounters } from "../base/counters.ts";
+import type { Counters } from "../base/counters.ts";
+import { Problems } from "../base/problems.ts";
+import type { Problem } from "../base/problems.ts";
+import { ServedNames } from "../base/served-names.ts";
+import { spaceFolder } from "../base/space-name.ts";
+import type { Authorities } from "../base/trusted-authorities.ts";
+import { VERSION } from "../base/version.ts";
+import { PeerListeners } from "../engine/peer-listeners.ts";
+import { formatKey } from "../members/credentials.ts";
+import type { PeerCredentials } from "../members/credentials.ts";
+import type { Backend } from "../server/backend.ts";
+import { ProcessFrontend } from "../server/frontend.ts";
+import type { FrontendParts } from "../server/frontend.ts";
+import type { Hosting } from "../server/hosting.ts";
+import { createAuthentication } from "../sessions/authentication.ts";
+import type { Authentication } from "../sessions/authentication.ts";
+import { Directory } from "./directory.ts";
+import type { Audience } from "./directory.ts";
+import { HostStatus } from "./host-status.ts";
+import { createHostedFrontend } from "./hosted-frontend.ts";
+import { createBridgeRouter, createHttpRouter } from "./http-router.ts";
+import { Readiness } from "./readiness.ts";
+import { shareKey } from "./share-key.ts";
+import { SocketRouter } from "./socket-router.ts";
+import { Space } from "./space.ts";
+import type { Accepting } from "./space.ts";
+import { SpaceSet } from "./space-set.ts";
+import type { Plans, SpacePlan } from "./space-set.ts";
+
+export interface HostParts extends FrontendParts {
+  readonly options: FrontendParts["options"] & {
+    readonly role: Role | undefined;
+    readonly advertise: readonly string[] | undefined;
+    /** Defined if the key is not that of the data folder. */
+    readonly key: unknown;
+    readonly catchUp: boolean;
+    readonly durability: "full" | "normal";
+    readonly userLimits: UserLimitOptions;
+    readonly authorities: Authorities;
+    readonly problems: () => readonly Problem[];
+  };
+  readonly credentials: PeerCredentials;
+  /** Undefined if the data folder holds no set of its own. */
+  readonly startRoot: SpacePlan["start"] | undefined;
+  /** Unlocks the data folder, unless the root set has locked it. */
+  readonly unlock: () => void;
+}
+
+/** The events of spaces that the host passes on. */
+const FORWARDED = ["fact", "session-opened", "session-closed", "stateless"] as const;
+
+export class Host {
+  readonly directory: Directory = new Directory();
+  readonly counters: Counters = createCounters();
+  readonly processId: ProcessId = randomBytes(8).toString("hex") as ProcessId;
+  readonly listeners: PeerListeners;
+  readonly frontend: ProcessFrontend;
+  readonly #parts: HostParts;
+  readonly #problems: Problems;
+  readonly #sockets = new SocketRouter(this.directory);
+  readonly #status = new HostStatus(this.directory);
+  readonly #rootNames = new ServedNames();
+  readonly #readiness: Readiness;
+  readonly #spaces: SpaceSet;
+  readonly #authentication: Authentication | undefined;
+  readonly #stopAuthentication: (() => void) | undefined;
+  #root: Peer | undefined;
+  #nextSubscriber: SubscriberId = 1;
+  #isStarting = true;
+  #closing: Promise<void> | undefined;
+
+  constructor(parts: HostParts) {
+    const { options } = parts;
+    const { directory, counters } = this;
+    const { log, authorities } = options;
+    this.#parts = parts;
+    this.#problems = new Problems(log);
+    this.listeners = new PeerListeners(log);
+    this.#readiness = new Readiness(directory, options.catchUp);
+    const isKnown = (name: string): boolean => directory.find(name)?.isKnown(name) ?? true;
+    this.#authentication = createAuthentication(options, { sessions: this.#sockets, counters, isKnown });
+    const auth = { authorities, log, problems: this.#problems, recheck: () => this.recheck() };
+    this.#stopAuthentication = this.#authentication?.authorizer.attach(auth);
+    this.frontend = new ProcessFrontend(parts, this.#createBackend());
+    const create = (name: string, plan: SpacePlan): Space => this.#createSpace(name, plan);
+    this.#spaces = new SpaceSet({ directory, create, listed: () => this.#listed() });
+  }
+
+  get url(): string | undefined {
+    return this.#parts.listener.urlFor(this.#parts.options.tls !== undefined);
+  }
+
+  get role(): Role {
+    return this.#root?.role ?? this.#parts.options.role ?? "writer";
+  }
+
+  /** Without a root set there is no stored id. Several machines may share the key and the folder's path. */
+  get peerId(): PeerId {
+    const { options, credentials } = this.#parts;
+    const hash = createHash("sha256").update(credentials.publicKey).update(`${hostname()}\0${options.folder}`);
+    return this.#root?.peerId ?? (hash.digest("hex").slice(0, 32) as PeerId);
+  }
+
+  /** Errors: YARROW_LISTEN_FAILED, and those of opening the root set. */
+  async start(plans: Plans): Promise<void> {
+    this.#rootNames.exclude([...plans.keys()]);
+    const accepting: Accepting = (backend) => {
+      if (backend === undefined) return void (this.directory.isClosed = true);
+      this.directory.root = backend;
+      this.#forwardEvents(backend.peer);
+    };
+    this.#root = await this.#parts.startRoot?.(this.#hosting(undefined, accepting));
+    this.#root?.on("failed", (error) => void (this.#closing ??= this.#shutDown("failed", error)));
+    // The list is in effect before any request arrives, and each space serves as soon as it has started.
+    const started = this.#spaces.apply(plans);
+    await this.frontend.openToOperators();
+    if (this.#closing === undefined) this.frontend.openToClients();
+    await started;
+    this.#isStarting = false;
+  }
+
+  setSpaces(plans: Plans): Promise<void> {
+    this.#readiness.settle();
+    return this.#spaces.apply(plans);
+  }
+
+  status(): PeerStatus {
+    const { options, credentials } = this.#parts;
+    const { peerId, role, url } = this;
+    const isReady = !this.#isStarting && this.#readiness.notReady(undefined, undefined) === undefined;
+    const serving = isReady ? "ready" : "joining";
+    return this.#status.read({
+      peerId,
+      incarnation: this.processId,
+      version: VERSION,
+      publicKey: formatKey(credentials.publicKey),
+      role,
+      state: this.#closing !== undefined ? "closing" : this.#isStarting ? "starting" : serving,
+      url,
+      addresses: options.advertise ?? this.#parts.listener.ownAddresses,
+      signInKeys: options.authorize && signInKeysOf(options.authorize),
+      problems: [...this.#problems.all, ...options.problems()],
+      synchronous: options.durability,
+    });
+  }
+
+  async recheck(user?: string): Promise<void> {
+    await this.#authentication?.grants.recheck(user);
+  }
+
+  close(by: PeerEvents["closed"]): Promise<void> {
+    this.#closing ??= this.#shutDown("closed", by);
+    return this.#closing;
+  }
+
+  async #shutDown<Event extends "closed" | "failed">(event: Event, value: PeerEvents[Event]): Promise<void> {
+    this.directory.isClosed = true;
+    this.frontend.stopAccepting();
+    await this.#spaces.close();
+    // The root set goes last, because its lock protects the control socket that the frontend removes.
+    this.#stopAuthentication?.();
+    await this.frontend.close();
+    await this.#root?.close();
+    this.#problems.close();
+    this.#parts.unlock();
+    this.listeners.emit(event, value);
+  }
+
+  #listed(): void {
+    const before = JSON.stringify(this.#rootNames.scope);
+    this.#rootNames.exclude([...this.directory.listed.keys()]);
+    if (JSON.stringify(this.#rootNames.scope) !== before) this.directory.root?.namesChanged();
+    this.#sockets.closeMisplaced();
+  }
+
+  #createSpace(name: string, { identity, start }: SpacePlan): Space {
+    const space: Space = new Space({
+      name,
+      identity,
+      log: this.#parts.options.log,
+      start: (accepting) => start(this.#hosting(name, accepting)),
+      changed: () => {
+        if (space.backend !== undefined) this.#forwardEvents(space.backend.peer);
+        this.listeners.emit("space", { name, running: space.backend !== undefined });
+      },
+    });
+    return space;
+  }
+
+  #forwardEvents(peer: Peer): void {
+    for (const event of FORWARDED) peer.on(event, (value) => this.listeners.emit(event, value));
+  }
+
+  /** `name` is undefined for the root set. */
+  #hosting(name: string | undefined, accepting: Accepting): Hosting {
+    const { listener, options } = this.#parts;
+    const space = (own: string) => ({
+      name: own,
+      folder: spaceFolder(options.folder, own),
+      operatorApi: this.#createApi("operator", own),
+      bridge: createBridgeRouter(this.directory, own),
+    });
+    return {
+      listener,
+      path: name === undefined ? "" : `/${name}`,
+      names: name === undefined ? this.#rootNames : new ServedNames({ only: name }),
+      counters: this.counters,
+      authentication: this.#authentication,
+      nextSubscriber: () => this.#nextSubscriber++,
+      sessionClosed: (id) => this.#sockets.forget(id),
+      prepareFolder: (folder) => {
+        if (name !== undefined && options.key === undefined) shareKey(options.folder, folder, options.log);
+      },
+      createFrontend: (backend) =>
+        createHostedFrontend({
+          host: this.frontend,
+          backend,
+          accepting,
+          space: name === undefined ? name : space(name),
+        }),
+    };
+  }
+
+  #createBackend(): Backend {
+    const { directory } = this;
+    return {
+      problems: this.#problems,
+      authentication: this.#authentication,
+      get isOpenToPages() {
+        return directory.root?.isOpenToPages ?? false;
+      },
+      sessions: this.#sockets,
+      router: this.#sockets,
+      linkTargets: this.#sockets.linkTargets,
+      api: (space) => this.#createApi("client", space),
+      operatorApi: this.#createApi("operator", undefined),
+      bridge: createBridgeRouter(directory, undefined),
+      notReady: this.#readiness.notReady,
+      writers: (space = "") =>
+        directory.find(`${space}/`)?.writers(undefined) ?? { role: this.role, writers: [], upstream: [] },
+    };
+  }
+
+  #createApi(audience: Audience, within: string | undefined): Backend["operatorApi"] {
+    const { metrics, log } = this.#parts.options;
+    const process = {
+      peer: this,
+      metrics,
+      log,
+      probeLinks: () => this.directory.running().forEach(({ sources }) => sources.probeLinks()),
+      consoleUrl: () => this.frontend.consoleUrl(),
+      stop: () => void this.close("control"),
+    };
+    return createHttpRouter({ directory: this.directory, process, audience, within });
+  }
+}

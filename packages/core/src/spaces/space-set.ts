@@ -1,0 +1,95 @@
+/** Applies a list of spaces: starts the new ones, stops the removed ones, and restarts those whose options changed. */
+import { setImmediate as nextTurn } from "node:timers/promises";
+import type { Peer } from "../api/peer.ts";
+import type { Hosting } from "../server/hosting.ts";
+import type { Directory } from "./directory.ts";
+import type { Space } from "./space.ts";
+
+/** A space that takes longer to start, such as one that is being restored, lets the next one begin. */
+const START_ALONE_MS = 250;
+/** How long a change of the list waits for slow spaces. They then finish in the background. */
+const SLOW_MS = 10_000;
+
+/** A validated entry of the list. */
+export interface SpacePlan {
+  readonly closed: boolean;
+  /** Equal for two plans if a running space can go from one to the other. */
+  readonly identity: string;
+  readonly start: (hosting: Hosting) => Promise<Peer>;
+}
+
+/** In order of name. */
+export type Plans = ReadonlyMap<string, SpacePlan | "away">;
+
+export interface SpaceSetParts {
+  readonly directory: Directory;
+  readonly create: (name: string, plan: SpacePlan) => Space;
+  /** Called in the same turn in which the directory has changed. */
+  readonly listed: () => void;
+}
+
+export class SpaceSet {
+  readonly #parts: SpaceSetParts;
+  /** Spaces that are no longer listed and have not finished closing. */
+  readonly #stopping = new Set<Promise<void>>();
+  #changing: Promise<void> = Promise.resolve();
+
+  constructor(parts: SpaceSetParts) {
+    this.#parts = parts;
+  }
+
+  /** Routing changes at once. Resolves when the spaces have stopped, and have started or failed. */
+  apply(plans: Plans): Promise<void> {
+    const { directory, create, listed } = this.#parts;
+    const removed = new Set(directory.hosted);
+    const added: Space[] = [];
+    const next = new Map<string, Space | "away">();
+    for (const [name, plan] of plans) {
+      if (plan === "away") {
+        next.set(name, plan);
+        continue;
+      }
+      const old = directory.listed.get(name);
+      const space = old !== "away" && old?.identity === plan.identity ? old : create(name, plan);
+      if (!removed.delete(space)) added.push(space);
+      space.closed = plan.closed;
+      next.set(name, space);
+    }
+    directory.listed = next;
+    for (const space of removed) this.#stop(space);
+    listed();
+    this.#changing = this.#changing.then(() => this.#start(added));
+    return this.#changing;
+  }
+
+  /** Stops every space. */
+  async close(): Promise<void> {
+    for (const space of this.#parts.directory.hosted) this.#stop(space);
+    await Promise.all([...this.#stopping, this.#changing]);
+  }
+
+  #stop(space: Space): void {
+    const stopped = space.stop().then(() => void this.#stopping.delete(stopped));
+    this.#stopping.add(stopped);
+  }
+
+  async #start(spaces: readonly Space[]): Promise<void> {
+    // A space that restarts needs the lock that its predecessor holds.
+    await atMost(SLOW_MS, Promise.all(this.#stopping));
+    const attempts: Promise<void>[] = [];
+    for (const space of spaces) {
+      const attempt = space.start();
+      attempts.push(attempt);
+      await atMost(START_ALONE_MS, attempt);
+      // Opening a store is synchronous, and the running spaces must be served in between.
+      await nextTurn();
+    }
+    await atMost(SLOW_MS, Promise.all(attempts));
+  }
+}
+
+async function atMost(ms: number, work: Promise<unknown>): Promise<void> {
+  let timer: NodeJS.Timeout | undefined;
+  await Promise.race([work, new Promise((resolve) => (timer = setTimeout(resolve, ms)))]);
+  clearTimeout(timer);
+}
