@@ -1,0 +1,175 @@
+/** The chart's templates and value checks, through `helm template`. */
+import { execFile } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { createApplicationKey, publicKeyOf } from "@yarrow/core/command";
+import { describe, expect, test } from "vitest";
+import { parse, parseAllDocuments } from "yaml";
+import { spaceNameProblem } from "../../../../packages/core/src/base/space-name.ts";
+import { ROUTES } from "../../../../packages/core/src/http/route-list.ts";
+import { CONFIG_KEYS } from "../../src/config/config-schema.ts";
+import { CHART } from "./cluster.ts";
+
+const OWNER = "ed25519:h1iQvN4p2nO9l2sTzjH1bE0H8sZ1wq9QxWcYv7bQyJk";
+const TWO_GROUPS = { groups: { b: {} }, spaces: { "shop-7": { group: "b" }, "shop-70": {} } };
+
+async function render(values: object, release = "yarrow") {
+  const helm = promisify(execFile)("helm", ["template", release, CHART, "--values=-"], { maxBuffer: 2 ** 26 });
+  helm.child.stdin!.end(JSON.stringify(values));
+  const objects = parseAllDocuments((await helm).stdout).map((document) => document.toJS());
+  const all = (kind: string) => objects.filter((object) => object?.kind === kind);
+  const one = (kind: string, name = release) => all(kind).find(({ metadata }) => metadata.name === name);
+  const pod = (name = release) => one("StatefulSet", name).spec.template.spec;
+  const env = (name = release) => Object.fromEntries(pod(name).containers[0].env.map((one) => [one.name, one.value]));
+  const spaces = (name = release) => parse(one("ConfigMap", name).data["yarrow.yaml"]).spaces;
+  return { all, one, pod, env, spaces };
+}
+
+const manySpaces = (count: number, space = {}, prefix = "shop") =>
+  Object.fromEntries(Array.from({ length: count }, (_, index) => [`${prefix}-${index}`, space]));
+
+describe("wrong values", () => {
+  test.each([
+    [{ replicaCount: 3 }, /replicaCount.* not allowed/],
+    [{ replicas: 0 }, /replicas.*minimum/],
+    [{ replicas: "three" }, /replicas.*integer/],
+    [{ image: { repository: "yarrow:0.2.0" } }, /repository.*yarrow:0.2.0/],
+    [{ persistence: { size: "10GB" } }, /size.*10GB/],
+    [{ resources: { limits: { memory: "2048m" } } }, /memory.*2048m/],
+    [{ owner: "ann" }, /owner.*ann/],
+    [{ auth: { keys: ["secret"] } }, /keys.*es256/],
+    [{ auth: { issuers: [{ isuer: "https://id.example" }] } }, /isuer/],
+    [{ auth: { keys: [createApplicationKey().publicKey], existingSecret: "mine" } }, /Set only one kind/],
+    [{ settings: { histroy: "7d" } }, /histroy.* not allowed/],
+    [{ settings: { history: 7 } }, /history/],
+    [{ settings: { insecure: true } }, /insecure.* not allowed/],
+    [{ settings: { copies: 3 } }, /has only 2 other peers/],
+    [{ settings: { webhook: "https://app.example" } }, /YARROW_WEBHOOK_SECRET/],
+    [{ archive: { url: "bucket/notes" } }, /url.*s3:/],
+    [{ archive: { existingSecret: "s3" } }, /need archive.url/],
+    [{ ingress: { enabled: true } }, /needs ingress.host/],
+    [{ ingress: { host: "https://notes.example" } }, /host.*https:/],
+    [{ httpRoute: { enabled: true } }, /needs httpRoute.parentRefs/],
+    [{ sites: { enabled: true } }, /needs owner/],
+    [{ podLabels: { "app.kubernetes.io/name": "other" } }, /podLabels must not set/],
+    [{ fullnameOverride: "7up" }, /"7up" is not a valid Service name/],
+    [{ fullnameOverride: "y".repeat(53) }, /longer than 52/],
+    [{ groups: { b: {} } }, /Several groups need spaces/],
+    [{ ...TWO_GROUPS, groups: { b: {}, peers: {} } }, /groups.peers: a group name/],
+    [{ spaces: { Shop_7: {} } }, /spaces.Shop_7: a space name/],
+    [{ spaces: { ["s".repeat(51)]: {} } }, /at most 50 characters/],
+    [{ spaces: { "shop-7": { group: "b" } } }, /no group "b". The groups are: main/],
+    [{ spaces: { "shop-7": { alsoIn: ["main"] } } }, /repeats the space's own group/],
+    [{ spaces: manySpaces(257) }, /257 spaces; the limit is 256/],
+    [{ spaces: { "shop-7": {} }, settings: { peer: ["ws://site:4321"] } }, /Use spaces.NAME.peer/],
+  ])("case %# is refused with the reason", async (values, message) => {
+    await expect(render(values)).rejects.toThrow(message);
+  });
+});
+
+describe("the chart agrees with the peer", () => {
+  const firstSegments = (routes: string[]) => [...new Set(routes.map((route) => route.split("/")[1]!))];
+
+  test("the schema lists only settings that exist, and the pods get only those", async () => {
+    const schema = JSON.parse(readFileSync(join(CHART, "values.schema.json"), "utf8"));
+    expect(CONFIG_KEYS).toEqual(expect.arrayContaining(Object.keys(schema.properties.settings.properties)));
+    const { env } = await render({ owner: OWNER, archive: { url: "s3://bucket/notes" } });
+    const variables = CONFIG_KEYS.map((key) => `YARROW_${key.toUpperCase().replaceAll("-", "_")}`);
+    expect(["POD_NAME", ...variables]).toEqual(expect.arrayContaining(Object.keys(env())));
+  });
+
+  test("every space name that the peer reserves is refused", async () => {
+    const reserved = [...firstSegments(Object.keys(ROUTES)), "healthz", "readyz", "writers"].filter(spaceNameProblem);
+    const spaces = Object.fromEntries(reserved.map((name) => [name, {}]));
+    const { message } = await render({ spaces }).catch((error) => error);
+    for (const name of reserved) expect(message).toContain(`spaces.${name}: `);
+  });
+
+  test("every HTTP route that names a document is routed to its space's group", async () => {
+    const named = firstSegments(Object.keys(ROUTES).filter((route) => route.endsWith("{name}")));
+    // /backup/{name} names a backup.
+    const paths = ["/shop-7", ...named.filter((name) => name !== "backup").map((name) => `/${name}/shop-7`)].toSorted();
+    const httpRoute = { enabled: true, parentRefs: [{ name: "gateway" }] };
+    const { one } = await render({ ...TWO_GROUPS, ingress: { enabled: true, host: "notes.example" }, httpRoute });
+    const toB = one("Ingress").spec.rules[0].http.paths.filter(({ backend }) => backend.service.name === "yarrow-b");
+    expect(toB.map(({ path }) => path).toSorted()).toEqual(["/shop-7", ...paths.map((path) => `${path}/`)].toSorted());
+    const [rule] = one("HTTPRoute", "yarrow-space-shop-7").spec.rules;
+    expect(rule.backendRefs).toEqual([{ name: "yarrow-b", port: 4321 }]);
+    expect(rule.matches.map(({ path }) => path.value).toSorted()).toEqual(["/", ...paths]);
+  });
+
+  test("the pods get the public key of the generated signing key, and never the private one", async () => {
+    // The encoding depends on the parity of the key's y coordinate, so both kinds of key must occur.
+    const kinds = new Set();
+    for (let tries = 0; kinds.size < 2 && tries < 40; tries++) {
+      const { one, pod } = await render({});
+      const publicKey = publicKeyOf(atob(one("Secret", "yarrow-app-key").data["app.key"]))!;
+      expect(parse(atob(one("Secret", "yarrow-app-key").data["auth.yaml"]))).toEqual({
+        issuers: [{ keys: [publicKey] }],
+      });
+      const { secret } = pod().volumes.find(({ name }) => name === "auth");
+      expect(secret).toMatchObject({ secretName: "yarrow-app-key", items: [{ key: "auth.yaml" }] });
+      kinds.add(Buffer.from(publicKey.slice("es256:".length), "base64url")[0]);
+    }
+    expect(kinds).toEqual(new Set([2, 3]));
+  });
+});
+
+describe("values", () => {
+  test("with existing Secrets, the chart generates nothing and renders the same every time", async () => {
+    const values = { peerKey: { existingSecret: "key" }, auth: { existingSecret: "auth" } };
+    const { all, pod } = await render(values);
+    expect(all("Secret")).toEqual([]);
+    expect(pod().volumes.flatMap(({ secret }) => secret?.secretName ?? [])).toEqual(["key", "auth"]);
+    expect(pod()).toEqual((await render(values)).pod());
+  });
+
+  test("settings and the archive reach the pods", async () => {
+    const settings = { "user-documents": 1_000_000, hocuspocus: false, "allow-origin": ["https://a", "https://b"] };
+    const { env, pod } = await render({ settings, archive: { url: "s3://bucket/notes", existingSecret: "s3" } });
+    expect(env()).toMatchObject({
+      YARROW_USER_DOCUMENTS: "1000000",
+      YARROW_HOCUSPOCUS: "false",
+      YARROW_ALLOW_ORIGIN: "https://a,https://b",
+      YARROW_ARCHIVE: "s3://bucket/notes",
+      YARROW_RESTORE_IF_EMPTY: "true",
+    });
+    expect(pod().containers[0].envFrom).toEqual([{ secretRef: { name: "s3" } }]);
+  });
+
+  test("a group overrides only the values that it names", async () => {
+    const { one, pod } = await render({
+      ...TWO_GROUPS,
+      groups: { b: { replicas: 5, resources: { limits: { memory: "8Gi" } } } },
+    });
+    expect([one("StatefulSet").spec.replicas, one("StatefulSet", "yarrow-b").spec.replicas]).toEqual([3, 5]);
+    expect(pod().containers[0].resources.limits).toEqual({ memory: "2Gi" });
+    expect(pod("yarrow-b").containers[0].resources).toMatchObject({
+      limits: { memory: "8Gi" },
+      requests: { cpu: "250m" },
+    });
+  });
+
+  test("a space's DNS names follow its group, and both groups host it during a move", async () => {
+    const shared = { groups: { b: {} }, owner: OWNER, sites: { enabled: true, domain: "peers.example" } };
+    for (const [group, other, service] of [
+      ["main", "b", "yarrow"],
+      ["b", "main", "yarrow-b"],
+    ]) {
+      const { all, one, spaces } = await render({ ...shared, spaces: { "shop-7": { group, alsoIn: [other] } } });
+      expect(spaces()).toEqual(spaces("yarrow-b"));
+      expect(spaces()["shop-7"].peer).toHaveLength(6);
+      expect(one("Service", "yarrow-space-shop-7").spec.externalName).toBe(`${service}.default.svc.cluster.local`);
+      const named = all("Service").filter(({ metadata }) => metadata.annotations !== undefined);
+      expect(named.map(({ metadata }) => [metadata.name, metadata.annotations])).toEqual([
+        [`${service}-sites`, { "external-dns.alpha.kubernetes.io/hostname": "shop-7.peers.example" }],
+      ]);
+    }
+  });
+
+  test("space names that YAML would read as numbers or booleans stay text", async () => {
+    const { spaces } = await render({ spaces: { "007": {}, no: {}, "1e3": {} } });
+    expect(Object.keys(spaces()).toSorted()).toEqual(["007", "1e3", "no"]);
+  });
+});
