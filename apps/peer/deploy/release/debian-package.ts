@@ -6,7 +6,7 @@ import { ROOT, copyProgram, readManifest } from "./program.ts";
 import { run } from "./run.ts";
 
 /** Node's names for processor architectures, by Debian's names. */
-export const ARCHITECTURES = { amd64: "x64", arm64: "arm64" } as const;
+const ARCHITECTURES = { amd64: "x64", arm64: "arm64" } as const;
 
 export interface DebianPackageOptions {
   readonly version: string;

@@ -41,8 +41,8 @@ export async function baseSystem(): Promise<string> {
 }
 
 export interface ImageOptions {
-  /** The OCI archive to write. */
-  readonly archive: string;
+  /** The OCI archive to write, if any. */
+  readonly archive?: string;
   readonly name?: string | undefined;
   /** The build context, and the Containerfile if it is not the default (default: a context with the last build). */
   readonly build?: { readonly context: string; readonly file?: string };
@@ -60,7 +60,7 @@ export async function buildImage({ archive, name = "localhost/yarrow:test", buil
     if (build === undefined) writeImageContext(context);
     const options = ["--isolation=chroot", "--pull-never", "--format=docker", "--build-arg=BASE=localhost/base"];
     await buildah("build", ...options, ...(file === undefined ? [] : ["--file", file]), "--tag", name, context);
-    await buildah("push", "--disable-compression", name, `oci-archive:${resolve(archive)}:${name}`);
+    if (archive !== undefined) await buildah("push", name, `oci-archive:${resolve(archive)}:${name}`);
     return JSON.parse(await buildah("inspect", "--type=image", name)).Docker.config;
   } finally {
     rmSync(folder, { recursive: true, force: true });
@@ -77,7 +77,11 @@ async function buildBase(buildah: (...args: string[]) => Promise<string>): Promi
   await buildah("run", "--isolation=chroot", container, "sh", "-c", links);
   // The build reaches the npm registry as this machine does: at the same address, trusting the same authorities.
   const registry = await run(["npm", "config", "get", "registry"]);
-  const env = ["PATH=/usr/local/bin:/usr/sbin:/usr/bin", `npm_config_registry=${registry}`, `pnpm_config_registry=${registry}`];
+  const env = [
+    "PATH=/usr/local/bin:/usr/sbin:/usr/bin",
+    `npm_config_registry=${registry}`,
+    `pnpm_config_registry=${registry}`,
+  ];
   const authorities = process.env["NODE_EXTRA_CA_CERTS"];
   if (authorities !== undefined) {
     await buildah("copy", container, realpathSync(authorities), "/etc/authorities.pem");
