@@ -53,6 +53,8 @@ describe("[CLI55] the owner of a cluster", () => {
     const joined = await start("c", { join: invitation });
     await expect.poll(() => isLinked(host, joined)).toBe(true);
     expect(joined.role).toBe("follower");
+    // The new member receives its own statement shortly after the link opens.
+    await expect.poll(() => joined.status().members.known).toHaveLength(3);
   });
 
   test("lets a follower of his write when it is promoted, and nobody else does", async () => {

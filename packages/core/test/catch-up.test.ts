@@ -207,6 +207,21 @@ describe("catch-up", () => {
     expect(held(follower)).toBe(1);
   });
 
+  it("[POD4] makes a process with spaces wait for every space, over links with the shared key", async () => {
+    publish(0, 1);
+    const options = { spaces: { one: {}, two: {} }, peers: [0, 1].map(nameOf) };
+    const a = await startPod(0, options);
+    expect(await readiness(a)).toMatch(/^503 /);
+    const b = await startPod(1, options);
+    for (const pod of [a, b]) await expect.poll(() => readiness(pod)).toBe("200 ready");
+    for (const name of ["one/x", "two/x"]) await write(b, name);
+    await a.close();
+    const replaced = await startPod(0, { ...options, peers: [service()] });
+    await expect.poll(() => readiness(replaced)).toBe("200 ready");
+    expect(held(replaced)).toBe(2);
+    expect(replaced.space("one").status().links).toContainEqual(expect.objectContaining({ protection: "peers" }));
+  });
+
   it("has nothing to wait for without peers, or in isolated mode", async () => {
     expect(isReady(await startPod(0, { peers: [] }))).toBe(true);
     expect(isReady(await startPod(1, { apart: true }))).toBe(true);

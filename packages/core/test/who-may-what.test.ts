@@ -176,11 +176,20 @@ async function byHttp(peer, column, place, name, token) {
 const portOf = (url) => ({ port: Number(new URL(url).port) });
 const yesNo = (is) => (is ? "yes" : "no");
 
+/** The metrics address has no other routes, so it responds with 404 instead of asking for a credential. */
+async function checkMetricsAddress(peer, token, cells) {
+  const ask = sender(portOf(peer.metricsUrl), token);
+  const name = await fresh(peer, "machine/metrics");
+  for (const send of Object.values(REQUESTS)) expect(await send(ask, name)).toBe(404);
+  expect([await ask("GET", "/metrics"), cells]).toEqual([200, ["metrics only", "no", "no", "no", "no", "no"]]);
+}
+
 describe("[AUT30] who may do what", () => {
   const peers = {};
   beforeAll(async () => {
     const authorize = authorizeByToken({ issuers: [{ keys: [key.publicKey] }] });
-    const signsIn = await startSharedPeer({ authorize, admin: "127.0.0.1:0" });
+    const metrics = async () => ({ contentType: "text/plain", body: "up 1\n" });
+    const signsIn = await startSharedPeer({ authorize, admin: "127.0.0.1:0", metrics, metricsListen: "127.0.0.1:0" });
     const open = await startSharedPeer({ admin: "127.0.0.1:0" });
     Object.assign(peers, { signsIn, open });
     return () => Promise.all([signsIn.close(), open.close()]);
@@ -210,6 +219,7 @@ describe("[AUT30] who may do what", () => {
         ? { socketPath: join(data, "control.sock") }
         : portOf(peer.adminUrl);
       const token = await shown(cells.credential, data, peer.adminUrl);
+      if (cells.endpoint.includes("--metrics")) return checkMetricsAddress(peer, token, row.slice(2));
       const found = [];
       for (const column of Object.keys(REQUESTS))
         found.push(await byHttp(peer, column, place, `machine/${index}/${column.slice(0, 5)}`, token));

@@ -11,6 +11,7 @@ import { encodeFrame, encodeMessage, LINK_SUBPROTOCOL } from "@yarrow/protocol";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
 import { LINK_HANDSHAKE_BYTES_MAX } from "../../src/base/limits.ts";
+import { ensureKeyFile } from "../../src/members/key-file.ts";
 import { createCredentials, formatKey, readPublicKey } from "../../src/members/credentials.ts";
 import { LocalProofs } from "../../src/members/local-proof.ts";
 import { makeAuthority } from "../certificates.ts";
@@ -18,6 +19,9 @@ import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { helloOf, RawClient } from "../raw-clients.ts";
 
 const AUTH = { cluster: "test", authorize: () => undefined };
+const NO_CREDENTIAL = { code: "HTTP_403", hint: expect.stringContaining("yarrow invite") };
+/** A peer with a shared key rejects the caller's key, or the lack of peer TLS. */
+const ANY_REFUSAL = { code: expect.stringMatching(/^(YARROW_CREDENTIAL_REFUSED|HTTP_4\d\d|.*TLS.*)$/) };
 const openLinks = (peer) => peer.status().links.filter(({ state }) => state === "open");
 const warningOf = (peer) => peer.status().problems.find(({ part }) => part === "links")?.detail;
 
@@ -42,15 +46,11 @@ function forward(url, rewrite = (text) => text) {
 }
 
 /** Starts a peer that dials `url`. Resolves to whether it links. */
-async function links(url, options = {}) {
+async function links(url, options = {}, refusal = NO_CREDENTIAL) {
   const peer = await startPeer({ cluster: "test", discovery: false, peers: [url], ...options });
   await until(() => peer.status().links.some(({ state, trouble }) => state === "open" || trouble !== undefined));
   const isLinked = openLinks(peer).length > 0;
-  if (!isLinked)
-    expect(peer.status().links[0].trouble).toMatchObject({
-      code: "HTTP_403",
-      hint: expect.stringContaining("yarrow invite"),
-    });
+  if (!isLinked) expect(peer.status().links[0].trouble).toMatchObject(refusal);
   return isLinked;
 }
 
@@ -70,15 +70,15 @@ function embed(peer, alter) {
 }
 
 const CALLERS = {
-  "same machine, same user": (peer) => links(peer.url),
-  "same machine, another user": (peer) => links(peer.url, { data: foreignFolder() }),
-  "another machine, direct": async (peer) => {
+  "same machine, same user": (peer, refusal) => links(peer.url, {}, refusal),
+  "same machine, another user": (peer, refusal) => links(peer.url, { data: foreignFolder() }, refusal),
+  "another machine, direct": async (peer, refusal) => {
     const relabel = ({ socket }) => void Object.defineProperty(socket, "remoteAddress", { value: "192.0.2.7" });
-    return links(await embed(peer, relabel));
+    return links(await embed(peer, relabel), {}, refusal);
   },
-  "through a port forwarder on this machine": async (peer) => links(await forward(peer.url)),
-  "through an HTTP proxy": async (peer) =>
-    links(await forward(peer.url, (text) => text.replace("\r\n", "\r\nX-Forwarded-For: 192.0.2.7\r\n"))),
+  "through a port forwarder on this machine": async (peer, refusal) => links(await forward(peer.url), {}, refusal),
+  "through an HTTP proxy": async (peer, refusal) =>
+    links(await forward(peer.url, (text) => text.replace("\r\n", "\r\nX-Forwarded-For: 192.0.2.7\r\n")), {}, refusal),
 };
 
 describe("[AUT30] the table of peer links in SECURITY.md", () => {
@@ -94,6 +94,10 @@ describe("[AUT30] the table of peer links in SECURITY.md", () => {
   it.each(Object.keys(CALLERS))("%s", async (caller) => {
     const cells = [];
     for (const options of columns) cells.push((await CALLERS[caller](await startPeer(options))) ? "yes" : "no");
+    const key = join(temporaryFolder(), "shared.key");
+    ensureKeyFile(key);
+    const shared = await startPeer({ ...AUTH, key, insecure: true, insecureLinks: true });
+    cells.push((await CALLERS[caller](shared, ANY_REFUSAL)) ? "yes" : "no");
     expect(page).toContain(`| ${caller} | ${cells.join(" | ")} |`);
   });
 });

@@ -1,0 +1,200 @@
+# Prometheus alert rules for Yarrow. Load this file with `rule_files`, or use it as the `spec` of a PrometheusRule.
+# YarrowDown needs "yarrow" in the name of the scrape job. The other rules work with any job.
+groups:
+  - name: yarrow
+    rules:
+      - alert: YarrowDown
+        expr: up{job=~".*yarrow.*"} == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "Prometheus cannot scrape {{ $labels.instance }}"
+          remedy: >-
+            Check that the peer is running and that its --metrics address is reachable. Its log says why it stopped.
+
+      - alert: YarrowNotReady
+        expr: yarrow_ready == 0
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} has not been ready for 10 minutes"
+          remedy: >-
+            Run `yarrow status` there. It lists the peers that the initial sync or --catch-up is waiting for. Start
+            those peers, or repair the network between them.
+
+      - alert: YarrowSpaceNotReady
+        expr: yarrow_space_ready == 0
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: "The space {{ $labels.space }} has not been ready on {{ $labels.instance }} for 10 minutes"
+          remedy: >-
+            Run `yarrow status` there, which gives the state of each space and the reason. Other spaces are not
+            affected.
+
+      - alert: YarrowDiskFull
+        expr: yarrow_store_writable == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} rejects writes because its disk is full or failing"
+          remedy: >-
+            Free disk space or enlarge the volume. The peer resumes by itself. Do not delete files in the data folder.
+
+      - alert: YarrowProblem
+        expr: yarrow_problem > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.part }} is not working on {{ $labels.instance }}"
+          remedy: >-
+            Run `yarrow status` there for the cause, and look the part up in the troubleshooting guide.
+
+      # A peer that was started alone may list only its own address, so an earlier link is required.
+      - alert: YarrowIsolated
+        expr: >-
+          yarrow_links{state="open"} == 0
+          and on (job, instance) sum by (job, instance) (yarrow_links{state=~"waiting|connecting"}) > 0
+          and on (job, instance) max_over_time(yarrow_links{state="open"}[1d]) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} has lost all its links, so new edits exist only on its disk"
+          remedy: >-
+            Run `yarrow link list` there, which gives the reason for each address. Edits merge when a link returns.
+
+      - alert: YarrowLinksPaused
+        expr: yarrow_links_paused == 1
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "The links of {{ $labels.instance }} have been paused for 30 minutes"
+          remedy: >-
+            Run `yarrow link resume` there, unless it is an isolated copy that must not replicate.
+
+      - alert: YarrowLinkCongested
+        expr: increase(yarrow_pushes_dropped_total[5m]) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "A link of {{ $labels.instance }} cannot keep up with its edits, so another peer lags"
+          remedy: >-
+            Run `yarrow link list` there. Check the bandwidth and the limit of the congested link, and the load of the
+            other peer.
+
+      - alert: YarrowFollowerLag
+        expr: yarrow_lag_seconds > 60
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The follower {{ $labels.instance }} serves data that may be more than a minute old"
+          remedy: >-
+            Check that a writer is running and linked. If the writers are lost, run `yarrow promote` on a follower.
+
+      - alert: YarrowSyncStuck
+        expr: increase(yarrow_stuck_rounds_total[15m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} differs from another peer and cannot reconcile"
+          remedy: >-
+            Run `yarrow verify --deep`, compare the peers' versions, and check that neither disk is full.
+
+      - alert: YarrowCopiesWaiting
+        expr: yarrow_copies_waiting_seconds > 30
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Edits on {{ $labels.instance }} are not acknowledged, because too few replicas confirm them"
+          remedy: >-
+            Bring back the missing peers, or restart this one with a lower --copies or with --when-missing degrade.
+
+      - alert: YarrowCopiesDegraded
+        expr: yarrow_copies_degraded == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} acknowledges edits without the required replicas"
+          remedy: >-
+            Bring back the missing peers. Until then, new edits are lost if this peer's disk is lost.
+
+      - alert: YarrowDataCorruption
+        expr: increase(yarrow_quarantined_rows_total[1h]) > 0 or increase(yarrow_damaged_past_rows_total[1h]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} found damaged rows on its disk"
+          remedy: >-
+            Check or replace the disk, then run `yarrow verify --deep`. Linked peers repair the current content.
+
+      - alert: YarrowDocumentsQuarantined
+        expr: yarrow_documents{state="quarantined"} > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has documents that it cannot serve"
+          remedy: >-
+            Run `yarrow quarantine list` there. Link a peer that has an intact copy, or restore from a backup.
+
+      - alert: YarrowDuplicateIdentity
+        expr: yarrow_duplicate_identity == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} sees two running peers with the same id"
+          remedy: >-
+            A data folder was copied. Wait until both peers are equal, then give one of them an empty folder.
+
+      - alert: YarrowFollowerAhead
+        expr: increase(yarrow_follower_ahead_total[1h]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "A follower has edits that the writer {{ $labels.instance }} has lost"
+          remedy: >-
+            Run `yarrow promote` on the follower that `yarrow status` names. When both are equal, run `yarrow demote`.
+
+      - alert: YarrowBackupOld
+        expr: yarrow_backup_age_seconds > 26 * 3600
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The last backup of {{ $labels.instance }} is more than 26 hours old"
+          remedy: >-
+            Read the log for the failure, and check the space in --backup-dir. If you back up more often than daily,
+            lower this threshold to twice --backup-every.
+
+      - alert: YarrowArchiveBehind
+        expr: yarrow_archive_behind_seconds > 60
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The archive lacks changes from {{ $labels.instance }} that are more than a minute old"
+          remedy: >-
+            Run `yarrow status` there, and check the object store and its credentials. The peer keeps the changes until
+            it can upload them.
+
+      - alert: YarrowWebhookBehind
+        expr: yarrow_webhook_behind_seconds > 60
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Webhook events on {{ $labels.instance }} are more than a minute late"
+          remedy: >-
+            Check the receiver. `yarrow status` shows the last failure, and the peer retries by itself.
+
+      - alert: YarrowOverloaded
+        expr: yarrow_loop_delay_seconds{quantile="0.99"} > 0.2
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The event loop of {{ $labels.instance }} is delayed by more than 200 ms"
+          remedy: >-
+            Search the log for "the event loop was blocked", which names the cause. Give the peer more CPU time or a
+            faster disk, or spread its clients.
+
+      - alert: YarrowFileLimit
+        expr: process_open_fds / process_max_fds > 0.9 and on (job, instance) yarrow_info
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} uses more than 90% of its open file limit"
+          remedy: >-
+            Raise the limit (LimitNOFILE, ulimit -n), or spread the clients over more peers.
