@@ -28,7 +28,7 @@ unpack_debian() {
   command -v "$1" >/dev/null && return
   echo "… unpacking $2"
   mkdir -p "$TOOLS/$1" &&
-    (cd "$TOOLS/$1" && run_apt -o APT::Sandbox::User=root download "$2" && dpkg-deb --extract ./*.deb . && rm -f ./*.deb)
+    (cd "$TOOLS/$1" && run_apt -o APT::Sandbox::User=root download "$2" && dpkg -x ./*.deb . && rm -f ./*.deb)
 }
 
 # Usage: install_conda PROGRAM PACKAGE. It takes precedence over the machine's own copy, which may be any version.
