@@ -19,7 +19,7 @@ export function makeLargeFolder(): string {
 }
 
 /** Installs a minimal Debian with these packages into a folder or a `.tar` file, from the mirror that apt uses. */
-export async function bootstrapDebian(target: string, packages: readonly string[]): Promise<void> {
+async function bootstrapDebian(target: string, packages: readonly string[]): Promise<void> {
   const sources = await run(["apt-get", "indextargets", "--no-release-info", "--format", "$(RELEASE) $(REPO_URI)"]);
   const mirror = new RegExp(`^${DEBIAN} (\\S+/debian/?)$`, "m").exec(sources)?.[1];
   if (mirror === undefined) throw new Error(`apt has no source for Debian ${DEBIAN}`);
