@@ -6,6 +6,7 @@ import { BATCH_MS_BOUNDS } from "@yarrow/core";
 import type { Peer } from "@yarrow/core";
 import { collectDefaultMetrics, Registry } from "prom-client";
 import type { Metric } from "prom-client";
+import { combineSpaces } from "./combine-spaces.ts";
 import { countFact } from "./count-fact.ts";
 import { Instruments } from "./instruments.ts";
 import { METRICS } from "./metrics.ts";
@@ -53,8 +54,7 @@ export function createMetrics(version: string): PeerMetrics {
     async scrape() {
       if (followed !== undefined) {
         const status = followed.status();
-        readStatus(instruments, status, version);
-        spaces?.read(status.spaces);
+        readStatus(instruments, combineSpaces(status, spaces?.read(status.spaces) ?? []), version);
         readCounters(instruments, followed.counters());
       }
       return { contentType: registry.contentType, body: (await registry.metrics()).replaceAll(MISTYPED, "$1 untyped") };

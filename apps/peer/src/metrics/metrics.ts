@@ -481,6 +481,11 @@ export const METRICS = {
     worry: "0 for a space that has other peers",
     labels: ["space"],
   },
+  yarrow_space_equal_links: {
+    kind: "gauge",
+    help: "Open links of a space whose two peers were equal at the last comparison",
+    labels: ["space"],
+  },
   yarrow_space_lag_seconds: {
     kind: "gauge",
     help: "Upper bound on the replication lag of a space; absent while unknown",

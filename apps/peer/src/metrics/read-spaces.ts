@@ -22,7 +22,9 @@ export class SpaceMetrics {
     peer.on("space", ({ name, running }) => (running ? this.#follow(name) : this.#running.delete(name)));
   }
 
-  read(spaces: readonly SpaceStatus[] = []): void {
+  /** Returns the statuses of the running spaces. */
+  read(spaces: readonly SpaceStatus[] = []): PeerStatus[] {
+    const statuses: PeerStatus[] = [];
     const to = this.#to;
     to.clear(...SPACE_METRICS);
     for (const { name: space, state, closed } of spaces) {
@@ -34,9 +36,12 @@ export class SpaceMetrics {
       if (running === undefined) to.set("yarrow_space_problems", state === "failed", { space });
       else {
         to.add("yarrow_space_committed_updates_total", running.updates, { space });
-        readRunning(to, space, running.peer.status());
+        const status = running.peer.status();
+        readRunning(to, space, status);
+        statuses.push(status);
       }
     }
+    return statuses;
   }
 
   #follow(name: string): void {
@@ -54,7 +59,9 @@ function readRunning(to: Instruments, space: string, status: PeerStatus): void {
   to.set("yarrow_space_documents", documents.alive, { space });
   to.set("yarrow_space_sessions", sessions, { space });
   to.set("yarrow_space_store_bytes", store.bytes, { space });
-  to.set("yarrow_space_links", links.filter(({ state }) => state === "open").length, { space });
+  const open = links.filter(({ state }) => state === "open");
+  to.set("yarrow_space_links", open.length, { space });
+  to.set("yarrow_space_equal_links", open.filter(({ equal }) => equal).length, { space });
   if (lag.lagMs !== undefined) to.set("yarrow_space_lag_seconds", lag.lagMs / 1_000, { space });
   if (archive !== undefined) to.set("yarrow_space_archive_behind_seconds", archive.behindMs / 1_000, { space });
 }
