@@ -87,6 +87,7 @@ async function sendToAnyPeer(peers: Peers, path: string, init: RequestInit): Pro
       await checkReady(base, init.signal);
       isSent = true;
       const response = await fetch(base + path, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS), ...init });
+      if (tried + 1 < urls.length && (await lacksSpace(response))) continue;
       if (tried > 0) peers.current = index;
       return response;
     } catch (failure) {
@@ -96,6 +97,12 @@ async function sendToAnyPeer(peers: Peers, path: string, init: RequestInit): Pro
     }
   }
   throw clientError("unavailable", `no peer answered ${path}: ${String(cause)}`, cause);
+}
+
+/** Whether the peer refused because it does not serve the space. It has then changed nothing, even for a write. */
+async function lacksSpace(response: Response): Promise<boolean> {
+  if (response.status !== 421 && response.status !== 503) return false;
+  return /"code": ?"YARROW_SPACE_/.test(await response.clone().text());
 }
 
 /** Detects a dead or frozen peer before the request is sent. Afterwards, a write could not safely go to another peer. */
