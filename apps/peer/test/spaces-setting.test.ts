@@ -64,7 +64,7 @@ test.each([
   ["spaces: { ../x: {} }", '"../x" is not a valid space name'],
   ["spaces: { __proto__: {} }", '"__proto__" is not a valid space name'],
   ["spaces: [documents]", "/documents is a path of the HTTP API"],
-  [`spaces: ${many(257)}`, "lists 257 spaces, but the limit is 256"],
+  [`spaces: ${many(257)}`, "lists 257 spaces to host, but the limit is 256"],
   ["spaces:\n  a: away\n  a: {}", ":3: Map keys must be unique, but a appears twice"],
   ["spaces: [a, a]", "a is listed twice"],
   ["spaces: { a: { peer: ws://a:1, Peer: ws://b:1 } }", "a: peer is set twice"],
@@ -81,8 +81,8 @@ test.each([
   expect(() => fromFile(yaml)).toThrow(message);
 });
 
-test("256 spaces are accepted, and all errors of a list are reported together", () => {
-  expect(Object.keys(fromFlag(many(256)))).toHaveLength(256);
+test("256 hosted spaces are accepted besides those that are away, and all errors of a list are reported together", () => {
+  expect(Object.keys(fromFlag(`{ ${many(256)}, other: away }`))).toHaveLength(257);
   expect(() => fromFlag("{ A: {}, b: { closed: maybe } }")).toThrow(/2 problems[^]*"A"[^]*--spaces: b: closed/);
   expect(() => fromVariable("{ a: {")).toThrow(/^YARROW_SPACES: .* must be a list of names or a map/);
 });

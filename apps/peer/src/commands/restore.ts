@@ -1,7 +1,7 @@
 /** `yarrow restore`: creates the data folder of a new peer from a backup or an archive. */
 import type { Command } from "commander";
 import type { RestoredBackup, RestoredPast } from "@yarrow/core";
-import { shellQuote, spaceFolder } from "@yarrow/core/command";
+import { shellQuote, spaceClusterName, spaceFolder } from "@yarrow/core/command";
 import { isArchiveUrl } from "../config/archive-url.ts";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
@@ -73,7 +73,7 @@ function inSpace(source: string, options: RestoreOptions): [source: string, opti
   if (space === undefined) return [source, options];
   return [
     isArchiveUrl(source) ? archiveOf(source, options) : source,
-    { ...options, data: spaceFolder(data, space), cluster: cluster === undefined ? undefined : `${cluster}/${space}` },
+    { ...options, data: spaceFolder(data, space), cluster: cluster && spaceClusterName(cluster, space) },
   ];
 }
 

@@ -57,6 +57,7 @@ function addNetworkOptions(command: Command): void {
     .addOption(setting("join", "<invitation>"))
     .addOption(setting("cluster", "<name>"))
     .addOption(setting("spaces", "<list>"))
+    .addOption(new Option("--keep-unlisted [yes|no]", describe("keep-unlisted")))
     .addOption(setting("role", "<writer|follower>", "writer"))
     .addOption(
       setting("advertise", "<url>", undefined, "; may be repeated (default: the listening address)").argParser(collect),

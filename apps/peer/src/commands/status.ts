@@ -89,7 +89,7 @@ async function watchStatus(options: StatusOptions): Promise<ExitCode> {
 }
 
 interface Absence {
-  readonly state: "not-running" | "busy";
+  readonly state: "not-running" | "busy" | "unavailable";
 }
 
 async function readStatus(options: StatusOptions): Promise<StatusReport | Absence> {
@@ -98,11 +98,13 @@ async function readStatus(options: StatusOptions): Promise<StatusReport | Absenc
   } catch (error) {
     if (error instanceof YarrowError && error.code === "YARROW_PEER_NOT_RUNNING") return { state: "not-running" };
     if (error instanceof YarrowError && error.code === "YARROW_PEER_BUSY") return { state: "busy" };
+    if (error instanceof YarrowError && error.code === "YARROW_SPACE_UNAVAILABLE") return { state: "unavailable" };
     throw error;
   }
 }
 
 function formatAbsence({ state }: Absence): string {
+  if (state === "unavailable") return `${ink("the space is not running", "yellow")}; waiting for it`;
   if (state === "busy") return `${ink("the peer does not answer", "yellow")}; waiting for it`;
   return `${ink("no peer is running here", "yellow")}; waiting for it to come back`;
 }

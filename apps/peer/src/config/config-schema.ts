@@ -84,6 +84,9 @@ export const configSchema = z.object({
     .meta({
       more: "A space is `away`, or has the optional settings `peer`, `role`, `closed`, `join` and `trust`. A list in the configuration file is reloaded when the file changes. See [spaces](../guides/spaces.md).",
     }),
+  "keep-unlisted": flag.describe("With --spaces, also store and serve the documents outside the listed spaces").meta({
+    more: "A data folder that had documents before it had spaces does this anyway. Set it on every peer of such a cluster, so that a new folder does too.",
+  }),
   apart: flag
     .describe("Run in isolated mode, without links, to inspect a copy of a data folder")
     .meta({ more: "Overrides `peer` and `cluster`. See [backup and restore](../guides/backup-and-restore.md)." }),

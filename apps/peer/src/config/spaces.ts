@@ -20,8 +20,9 @@ export function spacesSchema<Keys extends Record<string, z.ZodType>>(keys: Keys)
   return z.unknown().transform((value, context) => {
     const report: Report = (message) => context.addIssue({ code: "custom", message });
     const entries = readEntries(value, report);
-    if (entries.length > SPACES_MAX) {
-      report(`lists ${entries.length} spaces, but the limit is ${SPACES_MAX}; spread them over several peers`);
+    const hosted = entries.filter(([, settings]) => !isAway(settings)).length;
+    if (hosted > SPACES_MAX) {
+      report(`lists ${hosted} spaces to host, but the limit is ${SPACES_MAX}; spread them over several peers`);
       return z.NEVER;
     }
     const spaces = new Map<string, unknown>();
@@ -65,7 +66,7 @@ function readItem(item: unknown, report: Report): readonly Entry[] {
 
 /** A name without settings is hosted here, and takes them all from the peer. */
 function readSpace(settings: unknown, keys: Record<string, z.ZodType>, report: Report): unknown {
-  if (typeof settings === "string" && unwrapped(settings).toLowerCase() === "away") return "away";
+  if (isAway(settings)) return "away";
   if (settings === undefined || settings === null) return {};
   if (!isMap(settings)) {
     const isAddress = typeof settings === "string" && /^wss?:/.test(settings);
@@ -94,6 +95,10 @@ function readSpace(settings: unknown, keys: Record<string, z.ZodType>, report: R
 function suggestKey(written: string, names: readonly string[]): string {
   const meant = nearestName(written, names);
   return meant === undefined ? `a space can have ${names.join(", ")}` : `did you mean "${meant}"?`;
+}
+
+function isAway(settings: unknown): boolean {
+  return typeof settings === "string" && unwrapped(settings).toLowerCase() === "away";
 }
 
 function isMap(value: unknown): value is Record<string, unknown> {

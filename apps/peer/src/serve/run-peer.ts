@@ -100,6 +100,7 @@ function optionsFor(config: ServeConfig, { log, problems }: Around, metrics: Pee
     metricsListen: config.metrics,
     peers: config.peer,
     spaces: config.spaces,
+    keepUnlisted: config["keep-unlisted"],
     key: config.key,
     owner: config.owner,
     catchUp: config["catch-up"],
