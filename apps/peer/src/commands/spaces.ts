@@ -9,17 +9,16 @@ export interface SpaceOption {
 }
 
 /**
- * Returns the folder of the space that `--space` names. Without the option, that is the data folder itself if it has
- * documents outside spaces, and otherwise the space of `prefix`. Errors: YARROW_SPACE_UNKNOWN, YARROW_SPACE_REQUIRED.
+ * Returns the folder of the space that `--space` names or, without the option, the data folder itself unless it has
+ * only spaces. Errors: YARROW_SPACE_UNKNOWN, YARROW_SPACE_REQUIRED.
  */
-export function spaceFolder({ data, space }: SpaceOption & { readonly data: string }, prefix = ""): string {
+export function spaceFolder({ data, space }: SpaceOption & { readonly data: string }): string {
   if (space === undefined && hasDatabase(data)) return data;
   const stored = storedSpaces(data);
-  const wanted = space ?? spaceOf(prefix);
   if (space === undefined && stored.length === 0) return data;
-  if (wanted === undefined) throw spaceRequired(stored);
-  if (stored.includes(wanted)) return folderOf(data, wanted);
-  throw new YarrowError("YARROW_SPACE_UNKNOWN", `${data} does not contain the space ${wanted}`, {
+  if (space === undefined) throw spaceRequired(stored);
+  if (stored.includes(space)) return folderOf(data, space);
+  throw new YarrowError("YARROW_SPACE_UNKNOWN", `${data} does not contain the space ${space}`, {
     hint: stored.length === 0 ? "It has no spaces. Check --data." : `It contains ${stored.join(", ")}.`,
   });
 }
