@@ -85,6 +85,8 @@ export class Host {
   #nextSubscriber: SubscriberId = 1;
   #isStarting = true;
   #closing: Promise<void> | undefined;
+  #spacesClosed: Promise<void> | undefined;
+  #endpointsClosed: Promise<void> | undefined;
 
   constructor(parts: HostParts) {
     const { options } = parts;
@@ -122,7 +124,7 @@ export class Host {
   async start(plans: Plans): Promise<void> {
     this.#rootNames.exclude([...plans.keys()]);
     const accepting: Accepting = (backend) => {
-      if (backend === undefined) return void (this.directory.isClosed = true);
+      if (backend === undefined) return this.#stopAccepting();
       this.directory.root = backend;
       this.#forwardEvents(backend.peer);
     };
@@ -131,7 +133,7 @@ export class Host {
     // The list is in effect before any request arrives, and each space serves as soon as it has started.
     const started = this.#spaces.apply(plans);
     await this.frontend.openToOperators();
-    if (this.#closing === undefined) this.frontend.openToClients();
+    if (!this.directory.isClosed) this.frontend.openToClients();
     await started;
     this.#isStarting = false;
   }
@@ -171,16 +173,25 @@ export class Host {
   }
 
   async #shutDown<Event extends "closed" | "failed">(event: Event, value: PeerEvents[Event]): Promise<void> {
-    this.directory.isClosed = true;
-    this.frontend.stopAccepting();
-    await this.#spaces.close();
-    // The root set goes last, because its lock protects the control socket that the frontend removes.
-    this.#stopAuthentication?.();
-    await this.frontend.close();
+    this.#stopAccepting();
     await this.#root?.close();
+    await this.#closeEndpoints();
+    this.#stopAuthentication?.();
     this.#problems.close();
     this.#parts.unlock();
     this.listeners.emit(event, value);
+  }
+
+  #stopAccepting(): void {
+    this.directory.isClosed = true;
+    this.frontend.stopAccepting();
+    this.#spacesClosed ??= this.#spaces.close();
+  }
+
+  /** The root set calls this once its connections are closed, and while it still holds the data folder's lock. */
+  #closeEndpoints(): Promise<void> {
+    this.#endpointsClosed ??= Promise.resolve(this.#spacesClosed).then(() => this.frontend.close());
+    return this.#endpointsClosed;
   }
 
   #listed(): void {
@@ -233,6 +244,7 @@ export class Host {
           host: this.frontend,
           backend,
           accepting,
+          closeHost: () => this.#closeEndpoints(),
           space: name === undefined ? name : space(name),
         }),
     };

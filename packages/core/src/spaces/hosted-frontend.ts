@@ -10,13 +10,16 @@ export interface HostedFrontendParts {
   readonly host: ProcessFrontend;
   readonly backend: PeerBackend;
   readonly accepting: Accepting;
+  /** Closes the host's endpoints, which end with the root set. */
+  readonly closeHost: () => Promise<void>;
   /** Undefined for the root set, whose folder has the host's own control socket. */
   readonly space:
     | ({ readonly name: string; readonly folder: string } & Pick<Backend, "operatorApi" | "bridge">)
     | undefined;
 }
 
-export function createHostedFrontend({ host, backend, accepting, space }: HostedFrontendParts): Frontend {
+export function createHostedFrontend(parts: HostedFrontendParts): Frontend {
+  const { host, backend, accepting, closeHost, space } = parts;
   let control: ControlServer | undefined;
   return {
     get adminUrl() {
@@ -33,7 +36,7 @@ export function createHostedFrontend({ host, backend, accepting, space }: Hosted
     },
     openToClients: () => accepting(backend),
     stopAccepting: () => accepting(undefined),
-    close: async () => control?.close(),
+    close: async () => (space === undefined ? closeHost() : control?.close()),
     handleUpgrade: (request, socket, head, options) => host.handleUpgrade(request, socket, head, options, space?.name),
     handleRequest: (request, response) => host.handleRequest(request, response, space?.name),
     fetch: (request) => host.fetch(request, space?.name),

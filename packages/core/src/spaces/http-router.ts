@@ -13,7 +13,7 @@ import type { Audience, Directory } from "./directory.ts";
 import { listAcrossSpaces } from "./list-documents.ts";
 
 /** All that the routes in {@link OF_THE_PROCESS} use. */
-export interface ProcessSources extends Pick<Sources, "metrics" | "log" | "probeLinks" | "consoleUrl" | "stop"> {
+interface ProcessSources extends Pick<Sources, "metrics" | "log" | "probeLinks" | "consoleUrl" | "stop"> {
   readonly peer: Pick<Peer, "status">;
 }
 

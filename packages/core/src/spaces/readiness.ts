@@ -5,6 +5,7 @@
  * has been ready, the process stays ready unless all its spaces have failed.
  */
 import type { Directory } from "./directory.ts";
+import type { Space } from "./space.ts";
 
 /** How long after its start the process waits for a space that has no link. */
 const UNLINKED_MS = 30_000;
@@ -31,12 +32,12 @@ export class Readiness {
     if (ofRoot !== undefined) return ofRoot;
     const awaited = this.#catchUp && !this.#wasReady ? this.#awaited() : 0;
     if (awaited > 0) return `catching up: waiting for ${awaited === 1 ? "1 space" : `${awaited} spaces`}`;
-    const ready = hosted.filter(({ backend }) => backend && backend.notReady(undefined, undefined) === undefined);
-    const isUseful = this.#wasReady ? hosted.some(({ failure }) => failure === undefined) : ready.length > 0;
+    const isUseful = hosted.some((space) => (this.#wasReady ? space.failure === undefined : isReady(space)));
     if (root === undefined && hosted.length > 0 && !isUseful) return "no space is ready";
     this.#wasReady = true;
     if (maxLagMs === undefined) return undefined;
-    return ready.map(({ backend }) => backend?.notReady(maxLagMs, undefined)).find((reason) => reason !== undefined);
+    const lags = hosted.filter(isReady).map(({ backend }) => backend?.notReady(maxLagMs, undefined));
+    return lags.find((reason) => reason !== undefined);
   };
 
   /** Call before the list changes. A space that is added later must not make a ready process unready. */
@@ -60,4 +61,8 @@ export class Readiness {
       return state === "joining" && (isEarly || links.some((link) => link.state === "open"));
     }).length;
   }
+}
+
+function isReady({ backend }: Space): boolean {
+  return backend !== undefined && backend.notReady(undefined, undefined) === undefined;
 }

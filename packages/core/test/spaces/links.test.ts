@@ -1,0 +1,155 @@
+/** Links between hosts, and between a host and a peer without spaces. */
+import fs from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { spaceFolder } from "../../src/base/space-name.ts";
+import { Owner } from "../../src/members/owner.ts";
+import { RawClient, varUint } from "../raw-clients.ts";
+import { startPeer, temporaryFolder, until } from "../peers.ts";
+import { anyUser, ask, isLinked, namesOf, put, refusalOf, stateOf, storedNames, textOf } from "./hosts.ts";
+
+const troubleOf = (peer) =>
+  peer
+    .status()
+    .links.map(({ trouble }) => trouble?.detail)
+    .join();
+
+function bytesIn(folder) {
+  const files = fs.readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  return Buffer.concat(files.map((file) => fs.readFileSync(join(file.parentPath, file.name)))).toString("latin1");
+}
+
+it("[SPC10] one shop among 20 holds only its own space, and follows the catalogue", async () => {
+  const shops = Array.from({ length: 20 }, (_, index) => `shop-${index}`);
+  const spaces = Object.fromEntries([...shops, "catalogue"].map((name) => [name, {}]));
+  const office = await startPeer({ cluster: "acme", spaces });
+  const data = temporaryFolder();
+  const own = { "shop-1": {}, catalogue: { role: "follower", peer: `${office.url}/catalogue` } };
+  const shop = await startPeer({ data, cluster: "acme", peers: [office.url], spaces: own });
+  await Promise.all(Object.keys(spaces).map((space) => put(office, `${space}/secret`, `takings of ${space}.`)));
+  await until(() => namesOf(shop).length === 2);
+  await put(shop, "shop-1/sale", "sold");
+  await until(async () => (await textOf(office, "shop-1/sale")) === "sold");
+  await expect(put(shop, "catalogue/price", "0")).rejects.toMatchObject({ code: "YARROW_FOLLOWER" });
+  expect(shop.space("shop-1").status().links).toMatchObject([{ url: `${office.url}/shop-1`, state: "open" }]);
+  expect(new Set(office.status().spaces.map(({ clusterId }) => clusterId)).size).toBe(21);
+  await shop.close();
+  expect(new Set(bytesIn(data).match(/shop-\d+(?=\/secret|\.)/g))).toEqual(new Set(["shop-1"]));
+});
+
+it.each([3, 4])("[SPC10] a link with protocol %i carries only the space in its path", async (version) => {
+  const host = await startPeer({ spaces: { "shop-7": {}, "shop-70": {} } });
+  const old = await RawClient.link(`${host.url}/shop-7`);
+  const { clusterId } = host.space("shop-7").status();
+  // A handshake as in version-3.test.ts, and a request for all documents.
+  const hello = `01010${version}01fcffffff0f01${clusterId}${"01".repeat(16)}${"a1".repeat(8)}00000000000003`;
+  const send = (hex) => old.send(Buffer.concat([varUint(hex.length / 2), Buffer.from(hex, "hex")]));
+  send(hello);
+  await until(() => isLinked(host.space("shop-7")));
+  await put(host, "shop-70/foreign", "foreign");
+  await put(host, "shop-7/own", "own");
+  send("0f020000");
+  await until(() => ["broadcast", "stream"].every((type) => old.messages.some((one) => one.type === type)));
+  const heard = Buffer.concat(old.received).toString("latin1");
+  expect(heard).toContain("shop-7/own");
+  expect(heard).not.toMatch(/foreign|shop-70/);
+});
+
+it("[SPC10] a link to a wrong address is refused with the reason, and copies nothing", async () => {
+  const host = await startPeer({ spaces: { here: {}, gone: "away" } });
+  const single = await startPeer();
+  await Promise.all([put(host, "here/a", "x"), put(single, "private", "x")]);
+  const bare = await startPeer({ peers: [host.url] });
+  const data = temporaryFolder();
+  const lost = await startPeer({ data, spaces: { gone: { peer: host.url }, stray: { peer: single.url } } });
+  await until(() => troubleOf(bare).includes("End The Address With /SPACE"));
+  await until(() => troubleOf(lost.space("gone")).includes("No Such Space"));
+  await until(() => troubleOf(lost.space("stray")).includes("cluster"));
+  expect(storedNames(spaceFolder(data, "stray"))).toEqual([]);
+});
+
+it("[SPC11] names that a peer replicates into a space are stored, but never served, listed or queried", async () => {
+  const data = temporaryFolder();
+  const host = await startPeer({ data, spaces: { shop: {}, other: {} }, authorize: anyUser });
+  const space = host.space("shop");
+  const since = space.cursor();
+  const single = await startPeer({ peers: [space.url] });
+  await until(() => single.status().state === "ready");
+  const names = ["a", "other/planted", "shop/own", "shopping/b"];
+  for (const name of names) await put(single, name, "words");
+  await until(() => single.status().root === space.status().root);
+  expect(storedNames(spaceFolder(data, "shop"))).toEqual(names);
+  expect([namesOf(host), namesOf(space), namesOf(space, { prefix: "other/" })]).toEqual([
+    ["shop/own"],
+    ["shop/own"],
+    [],
+  ]);
+  expect(await host.show("other/planted")).toBeUndefined();
+  expect(await refusalOf(`${host.url}/shopping/b?token=ann`)).toMatch(/^4421 /);
+  const { token: after } = await put(space, "shop/own", "more words");
+  expect((await space.query("select name from documents", [], { after, timeoutMs: 60_000 })).rows).toEqual([
+    ["shop/own"],
+  ]);
+  expect((await space.search("words", { timeoutMs: 60_000 })).total).toBe(1);
+  expect((await space.at(new Date()).documents()).map(({ name }) => name)).toEqual(["shop/own"]);
+  expect((await ask(host.url, "GET", `/shop/changes?since=${since}`)).text).not.toMatch(/"a"|planted|shopping/);
+});
+
+it("[SPC16] one key serves the port, and a member of one space cannot link to another", async () => {
+  const data = temporaryFolder();
+  const office = await startPeer({ data, cluster: "acme", spaces: { mine: {}, theirs: {} } });
+  const owner = Owner.create(join(temporaryFolder(), "owner.key"));
+  const at = Date.now();
+  for (const space of ["mine", "theirs"]) {
+    const statements = [owner.say({ ...office.space(space).status(), standing: "writer", at })];
+    const body = { owner: owner.publicKey, statements };
+    expect((await ask(data, "POST", `/members?space=${space}`, { body })).status).toBe(200);
+    await put(office, `${space}/a`, "x");
+  }
+  const { clusterId, publicKey, addresses } = office.space("mine").status();
+  const invited = { clusterId, host: publicKey, address: addresses[0], signInKeys: [], role: "writer", at };
+  const invitation = owner.invite({ ...invited, until: at + 3_600_000 });
+  await expect(startPeer({ spaces: { theirs: { join: invitation } } })).rejects.toThrow("not to this space");
+
+  const shopData = temporaryFolder();
+  const shop = await startPeer({ data: shopData, join: invitation, spaces: { mine: {} } });
+  await until(() => namesOf(shop).length === 1);
+  expect(shop.space("mine").status().links).toMatchObject([{ protection: "peers", publicKey }]);
+  await shop.close();
+
+  const again = await startPeer({
+    data: shopData,
+    cluster: "acme",
+    spaces: { mine: {}, theirs: { peer: office.url } },
+  });
+  await until(() => isLinked(again.space("mine")));
+  await until(() => again.space("theirs").status().links[0]?.trouble?.code === "YARROW_CREDENTIAL_REFUSED");
+  expect(storedNames(spaceFolder(shopData, "theirs"))).toEqual([]);
+});
+
+it("[SPC14] with a shared key and catchUp, a new host is ready only when its spaces have their data", async () => {
+  const key = join(temporaryFolder(), "peer.key");
+  Owner.create(key);
+  const options = { key, cluster: "acme", spaces: { one: {}, two: {} } };
+  const first = await startPeer(options);
+  await Promise.all([put(first, "one/a", "x"), put(first, "two/a", "x")]);
+  await first.space("two").pauseLinks(true);
+  const metrics = async () => ({ contentType: "text/plain", body: "up 1\n" });
+  const second = await startPeer({
+    ...options,
+    peers: [first.url],
+    catchUp: true,
+    metrics,
+    metricsListen: "127.0.0.1:0",
+  });
+  const ready = async () => (await ask(second.url, "GET", "/readyz")).json.status;
+  await until(() => stateOf(second, "one") === "ready");
+  expect(await ready()).toBe("catching up: waiting for 1 space");
+  await first.space("two").pauseLinks(false);
+  await until(async () => (await ready()) === "ready");
+  expect(namesOf(second)).toEqual(["one/a", "two/a"]);
+  expect(second.space("one").status().links).toMatchObject([{ protection: "peers" }]);
+  expect((await ask(second.metricsUrl, "GET", "/metrics")).text).toBe("up 1\n");
+  await second.setSpaces({ ...options.spaces, later: {} });
+  expect([stateOf(second, "later"), await ready()]).toEqual(["joining", "ready"]);
+});
