@@ -12,7 +12,8 @@
  * 3. An exception from either means a bug or a failed disk. The loop stops and calls `onFailed` once.
  * 4. While the engine has a deadline and the disk is not busy, a timer is set for that time or earlier.
  * 5. No effect is performed before its step's commit is synced, and no step runs while the disk is busy. The only
- *    exception is awareness, which is never stored (`relay/sync-hold.ts`). If the sync fails, the effects are dropped.
+ *    exception is awareness, which is never stored (`relay/sync-hold.ts`) and passes once the disk has been busy for
+ *    AWARENESS_WAIT_MS. If the sync fails, the effects are dropped.
  * 6. The events that wait for a busy disk take at most BACKLOG_BYTES_MAX. Beyond that, the loop blocks until the disk
  *    answers, which stops all input at its source.
  */
@@ -70,9 +71,18 @@ export const TIMER_MS_MAX = 2 ** 31 - 1;
 /** An estimate of the memory that a queued event takes besides its payload. */
 const EVENT_BYTES = 256;
 
+/**
+ * How long awareness waits for a busy disk. If the sync returns in time, a keystroke and its cursor move share one socket
+ * write per receiver. Sending them separately doubles the writes, which are the largest cost of a busy peer. Node rounds
+ * a timer's start down, so the wait can be a millisecond shorter.
+ */
+const AWARENESS_WAIT_MS = 2;
+
 /** A step whose effects have not been performed yet. */
 interface Stepped extends Omit<Batch, "performMs"> {
   readonly settled: readonly (() => void)[];
+  /** False once its awareness has been sent ahead. */
+  readonly hasAwareness: boolean;
 }
 
 export class Loop {
@@ -85,6 +95,9 @@ export class Loop {
   /** A step was wanted while the disk was busy. */
   #isStepDue = false;
   #held: Stepped | undefined;
+  /** Runs from the time that the loop first waits for the busy disk. `#isDiskLate` is set when it has fired. */
+  #diskTimer: NodeJS.Timeout | undefined;
+  #isDiskLate = false;
   #immediate: NodeJS.Immediate | undefined;
   #timer: NodeJS.Timeout | undefined;
   #timerAt = Infinity;
@@ -112,7 +125,7 @@ export class Loop {
   receive(event: Input, bytes: number): void {
     this.submit(event);
     this.#queuedBytes += bytes;
-    if (this.#queuedBytes + this.#postponedBytes > BACKLOG_BYTES_MAX) this.runNow();
+    if (this.#isBacklogFull) this.runNow();
   }
 
   /** Resolves when everything submitted so far has been stepped and performed (or the loop has stopped). */
@@ -129,8 +142,10 @@ export class Loop {
     this.#immediate = undefined;
     const { syncs } = this.#options;
     if (syncs.isBusy) {
+      this.#isStepDue = true;
+      if (!this.#isDiskLate && !this.#isBacklogFull) return this.#waitForDisk();
       this.#guard(() => this.#passAwareness());
-      if (this.#postponedBytes <= BACKLOG_BYTES_MAX) return;
+      if (!this.#isBacklogFull) return;
       syncs.finishNow();
     }
     this.#guard(() => this.#step());
@@ -144,8 +159,13 @@ export class Loop {
     this.#options.syncs.detach();
     if (this.#immediate !== undefined) clearImmediate(this.#immediate);
     if (this.#timer !== undefined) clearTimeout(this.#timer);
+    clearTimeout(this.#diskTimer);
     for (const resolve of [...(this.#held?.settled ?? []), ...this.#settled.splice(0)]) resolve();
     this.#held = undefined;
+  }
+
+  get #isBacklogFull(): boolean {
+    return this.#queuedBytes + this.#postponedBytes > BACKLOG_BYTES_MAX;
   }
 
   #schedule(): void {
@@ -185,18 +205,24 @@ export class Loop {
     const started = performance.now();
     const effects = syncs.turn(() => engine.step(events, clock()));
     const stepMs = performance.now() - started;
-    const settled = this.#settled.splice(0);
-    if (!syncs.isBusy) {
-      this.#held = { events, effects, stepMs, settled };
-      return this.#resume();
-    }
-    const { atOnce, held } = holdUntilSynced(effects);
-    this.#held = { events, effects: held, stepMs, settled };
-    this.#perform(atOnce);
+    this.#held = { events, effects, stepMs, settled: this.#settled.splice(0), hasAwareness: true };
+    if (syncs.isBusy) this.#waitForDisk();
+    else this.#resume();
+  }
+
+  #waitForDisk(): void {
+    this.#diskTimer ??= setTimeout(() => {
+      this.#isDiskLate = true;
+      // Node polls before it runs immediates, so an overloaded peer first notices a sync that has already returned.
+      this.#schedule();
+    }, AWARENESS_WAIT_MS);
   }
 
   /** Performs the last step's effects, if they are still held, and plans the next step. */
   #resume(): void {
+    clearTimeout(this.#diskTimer);
+    this.#diskTimer = undefined;
+    this.#isDiskLate = false;
     const stepped = this.#held;
     if (stepped !== undefined) {
       const { events, effects, stepMs } = stepped;
@@ -214,10 +240,14 @@ export class Loop {
 
   #passAwareness(): void {
     const { engine, clock } = this.#options;
+    if (this.#held?.hasAwareness === true) {
+      const { atOnce, held } = holdUntilSynced(this.#held.effects);
+      this.#held = { ...this.#held, effects: held, hasAwareness: false };
+      for (const effect of atOnce) this.#options.perform(effect);
+    }
     const events = this.#queue;
     this.#queue = [];
     this.#queuedBytes = 0;
-    this.#isStepDue = true;
     const { effects, postponed } = engine.stepAwareness(events, clock());
     for (const event of postponed) {
       this.#postponed.push(event);

@@ -1,8 +1,9 @@
 import { once } from "node:events";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { until } from "../peers.ts";
 import { BACKLOG_BYTES_MAX } from "../../src/base/limits.ts";
 import { Loop } from "../../src/engine/loop.ts";
-import type { Engine, Input, Output } from "../../src/engine/loop.ts";
+import type { Engine, Input, LoopOptions, Output } from "../../src/engine/loop.ts";
 
 function detach(subscriber: number): Input {
   return { type: "detach", subscriber };
@@ -147,5 +148,62 @@ describe("Loop", () => {
     await loop.settled();
     expect(failures).toHaveLength(1);
     expect(performed).toEqual([dial("a")]);
+  });
+});
+
+describe("on a busy disk", () => {
+  const EDIT: Output = { type: "session-send", sessions: [1], frame: Uint8Array.of(0x82, 1, 0) };
+  const CURSOR: Output = { type: "session-send", sessions: [1], frame: Uint8Array.of(0x82, 1, 1) };
+
+  /** Runs a step with an edit and a cursor move, whose sync lasts until `endSync`. Each write is one flush. */
+  function startSync() {
+    const writes: Output[][] = [];
+    const queued: Output[] = [];
+    const effects = [EDIT, CURSOR];
+    let resume = (): void => {};
+    const syncs: LoopOptions["syncs"] & { isBusy: boolean } = {
+      isBusy: false,
+      turn(step) {
+        syncs.isBusy = effects.length > 0;
+        return step();
+      },
+      attach: (runner) => void (resume = runner.resume),
+      detach() {},
+      maintain() {},
+      finishNow() {},
+    };
+    const loop = new Loop({
+      engine: {
+        step: () => effects.splice(0),
+        stepAwareness: (postponed) => ({ effects: [], postponed }),
+        nextDeadline: () => Infinity,
+      },
+      syncs,
+      clock: () => performance.now(),
+      perform: (effect) => queued.push(effect),
+      flush: () => void (queued.length > 0 && writes.push(queued.splice(0))),
+      onBatch: () => undefined,
+      onFailed: () => undefined,
+    });
+    onTestFinished(() => loop.stop());
+    loop.runNow();
+    const endSync = (): void => {
+      syncs.isBusy = false;
+      resume();
+    };
+    return { writes, endSync };
+  }
+
+  it("writes a cursor together with its edit if the sync returns promptly", () => {
+    const { writes, endSync } = startSync();
+    endSync();
+    expect(writes).toEqual([[EDIT, CURSOR]]);
+  });
+
+  it("[SYN3] sends the cursor ahead if it does not", async () => {
+    const { writes, endSync } = startSync();
+    await until(() => writes.length > 0);
+    endSync();
+    expect(writes).toEqual([[CURSOR], [EDIT]]);
   });
 });
