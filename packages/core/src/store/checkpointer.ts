@@ -29,6 +29,12 @@ export type SyncSteps = Generator<SyncedFile, void, void>;
 const LENGTH_CHECK_MS = 2;
 /** If a reader prevented the restart, the next attempt waits until the log has grown by this share of its limit. */
 const RETRY_SHARE = 0.25;
+/**
+ * Edits wait during a checkpoint, and thousands of typists fill the log ten times a second by rewriting the same few
+ * pages. Checkpoints of such a log are this far apart, unless it reaches BUSY_LOG_FACTOR times its limit first.
+ */
+const INTERVAL_MS = 1_000;
+const BUSY_LOG_FACTOR = 4;
 
 export class Checkpointer {
   readonly #connection: Connection;
@@ -38,6 +44,8 @@ export class Checkpointer {
   #database: SyncedFile | undefined;
   #pin: Database.Database | undefined;
   #checkedAtMs = -Infinity;
+  /** The time and the database's size at the last attempt. */
+  #attempted = { atMs: -Infinity, databasePages: 0 };
   /** The log's length in pages after the last attempt. */
   #leftPages = 0;
 
@@ -53,7 +61,11 @@ export class Checkpointer {
     this.#checkedAtMs = commitMs;
     const { pages } = this.#connection.measureLog();
     if (pages < this.#leftPages) this.#leftPages = 0;
-    return pages >= Math.max(limit, this.#leftPages + limit * RETRY_SHARE);
+    if (pages < Math.max(limit, this.#leftPages + limit * RETRY_SHARE)) return false;
+    const { atMs, databasePages } = this.#attempted;
+    if (performance.now() - atMs >= INTERVAL_MS || pages >= limit * BUSY_LOG_FACTOR) return true;
+    // New pages are copied once in any case, so waiting would only make the checkpoint longer.
+    return this.#databasePages() - databasePages >= pages / 2;
   }
 
   /** Copies the log into the database file, as far as readers allow. On a full disk the log stays as it is. */
@@ -89,6 +101,7 @@ export class Checkpointer {
       }
     }
     this.#leftPages = connection.measureLog().pages;
+    this.#attempted = { atMs: performance.now(), databasePages: this.#databasePages() };
     return isCopied;
   }
 
@@ -96,6 +109,10 @@ export class Checkpointer {
   close(): void {
     this.#unpin();
     this.#database?.close();
+  }
+
+  #databasePages(): number {
+    return Number(this.#connection.pragma("page_count"));
   }
 
   #isCopied(): boolean {
