@@ -256,8 +256,12 @@ export class PresenceTable {
   /** Rule 1. */
   #replace(entry: Entry, owner: PresenceOwner, { clock, state }: HeardState, now: number): void {
     if (state !== GONE && !this.#mayOwn(entry, owner)) return;
-    this.#disown(entry);
-    this.#own(entry, owner);
+    // Usually the owner itself has moved its cursor.
+    if (entry.owner === owner && entry.state !== GONE) this.#grace.delete(entry);
+    else {
+      this.#disown(entry);
+      this.#own(entry, owner);
+    }
     // Keeps this entry from being evicted to make space for its own state.
     this.#removed.delete(entry);
     entry.clock = clock;

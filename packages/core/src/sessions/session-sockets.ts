@@ -65,8 +65,8 @@ interface Session {
   readonly shared: SharedTransport | undefined;
   /** The first unwritten frame of this turn. It is usually the only one, so it avoids an array per receiver. */
   frame: Buffer | undefined;
-  /** Further unwritten frames. */
-  frames: Buffer[];
+  /** Further unwritten frames. An array that outlived the turn would make the garbage collector keep them too. */
+  frames: Buffer[] | undefined;
   state: "open" | "closing";
   /** The client has shown activity since the last heartbeat. */
   heard: boolean;
@@ -149,7 +149,7 @@ export class SessionSockets {
       socket,
       shared,
       frame: undefined,
-      frames: [],
+      frames: undefined,
       state: "open",
       heard: true,
       heartbeat: setInterval(() => checkLife(session), this.#options.heartbeatMs ?? SESSION_HEARTBEAT_MS).unref(),
@@ -238,7 +238,7 @@ export class SessionSockets {
       if (session === undefined || session.state !== "open") continue;
       const bytes = session.shared === undefined ? buffer : session.shared.frame(frame);
       if (bytes === undefined) continue;
-      if (session.frame !== undefined) session.frames.push(bytes);
+      if (session.frame !== undefined) (session.frames ??= []).push(bytes);
       else {
         session.frame = bytes;
         this.#unwritten.push(session);
@@ -378,11 +378,10 @@ export class SessionSockets {
   #write(session: Session): void {
     const { frame, frames, socket, webSocket } = session;
     if (frame === undefined) return;
-    session.frame = undefined;
-    if (frames.length > 0) session.frames = [];
+    session.frame = session.frames = undefined;
     // `ws` answers a client's close frame itself, and the socket stays open until its send buffer is empty.
     if (webSocket.readyState !== WebSocket.OPEN || !socket.writable) return;
-    if (frames.length === 0) {
+    if (frames === undefined) {
       writeAtOnce(socket, frame);
     } else if (frames.reduce((bytes, { length }) => bytes + length, frame.length) <= JOINED_BYTES_MAX) {
       writeAtOnce(socket, Buffer.concat([frame, ...frames]));

@@ -51,7 +51,7 @@ export class Catalog {
   /** Least recently used first. */
   readonly #entries = new Map<string, Entry>();
   #entryBytes = 0;
-  readonly #staged = new Map<string, StagedChange>();
+  #staged = new Map<string, StagedChange>();
   readonly sizeChecks = new SizeChecks();
   /** Damage that was found while loading and is not yet reported, by document name. */
   readonly damaged = new Map<string, string>();
@@ -159,7 +159,9 @@ export class Catalog {
   /** Returns and clears all staged changes, in the order they were created. */
   takeStaged(): StagedChange[] {
     const staged = [...this.#staged.values()];
-    this.#staged.clear();
+    // Not `clear()`: V8 gives a long-lived map its tables in the old generation, and a discarded table there keeps every
+    // change alive until the next full collection.
+    this.#staged = new Map();
     return staged;
   }
 
