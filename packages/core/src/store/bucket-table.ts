@@ -6,16 +6,21 @@ import type { Command, Connection, Query } from "./connection.ts";
 
 type StoredBucket = [path: string, checksum: number, items: Buffer];
 
+/** The number of leaves to cache. Higher: fewer reads while many documents are being edited, and more memory. */
+const CACHED_LEAVES_MAX = 512;
+
 export class BucketTable {
+  readonly #connection: Connection;
   readonly #read: Query<StoredBucket>;
   readonly #list: Query<StoredBucket>;
   readonly #update: Command;
   readonly #insert: Command;
   readonly #delete: Command;
-  /** Caches the last leaf written, because typing in one document rewrites the same leaf repeatedly. */
-  #last: BucketRow | undefined;
+  /** The leaves that were written last, because typing in a document rewrites the same leaf repeatedly. */
+  readonly #written = new Map<NodePath, BucketRow>();
 
   constructor(connection: Connection) {
+    this.#connection = connection;
     this.#read = connection.query("SELECT path, checksum, items FROM bucket WHERE path = ?");
     this.#list = connection.query(
       "SELECT path, checksum, items FROM bucket WHERE path >= ? AND path <> ? ORDER BY path LIMIT ?",
@@ -24,12 +29,14 @@ export class BucketTable {
     this.#insert = connection.command("INSERT INTO bucket (checksum, items, path) VALUES (?, ?, ?)");
     this.#delete = connection.command("DELETE FROM bucket WHERE path = ?");
     const nothing = (): void => {};
-    connection.join({ begun: nothing, beforeCommit: nothing, rolledBack: () => (this.#last = undefined) });
+    connection.join({ begun: nothing, beforeCommit: nothing, rolledBack: () => this.#written.clear() });
   }
 
   /** The returned bytes may be shared with the writer and must not be modified. */
   read(path: NodePath): BucketRow | undefined {
-    if (this.#last?.path === path) return this.#last;
+    // Only a commit, which overwrites the leaf, uses the cache. Other readers must notice damage on the disk.
+    const written = this.#connection.open ? this.#written.get(path) : undefined;
+    if (written !== undefined) return written;
     const stored = this.#read.get(path);
     return stored && toRow(stored);
   }
@@ -38,12 +45,13 @@ export class BucketTable {
     const { path, items } = row;
     const checksum = checksumOf(items, textSeed(path));
     if (this.#update.run(checksum, items, path) === 0) this.#insert.run(checksum, items, path);
-    this.#last = row;
+    if (this.#written.size >= CACHED_LEAVES_MAX && !this.#written.has(path)) this.#written.clear();
+    this.#written.set(path, row);
   }
 
   delete(path: NodePath): void {
     this.#delete.run(path);
-    if (this.#last?.path === path) this.#last = undefined;
+    this.#written.delete(path);
   }
 
   list(after: NodePath | undefined, limit: number): BucketRow[] {
