@@ -36,6 +36,12 @@ test("what is wanted is a ratio to the others of the run, and a missing figure j
   expect([...losing(0), ...losing(0.1)].map(({ good }) => good)).toEqual([true, false]);
 });
 
+test("a figure that was cut off is shown as a lower bound, and meets no target", () => {
+  const cut = { ...line(atMost(20), 15, 10), cutOff: new Set([yarrow.name]) };
+  expect(rowOf(cut)).toEqual(["cost", "over 15", undefined, undefined, 10]);
+  expect(judge(cut)).toMatchObject([{ good: false, found: "over 15, limit 20" }]);
+});
+
 const CRASH = { documents: 2, seconds: 1, rate: 200, windowUpdates: 8 };
 
 test("kill -9 loses no edit that Yarrow showed to an observer", async () => {
@@ -94,9 +100,9 @@ test.each([
 ])(
   "a working day on %s delivers keystrokes and cursors, and all tabs return",
   async (_, contender) => {
-    const { keys, cursors } = await measureDay(contender, { tabs: 30, seconds: 1 });
-    // A keystroke that never arrives counts as 20 s, and the latency of no cursors at all is NaN.
-    expect(keys.p99Ms).toBeLessThan(20_000);
+    const { keys, cursors, isReturnCutOff } = await measureDay(contender, { tabs: 30, seconds: 1 });
+    expect([keys.isCutOff, isReturnCutOff]).toEqual([false, false]);
+    // The latency of no cursors at all is NaN.
     expect(cursors.p50Ms).toBeGreaterThan(0);
   },
   60_000,

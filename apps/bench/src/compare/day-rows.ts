@@ -2,7 +2,7 @@
 import { hocuspocus, yWebsocketServer, yarrow } from "../contenders.ts";
 import type { Series } from "../results.ts";
 import { slowDiskEnvironment } from "../slow-disk.ts";
-import { type Line, type Target, atMost, byName } from "./lines.ts";
+import { type Line, type Target, atMost, byName, cellOf } from "./lines.ts";
 import type { Row, Surroundings } from "./rows.ts";
 import { secureCluster } from "./secure-cluster.ts";
 import { formatCell } from "../table.ts";
@@ -11,6 +11,8 @@ import { type Day, type DayOptions, measureAdmission, measureDay, unlessLate } f
 const SLOW_SYNC_MS = 5;
 /** With a tenth of them typing, these tabs send 500 keystrokes per second. */
 const ADMISSION_TABS_MAX = 1_000;
+/** Five times Yarrow's goal. The other servers need a minute or more for 9,000 tabs. */
+const OTHERS_RETURN_SECONDS_MAX = 15;
 /** The full names do not fit into a chart's legend. */
 const LEGEND = new Map([
   [yWebsocketServer.name, "y-websocket-server"],
@@ -27,15 +29,18 @@ const FIGURES = {
   backCpu: ["CPU ms per returning tab", ({ returnCpuMsEach }) => returnCpuMsEach],
 } as const satisfies Record<string, readonly [string, (day: Day) => number]>;
 
+type Figure = keyof typeof FIGURES;
+
 export const DAY_ROWS: readonly Row[] = [
   {
     name: "day",
     method: `**A working day.** Each rich-text document has 44 KB and is open in three tabs. One tab in ten types five
       keys per second and moves its cursor with each key. Every tab renews its awareness state every 15 s. Memory is the
       resident size when typing ends. Then all connections drop and return at once. The tabs run in one process on the
-      same machine, and do not echo each other's awareness states as y-websocket's provider does. A keystroke that is
-      still missing 20 s after typing ends counts as 20 s, so the latency of an overloaded server is a lower bound.
-      A dash means that the server did not open, or did not readmit, all tabs within 75 s.`,
+      same machine, and do not echo each other's awareness states as y-websocket's provider does. An overloaded server is
+      cut off if keystrokes are still missing 5 s after typing ends, or if its tabs are not back within
+      ${OTHERS_RETURN_SECONDS_MAX} s (75 s for Yarrow). Its figure is then a lower bound, marked "over" in the table and
+      "cut off" in the chart. A column of dashes means that the server did not open all tabs within 75 s.`,
     measure: measureDays,
   },
   {
@@ -67,8 +72,12 @@ async function measureDays({ sizes, contenders, progress }: Surroundings): Promi
     const days: Day[] = [];
     for (const contender of contenders) {
       progress.say(`${contender.name}, ${tabs} tabs`);
-      const seconds = tabs === largest(sizes).tabs ? sizes.daySeconds : sizes.seconds;
-      const day = await measureDay(contender, { tabs, seconds }).catch(contender === yarrow ? undefined : unlessLate);
+      const isLargest = tabs === largest(sizes).tabs;
+      const options = { tabs, seconds: isLargest ? sizes.daySeconds : sizes.seconds };
+      const returnSecondsMax = isLargest ? OTHERS_RETURN_SECONDS_MAX : 0;
+      const day = await (contender === yarrow
+        ? measureDay(yarrow, options)
+        : measureDay(contender, { ...options, returnSecondsMax }).catch(unlessLate));
       progress.say(day === undefined ? "could not open all tabs in time" : describeDay(day));
       if (day !== undefined) days.push(day);
     }
@@ -78,7 +87,8 @@ async function measureDays({ sizes, contenders, progress }: Surroundings): Promi
     const points = sizes.tabs.flatMap((tabs, size) =>
       runs[size]!.filter((day) => day.contender === name).map((day) => [tabs, day.keys.p99Ms] as const),
     );
-    return { name: LEGEND.get(name) ?? name, x: "open tabs", y: "p99 ms", points };
+    const isCutOff = runs.flat().some((day) => day.contender === name && day.keys.isCutOff);
+    return { name: `${LEGEND.get(name) ?? name}${isCutOff ? " (cut off)" : ""}`, x: "open tabs", y: "p99 ms", points };
   });
   const line = linesOf(titleOf(largest(sizes)), runs.at(-1)!);
   return [
@@ -122,8 +132,9 @@ async function measureAdmissions({ sizes, contenders }: Surroundings): Promise<L
 }
 
 function describeDay(day: Day): string {
-  return Object.values(FIGURES)
-    .map(([what, valueOf]) => `${what} ${formatCell(valueOf(day))}`)
+  const line = linesOf("", [day]);
+  return (Object.keys(FIGURES) as Figure[])
+    .map((figure) => `${FIGURES[figure][0]} ${formatCell(cellOf(line(figure), day.contender))}`)
     .join("; ");
 }
 
@@ -135,9 +146,14 @@ function titleOf({ tabs }: DayOptions): string {
   return `${tabs.toLocaleString("en")} tabs`;
 }
 
-function linesOf(title: string, days: readonly Day[]): (figure: keyof typeof FIGURES, target?: Target) => Line {
+function linesOf(title: string, days: readonly Day[]): (figure: Figure, target?: Target) => Line {
   return (figure, target) => {
     const [what, valueOf] = FIGURES[figure];
-    return { what: `${title}: ${what}`, found: byName(days, valueOf), target };
+    const cutOff = new Set(days.filter((day) => isLowerBound(day, figure)).map(({ contender }) => contender));
+    return { what: `${title}: ${what}`, found: byName(days, valueOf), cutOff, target };
   };
+}
+
+function isLowerBound({ keys, isReturnCutOff }: Day, figure: Figure): boolean {
+  return figure === "back" ? isReturnCutOff : (figure === "p50" || figure === "p99") && keys.isCutOff;
 }

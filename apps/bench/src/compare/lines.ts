@@ -18,6 +18,8 @@ export interface Line {
   readonly what: string;
   /** Figures by server name. */
   readonly found: ReadonlyMap<string, number>;
+  /** The servers whose measurement was cut off, so that their figure is only a lower bound. */
+  readonly cutOff?: ReadonlySet<string>;
   readonly target?: Target | undefined;
   /** The same measurement at several sizes, for a chart. */
   readonly series?: readonly Series[];
@@ -39,17 +41,23 @@ export function atMost(value: number): Target {
 export const HEAD = ["measurement", ...CONTENDERS.map(({ name }) => name)];
 
 export function rowOf(line: Line): Cell[] {
-  return [line.what, ...CONTENDERS.map(({ name }) => line.found.get(name))];
+  return [line.what, ...CONTENDERS.map(({ name }) => cellOf(line, name))];
+}
+
+export function cellOf({ found, cutOff }: Line, name: string): Cell {
+  return cutOff?.has(name) === true ? `over ${formatCell(found.get(name))}` : found.get(name);
 }
 
 /** Returns no check if the line has no target, or lacks a figure that the target needs. */
-export function judge({ what, found, target }: Line): Check[] {
+export function judge(line: Line): Check[] {
+  const { what, found, cutOff, target } = line;
   if (target === undefined) return [];
   const valueOf = ({ name }: Contender) => found.get(name) ?? Number.NaN;
   const [value, limit] = [valueOf(yarrow), target.of(valueOf)];
   if (Number.isNaN(value + limit)) return [];
   const name = `${what}: at most ${target.words}`;
-  return [{ name, good: value <= limit, found: `${formatCell(value)}, limit ${formatCell(limit)}` }];
+  const good = value <= limit && cutOff?.has(yarrow.name) !== true;
+  return [{ name, good, found: `${formatCell(cellOf(line, yarrow.name))}, limit ${formatCell(limit)}` }];
 }
 
 export function byName<T extends { readonly contender: Contender["name"] }>(

@@ -24,6 +24,8 @@ export type TabsQuestion =
 export interface Latency {
   readonly p50Ms: number;
   readonly p99Ms: number;
+  /** Some messages had not arrived when the wait ended, so the figures are lower bounds. */
+  readonly isCutOff: boolean;
 }
 
 export interface TabsAnswer {
@@ -43,7 +45,7 @@ const OPENED_AT_ONCE = 32;
 /** The delay before a tab reconnects after a failure. */
 const RETRY_MS = 200;
 /** How long to wait for outstanding keystrokes. One that is still missing then counts as at least this late. */
-const DRAIN_MS = 20_000;
+const DRAIN_MS = 5_000;
 
 const CONTENT = writeRichText(44_000);
 
@@ -64,7 +66,7 @@ class Arrivals {
 
   summarize(): Latency {
     const sorted = Float64Array.from([...this.#latenciesMs, ...Array<number>(this.missing).fill(DRAIN_MS)]).sort();
-    return { p50Ms: quantile(sorted, 0.5), p99Ms: quantile(sorted, 0.99) };
+    return { p50Ms: quantile(sorted, 0.5), p99Ms: quantile(sorted, 0.99), isCutOff: this.missing > 0 };
   }
 }
 

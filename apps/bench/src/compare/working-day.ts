@@ -4,14 +4,15 @@ import { type Crowd, startCrowd } from "../crowd.ts";
 import { processorSeconds } from "../processor-time.ts";
 import { residentMB } from "../resident-memory.ts";
 import { makeScratch } from "../scratch.ts";
-import { pause } from "../waiting.ts";
+import { DeadlineError, pause, within } from "../waiting.ts";
 import type { Latency, TabsAnswer, TabsQuestion } from "./tabs.ts";
-import { DeadlineError } from "../waiting.ts";
 
 export interface DayOptions {
   readonly tabs: number;
   /** Measured typing time. A warm-up of a quarter of it comes first. */
   readonly seconds: number;
+  /** How long to wait for the tabs to return. With 0, they are not dropped at all. */
+  readonly returnSecondsMax?: number;
   readonly environment?: Environment;
 }
 
@@ -23,8 +24,9 @@ export interface Day {
   readonly memoryMB: number;
   /** The average number of cores in use, from the first keystroke until the last has arrived. */
   readonly cores: number;
-  /** The time from dropping all connections until every tab has synced again. NaN if that timed out. */
+  /** The time from dropping all connections until every tab has synced again, or until the wait ended. */
   readonly returnSeconds: number;
+  readonly isReturnCutOff: boolean;
   readonly returnCpuMsEach: number;
 }
 
@@ -39,21 +41,16 @@ export function measureDay(contender: Contender, options: DayOptions): Promise<D
     const cpu = processorSeconds(...pids);
     const cores = (1_000 * (cpu - before.cpu)) / (performance.now() - before.atMs);
     const memoryMB = pids.reduce((sum, pid) => sum + residentMB(pid), 0);
-    const returnSeconds = (await crowd.ask({ kind: "return" }).catch(unlessLate))?.seconds ?? Number.NaN;
+    const { returnSecondsMax = STEP_TIMEOUT_MS / 1_000 } = options;
+    const typed = { contender: contender.name, keys: keys!, cursors: cursors!, memoryMB, cores };
+    const notBack = { ...typed, returnSeconds: Number.NaN, isReturnCutOff: false, returnCpuMsEach: Number.NaN };
+    if (returnSecondsMax === 0) return notBack;
+    const back = await within(crowd.ask({ kind: "return" }), 1_000 * returnSecondsMax, "the tabs").catch(unlessLate);
+    if (back === undefined) return { ...notBack, returnSeconds: returnSecondsMax, isReturnCutOff: true };
     // A tab counts as back when it has the server's answer. The server handles the tab's own answer after that.
     await pause(SETTLE_MS);
-    const returnCpuMsEach = Number.isNaN(returnSeconds)
-      ? Number.NaN
-      : (1_000 * (processorSeconds(...pids) - cpu)) / options.tabs;
-    return {
-      contender: contender.name,
-      keys: keys!,
-      cursors: cursors!,
-      memoryMB,
-      cores,
-      returnSeconds,
-      returnCpuMsEach,
-    };
+    const returnCpuMsEach = (1_000 * (processorSeconds(...pids) - cpu)) / options.tabs;
+    return { ...typed, returnSeconds: back.seconds, isReturnCutOff: false, returnCpuMsEach };
   });
 }
 
