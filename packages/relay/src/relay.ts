@@ -143,7 +143,7 @@ export class Relay {
     for (const session of this.#admission.takeAdmitted(now)) this.#hearKept(session);
     for (const event of events) this.#translateEvent(event);
     for (const session of this.#early.takeDue(now)) this.#attach(session, NOTHING);
-    this.#announcePresence();
+    for (const event of this.#takeAnnouncements()) this.#outbox.tell(event);
     for (const effect of this.#replica.step(this.#outbox.takeEvents(), now)) this.#translateEffect(effect);
     this.#admitAttached();
     this.#sendPresence();
@@ -152,13 +152,15 @@ export class Relay {
   }
 
   /**
-   * Handles only the awareness messages of live sessions, without stepping the replica. Use it instead of `step` while
-   * the disk is busy, and begin the next `step` with the postponed events. See `sync-hold.ts`.
+   * Handles only the awareness of live sessions and other peers, without stepping the replica. Use it instead of `step`
+   * while the disk is busy, and begin the next `step` with the postponed events. See `sync-hold.ts`.
    */
   stepAwareness(events: readonly (SessionEvent | Event)[], now: number): AwarenessStep {
     this.#now = now;
     this.#outbox.begin(now);
     const postponed = events.filter((event) => !this.#takeAwareness(event));
+    for (const event of this.#takeAnnouncements()) this.#replica.takePresence(event, now);
+    for (const effect of this.#replica.flushPresence()) this.#translateEffect(effect);
     this.#sendPresence();
     return { effects: this.#outbox.takeEffects(), postponed };
   }
@@ -283,6 +285,7 @@ export class Relay {
 
   /** Applies an event if it is a frame with nothing but awareness, and returns whether it was. */
   #takeAwareness(event: SessionEvent | Event): boolean {
+    if (event.type === "link-frame") return this.#replica.takePresence(event, this.#now);
     if (event.type !== "session-frame" || !isAwarenessMessage(event.bytes)) return false;
     const session = this.#sessions.get(event.session);
     if (session?.state.kind !== "live" || !session.admitted) return false;
@@ -473,10 +476,12 @@ export class Relay {
     if (sessions.length > 0) this.#outbox.pass({ type: "session-send", sessions, frame: statelessFrame(payload) });
   }
 
-  #announcePresence(): void {
+  #takeAnnouncements(): Event[] {
+    const events: Event[] = [];
     for (const [name, told] of this.#presence.takeAnnouncements(this.#now)) {
-      for (const states of toMessages(told)) this.#outbox.tell({ type: "announce-presence", name, states });
+      for (const states of toMessages(told)) events.push({ type: "announce-presence", name, states });
     }
+    return events;
   }
 
   /**

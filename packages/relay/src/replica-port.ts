@@ -4,6 +4,10 @@ import type { Effect, Event } from "@yarrow/replica";
 export interface ReplicaPort {
   /** Handles a batch. Its effects may be performed once the store has synced what it committed. */
   step(events: readonly Event[], now: number): Effect[];
+  /** Handles an event between steps if it carries only awareness, and returns whether it did. */
+  takePresence(event: Event, now: number): boolean;
+  /** The effects of `takePresence`, which may be performed at once. */
+  flushPresence(): Effect[];
   /** Why sessions are not accepted yet, as a message for the user; undefined if they are. */
   notYet(): string | undefined;
   /** Whether the document already contains everything in the update. False for an invalid update. */

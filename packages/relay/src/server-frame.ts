@@ -7,7 +7,7 @@ import { messageYjsSyncStep1, messageYjsSyncStep2, messageYjsUpdate } from "y-pr
 import { MESSAGE_AUTH, MESSAGE_AWARENESS, MESSAGE_QUERY_AWARENESS, MESSAGE_SYNC } from "./client-message.ts";
 import { buildBinaryFrame } from "./websocket-frame.ts";
 
-const MESSAGE_STATELESS = 5;
+export const MESSAGE_STATELESS = 5;
 
 /** Asks the client for the updates that this state vector lacks. */
 export function syncStep1Frame(stateVector: Uint8Array): Uint8Array {

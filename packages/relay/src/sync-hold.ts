@@ -1,13 +1,15 @@
 /**
- * Decides what may pass while a step's commit is being synced to a slow disk. Only awareness between this peer's own
- * sessions does: it is never stored, so it can neither reveal nor acknowledge an edit. Everything else is held,
- * including any kind of effect that is added later.
+ * Decides what may pass while a step's commit is being synced to a slow disk. Only awareness does, to and from sessions
+ * and other peers: it is never stored, so it can neither reveal nor acknowledge an edit. Stateless messages travel with
+ * it between peers, and pass too so that they keep their order. Everything else is held, including any kind of effect
+ * that is added later.
  *
  * Awareness frames keep their order among themselves, but overtake edits. A cursor can therefore arrive just before the
  * text that it points into. Yjs resolves such a position to nothing until the text is there.
  */
 import type { Effect, Event } from "@yarrow/replica";
 import { MESSAGE_AWARENESS } from "./client-message.ts";
+import { MESSAGE_STATELESS } from "./server-frame.ts";
 import type { SessionEffect } from "./session-effect.ts";
 import type { SessionEvent } from "./session-event.ts";
 import { payloadOf } from "./websocket-frame.ts";
@@ -28,8 +30,14 @@ export function holdUntilSynced(effects: readonly (SessionEffect | Effect)[]): {
   const atOnce: (SessionEffect | Effect)[] = [];
   const held: (SessionEffect | Effect)[] = [];
   for (const effect of effects) {
-    const passes = effect.type === "session-send" && isAwarenessMessage(payloadOf(effect.frame));
-    (passes ? atOnce : held).push(effect);
+    if (effect.type === "send" && effect.presenceFrames !== undefined) {
+      const { type, link, frames, presenceFrames } = effect;
+      atOnce.push({ type, link, frames: frames.slice(-presenceFrames) });
+      if (frames.length > presenceFrames) held.push({ type, link, frames: frames.slice(0, -presenceFrames) });
+    } else {
+      const kind = effect.type === "session-send" ? payloadOf(effect.frame)[0] : undefined;
+      (kind === MESSAGE_AWARENESS || kind === MESSAGE_STATELESS ? atOnce : held).push(effect);
+    }
   }
   return { atOnce, held };
 }

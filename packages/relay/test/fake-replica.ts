@@ -22,6 +22,14 @@ export class FakeReplica implements ReplicaPort {
     return this.closed;
   }
 
+  takePresence(): boolean {
+    return false;
+  }
+
+  flushPresence(): Effect[] {
+    return [];
+  }
+
   document(name: string): Y.Doc {
     let document = this.documents.get(name);
     if (document === undefined) this.documents.set(name, (document = new Y.Doc()));

@@ -236,6 +236,8 @@ export interface SendFrames {
   readonly type: "send";
   readonly link: LinkId;
   readonly frames: readonly Uint8Array[];
+  /** This many of the last frames hold only `presence` messages. They may be sent before the step is synced. */
+  readonly presenceFrames?: number;
 }
 
 export interface CloseLink {

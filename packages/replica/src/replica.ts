@@ -12,7 +12,7 @@
  * notified.
  */
 import type { ClusterId, PeerId, ProcessId, Role } from "@yarrow/protocol";
-import { assert, ERASURE_STEP, lastErasure, toHex, YarrowError } from "@yarrow/protocol";
+import { assert, decodePresenceFrame, ERASURE_STEP, lastErasure, toHex, YarrowError } from "@yarrow/protocol";
 import { Committer } from "./step/committer.ts";
 import type { ReplicaConfig } from "./config.ts";
 import { createConfig } from "./config.ts";
@@ -146,9 +146,32 @@ export class Replica {
     for (const wake of this.#wakes.afterCommit) wake(now);
     this.#runLater(now);
     this.#parts.links.flush(now);
-    const effects = this.#effects;
-    this.#effects = [];
-    return effects;
+    return this.#takeEffects();
+  }
+
+  /**
+   * Handles an event between steps if it carries only awareness, and returns whether it did. This neither touches the
+   * store nor reveals an edit. Call {@link flushPresence} afterwards.
+   */
+  takePresence(event: Event, now: number): boolean {
+    if (event.type === "announce-presence") {
+      this.#parts.publisher.presence(event, now);
+      return true;
+    }
+    if (event.type !== "link-frame") return false;
+    const link = this.#parts.links.get(event.link);
+    if (link?.state.kind !== "open") return false;
+    const messages = decodePresenceFrame(event.bytes);
+    if (messages === undefined) return false;
+    link.heardAt = now;
+    for (const message of messages) this.#inbox.take(link, message, now);
+    return true;
+  }
+
+  /** The effects of {@link takePresence}, which may be performed at once. */
+  flushPresence(): Effect[] {
+    this.#parts.links.flushPresence();
+    return this.#takeEffects();
   }
 
   /** The latest time for the next `step`; Infinity if nothing is scheduled. */
@@ -425,6 +448,12 @@ export class Replica {
     this.#parts.catalog.rekey(key);
     this.#emit({ type: "observe", fact: { kind: "joined", clusterId: id } });
     return true;
+  }
+
+  #takeEffects(): Effect[] {
+    const effects = this.#effects;
+    this.#effects = [];
+    return effects;
   }
 
   #emit(effect: Effect): void {

@@ -131,6 +131,34 @@ describe("between a commit and its sync", () => {
     expect(String(reader.text)).toBe("");
   });
 
+  test("[SYN3] cursors cross a chain of peers that all wait for their disks, and edits do not", async () => {
+    const disk = slowDisk();
+    const options = { cluster: "test", discovery: false };
+    const first = await startPeer(options);
+    const middle = await startPeer({ ...options, peers: [first.url!] });
+    const last = await startPeer({ ...options, peers: [middle.url!] });
+    await write(first, "n", "x");
+    await until(() => last.status().documents.alive === 1);
+    const [writer, reader] = await Promise.all([connectSynced(first.url!, "n"), connectSynced(last.url!, "n")]);
+    const hasCursor = (at: number) => reader.provider.awareness.getStates().get(writer.doc.clientID)?.["at"] === at;
+    writer.provider.awareness.setLocalState({ at: 0 });
+    await until(() => hasCursor(0));
+    disk.stall();
+    const writes = [middle, last].map((peer) => write(peer, "other", "x"));
+    await until(() => disk.stalled.length === 2);
+    // The first move is in the same step as the edit, and the second arrives during its sync.
+    writer.text.insert(0, "secret");
+    for (const at of [1, 2]) {
+      writer.provider.awareness.setLocalState({ at });
+      await until(() => hasCursor(at));
+    }
+    expect(disk.stalled).toHaveLength(3);
+    expect(String(reader.text)).toBe("x");
+    disk.release();
+    await Promise.all(writes);
+    await until(() => String(reader.text) === "secretx");
+  });
+
   test("[SYN4] a failed sync stops the peer and acknowledges nothing", async () => {
     const { disk, peer, writer, reader, handle } = await stalledEdit();
     const failed = new Promise((resolve) => peer.on("failed", resolve));

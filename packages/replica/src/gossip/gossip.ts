@@ -50,7 +50,7 @@ export class Gossip {
     this.#links = options.links;
     this.#interest = options.interest;
     this.#seen = new Seen(options.config);
-    this.#trees = new Plumtree({ ...options, push: (link, encoded) => this.#push(link, encoded, true) });
+    this.#trees = new Plumtree({ ...options, push: (link, encoded) => this.#push(link, encoded, "broadcast") });
     this.#processId = options.processId;
     this.#emit = options.emit;
     this.#routesMax = options.config.originsMax;
@@ -139,7 +139,7 @@ export class Gossip {
     const inTree = message.type === "broadcast" && message.ordinal > 0;
     if (links.length === 0 && !inTree) return { links: 0, bytes: 0 };
     const encoded = encodeMessage(message);
-    for (const link of links) this.#push(link, encoded, message.type === "broadcast");
+    for (const link of links) this.#push(link, encoded, message.type);
     if (inTree) this.#trees.pushed(message, encoded, now);
     return { links: links.length, bytes: encoded.length * links.length };
   }
@@ -156,12 +156,9 @@ export class Gossip {
     }
   }
 
-  #push(link: Link, encoded: Uint8Array, matters: boolean): void {
-    if (!link.congested) {
-      link.outgoing.push(encoded);
-      return;
-    }
-    if (matters) {
+  #push(link: Link, encoded: Uint8Array, type: Message["type"]): void {
+    if (!link.congested) return type === "presence" ? link.pushPresence(encoded) : link.outgoing.push(encoded);
+    if (type === "broadcast") {
       link.dirty = true;
       link.lag.deny();
     }

@@ -78,6 +78,8 @@ export class Link {
   readonly outgoing = new Outgoing();
   readonly incoming = new Incoming();
   readonly lag: LinkLag;
+  /** The number of steps that have ended with the link open. */
+  stepsOpen = 0;
   heardAt: number;
   pingDueAt: number;
   /** When a fragment was last received or acknowledged. */
@@ -200,6 +202,15 @@ export class Link {
 
   send(message: Message): void {
     this.#push(message);
+  }
+
+  /**
+   * Queues an encoded `presence` message. It may overtake the frames of the last step, so it keeps its place in the
+   * queue as long as those could be the end of the handshake.
+   */
+  pushPresence(encoded: Uint8Array): void {
+    if (this.stepsOpen > 1) this.outgoing.pushPresence(encoded);
+    else this.outgoing.push(encoded);
   }
 
   /** Returns the encoded size. */

@@ -216,7 +216,7 @@ export class Links {
       this.#end(link, `${code}: ${detail}`, now, why, trouble);
       this.#emitFact({ kind: "link-refused", peerId, code, detail, url: link.dialled });
     }
-    this.#sendFrames(link, now);
+    this.#send(link, link.outgoing.takeFrames(now));
     this.#options.emit({ type: "close-link", link: link.id, code, detail });
   }
 
@@ -240,7 +240,15 @@ export class Links {
 
   /** Emits the queued frames of all links. */
   flush(now: number): void {
-    for (const link of this.#links.values()) if (link.state.kind !== "closing") this.#sendFrames(link, now);
+    for (const link of this.#links.values()) {
+      if (link.state.kind === "open") link.stepsOpen++;
+      if (link.state.kind !== "closing") this.#send(link, link.outgoing.takeFrames(now));
+    }
+  }
+
+  /** Emits only the queued awareness of all links. Unlike `flush`, it may be called between steps. */
+  flushPresence(): void {
+    for (const link of this.open()) this.#send(link, []);
   }
 
   #isConfigured(dialled: string | undefined): boolean {
@@ -369,9 +377,12 @@ export class Links {
     return configured ? "look" : "no";
   };
 
-  #sendFrames(link: Link, now: number): void {
-    const frames = link.outgoing.takeFrames(now);
-    if (frames.length > 0) this.#options.emit({ type: "send", link: link.id, frames });
+  #send(link: Link, frames: readonly Uint8Array[]): void {
+    const presence = link.outgoing.takePresenceFrames();
+    const send = { type: "send", link: link.id, frames } as const;
+    if (presence.length > 0) {
+      this.#options.emit({ ...send, frames: [...frames, ...presence], presenceFrames: presence.length });
+    } else if (frames.length > 0) this.#options.emit(send);
   }
 
   #emitFact(fact: Fact): void {

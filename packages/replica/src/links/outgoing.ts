@@ -7,7 +7,7 @@
  * messages alternate, and a fragment takes at most a quarter of a second at that rate.
  *
  * Invariants
- * 1. Messages that are neither urgent nor fragmented are sent in the order in which they were queued.
+ * 1. Messages are sent in the order in which they were queued, except urgent and fragmented ones and awareness.
  * 2. `Gossip` pushes nothing while the queue is `over` its budget. The queue therefore holds at most the budget, the
  *    replies to the other peer's requests, and one more message.
  */
@@ -51,6 +51,7 @@ const PIECES_PER_SECOND = 4;
 export class Outgoing {
   #ready: Uint8Array[] = [];
   #readyBytes = 0;
+  readonly #presence: Uint8Array[] = [];
   /** Small messages that are waiting for the rate limiter. */
   #queue: Uint8Array[] = [];
   #queuedBytes = 0;
@@ -110,6 +111,16 @@ export class Outgoing {
     if (this.waitingBytes > this.#budget) this.#over = true;
   }
 
+  /** Queues a `presence` message for frames of its own, which need not wait for either peer's disk. */
+  pushPresence(message: Uint8Array): void {
+    if (this.#bucket === undefined && message.length <= MESSAGE_BYTES_UNCUT) this.#presence.push(message);
+    else this.push(message);
+  }
+
+  takePresenceFrames(): Uint8Array[] {
+    return packFrames(this.#presence.splice(0));
+  }
+
   /** Called when the other peer has acknowledged a fragment. */
   fragmentTaken(): void {
     if (this.#inFlight > 0) this.#inFlight--;
@@ -124,19 +135,7 @@ export class Outgoing {
       this.#over = false;
       this.#drained = true;
     }
-    const frames: Uint8Array[] = [];
-    let group: Uint8Array[] = [];
-    let bytes = 0;
-    for (const message of this.#ready) {
-      if (group.length > 0 && bytes + message.length > LINK_FRAME_BYTES) {
-        frames.push(encodeFrame(group));
-        group = [];
-        bytes = 0;
-      }
-      group.push(message);
-      bytes += message.length;
-    }
-    if (group.length > 0) frames.push(encodeFrame(group));
+    const frames = packFrames(this.#ready);
     this.#ready = [];
     this.#readyBytes = 0;
     return frames;
@@ -219,4 +218,21 @@ export class Outgoing {
     if (transfer.sent === transfer.bytes.length) this.#transfers.shift();
     return piece.length;
   }
+}
+
+function packFrames(messages: readonly Uint8Array[]): Uint8Array[] {
+  const frames: Uint8Array[] = [];
+  let group: Uint8Array[] = [];
+  let bytes = 0;
+  for (const message of messages) {
+    if (group.length > 0 && bytes + message.length > LINK_FRAME_BYTES) {
+      frames.push(encodeFrame(group));
+      group = [];
+      bytes = 0;
+    }
+    group.push(message);
+    bytes += message.length;
+  }
+  if (group.length > 0) frames.push(encodeFrame(group));
+  return frames;
 }

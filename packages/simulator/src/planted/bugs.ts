@@ -216,8 +216,8 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     name: "echo-before-sync",
     breaks: "clients receive an edit while its commit is still being synced",
     file: "relay/src/sync-hold.ts",
-    from: 'effect.type === "session-send" && isAwarenessMessage(payloadOf(effect.frame));',
-    to: 'effect.type === "session-send";',
+    from: "kind === MESSAGE_AWARENESS || kind === MESSAGE_STATELESS ?",
+    to: "kind !== undefined ?",
     checkers: ["durability"],
   },
   {
