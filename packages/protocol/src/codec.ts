@@ -10,7 +10,7 @@
  * encoding of every type.
  */
 import * as encoding from "lib0/encoding";
-import type { Message } from "./message.ts";
+import type { Message, Presence } from "./message.ts";
 import { Reader } from "./reader.ts";
 import { decodeBody, TYPE_CODES } from "./decode-body.ts";
 import { encodeBody } from "./encode-body.ts";
@@ -48,6 +48,23 @@ export function encodeFrame(messages: readonly Uint8Array[]): Uint8Array {
     at += message.length;
   }
   return frame;
+}
+
+/**
+ * Reads a valid frame that holds only `presence` messages. Returns undefined for any other, usually after its first
+ * bytes.
+ */
+export function decodePresenceFrame(frame: Uint8Array): Presence[] | undefined {
+  try {
+    const reader = new Reader(frame);
+    reader.varUint();
+    if (reader.byte() !== TYPE_CODES.presence) return undefined;
+    const messages = decodeFrame(frame);
+    return messages.every((message) => message.type === "presence") ? messages : undefined;
+  } catch (error) {
+    if (error instanceof YarrowError) return undefined;
+    throw error;
+  }
 }
 
 /**

@@ -13,7 +13,11 @@ const BAR_HEIGHT = 17;
 export function compareFigure({ head, rows }: Table): Figure | undefined {
   if (rows.length === 0) return undefined;
   const panels = rows.map(([title, ...values]): Panel => {
-    const bars = values.flatMap((value, at) => (typeof value === "number" ? [{ server: head[at + 1], value }] : []));
+    const bars = values.flatMap((cell, at) => {
+      // A measurement that was cut off is a text such as "over 5,000".
+      const value = typeof cell === "string" ? Number.parseFloat(cell.replaceAll(/over |,/gu, "")) : cell;
+      return value === undefined || !Number.isFinite(value) ? [] : [{ server: head[at + 1], value, cell }];
+    });
     const place = { y: "server", x: "value" };
     const colourOf = ({ server }: (typeof bars)[number]) => (server === yarrow.name ? "var(--hue-0)" : "var(--grey)");
     return {
@@ -24,7 +28,7 @@ export function compareFigure({ head, rows }: Table): Figure | undefined {
         y: { domain: bars.map(({ server }) => server), label: null, tickSize: 0 },
         marks: [
           Plot.barX(bars, { ...place, fill: colourOf }),
-          Plot.text(bars, { ...place, text: bars.map(({ value }) => formatCell(value)), textAnchor: "start", dx: 6 }),
+          Plot.text(bars, { ...place, text: bars.map(({ cell }) => formatCell(cell)), textAnchor: "start", dx: 6 }),
         ],
       },
     };
@@ -44,7 +48,12 @@ export function dayFigure(series: readonly Series[]): Figure | undefined {
   return {
     title: "A working day on one server (lower is better)",
     description: "The 99th percentile of keystroke latency by number of open tabs, with one line per server.",
-    panels: [{ title, plot: { ...plot, height: 320, y: { type: "log", label: null, grid: true, nice: true } } }],
+    panels: [
+      {
+        title,
+        plot: { ...plot, height: 320, marginRight: 240, y: { type: "log", label: null, grid: true, nice: true } },
+      },
+    ],
   };
 }
 
