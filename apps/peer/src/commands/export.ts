@@ -1,6 +1,6 @@
 /** `yarrow export`: writes documents as Yjs updates that other programs can read. */
 import { existsSync, statSync } from "node:fs";
-import { countDocuments, exportDocuments, exportStates, hasDeleted, YarrowError } from "@yarrow/core";
+import { countDocuments, exportDocuments, exportStates, hasDocuments, YarrowError } from "@yarrow/core";
 import type { Command } from "commander";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
@@ -9,6 +9,8 @@ import { printJson, printLine } from "../stdout.ts";
 import { printable } from "../terminal/paint.ts";
 import { createProgressBar } from "../terminal/progress-bar.ts";
 import { count, formatBytes } from "../terminal/quantity.ts";
+import { findSource } from "../transfer/export-source.ts";
+import type { ExportSource } from "../transfer/export-source.ts";
 import { jsonLine, openExport, writeLine } from "../transfer/write-export.ts";
 import type { Exported, ExportTarget } from "../transfer/write-export.ts";
 import { choiceOption, pathArgument, folderOptions, tlsCaOption } from "./options.ts";
@@ -21,7 +23,7 @@ interface ExportOptions extends ControlOptions {
   readonly format: "update" | "jsonl";
   readonly from?: string;
   readonly force?: true;
-  readonly full?: true;
+  readonly full?: boolean;
 }
 
 interface Totals {
@@ -47,7 +49,11 @@ export function defineExport(command: Command, end: (code: ExitCode) => void): v
     )
     .option("--from <backup>", "read this backup instead of the data folder", pathArgument)
     .option("--prefix <text>", "export only names that start with this prefix")
-    .option("--full", "also export deletions, versions and authors, to move documents to another cluster or space")
+    .option(
+      "--full",
+      "also export deletions, versions and authors, to move documents to another cluster (default for a space)",
+    )
+    .option("--no-full", "export only the content of live documents, even from a space")
     .addOption(
       choiceOption(
         "--format <format>",
@@ -71,6 +77,7 @@ const helpText: readonly Block[] = [
     "yarrow export notes.jsonl --data ./a",
     "yarrow export ./updates --format update --data ./a --prefix notes/",
     "yarrow export - --full --data ./a --prefix shop-7/ | yarrow import - --data ./b",
+    ["yarrow export - --prefix shop-7/ | yarrow import -", "copy a prefix into the new space of that name"],
     "yarrow export - --from /backup/notes.backup | gzip > notes.jsonl.gz",
     [
       "yarrow backup rome.backup --url http://127.0.0.1:9464",
@@ -80,9 +87,9 @@ const helpText: readonly Block[] = [
 ];
 
 async function exportAll(place: string, options: ExportOptions): Promise<ExitCode> {
-  const source = options.from ?? options.data;
-  if (!existsSync(source)) throw new YarrowError("YARROW_USAGE", `${source} does not exist`);
-  if (place !== "-" && isSameFile(place, source)) {
+  const source = await findSource(options);
+  const full = options.full ?? (source.isSpace && options.format === "jsonl");
+  if (place !== "-" && isSameFile(place, source.path)) {
     throw new YarrowError("YARROW_USAGE", `${place} is the source of the export and would be overwritten`, {
       hint: "Choose another output file.",
     });
@@ -92,15 +99,16 @@ async function exportAll(place: string, options: ExportOptions): Promise<ExitCod
       hint: "A file with one update cannot hold a deletion. Leave out --format.",
     });
   }
+  if (source.note !== undefined) process.stderr.write(`${source.note}\n`);
   const target = place === "-" ? stdoutTarget() : await openTarget(place, options);
   const bar = createProgressBar(options.json ?? false);
   const stop = onStopSignal();
   let stopped = false;
   void stop.requested.then(() => (stopped = true));
-  const result: Totals = { documents: 0, bytes: 0, damaged: [], ...(options.full ? { deleted: 0 } : {}) };
+  const result: Totals = { documents: 0, bytes: 0, damaged: [], ...(full ? { deleted: 0 } : {}) };
   try {
-    const total = countDocuments(source);
-    for (const [name, exported] of readAll(source, options)) {
+    const total = countDocuments(source.path);
+    for (const [name, exported] of readAll(source, full)) {
       if (stopped) throw new YarrowError("YARROW_BACKUP_FAILED", "the export was interrupted by a signal");
       bar.at("exporting documents", result.documents, total);
       if (exported === undefined) {
@@ -118,7 +126,12 @@ async function exportAll(place: string, options: ExportOptions): Promise<ExitCod
     bar.end();
     stop.release();
   }
-  if (!options.full && options.prefix !== undefined && hasDeleted(source, options.prefix))
+  if (
+    !full &&
+    options.full === undefined &&
+    source.prefix !== undefined &&
+    hasDocuments(source.path, source.prefix, "deleted")
+  )
     process.stderr.write(NOT_FULL);
   await report(place, options, result);
   return result.damaged.length === 0 ? EXIT_CODES.good : EXIT_CODES.failed;
@@ -127,9 +140,9 @@ async function exportAll(place: string, options: ExportOptions): Promise<ExitCod
 const NOT_FULL =
   "deleted documents were left out; if you are moving this prefix, pass --full so that they stay deleted\n";
 
-function* readAll(source: string, { full, prefix }: ExportOptions): Generator<[string, Exported | undefined], void> {
-  if (full) for (const { name, state } of exportStates(source, prefix)) yield [name, state];
-  else for (const { name, update } of exportDocuments(source, prefix)) yield [name, update];
+function* readAll({ path, prefix }: ExportSource, full: boolean): Generator<[string, Exported | undefined], void> {
+  if (full) for (const { name, state } of exportStates(path, prefix)) yield [name, state];
+  else for (const { name, update } of exportDocuments(path, prefix)) yield [name, update];
 }
 
 function addTo(totals: Totals, exported: Exported): void {

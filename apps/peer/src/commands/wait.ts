@@ -6,7 +6,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { shellQuote, YarrowError } from "@yarrow/core/command";
 import { Option } from "commander";
 import type { Command } from "commander";
-import { withPeer } from "../control.ts";
+import { hasOnlySpaces, hostedSpaces, withPeer } from "../control.ts";
 import type { ControlClient, StatusReport } from "../control.ts";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
@@ -52,19 +52,38 @@ export function defineWait(command: Command, end: (code: ExitCode) => void): voi
 }
 
 const helpText: readonly Block[] = [
+  "On a peer with spaces, --links and --equal apply to each space that it hosts. With --space, the command waits for that space alone, even if it is not listed yet. Users may keep typing in spaces: each document must be equal at some moment, not all at once.",
   "With --json: {state, links, equal}.",
   "Exit codes: 0 success; 1 not ready or not linked in time; 3 not equal in time; 4 no peer is running.",
   examples(
     ["yarrow wait --data ./a", "wait for a peer that was just started"],
     ["yarrow wait --data ./b --equal", "before promoting, upgrading or removing a peer"],
+    ["yarrow wait --space shop-7 --equal --links 5", "before switching the route of a space that is being moved"],
     "yarrow wait --data ./b --links 2 --timeout 5m",
   ),
 ];
 
 /** The result of one poll. */
 type Poll =
-  | { readonly done: true; readonly status: StatusReport; readonly peers: number }
+  | { readonly done: true; readonly links: number; readonly peers: number }
   | { readonly done: false; readonly code: ExitCode; readonly why: string };
+
+/** The whole peer, or one of its spaces. */
+interface Replica {
+  readonly peer: ControlClient;
+  readonly space: string | undefined;
+  readonly status: StatusReport;
+  /** When to give up, on the clock of `performance.now`. */
+  readonly deadline: number;
+}
+
+/** Errors that may go away. A space appears only when the peer has reloaded its settings. */
+const PASSING: readonly string[] = [
+  "YARROW_PEER_BUSY",
+  "YARROW_SPACE_UNKNOWN",
+  "YARROW_SPACE_AWAY",
+  "YARROW_SPACE_UNAVAILABLE",
+] satisfies YarrowError["code"][];
 
 async function waitFor(options: WaitOptions): Promise<ExitCode> {
   const deadline = performance.now() + options.timeout;
@@ -81,33 +100,63 @@ async function waitFor(options: WaitOptions): Promise<ExitCode> {
 }
 
 async function poll(options: WaitOptions, leftMs: number): Promise<Poll> {
-  const wanted = options.links ?? (options.equal ? 1 : 0);
   try {
     return await withPeer(options, async (peer): Promise<Poll> => {
+      const deadline = performance.now() + leftMs;
       const status = await peer.ask("GET /status");
       if (status.state !== "ready") return missing(EXIT_CODES.failed, `the peer is ${status.state}`);
-      const open = status.links.filter(({ state }) => state === "open");
-      if (open.length < wanted) return missing(EXIT_CODES.failed, `${open.length} of ${count(wanted, "link")} open`);
-      return options.equal ? compare(peer, status, leftMs) : { done: true, status, peers: 0 };
+      const total = { done: true as const, links: 0, peers: 0 };
+      for (const space of replicasOf(status, options)) {
+        const own = space === options.space ? status : await peer.ask("GET /status", { space });
+        const found = await pollReplica({ peer, space, status: own, deadline }, options);
+        if (!found.done) return space === undefined ? found : missing(found.code, `space ${space}: ${found.why}`);
+        total.links += found.links;
+        total.peers += found.peers;
+      }
+      return total;
     });
   } catch (error) {
     if (!(error instanceof YarrowError)) throw error;
     if (error.code === "YARROW_PEER_NOT_RUNNING") return missing(EXIT_CODES.notRunning, "no peer is running");
-    if (error.code === "YARROW_PEER_BUSY") return missing(EXIT_CODES.failed, error.message);
+    if (PASSING.includes(error.code)) return missing(EXIT_CODES.failed, error.message);
     throw error;
   }
 }
 
+/** The spaces to check. Undefined stands for the peer itself, or for its documents outside spaces. */
+function replicasOf(status: StatusReport, { space, links, equal }: WaitOptions): (string | undefined)[] {
+  // Health checks use a plain `wait`, and one failed space must not get the whole process restarted.
+  if (space !== undefined || (links === undefined && equal === undefined)) return [space];
+  const spaces = hostedSpaces(status);
+  return hasOnlySpaces(status) && spaces.length > 0 ? spaces : [undefined, ...spaces];
+}
+
+async function pollReplica(replica: Replica, { links, equal }: WaitOptions): Promise<Poll> {
+  const { status } = replica;
+  if (status.state !== "ready") return missing(EXIT_CODES.failed, `the peer is ${status.state}`);
+  const wanted = links ?? (equal ? 1 : 0);
+  const open = openLinks(status);
+  if (open < wanted) return missing(EXIT_CODES.failed, `${open} of ${count(wanted, "link")} open`);
+  return equal ? compare(replica) : { done: true, links: open, peers: 0 };
+}
+
+function openLinks({ links }: StatusReport): number {
+  return links.filter(({ state }) => state === "open").length;
+}
+
 /** Ignores links between followers that do not replicate to each other, because those may differ indefinitely. */
-async function compare(peer: ControlClient, status: StatusReport, leftMs: number): Promise<Poll> {
+async function compare({ peer, space, status, deadline }: Replica): Promise<Poll> {
   const exchanging = status.links.filter(({ state, feedsUs, takesOurs }) => state === "open" && (feedsUs || takesOurs));
   if (exchanging.length === 0) return missing(EXIT_CODES.failed, "no linked peer replicates with it");
-  const { peers, local } = await peer.verify({ timeoutMs: Math.max(1, Math.ceil(leftMs)) });
+  const timeoutMs = Math.max(1, Math.ceil(deadline - performance.now()));
+  // Spaces move while users type, so all documents are rarely equal at once. Earlier releases reject the parameter.
+  const perDocument = space !== undefined || Array.isArray(status.spaces) ? true : undefined;
+  const { peers, local } = await peer.ask("POST /verify", { space, query: { timeoutMs, perDocument } });
   if (local.bad.length > 0) return missing(EXIT_CODES.different, `${count(local.bad.length, "document")} damaged here`);
   const equal = new Set(peers.filter(({ result }) => result === "equal").map(({ peerId }): string => peerId));
   const others = exchanging.filter(({ peerId }) => peerId === null || !equal.has(peerId));
   if (others.length > 0) return missing(EXIT_CODES.different, `not equal to ${count(others.length, "linked peer")}`);
-  return { done: true, status, peers: exchanging.length };
+  return { done: true, links: openLinks(status), peers: exchanging.length };
 }
 
 function missing(code: ExitCode, why: string): Poll {
@@ -115,11 +164,10 @@ function missing(code: ExitCode, why: string): Poll {
 }
 
 async function report(
-  { status, peers }: Extract<Poll, { done: true }>,
+  { links, peers }: Extract<Poll, { done: true }>,
   { json, equal }: WaitOptions,
 ): Promise<ExitCode> {
-  const links = status.links.filter(({ state }) => state === "open").length;
-  if (json) await printJson({ state: status.state, links, equal: equal ? true : null });
+  if (json) await printJson({ state: "ready", links, equal: equal ? true : null });
   else
     await printLine(
       equal ? `ready, and equal to ${count(peers, "linked peer")}` : `ready, ${count(links, "open link")}`,

@@ -60,9 +60,9 @@ export function* exportStates(source: string, prefix = ""): Generator<ExportedSt
   yield* readPages(source, { prefix, isFull: true });
 }
 
-/** Whether a data folder or a backup has a deleted document whose name starts with the prefix. */
-export function hasDeleted(source: string, prefix: string): boolean {
-  return readerOf(source)((store) => listVisible(store, { prefix, include: "deleted", limit: 1 }).length > 0);
+/** Whether a data folder or a backup has a document whose name starts with the prefix. */
+export function hasDocuments(source: string, prefix: string, include: "alive" | "deleted" | "all"): boolean {
+  return readerOf(source)((store) => listVisible(store, { prefix, include, limit: 1 }).length > 0);
 }
 
 /** Counts the live documents in a data folder or a backup. */
