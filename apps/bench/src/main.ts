@@ -19,6 +19,8 @@ import { runHistory } from "./history.ts";
 import { type IngestOptions, runIngest } from "./ingest.ts";
 import { describeMachine } from "./machine.ts";
 import { runMembership } from "./membership.ts";
+import { moveSpaceResult, runMoveSpace } from "./move-space/move-space.ts";
+import { runSplit, splitResult } from "./move-space/split.ts";
 import { runMoves } from "./move/moves.ts";
 import { runOrder } from "./order.ts";
 import { assertBuilt, endAllProcesses } from "./processes.ts";
@@ -131,6 +133,30 @@ program
       await conclude(resultNameOf(row.name), (progress) => runComparison(row, { ...chosen, progress }), chosen.small);
     }
     if (resultsFolder !== undefined) process.stdout.write(`wrote ${await writeReport(placesIn(results))}\n`);
+  });
+
+program
+  .command("move-space")
+  .description("move a space to another group of peers while clients type")
+  .option("--tabs <n>", "tabs", count, 100)
+  .option("--documents <n>", "documents", count, 50)
+  .option("--peers <n>", "peers in each group", count, 3)
+  .option("--pace <ms>", "time between two characters of a tab", count, 200)
+  .option("--step <seconds>", "typing time after each step", positive, 5)
+  .action(async (chosen: { tabs: number; documents: number; peers: number; pace: number; step: number }) => {
+    const { pace: paceMs, step: stepSeconds, ...sizes } = chosen;
+    const options = { ...sizes, paceMs, stepSeconds };
+    await conclude("move-space", async (progress) => moveSpaceResult(await runMoveSpace(options, progress), options));
+  });
+
+program
+  .command("split")
+  .description("split a prefix out of a set into a space while clients type")
+  .option("--documents <n>", "documents with the prefix, of which a tenth are deleted", count, 10_000)
+  .option("--tabs <n>", "tabs", count, 20)
+  .option("--peers <n>", "peers", count, 3)
+  .action(async (options: { documents: number; tabs: number; peers: number }) => {
+    await conclude("split", async (progress) => splitResult(await runSplit(options, progress), options));
   });
 
 program

@@ -181,6 +181,27 @@ export const SECTIONS: readonly Section[] = [
     tables: [["from", "characters", "lost", "duplicated", "p50 ms", "max ms"]],
   },
   {
+    workload: "move-space",
+    title: "Moving a space",
+    method:
+      fill(`A space [moves](guides/move-a-space.md) from one group of {peers} peers to another while {tabs} unmodified
+      y-websocket and Hocuspocus clients type into {documents} documents, one character every {paceMs} ms each. Each
+      step reloads the peers' settings. Latency runs from a keystroke until another client shows it, including
+      reconnects.`),
+    flags: { tabs: "--tabs", documents: "--documents", peers: "--peers", paceMs: "--pace", stepSeconds: "--step" },
+    tables: [["characters", "lost", "duplicated", "p50 ms", "max ms"]],
+  },
+  {
+    workload: "split",
+    title: "Splitting a prefix into a space",
+    method:
+      fill(`{documents} documents of about 1 KB, a tenth of them deleted, are [split](guides/move-a-space.md) out of a
+      set on {peers} peers while {tabs} clients type. The space is closed during the export, the import and its
+      replication to all peers. Afterwards, clients with the content of deleted documents connect.`),
+    flags: { documents: "--documents", tabs: "--tabs", peers: "--peers" },
+    tables: [["closed s", "export s", "import s", "characters lost", "deleted documents back"]],
+  },
+  {
     workload: "strangers",
     title: "Latency under failed authentication attempts",
     method:

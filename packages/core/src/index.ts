@@ -43,7 +43,7 @@ export { BACKUP_EVERY_MS_MIN, BACKUPS_KEPT_MAX } from "./backup/schedule.ts";
 export type { RestoredBackup } from "./backup/restore-backup.ts";
 export type { RestoredPast } from "./backup/restore-past.ts";
 export type { ExportedDocument } from "./backup/export-documents.ts";
-export { countDocuments, exportDocuments, exportStates, hasDeleted } from "./backup/export-documents.ts";
+export { countDocuments, exportDocuments, exportStates, hasDocuments } from "./backup/export-documents.ts";
 export type { Counters } from "./base/counters.ts";
 export { formatKey, readPublicKey } from "./members/credentials.ts";
 export { BATCH_MS_BOUNDS } from "./base/counters.ts";

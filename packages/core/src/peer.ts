@@ -470,11 +470,10 @@ export class RunningPeer implements Peer {
 
   async verify(options: NonNullable<Parameters<Peer["verify"]>[0]> = {}): Promise<VerifyReport> {
     this.#assertOpen();
-    const { deep = false, timeoutMs = VERIFY_TIMEOUT_MS, signal } = options;
+    const { deep = false, perDocument, timeoutMs = VERIFY_TIMEOUT_MS, signal } = options;
     checkTimeout(timeoutMs);
-    const { report } = await this.#requests.ask<Verified>((request) => ({ type: "verify", request, deep, timeoutMs }), {
-      signal,
-    });
+    const asked = { type: "verify", deep, perDocument, timeoutMs } as const;
+    const { report } = await this.#requests.ask<Verified>((request) => ({ ...asked, request }), { signal });
     return report;
   }
 

@@ -280,6 +280,8 @@ export interface Verify {
   readonly type: "verify";
   readonly request: RequestId;
   readonly deep: boolean;
+  /** Accept each document once it has been equal, even if it changes again. This lets busy sets count as equal. */
+  readonly perDocument?: boolean | undefined;
   readonly timeoutMs: number;
 }
 

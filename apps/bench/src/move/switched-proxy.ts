@@ -31,6 +31,11 @@ export class SwitchedProxy implements AsyncDisposable {
     this.cutAll();
   }
 
+  /** Switches the target for new connections only, as most routers do. */
+  redirectTo(target: number): void {
+    this.target = target;
+  }
+
   private cutAll(): void {
     for (const socket of this.sockets) socket.destroy();
   }

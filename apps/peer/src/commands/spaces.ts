@@ -45,7 +45,8 @@ export async function inArchiveOf<T>(
   }
 }
 
-function storedSpaces(data: string): string[] {
+/** The names of the spaces that have a folder in this data folder. */
+export function storedSpaces(data: string): string[] {
   const parent = dirname(folderOf(data, "any"));
   return existsSync(parent) ? readdirSync(parent).filter((name) => hasDatabase(folderOf(data, name))) : [];
 }

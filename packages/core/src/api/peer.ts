@@ -139,6 +139,8 @@ export interface Peer<Doc = Y.Doc>
   /** Checks the integrity of this replica and compares it with every connected peer. */
   verify(options?: {
     readonly deep?: boolean;
+    /** Accept each document once it has been equal, so that peers can count as equal while users keep typing. */
+    readonly perDocument?: boolean;
     readonly timeoutMs?: number;
     readonly signal?: AbortSignal;
   }): Promise<VerifyReport>;

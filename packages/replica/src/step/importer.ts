@@ -143,13 +143,13 @@ function lossOf({ incarnation }: ImportState, entry: Entry): string | undefined 
 }
 
 /**
- * Client ids are random, so one that wrote to both documents shows a common history. Seed ids are derived from the
- * content and may be equal by coincidence. They suffice only if the side that loses has no other writer.
+ * Client ids are random, so one that wrote to both documents shows a common history. A seed's id is derived from its
+ * content, so a single id in that range suffices only if the side that loses has no other writer.
  */
 function areRelated({ incarnation, fence }: ImportState, entry: Entry, { clocks }: Contribution): boolean {
   const theirs = new Set([...fence, ...clocks.keys()]);
   const ours = new Set([...entry.fence, ...entry.lattice.clientIds()]);
   const [loser, winner] = incarnation < entry.incarnation ? [theirs, ours] : [ours, theirs];
   const shared = [...loser].filter((client) => winner.has(client));
-  return shared.length === loser.size || shared.some((client) => !isSeedId(client));
+  return shared.length === loser.size || shared.length > 1 || shared.some((client) => !isSeedId(client));
 }

@@ -7,7 +7,7 @@ import type { DocumentKey, PeerId, VerifyAsk, VerifyEntry, VerifyPage } from "@y
 import { toHex } from "@yarrow/protocol";
 import type { Catalog } from "../catalog/catalog.ts";
 import type { Effect, VerifyDocument, VerifyReport } from "../effect.ts";
-import type { LinkId, RequestId } from "../event.ts";
+import type { LinkId, RequestId, Verify } from "../event.ts";
 import type { Link } from "../links/link.ts";
 import type { Links } from "../links/links.ts";
 import type { SetTree } from "../set-tree/set-tree.ts";
@@ -29,6 +29,8 @@ interface Comparison {
   /** True if another pass found the same differences while neither set changed. */
   confirmed: boolean;
   differing: VerifyDocument[];
+  /** With `perDocument`: the names that have differed in every full pass so far. */
+  neverEqual: ReadonlySet<string> | undefined;
   result: "equal" | "different" | "moving" | "unreachable" | undefined;
   retryAt: number;
 }
@@ -36,6 +38,7 @@ interface Comparison {
 interface Run {
   readonly request: RequestId;
   readonly deep: boolean;
+  readonly perDocument: boolean;
   readonly deadline: number;
   after: DocumentKey | "";
   checked: number;
@@ -75,16 +78,14 @@ export class Verifier {
     this.#parts = parts;
   }
 
-  start(
-    request: { readonly request: RequestId; readonly deep: boolean; readonly timeoutMs: number },
-    now: number,
-  ): void {
+  start(request: Verify, now: number): void {
     const comparisons = this.#parts.links.open().map((link) => this.#comparison(link));
-    const { deep } = request;
+    const { deep, perDocument = false } = request;
     const deadline = now + request.timeoutMs;
     this.#runs.set(request.request, {
       request: request.request,
       deep,
+      perDocument,
       deadline,
       after: "",
       checked: 0,
@@ -157,6 +158,7 @@ export class Verifier {
       differsSince: 0,
       confirmed: false,
       differing: [],
+      neverEqual: undefined,
       result: undefined,
       retryAt: Number.POSITIVE_INFINITY,
     };
@@ -200,6 +202,10 @@ export class Verifier {
       comparison.differing.push(...differences(mine, page.entries));
       comparison.after = page.next;
       if (page.next !== "") return this.#ask(comparison, run.deep);
+      if (run.perDocument) {
+        comparison.differing = comparison.differing.filter(({ name }) => comparison.neverEqual?.has(name) ?? true);
+        comparison.neverEqual = new Set(comparison.differing.map(({ name }) => name));
+      }
       this.#finish(comparison, roots, now);
     });
   }

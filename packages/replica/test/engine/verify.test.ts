@@ -84,6 +84,25 @@ describe("verification", () => {
     expect(a.of("verified")[0]!.report).toMatchObject({ equal: false, peers: [{ result: "moving" }] });
   });
 
+  it.each([
+    { perDocument: false, differs: false, result: "moving" },
+    { perDocument: true, differs: false, result: "equal" },
+    { perDocument: true, differs: true, result: "moving" },
+  ])("[MOV10] with some edit always in transit: %j", ({ perDocument, differs, result }) => {
+    const { cluster, a } = pair();
+    if (differs) differ(cluster, a);
+    cluster.loses = ({ messages }) => messages().some(({ type, name }) => type === "nodes-ask" || name === "1");
+    cluster.latencyMs = 20;
+    const writers = ["0", "2"].map((name) => new Editor(cluster, a, name));
+    a.mark();
+    cluster.step(a, { type: "verify", request: 1, deep: false, perDocument, timeoutMs: 2_000 });
+    for (let i = 0; i < 210; i++) {
+      writers[Math.floor(i / 50) % 2].type("x");
+      cluster.run(10);
+    }
+    expect(a.of("verified")[0].report.peers).toMatchObject([{ result }]);
+  });
+
   it("[AE13] a peer that does not answer, or goes away, is unreachable", () => {
     const { cluster, a, b } = pair();
     cluster.loses = ({ from, messages }) => from === b && messages().some(({ type }) => type === "verify-page");

@@ -64,6 +64,7 @@ export const maintenanceRoutes = {
     right: "operate",
     query: {
       deep: flag().describe("Also compare a digest of every document's content.").optional(),
+      perDocument: flag().describe("Accept each document once it has been equal, even if it changes again.").optional(),
       timeoutMs: waiting.describe(`Default ${VERIFY_TIMEOUT_MS}.`).optional(),
     },
     result: verified.extend({
