@@ -144,14 +144,17 @@ const WITHIN_PREFIX = {
 };
 
 /** Where is `{ port }` or `{ socketPath }`; resolves to the status. */
-function sender(where, token) {
+function sender({ base = "", ...where }, token) {
   return (method, path, body) =>
     new Promise((resolve, reject) => {
       const type = typeof body === "string" ? "text/plain" : "application/json";
       const headers = { "content-type": type, ...(token === undefined ? {} : { authorization: `Bearer ${token}` }) };
-      const asked = request({ host: "127.0.0.1", ...where, method, path, headers, agent: false }, (response) => {
-        response.resume().once("end", () => resolve(response.statusCode));
-      });
+      const asked = request(
+        { host: "127.0.0.1", ...where, method, path: base + path, headers, agent: false },
+        (response) => {
+          response.resume().once("end", () => resolve(response.statusCode));
+        },
+      );
       asked.once("error", reject).end(typeof body === "string" ? body : JSON.stringify(body));
     });
 }
@@ -191,21 +194,25 @@ describe("[AUT30] who may do what", () => {
     const metrics = async () => ({ contentType: "text/plain", body: "up 1\n" });
     const signsIn = await startSharedPeer({ authorize, admin: "127.0.0.1:0", metrics, metricsListen: "127.0.0.1:0" });
     const open = await startSharedPeer({ admin: "127.0.0.1:0" });
-    Object.assign(peers, { signsIn, open });
-    return () => Promise.all([signsIn.close(), open.close()]);
+    const spaces = { notes: {} };
+    const host = await startSharedPeer({ authorize, admin: "127.0.0.1:0", spaces });
+    Object.assign(peers, { signsIn, open, host });
+    return () => Promise.all([signsIn.close(), open.close(), host.close()]);
   });
 
-  it.each(visitors.map(({ row }, index) => [row[0], index]))(
-    "on the port of browsers, with %s",
-    async (words, index) => {
+  it.each(["", "/notes"].flatMap((base) => visitors.map(({ row }, index) => [base, row[0], index])))(
+    "on the port of browsers at host%s, with %s",
+    async (base, words, index) => {
       const { row } = visitors[index];
-      const { peer, data } = peers.signsIn;
+      const { peer, data } = base === "" ? peers.signsIn : peers.host;
       const token = await shown(words, data);
       const session = await bySession(peer, await fresh(peer, `notes/${index}/session`), token);
       if (!session.reads) expect(session.code).toBe(words.includes("expired") ? 4501 : 4401);
       const found = [session.reads, session.writes, session.cursor];
       for (const column of ["reads", "writes", "deletes", "lists, queries", "operates", ...Object.keys(WITHIN_PREFIX)])
-        found.push(await byHttp(peer, column, portOf(peer.url), `notes/${index}/${column.slice(0, 5)}`, token));
+        found.push(
+          await byHttp(peer, column, { ...portOf(peer.url), base }, `notes/${index}/${column.slice(0, 5)}`, token),
+        );
       expect(found.map(yesNo)).toEqual(row.slice(1));
     },
   );
