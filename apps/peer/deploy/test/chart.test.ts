@@ -74,9 +74,9 @@ describe("the chart agrees with the peer", () => {
   test("the schema lists only settings that exist, and the pods get only those", async () => {
     const schema = JSON.parse(readFileSync(join(CHART, "values.schema.json"), "utf8"));
     expect(CONFIG_KEYS).toEqual(expect.arrayContaining(Object.keys(schema.properties.settings.properties)));
-    const { env } = await render({ owner: OWNER, archive: { url: "s3://bucket/notes" } });
+    const { env } = await render({ ...TWO_GROUPS, keepUnlisted: true, owner: OWNER, archive: { url: "s3://bucket" } });
     const variables = CONFIG_KEYS.map((key) => `YARROW_${key.toUpperCase().replaceAll("-", "_")}`);
-    expect(["POD_NAME", ...variables]).toEqual(expect.arrayContaining(Object.keys(env())));
+    expect(["POD_NAME", "YARROW_CONFIG", ...variables]).toEqual(expect.arrayContaining(Object.keys(env())));
   });
 
   test("every space name that the peer reserves is refused", async () => {
@@ -166,6 +166,13 @@ describe("values", () => {
         [`${service}-sites`, { "external-dns.alpha.kubernetes.io/hostname": "shop-7.peers.example" }],
       ]);
     }
+  });
+
+  test("the alert rules and the dashboard are shipped unchanged", async () => {
+    const { one } = await render({ monitoring: { podMonitor: true, rules: true, dashboard: true } });
+    const file = (name: string) => readFileSync(join(CHART, "../monitoring", name), "utf8");
+    expect(one("PrometheusRule").spec).toEqual(parse(file("alerts.yaml")));
+    expect(one("ConfigMap", "yarrow-grafana-dashboard").data["yarrow.json"]).toBe(file("dashboard.json"));
   });
 
   test("space names that YAML would read as numbers or booleans stay text", async () => {

@@ -91,6 +91,7 @@ test("a wrong value changes nothing", async () => {
   await expect(cluster.deploy("wrong", { replicas: 5, persistence: { size: "20Gi" } })).rejects.toThrow(
     "--cascade=orphan",
   );
+  await expect(cluster.deploy("wrong", { spaces: { shop: {} } })).rejects.toThrow("Set keepUnlisted: true");
   expect(await generations("wrong")).toEqual([1]);
 });
 

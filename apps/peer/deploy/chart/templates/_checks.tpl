@@ -106,6 +106,10 @@
 - The volumes of group {{ $group }} belong to the cluster "{{ .value }}", so cluster cannot become "{{ $cluster }}".
 {{- end }}
 {{- end }}
+{{- $hadSpaces := contains "\"YARROW_CONFIG\"" (toJson .spec.template.spec.containers) }}
+{{- if and $.Values.spaces (not $hadSpaces) (not $.Values.keepUnlisted) }}
+- Group {{ $group }} has run without spaces. Set keepUnlisted: true, so that its pods keep replicating the documents that they hold.
+{{- end }}
 {{- $persistence := (include "yarrow.groupValues" $context | fromJson).persistence }}
 {{- $installed := dig "metadata" "annotations" "yarrow/persistence" (toJson $persistence) . }}
 {{- if ne $installed (toJson $persistence) }}

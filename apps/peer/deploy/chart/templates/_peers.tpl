@@ -52,6 +52,7 @@ the pods one by one, and a pod that restarts during an upgrade keeps the setting
 {{- $settings := dict
   "data" "/data/peer"
   "listen" "0.0.0.0:4321"
+  "admin" "127.0.0.1:4322"
   "metrics" "0.0.0.0:9464"
   "cluster" ($values.cluster | default .root.Release.Name)
   "advertise" (printf "ws://$(POD_NAME).%s:4321" (include "yarrow.peersDomain" .))
@@ -60,7 +61,9 @@ the pods one by one, and a pod that restarts during an upgrade keeps the setting
   "catch-up" true
 -}}
 {{- if $values.spaces }}{{ $_ := set $settings "config" "/etc/yarrow/spaces/yarrow.yaml" }}{{ end -}}
-{{- if or (not $values.spaces) (and $values.keepUnlisted (eq .group "main")) -}}
+{{- $keepsUnlisted := and $values.spaces $values.keepUnlisted (eq .group "main") -}}
+{{- if $keepsUnlisted }}{{ $_ := set $settings "keep-unlisted" true }}{{ end -}}
+{{- if or (not $values.spaces) $keepsUnlisted -}}
   {{- $_ := set $settings "peer" (concat (include "yarrow.podUrls" . | fromJsonArray) ($values.settings.peer | default list)) -}}
 {{- end -}}
 {{- with $values.owner }}{{ $_ := set $settings "owner" . }}{{ end -}}

@@ -17,13 +17,22 @@ spec:
       http:
         paths:
           {{- /* Traefik compares prefixes as text, so the prefix /shop-7 without a slash would also match /shop-70. */}}
-          {{- range $space, $service := include "yarrow.spaceBackends" . | fromJson }}
+          {{- $backends := include "yarrow.spaceBackends" . | fromJson }}
+          {{- range $space, $service := $backends }}
           - { pathType: Exact, path: /{{ $space }}, backend: { service: { name: {{ $service }}, port: { name: http } } } }
           {{- range include "yarrow.spacePaths" $space | splitList " " }}
           - { pathType: Prefix, path: {{ . }}/, backend: { service: { name: {{ $service }}, port: { name: http } } } }
           {{- end }}
           {{- end }}
+          {{- if $backends }}
+          {{- /*
+          Without a path, this matches every request. Traefik ranks rules by the length of their text, so a rule for the
+          prefix / would win against the exact path of a space with a short name.
+          */}}
+          - pathType: ImplementationSpecific
+          {{- else }}
           - pathType: Prefix
             path: /
+          {{- end }}
             backend: { service: { name: {{ include "yarrow.defaultBackend" . }}, port: { name: http } } }
 {{- end }}

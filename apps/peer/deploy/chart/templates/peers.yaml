@@ -116,16 +116,20 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
-          {{- /* A restore from the archive runs before the peer listens, so a start may take an hour. */}}
+          {{- /*
+          A restore from the archive runs before the peer listens, so a start may take an hour. A ready peer fails its
+          readiness probe only by being slow. Load slows all pods at once, and if they all became unready, clients would
+          have none to connect to. So readiness tolerates as long a stall as liveness does.
+          */}}
           {{- $probes := dict
             "startupProbe" (dict "path" "/healthz" "periodSeconds" 2 "failureThreshold" 1800)
-            "readinessProbe" (dict "path" "/readyz" "periodSeconds" 2 "failureThreshold" 5)
+            "readinessProbe" (dict "path" "/readyz" "periodSeconds" 2 "failureThreshold" 6)
             "livenessProbe" (dict "path" "/healthz" "periodSeconds" 10 "failureThreshold" 7)
           }}
           {{- range $kind, $probe := $probes }}
           {{ $kind }}:
             httpGet: { path: {{ $probe.path }}, port: http }
-            {{- mergeOverwrite (dict "timeoutSeconds" 5) (omit $probe "path") (get $values $kind) | toYaml | nindent 12 }}
+            {{- mergeOverwrite (dict "timeoutSeconds" 10) (omit $probe "path") (get $values $kind) | toYaml | nindent 12 }}
           {{- end }}
           lifecycle:
             preStop:
