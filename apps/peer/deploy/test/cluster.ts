@@ -18,6 +18,10 @@ const CONTROLLERS = [
   "persistentvolume-binder,pvc-protection,pv-protection,root-ca-cert-publisher",
 ];
 
+/** An object or a list from the API server, which has validated its shape. */
+// oxlint-disable-next-line typescript/no-explicit-any
+export type ApiObject = any;
+
 export class Cluster {
   readonly network: Network;
 
@@ -77,7 +81,7 @@ export class Cluster {
     return this.network.run(["kubectl", ...words]);
   }
 
-  async get(...words: string[]): Promise<any> {
+  async get<T = ApiObject>(...words: string[]): Promise<T> {
     return JSON.parse(await this.kubectl("get", "--output=json", ...words));
   }
 
