@@ -92,7 +92,7 @@ describe("catch-up", () => {
     const c = await startPod(2, { data: await folderWith("c"), peers: [], discovery: false });
     await until(() => isReady(a));
     expect([held(a), a.status().catchingUp]).toEqual([3, undefined]);
-    expect(a.facts).toContain("caught-up");
+    await expect.poll(() => a.facts).toContain("caught-up");
     await Promise.all([b.close(), c.close()]);
     await until(() => linked(a) === 0);
     expect(await readiness(a)).toBe("200 ready");
@@ -113,7 +113,7 @@ describe("catch-up", () => {
   it("[POD5] lets a folder with data go ahead after the time limit", async () => {
     const a = await startPod(0, { data: await folderWith("a"), limits: SOON });
     await until(() => isReady(a));
-    expect(a.facts).toContain("catch-up-timed-out");
+    await expect.poll(() => a.facts).toContain("catch-up-timed-out");
   });
 
   it("[POD5] lets a folder that was restored from the archive go ahead too", async () => {

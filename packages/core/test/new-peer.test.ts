@@ -62,6 +62,8 @@ it("[FIL4] who finds nobody serves what is here after a while, says so, and does
   const options = { data, cluster: "c", peers: ["ws://127.0.0.1:9"] };
   const peer = await startPeer({ ...options, limits: { fillAloneMs: 50 }, log: (line) => lines.push(line) });
   await until(() => peer.status().state === "ready");
+  // The log line follows the disk sync, which the status does not wait for.
+  await until(() => lines.some(({ fields }) => fields["fact"] === "not-filled"));
   expect(lines.find(({ fields }) => fields["fact"] === "not-filled")).toMatchObject({
     level: "warn",
     fields: { because: "alone" },
