@@ -4,7 +4,7 @@ import type { Batch } from "../../src/engine/loop.ts";
 import { Loop } from "../../src/engine/loop.ts";
 import type { LogLine } from "../../src/base/log.ts";
 import { LOOP_BLOCKED_MS } from "../../src/base/limits.ts";
-import { Watchdog, watchLoopDelay } from "../../src/engine/watchdog.ts";
+import { Watchdog } from "../../src/engine/watchdog.ts";
 
 const BLOCKED_MS = LOOP_BLOCKED_MS + 100;
 
@@ -94,7 +94,8 @@ describe("the watchdog", () => {
 it("tells how late the loop runs: nothing for one that is on time, and a block in its length", async () => {
   const counters = createCounters();
   const blocked: number[] = [];
-  onTestFinished(watchLoopDelay(counters, (ms) => void blocked.push(ms), 250));
+  const log = ({ fields }) => void blocked.push(fields.ms);
+  onTestFinished(new Watchdog({ counters, commitMs: () => 0, log }).start(250));
   counters.loopDelayP50Ms = Number.POSITIVE_INFINITY;
   // However busy the machine: of many windows, one is on time.
   await expect.poll(() => counters.loopDelayP50Ms).toBeLessThan(10);
