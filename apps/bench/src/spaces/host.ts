@@ -1,0 +1,70 @@
+/** Starts daemons that host spaces, and reads what they use. */
+import { readdirSync, statSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import type { PeerSet } from "../peer-set.ts";
+import type { PeerOptions, PeerProcess, Status } from "../processes.ts";
+import { waitUntil } from "../waiting.ts";
+
+const READY_TIMEOUT_MS = 90_000;
+
+interface SpaceSummary {
+  readonly name: string;
+  readonly state: string;
+  readonly equalLinks: number;
+}
+
+export function spaceNames(count: number): string[] {
+  return Array.from({ length: count }, (_, index) => `shop-${index}`);
+}
+
+/** Resolves when every space is ready. */
+export async function startHost(
+  set: PeerSet,
+  folder: string,
+  spaces: readonly string[],
+  options: Partial<PeerOptions> = {},
+): Promise<PeerProcess> {
+  const config = set.scratch.inside(`${folder}.yaml`);
+  await writeFile(config, `spaces:\n${spaces.map((name) => `  ${name}:\n`).join("")}`);
+  const host = await set.add(folder, { ...options, words: ["--config", config, ...(options.words ?? [])] });
+  await untilEverySpace(host, "ready", ({ state }) => state === "ready");
+  return host;
+}
+
+async function spacesOf(host: PeerProcess): Promise<readonly SpaceSummary[]> {
+  return ((await host.status()) as Status & { readonly spaces: readonly SpaceSummary[] }).spaces;
+}
+
+export async function untilEverySpace(
+  host: PeerProcess,
+  what: string,
+  holds: (space: SpaceSummary) => boolean,
+): Promise<void> {
+  const describe = (): string => `every space to be ${what}`;
+  await waitUntil(async () => (await spacesOf(host)).every(holds), { timeoutMs: READY_TIMEOUT_MS, describe });
+}
+
+export async function untilArchived(host: PeerProcess, spaces: readonly string[]): Promise<void> {
+  for (const space of spaces) {
+    const isArchived = async (): Promise<boolean> => {
+      const { archive } = JSON.parse(await host.admin(`/status?space=${space}`)) as Status;
+      return archive?.isComplete === true && archive.waitingRows === 0;
+    };
+    await waitUntil(isArchived, { describe: () => `the archive of ${space}` });
+  }
+}
+
+/** Stops the daemon, so that no write-ahead log is left, and returns the size of its data folder. */
+export async function storedMB(host: PeerProcess): Promise<number> {
+  await host.stop();
+  const files = readdirSync(host.options.data, { recursive: true, withFileTypes: true }).filter((each) =>
+    each.isFile(),
+  );
+  return files.reduce((sum, { parentPath, name }) => sum + statSync(join(parentPath, name)).size, 0) / 1e6;
+}
+
+/** The threads or open file descriptors of a process. Linux only. */
+export function countOf(what: "task" | "fd", { pid }: PeerProcess): number {
+  return readdirSync(`/proc/${pid}/${what}`).length;
+}
