@@ -34,6 +34,7 @@ import { runGrowth } from "./growth.ts";
 import { runSimulation } from "./simulation.ts";
 import { type SizeOptions, runSize } from "./size/size.ts";
 import { slowDiskEnvironment } from "./slow-disk.ts";
+import { SPACES_ROWS, type SpacesOptions, runSpaces } from "./spaces/spaces.ts";
 import { stormResult } from "./storm/judge.ts";
 import { runStorm } from "./storm/storm.ts";
 import { readTrace } from "./trace-format.ts";
@@ -285,6 +286,16 @@ program
   .option("--seconds <n>", "length of the measurement", count, 30)
   .action(async (chosen: { typists: number; seconds: number }) => {
     await conclude("authors", (progress) => runAuthors({ ...chosen, progress }));
+  });
+
+program
+  .command("spaces")
+  .description("measure many spaces in one daemon, and two groups of peers (3 minutes, Linux only)")
+  .option("--only <list>", `run only some of: ${Object.keys(SPACES_ROWS).join(", ")}`, words)
+  .option("--spaces <n>", "spaces in the idle and busy rows; the others use a quarter", count, 100)
+  .option("--seconds <n>", "measured time per daemon", positive, 8)
+  .action(async (chosen: SpacesOptions) => {
+    await conclude("spaces", (progress) => runSpaces({ ...chosen, progress }));
   });
 
 program

@@ -88,6 +88,26 @@ export const SECTIONS: readonly Section[] = [
     ],
   },
   {
+    workload: "spaces",
+    title: "Many spaces in one process",
+    method:
+      fill(`In the first table, each of {spaces} idle spaces has one document, an archive in a folder, and a link to
+      a second daemon. Restart time runs until every space is ready, and memory is resident size.
+
+      In the other tables, {writers} writers are spread evenly over the spaces, each in its own document, and the daemons
+      take turns after a warm-up. In the second table they send {rate} updates per second in total. In the third, each
+      sends its next update when the last is acknowledged; one space then commits many updates together, whereas separate
+      spaces commit and sync separately. The fourth divides the steady load between two groups of one daemon each, and
+      gives disk use after a clean shutdown.`),
+    flags: { spaces: "--spaces", seconds: "--seconds" },
+    tables: [
+      ["idle spaces", "memory MB", "threads", "descriptors", "% of a core", "restart s"],
+      ["spaces", "CPU µs per update", "echo p50 ms", "echo p99 ms"],
+      ["busy spaces", "updates/s"],
+      ["group", "hosted spaces", "disk MB", "CPU s"],
+    ],
+  },
+  {
     workload: "growth",
     title: "Memory, start-up time and disk space",
     method: fill(`An idle peer serves a folder of documents that each hold one line of text. Memory is resident size

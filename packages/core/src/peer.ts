@@ -568,6 +568,7 @@ export class RunningPeer implements Peer {
     this.#feed.wake();
     this.#consumers.wake();
     this.#queries.committed();
+    this.#parts.archive?.committed(this.#parts.store.lastSequence());
     countBatch(this.#counters, events, ms);
   }
 

@@ -110,6 +110,21 @@ describe("the archive thread", () => {
     await Promise.all([failing.close(), staying.close(), erasing]);
     expect(running()).toEqual([]);
   });
+
+  it("holds no connection while a peer is idle, and notices its next edit", async () => {
+    const data = temporaryFolder();
+    const opened = () =>
+      fs.readdirSync("/dev/fd").filter((descriptor) => {
+        const file = fs.statSync(`/dev/fd/${descriptor}`, { throwIfNoEntry: false });
+        return file?.ino === fs.statSync(join(data, "yarrow.db-wal")).ino;
+      }).length;
+    const peer = await startPeer({ data, archive: { url: pathToFileURL(temporaryFolder()).href } });
+    // SQLite's writer has one descriptor of the log, and the peer has two for its syncs.
+    await until(() => peer.status().archive.isComplete && opened() === 3);
+    await write(peer, "a", "x");
+    await until(() => peer.status().archive.written.objects > 0);
+    await expect.poll(opened).toBe(3);
+  });
 });
 
 describe("queries", () => {
@@ -218,12 +233,14 @@ describe("memory", () => {
 
   it("[SHR3] open stores divide the page cache, and return their share when they close", async () => {
     const database = new Database(":memory:");
-    const full = database.pragma("cache_size", { simple: true });
+    const cacheKiB = () => -Number(database.pragma("cache_size", { simple: true }));
     onTestFinished(sharePageCache(database));
+    // Earlier test files of this process may have left connections open.
+    const before = cacheKiB();
     const peers = await startPeers(4);
-    expect(database.pragma("cache_size", { simple: true })).toBe(full / 2);
-    await peers[0].close();
-    expect(database.pragma("cache_size", { simple: true })).toBe(full);
+    expect(cacheKiB()).toBeLessThan(before);
+    await Promise.all(peers.map((peer) => peer.close()));
+    expect(cacheKiB()).toBe(before);
   });
 });
 

@@ -38,4 +38,6 @@ export interface ArchiveState {
 
 export interface ArchiveSetup extends ArchiveOptions {
   readonly folder: string;
+  /** Shared memory that holds the low 32 bits of the last sequence number. */
+  readonly logVersion: Int32Array;
 }

@@ -84,6 +84,8 @@ export interface ArchiverParts {
   readonly storage: ObjectStore;
   readonly keepMs: number | undefined;
   readonly report: (report: ArchiveReport) => void;
+  /** A number that changes soon after the log does. With it, an idle archiver needs no database connection. */
+  readonly logVersion?: () => number;
 }
 
 export type Lane = "own" | "rest" | "audit";
@@ -96,8 +98,10 @@ interface Identity {
 
 export class Archiver {
   readonly #parts: ArchiverParts;
-  /** A long-lived connection for polling the last sequence number. */
-  readonly #source: ReplicaSource;
+  /** The connection for polling the log. It is closed while there is nothing to do. */
+  #openSource: ReplicaSource | undefined;
+  /** The log's version when the archive was last found up to date. */
+  #upToDateVersion: number | undefined;
   readonly #reader: ArchiveReader;
   readonly #identity: Identity;
   readonly #keys: KeyMaker;
@@ -149,7 +153,6 @@ export class Archiver {
   constructor(parts: ArchiverParts, identity: Identity, mark: ArchiveMark | undefined) {
     this.#parts = parts;
     this.#identity = identity;
-    this.#source = new ReplicaSource(parts.folder);
     this.#reader = new ArchiveReader(parts.storage);
     this.#keys = new KeyMaker(identity.peerId, identity.epoch);
     this.#deduplication = new DeduplicationIndex(this.#reader, this.#keys.peer);
@@ -157,6 +160,8 @@ export class Archiver {
     this.#audit = new Audit({ storage: parts.storage, keys: this.#keys, clusterId: identity.clusterId, now });
     this.#mark = mark ?? { ...this.#restartedMark(), erasures: [] };
     this.#urgentThrough = this.#source.lastSequence();
+    // Nothing stays open if the caller never runs this archiver.
+    this.close();
     // Rows left by the previous run are due immediately.
     this.#ages.look(this.#urgentThrough, 0, -Infinity);
   }
@@ -194,9 +199,23 @@ export class Archiver {
     failed.signal.throwIfAborted();
   }
 
-  /** Closes the database connection. */
+  /** Closes the database connection. Further work opens it again. */
   close(): void {
-    this.#source.close();
+    this.#openSource?.close();
+    this.#openSource = undefined;
+  }
+
+  get #source(): ReplicaSource {
+    return (this.#openSource ??= new ReplicaSource(this.#parts.folder));
+  }
+
+  /**
+   * Call it to take a snapshot. SQLite keeps a descriptor for each connection that was ever open at the same time, so the
+   * polling connection is closed first.
+   */
+  #snapshotFolder(): string {
+    this.close();
+    return this.#parts.folder;
   }
 
   async #runLane(lane: Lane, signal: AbortSignal): Promise<void> {
@@ -233,7 +252,13 @@ export class Archiver {
   /** True if nothing has changed since the archive was reported up to date, which is the usual case. */
   #isUpToDate(): boolean {
     if (nextDue(this.#mark.erasures, Date.now()) !== undefined) return false;
-    return this.#upToDateThrough !== undefined && this.#source.lastSequence() === this.#upToDateThrough;
+    if (this.#upToDateThrough === undefined) return false;
+    const version = this.#parts.logVersion?.();
+    if (version !== undefined && version === this.#upToDateVersion && this.#openSource === undefined) return true;
+    if (this.#source.lastSequence() !== this.#upToDateThrough) return false;
+    this.#upToDateVersion = version;
+    if (version !== undefined) this.close();
+    return true;
   }
 
   /**
@@ -284,7 +309,7 @@ export class Archiver {
       if (this.#audit.isRecordDue) await this.#audit.record(signal);
       return false;
     }
-    const { report, folder } = this.#parts;
+    const { report } = this.#parts;
     if (performance.now() - this.#claimedAt > CLAIM_CHECK_MS) await this.#claim(signal);
     // A replica that lacks archived documents may lack the lost ones too, so its backfill proves nothing.
     const canRepair = this.#notRestored() === undefined;
@@ -299,7 +324,7 @@ export class Archiver {
     if (this.#lost.length > 0 && this.#repairing === undefined && canRepair) {
       this.#repairing = new Set(this.#lost.map(({ key }) => key));
       this.#reader.forget();
-      this.#move({ walk: beginWalk(folder) });
+      this.#move({ walk: beginWalk(this.#snapshotFolder()) });
     }
     return false;
   }
@@ -308,7 +333,7 @@ export class Archiver {
   #notRestored(): string | undefined {
     const { notRestored = [] } = this.#mark;
     if (notRestored.length === 0) return undefined;
-    return withSnapshot(this.#parts.folder, (store) =>
+    return withSnapshot(this.#snapshotFolder(), (store) =>
       notRestored.find((name) => store.readDocument(name) === undefined),
     );
   }
@@ -363,7 +388,7 @@ export class Archiver {
     if (!isExpected && (await listManifests(this.#parts.storage, signal)).length === 0) {
       // The archive is new, was emptied, or comes from an older release. Only a backfill can show what it lacks.
       this.#reader.forget();
-      this.#move({ walk: beginWalk(this.#parts.folder) });
+      this.#move({ walk: beginWalk(this.#snapshotFolder()) });
       await writeManifest(this.#parts.storage, this.#keys, { clusterId }, signal);
     }
     this.#move({ hasManifest: true });
@@ -373,7 +398,7 @@ export class Archiver {
     this.#claimedAt = performance.now();
     // The archive was emptied or replaced, so the mark cannot be trusted.
     if (about.sinceMs === undefined && this.#mark.walk === undefined)
-      this.#move({ walk: beginWalk(this.#parts.folder) });
+      this.#move({ walk: beginWalk(this.#snapshotFolder()) });
   }
 
   /** Returns the last sequence number. Starts a backfill if rows were pruned from the log before they were archived. */
@@ -424,7 +449,7 @@ export class Archiver {
     const { walk } = this.#mark;
     if (walk === undefined) return false;
     const { unarchived, unerased, notRestored, next } = await compareWithArchive(
-      this.#parts.folder,
+      this.#snapshotFolder(),
       walk,
       this.#reader,
       signal,
@@ -451,7 +476,7 @@ export class Archiver {
   }
 
   #readWhole(unarchived: readonly DocumentRow[], from: number): { rows: ArchiveRow[]; through: number } {
-    return withSnapshot(this.#parts.folder, (store) => {
+    return withSnapshot(this.#snapshotFolder(), (store) => {
       const rows: ArchiveRow[] = [];
       let through = from;
       for (let bytes = 0; through < unarchived.length && bytes < this.#batchBytes; through++) {
@@ -467,7 +492,7 @@ export class Archiver {
   #read(whose: "own" | "others", after: ArrivalSequence, through: ArrivalSequence): ReturnType<typeof readTail> {
     if (after >= through) return { rows: [], through: after, isAll: true };
     const range = { after, through, bytesMax: this.#batchBytes };
-    return withSnapshot(this.#parts.folder, (store) => readTail(store, whose, range));
+    return withSnapshot(this.#snapshotFolder(), (store) => readTail(store, whose, range));
   }
 
   async #put(rows: readonly ArchiveRow[], signal: AbortSignal): Promise<void> {
@@ -489,11 +514,11 @@ export class Archiver {
 
   #restartedMark(): Omit<ArchiveMark, "erasures"> {
     const sequence = this.#source.lastSequence();
-    return { own: sequence, others: sequence, walk: beginWalk(this.#parts.folder) };
+    return { own: sequence, others: sequence, walk: beginWalk(this.#snapshotFolder()) };
   }
 
   #lastArrivalMs(): number {
-    return withSnapshot(this.#parts.folder, (store) => store.lastArrivalMs());
+    return withSnapshot(this.#snapshotFolder(), (store) => store.lastArrivalMs());
   }
 
   #report(): void {
@@ -501,10 +526,8 @@ export class Archiver {
     const [lost] = this.#lost;
     const failure = laneFailure ?? (lost && `${describeMissing(lost)}; this peer is uploading what the archive lacks`);
     const through = Math.min(this.#mark.own, this.#mark.others);
-    const { last, next } = withSnapshot(this.#parts.folder, (store) => ({
-      last: store.lastSequence(),
-      next: store.listArrivals(through, 1)[0]?.arrivedMs,
-    }));
+    const last = this.#source.lastSequence();
+    const next = last > through ? this.#source.arrivalMsAfter(through) : undefined;
     const isComplete = this.#mark.walk === undefined && lost === undefined;
     this.#upToDateThrough = isComplete && last === through && failure === undefined ? last : undefined;
     const waiting = { waitingRows: last - through, waitingSinceMs: next };

@@ -46,6 +46,7 @@ export function joinArchiveThread(
 
 export class PeerArchive {
   readonly #parts: PeerArchiveParts;
+  readonly #logVersion = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   #problems: Problems | undefined;
   #tenancy: Tenancy<ArchiveCommand> | undefined;
   #restart: NodeJS.Timeout | undefined;
@@ -66,6 +67,11 @@ export class PeerArchive {
   start(problems: Problems): void {
     this.#problems = problems;
     this.#run();
+  }
+
+  /** Call it after every batch, with the last sequence number. */
+  committed(sequence: number): void {
+    Atomics.store(this.#logVersion, 0, sequence);
   }
 
   get status(): ArchiveStatus {
@@ -121,7 +127,7 @@ export class PeerArchive {
     const { options, folder, authorities } = this.#parts;
     const onReport = (report: ArchiveReport): void => this.#onReport(report);
     try {
-      this.#tenancy = joinArchiveThread(authorities, { ...options, folder }, onReport);
+      this.#tenancy = joinArchiveThread(authorities, { ...options, folder, logVersion: this.#logVersion }, onReport);
       void this.#tenancy.ended.then(({ failure }) => this.#ended(failure));
     } catch (error) {
       // The system may be out of threads for the moment.

@@ -104,6 +104,12 @@ export class ReplicaSource {
     return this.#number(`SELECT ${LAST_SEQUENCE} FROM totals`);
   }
 
+  /** When the first log row after a sequence arrived. */
+  arrivalMsAfter(after: ArrivalSequence): number | undefined {
+    const sql = "SELECT arrived_ms FROM update_log WHERE sequence > ? ORDER BY sequence LIMIT 1";
+    return this.#database.prepare<[number], number>(sql).pluck().get(after);
+  }
+
   prunedThrough(): ArrivalSequence {
     return this.#number("SELECT value FROM meta WHERE key = 'pruned_through'");
   }

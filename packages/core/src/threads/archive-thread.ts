@@ -41,7 +41,8 @@ async function archive(tenant: Tenant<ArchiveSetup, ArchiveCommand, ArchiveRepor
   let archiver: Archiver | undefined;
   const erasures: string[] = [];
   tenant.onCommand(({ erase }) => (archiver === undefined ? erasures.push(erase) : archiver.erase([erase])));
-  const parts = { folder, storage: await openObjectStore(url), keepMs, report };
+  const logVersion = (): number => Atomics.load(setup.logVersion, 0);
+  const parts = { folder, storage: await openObjectStore(url), keepMs, report, logVersion };
   archiver = Archiver.open(parts, true);
   while (archiver === undefined && !signal.aborted) {
     if (withSnapshot(folder, (store) => store.readPhase()) === "apart") {
