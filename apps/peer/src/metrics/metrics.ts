@@ -247,7 +247,7 @@ export const METRICS = {
   yarrow_link_lag_seconds: {
     kind: "gauge",
     help: "Upper bound on the replication lag behind this linked peer: from heartbeats on a follower, otherwise the time since both were equal",
-    worry: "above 60: alert on this",
+    worry: "above 60 on a follower; between busy writers it also grows on a healthy link",
     labels: ["peer_id"],
   },
   yarrow_link_updates_behind: {
