@@ -72,7 +72,7 @@ export async function runFanout(options: FanoutOptions): Promise<Result> {
   const pace = saturated ? `saturated, ${WINDOW_UPDATES} updates in flight` : `${rate} updates/s`;
   return {
     workload: saturated ? "fanout-saturated" : "fanout",
-    summary: `one writer (${pace}), ${readers} readers, ${seconds} s, ${describePlaces(processors)}, in turns of ${TURN_SECONDS} s, ${runs} runs; ${await competitorVersions()}`,
+    summary: `one writer (${pace}), ${readers} readers, ${seconds} s, ${describeProcessors(processors)}, in turns of ${TURN_SECONDS} s, ${runs} runs; ${await competitorVersions()}`,
     options: { readers, rate, seconds, runs, saturated, apart: processors !== undefined },
     tables: [
       { title: "Medians over all runs, with mean CPU time", head: HEAD, rows: summaries.map(rowOf) },
@@ -84,7 +84,7 @@ export async function runFanout(options: FanoutOptions): Promise<Result> {
 
 const HEAD = ["server", "deliveries", "deliveries/s", "p50 ms", "p99 ms", "server CPU s per 1M deliveries"];
 
-function describePlaces(processors: Processors | undefined): string {
+function describeProcessors(processors: Processors | undefined): string {
   if (processors === undefined) return "server and clients share the processors";
   return `servers on processor ${processors.server}, clients on ${processors.clients}`;
 }

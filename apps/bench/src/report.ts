@@ -24,7 +24,7 @@ const IMAGES = fileURLToPath(new URL("../../../docs/images/benchmarks/", import.
 const COMPOSED = "mesh.json";
 const COLUMNS_MAX = 120;
 
-export interface ReportPlaces {
+export interface ReportPaths {
   readonly results?: string;
   readonly report?: string;
   readonly images?: string;
@@ -38,13 +38,13 @@ interface Page {
 }
 
 /** Puts the report and its charts next to the results in the given folder. Undefined means the repository's paths. */
-export function placesIn(results: string | undefined): ReportPlaces {
+export function placesIn(results: string | undefined): ReportPaths {
   if (results === undefined) return {};
   return { results, report: join(results, "BENCHMARKS.md"), images: join(results, "images") };
 }
 
 /** Returns the report's path. Throws if there are no results, or if a result lacks a column that the page shows. */
-export async function writeReport(places: ReportPlaces = {}): Promise<string> {
+export async function writeReport(places: ReportPaths = {}): Promise<string> {
   const { results = RESULTS, report = REPORT, images = IMAGES } = places;
   const names = (await readdir(results)).filter((name) => name.endsWith(".json") && name !== COMPOSED).sort();
   if (names.length === 0) throw new Error(`There are no results in ${results}; run a workload with --json first.`);

@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { describeMachine } from "../src/machine.ts";
 import { JUDGED, judgedRows, meshResult } from "../src/judged.ts";
-import { RESULTS, type ReportPlaces, writeReport } from "../src/report.ts";
+import { RESULTS, type ReportPaths, writeReport } from "../src/report.ts";
 import { type SavedResult, isGood, publish } from "../src/results.ts";
 import { type Scratch, makeScratch } from "../src/scratch.ts";
 
@@ -28,7 +28,7 @@ const result: SavedResult = {
   machine: { ...describeMachine(), cpu: "A processor", commit: "abc123" },
 };
 
-function placesIn(scratch: Scratch): ReportPlaces {
+function placesIn(scratch: Scratch): ReportPaths {
   return {
     results: scratch.inside("results"),
     report: scratch.inside("BENCHMARKS.md"),

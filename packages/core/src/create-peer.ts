@@ -160,7 +160,7 @@ function assemble(options: CheckedOptions, opened: Opened): RunningPeer {
     beforeRead: () => store.syncs.beforeRead(),
     olderThan: (ageMs) => archive?.holdBack(times.olderThan(ageMs)) ?? times.olderThan(ageMs),
   });
-  tellRememberedRole(replica, options, clock());
+  warnOfStoredRole(replica, options, clock());
   return new RunningPeer({
     credentials,
     addresses,
@@ -239,7 +239,7 @@ function isUnused(store: Store): boolean {
 }
 
 /** Logs a warning when the stored role overrides the configured one. */
-function tellRememberedRole(replica: Replica, { role, log }: CheckedOptions, now: number): void {
+function warnOfStoredRole(replica: Replica, { role, log }: CheckedOptions, now: number): void {
   const { rememberedRole } = replica.status(now);
   if (role === undefined || rememberedRole === undefined || role === rememberedRole) return;
   log({

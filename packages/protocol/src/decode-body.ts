@@ -1,6 +1,6 @@
 /** Decoder for message bodies, which enforces `limits.ts`. The counterpart is `encode-body.ts`. */
 import { cursor, flag, hexBlob, list, maybe, name, path, url, varUint } from "./decode-fields.ts";
-import { decodeMembership, decodeWish } from "./decode-membership.ts";
+import { decodeMembership, decodeLinkPriority } from "./decode-membership.ts";
 import { decodePresence } from "./decode-presence.ts";
 import type { ClusterId, DocumentKey, PeerId, ProcessId } from "./ids.ts";
 import {
@@ -130,7 +130,7 @@ function decodeHello(reader: Reader): Message {
     lastSequence: reader.varUint(),
     publicKey: nothingOr(reader, PUBLIC_KEY_BYTES),
     nonce: nothingOr(reader, NONCE_BYTES),
-    wish: decodeWish(reader),
+    wish: decodeLinkPriority(reader),
     ...decodeRelease(reader),
   };
 }

@@ -2,12 +2,12 @@
 import { flag, list, url } from "./decode-fields.ts";
 import type { PeerId } from "./ids.ts";
 import { ADDRESSES_MAX, VIEW_PEERS_MAX, WALK_MAX } from "./limits.ts";
-import type { MemberEntry, MembershipMessage, Wish } from "./membership-message.ts";
+import type { MemberEntry, MembershipMessage, LinkPriority } from "./membership-message.ts";
 import type { Message } from "./message.ts";
 import type { Reader } from "./reader.ts";
 
 /** A wish is encoded as its index in this list. Only append; never reorder. */
-export const WISHES: readonly Wish[] = ["low", "high", "join", "keep"];
+export const WISHES: readonly LinkPriority[] = ["low", "high", "join", "keep"];
 
 export function decodeMembership(type: Message["type"], reader: Reader): MembershipMessage | undefined {
   switch (type) {
@@ -26,7 +26,7 @@ export function decodeMembership(type: Message["type"], reader: Reader): Members
   }
 }
 
-export function decodeWish(reader: Reader): Wish {
+export function decodeLinkPriority(reader: Reader): LinkPriority {
   const value = reader.varUint();
   return WISHES[value] ?? reader.fail(`wish of value ${value}`);
 }

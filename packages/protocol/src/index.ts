@@ -76,7 +76,14 @@ export type {
 } from "./message.ts";
 export { FILLINGS } from "./message.ts";
 export type { Gone, Graft, Have, OrdinalRange, OriginRanges, Prune } from "./tree-message.ts";
-export type { Disconnect, ForwardJoin, MemberEntry, Shuffle, ShuffleReply, Wish } from "./membership-message.ts";
+export type {
+  Disconnect,
+  ForwardJoin,
+  MemberEntry,
+  Shuffle,
+  ShuffleReply,
+  LinkPriority,
+} from "./membership-message.ts";
 export { decodeFrame, decodeMessage, decodePresenceFrame, encodeFrame, encodeMessage } from "./codec.ts";
 export type { PeerAddress } from "./peer-address.ts";
 export { normalPeerAddress, readPeerAddress } from "./peer-address.ts";

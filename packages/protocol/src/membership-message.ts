@@ -8,7 +8,7 @@ export type MembershipMessage = Neighbour | Disconnect | ForwardJoin | Shuffle |
  * The priority of a link request. `low`: the dialling peer's view has space. `high`: its view is nearly empty. `join`:
  * it has no links. `keep`: the operator configured this link, which counts towards no view.
  */
-export type Wish = "low" | "high" | "join" | "keep";
+export type LinkPriority = "low" | "high" | "join" | "keep";
 
 /**
  * The dialled peer accepts the link with this message after the handshake. Only then is the link open on both sides.

@@ -3,7 +3,7 @@
  * encoding. Every message with document content carries the incarnation, because an update is meaningless without it.
  */
 import type { ClusterId, DocumentKey, Incarnation, PeerId, ProcessId } from "./ids.ts";
-import type { MembershipMessage, Wish } from "./membership-message.ts";
+import type { MembershipMessage, LinkPriority } from "./membership-message.ts";
 import type { TreeMessage } from "./tree-message.ts";
 
 export type Message =
@@ -70,7 +70,7 @@ export interface Hello {
   /** 16 random bytes that the receiver signs in its {@link Proof}; empty if the sender requires no proof. */
   readonly nonce: Uint8Array;
   /** Meaningful only from the dialling side. */
-  readonly wish: Wish;
+  readonly wish: LinkPriority;
   /** The sender's Yarrow version, such as `0.2.0`. It is for display only, and 0.1.0 neither sends nor reads it. */
   readonly release?: string;
 }

@@ -17,7 +17,7 @@ import type { PresenceState } from "@yarrow/protocol";
 import { LifetimeQueue } from "./lifetime-queue.ts";
 import type { Outbox } from "./outbox.ts";
 import { GONE } from "./presence-decode.ts";
-import type { HeardState } from "./presence-decode.ts";
+import type { DecodedState } from "./presence-decode.ts";
 import type { PresenceTable, KnownClient } from "./presence-table.ts";
 import type { RelayConfig } from "./relay-limits.ts";
 import { presenceFrame, QUERY_AWARENESS_FRAME } from "./server-frame.ts";
@@ -57,7 +57,7 @@ export class AwarenessRefresh {
   }
 
   /** Inspects a session's first awareness message. Call it before the table applies the message. */
-  greet(session: Session, states: readonly HeardState[], now: number): void {
+  greet(session: Session, states: readonly DecodedState[], now: number): void {
     const { presence } = this.#parts;
     const [own] = states;
     // A message with several states does not identify the session's own client.

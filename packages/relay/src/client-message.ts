@@ -10,7 +10,7 @@ import { YarrowError } from "@yarrow/protocol";
 import { messageYjsSyncStep1, messageYjsSyncStep2, messageYjsUpdate } from "y-protocols/sync";
 import { FrameReader, invalidFrame } from "./frame-reader.ts";
 import { decodePresence } from "./presence-decode.ts";
-import type { HeardState, KnowsState } from "./presence-decode.ts";
+import type { DecodedState, KnowsState } from "./presence-decode.ts";
 import type { RelayConfig } from "./relay-limits.ts";
 
 /** Message types of y-websocket, as in its `src/y-websocket.js`. */
@@ -28,7 +28,7 @@ export type ClientMessage =
   | { readonly type: "sync-step-1"; readonly stateVector: Uint8Array }
   /** `answer` marks a SyncStep2, which a client sends in reply to SyncStep1 even if it has no changes. */
   | { readonly type: "update"; readonly update: Uint8Array; readonly answer: boolean }
-  | { readonly type: "awareness"; readonly states: readonly HeardState[] }
+  | { readonly type: "awareness"; readonly states: readonly DecodedState[] }
   | { readonly type: "query-awareness" };
 
 /** Returns the known messages of one frame, in order. Errors: YARROW_FRAME_INVALID. */
@@ -92,7 +92,7 @@ function isHollow(message: ClientMessage | undefined): boolean {
 }
 
 /** Malformed awareness is ignored: a bad cursor must not disconnect a client from its document. */
-function readPresence(reader: FrameReader, config: RelayConfig, knows: KnowsState): readonly HeardState[] {
+function readPresence(reader: FrameReader, config: RelayConfig, knows: KnowsState): readonly DecodedState[] {
   try {
     return decodePresence(reader.varBytes(), config, knows);
   } catch (error) {

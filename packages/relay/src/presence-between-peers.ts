@@ -22,7 +22,7 @@ const MESSAGE_LENGTH = 256 * 1024;
 /** The deepest nesting that earlier releases accept in a state. */
 const BRIEF_DEPTH_MAX = 16;
 
-export interface ToldState extends PresenceState {
+export interface RelayedState extends PresenceState {
   /** The client's latest state that passed {@link isBrief}, which may be `state` itself. */
   readonly brief: string;
 }
@@ -35,7 +35,7 @@ export function isBrief(state: string): boolean {
 }
 
 /** Packs states into messages. A client's pieces always stay in one message. */
-export function toMessages(states: readonly ToldState[]): PresenceState[][] {
+export function toMessages(states: readonly RelayedState[]): PresenceState[][] {
   const messages: PresenceState[][] = [];
   let message: PresenceState[] = [];
   let length = 0;
@@ -58,8 +58,8 @@ export function toMessages(states: readonly ToldState[]): PresenceState[][] {
 }
 
 /** Reassembles the states of a message from their pieces. */
-export function fromMessage(parts: readonly PresenceState[]): ToldState[] {
-  const states: ToldState[] = [];
+export function fromMessage(parts: readonly PresenceState[]): RelayedState[] {
+  const states: RelayedState[] = [];
   let pieces: string[] = [];
   const join = (): void => {
     const last = states.at(-1);
@@ -77,7 +77,7 @@ export function fromMessage(parts: readonly PresenceState[]): ToldState[] {
   return states;
 }
 
-function partsOf({ clientId, clock, state, brief }: ToldState): PresenceState[] {
+function partsOf({ clientId, clock, state, brief }: RelayedState): PresenceState[] {
   const parts: PresenceState[] = [{ clientId, clock, state: brief }];
   if (brief === state) return parts;
   for (const piece of splitIntoPieces(state)) parts.push({ clientId, clock, state: PIECE + piece });

@@ -9,7 +9,7 @@ import type { RelayConfig } from "./relay-limits.ts";
 /** The JSON text of a removed state. */
 export const GONE = "null";
 
-export interface HeardState {
+export interface DecodedState {
   readonly clientId: number;
   readonly clock: number;
   /** JSON text; undefined if the state exceeds a limit. */
@@ -25,11 +25,11 @@ export type KnowsState = (clientId: number, state: string) => boolean;
  * In a busy document, most of what clients send only echoes what they just received. Texts for which `knows` returns
  * true are therefore not parsed again.
  */
-export function decodePresence(bytes: Uint8Array, config: RelayConfig, knows: KnowsState): HeardState[] {
+export function decodePresence(bytes: Uint8Array, config: RelayConfig, knows: KnowsState): DecodedState[] {
   const reader = new FrameReader(bytes);
   const count = reader.varUint();
   if (count > config.presenceStatesMax) throw invalidFrame(`${count} awareness states in one message`);
-  const states: HeardState[] = [];
+  const states: DecodedState[] = [];
   for (let index = 0; index < count; index++) {
     const clientId = reader.varUint();
     const clock = reader.varUint();

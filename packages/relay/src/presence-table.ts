@@ -21,9 +21,9 @@ import type { PresenceState, ProcessId } from "@yarrow/protocol";
 import type { SubscriberId } from "@yarrow/replica";
 import { LifetimeQueue } from "./lifetime-queue.ts";
 import { GONE } from "./presence-decode.ts";
-import type { HeardState } from "./presence-decode.ts";
+import type { DecodedState } from "./presence-decode.ts";
 import { EMPTY_STATE, isBrief } from "./presence-between-peers.ts";
-import type { ToldState } from "./presence-between-peers.ts";
+import type { RelayedState } from "./presence-between-peers.ts";
 import type { RelayConfig } from "./relay-limits.ts";
 
 /** A local session, or the remote process that holds the client's session. */
@@ -104,7 +104,7 @@ export class PresenceTable {
   }
 
   /** Applies states that passed `faultOfState`. `first` marks a session's first awareness message. */
-  receive(name: string, owner: PresenceOwner, states: readonly HeardState[], now: number, first: boolean): void {
+  receive(name: string, owner: PresenceOwner, states: readonly DecodedState[], now: number, first: boolean): void {
     for (const state of states) {
       const entry = this.#documents.get(name)?.entries.get(state.clientId);
       if (entry === undefined) this.#insert(name, owner, state, now);
@@ -214,8 +214,8 @@ export class PresenceTable {
   }
 
   /** The local states to announce to other peers, by document. */
-  takeAnnouncements(now: number): ReadonlyMap<string, readonly ToldState[]> {
-    const announcements = new Map<string, readonly ToldState[]>();
+  takeAnnouncements(now: number): ReadonlyMap<string, readonly RelayedState[]> {
+    const announcements = new Map<string, readonly RelayedState[]>();
     for (const [name, entries] of this.#toAnnounce) {
       // Another peer may have taken over a client since it was marked. That peer announces it instead.
       const ours = [...entries].filter((entry) => typeof entry.owner === "number");
@@ -230,7 +230,7 @@ export class PresenceTable {
     return this.#documents.get(name)?.entries.values() ?? [];
   }
 
-  #insert(name: string, owner: PresenceOwner, { clientId, clock, state }: HeardState, now: number): void {
+  #insert(name: string, owner: PresenceOwner, { clientId, clock, state }: DecodedState, now: number): void {
     // Providers echo every removal, so ignore it. A removal from another peer is kept: it may have overtaken its state.
     if (state === GONE && typeof owner === "number") return;
     let document = this.#documents.get(name);
@@ -254,7 +254,7 @@ export class PresenceTable {
   }
 
   /** Rule 1. */
-  #replace(entry: Entry, owner: PresenceOwner, { clock, state }: HeardState, now: number): void {
+  #replace(entry: Entry, owner: PresenceOwner, { clock, state }: DecodedState, now: number): void {
     if (state !== GONE && !this.#mayOwn(entry, owner)) return;
     // Usually the owner itself has moved its cursor.
     if (entry.owner === owner && entry.state !== GONE) this.#grace.delete(entry);
@@ -271,7 +271,7 @@ export class PresenceTable {
   }
 
   /** Rules 2 and 3. */
-  #repeat(entry: Entry, owner: PresenceOwner, { state }: HeardState, now: number, first: boolean): void {
+  #repeat(entry: Entry, owner: PresenceOwner, { state }: DecodedState, now: number, first: boolean): void {
     if (entry.state === GONE) return;
     if (entry.owner === owner) {
       if (state === GONE) this.#remove(entry, now);

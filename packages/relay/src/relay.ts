@@ -32,7 +32,7 @@ import { LifetimeQueue } from "./lifetime-queue.ts";
 import { Outbox } from "./outbox.ts";
 import { fromMessage, toMessages } from "./presence-between-peers.ts";
 import { faultOfState } from "./presence-decode.ts";
-import type { HeardState } from "./presence-decode.ts";
+import type { DecodedState } from "./presence-decode.ts";
 import { PresenceTable } from "./presence-table.ts";
 import { createRelayConfig } from "./relay-limits.ts";
 import type { RelayConfig } from "./relay-limits.ts";
@@ -389,7 +389,7 @@ export class Relay {
     else this.#early.take(session);
   }
 
-  #hearAwareness(session: Session, states: readonly HeardState[]): void {
+  #hearAwareness(session: Session, states: readonly DecodedState[]): void {
     if (session.presenceUnheard) this.#refresh.greet(session, states, this.#now);
     this.#presence.receive(session.name, session.id, states, this.#now, session.presenceUnheard);
     session.presenceUnheard = false;

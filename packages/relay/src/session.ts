@@ -20,7 +20,7 @@
  *    soon as its last edit is acknowledged, even if it has no content yet.
  */
 import type { SubscriberId } from "@yarrow/replica";
-import type { HeardState } from "./presence-decode.ts";
+import type { DecodedState } from "./presence-decode.ts";
 import type { SessionOpened, SessionRights } from "./session-event.ts";
 
 type SessionState =
@@ -80,7 +80,7 @@ export interface Session {
   /** The session survived the step of its first attach, so its awareness counts. */
   admitted: boolean;
   /** Awareness messages that arrived in the step of the first attach. */
-  readonly withheld: (readonly HeardState[])[];
+  readonly withheld: (readonly DecodedState[])[];
   /** No awareness message from this session has been applied yet. */
   presenceUnheard: boolean;
   /** A SyncStep1 that is delayed by the rate limit. */

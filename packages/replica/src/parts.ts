@@ -49,7 +49,7 @@ import { PastCheck } from "./verification/past-check.ts";
 import { Scrubber } from "./verification/scrubber.ts";
 import { Verifier } from "./verification/verifier.ts";
 import { VerifyPages } from "./verification/verify-pages.ts";
-import { Workbench } from "./work/workbench.ts";
+import { WorkQueue } from "./work/work-queue.ts";
 
 export interface PartsOptions {
   readonly config: ReplicaConfig;
@@ -228,14 +228,14 @@ function assembleDocuments({ config, store, peerId, emit, clusterId }: PartsOpti
     mendDocument(store, tree, catalog.key, entry, setAside),
   );
   const isolation = new Isolation(catalog);
-  const workbench = new Workbench(config, emit);
-  const encoder = new Encoder({ store, config, workbench, rebuild: (entry, damage) => catalog.rebuild(entry, damage) });
+  const workQueue = new WorkQueue(config, emit);
+  const encoder = new Encoder({ store, config, workQueue, rebuild: (entry, damage) => catalog.rebuild(entry, damage) });
   const surplus = new Surplus({ roundsAlarm: config.stuckRoundsAlarm, emit });
   const responder = new Responder({ store, catalog, encoder, tree, surplus, emit });
   const highWater = new HighWater({ store, peerId, emit });
   const merges = new MergeRecords();
   const phase = new FolderPhase(store);
-  return { tree, catalog, isolation, workbench, encoder, surplus, responder, highWater, merges, phase };
+  return { tree, catalog, isolation, workQueue, encoder, surplus, responder, highWater, merges, phase };
 }
 
 /** Builds the parts that spread changes and awareness. */
@@ -250,14 +250,14 @@ function assembleGossip(options: PartsOptions, links: Links, suspect: (link: Lin
 /** Builds the parts for background maintenance and verification. */
 function assembleMaintenance(
   { config, store, random, emit, now, olderThan }: PartsOptions,
-  { tree, catalog, workbench, encoder }: ReturnType<typeof assembleDocuments>,
+  { tree, catalog, workQueue, encoder }: ReturnType<typeof assembleDocuments>,
   links: Links,
 ) {
-  const compactor = new Compactor({ config, store, catalog, encoder, workbench, random, emit });
+  const compactor = new Compactor({ config, store, catalog, encoder, workQueue, random, emit });
   const sweeper = new Sweeper({ store, catalog, compactor, config, olderThan }, now);
   const past = new PastCheck(store, emit);
   const scrubber = new Scrubber({ config, store, catalog, tree, past }, now);
-  const pages = new VerifyPages({ store, catalog, encoder, workbench });
+  const pages = new VerifyPages({ store, catalog, encoder, workQueue });
   const verifier = new Verifier({ store, catalog, tree, links, pages, past, emit });
   return { compactor, sweeper, scrubber, verifier };
 }

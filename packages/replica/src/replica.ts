@@ -188,7 +188,7 @@ export class Replica {
       storeFull: this.#committer.storeFull,
       ...this.#parts,
       store: this.#store,
-      workbench: this.#parts.workbench.size,
+      workQueue: this.#parts.workQueue.size,
       now,
     });
   }
@@ -344,7 +344,7 @@ export class Replica {
       case "release":
         return void this.#later.push((then) => this.#parts.quarantine.release(event, then));
       case "work-done":
-        return void this.#later.push((then) => this.#parts.workbench.finished(event.work, event.result, then));
+        return void this.#later.push((then) => this.#parts.workQueue.finished(event.work, event.result, then));
     }
   }
 

@@ -136,7 +136,7 @@ export interface StatusParts {
   readonly highWater: HighWater;
   readonly subscribers: Subscribers;
   readonly gossip: Gossip;
-  readonly workbench: number;
+  readonly workQueue: number;
   readonly quarantine: Quarantine;
   readonly phase: FolderPhase;
   readonly filling: Filling;
@@ -166,7 +166,7 @@ export function describeStatus(parts: StatusParts): ReplicaStatus {
     rolledBack: parts.highWater.list(),
     merged: parts.merges.list(),
     rounds: parts.reconciler.active,
-    work: parts.workbench,
+    work: parts.workQueue,
     copies: parts.confirmations.status(parts.now),
     gossip: parts.gossip.status(),
     cache: parts.catalog.cached,

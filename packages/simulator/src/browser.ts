@@ -4,7 +4,7 @@
  * stays disconnected until the page reloads, while an older one keeps reconnecting.
  */
 import * as Y from "yjs";
-import type { Connection, Place } from "./network.ts";
+import type { Connection, HostName } from "./network.ts";
 import { ABNORMAL } from "./network.ts";
 import type { SimulatedPeer } from "./peer.ts";
 import type { World } from "./world.ts";
@@ -31,7 +31,7 @@ const ROAM_AFTER = 6;
 export interface BrowserOptions {
   readonly world: World;
   readonly random: Random;
-  readonly place: Place;
+  readonly place: HostName;
   readonly name: string;
   /** Reconnects with its old content after close code 4404, as providers before 3.1 do. */
   readonly stubborn: boolean;
@@ -43,7 +43,7 @@ export interface BrowserOptions {
 }
 
 export class Browser {
-  readonly place: Place;
+  readonly place: HostName;
   readonly name: string;
   readonly #options: BrowserOptions;
   readonly #random: Random;

@@ -1,7 +1,7 @@
 /**
  * The end of a run: heals all faults, reads all stored data, waits for the cluster to go idle, and runs every checker.
  */
-import { checkAlongRules, findLag, findUntold } from "./checkers/along-rules.ts";
+import { checkAlongRules, findLag, findUnreportedGap } from "./checkers/along-rules.ts";
 import { checkAwareness } from "./checkers/awareness.ts";
 import { checkStoredBounds } from "./checkers/bounds.ts";
 import { checkConvergence, checkEditor, haveEqualRoots } from "./checkers/convergence.ts";
@@ -27,7 +27,7 @@ export function settleAlongRules(cluster: Cluster): void {
   const { peers } = cluster;
   cluster.runUntil(() => findLag(peers) === undefined, SETTLE_MS);
   cluster.run(IDLE_MS);
-  cluster.runUntil(() => findLag(peers) === undefined && findUntold(peers) === undefined, SETTLE_MS);
+  cluster.runUntil(() => findLag(peers) === undefined && findUnreportedGap(peers) === undefined, SETTLE_MS);
   checkAlongRules(peers);
 }
 

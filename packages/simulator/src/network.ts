@@ -11,7 +11,7 @@ import type { Random } from "./random.ts";
 import type { Timeline } from "./timeline.ts";
 
 /** The name of a host: a peer or a browser. */
-export type Place = string;
+export type HostName = string;
 
 /** Callbacks for one end of a connection. `note` is metadata that the sender attached for the checkers. */
 export interface Listener {
@@ -49,7 +49,7 @@ export class Network {
   /** Counts frames between peers. */
   readonly traffic = new Traffic();
   /** Called for every frame between peers. */
-  overhear: ((bytes: Uint8Array, from: Place, to: Place) => void) | undefined;
+  overhear: ((bytes: Uint8Array, from: HostName, to: HostName) => void) | undefined;
   /** One-way cuts: "from>to". */
   readonly #cuts = new Map<string, number>();
   readonly #delays = new Map<string, number>();
@@ -62,23 +62,23 @@ export class Network {
     this.adversarial = adversarial;
   }
 
-  connect(from: Place, to: Place, betweenPeers: boolean): Connection {
+  connect(from: HostName, to: HostName, betweenPeers: boolean): Connection {
     const connection = new Connection(this, from, to, betweenPeers);
     this.#connections.add(connection);
     return connection;
   }
 
-  isCut(from: Place, to: Place): boolean {
+  isCut(from: HostName, to: HostName): boolean {
     return this.#cuts.has(`${from}>${to}`);
   }
 
   /** Cuts one direction. Cuts of the same direction add up. */
-  cut(from: Place, to: Place): void {
+  cut(from: HostName, to: HostName): void {
     const key = `${from}>${to}`;
     this.#cuts.set(key, (this.#cuts.get(key) ?? 0) + 1);
   }
 
-  heal(from: Place, to: Place): void {
+  heal(from: HostName, to: HostName): void {
     const key = `${from}>${to}`;
     const left = (this.#cuts.get(key) ?? 0) - 1;
     if (left > 0) {
@@ -95,7 +95,7 @@ export class Network {
   }
 
   /** Connections between two places, in either direction. */
-  between(one: Place, other: Place): Connection[] {
+  between(one: HostName, other: HostName): Connection[] {
     return [...this.#connections].filter(
       ({ from, to }) => (from === one && to === other) || (from === other && to === one),
     );
@@ -106,7 +106,7 @@ export class Network {
   }
 
   /** The delay of one frame, in milliseconds. */
-  delay(from: Place, to: Place): number {
+  delay(from: HostName, to: HostName): number {
     const key = from < to ? `${from}>${to}` : `${to}>${from}`;
     let base = this.#delays.get(key);
     if (base === undefined) {
@@ -125,8 +125,8 @@ export class Network {
 
 /** One direction of a connection. */
 interface Way {
-  readonly from: Place;
-  readonly to: Place;
+  readonly from: HostName;
+  readonly to: HostName;
   listener: Listener | undefined;
   lastArrival: number;
   bytesWaiting: number;
@@ -138,8 +138,8 @@ interface Way {
 }
 
 export class Connection {
-  readonly from: Place;
-  readonly to: Place;
+  readonly from: HostName;
+  readonly to: HostName;
   readonly #network: Network;
   readonly #ways: readonly [Way, Way];
   /** Above this many bytes in transit in one direction, the sender gets backpressure. */
@@ -148,7 +148,7 @@ export class Connection {
   #breaksInFrame = false;
   readonly betweenPeers: boolean;
 
-  constructor(network: Network, from: Place, to: Place, betweenPeers: boolean) {
+  constructor(network: Network, from: HostName, to: HostName, betweenPeers: boolean) {
     this.betweenPeers = betweenPeers;
     this.from = from;
     this.to = to;
@@ -306,7 +306,7 @@ export class Connection {
   }
 }
 
-function createWay(from: Place, to: Place): Way {
+function createWay(from: HostName, to: HostName): Way {
   return {
     from,
     to,

@@ -1,10 +1,10 @@
 /** A simulated peer's settings, which persist across restarts. */
 import type { Role } from "@yarrow/protocol";
 import type { CopiesPolicy } from "@yarrow/replica";
-import type { Place } from "./network.ts";
+import type { HostName } from "./network.ts";
 
 export interface PeerSettings {
-  readonly place: Place;
+  readonly place: HostName;
   readonly url: string;
   readonly durability: "full" | "normal";
   /** The addresses to dial. */

@@ -14,7 +14,7 @@ import type { Effect, Event, SubscriberId } from "@yarrow/replica";
 import type { Exposed } from "./checkers/durability.ts";
 import { Clock } from "./clock.ts";
 import type { Disk } from "./disk.ts";
-import type { Connection, Place } from "./network.ts";
+import type { Connection, HostName } from "./network.ts";
 import type { PeerSettings } from "./peer-settings.ts";
 import type { Random } from "./random.ts";
 import { observeFact } from "./peer-facts.ts";
@@ -61,7 +61,7 @@ interface Process {
 const STEPS_IN_PLACE_MAX = 10_000;
 
 export class SimulatedPeer {
-  readonly place: Place;
+  readonly place: HostName;
   readonly settings: PeerSettings;
   disk: Disk;
   /** Crash as soon as an edit is being committed. */

@@ -2,14 +2,14 @@
 import type { Incarnation } from "@yarrow/protocol";
 import type { SessionEvent } from "@yarrow/relay";
 import type { Event, LinkId, SubscriberId } from "@yarrow/replica";
-import type { Connection, Place } from "./network.ts";
+import type { Connection, HostName } from "./network.ts";
 import { ABNORMAL } from "./network.ts";
 import type { World } from "./world.ts";
 import type { Random } from "./random.ts";
 
 export interface SocketsOptions {
   readonly world: World;
-  readonly place: Place;
+  readonly place: HostName;
   readonly random: Random;
   /** Ignored once the process has ended. */
   readonly submit: (event: Event | SessionEvent) => void;

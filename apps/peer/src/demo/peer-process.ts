@@ -10,7 +10,7 @@ import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { shellQuote, YarrowError } from "@yarrow/core/command";
-import { COMMAND_FILE } from "../places.ts";
+import { COMMAND_FILE } from "../runtime-paths.ts";
 import { commandName } from "./command-name.ts";
 
 /** A peer that has not exited after this time is killed. */

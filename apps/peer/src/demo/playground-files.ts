@@ -2,7 +2,7 @@
 import { existsSync, statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { extname, join, sep } from "node:path";
-import { PLAYGROUND_FOLDER } from "../places.ts";
+import { PLAYGROUND_FOLDER } from "../runtime-paths.ts";
 
 const MEDIA_TYPES = new Map([
   [".html", "text/html; charset=utf-8"],

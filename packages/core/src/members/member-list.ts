@@ -23,7 +23,7 @@ interface Said {
 }
 
 /** The statement itself if it is new. `unsound`: not signed by the owner, about another cluster, or damaged. */
-export type Heard = Statement | "known" | "unsound" | "full";
+export type MergeResult = Statement | "known" | "unsound" | "full";
 
 export class MemberList {
   readonly owned: Owned;
@@ -54,7 +54,7 @@ export class MemberList {
     return this.#digest;
   }
 
-  take(bytes: Uint8Array): Heard {
+  take(bytes: Uint8Array): MergeResult {
     const text = textOf(bytes);
     if (this.#texts.has(text)) return "known";
     const statement = readStatement(this.owned.owner, bytes);

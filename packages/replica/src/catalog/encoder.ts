@@ -16,7 +16,7 @@ import { joinWithoutDeleted } from "../document/strip-deleted.ts";
 import { MERGED_LIMITS } from "../document/update-limits.ts";
 import type { Store } from "../store.ts";
 import type { EncodeWork, WorkResult } from "../work/work.ts";
-import type { Workbench } from "../work/workbench.ts";
+import type { WorkQueue } from "../work/work-queue.ts";
 import type { Entry } from "./entry.ts";
 import { readRows } from "./entry-loader.ts";
 
@@ -36,7 +36,7 @@ type EncodeRequest = Required<Omit<EncodeWork, "parts">>;
 export class Encoder {
   readonly #store: Store;
   readonly #config: ReplicaConfig;
-  readonly #workbench: Workbench;
+  readonly #workQueue: WorkQueue;
   /** Least recently used first. */
   readonly #answers = new Map<string, CachedAnswer>();
   #answerBytes = 0;
@@ -47,13 +47,13 @@ export class Encoder {
   constructor(parts: {
     readonly store: Store;
     readonly config: ReplicaConfig;
-    readonly workbench: Workbench;
+    readonly workQueue: WorkQueue;
     /** Called when damage is found. Returns true if the entry was rebuilt from its intact rows and saved. */
     readonly rebuild: (entry: Entry, damage: string) => boolean;
   }) {
     this.#store = parts.store;
     this.#config = parts.config;
-    this.#workbench = parts.workbench;
+    this.#workQueue = parts.workQueue;
     this.#rebuild = parts.rebuild;
   }
 
@@ -114,8 +114,8 @@ export class Encoder {
     const finish = (result: WorkResult): void => done(result.kind === "encode" ? result.update : undefined);
     if (sizeOf(parts) <= this.#config.inlineWorkBytes) return finish(doWork({ ...job, parts }));
     // A queued job holds no bytes. It reads them again when it starts.
-    const held = this.#workbench.hasCapacity ? parts : undefined;
-    this.#workbench.run(() => ({ ...job, parts: held ?? this.parts(entry, { beyond }) ?? [] }), finish);
+    const held = this.#workQueue.hasCapacity ? parts : undefined;
+    this.#workQueue.run(() => ({ ...job, parts: held ?? this.parts(entry, { beyond }) ?? [] }), finish);
   }
 
   /**

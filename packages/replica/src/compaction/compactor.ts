@@ -19,7 +19,7 @@ import type { Effect } from "../effect.ts";
 import type { Compact, RequestId } from "../event.ts";
 import type { ArrivalSequence, DocumentRow, SnapshotRow, Store } from "../store.ts";
 import { StoreFullError } from "../store.ts";
-import type { Workbench } from "../work/workbench.ts";
+import type { WorkQueue } from "../work/work-queue.ts";
 import { Gathering } from "./gathering.ts";
 import { Retirement } from "./retirement.ts";
 
@@ -40,7 +40,7 @@ export interface CompactorParts {
   readonly store: Store;
   readonly catalog: Catalog;
   readonly encoder: Encoder;
-  readonly workbench: Workbench;
+  readonly workQueue: WorkQueue;
   readonly random: () => number;
   readonly emit: (effect: Effect) => void;
 }
@@ -205,12 +205,12 @@ export class Compactor {
       const after = this.#install(name, incarnation, sequence, stateVector, snapshot, then);
       done(before, after ?? before);
     };
-    const { config, workbench } = this.#parts;
+    const { config, workQueue } = this.#parts;
     // Plain text is cheaper to compact inline than in a worker, which often has to be started first.
     const text = before <= config.inlineJoinBytes ? compactText(parts, deleteSet) : undefined;
     if (text !== undefined) return finish(text, now);
     const keepDeleted = config.keepDeleted > 0;
-    workbench.run(
+    workQueue.run(
       () => ({ kind: "compact", parts, deleteSet, keepDeleted }),
       (result, then) => finish(result.kind === "compact" ? result.snapshot : undefined, then),
     );

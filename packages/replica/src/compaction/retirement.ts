@@ -17,7 +17,7 @@ import { doWork } from "../work/do-work.ts";
 import { EMPTY_UPDATE } from "../document/merge.ts";
 import type { ArrivalSequence, DocumentRow, SnapshotRow, Store } from "../store.ts";
 import type { MergeWork, WorkResult } from "../work/work.ts";
-import type { Workbench } from "../work/workbench.ts";
+import type { WorkQueue } from "../work/work-queue.ts";
 
 /** Rows per retirement. Reading them takes a few milliseconds. */
 const ROWS_AT_ONCE = 1_000;
@@ -26,7 +26,7 @@ export interface RetirementParts {
   readonly config: ReplicaConfig;
   readonly store: Store;
   readonly catalog: Catalog;
-  readonly workbench: Workbench;
+  readonly workQueue: WorkQueue;
   /** Requests a head snapshot that covers all rows. */
   readonly compact: (entry: Entry) => void;
   /** Checkpoints the current lattice, so that loading it needs no rows. */
@@ -54,7 +54,7 @@ export class Retirement {
 
   /** Returns true if the document has more rows to retire after this call. Call when nothing is staged. */
   retire(entry: Entry, arrivedBeforeMs: number): boolean {
-    const { store, config, workbench } = this.#parts;
+    const { store, config, workQueue } = this.#parts;
     const { row, incarnation, name } = entry;
     if (this.#underway.has(name)) return true;
     if (row === undefined || !entry.alive) return false;
@@ -82,11 +82,11 @@ export class Retirement {
     if (sizeOf(job) <= config.inlineWorkBytes) this.#install(task, through, doWork(job), entry);
     else {
       // A queued job holds no bytes. It reads them again when it starts.
-      const held = workbench.hasCapacity ? job : undefined;
+      const held = workQueue.hasCapacity ? job : undefined;
       const again = (): MergeWork | undefined =>
         this.#gather(task, store.readSnapshot(row.id, incarnation, "base"))?.job;
       this.#underway.add(name);
-      workbench.run(
+      workQueue.run(
         () => held ?? again() ?? { kind: "merge", parts: [] },
         (result, now) => {
           this.#underway.delete(name);

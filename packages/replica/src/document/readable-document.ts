@@ -88,7 +88,7 @@ function collectSequence(type: SharedType, lines: string[], depth: number): void
     if (content instanceof Y.ContentString) run += content.str;
     else if (content instanceof Y.ContentType) {
       const inner = content.type as SharedType;
-      // In Lexical's rich text, maps hold node properties. One may stand in the middle of a word.
+      // In Lexical's rich text, maps hold node properties. A map can occur in the middle of a word.
       const isRichText = type instanceof Y.XmlText;
       if (isRichText && startsLexicalText(inner)) continue;
       endRun();

@@ -52,7 +52,7 @@ export function isNextRun(
 ): boolean {
   if (runs.length > RUN_FIELDS || runs[RUN_KIND] === RUN_SKIP || start !== (clocks.get(client) ?? 0)) return false;
   if (runs[RUN_KIND] !== RUN_DEPENDENT) return true;
-  return findLacking(bytes, byteStart, client, (other) => clocks.get(other) ?? 0) === undefined;
+  return findMissingDependency(bytes, byteStart, client, (other) => clocks.get(other) ?? 0) === undefined;
 }
 
 /** The resolver's state for one section. */
@@ -184,14 +184,14 @@ class Resolver {
 
   /** Whether all dependencies of the struct at `offset` are present. If not, sets `#lackingClient`. */
   #isReady(client: number, offset: number): boolean {
-    const lacking = findLacking(this.#bytes, offset, client, (other) => this.#clockOf(other));
+    const lacking = findMissingDependency(this.#bytes, offset, client, (other) => this.#clockOf(other));
     if (lacking !== undefined) this.#lackingClient = lacking;
     return lacking === undefined;
   }
 }
 
 /** The first other client whose clock is too low for the struct at `offset`, which must start a dependent run. */
-function findLacking(
+function findMissingDependency(
   bytes: Uint8Array,
   offset: number,
   client: number,

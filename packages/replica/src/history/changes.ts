@@ -106,18 +106,18 @@ function* rowsBackwards(
 
 /** Running totals for one entry. The rows' content is not retained. */
 interface Together {
-  readonly newest: RowPlace;
-  oldest: RowPlace;
+  readonly newest: RowPosition;
+  oldest: RowPosition;
   rows: number;
   updates: number;
   damaged: number;
   readonly writers: Map<string, { principal: string; source: SegmentSource; updates: number; bytes: number }>;
 }
 
-type RowPlace = Pick<LogRow, "sequence" | "incarnation" | "arrivedMs">;
+type RowPosition = Pick<LogRow, "sequence" | "incarnation" | "arrivedMs">;
 
 /** Limits an entry's total span, so that a long editing session yields several points to revert to. */
-function belongs({ newest }: Together, next: RowPlace, togetherMs: number): boolean {
+function belongs({ newest }: Together, next: RowPosition, togetherMs: number): boolean {
   return togetherMs > 0 && next.incarnation === newest.incarnation && newest.arrivedMs - next.arrivedMs <= togetherMs;
 }
 
@@ -173,7 +173,7 @@ function entryOf(
   };
 }
 
-function kindOf(store: PastStore, row: DocumentRow, { incarnation, sequence }: RowPlace): HistoryEntry["kind"] {
+function kindOf(store: PastStore, row: DocumentRow, { incarnation, sequence }: RowPosition): HistoryEntry["kind"] {
   if (!isAlive(incarnation)) return "deleted";
   const [first] = store.readLog(row.id, incarnation, 0, 1);
   if (first?.sequence !== sequence || hasSnapshotBefore(store, row, incarnation, sequence)) return "changed";

@@ -100,7 +100,7 @@ function splitAt(transaction: Y.Transaction, { clocks, deletes }: Instant): void
   Y.iterateDeletedStructs(transaction, deletes, () => {});
 }
 
-type Place = Pick<Insertion, "origin" | "rightOrigin">;
+type Position = Pick<Insertion, "origin" | "rightOrigin">;
 
 /** Deletes what the earlier state did not have, and collects what must be inserted. */
 class Reverter {
@@ -178,7 +178,7 @@ class Reverter {
    * Where to reinsert content: after the gap's common prefix, else before its common suffix, else at its old position.
    * The old position is given by items of the earlier state only, so that it is the same on every peer.
    */
-  #placeOf(target: SharedType, { old }: Gap, before: Y.ID | undefined, after: Y.ID | undefined): Place {
+  #placeOf(target: SharedType, { old }: Gap, before: Y.ID | undefined, after: Y.ID | undefined): Position {
     if (before !== undefined)
       return { origin: before, rightOrigin: itemUpTo(this.#transaction, before).right?.id ?? null };
     if (after !== undefined)

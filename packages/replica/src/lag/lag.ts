@@ -36,7 +36,7 @@ const BEATS_MISSING_MAX = 10;
 const NEWS_SHARE = 0.25;
 
 /** Our state relative to one writer. */
-interface HeardWriter {
+interface KnownWriter {
   /** We have everything that it had committed by this time. */
   asOf: number | undefined;
   heardAt: number;
@@ -54,7 +54,7 @@ export interface LagParts {
 export class Lag {
   readonly #parts: LagParts;
   /** Least recently heard first. */
-  readonly #writers = new Map<PeerId, HeardWriter>();
+  readonly #writers = new Map<PeerId, KnownWriter>();
   readonly #peers = new Map<PeerId, PeerLag>();
   /** The writers that counted towards the lag when a beat was last heard. */
   #counted: readonly PeerId[] = [];
@@ -308,7 +308,7 @@ export class Lag {
     return this.#peers.get(link.peerId)?.behind;
   }
 
-  #writer(peerId: PeerId): HeardWriter {
+  #writer(peerId: PeerId): KnownWriter {
     const writer = this.#writers.get(peerId) ?? { asOf: undefined, heardAt: Number.NEGATIVE_INFINITY };
     return touch(this.#writers, peerId, writer, BEAT_WRITERS_MAX);
   }

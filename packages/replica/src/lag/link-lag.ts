@@ -17,7 +17,7 @@ export interface LagMark {
 }
 
 /** A beat, and its send time on the local clock. */
-export interface HeardBeat {
+export interface ReceivedBeat {
   readonly beat: Beat;
   readonly saidAt: number;
 }
@@ -81,7 +81,7 @@ export class LinkLag {
   }
 
   /** The latest beat. Undefined until one has arrived and its send time can be estimated. */
-  heard(): HeardBeat | undefined {
+  heard(): ReceivedBeat | undefined {
     const beat = this.#last;
     if (beat === undefined) return undefined;
     const transitMs = this.stopwatch.ageMs(beat.stopwatchMs, this.#lastAt);

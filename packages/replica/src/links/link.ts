@@ -1,5 +1,5 @@
 /** The state of one link, which is a connection to another peer. */
-import type { Hello, Message, Pong, PeerId, ProcessId, Role, Wish } from "@yarrow/protocol";
+import type { Hello, Message, Pong, PeerId, ProcessId, Role, LinkPriority } from "@yarrow/protocol";
 import { encodeMessage } from "@yarrow/protocol";
 import type { LinkId } from "../event.ts";
 import { LinkLag } from "../lag/link-lag.ts";
@@ -37,7 +37,7 @@ const URGENT: ReadonlySet<Message["type"]> = new Set([
 
 export type LinkState =
   /** Waiting for the other peer's hello. */
-  | { readonly kind: "greeting"; readonly until: number }
+  | { readonly kind: "handshaker"; readonly until: number }
   /** The other peer's hello has arrived, but is not trusted until its key is proved. */
   | { readonly kind: "proving"; readonly hello: Hello; readonly until: number }
   /** Waiting for the dialled peer to accept us as a neighbour. */
@@ -53,7 +53,7 @@ export interface OwnPart {
   readonly role: Role;
   readonly follows: boolean;
   /** The priority with which this peer dialled. */
-  readonly wish: Wish;
+  readonly wish: LinkPriority;
 }
 
 export class Link {
@@ -109,7 +109,7 @@ export class Link {
     this.dialled = dialled;
     this.#own = own;
     this.lag = new LinkLag(now);
-    this.state = { kind: "greeting", until: now + helloTimeoutMs };
+    this.state = { kind: "handshaker", until: now + helloTimeoutMs };
     this.heardAt = now;
     this.pingDueAt = Number.POSITIVE_INFINITY;
   }
@@ -151,7 +151,7 @@ export class Link {
   }
 
   /** The priority with which the link was dialled, by either peer. */
-  get wish(): Wish {
+  get wish(): LinkPriority {
     return this.weDialled ? this.#own.wish : (this.hello?.wish ?? "low");
   }
 

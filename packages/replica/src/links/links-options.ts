@@ -1,5 +1,5 @@
 /** The settings and callbacks that the link manager needs from the rest of the replica. */
-import type { ClusterId, Hello, PeerId, ProcessId, Role, Wish } from "@yarrow/protocol";
+import type { ClusterId, Hello, PeerId, ProcessId, Role, LinkPriority } from "@yarrow/protocol";
 import type { ReplicaConfig } from "../config.ts";
 import type { Effect } from "../effect.ts";
 import type { Directory, MayDial } from "../membership/directory.ts";
@@ -24,7 +24,7 @@ export interface LinksOptions {
   readonly credentials?: Credentials | undefined;
   readonly emit: (effect: Effect) => void;
   /** Returns the priority of a dial to this address. */
-  readonly wish: (url: string) => Wish;
+  readonly wish: (url: string) => LinkPriority;
   /** Whether a peer that dialled us becomes a neighbour. */
   readonly admits: (link: Link, now: number) => boolean;
   /** Returns the addresses to dial now. */

@@ -14,7 +14,7 @@ import type { Fact } from "../effect.ts";
 import type { LinkId, LinkOpened } from "../event.ts";
 import type { Loss, MayDial, Trouble } from "../membership/directory.ts";
 import { asks, judgeCarrier, judgeCredential, notProved } from "./credentials.ts";
-import { Greeting } from "./greeting.ts";
+import { Handshaker } from "./handshaker.ts";
 import { Link } from "./link.ts";
 import type { LinksOptions } from "./links-options.ts";
 import { LINKS_PAUSED, Pauses } from "./pauses.ts";
@@ -43,7 +43,7 @@ function isMet(why: Loss | undefined): boolean {
 }
 
 /** The message that each handshake state is waiting for. */
-const MISSING = { greeting: "hello", proving: "proof", asking: "answer" } as const;
+const MISSING = { handshaker: "hello", proving: "proof", asking: "answer" } as const;
 
 export class Links {
   readonly #options: LinksOptions;
@@ -51,7 +51,7 @@ export class Links {
   readonly #pauses = new Pauses();
   readonly rateLimits = new RateLimits();
   readonly statements: StatementExchange;
-  readonly #greeting: Greeting;
+  readonly #handshaker: Handshaker;
 
   constructor(options: LinksOptions) {
     this.#options = options;
@@ -60,7 +60,7 @@ export class Links {
       open: () => this.open(),
       recheck: (now) => this.#recheck(now),
     });
-    this.#greeting = new Greeting(options, this);
+    this.#handshaker = new Handshaker(options, this);
   }
 
   /** Whether two live processes have the same peer id, because a data folder was copied. Both are served. */
@@ -103,7 +103,8 @@ export class Links {
     if (this.#pauses.all) return this.refuse(link, "YARROW_LINK_PAUSED", LINKS_PAUSED, now);
     // When probing a known address, wait for the other peer's hello. Sending ours first would replace the existing
     // link.
-    if (dialled === undefined || this.#options.directory.get(dialled)?.state !== "looking") this.#greeting.begin(link);
+    if (dialled === undefined || this.#options.directory.get(dialled)?.state !== "looking")
+      this.#handshaker.begin(link);
   }
 
   /** Decodes a frame and passes each message to `take`. A malformed frame ends the link. */
@@ -256,24 +257,24 @@ export class Links {
   }
 
   #message(link: Link, message: Message, now: number, take: (link: Link, message: Message) => void): void {
-    if (message.type === "hello") return this.#greeting.takeHello(link, message, now);
+    if (message.type === "hello") return this.#handshaker.takeHello(link, message, now);
     if (message.type === "refuse") return this.#takeRefusal(link, message.code, message.detail, now);
-    if (message.type === "proof") return this.#greeting.takeProof(link, message, now);
+    if (message.type === "proof") return this.#handshaker.takeProof(link, message, now);
     if (message.type === "statements") {
       if (link.state.kind === "open") return this.statements.take(link, message, now);
-      return this.#greeting.takeShown(link, message, now);
+      return this.#handshaker.takeShown(link, message, now);
     }
     if (link.state.kind === "asking") {
       // A peer that declines sends a list of other peers first. Any other message implies that it has accepted the
       // link.
       if (message.type === "shuffle-reply") return take(link, message);
-      this.#greeting.takeNeighbour(link, now);
+      this.#handshaker.takeNeighbour(link, now);
       // The link may have been closed as a duplicate.
       if ((link.state as Link["state"]).kind === "closing") return;
     }
     if (message.type === "neighbour") return;
     if (link.state.kind !== "open") {
-      const first = link.state.kind === "greeting" ? "hello" : "proof";
+      const first = link.state.kind === "handshaker" ? "hello" : "proof";
       return this.refuse(link, "YARROW_FRAME_INVALID", `${first} must come first`, now);
     }
     switch (message.type) {
@@ -304,7 +305,7 @@ export class Links {
   #takeRefusal(link: Link, code: string, detail: string, now: number): void {
     const { emit } = this.#options;
     // The other peer was only probing this address and never sent a hello, so there is nothing to report.
-    if (!link.weDialled && link.state.kind === "greeting" && isMet(REFUSED_HERE[code]))
+    if (!link.weDialled && link.state.kind === "handshaker" && isMet(REFUSED_HERE[code]))
       link.state = { kind: "closing" };
     else {
       this.#emitFact({ kind: "link-refused", code, detail, url: link.dialled });

@@ -10,7 +10,7 @@
  * 2. Configured addresses are always candidates. They are preferred when there is no link. When the view is full they
  *    are still tried occasionally, as are peers that seem to be gone. This is how a partitioned cluster reconnects.
  */
-import type { PeerId, Role, Wish } from "@yarrow/protocol";
+import type { PeerId, Role, LinkPriority } from "@yarrow/protocol";
 import type { ReplicaConfig } from "../config.ts";
 import type { Directory, MayDial, Target } from "./directory.ts";
 import { isDue, isOut } from "./directory.ts";
@@ -88,7 +88,7 @@ export class Dialler {
   }
 
   /** Returns the priority to announce in the hello of a dial to this address. */
-  wish(url: string): Wish {
+  wish(url: string): LinkPriority {
     const { directory, views } = this.#parts;
     const target = directory.get(url);
     if (target !== undefined && this.#keeps(target)) return "keep";

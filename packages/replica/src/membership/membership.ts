@@ -2,7 +2,7 @@
  * Cluster membership: decides which peers this one links to. The rest of the replica treats `Links.open()` as its set
  * of neighbours. Start reading at `views.ts`.
  */
-import type { ClusterId, Hello, Message, PeerId, ProcessId, Role, Wish } from "@yarrow/protocol";
+import type { ClusterId, Hello, Message, PeerId, ProcessId, Role, LinkPriority } from "@yarrow/protocol";
 import { normalPeerAddress } from "@yarrow/protocol";
 import type { ReplicaConfig } from "../config.ts";
 import type { Link } from "../links/link.ts";
@@ -149,7 +149,7 @@ export class Membership {
   /** The callbacks through which the links consult membership. */
   linksOptions() {
     return {
-      wish: (url: string): Wish => this.#dialler.wish(url),
+      wish: (url: string): LinkPriority => this.#dialler.wish(url),
       admits: (link: Link, now: number): boolean => this.#admits(link, now),
       takeDials: (now: number, mayDial: MayDial): string[] => {
         if (now >= this.#recountAt) this.#recount(now);

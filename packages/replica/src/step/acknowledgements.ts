@@ -33,7 +33,7 @@ export interface AcknowledgementsParts {
   readonly overloaded: (id: SubscriberId, name: string) => void;
 }
 
-const NOBODY: ReadonlyMap<SubscriberId, Wrote> = new Map();
+const NO_WRITERS: ReadonlyMap<SubscriberId, Wrote> = new Map();
 
 export class Acknowledgements {
   readonly #parts: AcknowledgementsParts;
@@ -53,7 +53,7 @@ export class Acknowledgements {
     const merged = segments.length === 0 ? undefined : this.#merge(entry, segments);
     const authorship = this.#authorship(change);
     const authored = confirmations.active ? authoredIn(change, authorship) : undefined;
-    if (authored === undefined) this.#show(change, merged, [], NOBODY);
+    if (authored === undefined) this.#show(change, merged, [], NO_WRITERS);
     else this.#showAuthored(change, merged, authored, authorship, now);
     if (entry.pending.length === 0) this.#pendingAuthors.delete(entry.name);
     this.#settleClaims(entry);
@@ -107,8 +107,8 @@ export class Acknowledgements {
   ): void {
     const { confirmations } = this.#parts;
     if (!confirmations.synchronous) {
-      this.#show(change, merged, [], NOBODY);
-      confirmations.take(change.entry, authored, NOBODY, now);
+      this.#show(change, merged, [], NO_WRITERS);
+      confirmations.take(change.entry, authored, NO_WRITERS, now);
       return;
     }
     const { wrote, deferred } = deferEchoes(change, authorship, merged, (part) => this.#merge(change.entry, part));

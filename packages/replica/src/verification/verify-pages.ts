@@ -7,7 +7,7 @@ import { toHex } from "@yarrow/protocol";
 import type { Catalog } from "../catalog/catalog.ts";
 import type { Encoder } from "../catalog/encoder.ts";
 import type { DocumentRow, Store } from "../store.ts";
-import type { Workbench } from "../work/workbench.ts";
+import type { WorkQueue } from "../work/work-queue.ts";
 
 const PAGE = 256;
 /** Page size when content digests are computed. */
@@ -19,18 +19,18 @@ export class VerifyPages {
   readonly #store: Store;
   readonly #catalog: Catalog;
   readonly #encoder: Encoder;
-  readonly #workbench: Workbench;
+  readonly #workQueue: WorkQueue;
 
   constructor(parts: {
     readonly store: Store;
     readonly catalog: Catalog;
     readonly encoder: Encoder;
-    readonly workbench: Workbench;
+    readonly workQueue: WorkQueue;
   }) {
     this.#store = parts.store;
     this.#catalog = parts.catalog;
     this.#encoder = parts.encoder;
-    this.#workbench = parts.workbench;
+    this.#workQueue = parts.workQueue;
   }
 
   /** The page after a key; `next` is "" when it is the last. */
@@ -75,7 +75,7 @@ export class VerifyPages {
       contentDigest: "",
     }));
     if (!deep || rows.length === 0) return done(bare);
-    this.#workbench.run(
+    this.#workQueue.run(
       () => ({
         kind: "digest",
         documents: rows.map((row) => {

@@ -141,12 +141,12 @@ describe("a link whose other end does not read", () => {
   });
 });
 
-const NOBODY = { peers: [], names: [] };
+const NO_WRITERS = { peers: [], names: [] };
 
 describe("limits by name", () => {
   it("[LNK16] the last word about a peer holds, whatever it was called", () => {
     const limits = new RateLimits();
-    limits.set("ws://a", 10_000, NOBODY);
+    limits.set("ws://a", 10_000, NO_WRITERS);
     limits.set("id", 20_000, { peers: ["id"], names: ["id", "ws://a"] });
     expect(limits.of(["id", "ws://a"])).toBe(20_000);
     limits.set("ws://a", undefined, { peers: ["id"], names: ["id", "ws://a"] });
@@ -164,10 +164,10 @@ describe("limits by name", () => {
 
   it("[LNK16] are bounded in number and from below", () => {
     const limits = new RateLimits();
-    for (let i = 0; i < 1_024; i++) limits.set(String(i), LINK_RATE_MIN, NOBODY);
+    for (let i = 0; i < 1_024; i++) limits.set(String(i), LINK_RATE_MIN, NO_WRITERS);
     expect([limits.mayAdd("7"), limits.mayAdd("another")]).toEqual([true, false]);
-    limits.set("another", LINK_RATE_MIN, NOBODY);
+    limits.set("another", LINK_RATE_MIN, NO_WRITERS);
     expect(limits.of(["another"])).toBeUndefined();
-    expect(() => limits.set("7", LINK_RATE_MIN - 1, NOBODY)).toThrow("4096");
+    expect(() => limits.set("7", LINK_RATE_MIN - 1, NO_WRITERS)).toThrow("4096");
   });
 });

@@ -20,7 +20,7 @@ function takesFrom(taker: SimulatedPeer, giver: SimulatedPeer): boolean {
 export function findLag(peers: readonly SimulatedPeer[]): string | undefined {
   for (const taker of peers) {
     for (const giver of peers) {
-      const name = takesFrom(taker, giver) ? firstLacking(taker.disk, giver.disk) : undefined;
+      const name = takesFrom(taker, giver) ? firstMissing(taker.disk, giver.disk) : undefined;
       if (name !== undefined) return `${taker.place} lacks some of ${name} that ${giver.place} holds`;
     }
   }
@@ -28,12 +28,12 @@ export function findLag(peers: readonly SimulatedPeer[]): string | undefined {
 }
 
 /** Describes a writer that lacks data held by its follower and does not report it. */
-export function findUntold(peers: readonly SimulatedPeer[]): string | undefined {
+export function findUnreportedGap(peers: readonly SimulatedPeer[]): string | undefined {
   for (const writer of peers) {
     const links = writer.replica?.status(writer.now()).links ?? [];
     for (const follower of peers) {
       if (writer.role !== "writer" || follower.role !== "follower" || !takesFrom(follower, writer)) continue;
-      const name = firstLacking(writer.disk, follower.disk);
+      const name = firstMissing(writer.disk, follower.disk);
       const peerId = follower.disk.store.readPeerId();
       if (name === undefined || links.some((link) => link.peerId === peerId && link.theyHoldMore > 0)) continue;
       return `${writer.place} lacks some of ${name} that ${follower.place} holds, and does not report it`;
@@ -45,7 +45,7 @@ export function findUntold(peers: readonly SimulatedPeer[]): string | undefined 
 export function checkAlongRules(peers: readonly SimulatedPeer[]): void {
   const lag = findLag(peers);
   if (lag !== undefined) violated("along-rules", lag);
-  const untold = findUntold(peers);
+  const untold = findUnreportedGap(peers);
   if (untold !== undefined) violated("along-rules", untold);
 }
 
@@ -59,7 +59,7 @@ function knows(one: SimulatedPeer, other: SimulatedPeer): boolean {
 }
 
 /** The first document of which `giver` has content that `taker` lacks. */
-function firstLacking(taker: Disk, giver: Disk): string | undefined {
+function firstMissing(taker: Disk, giver: Disk): string | undefined {
   for (const row of giver.store.listDocuments({ limit: Number.MAX_SAFE_INTEGER, include: "all" })) {
     const own = taker.store.readDocument(row.name);
     if (row.incarnation === 0 || (own !== undefined && own.incarnation > row.incarnation)) continue;

@@ -67,7 +67,7 @@ export function describeObjectStore(open) {
     expect(await storage.get("a/1")).toBeUndefined();
   });
 
-  test("who no longer wants an answer gets his own reason", async () => {
+  test("an aborted request rejects with the caller's abort reason", async () => {
     const storage = await open();
     const given = AbortSignal.abort(new Error("enough"));
     await expect(storage.put("a", bytesOf("a"), given)).rejects.toThrow("enough");

@@ -19,7 +19,7 @@ import { LINKS_PAUSED } from "./pauses.ts";
 const NONE = new Uint8Array();
 const JOINED_ALREADY = "these two peers are already linked";
 
-export class Greeting {
+export class Handshaker {
   readonly #options: LinksOptions;
   readonly #links: Links;
 
@@ -35,7 +35,7 @@ export class Greeting {
 
   takeHello(link: Link, said: Hello, now: number): void {
     const { processId, clusterId, directory, credentials } = this.#options;
-    if (link.state.kind !== "greeting")
+    if (link.state.kind !== "handshaker")
       return this.#links.refuse(link, "YARROW_FRAME_INVALID", "unexpected second hello", now);
     const hello = { ...said, addresses: said.addresses.flatMap((address) => normalPeerAddress(address) ?? []) };
     this.#options.greeted?.(link, hello);
@@ -67,7 +67,8 @@ export class Greeting {
    * Stores the statements that a peer presents about itself before its proof. They are ignored if no proof is required.
    */
   takeShown(link: Link, { statements }: Statements, now: number): void {
-    if (link.state.kind === "greeting") this.#links.refuse(link, "YARROW_FRAME_INVALID", "hello must come first", now);
+    if (link.state.kind === "handshaker")
+      this.#links.refuse(link, "YARROW_FRAME_INVALID", "hello must come first", now);
     else if (link.state.kind === "proving") link.shown = statements;
   }
 

@@ -6,7 +6,7 @@ import type { Work, WorkResult } from "./work.ts";
 
 type Done = (result: WorkResult, now: number) => void;
 
-export class Workbench {
+export class WorkQueue {
   readonly #config: ReplicaConfig;
   readonly #emit: (effect: Effect) => void;
   readonly #away = new Map<WorkId, Done>();
