@@ -142,7 +142,7 @@ function inheritOptions(name: string, { options, clusterName }: Process): Checke
     defaultCluster: clusterId,
     join: join !== undefined && lastSegment(join.address) === name ? join : undefined,
     archive: archive && { ...archive, url: spaceArchiveUrl(archive.url, name) },
-    backups: backups && { ...backups, folder: spaceFolder(String(backups.folder), name) },
+    backups: backups && { ...backups, folder: spaceFolder(backups.folder, name) },
     problems: () => [],
     log: (line) => log({ ...line, fields: { space: name, ...line.fields } }),
   };

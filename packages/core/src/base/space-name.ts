@@ -21,7 +21,7 @@ const RESERVED: ReadonlySet<string> = new Set(
 );
 
 /** Returns why a name is not valid for a space, or undefined if it is valid. */
-export function spaceNameProblem(name: string): string | undefined {
+export function spaceNameProblem(name: unknown): string | undefined {
   if (typeof name === "string" && DNS_LABEL.test(name))
     return RESERVED.has(name) ? `"${name}" cannot name a space, because /${name} is a path of the HTTP API` : undefined;
   return (

@@ -50,7 +50,7 @@ const OF_ROOT = [
 export function createHostPeer(host: Host, plan: (spaces: SpaceList) => Plans): Peer {
   const { directory, frontend } = host;
   const ofName = (name: string): Peer => directory.ofName(name, undefined, "operator").peer;
-  const ofPrefix = (prefix = ""): Peer => directory.ofPrefix(String(prefix), undefined, "operator").peer;
+  const ofPrefix = (prefix = ""): Peer => directory.ofPrefix(prefix, undefined, "operator").peer;
   const assertOpen = (): void => {
     if (directory.isClosed) throw new YarrowError("YARROW_PEER_CLOSED", "the peer is closed");
   };

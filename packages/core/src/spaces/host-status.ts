@@ -114,7 +114,7 @@ function troubleOf({ state, links }: PeerStatus): string | undefined {
 }
 
 function summarize(name: string, space: Space | "away", status: PeerStatus | undefined): SpaceStatus {
-  const { closed = false, failure = undefined } = space === "away" ? {} : space;
+  const { closed, failure } = space === "away" ? { closed: false, failure: undefined } : space;
   const open = status?.links.filter(({ state }) => state === "open") ?? [];
   const stopped = space === "away" ? "away" : failure === undefined ? "starting" : "failed";
   return {

@@ -36,7 +36,7 @@ export function storedNames(folder) {
 export const anyUser = ({ token }) => (token ? { user: token, access: "manage" } : undefined);
 
 /** Sends an HTTP request to a URL, or to the control socket of a folder. */
-export async function ask(to, method, path, { token = "ann", body = undefined } = {}) {
+export async function ask(to, method, path, { token = "ann", body } = {}) {
   const { hostname, port } = to.startsWith("/") ? {} : new URL(to);
   const target = to.startsWith("/") ? { socketPath: join(to, "control.sock") } : { hostname, port };
   const type = typeof body === "object" ? "application/json" : "text/plain";
