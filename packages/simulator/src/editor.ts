@@ -1,5 +1,6 @@
 /**
- * A Y.Doc with a seeded client id, whose local updates are reported to the checkers. Tabs and embedded handles use it.
+ * A simulated editor, for browser tabs and embedded handles. It edits a Y.Doc with a seeded client id, and reports each
+ * local update to the invariant checkers.
  */
 import * as Y from "yjs";
 import type { Random } from "./random.ts";

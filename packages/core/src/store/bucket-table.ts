@@ -1,4 +1,7 @@
-/** The table of set tree leaves (buckets). A commit rewrites the leaf of every document that it touches. */
+/**
+ * The SQLite table of buckets: the leaves of the set tree, which peers compare to find documents that differ. A commit
+ * rewrites the leaf of every document that it touches.
+ */
 import type { NodePath } from "@yarrow/protocol";
 import type { BucketRow } from "@yarrow/replica";
 import { checked, checksumOf, textSeed } from "./checksum.ts";
