@@ -27,6 +27,8 @@ interface WaitOptions extends ControlOptions {
 const TIMEOUT_MS = 30_000;
 const LINKS_MAX = 64;
 const POLL_INTERVAL_MS = 50;
+/** A comparison that is cut short reports a difference, so one that starts just before the deadline may overrun it. */
+const COMPARE_MS_MIN = 1_000;
 
 export function defineWait(command: Command, end: (code: ExitCode) => void): void {
   command
@@ -148,7 +150,7 @@ function openLinks({ links }: StatusReport): number {
 async function compare({ peer, space, status, deadline }: Replica): Promise<Poll> {
   const exchanging = status.links.filter(({ state, feedsUs, takesOurs }) => state === "open" && (feedsUs || takesOurs));
   if (exchanging.length === 0) return missing(EXIT_CODES.failed, "no linked peer replicates with it");
-  const timeoutMs = Math.max(1, Math.ceil(deadline - performance.now()));
+  const timeoutMs = Math.max(COMPARE_MS_MIN, Math.ceil(deadline - performance.now()));
   // Spaces move while users type, so all documents are rarely equal at once. Earlier releases reject the parameter.
   const perDocument = space !== undefined || Array.isArray(status.spaces) ? true : undefined;
   const { peers, local } = await peer.ask("POST /verify", { space, query: { timeoutMs, perDocument } });
