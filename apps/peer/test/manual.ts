@@ -28,9 +28,10 @@ const SHELL_LANGUAGES = ["sh", "bash", "shell", "text", "ini", "dockerfile", ""]
 export async function checkPage(markdown, folder) {
   const fence = /^( *)```(\w*).*\n([^]*?)^\1```$/gm;
   const checks = [];
-  for (const [, indent, language, indented] of markdown.matchAll(fence)) {
+  for (const [block, indent, language, indented] of markdown.matchAll(fence)) {
     const body = indented.replaceAll(new RegExp(`^${indent}`, "gm"), "");
-    if (language === "yaml") checks.push(...settingsFile(body, folder));
+    // The chart's tests check Helm values.
+    if (language === "yaml" && !block.startsWith("```yaml values.yaml")) checks.push(...settingsFile(body, folder));
     if (SHELL_LANGUAGES.includes(language)) checks.push(...blockCommands(body, language, folder));
     checks.push(...variables(body));
   }
