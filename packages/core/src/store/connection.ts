@@ -304,11 +304,11 @@ export class Connection {
 /** A statement that changes rows. */
 export class Command {
   readonly #connection: Connection;
-  readonly #statement: () => Database.Statement;
+  readonly #statement: Database.Statement;
 
   constructor(connection: Connection, database: Database.Database, sql: string) {
     this.#connection = connection;
-    this.#statement = prepared(database, () => database.prepare(sql));
+    this.#statement = database.prepare(sql);
   }
 
   /** Returns the number of rows changed. */
@@ -316,7 +316,7 @@ export class Command {
     assert(this.#connection.open, "a store is written inside a transaction only");
     this.#connection.wrote();
     try {
-      return this.#statement().run(...values).changes;
+      return this.#statement.run(...values).changes;
     } catch (error) {
       throw this.#connection.translate(error);
     }
@@ -337,7 +337,7 @@ export class Command {
     assert(this.#connection.open, "a store is written inside a transaction only");
     this.#connection.wrote();
     try {
-      return Number(this.#statement().run(...values).lastInsertRowid);
+      return Number(this.#statement.run(...values).lastInsertRowid);
     } catch (error) {
       throw this.#connection.translate(error);
     }
@@ -347,17 +347,17 @@ export class Command {
 /** A statement that reads rows as arrays of columns, which is a third cheaper than objects. */
 export class Query<Row extends readonly unknown[]> {
   readonly #connection: Connection;
-  readonly #statement: () => Database.Statement<unknown[], Row>;
+  readonly #statement: Database.Statement<unknown[], Row>;
 
   constructor(connection: Connection, database: Database.Database, sql: string) {
     this.#connection = connection;
-    this.#statement = prepared(database, () => database.prepare<unknown[], Row>(sql).raw(true));
+    this.#statement = database.prepare<unknown[], Row>(sql).raw(true);
   }
 
   get(...values: SqlValue[]): Row | undefined {
     this.#connection.syncs.beforeRead();
     try {
-      return this.#statement().get(...values);
+      return this.#statement.get(...values);
     } catch (error) {
       throw this.#connection.translate(error);
     }
@@ -366,17 +366,11 @@ export class Query<Row extends readonly unknown[]> {
   all(...values: SqlValue[]): Row[] {
     this.#connection.syncs.beforeRead();
     try {
-      return this.#statement().all(...values);
+      return this.#statement.all(...values);
     } catch (error) {
       throw this.#connection.translate(error);
     }
   }
-}
-
-/** A read-only connection serves one snapshot and uses few of its statements, so it prepares each on first use. */
-function prepared<Statement>(database: Database.Database, prepare: () => Statement): () => Statement {
-  let statement = database.readonly ? undefined : prepare();
-  return () => (statement ??= prepare());
 }
 
 function inodeOf(path: string): number | undefined {
