@@ -149,18 +149,24 @@ function keyIn({ file, bytes, blocks }: SavedFile, passphrase: string | undefine
     pem === undefined
       ? (["pkcs8", "pkcs1", "sec1"] as const).map((type) => ({ key: bytes, format: "der", type }) as const)
       : [{ key: pem }];
-  const codes = new Set<unknown>();
   for (const form of forms) {
     try {
       return createPrivateKey({ ...form, passphrase });
-    } catch (error) {
-      codes.add((error as NodeJS.ErrnoException).code);
-    }
+    } catch {}
   }
-  const isEncrypted =
-    pem?.includes("ENCRYPTED") ?? (codes.has("ERR_MISSING_PASSPHRASE") || codes.has("ERR_OSSL_BAD_DECRYPT"));
+  const isEncrypted = pem?.includes("ENCRYPTED") ?? isEncryptedDer(bytes);
   // OpenSSL's message is omitted, because it could quote the key.
   throw isEncrypted ? passphraseError(file, passphrase) : invalid(`there is no readable private key in ${file}`);
+}
+
+/** The error for a wrong passphrase cannot tell, because one in 256 decrypts to valid padding and then fails to parse. */
+function isEncryptedDer(key: Buffer): boolean {
+  try {
+    createPrivateKey({ key, format: "der", type: "pkcs8" });
+    return false;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === "ERR_MISSING_PASSPHRASE";
+  }
 }
 
 function passphraseError(file: string, passphrase: string | undefined): YarrowError {
