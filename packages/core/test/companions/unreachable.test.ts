@@ -46,6 +46,7 @@ it("[VER3] companion documents cannot be reached through any route, method or so
   const calls = [
     ...["open", "show", "delete", "erase", "history", "versions", "authors"].map((method) => () => peer[method](name)),
     () => peer.importUpdate(name, update),
+    () => peer.importState(name, { incarnation: 1, fence: [], update }),
     () => peer.seed(name, update),
     () => peer.revert(name, -1),
     () => peer.at(-1).open(name),
@@ -59,7 +60,8 @@ it("[VER3] companion documents cannot be reached through any route, method or so
     const { shape } = route.query;
     const query =
       "at" in shape ? "?at=-1" : "to" in shape ? "?to=b" : key === "DELETE /versions/{name}" ? "?version=v" : "";
-    const request = route.body === undefined ? {} : { type: route.body.types[0], body: '{"label":"x"}' };
+    const body = key === "POST /import/{name}" ? '{"incarnation":2}' : '{"label":"x"}';
+    const request = route.body === undefined ? {} : { type: route.body.types[0], body };
     const { json } = await call(peer, method, path + query, request);
     expect([key, json.code]).toEqual([key, "YARROW_NAME_INVALID"]);
   }

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { RESERVED_PREFIX } from "@yarrow/replica";
 import { describe, expect, test } from "vitest";
 import { restoreBackup } from "../../src/backup/offline.ts";
+import { ServedNames } from "../../src/base/served-names.ts";
 import { Backlog } from "../../src/consumers/backlog.ts";
 import { CONSUMER_PAGE_ROWS, CONSUMER_QUEUE_MAX } from "../../src/consumers/consumer-limits.ts";
 import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../peers.ts";
@@ -175,7 +176,7 @@ describe("one peer", () => {
       listDocuments: () => rows,
     };
     const backlog = new Backlog(
-      { store, file: join(temporaryFolder(), "c"), scope: "", prefix: "", existing: true },
+      { store, names: new ServedNames(), file: join(temporaryFolder(), "c"), scope: "", prefix: "", existing: true },
       0,
     );
     backlog.read(0);

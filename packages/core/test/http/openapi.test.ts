@@ -21,6 +21,7 @@ const PATHS: Readonly<Record<string, string>> = {
   "GET /search": "/search?q=text&timeoutMs=60000",
   "POST /copy/{name}": "/copy/a?to=b",
   "POST /rename/{name}": "/rename/b?to=c",
+  "POST /import/{name}": "/import/imported",
   "POST /revert/{name}": "/revert/a?at=-1",
   "DELETE /versions/{name}": "/versions/a?version=none",
   "PUT /role": "/role?role=writer",
@@ -30,6 +31,7 @@ const PATHS: Readonly<Record<string, string>> = {
 const BODIES: Readonly<Record<string, object | string>> = {
   "POST /query": { sql: "SELECT name, length(name) AS long FROM documents", timeoutMs: 60_000 },
   "POST /backup": {},
+  "POST /import/{name}": { incarnation: 2 },
   "POST /versions/{name}": { label: "first" },
   "POST /members": { owner: `ed25519:${Buffer.alloc(32, 7).toString("base64url")}`, statements: [] },
   "PUT /documents/{name}": "text",
