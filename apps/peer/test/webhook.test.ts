@@ -39,12 +39,13 @@ test("[HOOK2] 500 documents, a receiver outage and a peer killed in mid-delivery
   }
   for (const peer of peers) await waitFor(peer, ({ waiting }, { problems }) => waiting === 500 && problems.length > 0);
 
-  // The receiver returns, and stops responding after 100 events, so that the busiest peer dies with requests in flight.
+  // The receiver returns, and delays its responses after 100 events, so the busiest peer dies with requests in flight.
   const killed = Promise.withResolvers();
-  receiver.respond = async (event) => {
+  receiver.respond = async (event, response) => {
     if (receiver.accepted.length < 100) return 200;
     receiver.accepted.push(event);
     await killed.promise;
+    response.end();
     return undefined;
   };
   await eventually(
