@@ -21,7 +21,8 @@ import type { Hosting } from "./server/hosting.ts";
 import { Listener } from "./server/listener.ts";
 import { Host } from "./spaces/host.ts";
 import { createHostPeer } from "./spaces/host-peer.ts";
-import type { Plans, SpacePlan } from "./spaces/space-set.ts";
+import type { SpacePlan } from "./spaces/space.ts";
+import type { Plans } from "./spaces/space-set.ts";
 import { refuseHalfRestored } from "./store/database-file.ts";
 import { lockFolders } from "./store/lock.ts";
 
@@ -116,7 +117,8 @@ function planSpace(name: string, entry: SpaceOptions, process: Process): SpacePl
     throw invalid(`${option}.join is an invitation to ${address}, not to this space`);
   return {
     closed,
-    identity: JSON.stringify([own.peers, own.role, own.trust?.file, join]),
+    identity: JSON.stringify([own.role, own.trust?.file, join]),
+    peers: [...new Set([...own.peers, ...(own.join === undefined ? [] : [own.join.address])])],
     start: async (hosting) => {
       // The list of keys is followed only while the space runs, so it is read again.
       const current = { ...own, trust: own.trust && new TrustedKeys(own.trust.file) };

@@ -58,6 +58,7 @@ import { CursorCipher } from "./http/prefix-cursors.ts";
 import type { Sources } from "./http/route.ts";
 import { LAST_COMPACTION_MS, VERIFY_TIMEOUT_MS } from "./base/limits.ts";
 import { shareReplicaBudgets } from "./base/memory-budget.ts";
+import { addressesToDial } from "./members/inviter.ts";
 import { MemberAdmin } from "./members/member-admin.ts";
 import type { CheckedOptions } from "./options.ts";
 import type { ArrivalTimes } from "./history/arrival-times.ts";
@@ -697,6 +698,12 @@ export class RunningPeer implements Peer {
       writers: () => this.status(),
       isKnown: this.#isKnown,
       namesChanged: () => this.#namesChanged(),
+      setPeers: (peers) => {
+        const { options, credentials, store } = this.#parts;
+        guard.setPeers(peers);
+        const addresses = addressesToDial({ ...options, peers }, credentials.statements, store);
+        this.#loop.submit({ type: "set-peers", peers: addresses });
+      },
     };
   }
 

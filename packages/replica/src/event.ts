@@ -42,6 +42,7 @@ export type Event =
   | LimitLink
   | ProbeLinks
   | ForgetPeer
+  | SetPeers
   | CredentialsChanged
   | SetRole
   | Compact
@@ -251,6 +252,12 @@ export interface ForgetPeer {
   readonly type: "forget-peer";
   /** A peer id or an address. */
   readonly peer: string;
+}
+
+/** Replaces the configured addresses. */
+export interface SetPeers {
+  readonly type: "set-peers";
+  readonly peers: readonly string[];
 }
 
 /** The trusted keys have changed. Links that they no longer admit are closed. */

@@ -333,6 +333,8 @@ export class Replica {
         return this.#parts.links.probe(now);
       case "forget-peer":
         return this.#parts.membership.forget(event.peer, now);
+      case "set-peers":
+        return this.#parts.membership.setPeers(event.peers, now);
       case "credentials-changed":
         return this.#parts.links.recheckCredentials(now);
       case "set-role":

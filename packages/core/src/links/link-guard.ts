@@ -52,10 +52,12 @@ export class LinkGuard {
   readonly #proofs: LocalProofs;
   /** Configured addresses that answered without proving anything. */
   readonly #unverified = new Set<string>();
+  #peers: readonly string[];
   #loggedAt = Number.NEGATIVE_INFINITY;
 
   constructor(options: LinkGuardOptions, credentials: PeerCredentials, problems: Problems) {
     this.#options = options;
+    this.#peers = options.peers;
     this.#credentials = credentials;
     this.#problems = problems;
     this.#proofs = new LocalProofs(options.folder, credentials.sign);
@@ -69,6 +71,13 @@ export class LinkGuard {
     const checksKeys = this.#credentials.roleOf !== undefined;
     return { authenticates: authorize !== undefined, checksKeys, insecure, insecureLinks };
   };
+
+  /** Replaces the addresses that the operator gave. */
+  setPeers(peers: readonly string[]): void {
+    this.#peers = peers;
+    for (const url of this.#unverified) if (!peers.includes(url)) this.#unverified.delete(url);
+    this.#report();
+  }
 
   /** Headers for the upgrade request of an outgoing link. The other peer may require them even if this one does not. */
   requestHeaders(socket: Socket): Readonly<Record<string, string>> {
@@ -95,7 +104,7 @@ export class LinkGuard {
     const { socket } = response;
     const connection: Connection = {
       kind: "link",
-      endpoint: this.#options.peers.includes(url) ? "configured" : "discovered",
+      endpoint: this.#peers.includes(url) ? "configured" : "discovered",
       source: isLoopback(socket.remoteAddress ?? "") ? "loopback" : "network",
       proof: socket instanceof TLSSocket && socket.authorized ? "certificate" : "none",
     };
@@ -103,7 +112,7 @@ export class LinkGuard {
     if (admission === "refused") return { refusal: `the peer at this discovered address has no credential; ${REMEDY}` };
     // A connection that closed during the check could not be identified, and will carry nothing.
     if (connection.endpoint === "configured" && !socket.destroyed) {
-      if (admission === "insecure") this.#unverified.add(url);
+      if (admission === "insecure" && this.#peers.includes(url)) this.#unverified.add(url);
       else this.#unverified.delete(url);
       this.#report();
     }

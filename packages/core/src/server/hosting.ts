@@ -36,4 +36,6 @@ export interface PeerBackend extends Backend {
   readonly isKnown: (name: string) => boolean;
   /** Call after changing `Hosting.names`. Ends the handles of hidden documents, and updates the query index. */
   readonly namesChanged: () => void;
+  /** Replaces the configured addresses of other peers. Sessions are not affected. */
+  readonly setPeers: (peers: readonly string[]) => void;
 }

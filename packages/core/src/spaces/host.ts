@@ -40,9 +40,9 @@ import { Readiness } from "./readiness.ts";
 import { shareKey } from "./share-key.ts";
 import { SocketRouter } from "./socket-router.ts";
 import { Space } from "./space.ts";
-import type { Accepting } from "./space.ts";
+import type { Accepting, SpacePlan } from "./space.ts";
 import { SpaceSet } from "./space-set.ts";
-import type { Plans, SpacePlan } from "./space-set.ts";
+import type { Plans } from "./space-set.ts";
 
 export interface HostParts extends FrontendParts {
   readonly options: FrontendParts["options"] & {
@@ -201,12 +201,12 @@ export class Host {
     this.#sockets.closeMisplaced();
   }
 
-  #createSpace(name: string, { identity, start }: SpacePlan): Space {
+  #createSpace(name: string, plan: SpacePlan): Space {
     const space: Space = new Space({
       name,
-      identity,
+      plan,
       log: this.#parts.options.log,
-      start: (accepting) => start(this.#hosting(name, accepting)),
+      hosting: (accepting) => this.#hosting(name, accepting),
       changed: () => {
         if (space.backend !== undefined) this.#forwardEvents(space.backend.peer);
         this.listeners.emit("space", { name, running: space.backend !== undefined });

@@ -1,22 +1,12 @@
-/** Applies a list of spaces: starts the new ones, stops the removed ones, and restarts those whose options changed. */
+/** Applies a list of spaces: starts the new ones, stops the removed ones, and updates or restarts the changed ones. */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import type { Peer } from "../api/peer.ts";
-import type { Hosting } from "../server/hosting.ts";
 import type { Directory } from "./directory.ts";
-import type { Space } from "./space.ts";
+import type { Space, SpacePlan } from "./space.ts";
 
 /** A space that takes longer to start, such as one that is being restored, lets the next one begin. */
 const START_ALONE_MS = 250;
 /** How long a change of the list waits for slow spaces. They then finish in the background. */
 const SLOW_MS = 10_000;
-
-/** A validated entry of the list. */
-export interface SpacePlan {
-  readonly closed: boolean;
-  /** Equal for two plans if a running space can go from one to the other. */
-  readonly identity: string;
-  readonly start: (hosting: Hosting) => Promise<Peer>;
-}
 
 /** In order of name. */
 export type Plans = ReadonlyMap<string, SpacePlan | "away">;
@@ -50,9 +40,8 @@ export class SpaceSet {
         continue;
       }
       const old = directory.listed.get(name);
-      const space = old !== "away" && old?.identity === plan.identity ? old : create(name, plan);
+      const space = old !== "away" && old?.adopt(plan) === true ? old : create(name, plan);
       if (!removed.delete(space)) added.push(space);
-      space.closed = plan.closed;
       next.set(name, space);
     }
     directory.listed = next;

@@ -8,7 +8,7 @@ import { YarrowError } from "@yarrow/protocol";
 import type { Peer } from "../api/peer.ts";
 import type { SpaceStatus } from "../api/spaces.ts";
 import type { LogLine } from "../base/log.ts";
-import type { PeerBackend } from "../server/hosting.ts";
+import type { Hosting, PeerBackend } from "../server/hosting.ts";
 
 /** The delay before a failed space is tried again starts here and doubles. */
 const RETRY_FIRST_MS = 1_000;
@@ -17,11 +17,19 @@ const RETRY_MAX_MS = 30_000;
 /** Called by a peer when it starts to accept work, and with undefined when it stops. */
 export type Accepting = (backend: PeerBackend | undefined) => void;
 
-export interface SpaceParts {
-  readonly name: string;
+/** A validated entry of the list. */
+export interface SpacePlan {
+  readonly closed: boolean;
+  readonly peers: readonly string[];
   /** Identifies the options that need a restart when they change. */
   readonly identity: string;
-  readonly start: (accepting: Accepting) => Promise<Peer>;
+  readonly start: (hosting: Hosting) => Promise<Peer>;
+}
+
+export interface SpaceParts {
+  readonly name: string;
+  readonly plan: SpacePlan;
+  readonly hosting: (accepting: Accepting) => Hosting;
   /** Called when `backend` has changed. */
   readonly changed: () => void;
   readonly log: (line: LogLine) => void;
@@ -29,12 +37,10 @@ export interface SpaceParts {
 
 export class Space {
   readonly name: string;
-  readonly identity: string;
-  /** Whether clients are refused. */
-  closed = false;
   backend: PeerBackend | undefined;
   failure: SpaceStatus["failure"];
   readonly #parts: SpaceParts;
+  #plan: SpacePlan;
   #peer: Peer | undefined;
   #attempt: Promise<void> | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -44,7 +50,26 @@ export class Space {
   constructor(parts: SpaceParts) {
     this.#parts = parts;
     this.name = parts.name;
-    this.identity = parts.identity;
+    this.#plan = parts.plan;
+  }
+
+  /** Whether clients are refused. */
+  get closed(): boolean {
+    return this.#plan.closed;
+  }
+
+  /** Applies a plan without a restart. Returns false, and changes nothing, if the plan needs one. */
+  adopt(plan: SpacePlan): boolean {
+    if (plan.identity !== this.#plan.identity) return false;
+    if (JSON.stringify(plan.peers.toSorted()) !== JSON.stringify(this.#plan.peers.toSorted())) {
+      if (this.backend === undefined) return false;
+      // Initial sync, catch-up and isolation depend on the addresses that the peer started with.
+      const { state, apart } = this.backend.peer.status();
+      if (state === "joining" || apart) return false;
+      this.backend.setPeers(plan.peers);
+    }
+    this.#plan = plan;
+    return true;
   }
 
   /** Resolves when the attempt has succeeded or failed. Never rejects. */
@@ -66,7 +91,8 @@ export class Space {
 
   async #run(): Promise<void> {
     try {
-      const peer = await this.#parts.start((backend) => this.#accept(this.#isStopped ? undefined : backend));
+      const hosting = this.#parts.hosting((backend) => this.#accept(this.#isStopped ? undefined : backend));
+      const peer = await this.#plan.start(hosting);
       const startedAt = performance.now();
       const ended = (error: unknown): void => {
         if (performance.now() - startedAt > RETRY_MAX_MS) this.#retryMs = RETRY_FIRST_MS;

@@ -6,6 +6,7 @@ import { spaceFolder } from "../../src/base/space-name.ts";
 import { Owner } from "../../src/members/owner.ts";
 import { RawClient, varUint } from "../raw-clients.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
+import { connectSynced } from "../stock-client.ts";
 import { anyUser, ask, isLinked, namesOf, put, refusalOf, stateOf, storedNames, textOf } from "./hosts.ts";
 
 const troubleOf = (peer) =>
@@ -152,4 +153,35 @@ it("[SPC14] with a shared key and catchUp, a new host is ready only when its spa
   expect((await ask(second.metricsUrl, "GET", "/metrics")).text).toBe("up 1\n");
   await second.setSpaces({ ...options.spaces, later: {} });
   expect([stateOf(second, "later"), await ready()]).toEqual(["joining", "ready"]);
+});
+
+it.each([
+  ["writer", true],
+  ["writer", false],
+  ["follower", false],
+])("[SPC17] a %s with discovery %s changes its peers without disconnecting clients", async (role, discovery) => {
+  const start = () => startPeer({ cluster: "acme", discovery: false, spaces: { shop: {} } });
+  const [first, second] = [await start(), await start()];
+  await put(first, "shop/first", "x");
+  await put(second, "shop/second", "x");
+  const host = await startPeer({ cluster: "acme", discovery, spaces: { shop: { role, peer: first.url } } });
+  await until(() => stateOf(host, "shop") === "ready" && namesOf(host).length === 1);
+  const [space, tab] = [host.space("shop"), await connectSynced(host.url, "shop/first")];
+  const linked = () => space.status().links.map(({ url, state }) => `${url} ${state}`);
+
+  await host.setSpaces({ shop: { role, peer: [first.url, second.url] } });
+  expect(host.space("shop")).toBe(space);
+  await until(() => namesOf(host).length === 2);
+  await expect(space.forgetPeer(`${second.url}/shop`)).rejects.toMatchObject({ code: "YARROW_LINK_KEPT" });
+
+  await host.setSpaces({ shop: { role, peer: second.url } });
+  if (discovery) {
+    await first.close();
+    await until(() => !linked().includes(`${first.url}/shop open`));
+    await space.forgetPeer(`${first.url}/shop`);
+  }
+  await until(() => linked().join() === `${second.url}/shop open`);
+  await put(second, "shop/later", "x");
+  await until(() => namesOf(host).length === 3);
+  expect([host.space("shop") === space, tab.closes]).toEqual([true, []]);
 });

@@ -45,8 +45,12 @@ function isMet(why: Loss | undefined): boolean {
 /** The message that each handshake state is waiting for. */
 const MISSING = { handshaker: "hello", proving: "proof", asking: "answer" } as const;
 
+const PEERS_CHANGED = "this peer's list of addresses has changed";
+
 export class Links {
   readonly #options: LinksOptions;
+  /** Addresses that were removed from the configuration during a dial. */
+  readonly #abandoned = new Set<string>();
   readonly #links = new Map<LinkId, Link>();
   readonly #pauses = new Pauses();
   readonly rateLimits = new RateLimits();
@@ -96,6 +100,8 @@ export class Links {
     link.key = key;
     link.expectedKeys = expectedKeys;
     this.#links.set(id, link);
+    if (dialled !== undefined && this.#abandoned.delete(dialled))
+      return this.refuse(link, "YARROW_ROLE_CHANGED", PEERS_CHANGED, now);
     if (this.#links.size > config.linksMax) {
       return this.refuse(link, "YARROW_LINK_LIMIT", `this peer has reached its limit of ${config.linksMax} links`, now);
     }
@@ -136,6 +142,7 @@ export class Links {
   dialFailed(url: string, now: number, trouble: Trouble): void {
     const { directory } = this.#options;
     const target = directory.get(url);
+    this.#abandoned.delete(url);
     directory.lost(url, now, "failed");
     // A failed probe of an address that already has a link is not worth reporting.
     if (target !== undefined && this.#mayDial(target) !== "look") this.#troubled(url, trouble, now);
@@ -154,6 +161,13 @@ export class Links {
     for (const link of this.all()) {
       if (link.own.role !== role) this.refuse(link, "YARROW_ROLE_CHANGED", `this peer is a ${role} now`, now);
     }
+  }
+
+  /** Ends the links that depended on the former configured addresses, and the pending dials to `removed` ones. */
+  peersChanged(mustEnd: (link: Link) => boolean, removed: readonly string[], now: number): void {
+    for (const url of removed) if (!this.all().some(({ dialled }) => dialled === url)) this.#abandoned.add(url);
+    // No role changes, but this code makes the side that dialled try again at once if it still has the address.
+    for (const link of this.all()) if (mustEnd(link)) this.refuse(link, "YARROW_ROLE_CHANGED", PEERS_CHANGED, now);
   }
 
   /** Limits the send rate to a peer or address, now and after reconnects. Undefined removes the limit. */

@@ -124,6 +124,12 @@ export class Directory {
     else target.isForgotten = true;
   }
 
+  /** Deletes an address at once, even one that is configured or in use. */
+  drop(url: string): void {
+    this.#soonest = undefined;
+    this.#targets.delete(url);
+  }
+
   /** Whether the process is at one of the configured addresses. */
   isConfigured({
     processId,

@@ -11,6 +11,7 @@ import type { Store } from "../store.ts";
 import { AddressBook } from "./address-book.ts";
 import { Dialler } from "./dialler.ts";
 import type { Directory, MayDial, Target } from "./directory.ts";
+import { isOut } from "./directory.ts";
 import { Exchange } from "./exchange.ts";
 import type { Member } from "./roster.ts";
 import { Roster } from "./roster.ts";
@@ -133,6 +134,31 @@ export class Membership {
     this.#parts.directory.remove(normalPeerAddress(name) ?? name);
     for (const peerId of this.#named(name)) this.#roster.forget(peerId, now);
     this.#recount(now);
+  }
+
+  /** Replaces the configured addresses. As after a restart, a removed one stays known if a peer has advertised it. */
+  setPeers(peers: readonly string[], now: number): void {
+    const { directory, links, discovery, role } = this.#parts;
+    const wanted = new Set(peers.flatMap((url) => normalPeerAddress(url) ?? []));
+    const added = [...wanted].filter((url) => directory.get(url)?.configured !== true);
+    const removed = directory.targets().filter(({ url, configured }) => configured && !wanted.has(url));
+    if (added.length + removed.length === 0) return;
+    for (const url of added) {
+      directory.drop(url);
+      directory.add(url, { configured: true, now });
+    }
+    for (const { url } of removed) {
+      directory.drop(url);
+      const peerId = discovery ? this.#named(url)[0] : undefined;
+      if (peerId !== undefined) directory.add(url, { configured: false, peerId, now });
+    }
+    // A link without a key may have been admitted only because its address was configured. A follower decides in the
+    // handshake which peers it follows.
+    const mustEnd = ({ dialled, key }: Link): boolean =>
+      role() === "follower" || (removed.some(({ url }) => url === dialled) && (!discovery || key === undefined));
+    const dialling = removed.filter(isOut).map(({ url }) => url);
+    links().peersChanged(mustEnd, dialling, now);
+    this.#dialler.hurry(now);
   }
 
   /** Whether the target counts as a missing link. A peer that has not been seen for days does not. */
