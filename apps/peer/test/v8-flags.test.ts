@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, it, vi } from "vitest";
-import { heapGrowthPercent } from "../src/serve/v8-flags.ts";
+import { heapGrowthPercent, needsLargerYoungGeneration } from "../src/serve/v8-flags.ts";
 
 it("the flags for V8 are known to this Node", async () => {
   const module = fileURLToPath(new URL("../src/serve/v8-flags.ts", import.meta.url));
@@ -23,18 +23,29 @@ it.each([
   constrained.mockRestore();
 });
 
-it("the young generation stops growing, however much survives in it", async () => {
+it("the young generation stops growing, however much long-lived data passes through it", async () => {
   const module = fileURLToPath(new URL("../src/serve/v8-flags.ts", import.meta.url));
   const script = `
     (await import(process.argv[1])).setV8Flags();
     const kept = [];
-    for (let at = 0; at < 6e6; at++) {
-      kept[at % 5e5] = { at, text: [at] };
-      if (at % 1e4 === 0) await new Promise(setImmediate);
+    let largest = 0;
+    for (let at = 0; at < 2e6; at++) {
+      kept.push({ at, text: [at] });
+      if (at % 1e4 !== 0) continue;
+      await new Promise(setImmediate);
+      const spaces = process.getBuiltinModule("node:v8").getHeapSpaceStatistics();
+      largest = Math.max(largest, spaces.find((space) => space.space_name === "new_space").space_size);
     }
-    const spaces = process.getBuiltinModule("node:v8").getHeapSpaceStatistics();
-    console.log(spaces.find((space) => space.space_name === "new_space").space_size);`;
+    console.log(largest);`;
   const { stdout, stderr } = await promisify(execFile)(process.execPath, ["--input-type=module", "-e", script, module]);
   expect(stderr).toBe("");
   expect(Number(stdout)).toBeLessThanOrEqual(33 * 2 ** 20);
 }, 60_000);
+
+it.each([
+  [64, 30, true],
+  [20, 15, false],
+  [90, 180, false],
+])("after a collection that frees %d MiB and keeps %d MiB, the young generation may grow: %s", (freed, live, may) => {
+  expect(needsLargerYoungGeneration(freed * 2 ** 20, live * 2 ** 20)).toBe(may);
+});

@@ -34,7 +34,10 @@ const FLAGS = [
 const GARBAGE_BYTES = 64 * 1024 * 1024;
 /** The maximum is V8's own largest step. Below the minimum, a large heap would be collected too often. */
 const GROWTH_PERCENT = { min: 50, max: 300 } as const;
-/** The size at which Node 22 stops growing the young generation. Node 24 goes on to 128 MiB, which saves little time. */
+/**
+ * The size at which Node 22 stops growing the young generation. Node 24 goes on to 128 MiB, which saves little time
+ * unless short-lived data outgrows this size; see {@link needsLargerYoungGeneration}.
+ */
 const YOUNG_BYTES_MAX = 32 * 1024 * 1024;
 
 let youngGrowthFactor = 2;
@@ -42,10 +45,17 @@ let youngGrowthFactor = 2;
 /** Call this before any engine code runs. */
 export function setV8Flags(): void {
   for (const flag of FLAGS) setFlagsFromString(flag);
-  setHeapGrowth();
+  let oldBytes = oldGenerationBytes();
+  let mayGrowYoung = false;
+  setHeapGrowth(oldBytes);
   new PerformanceObserver((entries) => {
-    if (entries.getEntries().some(isFullCollection)) setHeapGrowth();
-    limitYoungGeneration();
+    const bytesBefore = oldBytes;
+    oldBytes = oldGenerationBytes();
+    if (entries.getEntries().some(isFullCollection)) {
+      setHeapGrowth(oldBytes);
+      mayGrowYoung = needsLargerYoungGeneration(bytesBefore - oldBytes, oldBytes);
+    }
+    limitYoungGeneration(mayGrowYoung);
   }).observe({ type: "gc" });
 }
 
@@ -55,23 +65,34 @@ export function heapGrowthPercent(liveBytes: number): number {
   return Math.min(GROWTH_PERCENT.max, Math.max(GROWTH_PERCENT.min, percent));
 }
 
+/**
+ * Whether a full collection shows that the old generation fills mostly with short-lived data. Saturated writers cause
+ * this, because one batch is larger than the young generation. Many open connections do not.
+ */
+export function needsLargerYoungGeneration(freedBytes: number, liveBytes: number): boolean {
+  return freedBytes > Math.max(liveBytes, YOUNG_BYTES_MAX);
+}
+
 /** V8's `gc` function for the main thread. The flag adds it only to contexts created after {@link setV8Flags}. */
 export function exposedGc(): NodeJS.GCFunction | undefined {
   return runInNewContext("globalThis.gc") as NodeJS.GCFunction | undefined;
 }
 
 /** V8 reads the flag at the end of each full collection, so the value that is set after one applies after the next. */
-function setHeapGrowth(): void {
-  const old = getHeapSpaceStatistics().filter((space) => !space.space_name.startsWith("new_"));
-  const liveBytes = old.reduce((bytes, space) => bytes + space.space_used_size, 0);
+function setHeapGrowth(liveBytes: number): void {
   setFlagsFromString(`--heap-growing-percent=${heapGrowthPercent(liveBytes)}`);
 }
 
+function oldGenerationBytes(): number {
+  const old = getHeapSpaceStatistics().filter((space) => !space.space_name.startsWith("new_"));
+  return old.reduce((bytes, space) => bytes + space.space_used_size, 0);
+}
+
 /** `--max-semi-space-size` has no effect on an existing heap, but V8 reads the growth factor each time it grows. */
-function limitYoungGeneration(): void {
+function limitYoungGeneration(mayGrow: boolean): void {
   const bytes = getHeapSpaceStatistics().find((space) => space.space_name === "new_space")?.space_size ?? 0;
   // Sizes double, so anything above three quarters is the maximum itself, less a page or two.
-  const factor = bytes > 0.75 * YOUNG_BYTES_MAX ? 1 : 2;
+  const factor = !mayGrow && bytes > 0.75 * YOUNG_BYTES_MAX ? 1 : 2;
   if (factor !== youngGrowthFactor) setFlagsFromString(`--semi-space-growth-factor=${(youngGrowthFactor = factor)}`);
 }
 
