@@ -143,10 +143,16 @@ export class Scenario {
     return { uid: metadata.uid, address: status.podIP, hasStarted: started, isReady: ready };
   }
 
-  /** Reads a document from one pod directly. */
+  /** Reads a document from one pod directly. The emulated node can be too slow to check a token in time. */
   async #read(pod: string, name: string): Promise<string> {
     const url = `http://${(await this.#pod(pod)).address}:4321/documents/${name}?format=text`;
-    return this.#cluster.network.run(["curl", "--silent", "--max-time", "60", "--oauth2-bearer", this.#token, url]);
+    const curl = ["curl", "--silent", "--max-time", "60", "--oauth2-bearer", this.#token, url];
+    let body = "";
+    await this.#until(`${pod} has checked the token`, async () => {
+      body = await this.#cluster.network.run(curl);
+      return !body.includes("authorization is temporarily unavailable");
+    });
+    return body;
   }
 
   #kubectl(...words: string[]): Promise<string> {
