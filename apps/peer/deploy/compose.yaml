@@ -43,8 +43,9 @@ x-peer: &peer
 services:
   peer-a:
     <<: *peer
-    environment: { <<: *settings, YARROW_ADVERTISE: "ws://peer-a:4321" }
-    ports: ["127.0.0.1:4321:4321"]
+    environment: { <<: *settings, YARROW_ADVERTISE: "ws://peer-a:4321", YARROW_ADMIN: "127.0.0.1:4330" }
+    # The second port answers only while the console service runs.
+    ports: ["127.0.0.1:4321:4321", "127.0.0.1:4330:4331"]
     volumes: ["peer-a:/data", "peer-keys:/keys:ro"]
 
   peer-b:
@@ -82,6 +83,24 @@ services:
     entrypoint: [yarrow, token]
     volumes: ["app-key:/data:ro"]
     network_mode: none
+    healthcheck: { disable: true }
+
+  # Prints the URL of peer-a's web console, and relays to it until stopped. The admin address listens only on the
+  # container's loopback interface, which a published port cannot reach.
+  console:
+    <<: *container
+    profiles: [tools]
+    entrypoint: [node, --eval]
+    command:
+      - |
+        const { execFileSync } = require("node:child_process");
+        const { connect, createServer } = require("node:net");
+        const { pipeline } = require("node:stream");
+        for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exit());
+        createServer((browser) => pipeline(browser, connect(4330, "127.0.0.1"), browser, () => {}))
+          .listen(4331, () => execFileSync("yarrow", ["console", "--no-open"], { stdio: "inherit" }));
+    volumes: ["peer-a:/data:ro"]
+    network_mode: service:peer-a
     healthcheck: { disable: true }
 
 volumes:

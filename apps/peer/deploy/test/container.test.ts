@@ -86,10 +86,10 @@ describe("the image", () => {
 });
 
 describe("the Compose file", () => {
-  test("publishes only the client ports, on loopback, and keeps the signing key from the peers", () => {
+  test("publishes only the client ports and the console, on loopback, and keeps the signing key from the peers", () => {
     const ports = Object.values(services).flatMap((service) => service.ports ?? []);
     expect(ports.map((port) => `${port.host_ip}:${port.published}:${port.target}`)).toEqual(
-      [4321, 4322, 4323].map((port) => `127.0.0.1:${port}:4321`),
+      ["4321:4321", "4330:4331", "4322:4321", "4323:4321"].map((mapping) => `127.0.0.1:${mapping}`),
     );
     for (const name of PEERS) expect(services[name].volumes.map(({ source }) => source)).toEqual([name, "peer-keys"]);
   });
@@ -119,6 +119,29 @@ describe("the Compose file", () => {
     await project.up();
     // The keys are the same as before, and a healthy peer has caught up.
     expect(await use("peer-a", token)).toBe("hello");
+  });
+
+  test("serves the console while its service runs, and shows documents only after the sign-in", async () => {
+    const project = await createProject();
+    await project.up();
+    const { published, target } = services["peer-a"].ports[1];
+    const origin = `http://127.0.0.1:${published}`;
+    // curl does the work of the published port.
+    const route = ["--connect-to", `127.0.0.1:${published}:${project.members["peer-a"].address}:${target}`];
+    const get = (path: string, ...flags: string[]) => httpGet(project.host, origin + path, ...route, ...flags);
+    // Exit code 7 means that curl could not connect.
+    await expect(get("/console/")).rejects.toMatchObject({ code: 7 });
+
+    const relay = await project.start("console");
+    await relay.listening();
+    const url = new URL(relay.output.stdout.trim());
+    expect(url.origin).toBe(origin);
+    expect(await get(url.pathname)).toContain("<script");
+    await expect(get("/documents")).rejects.toMatchObject({ stdout: expect.stringContaining("admin token") });
+    const code = url.hash.slice("#code=".length);
+    const { token } = JSON.parse(await get("/console/token", "--request", "POST", "--oauth2-bearer", code));
+    expect(JSON.parse(await get("/documents", "--oauth2-bearer", token)).documents).toEqual([]);
+    expect(await relay.stop("SIGINT")).toMatchObject({ code: 0 });
   });
 });
 
@@ -154,7 +177,8 @@ async function createProject() {
       if (!volumes.has(source)) volumes.set(source, createVolume(target));
       mounts.push(isReadOnly ? "--ro-bind" : "--bind", volumes.get(source), target);
     }
-    const namespace = mode === "none" ? await createNamespace() : members[name].namespace;
+    const namespace =
+      mode === "none" ? await createNamespace() : members[mode?.replace("service:", "") ?? name].namespace;
     // `docker-compose config` keeps the file's escape for a dollar sign.
     const words = [...(entrypoint ?? image.Entrypoint), ...(args ?? command ?? image.Cmd)];
     return start(

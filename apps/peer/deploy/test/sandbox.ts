@@ -88,7 +88,7 @@ export function useClient(namespace: string, url: string, name: string, token = 
   return run(["nsenter", `--net=/run/netns/${namespace}`, ...client], { timeout: 120_000 });
 }
 
-export function httpGet(namespace: string, url: string): Promise<string> {
+export function httpGet(namespace: string, url: string, ...flags: string[]): Promise<string> {
   return run([
     "nsenter",
     `--net=/run/netns/${namespace}`,
@@ -97,6 +97,7 @@ export function httpGet(namespace: string, url: string): Promise<string> {
     "--fail-with-body",
     "--noproxy",
     "*",
+    ...flags,
     url,
   ]);
 }
