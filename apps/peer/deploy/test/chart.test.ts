@@ -60,6 +60,16 @@ describe("wrong values", () => {
     [{ settings: { insecure: true } }, /insecure.* not allowed/],
     [{ settings: { copies: 3 } }, /has only 2 other peers/],
     [{ settings: { webhook: "https://app.example" } }, /YARROW_WEBHOOK_SECRET/],
+    [{ settings: { "webhook-prefix": "notes/" } }, /webhook-prefix needs settings.webhook/],
+    [{ settings: { "backup-every": "1h" } }, /backup-every needs settings.backup-dir/],
+    [{ settings: { "backup-dir": "/database" } }, /backup-dir: \/database is not on a writable volume/],
+    [{ archive: { url: "file:///archive" } }, /archive.url: \/archive is not on a writable volume/],
+    [{ settings: { history: "1.2.3s" } }, /history.*1.2.3s/],
+    [{ settings: { "copies-timeout": 0 } }, /copies-timeout is 0, but must be between 1ms/],
+    [{ settings: { "auth-grace": "1mo" } }, /Write it in days/],
+    [{ settings: { "auth-grace": "10001d" } }, /between 0 and 10000d/],
+    [{ archive: { url: "s3://bucket" }, settings: { "archive-keep": "6m" } }, /archive-keep is 6m.*between 1d/],
+    [{ archive: { url: "s3://bucket" }, settings: { history: "59s" } }, /between 1m and 100y with an archive/],
     [{ archive: { url: "bucket/notes" } }, /url.*s3:/],
     [{ archive: { existingSecret: "s3" } }, /need archive.url/],
     [{ ingress: { enabled: true } }, /needs ingress.host/],
@@ -150,6 +160,16 @@ describe("values", () => {
       YARROW_RESTORE_IF_EMPTY: "true",
     });
     expect(pod().containers[0].envFrom).toEqual([{ secretRef: { name: "s3" } }]);
+  });
+
+  test("durations at their limits and folders on volumes are accepted", async () => {
+    const { env } = await render({
+      settings: { "archive-keep": "23.5h30m", history: "100y", "auth-grace": 0, "backup-dir": "/data/backups" },
+      archive: { url: "file:///mnt/archive" },
+      extraVolumes: [{ name: "archive", persistentVolumeClaim: { claimName: "archive" } }],
+      extraVolumeMounts: [{ name: "archive", mountPath: "/mnt/archive/" }],
+    });
+    expect(env()).toMatchObject({ YARROW_ARCHIVE_KEEP: "23.5h30m", YARROW_BACKUP_DIR: "/data/backups" });
   });
 
   test("a group overrides only the values that it names", async () => {

@@ -95,6 +95,15 @@ test("a wrong value changes nothing", async () => {
   expect(await generations("wrong")).toEqual([1]);
 });
 
+test("an upgrade whose values omit the installed image changes nothing", async () => {
+  const image = { repository: "registry.example/yarrow" };
+  await install("image", { image });
+  await expect(cluster.deploy("image", { replicas: 5 })).rejects.toThrow("do not set image.repository");
+  expect(await generations("image")).toEqual([1]);
+  await cluster.deploy("image", { image, replicas: 5 });
+  expect(await generations("image")).toEqual([2]);
+});
+
 test("the API server accepts every optional part, and a changed list of spaces replaces no pod", async () => {
   const values = {
     owner: "ed25519:h1iQvN4p2nO9l2sTzjH1bE0H8sZ1wq9QxWcYv7bQyJk",

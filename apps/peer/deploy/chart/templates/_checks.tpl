@@ -1,7 +1,7 @@
 {{/* The checks that values.schema.json cannot express, or not with a clear message. All problems are listed at once. */}}
 
 {{- define "yarrow.check" -}}
-{{- $problems := print (include "yarrow.valueProblems" .) (include "yarrow.groupProblems" .) (include "yarrow.spaceProblems" .) -}}
+{{- $problems := print (include "yarrow.valueProblems" .) (include "yarrow.settingProblems" .) (include "yarrow.groupProblems" .) (include "yarrow.spaceProblems" .) -}}
 {{- $problems = $problems | default (include "yarrow.upgradeProblems" .) -}}
 {{- if $problems }}{{ fail (print "\nInvalid values:" $problems) }}{{ end -}}
 {{- end }}
@@ -41,6 +41,58 @@
 - podLabels must not set app.kubernetes.io/{{ $label }}, because the chart selects pods by it.
 {{- end }}
 {{- end }}
+{{- end }}
+
+{{/* Settings with which a pod would exit at startup, or would have nowhere to write. */}}
+{{- define "yarrow.settingProblems" -}}
+{{- $settings := .Values.settings -}}
+{{- range $key, $_ := $settings }}
+{{- range $prefix, $needed := dict "backup-" "backup-dir" "webhook-" "webhook" }}
+{{- if and (hasPrefix $prefix $key) (not (hasKey $settings $needed)) }}
+- settings.{{ $key }} needs settings.{{ $needed }}.
+{{- end }}
+{{- end }}
+{{- end }}
+{{- $ranges := dict
+  "archive-keep" (list "1d" "100y")
+  "auth-grace" (list "0" "10000d")
+  "backup-every" (list "1s" "10000d")
+  "copies-timeout" (list "1ms" "10000d")
+  "history" (list (ternary "0" "1m" (empty .Values.archive.url)) "100y")
+  "webhook-debounce" (list "0" "1d")
+}}
+{{- range $key, $range := $ranges }}
+{{- if hasKey $settings $key }}
+{{- $text := get $settings $key | toString }}
+{{- $ms := include "yarrow.milliseconds" $text | int64 }}
+{{- if and (regexMatch "mo|y" $text) (ne (last $range) "100y") }}
+- settings.{{ $key }} is {{ $text }}, but months and years have no fixed length. Write it in days.
+{{- else if or (lt $ms (include "yarrow.milliseconds" (first $range) | int64)) (gt $ms (include "yarrow.milliseconds" (last $range) | int64)) }}
+- settings.{{ $key }} is {{ $text }}, but must be between {{ join " and " $range }}{{ if and (eq $key "history") $.Values.archive.url }} with an archive{{ end }}. The unit m means minutes.
+{{- end }}
+{{- end }}
+{{- end }}
+{{- $folders := pick $settings "backup-dir" }}
+{{- if hasPrefix "file://" .Values.archive.url }}{{ $_ := set $folders "archive" (trimPrefix "file://" .Values.archive.url) }}{{ end }}
+{{- range $key, $folder := $folders }}
+{{- $isWritable := false }}
+{{- range append $.Values.extraVolumeMounts (dict "mountPath" "/data") }}
+{{- if and (not .readOnly) (hasPrefix (print (clean .mountPath) "/") (print (clean $folder) "/")) }}{{ $isWritable = true }}{{ end }}
+{{- end }}
+{{- if not $isWritable }}
+- {{ ternary "archive.url" "settings.backup-dir" (eq $key "archive") }}: {{ $folder }} is not on a writable volume. Mount one there with extraVolumes and extraVolumeMounts.
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Converts a duration that the schema has accepted, such as 1h30m. */}}
+{{- define "yarrow.milliseconds" -}}
+{{- $units := dict "ms" 1 "s" 1000 "m" 60000 "h" 3600000 "d" 86400000 "w" 604800000 "mo" 2678400000 "y" 31622400000 -}}
+{{- $sum := 0.0 -}}
+{{- range regexFindAll "[0-9.]+[a-z]+" . -1 -}}
+  {{- $sum = addf $sum (mulf (regexFind "[0-9.]+" .) (get $units (regexFind "[a-z]+" .))) -}}
+{{- end -}}
+{{- int64 $sum -}}
 {{- end }}
 
 {{- define "yarrow.groupProblems" -}}
@@ -105,6 +157,10 @@
 {{- if and (eq .name "YARROW_CLUSTER") (ne .value $cluster) }}
 - The volumes of group {{ $group }} belong to the cluster "{{ .value }}", so cluster cannot become "{{ $cluster }}".
 {{- end }}
+{{- end }}
+{{- $image := (first .spec.template.spec.containers).image }}
+{{- if and (eq $.Values.image.repository "yarrow") (not (hasPrefix "yarrow:" $image)) }}
+- Group {{ $group }} runs {{ $image }}, but these values do not set image.repository. Add it, and image.tag if you set one, to your values file.
 {{- end }}
 {{- $hadSpaces := contains "\"YARROW_CONFIG\"" (toJson .spec.template.spec.containers) }}
 {{- if and $.Values.spaces (not $hadSpaces) (not $.Values.keepUnlisted) }}
