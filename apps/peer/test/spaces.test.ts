@@ -120,7 +120,7 @@ describe("headquarters and an invited shop", () => {
     ["query", "SELECT 1"],
     ["backup", join(bench.folder, "never.backup")],
     ["bridge", "ws://127.0.0.1:1"],
-  ])("%s without --space names the spaces to choose from", async (...words) => {
+  ])("[SPC21] %s without --space names the spaces to choose from", async (...words) => {
     const { code, stderr } = await hq.attempt(...words);
     expect([code, stderr]).toEqual([2, expect.stringMatching(/YARROW_SPACE_REQUIRED[^]*--space NAME.*shop-7, shop-8/)]);
   });
@@ -177,7 +177,7 @@ describe("headquarters and an invited shop", () => {
   });
 });
 
-test("the list reloads when a ConfigMap is swapped and on SIGHUP, and a bad list changes nothing", async () => {
+test("[SPC20] the list reloads when a ConfigMap is swapped and on SIGHUP, and a bad list changes nothing", async () => {
   // Kubernetes mounts a ConfigMap as yarrow.yaml -> ..data/yarrow.yaml, and swaps the link ..data.
   const mount = join(bench.folder, "config-map");
   let revision = 0;
@@ -229,7 +229,7 @@ test("with --keep-unlisted, commands without --space use the documents outside a
   ]);
 });
 
-test("an invitation that would change the authentication is not applied by a reload", async () => {
+test("[SPC22] an invitation that would change the authentication is not applied by a reload", async () => {
   const hq = await serve(bench, "strict", { auth, spaces: ["a"] });
   await soon(hq.states).toEqual({ a: "ready" });
   const invitation = await hq.yarrow("invite", "--space", "a", "--owner-key", join(bench.folder, "strict.key"));
@@ -239,7 +239,7 @@ test("an invitation that would change the authentication is not applied by a rel
   expect(await open.states()).toEqual({});
 });
 
-test("webhooks, backups and the archive cover each space, and restore it", async () => {
+test("[SPC15] webhooks, backups and the archive cover each space, and restore it", async () => {
   const receiver = await startReceiver();
   const archive = pathToFileURL(join(bench.folder, "archive")).href;
   const backups = join(bench.folder, "backups");

@@ -67,6 +67,50 @@ test("[MOV8] repeating a split brings in what an absent site did, and keeps what
   expect(await textOf(hq, "shop-70/other")).toBe("old");
 });
 
+test("[MOV4] a repeat lists the deletions that it cannot relate, and --force applies them", async () => {
+  const data = place("repeat");
+  const [typed, written, twice] = ["shop/typed", "shop/written", "shop/twice"];
+  await using hq = await createPeer({ data, cluster: "c", listen: "127.0.0.1:0", keepUnlisted: true, spaces: {} });
+  await using site = await createPeer({ data: place("late"), cluster: "c", peers: [hq.url] });
+  await append(hq, typed, "old");
+  await hq.write(written, "old", { root: "body", format: "text" });
+  await equal(hq, site);
+  await hq.setSpaces({ shop: {} });
+  const copy = async (...words) => {
+    await exported(data, "--prefix", "shop/");
+    return say(["import", place("out.jsonl"), "--data", data, "--json", ...words]);
+  };
+  expect((await copy()).code).toBe(0);
+  await append(site, twice, "site");
+  for (const name of [typed, written, twice]) {
+    await append(hq, name, " space");
+    await site.delete(name);
+  }
+  await equal(hq, site);
+
+  const careful = await copy();
+  expect(careful).toMatchObject({ code: 1, stderr: expect.stringContaining("as after a split, --force") });
+  expect(JSON.parse(careful.stdout).skipped.toSorted()).toEqual([twice, written]);
+  expect(hq.documents().map(({ name }) => name)).toEqual([twice, written]);
+  expect([(await copy("--force")).code, hq.documents()]).toEqual([0, []]);
+});
+
+test("[SPC15] a backup of a space needs its peer, and is not restored as another space", async () => {
+  const file = place("a.backup");
+  const backUp = () => say(["backup", file, "--space", "a", "--data", place("stopped")]);
+  {
+    await using peer = await createPeer({ data: place("stopped"), cluster: "c", spaces: { a: {} } });
+    await append(peer, "a/one", "x");
+    expect((await backUp()).code).toBe(0);
+  }
+  expect(await backUp()).toMatchObject({ code: 4, stderr: expect.stringMatching(/stopped\n.*No backup was written/) });
+  const restore = (space) => say(["restore", file, "--space", space, "--cluster", "c", "--data", place("restored")]);
+  expect(await restore("b")).toMatchObject({ code: 1, stderr: expect.stringContaining("is not a backup of b") });
+  expect((await restore("a")).code).toBe(0);
+  await using restored = await createPeer({ data: place("restored"), cluster: "c", spaces: { a: {}, b: {} } });
+  expect([await textOf(restored, "a/one"), restored.status().documents.alive]).toEqual(["x", 1]);
+});
+
 test("[MOV9] an export of a space, or of a prefix that is listed as one, is full by default", async () => {
   const data = place("mixed");
   {
@@ -129,7 +173,7 @@ test("[MOV10] wait checks every hosted space, or waits for the given one to be l
   const waiting = run(["wait", "--data", data, "--space", "a", "--equal"]);
   await second.setSpaces({ a: { peer: first.url }, b: {} });
   expect(await waiting).toMatchObject({ code: 0, stdout: "ready, and equal to 1 linked peer\n" });
-  expect((await wait()).code).toBe(0);
+  expect(await wait()).toMatchObject({ code: 0, stdout: "ready, 1 open link\n" });
   expect(await wait("--equal", "--timeout", "1s")).toMatchObject({
     code: 1,
     stderr: expect.stringContaining("space b: 0 of 1 link"),

@@ -85,3 +85,11 @@ it.each([
     { remedy: expect.stringContaining(remedy) },
   ]);
 });
+
+it("the overview of all spaces reports their links that are down", () => {
+  const well = { name: "well", links: 2, downLinks: 0 };
+  expect(findProblems({ ...HEALTHY, spaces: [well] }, [])).toEqual([]);
+  expect(findProblems({ ...HEALTHY, spaces: [well, { name: "cut", links: 1, downLinks: 2 }] }, [])).toMatchObject([
+    { tone: "bad", title: "Links are down in 1 space", detail: "cut: 2 of 3 links" },
+  ]);
+});

@@ -404,18 +404,24 @@ export class RunningPeer implements Peer {
 
   async erase(name: string, options: Parameters<Peer["erase"]>[1] = {}): Promise<EraseReport> {
     this.#assertOpen();
-    const { expects, signal, timeoutMs } = options;
-    const was = await this.#erasures.erase(this.#names.check(name), expects);
+    checkName(this.#names.check(name));
+    const { hosting } = this.#parts;
+    const both = hosting && (await hosting.eraseWithOldCopy(name, options));
+    if (both !== undefined) return both;
+    const was = await this.#erasures.erase(name, options.expects);
+    return { was, ...(await this.#finishErasure(name, options)) };
+  }
+
+  readonly #finishErasure: PeerBackend["finishErasure"] = async (name, { signal, timeoutMs }) => {
     const wiped = this.#erasures.wiped(signal, timeoutMs);
     const [archived] = await Promise.all([this.#erasures.unarchive(name, signal), wiped]);
     const { links, archive } = this.status();
     return {
-      was,
       archive: archived && { url: archive?.url ?? "", ...archived },
       peers: links.map(describeReach),
       backups: this.#backups.holding(name, lastErasure(this.#parts.store.readDocument(name)?.incarnation ?? 0)),
     };
-  }
+  };
 
   async importUpdate<Token extends string | void>(...request: Parameters<Peer["importUpdate"]>): Promise<Token> {
     this.#assertOpen();
@@ -600,6 +606,7 @@ export class RunningPeer implements Peer {
         const message = "a stateless message exceeds 1 MiB and was not forwarded to other peers";
         this.#parts.options.log({ level: "warn", message, fields: { name, bytes } });
       },
+      settled: () => this.#loop.settled(),
       stateless: (message) => this.#listeners.emit("stateless", message),
       spoke: (session) => this.#bridge.opened(session),
       closed: (session, id, hasSpoken) => {
@@ -681,6 +688,7 @@ export class RunningPeer implements Peer {
   }
 
   #createBackend(guard: LinkGuard): PeerBackend {
+    const { options, credentials, store } = this.#parts;
     const linkTargets = createLinkTargets({ ...this.#parts, guard, links: this.#links });
     return {
       peer: this,
@@ -697,9 +705,12 @@ export class RunningPeer implements Peer {
       notReady: (maxLagMs) => notReady(this.status(), maxLagMs),
       writers: () => this.status(),
       isKnown: this.#isKnown,
+      firstStored: (prefix) =>
+        store.syncs.peek(() => store.listDocuments({ prefix, limit: 1, include: "alive" }))[0]?.name,
+      erasures: this.#erasures,
+      finishErasure: this.#finishErasure,
       namesChanged: () => this.#namesChanged(),
       setPeers: (peers) => {
-        const { options, credentials, store } = this.#parts;
         guard.setPeers(peers);
         const addresses = addressesToDial({ ...options, peers }, credentials.statements, store);
         this.#loop.submit({ type: "set-peers", peers: addresses });
@@ -718,6 +729,9 @@ export class RunningPeer implements Peer {
   #namesChanged(): void {
     const ended = this.#handles.endSome((name) => (this.#names.has(name) ? undefined : this.#names.refusal(name)));
     for (const subscriber of ended) this.#loop.submit({ type: "detach", subscriber });
+    this.#bridge.namesChanged();
+    this.#feed.namesChanged();
+    this.#consumers.namesChanged();
     this.#queries.namesChanged();
   }
 

@@ -53,7 +53,7 @@ test("the restricted policy is really enforced", async () => {
   expect(await names("as-root", "pods")).toEqual([]);
 });
 
-test("the generated keys survive an upgrade, a rollback and a reinstallation, as the volumes do", async () => {
+test("[POD9] the generated keys survive an upgrade, a rollback and a reinstallation, as the volumes do", async () => {
   await install("kept");
   await expectPods("kept", ["yarrow-0", "yarrow-1", "yarrow-2"]);
   const first = await keys("kept");
@@ -81,7 +81,7 @@ test("a tool that renders without lookup cannot replace the keys", async () => {
   expect(await keys("gitops")).toEqual(first);
 });
 
-test("a wrong value changes nothing", async () => {
+test("[POD10] a wrong value changes nothing", async () => {
   await install("wrong");
   await expect(cluster.deploy("wrong", { replicas: 0 })).rejects.toThrow(/replicas.*minimum/);
   await expect(cluster.deploy("wrong", { replicas: 5, spaces: { Shop: {} } })).rejects.toThrow("spaces.Shop");

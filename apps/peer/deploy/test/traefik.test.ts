@@ -102,7 +102,7 @@ describe("a release with two groups", () => {
     ["shop-7", "yarrow-b-0", "yarrow-0"],
     ["shop-70", "yarrow-0", "yarrow-b-0"],
     ["a", "yarrow-b-0", "yarrow-0"],
-  ])("routes %s to %s only", async (space, pod, other) => {
+  ])("[POD11] routes %s to %s only", async (space, pod, other) => {
     release.open(`/${space}`, "orders").insert(0, "typed");
     await expect.poll(() => release.stored(pod, `${space}/orders`)).toBe("typed");
     expect(await release.stored(other, `${space}/orders`)).toContain("YARROW_SPACE_AWAY");

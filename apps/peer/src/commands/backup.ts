@@ -107,7 +107,11 @@ function write(
         maxBytesPerSecond: options.rate,
       }),
     signal,
-  );
+  ).catch((error: unknown) => {
+    if (!(error instanceof YarrowError) || error.code !== "YARROW_PEER_NOT_RUNNING") throw error;
+    const hint = `No backup was written. Copy a stopped peer's folder with \`cp -a\`, or run the peer. ${error.hint ?? ""}`;
+    throw new YarrowError(error.code, error.message, { hint: hint.trim(), cause: error });
+  });
 }
 
 /** Runs a job with a progress bar, and cancels it on a stop signal. */

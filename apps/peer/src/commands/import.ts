@@ -214,7 +214,9 @@ async function openSource(
 }
 
 const DELETED = "it was deleted here";
-const UNRELATED_HINT = "use --into to keep both documents, or --force to let the later deletion win\n";
+const UNRELATED_HINT =
+  "these names were left unchanged, because the two sides have no known writer in common; use --into to keep both " +
+  "documents, or, if they are the same document, as after a split, --force to let the later deletion win\n";
 
 /** The peer's error messages usually contain the document name already. */
 function sayLeftOut(name: string, reason: string): string {

@@ -1,7 +1,7 @@
 /** `yarrow restore`: creates the data folder of a new peer from a backup or an archive. */
 import type { Command } from "commander";
 import type { RestoredBackup, RestoredPast } from "@yarrow/core";
-import { shellQuote, spaceClusterName, spaceFolder } from "@yarrow/core/command";
+import { shellQuote, spaceClusterName, spaceFolder, YarrowError } from "@yarrow/core/command";
 import { isArchiveUrl } from "../config/archive-url.ts";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
@@ -82,6 +82,7 @@ async function restore(file: string, options: RestoreOptions): Promise<ExitCode>
   if (isArchiveUrl(file)) {
     return restoreFromArchive(file, options, (restored) => printNextSteps(restored, options));
   }
+  if (options.space !== undefined) await refuseOtherSpace(file, options.space);
   if (at !== undefined) return restoreInstant(file, { ...options, at });
   // Imported on demand, so that other commands start without loading the store.
   const { restoreBackup } = await import("@yarrow/core");
@@ -96,6 +97,24 @@ async function restore(file: string, options: RestoreOptions): Promise<ExitCode>
     await printNextSteps(membershipOf(restored), options);
   }
   return EXIT_CODES.good;
+}
+
+/** With --cluster, the backup of another space would replicate its documents to every site of this one. */
+async function refuseOtherSpace(file: string, space: string): Promise<void> {
+  const { hasDocuments } = await import("@yarrow/core");
+  try {
+    if (hasDocuments(file, `${space}/`, "all") || !hasDocuments(file, "", "all")) return;
+  } catch {
+    // The restore itself explains what is wrong with the file.
+    return;
+  }
+  throw new YarrowError(
+    "YARROW_RESTORE_REFUSED",
+    `${file} is not a backup of ${space}: no name in it starts with ${space}/`,
+    {
+      hint: "Pass the space that the backup was taken from as --space.",
+    },
+  );
 }
 
 interface Membership {

@@ -38,17 +38,20 @@ export function formatSpaces(spaces: readonly Space[]): string {
   ].join("\n");
 }
 
-function rowOf({ name, state, closed, role, root, documents, bytes, sessions, links, equalLinks }: Space): string[] {
+function rowOf(space: Space): string[] {
+  const { name, state, closed, role, root, documents, bytes, sessions, links, equalLinks, downLinks } = space;
   const first = [printable(name), ink(state, COLOURS[state]) + (closed ? ink(", closed", "yellow") : "")];
   if (root === null) return [...first, "", "", "", "", "", ""];
   const equal = ink(`${equalLinks} equal`, equalLinks === links ? "green" : "yellow");
+  const open = links === 0 ? [] : [`${links} open`, equal];
+  const down = downLinks > 0 ? [ink(`${downLinks} down`, "red")] : [];
   return [
     ...first,
     role ?? "",
     formatNumber(documents),
     formatBytes(bytes),
     formatNumber(sessions),
-    links === 0 ? "none" : `${links} open, ${equal}`,
+    [...open, ...down].join(", ") || "none",
     root.slice(0, 12),
   ];
 }

@@ -115,6 +115,9 @@ async function poll(options: WaitOptions, leftMs: number): Promise<Poll> {
         total.links += found.links;
         total.peers += found.peers;
       }
+      // A plain `wait` does not ask the spaces, so their links come from the overview.
+      if (options.links === undefined && options.equal === undefined)
+        for (const { links } of status.spaces ?? []) total.links += links;
       return total;
     });
   } catch (error) {

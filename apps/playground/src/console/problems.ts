@@ -42,7 +42,7 @@ const PARTS: Readonly<Record<string, readonly [title: string, remedy: string]>> 
   peers: ["This peer has no address to dial", "Start it with `--peer`."],
   proxy: ["A proxy is blocking WebSockets", "Make the reverse proxy forward the `Upgrade` and `Connection` headers."],
   settings: ["The list of spaces cannot be reloaded", "Fix the configuration file. It is reloaded automatically."],
-  space: ["A space is not working", "Fix the cause. The space is retried, and the other spaces keep working."],
+  space: ["A space is not working", "Fix the cause. A failed space is retried, and the other spaces keep working."],
   trust: ["The trusted keys cannot be reloaded", "Fix the file. It is reloaded automatically."],
   webhook: [
     "Webhook deliveries are failing or behind",
@@ -60,7 +60,13 @@ export function findProblems(status: Status, links: readonly LinkView[]): Proble
     const [title, remedy] = PARTS[part] ?? [`Problem with ${part}`, "Check the peer's log for the cause."];
     return bad(title, `Since ${formatTime(sinceMs)}: ${detail}`, remedy);
   });
-  const all = [...storageProblems(status), ...reported, ...clusterProblems(status), ...linkProblems(status, links)];
+  const all = [
+    ...storageProblems(status),
+    ...reported,
+    ...clusterProblems(status),
+    ...linkProblems(status, links),
+    ...spaceLinkProblems(status),
+  ];
   return all.toSorted((a, b) => Number(b.tone === "bad") - Number(a.tone === "bad"));
 }
 
@@ -143,6 +149,18 @@ function linkProblems({ paused }: Status, links: readonly LinkView[]): Problem[]
     const title = `${count(details.length, "link")} ${details.length === 1 ? "is" : "are"} ${first.title}`;
     return { ...first, title, detail: details.join("\n") };
   });
+}
+
+function* spaceLinkProblems({ spaces }: Status): Generator<Problem> {
+  const affected = spaces?.filter(({ downLinks }) => downLinks > 0) ?? [];
+  if (affected.length === 0) return;
+  yield bad(
+    `Links are down in ${count(affected.length, "space")}`,
+    affected
+      .map(({ name, links, downLinks }) => `${name}: ${downLinks} of ${count(links + downLinks, "link")}`)
+      .join("\n"),
+    "Choose the space to see the cause. After a move, remove the old peers with `yarrow link forget`.",
+  );
 }
 
 /** The title completes the sentence "The link is …". */

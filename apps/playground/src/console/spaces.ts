@@ -56,9 +56,11 @@ export function drawSpaces(spaces: readonly Space[]): HTMLElement {
   return table("Spaces", ["Space", "State", "Role", "Documents", "Storage", "Sessions", "Links"], rows);
 }
 
-function drawSpace({ name, state, closed, role, documents, bytes, sessions, links, equalLinks }: Space): HTMLElement {
+function drawSpace(space: Space): HTMLElement {
+  const { name, state, closed, role, documents, bytes, sessions, links, equalLinks, downLinks } = space;
   const [label, tone] = STATES[state];
-  const linked = links === 0 ? "None" : `${links} open, ${equalLinks} in sync`;
+  const open = links === 0 ? "None" : `${links} open, ${equalLinks} in sync`;
+  const linked = downLinks === 0 ? open : `${links} open, ${downLinks} down`;
   const figures =
     role === null
       ? Array.from({ length: 5 }, () => "–")

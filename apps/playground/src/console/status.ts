@@ -43,6 +43,7 @@ export interface Space {
   readonly sessions: number;
   readonly links: number;
   readonly equalLinks: number;
+  readonly downLinks: number;
 }
 
 export interface Link {

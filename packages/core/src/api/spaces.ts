@@ -54,4 +54,6 @@ export interface SpaceStatus {
   /** Open links, and how many of them were equal at the last comparison. */
   readonly links: number;
   readonly equalLinks: number;
+  /** Addresses that should have a link, and whose last connection attempt failed. */
+  readonly downLinks: number;
 }

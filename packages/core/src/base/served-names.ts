@@ -48,6 +48,11 @@ export class ServedNames {
     return this.#except.size === 0 || !this.#except.has(spaceOf(name));
   }
 
+  /** Whether a prefix lies in a space that has been excluded. */
+  excludes(prefix: string): boolean {
+    return this.#except.size > 0 && this.#except.has(spaceOf(prefix));
+  }
+
   /** Returns the name. Whether it is a valid name is left to the caller. Errors: YARROW_SPACE_MISMATCH. */
   check(name: string): string {
     if (typeof name !== "string" || this.has(name)) return name;

@@ -35,6 +35,7 @@ export class Consumers {
   readonly #parts: ConsumersParts;
   /** By group name in lower case, because some file systems ignore case. */
   readonly #dispatchers = new Map<string, Dispatcher>();
+  readonly #prefixes = new WeakMap<Dispatcher, string>();
   #isClosed = false;
 
   constructor(parts: ConsumersParts) {
@@ -70,6 +71,11 @@ export class Consumers {
     for (const dispatcher of this.#dispatchers.values()) dispatcher.wake();
   }
 
+  /** Reports the consumers whose prefix has become a space. */
+  namesChanged(): void {
+    this.#reportProblems();
+  }
+
   async close(): Promise<void> {
     this.#isClosed = true;
     await Promise.all(Array.from(this.#dispatchers.values(), (dispatcher) => dispatcher.stop()));
@@ -92,6 +98,7 @@ export class Consumers {
     const onProblemChanged = (): void => this.#reportProblems();
     const dispatcher = new loaded.Dispatcher(this.#host(), { ...options, file, onProblemChanged });
     this.#dispatchers.set(key, dispatcher);
+    this.#prefixes.set(dispatcher, options.prefix);
     const stop = async (): Promise<void> => {
       await dispatcher.stop();
       if (this.#dispatchers.get(key) === dispatcher) this.#dispatchers.delete(key);
@@ -118,7 +125,10 @@ export class Consumers {
 
   #reportProblems(): void {
     const details = { webhook: [] as string[], consumer: [] as string[] };
-    for (const [group, { problem }] of this.#dispatchers) {
+    for (const [group, dispatcher] of this.#dispatchers) {
+      // Each space runs its own webhook, so only consumers are left behind.
+      const hasMoved = group !== WEBHOOK_GROUP && this.#parts.names.excludes(this.#prefixes.get(dispatcher) ?? "");
+      const problem = hasMoved ? "its prefix has become a space; stop it and call consume again" : dispatcher.problem;
       if (problem === undefined) continue;
       if (group === WEBHOOK_GROUP) details.webhook.push(problem);
       else details.consumer.push(`group ${group}: ${problem}`);

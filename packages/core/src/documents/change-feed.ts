@@ -104,6 +104,15 @@ export class ChangeFeed {
 
   close(reason: Error): void {
     this.#closedBy = reason;
+    this.#wakeAll();
+  }
+
+  /** Ends the feeds whose prefix has become a space. They would otherwise wait forever. */
+  namesChanged(): void {
+    this.#wakeAll();
+  }
+
+  #wakeAll(): void {
     for (const wake of [...this.#waiting.values()]) wake();
   }
 
@@ -125,6 +134,7 @@ export class ChangeFeed {
       if (this.#synced !== undefined) await this.#synced();
       signal?.throwIfAborted();
       if (this.#closedBy !== undefined) throw this.#closedBy;
+      if (this.#names.excludes(reader.prefix)) throw this.#names.refusal(reader.prefix);
       const pruned = this.#store.prunedThrough();
       const boots = this.#store.listBoots();
       if (reader.after < pruned) throw cursorLost(formatCursor(boots, reader.after), prunedDetail(pruned));
@@ -157,6 +167,7 @@ export class ChangeFeed {
   /** Resolves when there may be a change for the reader, the signal is aborted, or the feed is closed. */
   async #arrival(reader: Reader, signal: AbortSignal | undefined): Promise<void> {
     if (signal?.aborted === true || this.#closedBy !== undefined || reader.after < this.#store.lastSequence()) return;
+    if (this.#names.excludes(reader.prefix)) return;
     await new Promise<void>((resolve) => {
       const wake = (): void => {
         this.#waiting.delete(reader);

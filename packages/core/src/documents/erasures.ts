@@ -7,8 +7,8 @@
 import { performance } from "node:perf_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isAlive, lastErasure, YarrowError } from "@yarrow/protocol";
-import { checkName, StoreFullError } from "@yarrow/replica";
-import type { Deleted, Fact } from "@yarrow/replica";
+import { checkName, decodeFence, StoreFullError } from "@yarrow/replica";
+import type { Copies, Deleted, Fact } from "@yarrow/replica";
 import { CompanionEraser } from "../companions/companion-eraser.ts";
 import type { Requests } from "../engine/requests.ts";
 import { checkTimeout } from "./fresh-reads.ts";
@@ -88,6 +88,24 @@ export class Erasures {
     const was = await this.#eraseDocument(name, expects);
     await this.#companions.eraseOutdated(name);
     return was;
+  }
+
+  /** The stored incarnation and fence of any name, even a hidden one. Undefined if it has never existed. */
+  async read(name: string): Promise<{ readonly incarnation: number; readonly fence: readonly number[] } | undefined> {
+    const { store } = this.#parts;
+    await store.syncs.synced();
+    this.#closing.signal.throwIfAborted();
+    const { incarnation = 0, fence } = store.readDocument(name) ?? {};
+    return incarnation === 0 ? undefined : { incarnation, fence: [...((fence && decodeFence(fence)) ?? [])] };
+  }
+
+  /** Applies an erasure that another cluster has made, as replication would. Errors: those of a deletion. */
+  async adopt(name: string, incarnation: number, fence: readonly number[]): Promise<void> {
+    const state = { name, incarnation, fence, update: new Uint8Array(), force: true, copies: 0, timeoutMs: WIPED_MS };
+    const { failure } = await this.#parts.requests.ask<Copies>((request) => ({ type: "import", request, ...state }));
+    // This code means that the document is already past that erasure.
+    if (failure !== undefined && failure.code !== "YARROW_DOCUMENT_DELETED")
+      throw new YarrowError(failure.code, failure.detail);
   }
 
   async #eraseDocument(name: string, expects?: string): Promise<ErasedState> {

@@ -9,6 +9,7 @@ import type { Socket } from "node:net";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { YarrowError } from "@yarrow/protocol";
+import { SPACES_FOLDER } from "../base/space-name.ts";
 import { findSocketLocations } from "./control-path.ts";
 import type { SocketLocation } from "./control-path.ts";
 import { userName, explainDeniedAccess } from "../base/file-owner.ts";
@@ -101,7 +102,8 @@ function explain(folder: string, { error, file }: Refused): YarrowError {
     }
     return busy(folder, "the folder is locked by a process that is still starting or is shutting down", error);
   }
-  if (fs.existsSync(path.join(folder, DATABASE_FILE))) return notRunning(folder, "", error);
+  if ([DATABASE_FILE, SPACES_FOLDER].some((name) => fs.existsSync(path.join(folder, name))))
+    return notRunning(folder, "", error);
   return notRunning(folder, `: it is not a data folder${nameInner(folder)}`, error);
 }
 

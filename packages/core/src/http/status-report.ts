@@ -81,6 +81,7 @@ const spaceReport = z.object({
   sessions: amount,
   links: amount.describe("Open links."),
   equalLinks: amount.describe("Open links whose peer had the same documents at the last comparison."),
+  downLinks: amount.describe("Addresses that should have a link, and whose last connection attempt failed."),
 });
 
 /** New keys go at the end, so that existing keys keep their order in the output. */

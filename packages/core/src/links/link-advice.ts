@@ -50,6 +50,10 @@ const HTTP_ADVICE: readonly (readonly [RegExp, string])[] = [
     "Authenticate this peer with `yarrow invite` or --trust; the remote peer's log gives the reason. If a proxy sent the response, let peer links through it.",
   ],
   [/^HTTP_40[17]$/, "A proxy in front of the peer requires authentication. Let peer links through it."],
+  [
+    /^HTTP_421$/,
+    "The remote peer does not run this space. Check its list of spaces. If the space has moved away from it, run `yarrow link forget`.",
+  ],
   [/^HTTP_50[0-9]$/, "The peer is starting, stopping or full, or the proxy in front of it cannot reach it."],
   [/^HTTP_/, "Correct the host, port and path. A proxy must forward WebSocket upgrades to the peer."],
 ];

@@ -1,14 +1,18 @@
 /** The interface between a peer and a host that runs it next to others; see `spaces/host.ts`. */
 import type { SubscriberId } from "@yarrow/replica";
+import type { EraseReport } from "../api/documents.ts";
 import type { Peer } from "../api/peer.ts";
 import type { Counters } from "../base/counters.ts";
 import type { ServedNames } from "../base/served-names.ts";
+import type { Erasures } from "../documents/erasures.ts";
 import type { Sources } from "../http/route.ts";
 import type { Authentication } from "../sessions/authentication.ts";
 import type { SessionSockets } from "../sessions/session-sockets.ts";
 import type { Backend } from "./backend.ts";
 import type { Frontend } from "./frontend.ts";
 import type { Listener } from "./listener.ts";
+
+type EraseOptions = NonNullable<Parameters<Peer["erase"]>[1]>;
 
 /** What a host provides in place of the parts that a peer would create for itself. */
 export interface Hosting {
@@ -24,6 +28,8 @@ export interface Hosting {
   readonly sessionClosed: (id: SubscriberId) => void;
   /** Called once the peer has locked its folder, and before it reads its key. */
   readonly prepareFolder: (folder: string) => void;
+  /** Erases a document together with its copy from before a split. Returns undefined if it has no such copy. */
+  readonly eraseWithOldCopy: (name: string, options: EraseOptions) => Promise<EraseReport | undefined>;
   readonly createFrontend: (backend: PeerBackend) => Frontend;
 }
 
@@ -34,7 +40,13 @@ export interface PeerBackend extends Backend {
   readonly sessions: SessionSockets;
   /** Whether a document with this name has ever existed. */
   readonly isKnown: (name: string) => boolean;
-  /** Call after changing `Hosting.names`. Ends the handles of hidden documents, and updates the query index. */
+  /** The first existing document with this prefix, even a hidden one. */
+  readonly firstStored: (prefix: string) => string | undefined;
+  /** This and `finishErasure` also accept hidden names. */
+  readonly erasures: Pick<Erasures, "erase" | "read" | "adopt">;
+  /** Waits until an erased document has left the files and the archive. */
+  readonly finishErasure: (name: string, options: EraseOptions) => Promise<Omit<EraseReport, "was">>;
+  /** Call after changing `Hosting.names`. Ends all access to hidden documents, and updates the query index. */
   readonly namesChanged: () => void;
   /** Replaces the configured addresses of other peers. Sessions are not affected. */
   readonly setPeers: (peers: readonly string[]) => void;

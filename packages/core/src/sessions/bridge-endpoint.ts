@@ -14,11 +14,13 @@ import { join } from "node:path";
 import { YarrowError } from "@yarrow/protocol";
 import type { Role } from "@yarrow/protocol";
 import type { SessionEvent } from "@yarrow/relay";
+import type { SubscriberId } from "@yarrow/replica";
 import { WebSocketServer } from "ws";
 import type { WebSocket } from "ws";
 import { answerJson, answerPlainly, targetOf } from "../base/http-messages.ts";
 import { BRIDGE_DOCUMENTS_MAX, BRIDGE_GONE_MS, SESSION_FRAME_BYTES_MAX } from "../base/limits.ts";
 import type { ServedNames } from "../base/served-names.ts";
+import { CLOSE_WRONG_SPACE } from "./rejections.ts";
 import { SessionWebSocket } from "./session-web-socket.ts";
 import type { SessionSockets } from "./session-sockets.ts";
 import type { SessionInfo } from "../api/sessions.ts";
@@ -63,7 +65,8 @@ export class BridgeEndpoint {
     maxPayload: SESSION_FRAME_BYTES_MAX,
   });
   #line: WebSocket | undefined;
-  #documents = 0;
+  /** The names of the open documents, by session. */
+  readonly #documents = new Map<SubscriberId, string>();
   #gone: NodeJS.Timeout | undefined;
   #closed = false;
 
@@ -113,7 +116,7 @@ export class BridgeEndpoint {
 
   #refusalOfDocument(): string | undefined {
     if (this.#line === undefined) return "no bridge is running";
-    const isFull = this.#documents >= BRIDGE_DOCUMENTS_MAX;
+    const isFull = this.#documents.size >= BRIDGE_DOCUMENTS_MAX;
     return isFull ? `a bridge can have at most ${BRIDGE_DOCUMENTS_MAX} documents open` : undefined;
   }
 
@@ -138,10 +141,17 @@ export class BridgeEndpoint {
   }
 
   #open(webSocket: WebSocket, socket: Socket, name: string): void {
-    this.#documents += 1;
-    webSocket.once("close", () => (this.#documents -= 1));
     (webSocket as SessionWebSocket).isBridge = true;
-    this.#parts.sessions.open(webSocket, socket, name, "bridge");
+    const id = this.#parts.sessions.open(webSocket, socket, name, "bridge");
+    this.#documents.set(id, name);
+    webSocket.once("close", () => this.#documents.delete(id));
+  }
+
+  /** Closes the sessions whose documents now belong to a space. The bridge reports them as failed. */
+  namesChanged(): void {
+    const { names, sessions } = this.#parts;
+    for (const [id, name] of this.#documents)
+      if (!names.has(name)) sessions.close(id, CLOSE_WRONG_SPACE, names.refusal(name).message);
   }
 
   /** Waits for the bridge after it disconnected unexpectedly, or after this peer restarted. */
@@ -169,7 +179,7 @@ export class BridgeEndpoint {
 
   /** Errors: YARROW_DOCUMENT_BRIDGED. */
   readonly assertMayDelete = (name: string): void => {
-    if (this.#line === undefined) return;
+    if (this.#line === undefined || !this.#parts.names.has(name)) return;
     throw new YarrowError(
       "YARROW_DOCUMENT_BRIDGED",
       `cannot delete ${name} while a bridge is running, which would restore it`,

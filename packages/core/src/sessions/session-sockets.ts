@@ -15,6 +15,7 @@ import { WebSocket } from "ws";
 import type { Grant } from "../auth/authorize.ts";
 import type { Counters } from "../base/counters.ts";
 import {
+  BACKLOG_BYTES_MAX,
   CLOSE_TIMEOUT_MS,
   SESSION_BUFFER_BYTES_MAX,
   SESSION_CONGESTED_BYTES,
@@ -33,6 +34,9 @@ import { truncateReason } from "../base/web-sockets.ts";
 
 /** Up to this size, copying a turn's frames into one buffer is cheaper than a vectored write through the stream. */
 const JOINED_BYTES_MAX = 2048;
+
+/** Estimated memory per waiting stateless message, in addition to its bytes. */
+const STATELESS_OVERHEAD_BYTES = 512;
 
 /** The adapter for a session that shares its connection with others (Hocuspocus). */
 export interface SharedTransport {
@@ -59,6 +63,10 @@ interface Session {
    * The session has sent a frame. Until then, it may still turn out to be a Hocuspocus connection for other documents.
    */
   hasSpoken: boolean;
+  /** A shared session has sent a sync message since its last stateless one. */
+  mayHaveEdited: boolean;
+  /** The size of its stateless messages that wait for earlier edits. */
+  statelessBytes: number;
   readonly webSocket: WebSocket;
   readonly socket: Socket;
   /** Undefined if the session has its own connection. */
@@ -91,6 +99,8 @@ export interface SessionSocketsOptions {
   readonly tooLarge?: (session: SessionInfo) => void;
   /** A broadcast exceeded {@link STATELESS_BYTES_MAX} and reached only this peer's pages. */
   readonly statelessTooLarge?: (name: string, bytes: number) => void;
+  /** Resolves when the events submitted so far are committed and their frames are written. */
+  readonly settled?: () => Promise<void>;
   readonly stateless?: (message: StatelessMessage) => void;
   /** A session has sent its first frame. */
   readonly spoke?: (session: SessionInfo) => void;
@@ -145,6 +155,8 @@ export class SessionSockets {
       info: { name, user: grant?.user ?? "", address, access: grant?.access ?? "write", path },
       isBridge,
       hasSpoken: false,
+      mayHaveEdited: false,
+      statelessBytes: 0,
       webSocket,
       socket,
       shared,
@@ -338,6 +350,7 @@ export class SessionSockets {
     session.hasSpoken = true;
     this.#options.counters.receivedFrames += 1;
     this.#options.counters.receivedBytes += message.length;
+    if (session.shared !== undefined && message[0] === HOCUSPOCUS.sync) session.mayHaveEdited = true;
     if (session.shared !== undefined && message[0] === HOCUSPOCUS.stateless) this.#onStateless(session, message);
     else this.#options.receive({ type: "session-frame", session: session.id, bytes: message }, message.length);
     const { user, access } = session.info;
@@ -346,10 +359,23 @@ export class SessionSockets {
       this.close(session.id, CLOSE_TRY_LATER, "your hourly upload limit is reached; try again later");
   }
 
-  #onStateless({ id, info }: Session, message: Uint8Array): void {
+  /** A message such as "save now" refers to the edits before it, so it waits until those are committed. */
+  #onStateless(session: Session, message: Uint8Array): void {
+    const { id, info } = session;
+    const { stateless, settled } = this.#options;
     const payload = readStateless(message);
     if (payload === undefined) return;
-    this.#options.stateless?.({ ...info, payload, reply: (text) => this.#sendStateless([id], text) });
+    const deliver = (): void => stateless?.({ ...info, payload, reply: (text) => this.#sendStateless([id], text) });
+    if (settled === undefined || (!session.mayHaveEdited && session.statelessBytes === 0)) return deliver();
+    if (session.statelessBytes > BACKLOG_BYTES_MAX)
+      return this.close(id, CLOSE_TRY_LATER, "too many stateless messages are waiting for the disk");
+    const bytes = message.length + STATELESS_OVERHEAD_BYTES;
+    session.mayHaveEdited = false;
+    session.statelessBytes += bytes;
+    void settled().then(() => {
+      session.statelessBytes -= bytes;
+      deliver();
+    });
   }
 
   #sendStateless(ids: readonly SubscriberId[], payload: string): void {

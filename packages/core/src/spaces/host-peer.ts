@@ -74,7 +74,7 @@ export function createHostPeer(host: Host, plan: (spaces: SpaceList) => Plans): 
     documents: (options = {}) => {
       assertOpen();
       if (spaceOf(options.prefix ?? "") !== undefined) return ofPrefix(options.prefix).documents(options);
-      return listAcrossSpaces(directory.running(), options);
+      return listAcrossSpaces(directory, "operator", options);
     },
     at: (instant) => pastOf(instant, ofName, ofPrefix),
     search: async (text, options) => ofPrefix(options?.prefix).search(text, options),

@@ -4,6 +4,7 @@ import type { SpaceStatus } from "../api/spaces.ts";
 import type { PeerStatus } from "../api/status.ts";
 import type { Problem } from "../base/problems.ts";
 import type { Directory } from "./directory.ts";
+import { describeUncopied } from "./old-copies.ts";
 import type { Space } from "./space.ts";
 
 /** The fields that describe the process itself. */
@@ -94,7 +95,7 @@ export class HostStatus {
   }
 
   #problemsOf(space: Space, status: PeerStatus | undefined): Problem[] {
-    const trouble = status === undefined ? space.failure?.detail : troubleOf(status);
+    const trouble = status === undefined ? space.failure?.detail : (troubleOf(status) ?? this.#uncopied(space, status));
     const sinceMs = this.#troubledSince.get(space) ?? Date.now();
     if (trouble === undefined) this.#troubledSince.delete(space);
     else this.#troubledSince.set(space, sinceMs);
@@ -104,11 +105,18 @@ export class HostStatus {
       detail: `space ${space.name}: ${one.detail}`,
     }));
   }
+
+  #uncopied({ name, backend }: Space, { state }: PeerStatus): string | undefined {
+    return backend && state === "ready" ? describeUncopied(name, backend, this.#directory.root) : undefined;
+  }
 }
 
 function troubleOf({ state, links }: PeerStatus): string | undefined {
   if (state === "read-only") return "the disk is full, so writes are refused";
-  if (state !== "joining" || links.some((link) => link.state === "open")) return undefined;
+  if (links.some((link) => link.state === "open")) return undefined;
+  // Unlike an outage, this does not heal by itself.
+  const refusal = links.find(({ trouble }) => trouble?.code === "YARROW_CREDENTIAL_REFUSED")?.trouble;
+  if (state !== "joining") return refusal && `it is not replicating, because its links are refused: ${refusal.detail}`;
   const cause = links.find(({ trouble }) => trouble !== undefined)?.trouble?.detail;
   return cause === undefined ? undefined : `no peer can be reached for the initial sync: ${cause}`;
 }
@@ -131,7 +139,12 @@ function summarize(name: string, space: Space | "away", status: PeerStatus | und
     sessions: status?.sessions ?? 0,
     links: open.length,
     equalLinks: open.filter(({ equal }) => equal).length,
+    downLinks: status?.links.filter(isDown).length ?? 0,
   };
+}
+
+function isDown({ state, trouble }: PeerStatus["links"][number]): boolean {
+  return state !== "open" && state !== "paused" && trouble !== undefined;
 }
 
 /** Equal on hosts that run the same spaces with the same content. */

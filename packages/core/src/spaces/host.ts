@@ -28,7 +28,7 @@ import type { PeerCredentials } from "../members/credentials.ts";
 import type { Backend } from "../server/backend.ts";
 import { ProcessFrontend } from "../server/frontend.ts";
 import type { FrontendParts } from "../server/frontend.ts";
-import type { Hosting } from "../server/hosting.ts";
+import type { Hosting, PeerBackend } from "../server/hosting.ts";
 import { createAuthentication } from "../sessions/authentication.ts";
 import type { Authentication } from "../sessions/authentication.ts";
 import { Directory } from "./directory.ts";
@@ -36,6 +36,7 @@ import type { Audience } from "./directory.ts";
 import { HostStatus } from "./host-status.ts";
 import { createHostedFrontend } from "./hosted-frontend.ts";
 import { createBridgeRouter, createHttpRouter } from "./http-router.ts";
+import { describeUncopied, eraseWithOldCopy, followErasure } from "./old-copies.ts";
 import { Readiness } from "./readiness.ts";
 import { shareKey } from "./share-key.ts";
 import { SocketRouter } from "./socket-router.ts";
@@ -208,11 +209,24 @@ export class Host {
       log: this.#parts.options.log,
       hosting: (accepting) => this.#hosting(name, accepting),
       changed: () => {
-        if (space.backend !== undefined) this.#forwardEvents(space.backend.peer);
+        if (space.backend !== undefined) this.#started(name, space.backend);
         this.listeners.emit("space", { name, running: space.backend !== undefined });
       },
     });
     return space;
+  }
+
+  #started(space: string, backend: PeerBackend): void {
+    const { log } = this.#parts.options;
+    this.#forwardEvents(backend.peer);
+    backend.peer.on("fact", (fact) => {
+      const { root } = this.directory;
+      // A foreign name must not erase anything outside the space.
+      if (fact.kind === "erased" && root !== undefined && backend.sources.names.has(fact.name))
+        void followErasure(fact.name, backend, root, log);
+    });
+    const uncopied = describeUncopied(space, backend, this.directory.root);
+    if (uncopied !== undefined) log({ level: "warn", message: uncopied, fields: { space } });
   }
 
   #forwardEvents(peer: Peer): void {
@@ -236,6 +250,11 @@ export class Host {
       authentication: this.#authentication,
       nextSubscriber: () => this.#nextSubscriber++,
       sessionClosed: (id) => this.#sockets.forget(id),
+      eraseWithOldCopy: async (document, how) => {
+        const { root } = this.directory;
+        const own = name === undefined ? undefined : this.directory.find(document);
+        return own && root && eraseWithOldCopy(document, how, own, root);
+      },
       prepareFolder: (folder) => {
         if (name !== undefined && options.key === undefined) shareKey(options.folder, folder, options.log);
       },

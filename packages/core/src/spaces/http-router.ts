@@ -77,7 +77,7 @@ function onlySpace(within: string | undefined, named: readonly string[]): string
 /** All that `GET /documents` uses. */
 function listingSources(directory: Directory, audience: Audience): Sources {
   const peer: Pick<Peer, "documents"> = {
-    documents: (options) => listAcrossSpaces(directory.running(audience), options),
+    documents: (options) => listAcrossSpaces(directory, audience, options),
   };
   const synced = async (): Promise<void> => {
     await Promise.all(directory.running(audience).map(({ sources }) => sources.synced()));

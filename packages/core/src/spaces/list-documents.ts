@@ -1,23 +1,23 @@
 /** Lists documents across spaces, in the order that a single set would have. */
 import type { DocumentInfo, ListOptions } from "../api/documents.ts";
 import { checkPageLimit } from "../documents/document-detail.ts";
-import type { PeerBackend } from "../server/hosting.ts";
+import type { Audience, Directory } from "./directory.ts";
 
-/** Reads at most two pages: one of the root set, and one from the spaces, whose names follow each other. */
-export function listAcrossSpaces(running: readonly PeerBackend[], options: ListOptions = {}): DocumentInfo[] {
+/**
+ * Reads at most two pages: one of the root set, and one from the spaces, whose names follow each other.
+ * Errors: YARROW_SPACE_UNAVAILABLE if the page would lack the documents of a hosted space.
+ */
+export function listAcrossSpaces(directory: Directory, audience: Audience, options: ListOptions = {}): DocumentInfo[] {
   const limit = checkPageLimit(options.limit);
-  const { prefix = "" } = options;
-  let outside: DocumentInfo[] = [];
-  const spaces: { readonly start: string; readonly backend: PeerBackend }[] = [];
-  for (const backend of running) {
-    const { scope } = backend.sources.names;
-    if ("only" in scope) spaces.push({ start: `${scope.only}/`, backend });
-    else outside = backend.peer.documents(options);
-  }
+  const { prefix = "", after = "" } = options;
+  const outside = directory.root?.peer.documents(options) ?? [];
   const inside: DocumentInfo[] = [];
-  for (const { start, backend } of spaces.toSorted((a, b) => compareNames(a.start, b.start))) {
-    if (inside.length < limit && start.startsWith(prefix))
-      inside.push(...backend.peer.documents({ ...options, limit: limit - inside.length }));
+  for (const start of directory.hosted.map(({ name }) => `${name}/`).toSorted(compareNames)) {
+    const isPassed = compareNames(start, after) < 0 && !after.startsWith(start);
+    if (isPassed || !start.startsWith(prefix)) continue;
+    if (inside.length + outside.filter(({ name }) => compareNames(name, start) < 0).length >= limit) break;
+    const { peer } = directory.ofSpace(start.slice(0, -1), audience);
+    inside.push(...peer.documents({ ...options, limit: limit - inside.length }));
   }
   return [...outside, ...inside].toSorted((a, b) => compareNames(a.name, b.name)).slice(0, limit);
 }

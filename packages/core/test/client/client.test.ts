@@ -281,7 +281,7 @@ describe("offline copies", () => {
 });
 
 describe("a live list", () => {
-  it("includes the documents that the client creates while no peer is reachable", () => {
+  it("[WEB15] includes the documents that the client creates while no peer is reachable", () => {
     const client = startClient({ peers: [] });
     const list = client.list("notes/");
     for (const name of ["notes/b", "other", "notes/a"]) textOf(client.open(name)).insert(0, "new");

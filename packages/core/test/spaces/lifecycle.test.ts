@@ -9,7 +9,7 @@ import { exportDocuments, spaceArchiveUrl, spaceFolder, summarizeArchive } from 
 import { SqliteStore } from "../../src/store/sqlite-store.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { connectClient, connectSynced } from "../stock-client.ts";
-import { ask, hocuspocus, namesOf, put, stateOf, storedNames, textOf } from "./hosts.ts";
+import { anyUser, ask, hocuspocus, namesOf, put, stateOf, storedNames, textOf } from "./hosts.ts";
 
 const many = (count, entry) => Object.fromEntries(Array.from({ length: count }, (_, index) => [`s${index}`, entry]));
 const ready = async (host, path = "/readyz") => (await ask(host.url, "GET", path)).status;
@@ -139,6 +139,21 @@ describe("failures", () => {
     expect(fs.existsSync(join(spaceFolder(data, "locked"), "identity.key.replaced"))).toBe(true);
   });
 
+  it("[SPC19] a listing across spaces fails instead of leaving out a space that cannot be read", async () => {
+    const data = temporaryFolder();
+    const other = await startPeer({ data: spaceFolder(data, "m") });
+    const host = await startPeer({ data, spaces: { a: {}, m: {}, n: "away", z: {} }, authorize: anyUser });
+    for (const name of ["a/1", "z/1"]) await put(host, name, "x");
+    for (const options of [{}, { prefix: "m" }, { after: "a/1" }, { after: "m/1" }])
+      expect(() => namesOf(host, options)).toThrow("space m has failed");
+    expect((await ask(host.url, "GET", "/documents")).status).toBe(503);
+    const unaffected = [{ limit: 1 }, { prefix: "z" }, { after: "n" }].map((options) => namesOf(host, options));
+    expect(unaffected).toEqual([["a/1"], ["z/1"], ["z/1"]]);
+    await other.close();
+    await host.setSpaces({ a: { closed: true }, z: {} });
+    expect([(await ask(host.url, "GET", "/documents")).status, namesOf(host)]).toEqual([503, ["a/1", "z/1"]]);
+  });
+
   it("[SPC9] a space that fails while it runs is started again, and the host carries on", async () => {
     const data = temporaryFolder();
     const host = await startPeer({ data, spaces: { lost: {}, well: {} } });
@@ -191,6 +206,7 @@ describe("failures", () => {
       host.status().problems.some(({ detail }) => detail.startsWith("space new: no peer can be reached")),
     );
     await host.setSpaces({ ...spaces, well: {} });
+    expect(host.status().spaces).toMatchObject([{ downLinks: 1 }, { downLinks: 0 }]);
     expect([stateOf(host, "new"), await ready(host), await ready(host, "/readyz?space=new")]).toEqual([
       "joining",
       200,

@@ -1,7 +1,7 @@
 /** Links between hosts, and between a host and a peer without spaces. */
 import fs from "node:fs";
 import { join } from "node:path";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { spaceFolder } from "../../src/base/space-name.ts";
 import { Owner } from "../../src/members/owner.ts";
 import { RawClient, varUint } from "../raw-clients.ts";
@@ -65,6 +65,7 @@ it("[SPC10] a link to a wrong address is refused with the reason, and copies not
   const lost = await startPeer({ data, spaces: { gone: { peer: host.url }, stray: { peer: single.url } } });
   await until(() => troubleOf(bare).includes("End The Address With /SPACE"));
   await until(() => troubleOf(lost.space("gone")).includes("No Such Space"));
+  expect(lost.space("gone").status().links[0].trouble.hint).toContain("yarrow link forget");
   await until(() => troubleOf(lost.space("stray")).includes("cluster"));
   expect(storedNames(spaceFolder(data, "stray"))).toEqual([]);
 });
@@ -94,6 +95,11 @@ it("[SPC11] names that a peer replicates into a space are stored, but never serv
   expect((await space.search("words", { timeoutMs: 60_000 })).total).toBe(1);
   expect((await space.at(new Date()).documents()).map(({ name }) => name)).toEqual(["shop/own"]);
   expect((await ask(host.url, "GET", `/shop/changes?since=${since}`)).text).not.toMatch(/"a"|planted|shopping/);
+
+  const quarantined = names.map((name) => ({ name }));
+  vi.spyOn(space, "quarantined").mockReturnValue(quarantined);
+  expect((await ask(host.url, "GET", "/shop/quarantine")).json).toEqual([{ name: "shop/own" }]);
+  expect((await ask(data, "GET", "/shop/quarantine")).json).toEqual(quarantined);
 });
 
 it("[SPC16] one key serves the port, and a member of one space cannot link to another", async () => {
@@ -126,6 +132,12 @@ it("[SPC16] one key serves the port, and a member of one space cannot link to an
   await until(() => isLinked(again.space("mine")));
   await until(() => again.space("theirs").status().links[0]?.trouble?.code === "YARROW_CREDENTIAL_REFUSED");
   expect(storedNames(spaceFolder(shopData, "theirs"))).toEqual([]);
+
+  const expulsion = owner.say({ ...again.space("mine").status(), standing: "expelled", at: Date.now() + 1_000 });
+  await ask(data, "POST", "/members?space=mine", { body: { owner: owner.publicKey, statements: [expulsion] } });
+  await until(() =>
+    again.status().problems.some(({ detail }) => detail.startsWith("space mine: it is not replicating")),
+  );
 });
 
 it("[SPC14] with a shared key and catchUp, a new host is ready only when its spaces have their data", async () => {

@@ -88,7 +88,8 @@ describe("HTTP", () => {
     await ask(host.url, "PUT", "/shop-8/documents/shop-8%2Fb?root=body", { body: "apples" });
     await put(host, "shop-10/hidden", "apples");
     expect(stored()).toEqual([["shop-7/a"], ["shop-8/b"], ["shop-10/hidden"]]);
-    expect(await listed("/documents")).toEqual(["shop-7/a", "shop-8/b"]);
+    expect((await get("/documents")).status).toBe(503);
+    expect(await listed("/documents?after=shop-2")).toEqual(["shop-7/a", "shop-8/b"]);
     expect(await listed("/documents?limit=1&after=shop-7/a")).toEqual(["shop-8/b"]);
     for (const path of ["/documents?prefix=shop-8/", "/shop-8/documents", "/documents?space=shop-8&prefix=sh"])
       expect(await listed(path)).toEqual(["shop-8/b"]);

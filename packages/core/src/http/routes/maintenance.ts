@@ -188,7 +188,9 @@ export const maintenanceRoutes = {
     summary: "List quarantined documents, which are damaged or caused an error",
     right: "read",
     result: list(quarantined),
-    handle: ({ peer }) => peer.quarantined(),
+    // Operators also see the names that the peer does not serve, because they must be able to release them.
+    handle: ({ peer, names, caller }) =>
+      peer.quarantined().filter(({ name }) => caller.user === undefined || names.has(name)),
   }),
 
   "POST /quarantine/{name}": route({
