@@ -91,5 +91,5 @@ function rootName(callee: Node): string {
 }
 
 function isTest({ path }: Module): boolean {
-  return /^(?:packages|apps)\/[^/]+\/test\//.test(path);
+  return /^(?:packages|apps)\/[^/]+\/(?:deploy\/)?test\//.test(path);
 }
