@@ -127,9 +127,9 @@ export class RunningPeer implements Peer {
   readonly revert: Peer["revert"] = async (name, ...rest) => this.#history.revert(this.#names.check(name), ...rest);
   readonly search: Peer["search"] = (text, options) => this.#queries.search(text, options);
   readonly copy: Peer["copy"] = async (from, to, options) =>
-    this.#interface.copier.copy(this.#names.check(from), this.#names.check(to), options);
+    this.#interface.copier.copy(this.#names.check(from), this.#names.checkTarget(to), options);
   readonly rename: Peer["rename"] = async (from, to, options) =>
-    this.#interface.copier.rename(this.#names.check(from), this.#names.check(to), options);
+    this.#interface.copier.rename(this.#names.check(from), this.#names.checkTarget(to), options);
   readonly read: Peer["read"] = async (name, ...rest) => this.#content.read(this.#names.check(name), ...rest);
   readonly write: Peer["write"] = async (name, ...rest) => this.#content.write(this.#names.check(name), ...rest);
   readonly saveVersion: Peer["saveVersion"] = async (name, ...rest) =>

@@ -59,6 +59,15 @@ export class ServedNames {
     throw this.refusal(name);
   }
 
+  /** Like {@link check}, for the target of a copy or a rename. */
+  checkTarget(name: string): string {
+    if (typeof name !== "string" || this.has(name)) return name;
+    const { code, message } = this.refusal(name);
+    throw new YarrowError(code, `a copy or rename cannot cross spaces; ${message}`, {
+      hint: "Use `yarrow export --prefix` and `yarrow import --into`, or read the content and write it under the new name.",
+    });
+  }
+
   /** The error for a name that is not served. */
   refusal(name: string): YarrowError {
     return wrongSpace(name, "only" in this.#scope ? this.#scope.only : undefined);

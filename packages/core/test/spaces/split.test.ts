@@ -66,6 +66,15 @@ it("[MOV11] an erasure fails with the reason if the old copy is on a follower", 
   await expect(host.erase("shop/a")).rejects.toThrow("the copy of shop/a from before the split was not erased");
 });
 
+it.each(["copy", "rename"])(
+  "[SPC5] a %s from the old set into a space says that it cannot cross spaces",
+  async (method) => {
+    const { host } = await startUnsplit({ outside: "x" });
+    await host.setSpaces({ shop: {} });
+    await expect(host[method]("outside", "shop/a")).rejects.toThrow("cannot cross spaces");
+  },
+);
+
 it("[MOV12] documents that have not been copied into their space are reported", async () => {
   const lines = [];
   const { host, copy } = await startUnsplit({ "shop/a": "old" }, { log: (line) => lines.push(line) });

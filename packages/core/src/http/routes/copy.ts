@@ -43,6 +43,6 @@ async function authorizeTarget(
   const { query, names, demand, countBytes, principal, expects, signal } = context;
   checkName(query.to);
   await demand("write", { name: query.to });
-  names.check(query.to);
+  names.checkTarget(query.to);
   return { copies: query.copies, timeoutMs: query.timeoutMs, principal, expects, signal, onWrite: countBytes };
 }
