@@ -54,8 +54,8 @@ it("[ARC9] the archive of one cluster is not written by another, and a copy that
   await until(() => second.status().archive?.failure?.includes("the archive of cluster") === true);
   const copy = await startPeer({ cluster: "first", apart: true, archive: { url } });
   await write(copy, "tried out", "x");
-  await until(() => second.status().archive?.failure !== undefined);
-  expect(copy.status().archive).toMatchObject({ written: { objects: 0 }, failure: undefined });
+  await until(() => copy.status().archive?.failure?.includes("isolated (apart)") === true);
+  expect(copy.status().archive).toMatchObject({ written: { objects: 0 } });
   expect(second.status()).toMatchObject({ state: "ready", archive: { written: { objects: 0 } } });
 });
 

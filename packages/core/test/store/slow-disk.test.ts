@@ -215,12 +215,15 @@ describe("a checkpoint", () => {
     const disk = slowDisk();
     const data = temporaryFolder();
     const peer = await startPeer({ data, durability });
+    // The log's header counts its restarts. Its size proves nothing, because one step may write several snapshots.
+    const restarts = (): number => fs.readFileSync(join(data, "yarrow.db-wal")).readUInt32BE(12);
+    const restartsBefore = restarts();
     disk.inline = 0;
     for (let round = 0; round < 3; round++) await write(peer, `n${round}`, LARGE);
     await write(peer, "last", "x");
     expect(disk.inline).toBe(0);
     expect(fs.statSync(join(data, "yarrow.db")).size).toBeGreaterThan(2 * LARGE.length);
-    expect(fs.statSync(join(data, "yarrow.db-wal")).size).toBeLessThan(3 * LARGE.length);
+    expect(restarts()).toBeGreaterThan(restartsBefore);
   });
 
   test("[SYN6] keeps the log until the database file is synced, and forever if that fails", async () => {
