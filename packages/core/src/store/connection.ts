@@ -144,6 +144,7 @@ export class Connection {
       if (this.aborted) throw this.#problem;
       for (const participant of this.#participants) participant.beforeCommit();
       const committing = performance.now();
+      if (this.#wrote) this.syncs.beforeCommit();
       this.#commit.run();
       if (this.#wrote) this.syncs.committed();
       if (this.#wrote) this.#full = false;

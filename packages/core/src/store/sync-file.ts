@@ -35,6 +35,11 @@ export class SyncedFile {
     }
   }
 
+  /** A descriptor for writing to the file. */
+  get descriptor(): number {
+    return this.#inline;
+  }
+
   get isSlow(): boolean {
     return this.#fastSyncsDue > 0;
   }

@@ -22,6 +22,7 @@
 import { assert, YarrowError } from "@yarrow/protocol";
 import type { Checkpointer, SyncSteps } from "./checkpointer.ts";
 import type { Connection } from "./connection.ts";
+import { LogPreallocation } from "./log-preallocation.ts";
 import { SyncedFile } from "./sync-file.ts";
 
 /** The loop that runs the turns. */
@@ -44,6 +45,7 @@ export class SyncSchedule {
   readonly #isFull: boolean;
   /** SQLite never locks this file, so closing our own descriptors cannot release any of its POSIX locks. */
   #log: SyncedFile | undefined;
+  readonly #preallocation: LogPreallocation | undefined;
   #checkpointer: Checkpointer | undefined;
   #runner: TurnRunner | undefined;
   /** Set while busy: the procedure, and the sync that it waits for. */
@@ -65,7 +67,7 @@ export class SyncSchedule {
   constructor(connection: Connection) {
     this.#connection = connection;
     this.#isFull = connection.durability === "full";
-    if (this.#isFull) this.#openLog();
+    if (this.#isFull) this.#preallocation = new LogPreallocation(this.#openLog().descriptor);
   }
 
   /** Resolves when nothing is unsynced, or the disk has failed. A read right after it does not block. */
@@ -117,6 +119,11 @@ export class SyncSchedule {
   beforeTransaction(): void {
     if (this.#isRestarting) this.#syncNow(this.#openLog());
     else this.beforeRead();
+  }
+
+  /** Call it at the end of a transaction that wrote. */
+  beforeCommit(): void {
+    this.#preallocation?.beforeCommit();
   }
 
   /** Call it after a commit that wrote. Errors: StoreFailedError. */
