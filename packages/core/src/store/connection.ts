@@ -57,12 +57,23 @@ export interface Participant {
   rolledBack(): void;
 }
 
+export interface ConnectionOptions {
+  /** Omit it if the database is read-only or the caller syncs it. */
+  readonly durability?: "full" | "normal";
+  /**
+   * Prepares each statement on first use, for a short read of a data folder. Otherwise all are prepared at once, which
+   * takes milliseconds but also detects a file with a missing or damaged schema.
+   */
+  readonly isLazy?: boolean;
+}
+
 export class Connection {
   readonly folder: string;
   readonly durability: "full" | "normal";
   readonly totals: Totals;
   readonly syncs: SyncSchedule;
   readonly #database: Database.Database;
+  readonly #isLazy: boolean;
   readonly #begin: Database.Statement;
   readonly #commit: Database.Statement;
   readonly #rollback: Database.Statement;
@@ -86,10 +97,11 @@ export class Connection {
   /** Deferred writes, included in the next transaction that commits. */
   readonly #deferred: (() => void)[] = [];
 
-  /** Takes ownership of a migrated database. Omit `durability` if it is read-only or the caller syncs it. */
-  constructor(database: Database.Database, folder: string, durability: "full" | "normal" = "normal") {
+  /** Takes ownership of a migrated database. */
+  constructor(database: Database.Database, folder: string, options: ConnectionOptions = {}) {
     this.folder = folder;
-    this.durability = durability;
+    this.durability = options.durability ?? "normal";
+    this.#isLazy = options.isLazy ?? false;
     this.#database = database;
     this.#begin = database.prepare("BEGIN IMMEDIATE");
     this.#commit = database.prepare("COMMIT");
@@ -190,12 +202,18 @@ export class Connection {
   }
 
   query<Row extends readonly unknown[]>(sql: string): Query<Row> {
-    return new Query<Row>(this, this.#database, sql);
+    return new Query<Row>(
+      this,
+      this.#prepared(() => this.#database.prepare<unknown[], Row>(sql).raw(true)),
+    );
   }
 
   /** Prepares a statement that returns nothing. */
   command(sql: string): Command {
-    return new Command(this, this.#database, sql);
+    return new Command(
+      this,
+      this.#prepared(() => this.#database.prepare(sql)),
+    );
   }
 
   pragma(source: string): unknown {
@@ -284,6 +302,11 @@ export class Connection {
     this.#wrote = true;
   }
 
+  #prepared<Statement>(prepare: () => Statement): () => Statement {
+    let statement = this.#isLazy ? undefined : prepare();
+    return () => (statement ??= prepare());
+  }
+
   /** A file that was deleted or replaced still accepts commits, but they vanish when the process exits. */
   #assertInPlace(): void {
     for (const file of this.#files) {
@@ -305,11 +328,11 @@ export class Connection {
 /** A statement that changes rows. */
 export class Command {
   readonly #connection: Connection;
-  readonly #statement: Database.Statement;
+  readonly #statement: () => Database.Statement;
 
-  constructor(connection: Connection, database: Database.Database, sql: string) {
+  constructor(connection: Connection, statement: () => Database.Statement) {
     this.#connection = connection;
-    this.#statement = database.prepare(sql);
+    this.#statement = statement;
   }
 
   /** Returns the number of rows changed. */
@@ -317,7 +340,7 @@ export class Command {
     assert(this.#connection.open, "a store is written inside a transaction only");
     this.#connection.wrote();
     try {
-      return this.#statement.run(...values).changes;
+      return this.#statement().run(...values).changes;
     } catch (error) {
       throw this.#connection.translate(error);
     }
@@ -338,7 +361,7 @@ export class Command {
     assert(this.#connection.open, "a store is written inside a transaction only");
     this.#connection.wrote();
     try {
-      return Number(this.#statement.run(...values).lastInsertRowid);
+      return Number(this.#statement().run(...values).lastInsertRowid);
     } catch (error) {
       throw this.#connection.translate(error);
     }
@@ -348,17 +371,17 @@ export class Command {
 /** A statement that reads rows as arrays of columns, which is a third cheaper than objects. */
 export class Query<Row extends readonly unknown[]> {
   readonly #connection: Connection;
-  readonly #statement: Database.Statement<unknown[], Row>;
+  readonly #statement: () => Database.Statement<unknown[], Row>;
 
-  constructor(connection: Connection, database: Database.Database, sql: string) {
+  constructor(connection: Connection, statement: () => Database.Statement<unknown[], Row>) {
     this.#connection = connection;
-    this.#statement = database.prepare<unknown[], Row>(sql).raw(true);
+    this.#statement = statement;
   }
 
   get(...values: SqlValue[]): Row | undefined {
     this.#connection.syncs.beforeRead();
     try {
-      return this.#statement.get(...values);
+      return this.#statement().get(...values);
     } catch (error) {
       throw this.#connection.translate(error);
     }
@@ -367,7 +390,7 @@ export class Query<Row extends readonly unknown[]> {
   all(...values: SqlValue[]): Row[] {
     this.#connection.syncs.beforeRead();
     try {
-      return this.#statement.all(...values);
+      return this.#statement().all(...values);
     } catch (error) {
       throw this.#connection.translate(error);
     }

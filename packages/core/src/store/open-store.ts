@@ -62,7 +62,7 @@ export function openSqliteStore(options: SqliteStoreOptions): SqliteStore {
     const hadLog = fs.existsSync(`${file}-wal`);
     const database = openWithReservedSpace(beside, () => openDatabase(file, folder));
     releaseCache = sharePageCache(database);
-    connection = new Connection(database, folder, options.durability);
+    connection = new Connection(database, folder, { durability: options.durability });
     if (options.maxPages !== undefined) connection.limitPages(options.maxPages);
     return new SqliteStore({ folder, connection, lock, now: options.now, hadLog });
   } catch (error) {
