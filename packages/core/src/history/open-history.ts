@@ -4,6 +4,7 @@
 import path from "node:path";
 import Database from "better-sqlite3";
 import { Connection } from "../store/connection.ts";
+import type { ConnectionOptions } from "../store/connection.ts";
 import { DATABASE_FILE } from "../store/database-file.ts";
 import { SqliteStore } from "../store/sqlite-store.ts";
 import { syncSnapshot } from "../store/sync-file.ts";
@@ -13,17 +14,22 @@ const BUSY_TIMEOUT_MS = 5_000;
 
 /** `read` sees everything that was committed when it began, synced to disk, and nothing later. Do not keep the store. */
 export function withSnapshot<T>(folder: string, read: (store: SqliteStore) => T): T {
-  return withFileSnapshot(path.join(folder, DATABASE_FILE), read);
+  return readSnapshot(path.join(folder, DATABASE_FILE), { isLazy: true }, read);
 }
 
-/** The same for a database file, such as a backup. */
+/** The same for a database file, such as a backup. Its schema is checked first, because no peer has opened it. */
 export function withFileSnapshot<T>(file: string, read: (store: SqliteStore) => T): T {
+  return readSnapshot(file, {}, read);
+}
+
+function readSnapshot<T>(file: string, options: ConnectionOptions, read: (store: SqliteStore) => T): T {
   const folder = path.dirname(file);
   const database = new Database(file, { readonly: true, fileMustExist: true, timeout: BUSY_TIMEOUT_MS });
   try {
     database.exec("BEGIN");
     const lock = { release: () => {} };
-    const store = new SqliteStore({ folder, connection: new Connection(database, folder), lock, now: () => 0 });
+    const connection = new Connection(database, folder, options);
+    const store = new SqliteStore({ folder, connection, lock, now: () => 0 });
     syncSnapshot(file, store.lastSequence());
     return read(store);
   } finally {

@@ -18,6 +18,7 @@ import { Handshaker } from "./handshaker.ts";
 import { Link } from "./link.ts";
 import type { LinksOptions } from "./links-options.ts";
 import { LINKS_PAUSED, Pauses } from "./pauses.ts";
+import { nextPeriod } from "./periodic.ts";
 import { RateLimits } from "./rate-limits.ts";
 import { StatementExchange } from "./statements.ts";
 
@@ -376,7 +377,7 @@ export class Links {
       this.refuse(link, "YARROW_LINK_SILENT", `nothing received for ${config.linkSilentMs} ms`, now);
     } else if (now >= link.pingDueAt) {
       link.sendPing(now);
-      link.pingDueAt = now + link.pingWaitMs(config.pingIntervalMs);
+      link.pingDueAt = nextPeriod(now, link.pingWaitMs(config.pingIntervalMs));
     }
   }
 

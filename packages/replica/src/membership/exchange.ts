@@ -7,6 +7,7 @@ import { normalPeerAddress, VIEW_PEERS_MAX } from "@yarrow/protocol";
 import type { ReplicaConfig } from "../config.ts";
 import type { Link } from "../links/link.ts";
 import type { Links } from "../links/links.ts";
+import { nextPeriod } from "../links/periodic.ts";
 import type { Roster } from "./roster.ts";
 import type { Views } from "./views.ts";
 
@@ -46,7 +47,7 @@ export class Exchange {
 
   constructor(parts: ExchangeParts, now: number) {
     this.#parts = parts;
-    this.#tellAt = now + parts.config.addressExchangeMs;
+    this.#tellAt = nextPeriod(now, parts.config.addressExchangeMs);
     this.#shuffleAt = now + parts.config.shuffleMs * (0.5 + parts.random());
   }
 
@@ -137,7 +138,7 @@ export class Exchange {
   wake(now: number): void {
     const { config, views } = this.#parts;
     if (now >= this.#tellAt) {
-      this.#tellAt = now + config.addressExchangeMs;
+      this.#tellAt = nextPeriod(now, config.addressExchangeMs);
       if (views.mesh) this.tellAll(now);
     }
     if (now >= this.#shuffleAt) {

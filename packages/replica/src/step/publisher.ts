@@ -13,6 +13,7 @@ import type { Gossip } from "../gossip/gossip.ts";
 import type { Lag } from "../lag/lag.ts";
 import type { Link } from "../links/link.ts";
 import type { Links } from "../links/links.ts";
+import { nextPeriod } from "../links/periodic.ts";
 
 export interface PublisherParts {
   readonly config: ReplicaConfig;
@@ -113,7 +114,7 @@ export class Publisher {
     }
     if (links.open().length === 0) this.#digestAt = Number.POSITIVE_INFINITY;
     else if (now >= this.#digestAt || this.#digestAt === Number.POSITIVE_INFINITY) {
-      this.#digestAt = now + config.digestIntervalMs;
+      this.#digestAt = nextPeriod(now, config.digestIntervalMs);
     }
     for (const [name, dueAt] of this.#waiting) {
       if (now < dueAt) continue;
