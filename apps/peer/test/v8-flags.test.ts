@@ -12,6 +12,27 @@ it("the flags for V8 are known to this Node", async () => {
   expect(stdout).toBe("set\n");
 });
 
+it("a start-up so slow that V8's memory reducer has begun does not crash", async () => {
+  const module = fileURLToPath(new URL("../src/serve/v8-flags.ts", import.meta.url));
+  const script = `
+    const { setV8Flags, exposedGc } = await import(process.argv[1]);
+    globalThis.kept = Array.from({ length: 1e5 }, (_, at) => ({ at }));
+    const alive = setInterval(() => {}, 100);
+    await new Promise((resolve) => {
+      const { NODE_PERFORMANCE_GC_MAJOR } = process.getBuiltinModule("node:perf_hooks").constants;
+      const isFull = ({ detail, startTime }) => detail.kind === NODE_PERFORMANCE_GC_MAJOR && startTime > 8000;
+      new PerformanceObserver((list) => list.getEntries().some(isFull) && resolve()).observe({ type: "gc" });
+    });
+    setV8Flags();
+    exposedGc()();
+    clearInterval(alive);
+    console.log("running");`;
+  // With this flag the reducer starts after its 8 s whatever the allocation rate is.
+  const words = ["--optimize-for-size", "--input-type=module", "-e", script, module];
+  const { stdout } = await promisify(execFile)(process.execPath, words);
+  expect(stdout).toBe("running\n");
+}, 60_000);
+
 it.each([
   [0, 16, 300],
   [0, 64, 100],

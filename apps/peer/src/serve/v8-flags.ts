@@ -3,8 +3,9 @@
  * memory at every pause.
  *
  * Measured on a warmed-up peer with 100 readers and 200 updates per second, the first flag saves 2 to 5 % of CPU time
- * and the next two about 3 % and 2 %. The fourth saves 15 % on bursts of connections or writes that are 10 to 30 s
- * apart. Node 22 to 26 support all of them. An unsupported flag prints a warning on stderr, which a test checks for.
+ * and the next two about 3 % and 2 %. Turning off the memory reducer saves 15 % on bursts of connections or writes
+ * that are 10 to 30 s apart. Node 22 to 26 support all of these flags. An unsupported flag prints a warning on stderr,
+ * which a test checks for.
  */
 import { constants, PerformanceObserver } from "node:perf_hooks";
 import type { PerformanceEntry } from "node:perf_hooks";
@@ -19,12 +20,16 @@ const FLAGS = [
   // By default a function is called 3,000 times before TurboFan optimizes it, and 400 times before Maglev does.
   "--invocation-count-for-turbofan=1000",
   "--invocation-count-for-maglev=100",
-  // Turn off the memory reducer, which discards compiled code in short pauses. `--no-memory-reducer` has no effect on
-  // an existing heap.
-  "--memory-reducer-gc-count=0",
   // Each thread collects garbage itself after a longer idle period instead; see `base/idle-gc.ts` in the core.
   "--expose-gc",
 ];
+
+/**
+ * Turns off the memory reducer, which discards compiled code in short pauses. `--no-memory-reducer` has no effect on an
+ * existing heap. V8 aborts the process if the count is set below the number of collections that the reducer has already
+ * started. It starts the first after 8 s at the earliest, so after a slow start-up the reducer stays on.
+ */
+const NO_MEMORY_REDUCER = { flag: "--memory-reducer-gc-count=0", uptimeSecondsMax: 7 } as const;
 
 /**
  * How much garbage the heap may gather between full collections. With the reducer finished, V8 would grow a small heap
@@ -45,6 +50,7 @@ let youngGrowthFactor = 2;
 /** Call this before any engine code runs. */
 export function setV8Flags(): void {
   for (const flag of FLAGS) setFlagsFromString(flag);
+  if (process.uptime() < NO_MEMORY_REDUCER.uptimeSecondsMax) setFlagsFromString(NO_MEMORY_REDUCER.flag);
   let oldBytes = oldGenerationBytes();
   let mayGrowYoung = false;
   setHeapGrowth(oldBytes);
