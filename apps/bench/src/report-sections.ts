@@ -80,7 +80,8 @@ export const SECTIONS: readonly Section[] = [
     title: "Replication lag",
     method: fill(`A writer feeds a chain of four followers at {rate} updates per second. The first table gives the time
       from the writer's commit until a client of each follower sees the update. The second compares the lag that
-      followers report with the true lag, while a follower is suspended and while a link is cut.`),
+      followers report with the true lag, while a follower is suspended and while a link is cut. The five peers have just
+      started and nearly saturate two cores, so the p99 can differ twofold between runs.`),
     flags: { rate: "--rate", seconds: "--seconds" },
     tables: [
       ["hops", "updates", "p50 ms", "p99 ms"],
@@ -92,7 +93,8 @@ export const SECTIONS: readonly Section[] = [
     title: "Many spaces in one process",
     method:
       fill(`In the first table, each of {spaces} idle spaces has one document, an archive in a folder, and a link to
-      a second daemon. Restart time runs until every space is ready, and memory is resident size.
+      a second daemon. Restart time runs until every space is ready, and memory is resident size. CPU use is measured
+      soon after the start, when each space still probes its configured address more often than it will later.
 
       In the other tables, {writers} writers are spread evenly over the spaces, each in its own document, and the daemons
       take turns after a warm-up. In the second table they send {rate} updates per second in total. In the third, each

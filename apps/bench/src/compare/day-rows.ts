@@ -40,7 +40,8 @@ export const DAY_ROWS: readonly Row[] = [
       same machine, and do not echo each other's awareness states as y-websocket's provider does. An overloaded server is
       cut off if keystrokes are still missing 5 s after typing ends, or if its tabs are not back within
       ${OTHERS_RETURN_SECONDS_MAX} s (75 s for Yarrow). Its figure is then a lower bound, marked "over" in the table and
-      "cut off" in the chart. A column of dashes means that the server did not open all tabs within 75 s.`,
+      "cut off" in the chart. A column of dashes means that the server did not open all tabs within 75 s. Each point
+      of the chart is one run, so a single stall of the machine can raise it.`,
     measure: measureDays,
   },
   {
@@ -60,7 +61,8 @@ export const DAY_ROWS: readonly Row[] = [
   {
     name: "day-slow-disk",
     method: `**A working day on a slow disk.** The working day with the same ${SLOW_SYNC_MS} ms added to each sync. Only
-      Yarrow runs this row, because the other two servers show an edit without waiting for the disk.`,
+      Yarrow runs this row, because the other two servers show an edit without waiting for the disk. A cursor does not
+      wait for the disk either, but it waits for the CPU when the load saturates the peer.`,
     measure: measureSlowDay,
   },
 ];
