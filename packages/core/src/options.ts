@@ -387,7 +387,7 @@ function checkArchive({ archive, historyMs = REPLICA_DEFAULTS.historyMs }: PeerO
   }
   if (historyMs < ARCHIVE_HISTORY_MS_MIN) {
     throw invalid(
-      `historyMs must be at least ${ARCHIVE_HISTORY_MS_MIN} when archive is set, because the archive is written from the history log`,
+      `the history must be at least a minute (--history 1m, or historyMs: ${ARCHIVE_HISTORY_MS_MIN}), because the archive is written from it`,
     );
   }
   return archive;

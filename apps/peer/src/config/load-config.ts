@@ -59,12 +59,12 @@ interface Findings {
 function unmetDependencies(given: Settings): string[] {
   const needing = (keys: readonly ConfigKey[], needed: ConfigKey, what: string): string[] => {
     if (given[needed] !== undefined) return [];
-    return keys.filter((key) => given[key] !== undefined).map((key) => `${key} needs ${needed}: ${what} to write to`);
+    return keys.filter((key) => given[key] !== undefined).map((key) => `${key} needs ${needed}: ${what}`);
   };
   return [
-    ...needing(["backup-every", "backup-keep", "backup-rate"], "backup-dir", "the folder"),
-    ...needing(["archive-keep", "restore-if-empty"], "archive", "the location"),
-    ...needing(["webhook-prefix", "webhook-group", "webhook-debounce"], "webhook", "the URL"),
+    ...needing(["backup-every", "backup-keep", "backup-rate"], "backup-dir", "the folder to write to"),
+    ...needing(["archive-keep", "restore-if-empty"], "archive", "the location to write to"),
+    ...needing(["webhook-prefix", "webhook-group", "webhook-debounce"], "webhook", "the URL to send events to"),
   ];
 }
 
