@@ -63,6 +63,26 @@ it("the young generation stops growing, however much long-lived data passes thro
   expect(Number(stdout)).toBeLessThanOrEqual(33 * 2 ** 20);
 }, 60_000);
 
+it("the young generation grows past that limit when short-lived data keeps outliving it", async () => {
+  const module = fileURLToPath(new URL("../src/serve/v8-flags.ts", import.meta.url));
+  const script = `
+    (await import(process.argv[1])).setV8Flags();
+    const kept = [];
+    let size = 0;
+    for (let at = 0; at < 5e7 && size <= 100 * 2 ** 20; at++) {
+      kept[at % 3e5] = { at, text: [at] };
+      if (at % 1e4 !== 0) continue;
+      await new Promise(setImmediate);
+      const spaces = process.getBuiltinModule("node:v8").getHeapSpaceStatistics();
+      size = spaces.find((space) => space.space_name === "new_space").space_size;
+    }
+    console.log(size);`;
+  // V8 would otherwise allocate these objects directly in the old generation.
+  const words = ["--no-allocation-site-pretenuring", "--input-type=module", "-e", script, module];
+  const { stdout } = await promisify(execFile)(process.execPath, words);
+  expect(Number(stdout)).toBeGreaterThan(100 * 2 ** 20);
+}, 60_000);
+
 it.each([
   [64, 30, true],
   [20, 15, false],
