@@ -27,26 +27,21 @@ import { signInKeysOf } from "./auth/token-authorize.ts";
 import type { PeerArchive } from "./archive/peer-archive.ts";
 import { Backups } from "./backup/backups.ts";
 import { HandOvers } from "./backup/hand-over.ts";
-import { PeerContent } from "./content/peer-content.ts";
 import { Consumers } from "./consumers/consumers.ts";
 import { ChangeFeed } from "./documents/change-feed.ts";
-import { DocumentCopier } from "./documents/copy.ts";
-import { Erasures } from "./documents/erasures.ts";
 import { checkPageLimit, describeDocument, listDocuments } from "./documents/document-detail.ts";
 import { LiveDocument } from "./documents/document-handle.ts";
 import type { HandleHost } from "./documents/document-handle.ts";
 import { checkTimeout, encodeTokenText, waitForToken, waitUntilFresh } from "./documents/fresh-reads.ts";
 import { Handles } from "./documents/handles.ts";
 import { checkPrincipal } from "./documents/single-edit.ts";
-import { AuthorRecorder } from "./authors/author-recorder.ts";
-import { PeerVersions } from "./versions/peer-versions.ts";
-import { Writes } from "./documents/writes.ts";
 import { countBatch, createCounters } from "./base/counters.ts";
 import type { Counters } from "./base/counters.ts";
 import { describeStop, FactLog } from "./engine/fact-log.ts";
 import { LinkAdmin } from "./engine/link-admin.ts";
 import { Loop } from "./engine/loop.ts";
 import { PeerListeners } from "./engine/peer-listeners.ts";
+import { Features } from "./features.ts";
 import { perform } from "./perform.ts";
 import type { Targets } from "./perform.ts";
 import { Problems } from "./base/problems.ts";
@@ -62,7 +57,6 @@ import { addressesToDial } from "./members/inviter.ts";
 import { MemberAdmin } from "./members/member-admin.ts";
 import type { CheckedOptions } from "./options.ts";
 import type { ArrivalTimes } from "./history/arrival-times.ts";
-import { PeerHistory } from "./history/peer-history.ts";
 import type { CompactReport, Peer, PeerEvents, ReleaseReport } from "./api/peer.ts";
 import type { DocumentHandle, EraseReport, WaitOptions } from "./api/documents.ts";
 import type { LinkStatus, PeerStatus } from "./api/status.ts";
@@ -92,7 +86,6 @@ import type { SqliteStore } from "./store/sqlite-store.ts";
 import { doJob } from "./threads/do-job.ts";
 import { importState } from "./documents/import-state.ts";
 import { importUpdate } from "./documents/import-update.ts";
-import { Seeds } from "./documents/seed-document.ts";
 
 export interface PeerParts {
   readonly options: CheckedOptions;
@@ -123,25 +116,29 @@ export class RunningPeer implements Peer {
   readonly peerId: PeerId;
   readonly processId: ProcessId;
   readonly url: string | undefined;
-  readonly history: Peer["history"] = async (name, ...rest) => this.#history.history(this.#names.check(name), ...rest);
-  readonly revert: Peer["revert"] = async (name, ...rest) => this.#history.revert(this.#names.check(name), ...rest);
+  readonly history: Peer["history"] = async (name, ...rest) =>
+    this.#features.history.history(this.#names.check(name), ...rest);
+  readonly revert: Peer["revert"] = async (name, ...rest) =>
+    this.#features.history.revert(this.#names.check(name), ...rest);
   readonly search: Peer["search"] = (text, options) => this.#queries.search(text, options);
   readonly copy: Peer["copy"] = async (from, to, options) =>
-    this.#interface.copier.copy(this.#names.check(from), this.#names.checkTarget(to), options);
+    this.#features.copier.copy(this.#names.check(from), this.#names.checkTarget(to), options);
   readonly rename: Peer["rename"] = async (from, to, options) =>
-    this.#interface.copier.rename(this.#names.check(from), this.#names.checkTarget(to), options);
-  readonly read: Peer["read"] = async (name, ...rest) => this.#content.read(this.#names.check(name), ...rest);
-  readonly write: Peer["write"] = async (name, ...rest) => this.#content.write(this.#names.check(name), ...rest);
+    this.#features.copier.rename(this.#names.check(from), this.#names.checkTarget(to), options);
+  readonly read: Peer["read"] = async (name, ...rest) => this.#features.content.read(this.#names.check(name), ...rest);
+  readonly write: Peer["write"] = async (name, ...rest) =>
+    this.#features.content.write(this.#names.check(name), ...rest);
   readonly saveVersion: Peer["saveVersion"] = async (name, ...rest) =>
-    this.#versions.save(this.#names.check(name), ...rest);
-  readonly versions: Peer["versions"] = async (name) => this.#versions.list(this.#names.check(name));
+    this.#features.versions.save(this.#names.check(name), ...rest);
+  readonly versions: Peer["versions"] = async (name) => this.#features.versions.list(this.#names.check(name));
   readonly openVersion: Peer["openVersion"] = async (name, ...rest) =>
-    this.#versions.open(this.#names.check(name), ...rest);
+    this.#features.versions.open(this.#names.check(name), ...rest);
   readonly restoreVersion: Peer["restoreVersion"] = async (name, ...rest) =>
-    this.#versions.restore(this.#names.check(name), ...rest);
+    this.#features.versions.restore(this.#names.check(name), ...rest);
   readonly removeVersion: Peer["removeVersion"] = async (name, ...rest) =>
-    this.#versions.remove(this.#names.check(name), ...rest);
-  readonly authors: Peer["authors"] = async (name, ...rest) => this.#versions.authors(this.#names.check(name), ...rest);
+    this.#features.versions.remove(this.#names.check(name), ...rest);
+  readonly authors: Peer["authors"] = async (name, ...rest) =>
+    this.#features.versions.authors(this.#names.check(name), ...rest);
   readonly handleUpgrade: Peer["handleUpgrade"] = (...request) => this.#frontend.handleUpgrade(...request);
   readonly broadcastStateless: Peer["broadcastStateless"] = (name, ...rest) =>
     this.#sessions.broadcastStateless(this.#names.check(name), ...rest);
@@ -176,13 +173,7 @@ export class RunningPeer implements Peer {
   readonly #watches: (() => void)[];
   readonly #idle: IdleCheckpoint;
   readonly #backups: Backups;
-  readonly #history: PeerHistory;
-  readonly #content: PeerContent;
-  readonly #versions: PeerVersions;
-  readonly #authors: AuthorRecorder;
-  readonly #seeds: Seeds;
-  readonly #writes: Writes;
-  readonly #erasures: Erasures;
+  readonly #features: Features;
   readonly #members: MemberAdmin;
   readonly #interface: Sources;
   readonly #frontend: Frontend;
@@ -232,30 +223,16 @@ export class RunningPeer implements Peer {
     if (store.lacksLog) this.#problems.report("edits", NO_LOG);
     this.#idle = new IdleCheckpoint(store, (error) => void this.#fail(error));
     this.#backups = new Backups({ store, options, problems: this.#problems, ended: () => this.#idle.postpone() });
-    const assertOpen = (): void => this.#assertOpen();
-    this.#seeds = new Seeds({
-      handles: this.#handleHost,
+    this.#features = new Features({
+      ...parts,
+      host: this.#handleHost,
       pool: this.#pool,
-      documents: (query) => this.#synced().then(() => this.documents(query)),
+      queries: this.#queries,
+      problems: this.#problems,
+      assertOpen: () => this.#assertOpen(),
+      assertMayDelete: this.#bridge.assertMayDelete,
+      onFailed: (error) => void this.#fail(error),
     });
-    this.#history = new PeerHistory({
-      ...options,
-      times: parts.times,
-      host: this.#handleHost,
-      runJob: doJob,
-      assertOpen,
-    });
-    this.#authors = this.#createAuthors();
-    this.#versions = this.#createVersions();
-    this.#content = new PeerContent({
-      ...options,
-      host: this.#handleHost,
-      runJob: doJob,
-      assertOpen,
-      readVersion: this.#versions.read,
-    });
-    this.#writes = new Writes({ handles: this.#handleHost, pool: this.#pool }, this.#bridge.assertMayDelete);
-    this.#erasures = this.#createErasures();
     this.#members = this.#createMemberAdmin();
     this.#interface = this.#createInterface();
     const backend = this.#createBackend(guard);
@@ -283,8 +260,7 @@ export class RunningPeer implements Peer {
     this.#backups.start();
     this.#parts.archive?.start(this.#problems);
     this.#queries.start();
-    this.#erasures.start();
-    this.#authors.start();
+    this.#features.start();
     await this.#consumers.start();
     this.#lifecycle = "ready";
     this.#frontend.openToClients();
@@ -381,7 +357,7 @@ export class RunningPeer implements Peer {
   }
 
   readonly at: Peer["at"] = (instant) => {
-    const past = this.#history.at(instant);
+    const past = this.#features.history.at(instant);
     return {
       at: past.at,
       open: async (name, options) => past.open(this.#names.check(name), options),
@@ -399,7 +375,7 @@ export class RunningPeer implements Peer {
 
   async delete(name: string): Promise<boolean> {
     this.#assertOpen();
-    return this.#writes.delete(this.#names.check(name));
+    return this.#features.writes.delete(this.#names.check(name));
   }
 
   async erase(name: string, options: Parameters<Peer["erase"]>[1] = {}): Promise<EraseReport> {
@@ -408,13 +384,13 @@ export class RunningPeer implements Peer {
     const { hosting } = this.#parts;
     const both = hosting && (await hosting.eraseWithOldCopy(name, options));
     if (both !== undefined) return both;
-    const was = await this.#erasures.erase(name, options.expects);
+    const was = await this.#features.erasures.erase(name, options.expects);
     return { was, ...(await this.#finishErasure(name, options)) };
   }
 
   readonly #finishErasure: PeerBackend["finishErasure"] = async (name, { signal, timeoutMs }) => {
-    const wiped = this.#erasures.wiped(signal, timeoutMs);
-    const [archived] = await Promise.all([this.#erasures.unarchive(name, signal), wiped]);
+    const wiped = this.#features.erasures.wiped(signal, timeoutMs);
+    const [archived] = await Promise.all([this.#features.erasures.unarchive(name, signal), wiped]);
     const { links, archive } = this.status();
     return {
       archive: archived && { url: archive?.url ?? "", ...archived },
@@ -440,7 +416,7 @@ export class RunningPeer implements Peer {
   async seed(...request: Parameters<Peer["seed"]>): Promise<boolean> {
     this.#assertOpen();
     this.#names.check(request[0]);
-    return this.#seeds.seed(...request);
+    return this.#features.seeds.seed(...request);
   }
 
   cursor(): string {
@@ -584,8 +560,7 @@ export class RunningPeer implements Peer {
     if (fact.kind === "store-full" || fact.kind === "store-recovered") this.#storeFull = fact.kind === "store-full";
     this.#links.observe(fact);
     this.#queries.observe(fact);
-    this.#erasures.observe(fact);
-    this.#authors.observe(fact);
+    this.#features.observe(fact);
     this.#members.observe(fact);
     if (fact.kind === "role") this.#role = fact.role;
     this.#factLog.observe(fact);
@@ -631,18 +606,6 @@ export class RunningPeer implements Peer {
     });
   }
 
-  #createAuthors(): AuthorRecorder {
-    const { store, options, replica, clock } = this.#parts;
-    return new AuthorRecorder({
-      store,
-      isEnabled: options.authors,
-      host: { ...this.#handleHost, holds: (name, update) => replica.holds(name, update, clock()) },
-      problems: this.#problems,
-      historyMs: replica.config.historyMs,
-      onFailed: (error) => void this.#fail(error),
-    });
-  }
-
   #createTargets(): Targets {
     return {
       sessions: this.#sessions,
@@ -653,25 +616,6 @@ export class RunningPeer implements Peer {
       submit: (event) => this.#loop.submit(event),
       observe: (fact) => this.#observe(fact),
     };
-  }
-
-  #createVersions(): PeerVersions {
-    const { store, options } = this.#parts;
-    const parts = { store, host: this.#handleHost, history: this.#history, recorder: this.#authors };
-    return new PeerVersions({ ...parts, folder: options.folder, assertOpen: () => this.#assertOpen() });
-  }
-
-  #createErasures(): Erasures {
-    const { store, archive, options } = this.#parts;
-    return new Erasures({
-      store,
-      archive,
-      requests: this.#requests,
-      queries: this.#queries,
-      assertMayDelete: this.#bridge.assertMayDelete,
-      log: options.log,
-      onFailed: (error) => void this.#fail(error),
-    });
   }
 
   #createMemberAdmin(): MemberAdmin {
@@ -707,7 +651,7 @@ export class RunningPeer implements Peer {
       isKnown: this.#isKnown,
       firstStored: (prefix) =>
         store.syncs.peek(() => store.listDocuments({ prefix, limit: 1, include: "alive" }))[0]?.name,
-      erasures: this.#erasures,
+      erasures: this.#features.erasures,
       finishErasure: this.#finishErasure,
       namesChanged: () => this.#namesChanged(),
       setPeers: (peers) => {
@@ -740,18 +684,9 @@ export class RunningPeer implements Peer {
     return {
       peer: this,
       names: this.#names,
-      writes: this.#writes,
-      copier: new DocumentCopier({
-        carry: (rename, options) => this.#versions.carry(rename, options),
-        handles: this.#handleHost,
-        pool: this.#pool,
-        read: (name) => this.#parts.replica.read(name, this.#parts.clock()),
-        writes: this.#writes,
-        assertMayDelete: this.#bridge.assertMayDelete,
-        assertOpen: () => this.#assertOpen(),
-        keepDeleted: this.#parts.replica.config.keepDeleted > 0,
-      }),
-      content: this.#content,
+      writes: this.#features.writes,
+      copier: this.#features.copier,
+      content: this.#features.content,
       synced: () => this.#parts.store.syncs.synced(),
       feed: this.#feed,
       cursors: new CursorCipher(this.#parts.credentials.sign),
@@ -816,7 +751,7 @@ export class RunningPeer implements Peer {
     await this.#loop.settled();
     await this.#sessions.closeAll();
     await this.#loop.settled();
-    await this.#authors.flush();
+    await this.#features.flush();
     await this.#links.closeAll();
     await this.#loop.settled();
     await this.#compactLongTails();
@@ -856,7 +791,7 @@ export class RunningPeer implements Peer {
 
   /** Releases every resource except the store. */
   async #release(reason: Error): Promise<void> {
-    this.#authors.stop();
+    const features = this.#features.close(reason);
     this.#loop.stop();
     this.#sessions.stop();
     for (const stop of this.#watches) stop();
@@ -868,12 +803,10 @@ export class RunningPeer implements Peer {
     await Promise.all([
       this.#pool.close(),
       this.#consumers.close(),
-      this.#history.close(),
-      this.#content.close(),
+      features,
       this.#backups.close(reason),
       this.#parts.archive?.close(),
       this.#queries.close(reason),
-      this.#erasures.close(reason),
       this.#frontend.close().then(() => this.#clearHandOvers()),
     ]);
   }

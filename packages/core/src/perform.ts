@@ -59,13 +59,7 @@ export function perform(effect: Output, targets: Targets): void {
       return targets.links.dial(effect.url);
     case "work":
       void targets.pool.run(effect.job).then((result) => {
-        if (
-          result.kind !== "copy" &&
-          result.kind !== "describe" &&
-          result.kind !== "history" &&
-          result.kind !== "content" &&
-          result.kind !== "versions"
-        )
+        if (result.kind !== "task" && result.kind !== "describe")
           targets.submit({ type: "work-done", work: effect.work, result });
       });
       return;

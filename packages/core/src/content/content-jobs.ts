@@ -11,15 +11,7 @@ import { decodeStateVector, findState, mergeUpdates, readPast } from "@yarrow/re
 import { loadDoc } from "@yarrow/replica/content";
 import * as Y from "yjs";
 import { markerUpdate } from "../documents/rename-marker.ts";
-import type {
-  ContentEdit,
-  ContentRead,
-  ContentResult,
-  ContentWork,
-  PreparedEdit,
-  RenderedContent,
-  VersionState,
-} from "../engine/content-work.ts";
+import type { ContentEdit, ContentRead, PreparedEdit, RenderedContent, VersionState } from "./content-work.ts";
 import { withSnapshot } from "../history/open-history.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 import { DELETED_SINCE, formatBase, parseBase, unknownBase } from "./base.ts";
@@ -32,30 +24,18 @@ interface Current extends Base {
   readonly parts: readonly Uint8Array[];
 }
 
-/** Throws SQLite's errors, and those of Yjs for unreadable content. */
-export function doContentWork({ folder, request }: ContentWork): ContentResult {
-  try {
-    return { kind: "content", answer: request.ask === "read" ? read(folder, request) : edit(folder, request) };
-  } catch (error) {
-    if (!(error instanceof YarrowError)) throw error;
-    return {
-      kind: "content",
-      answer: { state: "refused", code: error.code, message: error.message, hint: error.hint },
-    };
-  }
-}
+export const TASKS = { read, edit };
 
-function read(folder: string, { name, root, format, update }: ContentRead): RenderedContent {
-  if (update !== undefined)
-    return { state: "rendered", format, ...renderRoot(load([update]), root, format), base: "", fingerprint: "" };
+function read(folder: string, name: string, { root, format, update }: ContentRead): RenderedContent {
+  if (update !== undefined) return { format, ...renderRoot(load([update]), root, format), base: "", fingerprint: "" };
   const current = withSnapshot(folder, (store) => readCurrent(store, name));
   if (!isAlive(current.incarnation)) throw new YarrowError("YARROW_DOCUMENT_NOT_FOUND", `there is no document ${name}`);
   const rendered = renderRoot(load(current.parts), root, format);
-  return { state: "rendered", format, ...rendered, base: formatBase(current), fingerprint: current.fingerprint };
+  return { format, ...rendered, base: formatBase(current), fingerprint: current.fingerprint };
 }
 
-function edit(folder: string, request: ContentEdit): PreparedEdit {
-  const { name, base } = request;
+function edit(folder: string, name: string, request: ContentEdit): PreparedEdit {
+  const { base } = request;
   const { current, parts } = withSnapshot(folder, (store) => {
     const found = readCurrent(store, name);
     return { current: found, parts: base === undefined ? found.parts : readBase(store, name, base, found) };
@@ -70,7 +50,7 @@ function edit(folder: string, request: ContentEdit): PreparedEdit {
   const complete = edited ?? (isAlive(incarnation) ? undefined : emptyDocument(scope));
   const { root, others } = result;
   const ownClient = edited === update ? undefined : client;
-  return { state: "prepared", root, others, update: complete, ownClient, incarnation, stateVector };
+  return { root, others, update: complete, ownClient, incarnation, stateVector };
 }
 
 /** Empty content makes no Yjs edit, but writing it must still create the document. */

@@ -4,7 +4,7 @@ import { rootValue } from "@yarrow/replica/content";
 import type * as Y from "yjs";
 import type { ContentFormat } from "../api/content.ts";
 import { editText } from "../documents/edit-text.ts";
-import type { ContentEdit } from "../engine/content-work.ts";
+import type { ContentEdit } from "./content-work.ts";
 import { editFragment } from "./edit-fragment.ts";
 import { editJson, mergePatch } from "./edit-json.ts";
 import { EditorSchema } from "./editor-schema.ts";

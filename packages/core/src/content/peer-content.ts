@@ -8,18 +8,19 @@ import type { ContentFormat, ContentWriteOptions, ReadOptions, ReadResult, Write
 import type { PastDocument } from "../api/history.ts";
 import type { HandleHost } from "../documents/document-handle.ts";
 import { SingleEdit, checkWrite } from "../documents/single-edit.ts";
-import type { ContentEdit, ContentRead, ContentResult, RenderedContent, VersionState } from "../engine/content-work.ts";
-import { WorkerPool } from "../engine/worker-pool.ts";
-import type { RunJob } from "../engine/worker-pool.ts";
+import type { ContentEdit, RenderedContent, VersionState } from "./content-work.ts";
+import type { NameLocks } from "../base/name-locks.ts";
+import type { RunTask, TaskRunner } from "../engine/tasks.ts";
+import type { TASKS } from "./content-jobs.ts";
 import { DELETED_SINCE, parseBase, unknownBase } from "./base.ts";
 import { CONTENT_BYTES_MAX, QUEUED_CHARACTERS_MAX } from "./limits.ts";
 
 export interface PeerContentParts {
-  readonly folder: string;
   /** The configured schema specification as JSON text. */
   readonly editorSchema: string | undefined;
   readonly host: HandleHost;
-  readonly runJob: RunJob;
+  readonly tasks: TaskRunner;
+  readonly locks: NameLocks;
   readonly assertOpen: () => void;
   /** Returns undefined if the document has no version with this id. */
   readonly readVersion: (name: string, id: string) => Promise<VersionState | undefined>;
@@ -36,15 +37,12 @@ const EMPTY_UPDATE = Uint8Array.of(0, 0);
 
 export class PeerContent {
   readonly #parts: PeerContentParts;
-  /** A separate pool, so that converting content never delays the replica's own jobs. */
-  readonly #pool: WorkerPool;
-  /** For each document, resolves when its latest write has been committed or has failed. */
-  readonly #lastWrites = new Map<string, Promise<void>>();
+  readonly #run: RunTask<typeof TASKS>;
   #queuedCharacters = 0;
 
   constructor(parts: PeerContentParts) {
     this.#parts = parts;
-    this.#pool = new WorkerPool(parts.runJob, { kind: "content" });
+    this.#run = parts.tasks.of("content", unreadable);
   }
 
   /** See `Peer.read`. */
@@ -58,10 +56,7 @@ export class PeerContent {
   /** Renders a whole document that is given as an update, such as a past state, or else the stored document. */
   async render(name: string, update: Uint8Array | undefined, { root, format }: ReadOptions): Promise<RenderedContent> {
     checkName(name);
-    // Copied, because sending a view to a thread would clone its whole buffer.
-    const answer = await this.#ask({ ask: "read", name, root, format, update: update && new Uint8Array(update) });
-    if (answer.state !== "rendered") throw unreadable(name, `unexpected ${answer.state} result`);
-    return answer;
+    return this.#run("read", name, { root, format, update });
   }
 
   /** Renders a past state. Errors: YARROW_DOCUMENT_NOT_FOUND if the document did not exist at that time. */
@@ -87,35 +82,27 @@ export class PeerContent {
     checkSize(source, options.format === "text" ? DOCUMENT_BYTES_MAX : CONTENT_BYTES_MAX);
     if (this.#queuedCharacters + source.length > QUEUED_CHARACTERS_MAX)
       throw new YarrowError("YARROW_PEER_BUSY", "too much content is waiting to be written; try again later");
-    // Writes to one document take turns. Two that were compared with the same state would merge into a mix of both.
-    const previous = this.#lastWrites.get(name);
-    let resolve: () => void;
-    const turn = new Promise<void>((done) => (resolve = done));
     let isCommitted = false;
-    const release = (): void => {
+    const dequeue = (): void => {
       if (!isCommitted) this.#queuedCharacters -= source.length;
       isCommitted = true;
-      if (this.#lastWrites.get(name) === turn) this.#lastWrites.delete(name);
-      resolve();
     };
-    this.#lastWrites.set(name, turn);
     this.#queuedCharacters += source.length;
-    try {
-      await previous;
+    // Writes to one document take turns. Two that were compared with the same state would merge into a mix of both.
+    const written = this.#parts.locks.hold(name, options.signal, async (release) => {
+      const onCommitted = (): void => {
+        dequeue();
+        release();
+      };
       for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
-        const result = await this.#attempt(name, source, options, release);
+        const result = await this.#attempt(name, source, options, onCommitted);
         if (result !== undefined) return result;
         if (isCommitted) break;
         if (options.base !== undefined) throw unknownBase(name, DELETED_SINCE);
       }
       throw new YarrowError("YARROW_DOCUMENT_DELETED", `${name} was deleted while it was being written`);
-    } finally {
-      release();
-    }
-  }
-
-  close(): Promise<void> {
-    return this.#pool.close();
+    });
+    return written.finally(dequeue);
   }
 
   /** Returns undefined if the document was deleted or created in the meantime. */
@@ -129,8 +116,7 @@ export class PeerContent {
     const { host, editorSchema: schema } = this.#parts;
     signal?.throwIfAborted();
     const base = options.base === undefined ? undefined : await this.#resolveBase(name, options.base);
-    const answer = await this.#ask({ ask: "edit", name, root: options.root, format, source, base, schema, check });
-    if (answer.state !== "prepared") throw unreadable(name, `unexpected ${answer.state} result`);
+    const answer = await this.#run("edit", name, { root: options.root, format, source, base, schema, check });
     signal?.throwIfAborted();
     const { root, others, update, ownClient, incarnation, stateVector } = answer;
     const sender = ownClient === undefined ? undefined : { client: ownClient, isSync: false };
@@ -142,19 +128,8 @@ export class PeerContent {
   async #resolveBase(name: string, base: string): Promise<string | VersionState> {
     if (parseBase(base) !== undefined) return base;
     const version = await this.#parts.readVersion(name, base);
-    if (version !== undefined) return { incarnation: version.incarnation, update: new Uint8Array(version.update) };
+    if (version !== undefined) return { incarnation: version.incarnation, update: version.update };
     throw unknownBase(name, "the base is neither the Yarrow-Base of a read nor the id of a version of this document");
-  }
-
-  async #ask(request: ContentRead | ContentEdit): Promise<ContentResult["answer"]> {
-    this.#parts.assertOpen();
-    const result = await this.#pool.run({ kind: "content", folder: this.#parts.folder, request });
-    this.#parts.assertOpen();
-    if (result.kind !== "content")
-      throw unreadable(request.name, result.kind === "failed" ? result.detail : `unexpected ${result.kind} result`);
-    const { answer } = result;
-    if (answer.state !== "refused") return answer;
-    throw new YarrowError(answer.code, answer.message, answer.hint === undefined ? {} : { hint: answer.hint });
   }
 }
 

@@ -3,7 +3,7 @@ import { YarrowError } from "@yarrow/protocol";
 import { rootKinds } from "@yarrow/replica/content";
 import type { RootKind } from "@yarrow/replica/content";
 import type * as Y from "yjs";
-import type { ContentEdit } from "../engine/content-work.ts";
+import type { ContentEdit } from "./content-work.ts";
 import { invalidContent, quoted } from "./nodes.ts";
 
 export interface ChosenRoot {

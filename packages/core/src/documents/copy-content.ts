@@ -2,15 +2,34 @@
 import { YarrowError } from "@yarrow/protocol";
 import { encodeCopy, loadDoc, prepareSeed } from "@yarrow/replica/content";
 import * as Y from "yjs";
-import type { CopyWork, CopyWorkResult } from "../engine/copy-job.ts";
 import { markerUpdate } from "./rename-marker.ts";
 
-export function copyContent({ parts, deleteSet, rename }: CopyWork): CopyWorkResult {
-  if (rename === undefined) return { kind: "copy", update: prepareSeed(encodeCopy(parts, deleteSet, false)) };
+export interface CopyWork {
+  /** Yjs updates, encoding V1, oldest first. */
+  readonly parts: readonly Uint8Array[];
+  /** Encoded as in a Yjs update V1. */
+  readonly deleteSet: Uint8Array;
+  /** Undefined for a copy, whose result must be passed to `seedUpdate`. */
+  readonly rename: RenameWork | undefined;
+}
+
+export interface RenameWork {
+  /** Added to every client id. */
+  readonly shift: number;
+  /** The client id of the marker to add. */
+  readonly marker: number;
+  readonly keepDeleted: boolean;
+}
+
+export const TASKS = { copyContent: (_folder: string, _name: string, work: CopyWork) => copyContent(work) };
+
+/** Returns undefined if a copy has no content. */
+export function copyContent({ parts, deleteSet, rename }: CopyWork): Uint8Array | undefined {
+  if (rename === undefined) return prepareSeed(encodeCopy(parts, deleteSet, false));
   const doc = loadDoc([encodeCopy(parts, deleteSet, rename.keepDeleted)], deleteSet, { gc: !rename.keepDeleted });
   shiftClients(doc, rename.shift);
   Y.applyUpdate(doc, markerUpdate(rename.marker));
-  return { kind: "copy", update: Y.encodeStateAsUpdate(doc) };
+  return Y.encodeStateAsUpdate(doc);
 }
 
 /** Yjs orders concurrent insertions by client id. Adding the same number to every id keeps that order. */

@@ -19,14 +19,18 @@ import { checkName, seedUpdate } from "@yarrow/replica";
 import type { ReplicaDocument } from "@yarrow/replica";
 import type { CopyResult } from "../api/copy.ts";
 import type { WriteOptions } from "../api/documents.ts";
-import { unlessAborted } from "../base/unless-aborted.ts";
+import type { NameLocks } from "../base/name-locks.ts";
+import type { RunTask, TaskRunner } from "../engine/tasks.ts";
 import { hasMarker, markerUpdate } from "./rename-marker.ts";
-import type { RenameWork } from "../engine/copy-job.ts";
+import { copyContent } from "./copy-content.ts";
+import type { RenameWork, TASKS } from "./copy-content.ts";
 import type { ImportHost } from "./import-update.ts";
 import { SingleEdit, checkWrite } from "./single-edit.ts";
 import type { Writes } from "./writes.ts";
 
 export interface CopyHost extends ImportHost {
+  readonly tasks: TaskRunner;
+  readonly locks: NameLocks;
   readonly read: (name: string) => ReplicaDocument | undefined;
   readonly writes: Pick<Writes, "delete">;
   readonly assertMayDelete: (name: string) => void;
@@ -61,16 +65,18 @@ const NOTHING = Uint8Array.of(0);
 
 export class DocumentCopier {
   readonly #host: CopyHost;
-  /** Serializes renames per source, so that of two with different targets only the first succeeds. */
-  readonly #renaming = new Map<string, Promise<unknown>>();
+  readonly #run: RunTask<typeof TASKS>;
 
   constructor(host: CopyHost) {
     this.#host = host;
+    this.#run = host.tasks.of("copy", uncopyable);
   }
 
   /** See `Peer.copy`. */
   async copy(from: string, to: string, options: CopyOptions = {}): Promise<CopyResult> {
     this.#check(from, to, options);
+    await this.#host.handles.settled();
+    this.#host.assertOpen();
     const source = this.#source(from, options.expects);
     const before = this.#host.read(to)?.row.incarnation ?? 0;
     if (isAlive(before)) throw exists(to);
@@ -84,15 +90,8 @@ export class DocumentCopier {
   async rename(from: string, to: string, options: CopyOptions = {}): Promise<CopyResult> {
     this.#check(from, to, options);
     this.#host.assertMayDelete(from);
-    const before = Promise.resolve(this.#renaming.get(from));
-    const turn = options.signal === undefined ? before : unlessAborted(before, options.signal);
     // The text is not the caller's own, so the write must not be attributed to them.
-    const renamed = turn.then(() => this.#rename(from, to, { ...options, principal: "" }));
-    const done: Promise<unknown> = Promise.allSettled([before, renamed]).finally(() => {
-      if (this.#renaming.get(from) === done) this.#renaming.delete(from);
-    });
-    this.#renaming.set(from, done);
-    return renamed;
+    return this.#host.locks.hold(from, options.signal, () => this.#rename(from, to, { ...options, principal: "" }));
   }
 
   async #rename(from: string, to: string, options: CopyOptions): Promise<CopyResult> {
@@ -189,13 +188,14 @@ export class DocumentCopier {
     { row, parts, deleteSet }: ReplicaDocument,
     rename: RenameWork | undefined,
   ): Promise<Uint8Array | undefined> {
-    const { pool } = this.#host;
-    const job = { kind: "copy", parts, deleteSet, rename } as const;
+    const work = { parts, deleteSet, rename };
     const bytes = parts.reduce((sum, part) => sum + part.length, deleteSet.length);
-    const result = await (bytes > INLINE_BYTES_MAX ? pool.run(job) : pool.runInline(job));
-    if (result.kind === "copy") return result.update;
-    const detail = result.kind === "failed" ? result.detail : "no content";
-    throw new YarrowError("YARROW_UPDATE_INVALID", `${row.name} cannot be copied: ${detail}`);
+    if (bytes > INLINE_BYTES_MAX) return this.#run("copyContent", row.name, work);
+    try {
+      return copyContent(work);
+    } catch (error) {
+      throw uncopyable(row.name, (error as Error).message);
+    }
   }
 
   /** Writes to the target, which must still be in the given incarnation. Resolves to a consistency token. */
@@ -228,6 +228,10 @@ function fingerprintOf({ row }: ReplicaDocument): string {
 
 function isChanged(error: unknown): boolean {
   return error instanceof YarrowError && error.code === "YARROW_DOCUMENT_CHANGED";
+}
+
+function uncopyable(name: string, detail: string): YarrowError {
+  return new YarrowError("YARROW_UPDATE_INVALID", `${name} cannot be copied: ${detail}`);
 }
 
 function exists(name: string): YarrowError {

@@ -6,6 +6,7 @@ import { isUint8Array } from "node:util/types";
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import { checkName, doWork, seedUpdate } from "@yarrow/replica";
 import type { Incarnation } from "@yarrow/protocol";
+import type { NameLocks } from "../base/name-locks.ts";
 import type { HandleHost } from "./document-handle.ts";
 import type { DocumentInfo, ListOptions, SeedOptions } from "../api/documents.ts";
 import { SingleEdit, checkWrite } from "./single-edit.ts";
@@ -24,13 +25,12 @@ const NOTHING = Uint8Array.of(0);
 export interface SeedHost {
   readonly handles: HandleHost;
   readonly pool: WorkerPool;
+  readonly locks: NameLocks;
   readonly documents: (options: ListOptions) => Promise<DocumentInfo[]>;
 }
 
 export class Seeds {
   readonly #host: SeedHost;
-  /** Serializes seeds per name, so that of two local seeds with different content the first wins. */
-  readonly #running = new Map<string, Promise<unknown>>();
 
   constructor(host: SeedHost) {
     this.#host = host;
@@ -41,15 +41,8 @@ export class Seeds {
     checkName(name);
     checkWrite(this.#host.handles, name, options);
     const update = this.#updateOf(name, content);
-    const before = this.#running.get(name);
-    const seeded = Promise.resolve(before).then(() => this.#seed(name, update, options));
-    const done = seeded
-      .catch(() => undefined)
-      .finally(() => {
-        if (this.#running.get(name) === done) this.#running.delete(name);
-      });
-    this.#running.set(name, done);
-    return seeded;
+    // Of two local seeds with different content, the first wins.
+    return this.#host.locks.hold(name, options.signal, () => this.#seed(name, update, options));
   }
 
   async #seed(name: string, update: Uint8Array, options: SeedOptions): Promise<boolean> {

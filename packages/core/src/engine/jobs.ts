@@ -1,21 +1,11 @@
 /** The jobs that the worker pool runs, and their results. */
-import type {
-  Work,
-  WorkResult,
-  HistoryPage,
-  HistoryQuery,
-  PastListing,
-  PastQuery,
-  PreparedRevert,
-} from "@yarrow/replica";
-import type { CopyWork, CopyWorkResult } from "./copy-job.ts";
+import type { YarrowErrorCode } from "@yarrow/protocol";
+import type { Work, WorkResult } from "@yarrow/replica";
 import type { RootContent } from "../api/documents.ts";
-import type { ContentResult, ContentWork } from "./content-work.ts";
-import type { Incarnation, YarrowErrorCode } from "@yarrow/protocol";
 
-export type Job = Work | CopyWork | DescribeWork | HistoryWork | VersionsWork | ContentWork;
+export type Job = Work | DescribeWork | TaskWork;
 
-export type JobResult = WorkResult | CopyWorkResult | DescribeResult | HistoryResult | VersionsResult | ContentResult;
+export type JobResult = WorkResult | DescribeResult | TaskResult;
 
 export interface DescribeWork {
   readonly kind: "describe";
@@ -38,64 +28,20 @@ export interface DescribeResult {
   readonly update: Uint8Array;
 }
 
-export type HistoryRequest =
-  | (ArrivalTime & {
-      readonly ask: "show";
-      readonly name: string;
-      readonly as: { readonly root: string; readonly kind: RootContent["kind"] } | undefined;
-    })
-  | (ArrivalTime & { readonly ask: "list"; readonly query: PastQuery })
-  | { readonly ask: "history"; readonly name: string; readonly query: HistoryQuery }
-  | (ArrivalTime & { readonly ask: "revert"; readonly name: string });
+export type TaskModule = "copy" | "history" | "versions" | "content";
 
-export interface HistoryWork {
-  readonly kind: "history";
-  readonly folder: string;
-  readonly question: HistoryRequest;
-}
-
-/** A call of one of the functions in `versions/version-tasks.ts`. */
-export interface VersionsWork {
-  readonly kind: "versions";
-  readonly folder: string;
+/** A call of one of a feature's tasks; see `tasks.ts`. */
+export interface TaskWork {
+  readonly kind: "task";
+  readonly module: TaskModule;
   readonly task: string;
+  readonly folder: string;
+  readonly name: string;
   readonly args: readonly unknown[];
 }
 
-export interface VersionsResult {
-  readonly kind: "versions";
+export interface TaskResult {
+  readonly kind: "task";
   readonly value?: unknown;
   readonly error?: { readonly code: YarrowErrorCode; readonly message: string; readonly hint: string | undefined };
-}
-
-export interface HistoryResult {
-  readonly kind: "history";
-  readonly answer: HistoryAnswer;
-}
-
-export type HistoryAnswer =
-  /** The requested time is imprecise, and the content changed within its range. */
-  | { readonly state: "ambiguous" }
-  | HistoricalContent
-  | { readonly state: "listed"; readonly documents: readonly PastListing[] }
-  | { readonly state: "told"; readonly history: HistoryPage | undefined }
-  | PreparedRevert;
-
-export interface HistoricalContent {
-  readonly state: "shown";
-  readonly alive: boolean;
-  readonly incarnation: Incarnation;
-  readonly changedMs: number | undefined;
-  readonly whole: boolean;
-  readonly fingerprint: string;
-  readonly contentDigest: string;
-  readonly roots: Readonly<Record<string, RootContent>>;
-  readonly update: Uint8Array;
-}
-
-export interface ArrivalTime {
-  /** Includes everything that arrived up to this time. */
-  readonly timeMs: number;
-  /** For an imprecise time, the end of the range that it may refer to. */
-  readonly orUntilMs?: number;
 }

@@ -139,16 +139,13 @@ function mapPieces(job: Job, map: (piece: Uint8Array) => Uint8Array): Job {
     case "encode":
       return { ...job, parts: job.parts.map(map), stateVector: map(job.stateVector), deleteSet: map(job.deleteSet) };
     case "compact":
-    case "copy":
     case "describe":
       return { ...job, parts: job.parts.map(map), deleteSet: map(job.deleteSet) };
     case "convert":
     case "seed":
       return { ...job, update: map(job.update) };
-    case "content":
-    case "history":
-    case "versions":
-      return job;
+    case "task":
+      return { ...job, args: job.args.map((argument) => mapNested(argument, map)) };
     case "merge":
       return { ...job, parts: job.parts.map(map) };
     case "digest": {
@@ -159,4 +156,11 @@ function mapPieces(job: Job, map: (piece: Uint8Array) => Uint8Array): Job {
       return { ...job, documents };
     }
   }
+}
+
+function mapNested(value: unknown, map: (piece: Uint8Array) => Uint8Array): unknown {
+  if (value instanceof Uint8Array) return map(value);
+  if (Array.isArray(value)) return value.map((item) => mapNested(item, map));
+  if (typeof value !== "object" || value === null || Object.getPrototypeOf(value) !== Object.prototype) return value;
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, mapNested(item, map)]));
 }

@@ -16,8 +16,14 @@
 import { YarrowError } from "@yarrow/protocol";
 import type { Clock } from "../base/clock.ts";
 import { formatInstant } from "./history-gone.ts";
-import type { ArrivalTime } from "../engine/jobs.ts";
 import type { ClockGap } from "../store/clock-gap-row.ts";
+
+export interface ArrivalTime {
+  /** Includes everything that arrived up to this time. */
+  readonly timeMs: number;
+  /** For an imprecise time, the end of the range that it may refer to. */
+  readonly orUntilMs?: number;
+}
 
 /** An absolute or a relative time. */
 export type Moment = { readonly atMs: number } | { readonly agoMs: number };

@@ -3,6 +3,7 @@
  * thread.
  */
 import { assert } from "@yarrow/protocol";
+import type { Incarnation } from "@yarrow/protocol";
 import {
   contentDigest,
   encodeCopy,
@@ -14,15 +15,46 @@ import {
   readPast,
   readRoots,
 } from "@yarrow/replica";
+import type { HistoryPage, HistoryQuery, PastListing, PastQuery, PreparedRevert } from "@yarrow/replica";
+import type { RootContent } from "../api/documents.ts";
 import { readClaims, resolveClaims, writersBy } from "../authors/authorship.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
-import { withSnapshot } from "./open-history.ts";
-import type { HistoryRequest, HistoryWork, HistoryResult, HistoryAnswer } from "../engine/jobs.ts";
+import type { ArrivalTime } from "./arrival-times.ts";
+import { snapshotTask } from "./open-history.ts";
 
-/** Throws SQLite's errors, and those of Yjs for unreadable content. */
-export function doHistoryWork({ folder, question }: HistoryWork): HistoryResult {
-  return { kind: "history", answer: withSnapshot(folder, (store) => answer(store, question)) };
+export type HistoryRequest =
+  | (ArrivalTime & {
+      readonly ask: "show";
+      readonly name: string;
+      readonly as: { readonly root: string; readonly kind: RootContent["kind"] } | undefined;
+    })
+  | (ArrivalTime & { readonly ask: "list"; readonly query: PastQuery })
+  | { readonly ask: "history"; readonly name: string; readonly query: HistoryQuery }
+  | (ArrivalTime & { readonly ask: "revert"; readonly name: string });
+
+export type HistoryAnswer =
+  /** The requested time is imprecise, and the content changed within its range. */
+  | { readonly state: "ambiguous" }
+  | HistoricalContent
+  | { readonly state: "listed"; readonly documents: readonly PastListing[] }
+  | { readonly state: "told"; readonly history: HistoryPage | undefined }
+  | PreparedRevert;
+
+export interface HistoricalContent {
+  readonly state: "shown";
+  readonly alive: boolean;
+  readonly incarnation: Incarnation;
+  readonly changedMs: number | undefined;
+  readonly whole: boolean;
+  readonly fingerprint: string;
+  readonly contentDigest: string;
+  readonly roots: Readonly<Record<string, RootContent>>;
+  readonly update: Uint8Array;
 }
+
+export const TASKS = {
+  answer: snapshotTask((store, _name: string, question: HistoryRequest) => answer(store, question)),
+};
 
 function answer(store: SqliteStore, question: HistoryRequest): HistoryAnswer {
   if (question.ask !== "history" && isAmbiguous(store, question)) return { state: "ambiguous" };

@@ -17,7 +17,14 @@ export function withSnapshot<T>(folder: string, read: (store: SqliteStore) => T)
   return readSnapshot(path.join(folder, DATABASE_FILE), { isLazy: true }, read);
 }
 
-/** The same for a database file, such as a backup. Its schema is checked first, because no peer has opened it. */
+/** Makes a worker task (see `engine/tasks.ts`) of a function that reads one snapshot. */
+export function snapshotTask<Args extends unknown[], T>(
+  read: (store: SqliteStore, ...args: Args) => T,
+): (folder: string, ...args: Args) => T {
+  return (folder, ...args) => withSnapshot(folder, (store) => read(store, ...args));
+}
+
+/** Like `withSnapshot`, for a database file, such as a backup. Its schema is checked first, because no peer has opened it. */
 export function withFileSnapshot<T>(file: string, read: (store: SqliteStore) => T): T {
   return readSnapshot(file, {}, read);
 }

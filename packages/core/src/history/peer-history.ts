@@ -11,11 +11,10 @@ import type { HandleHost } from "../documents/document-handle.ts";
 import { DOCUMENTS_PAGE, DOCUMENTS_PAGE_MAX, HISTORY_PAGE, HISTORY_PAGE_MAX, TOGETHER_MS } from "../base/limits.ts";
 import type { ListOptions } from "../api/documents.ts";
 import { SingleEdit, checkWrite } from "../documents/single-edit.ts";
-import { WorkerPool } from "../engine/worker-pool.ts";
-import type { RunJob } from "../engine/worker-pool.ts";
+import type { RunTask, TaskRunner } from "../engine/tasks.ts";
 import { ambiguousInstant } from "./arrival-times.ts";
-import type { ArrivalTimes } from "./arrival-times.ts";
-import type { ArrivalTime, HistoryAnswer, HistoryRequest, HistoricalContent } from "../engine/jobs.ts";
+import type { ArrivalTime, ArrivalTimes } from "./arrival-times.ts";
+import type { HistoryAnswer, HistoryRequest, HistoricalContent, TASKS } from "./history-jobs.ts";
 import { HistoryGoneError, formatInstant } from "./history-gone.ts";
 import type {
   DocumentHistory,
@@ -33,21 +32,19 @@ import type {
 const REVERT_ATTEMPTS = 5;
 
 export interface PeerHistoryParts {
-  readonly folder: string;
   readonly times: ArrivalTimes;
   readonly host: HandleHost;
-  readonly runJob: RunJob;
+  readonly tasks: TaskRunner;
   readonly assertOpen: () => void;
 }
 
 export class PeerHistory {
   readonly #parts: PeerHistoryParts;
-  /** A separate pool, so that browsing history never delays the replica's own jobs. */
-  readonly pool: WorkerPool;
+  readonly #run: RunTask<typeof TASKS>;
 
   constructor(parts: PeerHistoryParts) {
     this.#parts = parts;
-    this.pool = new WorkerPool(parts.runJob, { kind: "history" });
+    this.#run = parts.tasks.of("history");
   }
 
   /** Errors: YARROW_CONFIG_INVALID. */
@@ -109,10 +106,6 @@ export class PeerHistory {
     });
   }
 
-  close(): Promise<void> {
-    return this.pool.close();
-  }
-
   /** A revert that changes nothing must still fail on a stale `expects`. An empty edit makes the replica check it. */
   async #checkExpectation(name: string, { expects, timeoutMs, signal }: RevertOptions): Promise<void> {
     if (expects === undefined) return;
@@ -152,16 +145,9 @@ export class PeerHistory {
   }
 
   async #ask(question: HistoryRequest): Promise<HistoryAnswer> {
-    this.#parts.assertOpen();
-    const result = await this.pool.run({ kind: "history", folder: this.#parts.folder, question });
-    this.#parts.assertOpen();
-    if (result.kind === "history") {
-      if (result.answer.state === "ambiguous" && question.ask !== "history") throw ambiguousInstant(question.timeMs);
-      return result.answer;
-    }
-    const what = "name" in question ? question.name : "the history";
-    const detail = result.kind === "failed" ? result.detail : `unexpected ${result.kind} result`;
-    throw new YarrowError("YARROW_DOCUMENT_QUARANTINED", `${what} cannot be read: ${detail}`);
+    const answer = await this.#run("answer", "name" in question ? question.name : "the history", question);
+    if (answer.state === "ambiguous" && question.ask !== "history") throw ambiguousInstant(question.timeMs);
+    return answer;
   }
 
   #locate(instant: Instant): ArrivalTime {

@@ -1,7 +1,17 @@
 /** Runs one long job and returns its result, on whichever thread calls it. */
+import { YarrowError } from "@yarrow/protocol";
 import { doWork } from "@yarrow/replica/content";
 import { describe } from "../documents/describe.ts";
-import type { Job, JobResult } from "../engine/jobs.ts";
+import type { Job, JobResult, TaskModule, TaskResult, TaskWork } from "../engine/jobs.ts";
+import type { Tasks } from "../engine/tasks.ts";
+
+/** These modules pull in most of the engine or large libraries, so they are loaded on demand. */
+const MODULES: Record<TaskModule, () => Promise<{ readonly TASKS: Tasks }>> = {
+  copy: () => import("../documents/copy-content.ts"),
+  history: () => import("../history/history-jobs.ts"),
+  versions: () => import("../versions/version-tasks.ts"),
+  content: () => import("../content/content-jobs.ts"),
+};
 
 /** Never rejects. A failure is returned as a result. */
 export async function doJob(job: Job): Promise<JobResult> {
@@ -9,19 +19,22 @@ export async function doJob(job: Job): Promise<JobResult> {
     switch (job.kind) {
       case "describe":
         return describe(job);
-      case "copy":
-        return (await import("../documents/copy-content.ts")).copyContent(job);
-      case "history":
-        // The history code pulls in most of the engine, so it is loaded on demand.
-        return (await import("../history/history-jobs.ts")).doHistoryWork(job);
-      case "content":
-        return (await import("../content/content-jobs.ts")).doContentWork(job);
-      case "versions":
-        return (await import("../versions/version-tasks.ts")).doVersionsWork(job);
+      case "task":
+        return await doTask(job);
       default:
         return doWork(job);
     }
   } catch (error) {
     return { kind: "failed", detail: error instanceof Error ? error.message : String(error) };
+  }
+}
+
+async function doTask({ module, task, folder, name, args }: TaskWork): Promise<TaskResult> {
+  const { TASKS } = await MODULES[module]();
+  try {
+    return { kind: "task", value: TASKS[task]!(folder, name, ...(args as never[])) };
+  } catch (error) {
+    if (!(error instanceof YarrowError)) throw error;
+    return { kind: "task", error: { code: error.code, message: error.message, hint: error.hint } };
   }
 }

@@ -16,13 +16,14 @@ import { incarnationOf } from "../companions/read-stored.ts";
 import type { CopyOptions, Rename } from "../documents/copy.ts";
 import type { HandleHost } from "../documents/document-handle.ts";
 import { SingleEdit, checkWrite } from "../documents/single-edit.ts";
+import type { RunTask, TaskRunner } from "../engine/tasks.ts";
 import type { PeerHistory } from "../history/peer-history.ts";
 import { describeVersion, encodeValue, isVersionId, versionNames, versionSizes } from "./stored-version.ts";
 import type { NewVersion, StoredVersion, VersionNames } from "./stored-version.ts";
-import type { Tasks } from "./version-tasks.ts";
+import type { TASKS } from "./version-tasks.ts";
 
 export interface PeerVersionsParts {
-  readonly folder: string;
+  readonly tasks: TaskRunner;
   readonly store: Store;
   readonly host: HandleHost;
   readonly history: PeerHistory;
@@ -30,15 +31,15 @@ export interface PeerVersionsParts {
   readonly assertOpen: () => void;
 }
 
-type TaskArguments<Task> = Task extends (store: Store, ...args: infer Rest) => unknown ? Rest : never;
-
 export class PeerVersions {
   readonly #parts: PeerVersionsParts;
+  readonly #run: RunTask<typeof TASKS>;
   /** Versions that are being saved, by id. They already count towards the limits. */
   readonly #saving = new Map<string, { readonly name: string; readonly bytes: number }>();
 
   constructor(parts: PeerVersionsParts) {
     this.#parts = parts;
+    this.#run = parts.tasks.of("versions");
   }
 
   async save(name: string, options: Partial<SaveVersionOptions> = {}): Promise<Version> {
@@ -182,24 +183,6 @@ export class PeerVersions {
     });
     if (outcome.state === "kept") return;
     throw new YarrowError("YARROW_DOCUMENT_DELETED", `the version of ${name} was removed while it was being saved`);
-  }
-
-  async #run<Name extends keyof Tasks>(
-    task: Name,
-    ...args: TaskArguments<Tasks[Name]>
-  ): Promise<ReturnType<Tasks[Name]>> {
-    const { folder, host, history, assertOpen } = this.#parts;
-    // The worker sees only what is committed, which must include the caller's earlier edits.
-    await host.settled();
-    const result = await history.pool.run({ kind: "versions", folder, task, args });
-    assertOpen();
-    if (result.kind !== "versions") {
-      const detail = result.kind === "failed" ? result.detail : `unexpected ${result.kind} result`;
-      throw new YarrowError("YARROW_DOCUMENT_QUARANTINED", `${args[0]} cannot be read: ${detail}`);
-    }
-    if (result.error === undefined) return result.value as ReturnType<Tasks[Name]>;
-    const { code, message, hint } = result.error;
-    throw new YarrowError(code, message, hint === undefined ? {} : { hint });
   }
 }
 

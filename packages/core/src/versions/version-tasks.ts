@@ -14,26 +14,23 @@ import { comparePieces, piecesOf, runsOf } from "../authors/runs.ts";
 import { incarnationOf, readAlive } from "../companions/read-stored.ts";
 import { copyContent } from "../documents/copy-content.ts";
 import type { Rename } from "../documents/copy.ts";
-import type { VersionsResult, VersionsWork } from "../engine/jobs.ts";
-import { withSnapshot } from "../history/open-history.ts";
+import { snapshotTask } from "../history/open-history.ts";
 import { describeVersion, encodeValue, readDescription, readVersion } from "./stored-version.ts";
 import { versionNotFound, versionSizes } from "./stored-version.ts";
 import type { NewVersion, StoredVersion } from "./stored-version.ts";
 
 const NO_DELETES = new Uint8Array(0);
 
-const TASKS = { capture, list, show, prepareRestore, authors, readVersion, usedClaims, prepareMove };
-export type Tasks = typeof TASKS;
-
-export function doVersionsWork({ folder, task, args }: VersionsWork): VersionsResult {
-  const run = TASKS[task as keyof Tasks] as (store: Store, ...args: readonly unknown[]) => unknown;
-  try {
-    return { kind: "versions", value: withSnapshot(folder, (store) => run(store, ...args)) };
-  } catch (error) {
-    if (!(error instanceof YarrowError)) throw error;
-    return { kind: "versions", error: { code: error.code, message: error.message, hint: error.hint } };
-  }
-}
+export const TASKS = {
+  capture: snapshotTask(capture),
+  list: snapshotTask(list),
+  show: snapshotTask(show),
+  prepareRestore: snapshotTask(prepareRestore),
+  authors: snapshotTask(authors),
+  readVersion: snapshotTask(readVersion),
+  usedClaims: snapshotTask(usedClaims),
+  prepareMove: snapshotTask(prepareMove),
+};
 
 /** The document's current state. `edit` creates the companion that holds it. */
 function capture(
@@ -147,7 +144,7 @@ function prepareMove(store: Store, name: string, id: string, rename: Rename): Ne
   const version = readVersion(store, name, id);
   if (version === undefined || version.incarnation > rename.sourceIncarnation) return undefined;
   const { update, ...description } = version;
-  const state = copyContent({ kind: "copy", parts: [update], deleteSet: deleteSetOf(update), rename }).update!;
+  const state = copyContent({ parts: [update], deleteSet: deleteSetOf(update), rename })!;
   // A version from before a deletion shares no items with the document, so it gets an incarnation before all others.
   const incarnation = version.incarnation === rename.sourceIncarnation ? rename.incarnation : 0;
   return { description: { ...description, incarnation, bytes: state.length }, edit: encodeValue(state) };

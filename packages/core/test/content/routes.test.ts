@@ -1,7 +1,7 @@
 /** Content over HTTP and in the embedding API, on real peers. */
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { doContentWork } from "../../src/content/content-jobs.ts";
+import { TASKS } from "../../src/content/content-jobs.ts";
 import { askPeer } from "../ask.ts";
 import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../peers.ts";
 import { fullSchema, node, paragraph, text, type, typed } from "./editor.ts";
@@ -215,8 +215,8 @@ describe("peer.write", () => {
     const doc = typed(paragraph("one"));
     await peer.importUpdate("a", Y.encodeStateAsUpdate(doc));
     const base = { incarnation: 1, update: Y.encodeStateAsUpdate(type(doc, [paragraph("one"), paragraph("two")])) };
-    const request = { ask: "edit", name: "a", format: "markdown", source: "one\n\ntwo three", base, check: true };
-    const { update, ownClient } = doContentWork({ kind: "content", folder: data, request }).answer;
+    const request = { format: "markdown", source: "one\n\ntwo three", base, check: true };
+    const { update, ownClient } = TASKS.edit(data, "a", request);
     expect([...Y.parseUpdateMeta(update).to.keys()]).toEqual([ownClient, doc.clientID]);
     await peer.importUpdate("a", update);
     expect(await markdownOf(peer, "a")).toBe("one\n\ntwo three\n");

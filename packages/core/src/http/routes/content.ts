@@ -6,7 +6,7 @@ import { decodeSavedText } from "../../base/text-decoding.ts";
 import { formatBase } from "../../content/base.ts";
 import { CONTENT_BYTES_MAX } from "../../content/limits.ts";
 import type { SourceOptions } from "../../content/peer-content.ts";
-import type { RenderedContent } from "../../engine/content-work.ts";
+import type { RenderedContent } from "../../content/content-work.ts";
 import { HttpError } from "../error-reply.ts";
 import { Reply, choice, flag, list, rawBody, route, text, waiting, whole } from "../route.ts";
 import type { RawBody, RouteContext } from "../route.ts";

@@ -1,16 +1,8 @@
-/** The worker jobs that read and write content (see `content/`), and their results. */
-import type { Incarnation, YarrowErrorCode } from "@yarrow/protocol";
+/** The arguments and results of the tasks in `content-jobs.ts`. */
+import type { Incarnation } from "@yarrow/protocol";
 import type { ContentFormat } from "../api/content.ts";
 
-export interface ContentWork {
-  readonly kind: "content";
-  readonly folder: string;
-  readonly request: ContentRead | ContentEdit;
-}
-
 export interface ContentRead {
-  readonly ask: "read";
-  readonly name: string;
   readonly root: string | undefined;
   readonly format: ContentFormat;
   /** A whole document to read instead of the stored one. */
@@ -18,8 +10,6 @@ export interface ContentRead {
 }
 
 export interface ContentEdit {
-  readonly ask: "edit";
-  readonly name: string;
   readonly root: string | undefined;
   /** `any-json` is ProseMirror JSON or plain JSON, depending on the root. */
   readonly format: ContentFormat | "merge-patch" | "any-json";
@@ -38,7 +28,6 @@ export interface VersionState {
 }
 
 export interface RenderedContent {
-  readonly state: "rendered";
   readonly root: string;
   readonly format: ContentFormat;
   /** Markdown, plain text or JSON text. */
@@ -49,7 +38,6 @@ export interface RenderedContent {
 }
 
 export interface PreparedEdit {
-  readonly state: "prepared";
   readonly root: string;
   readonly others: readonly string[];
   /** Undefined if nothing changes. */
@@ -58,17 +46,4 @@ export interface PreparedEdit {
   readonly ownClient: number | undefined;
   readonly incarnation: Incarnation;
   readonly stateVector: Uint8Array;
-}
-
-export interface ContentResult {
-  readonly kind: "content";
-  readonly answer:
-    | RenderedContent
-    | PreparedEdit
-    | {
-        readonly state: "refused";
-        readonly code: YarrowErrorCode;
-        readonly message: string;
-        readonly hint: string | undefined;
-      };
 }

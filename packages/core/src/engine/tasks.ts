@@ -1,0 +1,64 @@
+/**
+ * Runs the long work of the document features in worker threads, as typed function calls.
+ *
+ * A feature exports its functions as `TASKS` from one module, which `threads/do-job.ts` loads on demand. A task gets the
+ * data folder, then the name of the document that it is about, then any arguments that can be sent to a thread.
+ */
+import { YarrowError } from "@yarrow/protocol";
+import type { TaskModule } from "./jobs.ts";
+import { WorkerPool } from "./worker-pool.ts";
+
+export type Tasks = Readonly<Record<string, (folder: string, name: string, ...args: never[]) => unknown>>;
+
+/** Calls a task after all queued edits are committed. A `YarrowError` that the task throws is thrown again here. */
+export type RunTask<Module extends Tasks> = <Task extends keyof Module & string>(
+  task: Task,
+  name: string,
+  ...args: Parameters<Module[Task]> extends [unknown, unknown, ...infer Rest] ? Rest : never
+) => Promise<ReturnType<Module[Task]>>;
+
+export interface TaskRunnerParts {
+  readonly folder: string;
+  /** The pool of the replica's own jobs. */
+  readonly pool: WorkerPool;
+  readonly settled: () => Promise<void>;
+  readonly assertOpen: () => void;
+}
+
+export class TaskRunner {
+  readonly #parts: TaskRunnerParts;
+  readonly #pools: Readonly<Record<TaskModule, WorkerPool>>;
+
+  constructor(parts: TaskRunnerParts) {
+    this.#parts = parts;
+    const { pool } = parts;
+    const history = new WorkerPool(pool.runInline, { kind: "history" });
+    const content = new WorkerPool(pool.runInline, { kind: "content" });
+    this.#pools = { copy: pool, history, versions: history, content };
+  }
+
+  /** `failed` builds the error for any other failure, such as unreadable content or a thread that died. */
+  of<Module extends Tasks>(module: TaskModule, failed = unreadable): RunTask<Module> {
+    const { folder, settled, assertOpen } = this.#parts;
+    return async (task, name, ...args) => {
+      assertOpen();
+      // A worker sees only what is committed, which must include the caller's earlier edits.
+      await settled();
+      const result = await this.#pools[module].run({ kind: "task", module, task, folder, name, args });
+      assertOpen();
+      if (result.kind !== "task")
+        throw failed(name, result.kind === "failed" ? result.detail : `unexpected ${result.kind} result`);
+      if (result.error === undefined) return result.value as never;
+      const { code, message, hint } = result.error;
+      throw new YarrowError(code, message, hint === undefined ? {} : { hint });
+    };
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([this.#pools.history.close(), this.#pools.content.close()]);
+  }
+}
+
+function unreadable(name: string, detail: string): YarrowError {
+  return new YarrowError("YARROW_DOCUMENT_QUARANTINED", `${name} cannot be read: ${detail}`);
+}
