@@ -72,7 +72,8 @@ export default defineConfig({
     restoreMocks: true,
     unstubEnvs: true,
     setupFiles: ["scripts/test/shared-process.ts"],
-    sequence: { sequencer: WaitingFirst },
+    // A sequencer would silently override the flag that shuffles the files.
+    sequence: process.argv.includes("--sequence.shuffle.files") ? {} : { sequencer: WaitingFirst },
     projects: [
       { extends: true, test: { name: "first", include: FIRST, sequence: { groupOrder: 0 } } },
       {

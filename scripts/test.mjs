@@ -4,6 +4,7 @@
  * It starts on the machine's Node (20 or later), so it uses no dependencies and no recent syntax. Each step then runs
  * on the Node version that the install provides. `--checks-only` skips the tests. `--all`, used by CI, adds the slowest
  * parts: installing the package into empty folders, all rounds of the randomized tests, and `longTests`.
+ * `--shuffle` runs the test files in random order and prints the seed, which `--shuffle=SEED` uses again.
  */
 import { spawn } from "node:child_process";
 import {
@@ -71,11 +72,14 @@ const tests = {
 process.exitCode = await main(process.argv.slice(2));
 
 async function main(args) {
-  const unknown = args.find((arg) => arg !== "--checks-only" && arg !== "--all");
+  const unknown = args.find((arg) => !/^--(checks-only|all|shuffle(=\d+)?)$/.test(arg));
   if (unknown !== undefined) {
-    console.error(`unknown argument ${unknown}; usage: npm test [-- --checks-only] [--all]`);
+    console.error(`unknown argument ${unknown}; usage: npm test [-- --checks-only] [--all] [--shuffle[=SEED]]`);
     return 2;
   }
+  const shuffle = args.find((arg) => arg.startsWith("--shuffle"));
+  if (shuffle !== undefined)
+    tests.args.push("--sequence.shuffle.files", `--sequence.seed=${shuffle.split("=")[1] ?? Date.now()}`);
   const runsTests = !args.includes("--checks-only");
   const leftOut = runsTests && !args.includes("--all") ? longTests : [];
   rmSync(results, { recursive: true, force: true });

@@ -17,12 +17,26 @@ export async function say(words: readonly string[]): Promise<Outcome> {
     }),
   );
   const bringBackColours = takeColoursAway();
+  const removeListeners = watchLifetimeListeners();
   try {
     return { code: await runCommandLine(words), ...said };
   } finally {
+    removeListeners();
     bringBackColours();
     for (const spy of spies) spy.mockRestore();
   }
+}
+
+/** The command line keeps these two listeners until its process exits. The returned function removes them. */
+function watchLifetimeListeners(): () => void {
+  const list = () => [
+    ...process.listeners("SIGHUP").map((listener) => [process, "SIGHUP", listener]),
+    ...process.stdout.listeners("error").map((listener) => [process.stdout, "error", listener]),
+  ];
+  const before = new Set(list().map(([, , listener]) => listener));
+  return () => {
+    for (const [emitter, event, listener] of list()) if (!before.has(listener)) emitter.off(event, listener);
+  };
 }
 
 /** Other variables that a test has set stay as they are. */

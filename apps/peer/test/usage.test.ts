@@ -37,9 +37,9 @@ describe("help and version", () => {
   });
 
   test.each([[80], [100], [120]])("[CLI1] help is laid out once, for a terminal of %i columns", async (columns) => {
-    const { isTTY } = process.stdout;
+    const before = { isTTY: process.stdout.isTTY, columns: process.stdout.columns };
     Object.assign(process.stdout, { isTTY: true, columns });
-    onTestFinished(() => void Object.assign(process.stdout, { isTTY }));
+    onTestFinished(() => void Object.assign(process.stdout, before));
     for (const command of ["", ...COMMANDS]) {
       const { stdout } = await say([command, "--help"].filter((word) => word !== ""));
       const lines = stdout.split("\n").map(stripVTControlCharacters);

@@ -75,12 +75,12 @@ async function bridge(
   const server = { kind, url: checkServer(url) };
   const rooms = [...names, ...(documents === undefined ? [] : await readNames(documents))];
   const stored = store === undefined ? [] : await readStored(store);
-  const ended = new AbortController();
-  const stop = onStopSignal();
-  void stop.requested.then(() => ended.abort());
   let wake = (): void => {};
   const running = new Bridge({ folder: spaceFolder({ data, space }), server, rooms, stored, changed: () => wake() });
   const reporter = new Reporter(json === true);
+  const ended = new AbortController();
+  const stop = onStopSignal();
+  void stop.requested.then(() => ended.abort());
   try {
     await running.start();
     while (!ended.signal.aborted) {
@@ -94,8 +94,7 @@ async function bridge(
     await reporter.print(report);
     return report.equal === report.documents ? EXIT_CODES.good : EXIT_CODES.different;
   } finally {
-    await running.close();
-    stop.release();
+    await running.close().finally(() => stop.release());
   }
 }
 
