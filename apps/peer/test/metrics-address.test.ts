@@ -34,7 +34,17 @@ beforeAll(async () => {
   await say(["append", "staff/salaries", "private", "--data", at("a")]);
   // The admin address is taken, so this peer has a problem to report.
   const taken = new URL(writer.announced.metrics).host;
-  second = await serve("b", "--metrics", "127.0.0.1:0", "--admin", taken, "--peer", writer.announced.url);
+  second = await serve(
+    "b",
+    "--metrics",
+    "127.0.0.1:0",
+    "--admin",
+    taken,
+    "--peer",
+    writer.announced.url,
+    "--role",
+    "follower",
+  );
   writeFileSync(at("spaces.yaml"), "spaces:\n  shop-7: {}\n");
   host = await serve("host", "--metrics", "127.0.0.1:0", "--config", at("spaces.yaml"));
   // A sync message with a malformed update.
@@ -66,6 +76,21 @@ test("[OPS13] a peer whose metrics address is taken runs without it and reports 
   const { problems } = JSON.parse((await say(["status", "--json", "--data", at("c")])).stdout);
   expect(problems).toMatchObject([{ part: "metrics" }]);
   expect(await running.end()).toBe(0);
+});
+
+test("a peer's own address is not counted as a missing link, but an unreachable one is", async () => {
+  writeFileSync(at("d.yaml"), "spaces: {}\n");
+  const alone = await serve("d", "--metrics", "127.0.0.1:0", "--config", at("d.yaml"));
+  const missing = async () => /^yarrow_space_missing_links\S+ (\d+)$/m.exec(await scrape(alone))?.[1];
+  const addresses = [alone.announced.url, "ws://127.0.0.1:9"];
+  const links = async () =>
+    JSON.parse((await say(["status", "--json", "--space=shop-7", "--data", at("d")])).stdout).links;
+  writeFileSync(at("d.yaml"), JSON.stringify({ spaces: { "shop-7": { peer: addresses } } }));
+  alone.child.kill("SIGHUP");
+  await expect.poll(async () => (await links()).filter(({ trouble }) => trouble)).toHaveLength(2);
+  expect(await missing()).toBe("1");
+  const unlinked = [...(await scrape(alone)).matchAll(/^yarrow_links{state="(?:waiting|connecting)"} (\d+)$/gm)];
+  expect(unlinked.map(([, count]) => count).toSorted()).toEqual(["0", "1"]);
 });
 
 test("every alert has a severity, a summary and a remedy", () => {

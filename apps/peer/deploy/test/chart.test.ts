@@ -1,30 +1,18 @@
 /** The chart's templates and value checks, through `helm template`. */
-import { execFile } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { cpSync, lstatSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { createApplicationKey, publicKeyOf } from "@yarrow/core/command";
-import { describe, expect, test } from "vitest";
-import { parse, parseAllDocuments } from "yaml";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { parse } from "yaml";
 import { spaceNameProblem } from "../../../../packages/core/src/base/space-name.ts";
 import { ROUTES } from "../../../../packages/core/src/http/route-list.ts";
 import { CONFIG_KEYS } from "../../src/config/config-schema.ts";
 import { CHART } from "./cluster.ts";
+import { render } from "./render.ts";
 
 const OWNER = "ed25519:h1iQvN4p2nO9l2sTzjH1bE0H8sZ1wq9QxWcYv7bQyJk";
 const TWO_GROUPS = { groups: { b: {} }, spaces: { "shop-7": { group: "b" }, "shop-70": {} } };
-
-async function render(values: object, release = "yarrow") {
-  const helm = promisify(execFile)("helm", ["template", release, CHART, "--values=-"], { maxBuffer: 2 ** 26 });
-  helm.child.stdin!.end(JSON.stringify(values));
-  const objects = parseAllDocuments((await helm).stdout).map((document) => document.toJS());
-  const all = (kind: string) => objects.filter((object) => object?.kind === kind);
-  const one = (kind: string, name = release) => all(kind).find(({ metadata }) => metadata.name === name);
-  const pod = (name = release) => one("StatefulSet", name).spec.template.spec;
-  const env = (name = release) => Object.fromEntries(pod(name).containers[0].env.map((one) => [one.name, one.value]));
-  const spaces = (name = release) => parse(one("ConfigMap", name).data["yarrow.yaml"]).spaces;
-  return { all, one, pod, env, spaces };
-}
 
 const manySpaces = (count: number, space = {}, prefix = "shop") =>
   Object.fromEntries(Array.from({ length: count }, (_, index) => [`${prefix}-${index}`, space]));
@@ -118,9 +106,13 @@ describe("the chart agrees with the peer", () => {
     const { one } = await render({ ...TWO_GROUPS, ingress: { enabled: true, host: "notes.example" }, httpRoute });
     const toB = one("Ingress").spec.rules[0].http.paths.filter(({ backend }) => backend.service.name === "yarrow-b");
     expect(toB.map(({ path }) => path).toSorted()).toEqual(["/shop-7", ...paths.map((path) => `${path}/`)].toSorted());
-    const [rule] = one("HTTPRoute", "yarrow-space-shop-7").spec.rules;
-    expect(rule.backendRefs).toEqual([{ name: "yarrow-b", port: 4321 }]);
-    expect(rule.matches.map(({ path }) => path.value).toSorted()).toEqual(["/", ...paths]);
+    const { rules } = one("HTTPRoute", "yarrow-space-shop-7").spec;
+    for (const { backendRefs, matches } of rules) {
+      expect(backendRefs).toEqual([{ name: "yarrow-b", port: 4321 }]);
+      // The limit of Gateway API 1.0 and 1.1.
+      expect(matches.length).toBeLessThanOrEqual(8);
+    }
+    expect(rules.flatMap(({ matches }) => matches.map(({ path }) => path.value)).toSorted()).toEqual(["/", ...paths]);
   });
 
   test("the pods get the public key of the generated signing key, and never the private one", async () => {
@@ -202,11 +194,31 @@ describe("values", () => {
     }
   });
 
-  test("the alert rules and the dashboard are shipped unchanged", async () => {
-    const { one } = await render({ monitoring: { podMonitor: true, rules: true, dashboard: true } });
+  test("every alert rule and the dashboard are shipped, also from a copy without symbolic links", async () => {
+    const copy = mkdtempSync(join(tmpdir(), "yarrow-chart-"));
+    onTestFinished(() => rmSync(copy, { recursive: true }));
+    // Flux leaves symbolic links out of a Git source.
+    cpSync(CHART, copy, { recursive: true, filter: (path) => !lstatSync(path).isSymbolicLink() });
+    const { one } = await render({ monitoring: { podMonitor: true, rules: true, dashboard: true } }, "yarrow", copy);
     const file = (name: string) => readFileSync(join(CHART, "../monitoring", name), "utf8");
-    expect(one("PrometheusRule").spec).toEqual(parse(file("alerts.yaml")));
+    const rules = parse(file("alerts.yaml")).groups[0].rules.map((rule) => ({ ...rule, expr: expect.any(String) }));
+    expect(one("PrometheusRule").spec).toEqual({ groups: [{ name: "yarrow", rules }] });
     expect(one("ConfigMap", "yarrow-grafana-dashboard").data["yarrow.json"]).toBe(file("dashboard.json"));
+  });
+
+  test("discovery is on only if peers outside the release can link", async () => {
+    const peer = ["ws://site:4321"];
+    const discovery = async (values) => (await render(values)).env().YARROW_DISCOVERY;
+    for (const values of [{}, TWO_GROUPS]) expect(await discovery(values)).toBe("false");
+    for (const values of [{ owner: OWNER }, { settings: { peer } }, { spaces: { a: { peer }, b: {} } }])
+      expect(await discovery(values)).toBeUndefined();
+    expect(await discovery({ settings: { discovery: true } })).toBe("true");
+  });
+
+  test("the user and group ids can be left to OpenShift", async () => {
+    const { pod } = await render({ podSecurityContext: { runAsUser: null, runAsGroup: null, fsGroup: null } });
+    expect(JSON.stringify(pod())).not.toMatch(/"(runAsUser|runAsGroup|fsGroup)"/);
+    expect(pod().securityContext.runAsNonRoot).toBe(true);
   });
 
   test("space names that YAML would read as numbers or booleans stay text", async () => {

@@ -89,7 +89,7 @@ export class Pods {
     const localize = (value: string): string =>
       value
         .replace("$(POD_NAME)", name)
-        .replace(/^0\.0\.0\.0/, address)
+        .replace(/^\[::\]/, address)
         .replace(/^127\.0\.0\.1/, this.loopback(name))
         .replace(/^\//, `${this.#path(name)}/`);
     const variables = Object.fromEntries(env.map((variable) => [variable.name, localize(variable.value ?? name)]));

@@ -481,6 +481,12 @@ export const METRICS = {
     worry: "0 for a space that has other peers",
     labels: ["space"],
   },
+  yarrow_space_missing_links: {
+    kind: "gauge",
+    help: "Peers of a space that this peer is trying to reach",
+    worry: "above 0 while `yarrow_space_links` is 0",
+    labels: ["space"],
+  },
   yarrow_space_equal_links: {
     kind: "gauge",
     help: "Open links of a space whose two peers were equal at the last comparison",

@@ -44,8 +44,9 @@ export function readStatus(to: Instruments, status: PeerStatus, version: string)
   to.set("yarrow_projection_ready", status.query.state === "ready");
   to.clear("yarrow_projection_lag_seconds");
   if (status.query.lagMs !== undefined) to.set("yarrow_projection_lag_seconds", status.query.lagMs / 1_000);
+  const links = linksToOthers(status.links);
   for (const state of LINK_STATES)
-    to.set("yarrow_links", status.links.filter((link) => link.state === state).length, { state });
+    to.set("yarrow_links", links.filter((link) => link.state === state).length, { state });
   for (const link of status.links) {
     if (link.peerId === undefined || link.state !== "open") continue;
     const labels = { peer_id: link.peerId };
@@ -64,6 +65,11 @@ export function readStatus(to: Instruments, status: PeerStatus, version: string)
   to.set("yarrow_gossip_links", gossip.lazyLinks, { push: "lazy" });
   to.set("yarrow_gossip_wanted_broadcasts", gossip.wanted);
   to.set("yarrow_gossip_kept_bytes", gossip.payloadBytes);
+}
+
+/** A peer without links also lists its own address, which must not count as a missing link. */
+export function linksToOthers(links: PeerStatus["links"]): PeerStatus["links"] {
+  return links.filter(({ trouble }) => trouble?.code !== "YARROW_LINK_SELF");
 }
 
 /** Omits unknown values, because 0 would mean that the peer is up to date. */

@@ -6,6 +6,7 @@ import type { Peer, PeerStatus, SpaceStatus } from "@yarrow/core";
 import type { Instruments } from "./instruments.ts";
 import { METRICS } from "./metrics.ts";
 import type { MetricName } from "./metrics.ts";
+import { linksToOthers } from "./read-peer.ts";
 
 const SPACE_METRICS = (Object.keys(METRICS) as MetricName[]).filter((name) => name.startsWith("yarrow_space_"));
 
@@ -61,6 +62,8 @@ function readRunning(to: Instruments, space: string, status: PeerStatus): void {
   to.set("yarrow_space_store_bytes", store.bytes, { space });
   const open = links.filter(({ state }) => state === "open");
   to.set("yarrow_space_links", open.length, { space });
+  const missing = linksToOthers(links).filter(({ state }) => state === "waiting" || state === "connecting");
+  to.set("yarrow_space_missing_links", missing.length, { space });
   to.set("yarrow_space_equal_links", open.filter(({ equal }) => equal).length, { space });
   if (lag.lagMs !== undefined) to.set("yarrow_space_lag_seconds", lag.lagMs / 1_000, { space });
   if (archive !== undefined) to.set("yarrow_space_archive_behind_seconds", archive.behindMs / 1_000, { space });

@@ -76,6 +76,8 @@ async function bindAll(server: HttpServer, { host, port }: HostPort, addresses: 
       }
     }
   }
+  // `::` stands for every address of both families. Where the kernel has no IPv6, that leaves those of IPv4.
+  if (bound.length === 0 && host === "::") return bindAll(server, { host: "0.0.0.0", port }, ["0.0.0.0"]);
   if (bound.length === 0) throw missing;
   let stopped: Promise<void> | undefined;
   return { address: { host, port: free }, addresses, stop: () => (stopped ??= stopAll(bound)) };

@@ -79,6 +79,21 @@ describe("binding a name", () => {
     });
   });
 
+  it("[LNK22] listens on IPv4 when asked for [::] on a kernel without IPv6", async () => {
+    const server = createAnswering();
+    const listen = server.listen.bind(server);
+    const hosts = [];
+    server.listen = (options, listening) => {
+      hosts.push(options.host);
+      if (options.host !== "::") return listen({ ...options, host: "127.0.0.1" }, listening);
+      queueMicrotask(() => server.emit("error", Object.assign(new Error("no IPv6"), { code: "EAFNOSUPPORT" })));
+      return server;
+    };
+    const { address } = await bound(server, { host: "::", port: 0 });
+    expect(hosts).toEqual(["::", "0.0.0.0"]);
+    expect(await (await fetch(`http://127.0.0.1:${address.port}`)).text()).toBe("here");
+  });
+
   it("[LNK22] when it stops, all its addresses are free again", async () => {
     const binding = await bind(createAnswering(), { host: "localhost", port: 0 });
     await binding.stop();

@@ -6,14 +6,22 @@
 {{- mergeOverwrite (deepCopy $shared) (deepCopy (get .root.Values.groups .group)) | toJson -}}
 {{- end }}
 
+{{- define "yarrow.podNames" -}}
+{{- $names := list -}}
+{{- range until (include "yarrow.groupValues" . | fromJson | dig "replicas" 0 | int) -}}
+  {{- $names = append $names (printf "%s-%d" (include "yarrow.groupName" $) .) -}}
+{{- end -}}
+{{- toJson $names -}}
+{{- end }}
+
 {{/*
 The address of every pod of the group. The headless Service's name would not do: it omits a pod that has no IP address
 yet, so two empty pods could not tell that the pod with the data is missing.
 */}}
 {{- define "yarrow.podUrls" -}}
 {{- $urls := list -}}
-{{- range until (include "yarrow.groupValues" . | fromJson | dig "replicas" 0 | int) -}}
-  {{- $urls = append $urls (printf "ws://%s-%d.%s:4321" (include "yarrow.groupName" $) . (include "yarrow.peersDomain" $)) -}}
+{{- range include "yarrow.podNames" . | fromJsonArray -}}
+  {{- $urls = append $urls (printf "ws://%s.%s:4321" . (include "yarrow.peersDomain" $)) -}}
 {{- end -}}
 {{- toJson $urls -}}
 {{- end }}
@@ -51,15 +59,19 @@ the pods one by one, and a pod that restarts during an upgrade keeps the setting
 {{- $values := .root.Values -}}
 {{- $settings := dict
   "data" "/data/peer"
-  "listen" "0.0.0.0:4321"
+  "listen" "[::]:4321"
   "admin" "127.0.0.1:4322"
-  "metrics" "0.0.0.0:9464"
+  "metrics" "[::]:9464"
   "cluster" ($values.cluster | default .root.Release.Name)
   "advertise" (printf "ws://$(POD_NAME).%s:4321" (include "yarrow.peersDomain" .))
   "key" "/etc/yarrow/key/identity.key"
   "auth" "/etc/yarrow/auth/auth.yaml"
   "catch-up" true
 -}}
+{{- /* The chart lists every pod. Discovery would only add the pods that were removed, and dial them for three days. */ -}}
+{{- $hasOtherPeers := or $values.owner $values.settings.peer -}}
+{{- range $values.spaces }}{{ $hasOtherPeers = or $hasOtherPeers .peer }}{{ end -}}
+{{- if not $hasOtherPeers }}{{ $_ := set $settings "discovery" false }}{{ end -}}
 {{- if $values.spaces }}{{ $_ := set $settings "config" "/etc/yarrow/spaces/yarrow.yaml" }}{{ end -}}
 {{- $keepsUnlisted := and $values.spaces $values.keepUnlisted (eq .group "main") -}}
 {{- if $keepsUnlisted }}{{ $_ := set $settings "keep-unlisted" true }}{{ end -}}

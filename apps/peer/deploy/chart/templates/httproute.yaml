@@ -12,16 +12,19 @@ spec:
   {{- with $route.hostnames }}
   hostnames: {{ toJson . }}
   {{- end }}
+  {{- $matches := list }}
+  {{- range ternary "/" (include "yarrow.spacePaths" $space) (empty $space) | splitList " " }}
+  {{- $matches = append $matches (dict "path" (dict "type" "PathPrefix" "value" .)) }}
+  {{- end }}
+  {{- if $space }}
+  {{- $matches = append $matches (dict "path" (dict "type" "PathPrefix" "value" "/") "queryParams" (list (dict "name" "space" "value" $space))) }}
+  {{- end }}
   rules:
+    {{- /* Before version 1.2 of the Gateway API, a rule can have only 8 matches. */}}
+    {{- range chunk 8 $matches }}
     - backendRefs:
         - { name: {{ $service }}, port: 4321 }
-      matches:
-        {{- range ternary "/" (include "yarrow.spacePaths" $space) (empty $space) | splitList " " }}
-        - path: { type: PathPrefix, value: {{ . }} }
-        {{- end }}
-        {{- if $space }}
-        - path: { type: PathPrefix, value: / }
-          queryParams: [{ name: space, value: {{ quote $space }} }]
-        {{- end }}
+      matches: {{- toYaml . | nindent 8 }}
+    {{- end }}
 {{- end }}
 {{- end }}

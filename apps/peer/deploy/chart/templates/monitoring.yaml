@@ -22,7 +22,7 @@ spec:
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 {{ $metadata }}
-spec: {{- .Files.Get "files/alerts.yaml" | required "The chart lacks files/alerts.yaml." | nindent 2 }}
+spec: {{- include "yarrow.alertRules" . | nindent 2 }}
 {{- end }}
 {{- if $monitoring.dashboard }}
 ---
@@ -30,5 +30,5 @@ apiVersion: v1
 kind: ConfigMap
 {{ include "yarrow.metadata" (dict "root" . "name" (print $name "-grafana-dashboard") "labels" (merge (deepCopy $monitoring.labels) (dict "grafana_dashboard" "1"))) }}
 data:
-  yarrow.json: {{ .Files.Get "files/dashboard.json" | required "The chart lacks files/dashboard.json." | toJson }}
+  yarrow.json: {{ .Files.Get "files/dashboard.json" | toJson }}
 {{- end }}

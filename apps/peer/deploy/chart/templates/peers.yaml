@@ -1,5 +1,6 @@
 {{- include "yarrow.check" . }}
 {{- $values := .Values }}
+{{- $restricted := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL")) }}
 {{- $release := include "yarrow.name" . -}}
 apiVersion: v1
 kind: ServiceAccount
@@ -63,9 +64,7 @@ spec:
       labels:
         {{- include "yarrow.selector" $context | nindent 8 }}
         {{- with $values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
-      {{- with $values.podAnnotations }}
-      annotations: {{- toYaml . | nindent 8 }}
-      {{- end }}
+      annotations: {{- merge (deepCopy $values.podAnnotations) (dict "kubectl.kubernetes.io/default-container" "yarrow") | toYaml | nindent 8 }}
     spec:
       serviceAccountName: {{ $release }}
       # A Service named yarrow would otherwise add variables such as YARROW_PORT, which look like settings.
@@ -96,6 +95,21 @@ spec:
             matchLabels: {{- include "yarrow.selector" $context | nindent 14 }}
         {{- end }}
       {{- end }}
+      initContainers:
+        # A running peer locks its data folder, so a backup is restored next to it and takes its place here.
+        - name: activate-restore
+          image: {{ include "yarrow.image" $ | quote }}
+          imagePullPolicy: {{ $values.image.pullPolicy }}
+          workingDir: /data
+          command:
+            - sh
+            - -c
+            - | {{- $.Files.Get "files/activate-restore.sh" | trim | nindent 14 }}
+          resources: {{- toYaml $own.resources | nindent 12 }}
+          securityContext: {{- toYaml $restricted | nindent 12 }}
+          terminationMessagePolicy: FallbackToLogsOnError
+          volumeMounts:
+            - { name: data, mountPath: /data }
       containers:
         - name: yarrow
           image: {{ include "yarrow.image" $ | quote }}
@@ -111,11 +125,7 @@ spec:
             - { name: http, containerPort: 4321 }
             - { name: metrics, containerPort: 9464 }
           resources: {{- toYaml $own.resources | nindent 12 }}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
+          securityContext: {{- toYaml $restricted | nindent 12 }}
           {{- /*
           A restore from the archive runs before the peer listens, so a start may take an hour. A ready peer fails its
           readiness probe only by being slow. Load slows all pods at once, and if they all became unready, clients would
