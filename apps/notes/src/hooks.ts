@@ -1,35 +1,38 @@
 /** React hooks for Yarrow's documents and for requests. */
 import type { ClientDocument, Subscribable } from "@yarrow/core/client";
 import { useEffect, useEffectEvent, useState, useSyncExternalStore } from "react";
-import { recover, useSession } from "./session.ts";
+import { openNote, useSession } from "./session.ts";
 
 /** The current state of a document or a list. */
 export function useLive<State>(source: Subscribable<State>): State {
   return useSyncExternalStore(source.subscribe, source.getState);
 }
 
-/** Keeps a document open while the component is mounted. If it is deleted and created again, opens the new one. */
+/**
+ * Keeps a document open while the component is mounted. A deleted document stays on screen until the name has new
+ * content. That may already be so, if the deleted text came from an offline copy.
+ */
 export function useDocument(name: string): ClientDocument | undefined {
-  const { client, list } = useSession();
+  const { client } = useSession();
   const [note, setNote] = useState<ClientDocument>();
-  const [incarnation, setIncarnation] = useState(0);
   useEffect(() => {
-    let wasUnlisted = false;
-    const check = (): void => {
-      const isListed = list.state.documents.some((listed) => listed.name === name);
-      if (isListed && wasUnlisted && note?.state.connection === "deleted") setIncarnation((count) => count + 1);
-      wasUnlisted = !isListed;
+    let isMounted = true;
+    const open = (): ClientDocument => {
+      const opened = openNote(client, name);
+      opened.on("deleted", () => {
+        if (!isMounted) return;
+        const next = (latest = open());
+        next.doc.once("update", () => isMounted && setNote(next));
+      });
+      return opened;
     };
-    check();
-    return list.subscribe(check);
-  }, [list, name, note]);
-  useEffect(() => {
-    const opened = client.open(name);
-    // Keep listening after unmounting, because a note with unsaved edits stays connected in the background.
-    opened.on("deleted", (deletion) => recover(client, name, deletion));
-    setNote(opened);
-    return () => opened.close();
-  }, [client, name, incarnation]);
+    let latest = open();
+    setNote(latest);
+    return () => {
+      isMounted = false;
+      latest.close();
+    };
+  }, [client, name]);
   return note;
 }
 

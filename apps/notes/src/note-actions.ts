@@ -1,12 +1,42 @@
-/** What a user can do with a whole note. These use the peers' HTTP API, so they need a connection. */
-import type { ClientDocument } from "@yarrow/core/client";
+/** What a user can do with a whole note. All but `newNote` use the peers' HTTP API, so they need a connection. */
+import type { ClientDocument, DocumentState } from "@yarrow/core/client";
 import type { PeerFetch } from "@yarrow/core/client/extras";
+import * as Y from "yjs";
 import type { Question } from "./controls.tsx";
 import { TITLE_LENGTH_MAX, linkTo, nameOf, titleOf } from "./names.ts";
 import { RequestError, json, pathOf, resultOf, succeeded } from "./requests.ts";
-import { callBackend } from "./session.ts";
+import { callBackend, openNote } from "./session.ts";
+import type { Session } from "./session.ts";
 
 const SAVE_TIMEOUT_MS = 5_000;
+
+export function newNote({ client, list }: Session): Question {
+  return {
+    title: "New note",
+    field: { label: "Title", value: "", maxLength: TITLE_LENGTH_MAX },
+    button: "Create",
+    async submit(title) {
+      const name = nameOf(title);
+      if (list.state.documents.some((listed) => listed.name === name)) throw new Error("That title is taken.");
+      let note = openNote(client, name);
+      try {
+        // This device may still have a deleted note with that title. An edit to it would be rejected, so wait until a
+        // peer has reported the deletion, which removes the offline copy.
+        await until(note, ({ storage, loaded }) => storage !== "loading" || loaded);
+        if (note.doc.store.clients.size > 0) {
+          await until(note, ({ connection }) => connection !== "connecting");
+          if (note.state.connection !== "deleted") throw new Error("That title is taken.");
+          note = openNote(client, name);
+        }
+        // The first edit creates a document, also offline. "default" is the root that Tiptap edits.
+        note.doc.getXmlFragment("default").push([new Y.XmlElement("paragraph")]);
+      } finally {
+        note.close();
+      }
+      location.hash = linkTo(name);
+    },
+  };
+}
 
 export async function exportMarkdown(api: PeerFetch, note: ClientDocument): Promise<void> {
   const response = await request(api, note, pathOf("documents", note.name, { format: "markdown" }));
@@ -66,4 +96,16 @@ export function deleteNote(api: PeerFetch, note: ClientDocument): Question {
 /** Sends a request after the peer has saved the user's edits, so that the result includes them. */
 function request(api: PeerFetch, note: ClientDocument, path: string, init?: RequestInit): Promise<Response> {
   return succeeded(note.saved({ timeoutMs: SAVE_TIMEOUT_MS }).then(() => api(path, init)));
+}
+
+function until(note: ClientDocument, condition: (state: DocumentState) => boolean): Promise<void> {
+  return new Promise((resolve) => {
+    const check = (): void => {
+      if (!condition(note.state)) return;
+      unsubscribe();
+      resolve();
+    };
+    const unsubscribe = note.subscribe(check);
+    check();
+  });
 }

@@ -1,6 +1,6 @@
 /** Login, logout, and the Yarrow client of the current user. */
 import { connect } from "@yarrow/core/client";
-import type { Client, Deletion, DocumentList } from "@yarrow/core/client";
+import type { Client, ClientDocument, Deletion, DocumentList } from "@yarrow/core/client";
 import { createFetch, sendOfflineEdits } from "@yarrow/core/client/extras";
 import type { PeerFetch } from "@yarrow/core/client/extras";
 import { createContext, use } from "react";
@@ -39,8 +39,15 @@ export function resumeSession(): Session | undefined {
   return { user, peers, client, api: createFetch(client), list: client.list(PREFIX) };
 }
 
+/** Opens a note. The listener outlives `close()`, because a note with unsaved edits stays connected in the background. */
+export function openNote(client: Client, name: string): ClientDocument {
+  const note = client.open(name);
+  note.on("deleted", (deletion) => recover(client, name, deletion));
+  return note;
+}
+
 /** A deletion wins over edits that no peer had saved. Keep such text in a new note, so that the user does not lose it. */
-export function recover(client: Client, name: string, { doc, unsaved }: Deletion): void {
+function recover(client: Client, name: string, { doc, unsaved }: Deletion): void {
   if (!unsaved) return;
   const note = client.open(recoveredName(name));
   Y.applyUpdate(note.doc, Y.encodeStateAsUpdate(doc));

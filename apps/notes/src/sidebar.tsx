@@ -3,11 +3,11 @@ import type { ListedDocument } from "@yarrow/core/client";
 import { LogOut, Search, SquarePen } from "lucide-react";
 import { useEffect, useRef, useState } from "react";
 import type { ReactNode } from "react";
-import * as Y from "yjs";
 import { Dialog, IconButton, Time } from "./controls.tsx";
 import type { Question } from "./controls.tsx";
 import { useLive } from "./hooks.ts";
-import { TITLE_LENGTH_MAX, linkTo, nameOf, titleOf } from "./names.ts";
+import { linkTo, titleOf } from "./names.ts";
+import { newNote } from "./note-actions.ts";
 import { Avatar } from "./people.tsx";
 import { SearchResults } from "./search.tsx";
 import { logOut, useSession } from "./session.ts";
@@ -78,23 +78,6 @@ function Recent(props: { documents: readonly ListedDocument[]; current: string |
       <small>{changedAt ? <Time at={changedAt} /> : "On this device"}</small>
     </a>
   ));
-}
-
-function newNote({ client, list }: Session): Question {
-  return {
-    title: "New note",
-    field: { label: "Title", value: "", maxLength: TITLE_LENGTH_MAX },
-    button: "Create",
-    submit(title) {
-      const name = nameOf(title);
-      if (list.state.documents.some((listed) => listed.name === name)) throw new Error("That title is taken.");
-      // The first edit creates a document, also offline. "default" is the root that Tiptap edits.
-      const note = client.open(name);
-      note.doc.getXmlFragment("default").push([new Y.XmlElement("paragraph")]);
-      note.close();
-      location.hash = linkTo(name);
-    },
-  };
 }
 
 function signOut(session: Session): Question {

@@ -155,6 +155,32 @@ test("creating a note under the title of a deleted note that is still open shows
   await soon(() => titles(ben)).not.toContain("Phoenix");
 });
 
+test.each(["Ann", "Ben"])("an offline copy of a deleted note does not hide a new one that %s creates", async (user) => {
+  const title = `Ashes of ${user}`;
+  await press(ann, "New note");
+  await answer(ann, title);
+  await ann.append("old text");
+  await open(ben, title);
+  await soon(ben.text).toBe("old text");
+  await soon(() => status(ann)).toMatch(/^Saved/);
+  // The reload closes the note, so Ann's page does not learn of the deletion and keeps its copy.
+  await ann.page.evaluate(() => void (location.hash = ""));
+  await ann.page.reload();
+  await choose(ben, "Delete");
+  await press(ben, "Delete");
+  await soon(() => titles(ben)).not.toContain(title);
+  await soon(() => titles(ann)).toEqual(await titles(ben));
+  const [creator, other] = user === "Ann" ? [ann, ben] : [ben, ann];
+  await press(creator, "New note");
+  await answer(creator, title);
+  await creator.append("new text");
+  await open(other, title);
+  await soon(other.text).toBe("new text");
+  await choose(ann, "Delete");
+  await press(ann, "Delete");
+  await soon(() => titles(ben)).not.toContain(title);
+});
+
 test("the backend job corrects a note while a user types, and others see the user's cursor", async () => {
   await Promise.all([open(ann, "Welcome"), open(ben, "Welcome")]);
   await press(ann, "Proofread");
