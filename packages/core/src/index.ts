@@ -26,6 +26,7 @@ export type { ClaimConditions, ClaimRule } from "./auth/claim-policy.ts";
 export type { IssuerOptions } from "./auth/issuers.ts";
 export type { TokenOptions } from "./auth/token-authorize.ts";
 export { authorizeByToken } from "./auth/token-authorize.ts";
+export { authorizeByUrl } from "./auth/url-authorize.ts";
 export { createPeer } from "./create-peer.ts";
 export { parseInvitation, SIGN_IN_UNTOLD } from "./members/invitation.ts";
 export { readSignInKeys } from "./members/auth-keys.ts";

@@ -33,6 +33,7 @@ function addNetworkOptions(command: Command): void {
     .addOption(setting("listen", "<host:port>", CONFIG_DEFAULTS.listen))
     .addOption(setting("allow-origin", "<origin>", undefined, "; may be repeated").argParser(collect))
     .addOption(setting("auth", "<key|file>", undefined, "; may be repeated").argParser(collect))
+    .addOption(setting("authorize-url", "<url>"))
     .addOption(setting("auth-grace", "<duration>", "0"))
     .addOption(setting("tls-cert", "<file>"))
     .addOption(setting("tls-key", "<file>"))

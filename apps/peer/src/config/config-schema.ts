@@ -54,6 +54,9 @@ const clusterName = z.preprocess(
     .max(CLUSTER_NAME_LENGTH_MAX, `must have at most ${CLUSTER_NAME_LENGTH_MAX} characters`),
 );
 
+/** The peer validates it, with messages that do not quote it. */
+const hookUrl = parsedBy((value) => ({ value: unwrapped(value) }));
+
 const role = choice(["writer", "follower"]);
 
 /** `more` is additional text for the settings reference. Its links are relative to docs/reference. */
@@ -132,7 +135,7 @@ export const configSchema = z.object({
   "restore-if-empty": flag
     .describe("Restore an empty data folder from the archive before serving")
     .meta({ more: "Starts empty if there is no archive yet, and fails if the archive is unreachable or incomplete." }),
-  webhook: parsedBy((value) => ({ value: unwrapped(value) }))
+  webhook: hookUrl
     .describe("POST an event to this URL for each changed document, signed with YARROW_WEBHOOK_SECRET")
     .meta({ more: "The secret is read only from that variable. See [webhooks](../guides/webhooks.md)." }),
   "webhook-prefix": text.describe("Send events only for documents whose names start with this"),
@@ -174,9 +177,12 @@ export const configSchema = z.object({
     .refine((signers) => signers.length > 0, "must name a key or an issuers file; omit it to turn authentication off")
     .describe("Require access tokens, signed by this key from `yarrow auth` or by the issuers in this file")
     .meta({ more: "See [authentication](../guides/authentication.md)." }),
+  "authorize-url": hookUrl
+    .describe("Ask the application at this URL about each client's token and cookies, instead of --auth")
+    .meta({ more: "Signed with `YARROW_WEBHOOK_SECRET`. See [authentication](../guides/authentication.md)." }),
   "auth-grace": parsedBy(parseDuration)
-    .describe("Accept expired tokens for this long while their issuer is unreachable")
-    .meta({ more: "For sites that can be cut off from the identity provider." }),
+    .describe("Accept expired tokens or cached grants for this long while their issuer is unreachable")
+    .meta({ more: "For sites that can be cut off from the identity provider or the application." }),
   "tls-cert": parsedBy(parsePath).describe("Serve clients over TLS with this certificate file").meta({
     more: "Include the chain, as in certbot's fullchain.pem. The file is reloaded when it changes. See [TLS](../guides/tls.md).",
   }),

@@ -31,14 +31,19 @@ const OTHER_VARIABLES = ["YARROW_CONFIG", "YARROW_DEBUG", "YARROW_WEBHOOK_SECRET
 /** Errors: YARROW_CONFIG_INVALID, whose message lists every problem with its source. */
 export function loadConfig(sources: ConfigSources): LoadedConfig {
   const findings: Findings = { problems: [], warnings: unknownVariables(sources.environment) };
-  if (sources.environment[variableOf("auth")] === "")
-    findings.warnings.push(`${variableOf("auth")} is empty and is ignored, so it does not turn on authentication`);
+  const switches = [variableOf("auth"), variableOf("authorize-url")];
+  if (!switches.some((name) => sources.environment[name])) {
+    for (const name of switches.filter((variable) => sources.environment[variable] === ""))
+      findings.warnings.push(`${name} is empty and is ignored, so it does not turn on authentication`);
+  }
   const flags = checkSource(sources.flags, (key) => `--${key}`, findings);
   const variables = checkSource(readVariables(sources.environment), variableOf, findings);
   const path = configFileOf(sources);
   const file = path === undefined ? {} : loadFile(path, findings);
   const given: Settings = { ...file, ...variables, ...flags };
   const problems = [...findings.problems, ...unmetDependencies(given)];
+  if (given.auth !== undefined && given["authorize-url"] !== undefined)
+    problems.push("auth and authorize-url exclude each other; remove one of them");
   if (problems.length > 0) throw configError(problems);
   return { config: { ...CONFIG_DEFAULTS, peer: [...CONFIG_DEFAULTS.peer], ...given }, warnings: findings.warnings };
 }
@@ -82,7 +87,7 @@ function loadFile(path: string, findings: Findings): Settings {
     else if (places.has(key)) findings.problems.push(`${placeOf(name)}: ${key} is already set at ${places.get(key)}`);
     else if (value !== undefined && value !== "") known.set(key, value);
     // These are errors when empty, so that an oversight cannot turn off authentication or the check of names.
-    else if (key === "auth" || key === "key" || key === "spaces") known.set(key, "");
+    else if (["auth", "authorize-url", "key", "spaces"].includes(key)) known.set(key, "");
     else if (key === "trust")
       findings.warnings.push(`${placeOf(name)}: trust names no file, so peer keys are not checked against a list`);
     if (key !== undefined) places.set(key, placeOf(name));

@@ -25,6 +25,7 @@ const NAMES: Readonly<Record<string, string>> = {
   archive: "archiveurl bucket s3 objectstorage",
   "archive-keep": "archiveretention",
   webhook: "webhookurl webhooks callback callbackurl",
+  "authorize-url": "authurl authorize authorizationurl onauthenticate forwardauth",
   config: "conf cfg configfile settings c f",
 };
 

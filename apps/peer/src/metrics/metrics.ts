@@ -80,6 +80,12 @@ export const METRICS = {
     worry: "any: see [rate limits](../guides/authentication.md)",
     labels: ["limit"],
   },
+  yarrow_hook_failures_total: {
+    kind: "counter",
+    help: "Calls of the application's hooks that gave no usable answer, by hook: authorize or load",
+    worry: "any: see the problems in `yarrow status`",
+    labels: ["hook"],
+  },
   yarrow_session_received_frames_total: { kind: "counter", help: "Frames received from clients" },
   yarrow_session_received_bytes_total: { kind: "counter", help: "Bytes received from clients" },
   yarrow_deliveries_total: { kind: "counter", help: "Frames sent to clients, counted once per recipient" },

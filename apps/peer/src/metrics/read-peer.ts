@@ -139,6 +139,7 @@ const COUNTED: readonly (readonly [MetricName, (counters: Counters) => number])[
 export function readCounters(to: Instruments, counters: Counters): void {
   for (const [name, read] of COUNTED) to.setTotal(name, read(counters));
   to.setTotals("yarrow_user_refusals_total", "limit", counters.userRefusals);
+  to.setTotals("yarrow_hook_failures_total", "hook", counters.hookFailures);
   const held = Object.entries(counters.heldMs).map(([part, ms]) => [part, ms / 1_000] as const);
   to.setTotals("yarrow_loop_held_seconds_total", "part", Object.fromEntries(held));
 }

@@ -34,7 +34,8 @@ export class SettingsReloader {
     this.#sources = sources;
     this.#started = started;
     this.#log = log;
-    if (started.spaces !== undefined && started.auth === undefined) this.#invitedKeys = invitedKeys(started);
+    const isInvited = started.auth === undefined && started["authorize-url"] === undefined;
+    if (started.spaces !== undefined && isInvited) this.#invitedKeys = invitedKeys(started);
     const file = configFileOf(sources);
     if (started.spaces === undefined || file === undefined) return;
     // This polls the path, so it also notices a Kubernetes ConfigMap, which is replaced by swapping a symbolic link.

@@ -1,5 +1,5 @@
 /** The daemon's lifecycle: loads the configuration, starts a peer, prints the ready line and shuts down cleanly. */
-import { createPeer, SIGN_IN_UNTOLD, YarrowError } from "@yarrow/core";
+import { authorizeByUrl, createPeer, SIGN_IN_UNTOLD, YarrowError } from "@yarrow/core";
 import type { Peer, PeerOptions, Problem } from "@yarrow/core";
 import { collectWhenIdle, readAuthorities, setDefaultAuthorities } from "@yarrow/core/command";
 import type { Logger } from "pino";
@@ -153,8 +153,13 @@ function optionsFor(config: ServeConfig, { log, problems }: Around, metrics: Pee
   };
 }
 
-/** Without `--auth`, the keys from the invitation apply, also on later starts. With neither, authentication is off. */
+/**
+ * Without `--auth` or `--authorize-url`, the keys from the invitation apply, also on later starts. With none of them,
+ * authentication is off.
+ */
 function authFor(config: ServeConfig): Pick<PeerOptions, "authorize"> {
+  const { "authorize-url": url, "auth-grace": graceMs } = config;
+  if (url !== undefined) return { authorize: authorizeByUrl({ url, secret: signingSecret(), graceMs }) };
   const auth = config.auth ?? invitedKeys(config);
   const isUntold = config.auth === undefined && auth.includes(SIGN_IN_UNTOLD);
   if (auth.length === 0 || (isUntold && config.insecure)) return {};
@@ -163,17 +168,21 @@ function authFor(config: ServeConfig): Pick<PeerOptions, "authorize"> {
       "YARROW_LISTEN_INSECURE",
       "the inviting peer requires authentication, but this peer would admit anyone",
       {
-        hint: "Start this peer with the same --auth as the inviting peer, or with --insecure on a trusted network.",
+        hint: "Start this peer with the same --auth or --authorize-url as the inviting peer, or with --insecure on a trusted network.",
       },
     );
   return { authorize: createAuthorize(auth, config) };
 }
 
 /** The secret is not a setting, so that it cannot appear in a process list or a configuration file. */
+function signingSecret(): string {
+  return process.env["YARROW_WEBHOOK_SECRET"] ?? "";
+}
+
 function webhookFor(config: ServeConfig): PeerOptions["webhook"] {
   const { webhook: url, "webhook-prefix": prefix, "webhook-group": group, "webhook-debounce": debounceMs } = config;
   if (url === undefined) return undefined;
-  return { url, prefix, group, debounceMs, secret: process.env["YARROW_WEBHOOK_SECRET"] ?? "" };
+  return { url, prefix, group, debounceMs, secret: signingSecret() };
 }
 
 function backupsFor(config: ServeConfig): Pick<PeerOptions, "backups"> {

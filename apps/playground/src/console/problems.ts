@@ -19,7 +19,7 @@ const PARTS: Readonly<Record<string, readonly [title: string, remedy: string]>> 
   ],
   auth: [
     "Token authentication is impaired",
-    "Check the identity provider's URL, the network and the issuer file, or pass `--tls-ca`.",
+    "Check the URL of the identity provider or the application, the network and the issuer file, or pass `--tls-ca`.",
   ],
   backup: ["A scheduled backup failed", "Check the backup folder's free space and permissions."],
   certificate: ["The TLS certificate is invalid or expires soon", "Replace its files. No restart is needed."],

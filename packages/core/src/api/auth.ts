@@ -1,4 +1,4 @@
-/** Public types: the `authorize` hook and per-user limits. */
+/** Public types: the `authorize` hook, revocation and per-user limits. */
 import type { IncomingHttpHeaders } from "node:http";
 
 /** An access level. Each level includes the ones before it. */
@@ -35,6 +35,8 @@ export interface AuthorizeGrant {
   readonly access: Access;
   /** When the grant expires, as a Date or in ms since 1970. `authorize` is then called again. Default: never. */
   readonly until?: number | Date | undefined;
+  /** False hides deleted text: the user cannot read earlier states, versions or past updates. Default true. */
+  readonly history?: boolean | undefined;
 }
 
 /** A rejection with a reason that is shown to the client. */
@@ -51,6 +53,15 @@ export type AuthorizeAnswer = AuthorizeGrant | AuthorizeRefusal | undefined;
 
 /** Authenticates a request and decides its access. If it throws, the client is rejected but may retry. */
 export type Authorize = (question: AuthorizeQuestion) => AuthorizeAnswer | Promise<AuthorizeAnswer>;
+
+export interface AuthorizeUrlOptions {
+  /** The http:// or https:// URL that receives a signed POST request with the subject, the token and the cookies. */
+  readonly url: string | URL;
+  /** The signing secret, as for the webhook: `whsec_` and base64. */
+  readonly secret: string;
+  /** How long a cached grant is extended while the application is unreachable or answers with 5xx. Default 0. */
+  readonly graceMs?: number | undefined;
+}
 
 export interface UserLimitOptions {
   /** The number of sessions that a user may have open at once. Default 1,000. */

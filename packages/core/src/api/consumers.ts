@@ -16,6 +16,11 @@ export interface DocumentEvent {
   readonly changedAt: Date;
   /** A consistency token. Pass it to any peer (`?after=`, `peer.waitFor`) to read this state or a later one. */
   readonly token: string;
+  /**
+   * Up to 100 users whose edits reached this peer since the document's previous event, the latest last. The list can be
+   * empty although the document has changed.
+   */
+  readonly editors: readonly string[];
 }
 
 /** Handles one event. If it throws or rejects, the event is retried. `signal` aborts on a timeout or a shutdown. */

@@ -1,14 +1,17 @@
 /**
- * The back channel from an `authorize` function to the peer that calls it. `authorizeByToken` uses it to report
- * problems in the peer's status and to have open sessions rechecked when a signing key is withdrawn.
+ * The back channel from an `authorize` function to the peer that calls it. `authorizeByToken` and `authorizeByUrl`
+ * use it to report problems in the peer's status, to have open sessions rechecked, and to learn of revocations.
  *
  * A function that is passed to `createPeer` directly is attached when the peer starts. One that the program wraps in
  * its own function finds the peer through the `request` of the first question that is passed on to it.
  */
 import type { AskingRequest, Authorize } from "../api/auth.ts";
+import type { Counters } from "../base/counters.ts";
 import type { LogLine } from "../base/log.ts";
+import { HookHealth } from "../base/hook-health.ts";
 import type { Problems } from "../base/problems.ts";
 import type { Authorities } from "../base/trusted-authorities.ts";
+import type { GrantFilter, RevocationList, Subject } from "./revocation-list.ts";
 
 export interface AuthHostParts {
   readonly authorities: Authorities;
@@ -18,12 +21,24 @@ export interface AuthHostParts {
   readonly recheck: () => Promise<void>;
 }
 
+/** The peer's settings and state that an `authorize` function may depend on. */
+export interface AuthPolicy {
+  readonly allowOrigins?: readonly string[] | undefined;
+  readonly counters?: Pick<Counters, "hookFailures">;
+  /** One list for each replica of the process that has records. */
+  readonly revocations: ReadonlySet<RevocationList>;
+}
+
 /** Background work behind an `authorize` function. */
 export interface AuthService {
   /** Starts the work for one peer and returns a function that stops it. */
-  attach(host: AuthHost): () => void;
+  attach?(host: AuthHost): () => void;
   /** What currently keeps the service from doing its job, one sentence each. */
-  readonly problems: readonly string[];
+  readonly problems?: readonly string[];
+  /** Drops cached grants. */
+  forget?(matches: GrantFilter): void;
+  /** The service bounds its own concurrency, so that an answer from its cache never waits behind a slow call. */
+  readonly limitsItself?: boolean;
 }
 
 const SERVICES = new WeakMap<Authorize, AuthService>();
@@ -40,12 +55,18 @@ export function hostOf(request: AskingRequest): AuthHost | undefined {
 
 export class AuthHost {
   readonly parts: AuthHostParts;
-  readonly #attached = new Map<AuthService, () => void>();
+  readonly policy: AuthPolicy;
+  /** Whether the function that the peer calls bounds its own concurrency. */
+  readonly limitsItself: boolean;
+  readonly #attached = new Map<AuthService, (() => void) | undefined>();
+  readonly #health = new HookHealth(() => this.updateProblems());
   #isClosed = false;
 
-  constructor(authorize: Authorize, parts: AuthHostParts) {
+  constructor(authorize: Authorize, parts: AuthHostParts, policy: AuthPolicy) {
     this.parts = parts;
+    this.policy = policy;
     const service = SERVICES.get(authorize);
+    this.limitsItself = service?.limitsItself === true;
     if (service !== undefined) this.attach(service);
   }
 
@@ -56,19 +77,44 @@ export class AuthHost {
 
   attach(service: AuthService): void {
     if (this.#isClosed || this.#attached.has(service)) return;
-    this.#attached.set(service, service.attach(this));
+    this.#attached.set(service, service.attach?.(this));
     this.updateProblems();
   }
 
+  /** The time before which the user's tokens are revoked for this subject, if that affects a token issued then. */
+  revokedAt(user: string, subject: Subject, issuedAtMs: number | undefined): number | undefined {
+    for (const list of this.policy.revocations) {
+      const before = list.revokedAt(user, subject, issuedAtMs);
+      if (before !== undefined) return before;
+    }
+    return undefined;
+  }
+
+  forget(matches: GrantFilter): void {
+    for (const service of this.#attached.keys()) service.forget?.(matches);
+  }
+
+  /** Counts a call that gave no decision, and reports it as a problem until {@link hookAnswered}. */
+  hookFailed(detail: string): void {
+    if (this.policy.counters !== undefined) this.policy.counters.hookFailures.authorize += 1;
+    if (!this.#isClosed) this.#health.failed(detail);
+  }
+
+  hookAnswered(): void {
+    this.#health.answered();
+  }
+
   updateProblems(): void {
-    const details = [...this.#attached.keys()].flatMap((service) => service.problems);
+    const details = [...this.#attached.keys()].flatMap((service) => service.problems ?? []);
+    if (this.#health.problem !== undefined) details.push(this.#health.problem);
     if (details.length === 0) this.parts.problems.end("auth");
     else this.parts.problems.report("auth", details.join("; "));
   }
 
   close(): void {
     this.#isClosed = true;
-    for (const detach of this.#attached.values()) detach();
+    this.#health.close();
+    for (const detach of this.#attached.values()) detach?.();
     this.#attached.clear();
   }
 }

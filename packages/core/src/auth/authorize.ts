@@ -12,10 +12,10 @@ import { AUTHORIZE_RUNNING_MAX, AUTHORIZE_TIMEOUT_MS, AUTHORIZE_WAITING_MAX } fr
 import type { LogLine } from "../base/log.ts";
 import type { Access, AskingRequest, AuthorizeGrant, AuthorizeRefusal, Authorize } from "../api/auth.ts";
 import { AuthHost } from "./auth-host.ts";
-import type { AuthHostParts } from "./auth-host.ts";
+import type { AuthHostParts, AuthPolicy } from "./auth-host.ts";
+import type { GrantFilter, RevocationList, Subject } from "./revocation-list.ts";
 
-/** What a request is about: one document by name, all names with a prefix, or (undefined) all documents. */
-export type Subject = string | { readonly prefix: string } | undefined;
+export type { Subject };
 
 export interface Grant {
   readonly granted: true;
@@ -23,6 +23,8 @@ export interface Grant {
   readonly access: Access;
   /** The expiry in ms since 1970, or Infinity. */
   readonly until: number;
+  /** Set if the user must not see deleted text. */
+  readonly history?: false;
 }
 
 export interface Refused {
@@ -38,18 +40,23 @@ export interface Refused {
   readonly forbidden?: true;
 }
 
-export interface AuthorizerOptions {
+export interface AuthorizerOptions extends Omit<AuthPolicy, "revocations"> {
   readonly authorize: Authorize;
+  /** Whether the peer sends deleted text with a document's current content. */
+  readonly keepsDeleted?: boolean;
   readonly log: (line: LogLine) => void;
   /** Default {@link AUTHORIZE_TIMEOUT_MS}. */
   readonly timeoutMs?: number;
 }
 
 const DENIED: Refused = { granted: false, because: "denied", reason: "not allowed" };
-const FAILED: Refused = {
+export const AUTHORIZE_UNAVAILABLE = "authorization is temporarily unavailable; try again";
+const FAILED: Refused = { granted: false, because: "failed", reason: AUTHORIZE_UNAVAILABLE };
+const HISTORY_UNAVOIDABLE: Refused = {
   granted: false,
-  because: "failed",
-  reason: "authorization is temporarily unavailable; try again",
+  because: "denied",
+  reason: "this peer keeps deleted text in documents, so it cannot admit a user without the right to history",
+  forbidden: true,
 };
 
 /**
@@ -66,12 +73,16 @@ const LOGGED_MAX = 256;
 const SECRET_LENGTH_MIN = 4;
 
 export class Authorizer {
+  /** The replicas of the process add their revocation records here. */
+  readonly revocations = new Set<RevocationList>();
   readonly #options: AuthorizerOptions;
   /** The FIFO queue of calls that wait for a free slot. */
   readonly #waiting = new Set<() => void>();
   readonly #loggedAtMs = new Map<string, number>();
   #running = 0;
   #host: AuthHost | undefined;
+  /** The latest call threw or timed out. */
+  #hasFailed = false;
 
   constructor(options: AuthorizerOptions) {
     this.#options = options;
@@ -79,8 +90,14 @@ export class Authorizer {
 
   /** Starts the background work of `authorize`, if it has any. Returns a function that stops it. */
   attach(parts: AuthHostParts): () => void {
-    const host = (this.#host = new AuthHost(this.#options.authorize, parts));
+    const policy = { ...this.#options, revocations: this.revocations };
+    const host = (this.#host = new AuthHost(this.#options.authorize, parts, policy));
     return () => host.close();
+  }
+
+  /** Drops the grants that `authorize` has cached, if it is one of Yarrow's own functions. */
+  forget(matches: GrantFilter): void {
+    this.#host?.forget(matches);
   }
 
   /** Never rejects. */
@@ -96,14 +113,19 @@ export class Authorizer {
       timer = setTimeout(() => reject(new Error(`no answer within ${timeoutMs} ms`)), timeoutMs);
     });
     try {
-      if (this.#running >= AUTHORIZE_RUNNING_MAX) {
+      if (this.#running >= AUTHORIZE_RUNNING_MAX && this.#host?.limitsItself !== true) {
         const turn = new Promise<void>((resolve) => this.#waiting.add((start = resolve)));
         await Promise.race([turn, late]);
       } else this.#running += 1;
       start = undefined;
-      const answer = await Promise.race([this.#options.authorize({ request, ...about, token }), late]);
-      return readAnswer(answer);
+      const answer = readAnswer(await Promise.race([this.#options.authorize({ request, ...about, token }), late]));
+      if (this.#hasFailed) this.#host?.hookAnswered();
+      this.#hasFailed = false;
+      const hidesHistory = answer.granted && answer.history === false;
+      return hidesHistory && this.#options.keepsDeleted === true ? HISTORY_UNAVOIDABLE : answer;
     } catch (error) {
+      this.#hasFailed = true;
+      this.#host?.hookFailed("the authorize hook threw an error or did not answer; the log has the details");
       this.#logError(error, request, about.name, token);
       return FAILED;
     } finally {
@@ -159,7 +181,14 @@ function readAnswer(answer: unknown): Grant | Refused {
     if (again === true) return { granted: false, because: "failed", reason: refusal };
     return { granted: false, because: "denied", reason: refusal, ...(forbidden === true ? { forbidden } : {}) };
   }
-  const { user, access, until } = answer as Partial<AuthorizeGrant>;
+  const grant = readGrant(answer);
+  const now = Date.now();
+  return grant.until > now ? grant : expired(grant.until, now);
+}
+
+/** Throws a TypeError for an invalid grant. The grant may have expired. */
+export function readGrant(answer: unknown): Grant {
+  const { user, access, until, history } = answer as Partial<AuthorizeGrant>;
   if (typeof user !== "string" || /\p{Surrogate}/u.test(user) || Buffer.byteLength(user) > PRINCIPAL_BYTES_MAX) {
     throw new TypeError(`authorize must return user as a string of at most ${PRINCIPAL_BYTES_MAX} bytes`);
   }
@@ -168,8 +197,12 @@ function readAnswer(answer: unknown): Grant | Refused {
   }
   const ends = until === undefined || until === null ? Number.POSITIVE_INFINITY : Number(until);
   if (Number.isNaN(ends)) throw new TypeError("until must be a Date or a number of ms since 1970");
-  const now = Date.now();
-  return ends > now ? { granted: true, user, access, until: ends } : expired(ends, now);
+  return { granted: true, user, access, until: ends, ...(deniesHistory(history) ? { history: false } : {}) };
+}
+
+/** Databases and identity providers also write false as 0 or as text. */
+export function deniesHistory(history: unknown): boolean {
+  return history === false || history === "false" || history === 0;
 }
 
 /** The reason shows both times, because a clock may be wrong or the hook may have returned seconds. */

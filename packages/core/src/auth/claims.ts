@@ -45,6 +45,11 @@ export function timeProblem({ exp, nbf }: JWTPayload): string | undefined {
   return undefined;
 }
 
+/** Undefined if `iat` is missing, or is in milliseconds and would therefore be later than every revocation. */
+export function issuedAtMs({ iat }: JWTPayload): number | undefined {
+  return typeof iat === "number" && iat <= SECONDS_MAX ? iat * 1_000 : undefined;
+}
+
 function lookUp(parent: unknown, path: string, entersLists = true): readonly unknown[] {
   if (typeof parent !== "object" || parent === null || Array.isArray(parent)) return [];
   // Try the longest key first: the whole path, then the part before each dot.

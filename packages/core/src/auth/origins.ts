@@ -14,6 +14,8 @@
  *    no cookies.
  */
 import type { IncomingHttpHeaders } from "node:http";
+import type { TLSSocket } from "node:tls";
+import type { AskingRequest } from "../api/auth.ts";
 import { isLoopback } from "../base/host-port.ts";
 import type { LogLine } from "../base/log.ts";
 
@@ -88,6 +90,26 @@ function isAllowed(
 /** See invariant 4. The port is ignored, because cookies ignore it too. */
 function isOwnPage({ hostname }: URL, headers: IncomingHttpHeaders): boolean {
   return [headers.host, headers["x-forwarded-host"]].some((host) => hostnameOf(host) === hostname);
+}
+
+/**
+ * Whether the request's cookies may identify its user. A browser attaches them for any page, so this is stricter than
+ * admission: "*", pages on this machine and extensions do not count. Without a list, a page on the requested host
+ * counts whatever its port, because its server receives the same cookies anyway.
+ */
+export function mayUseCookies(request: AskingRequest, listed: readonly string[] | undefined): boolean {
+  const { headers } = request;
+  const { origin, "sec-fetch-site": site } = headers;
+  // Browsers send no origin for images, scripts and links.
+  if (origin === undefined) return site !== "cross-site" && site !== "same-site";
+  if (!/^[a-z][a-z0-9+.-]*:\/\//i.test(origin) || !URL.canParse(origin)) return false;
+  if (listed?.includes(normalOrigin(origin) ?? origin)) return true;
+  const url = new URL(origin);
+  const { socket } = request as { readonly socket?: Partial<TLSSocket> };
+  const isSecure = socket?.encrypted === true || /^(?:https|wss)\b/i.test(String(headers["x-forwarded-proto"]));
+  if (url.protocol !== "https:" && (url.protocol !== "http:" || isSecure)) return false;
+  if (listed === undefined) return isOwnPage(url, headers);
+  return [headers.host, headers["x-forwarded-host"]].includes(url.host);
 }
 
 export function cameThroughProxy(headers: IncomingHttpHeaders): boolean {

@@ -10,15 +10,23 @@ export interface TokenRequest {
   readonly user: string;
   readonly documents: Readonly<Record<string, Access>>;
   readonly forMs: number;
+  /** False adds the claim `history: false`. */
+  readonly history?: boolean | undefined;
 }
 
 /** Resolves to undefined if the private key is invalid. */
-export async function signToken({ privateKey, user, documents, forMs }: TokenRequest): Promise<string | undefined> {
+export async function signToken({
+  privateKey,
+  user,
+  documents,
+  forMs,
+  history,
+}: TokenRequest): Promise<string | undefined> {
   const key = readPrivateKey(privateKey);
   if (key === undefined) return undefined;
   const { SignJWT } = await import("jose");
   const now = Math.floor(Date.now() / 1_000);
-  return new SignJWT({ docs: documents })
+  return new SignJWT({ docs: documents, ...(history === false ? { history } : {}) })
     .setProtectedHeader({ alg: "ES256" })
     .setSubject(user)
     .setIssuedAt(now)

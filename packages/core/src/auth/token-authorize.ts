@@ -5,12 +5,14 @@
 import { PRINCIPAL_BYTES_MAX } from "@yarrow/protocol";
 import type { Authorize, AuthorizeRefusal } from "../api/auth.ts";
 import { hostOf, registerService } from "./auth-host.ts";
+import { deniesHistory } from "./authorize.ts";
 import { QUOTE_LENGTH_MAX } from "./claim-policy.ts";
-import { timeProblem, userIn } from "./claims.ts";
+import { issuedAtMs, timeProblem, userIn } from "./claims.ts";
 import { anyNameUnder } from "./document-rights.ts";
 import { IssuerSet } from "./issuer-set.ts";
 import type { IssuerSetOptions } from "./issuer-set.ts";
 import type { IssuerOptions } from "./issuers.ts";
+import { subjectOf } from "./revocation-list.ts";
 import { verifyToken } from "./verify-token.ts";
 import type { VerifiedToken } from "./verify-token.ts";
 
@@ -54,10 +56,12 @@ export function authorizeByToken(options: TokenOptions): Authorize {
     if (/\p{Surrogate}/u.test(user) || Buffer.byteLength(user) > PRINCIPAL_BYTES_MAX)
       return { refusal: `the token's user must be valid Unicode of at most ${PRINCIPAL_BYTES_MAX} bytes` };
     const until = await endOf(verified, graceMs, clock());
+    const revokedAt = hostOf(request)?.revokedAt(user, subjectOf({ name, prefix }), issuedAtMs(claims));
     const access = issuer.policy.accessTo(name ?? (prefix === undefined ? undefined : anyNameUnder(prefix)), claims);
-    return access === undefined
-      ? refuseName(verified, describeScope(name, prefix), until > clock())
-      : { user, access, until };
+    if (access === undefined) return refuseName(verified, describeScope(name, prefix), until > clock());
+    // A revoked token counts as expired, so that a user who still has the right returns with a new one.
+    if (revokedAt !== undefined) return { user, access, until: Math.min(until, revokedAt, Date.now()) };
+    return { user, access, until, ...(deniesHistory(claims["history"]) ? { history: false } : {}) };
   };
   ISSUER_SETS.set(authorize, set);
   registerService(authorize, set);

@@ -21,6 +21,8 @@ export interface Counters {
   signInsUnheard: number;
   /** Requests rejected by a per-user limit, by limit. */
   readonly userRefusals: { sessions: number; documents: number; bytes: number };
+  /** Calls of the application's hooks that gave no usable answer, by hook. */
+  readonly hookFailures: { authorize: number; load: number };
   /** Frames and bytes received from clients. */
   receivedFrames: number;
   receivedBytes: number;
@@ -67,6 +69,7 @@ export function createCounters(): Counters {
     signInsRefused: 0,
     signInsUnheard: 0,
     userRefusals: { sessions: 0, documents: 0, bytes: 0 },
+    hookFailures: { authorize: 0, load: 0 },
     receivedFrames: 0,
     receivedBytes: 0,
     deliveries: 0,

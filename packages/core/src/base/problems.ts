@@ -69,7 +69,8 @@ export interface Problem {
    * The affected part:
    * - `admin`: the HTTP listener for metrics and status.
    * - `archive`: the object store.
-   * - `auth`: the keys of an identity provider cannot be fetched, or the issuer file could not be reloaded.
+   * - `auth`: the keys of an identity provider cannot be fetched, the issuer file could not be reloaded, or the
+   *   `authorize` hook or URL is failing.
    * - `authors`: the author records of a document cannot be written.
    * - `backup`: the last scheduled backup failed, is overdue, or contains damaged rows.
    * - `certificate`: the TLS certificate.

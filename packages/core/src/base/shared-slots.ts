@@ -1,7 +1,7 @@
 /**
- * A FIFO semaphore for background jobs that all peers of a process tend to start at the same moment, such as scheduled
- * backups. A job that runs for long gives up its slot and continues, so that it cannot hold up the other peers. Each peer
- * runs one such job at a time, which bounds both the queue and the long jobs.
+ * A FIFO semaphore for jobs that tend to start at the same moment, such as the scheduled backups of all peers in a
+ * process, or calls to the application. A job that runs for long gives up its slot and continues, so that it cannot hold
+ * up the others. The caller bounds both the queue and the long jobs.
  */
 
 export class Slots {

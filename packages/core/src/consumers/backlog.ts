@@ -10,11 +10,12 @@
  */
 import type { DocumentKey } from "@yarrow/protocol";
 import { isReservedName } from "@yarrow/replica";
-import type { DocumentRow, Store } from "@yarrow/replica";
+import type { ArrivalSequence, DocumentRow, Store } from "@yarrow/replica";
 import type { ServedNames } from "../base/served-names.ts";
 import { CONSUMER_PAGE_ROWS, CONSUMER_QUEUE_MAX, CONSUMER_RECEIPTS_MAX } from "./consumer-limits.ts";
 import { BEFORE_ALL, readCursor, writeCursor } from "./cursor-file.ts";
 import type { Cursor } from "./cursor-file.ts";
+import type { Editors } from "./editors.ts";
 import { eventIdOf } from "./event.ts";
 
 export interface BacklogOptions {
@@ -37,8 +38,21 @@ export interface Queued {
   lastAt: number;
   retryAt: number;
   failures: number;
-  /** The id of the event that this peer last tried to claim. */
-  triedId: string | undefined;
+  /** The event that this peer last tried to claim. */
+  tried: State | undefined;
+  /** Log rows after this sequence are undelivered. */
+  readonly since: ArrivalSequence;
+  editors: Editors;
+}
+
+/** A state of a document: the id of its event, and its last log row. */
+export interface State {
+  readonly id: string;
+  readonly sequence: ArrivalSequence;
+}
+
+export function stateOf(row: DocumentRow): State {
+  return { id: eventIdOf(row), sequence: row.lastSequence };
 }
 
 export class Backlog {
@@ -64,12 +78,12 @@ export class Backlog {
       this.#cursor = firstCursor(options, this.wasLost);
       return;
     }
-    const { cursor, queued } = saved;
+    const { cursor, queued, since } = saved;
     // Earlier deliveries went to another receiver or covered other names, so they prove nothing to the new group.
     this.#cursor = cursor.scope === scope ? cursor : { ...cursor, scope, baseline: cursor.read, isInherited: false };
-    for (const name of queued) {
+    for (const [index, name] of queued.entries()) {
       const row = store.readDocument(name);
-      if (row !== undefined) this.#add(row, row.lastArrivalMs, now);
+      if (row !== undefined) this.#add(row, row.lastArrivalMs, now, since?.[index] ?? BEFORE_ALL);
     }
   }
 
@@ -111,12 +125,12 @@ export class Backlog {
     for (const oldest of [...this.#receipts].slice(0, CONSUMER_RECEIPTS_MAX / 10)) this.#receipts.delete(oldest);
   }
 
-  /** Removes a document whose state `id` needs no more delivery. If it has changed since, it stays for a new event. */
-  settle(queued: Queued, id: string | undefined, now: number): void {
+  /** Removes a document whose state needs no more delivery. If it has changed since, it stays for a new event. */
+  settle(queued: Queued, state: State | undefined, now: number): void {
     const row = this.#options.store.readDocument(queued.name);
     this.isDirty = true;
-    if (row === undefined || eventIdOf(row) === id) this.queue.delete(queued.key);
-    else this.queue.set(queued.key, newlyQueued(row, row.lastArrivalMs, now));
+    if (row === undefined || eventIdOf(row) === state?.id) this.queue.delete(queued.key);
+    else this.queue.set(queued.key, newlyQueued(row, row.lastArrivalMs, now, state?.sequence ?? queued.since));
   }
 
   /** Whether this peer got the document's state from a sync or a restore, and not as a change that it observed. */
@@ -134,7 +148,8 @@ export class Backlog {
 
   save(): void {
     const queued = Array.from(this.queue.values(), ({ name }) => name);
-    writeCursor(this.#options.file, this.#epoch, { cursor: this.#cursor, queued });
+    const since = Array.from(this.queue.values(), (entry) => entry.since);
+    writeCursor(this.#options.file, this.#epoch, { cursor: this.#cursor, queued, since });
     this.isDirty = false;
   }
 
@@ -154,34 +169,37 @@ export class Backlog {
       seen.add(name);
       const row = store.readDocument(name);
       // A document with later log rows is queued at its last one. Otherwise a long backlog would report it repeatedly.
-      if (row !== undefined && row.lastSequence <= through) this.#add(row, arrivedMs, now);
+      if (row !== undefined && row.lastSequence <= through) this.#add(row, arrivedMs, now, this.#cursor.complete);
     }
     this.#cursor.read = through;
+    if (through === store.lastSequence()) this.#cursor.complete = through;
   }
 
   #readDocuments({ since, after }: NonNullable<Cursor["scan"]>, now: number): void {
     const { store, prefix } = this.#options;
     const rows = store.listDocuments({ prefix, after, limit: CONSUMER_PAGE_ROWS, include: "all" });
     for (const row of rows) {
-      if (row.lastSequence > since && row.lastSequence <= this.#cursor.read) this.#add(row, row.lastArrivalMs, now);
+      if (row.lastSequence > since && row.lastSequence <= this.#cursor.read)
+        this.#add(row, row.lastArrivalMs, now, Math.min(since, this.#cursor.complete));
     }
     const last = rows.at(-1);
     this.#cursor.scan = last === undefined ? null : { since, after: last.name };
     this.isDirty ||= last === undefined;
   }
 
-  #add(row: DocumentRow, arrivedMs: number, now: number): void {
+  #add(row: DocumentRow, arrivedMs: number, now: number, since: ArrivalSequence): void {
     // Incarnation 0 has only pending updates, so the document does not exist yet.
     if (row.incarnation === 0 || isReservedName(row.name) || !row.name.startsWith(this.#options.prefix)) return;
     if (!this.#options.names.has(row.name)) return;
     const queued = this.queue.get(row.key);
-    if (queued === undefined) this.queue.set(row.key, newlyQueued(row, arrivedMs, now));
+    if (queued === undefined) this.queue.set(row.key, newlyQueued(row, arrivedMs, now, since));
     else queued.lastAt = now;
   }
 }
 
-function newlyQueued({ name, key }: DocumentRow, sinceMs: number, now: number): Queued {
-  return { name, key, sinceMs, firstAt: now, lastAt: now, retryAt: 0, failures: 0, triedId: undefined };
+function newlyQueued({ name, key }: DocumentRow, sinceMs: number, now: number, since: ArrivalSequence): Queued {
+  const editors = { through: since, users: [] };
+  return { name, key, sinceMs, firstAt: now, lastAt: now, retryAt: 0, failures: 0, tried: undefined, since, editors };
 }
 
 /**
@@ -193,7 +211,14 @@ function firstCursor({ store, scope, existing }: BacklogOptions, wasLost: boolea
   const isFilling = store.readPhase() === "filling";
   const read = (boots.at(-1)?.firstSequence ?? 1) - 1;
   const all = { since: BEFORE_ALL, after: "" };
-  if (existing) return { scope, read, baseline: BEFORE_ALL, isInherited: false, scan: all };
+  if (existing) return { scope, read, complete: read, baseline: BEFORE_ALL, isInherited: false, scan: all };
   const isInherited = wasLost || isFilling || boots.length <= 1;
-  return { scope, read, baseline: isFilling ? null : read, isInherited, scan: isInherited ? all : null };
+  return {
+    scope,
+    read,
+    complete: read,
+    baseline: isFilling ? null : read,
+    isInherited,
+    scan: isInherited ? all : null,
+  };
 }

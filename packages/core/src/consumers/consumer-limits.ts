@@ -25,3 +25,5 @@ export const CONSUMER_PAUSE_MS_MAX = 5_000;
 export const WEBHOOK_RETRY_AFTER_MS_MAX = 300_000;
 /** A consumer that is further behind than this reports a problem. Lower: alerts during bursts of changes. */
 export const CONSUMER_BEHIND_MS = 60_000;
+/** Users that one event names as editors. The latest are kept. */
+export const CONSUMER_EDITORS_MAX = 100;

@@ -2,13 +2,13 @@
 import { inspect } from "node:util";
 import { YarrowError } from "@yarrow/protocol";
 import type { ConsumeOptions, WebhookOptions } from "../api/consumers.ts";
+import { checkEndpoint } from "../base/signed-request.ts";
+import type { SignedEndpoint } from "../base/signed-request.ts";
 import { CONSUMER_CLAIMS_MAX } from "./consumer-limits.ts";
 
 export type ConsumeSettings = { readonly [option in keyof ConsumeOptions]-?: NonNullable<ConsumeOptions[option]> };
 
-export interface WebhookSettings extends ConsumeSettings {
-  readonly url: URL;
-  readonly keys: readonly Uint8Array[];
+export interface WebhookSettings extends ConsumeSettings, SignedEndpoint {
   readonly group: string | undefined;
 }
 
@@ -17,9 +17,6 @@ export const WEBHOOK_GROUP = "webhook";
 
 const OPTIONS = ["prefix", "existing", "debounceMs", "maxWaitMs", "concurrency", "timeoutMs"];
 const DAY_MS = 86_400_000;
-const KEY_BYTES_MIN = 16;
-const SECRET_HINT =
-  'Set YARROW_WEBHOOK_SECRET (option webhook.secret) to the output of: echo "whsec_$(openssl rand -base64 32)"';
 
 /** Errors: YARROW_CONFIG_INVALID. */
 export function checkConsume(group: string, handler: unknown, options: ConsumeOptions): ConsumeSettings {
@@ -34,12 +31,9 @@ export function checkConsume(group: string, handler: unknown, options: ConsumeOp
 export function checkWebhook(options: WebhookOptions): WebhookSettings {
   checkKeys("webhook", options, ["url", "secret", "group", ...OPTIONS]);
   const { url, secret, group } = options;
-  const parsed = URL.canParse(url) ? new URL(url) : undefined;
-  if (parsed?.protocol !== "http:" && parsed?.protocol !== "https:") {
-    throw invalid("the webhook URL must be a valid URL that begins with http:// or https://");
-  }
+  const endpoint = checkEndpoint("webhook", url, secret);
   if (group !== undefined) checkGroup("the webhook group", group);
-  return { ...checkSettings("webhook.", options, 15_000), url: parsed, keys: readKeys(secret), group };
+  return { ...checkSettings("webhook.", options, 15_000), ...endpoint, group };
 }
 
 function checkKeys(owner: string, options: object, known: readonly string[]): void {
@@ -76,21 +70,6 @@ function checkSettings(path: string, options: ConsumeOptions, defaultTimeoutMs: 
   };
 }
 
-/** Decodes secrets as the Standard Webhooks libraries do, so that the receiver derives the same keys. */
-function readKeys(secret: string): Uint8Array[] {
-  if (typeof secret !== "string" || secret.trim() === "") throw invalid("the webhook needs a secret", SECRET_HINT);
-  const secrets = secret.trim().split(/\s+/);
-  return secrets.map((text) => {
-    const encoded = text.replace(/^whsec_/, "");
-    const key = Buffer.from(encoded, "base64");
-    if (!/^[A-Za-z0-9+/]+={0,2}$/.test(encoded) || encoded.length % 4 !== 0) {
-      throw invalid("the webhook secret must be whsec_ followed by base64, without quotes", SECRET_HINT);
-    }
-    if (key.length >= KEY_BYTES_MIN) return key;
-    throw invalid(`the webhook secret has ${key.length} bytes and needs at least ${KEY_BYTES_MIN}`, SECRET_HINT);
-  });
-}
-
-function invalid(message: string, hint?: string): YarrowError {
-  return new YarrowError("YARROW_CONFIG_INVALID", message, hint === undefined ? {} : { hint });
+function invalid(message: string): YarrowError {
+  return new YarrowError("YARROW_CONFIG_INVALID", message);
 }

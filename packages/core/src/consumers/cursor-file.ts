@@ -21,6 +21,8 @@ export interface Cursor {
   baseline: ArrivalSequence | null;
   /** Whether documents through `baseline` came from a sync or a restore, so that their delivery is unknown. */
   isInherited: boolean;
+  /** A document that is not queued has no undelivered change through this sequence. It trails `read` in a backlog. */
+  complete: ArrivalSequence;
   /** A pass over the documents in name order, for changes after `since` that the log no longer has. */
   scan: { readonly since: ArrivalSequence; readonly after: string } | null;
 }
@@ -28,6 +30,8 @@ export interface Cursor {
 export interface SavedCursor {
   readonly cursor: Cursor;
   readonly queued: readonly string[];
+  /** For each queued document, the sequence after which its edits are undelivered. Absent before 0.3.0. */
+  readonly since?: readonly ArrivalSequence[] | undefined;
 }
 
 const fileSchema = z.object({
@@ -35,11 +39,13 @@ const fileSchema = z.object({
   cursor: z.object({
     scope: z.string(),
     read: z.int(),
+    complete: z.int().optional(),
     baseline: z.int().nullable(),
     isInherited: z.boolean(),
     scan: z.object({ since: z.int(), after: z.string() }).nullable(),
   }),
   queued: z.array(z.string()),
+  since: z.array(z.int()).optional(),
 });
 
 export function writeCursor(file: string, epoch: string, saved: SavedCursor): void {
@@ -67,12 +73,13 @@ export function readCursor(
   if (index < 0) return "lost";
   // After a rollback, later sequences are reused for other changes.
   const end = (boots[index + 1]?.firstSequence ?? lastSequence + 1) - 1;
-  const { read, baseline, scan } = stored.cursor;
+  const { read, complete = read, baseline, scan } = stored.cursor;
   const cursor = {
     ...stored.cursor,
     read: Math.min(read, end),
+    complete: Math.min(complete, end),
     baseline: baseline === null ? null : Math.min(baseline, end),
     scan: scan && { ...scan, since: Math.min(scan.since, end) },
   };
-  return { cursor, queued: stored.queued };
+  return { cursor, queued: stored.queued, since: stored.since?.map((sequence) => Math.min(sequence, end)) };
 }

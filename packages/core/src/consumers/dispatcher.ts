@@ -16,12 +16,13 @@ import type { LogLine } from "../base/log.ts";
 import type { ServedNames } from "../base/served-names.ts";
 import { unlessAborted } from "../base/unless-aborted.ts";
 import type { AwarenessHost } from "../documents/handle-awareness.ts";
-import { Backlog } from "./backlog.ts";
+import { Backlog, stateOf } from "./backlog.ts";
 import type { Queued } from "./backlog.ts";
 import { Claims } from "./claims.ts";
 import type { Claim, Verdict } from "./claims.ts";
 import { CONSUMER_BEHIND_MS, CONSUMER_CLAIMS_MAX, CONSUMER_DISCOVERY_MS } from "./consumer-limits.ts";
 import type { ConsumeSettings } from "./consumer-options.ts";
+import { findEditors } from "./editors.ts";
 import { eventIdOf, eventOf } from "./event.ts";
 import { CircuitBreaker, retryDelayMs } from "./retry-policy.ts";
 
@@ -204,11 +205,11 @@ export class Dispatcher {
     return this.#granted.has(key) || this.#running.has(key);
   }
 
-  #isDue({ key, firstAt, lastAt, retryAt, triedId }: Queued, now: number): boolean {
+  #isDue({ key, firstAt, lastAt, retryAt, tried }: Queued, now: number): boolean {
     if (this.#holds(key)) return false;
     const { debounceMs, maxWaitMs } = this.#options;
     const dueAt = Math.max(retryAt, Math.min(lastAt + debounceMs, firstAt + maxWaitMs));
-    return now >= dueAt || this.#backlog.hasReceipt(triedId);
+    return now >= dueAt || this.#backlog.hasReceipt(tried?.id);
   }
 
   #claimDue(now: number): void {
@@ -219,8 +220,9 @@ export class Dispatcher {
     for (const queued of due.sort((a, b) => a.failures - b.failures).slice(0, CONSUMER_CLAIMS_MAX)) {
       const row = this.#host.store.readDocument(queued.name);
       const id = row && eventIdOf(row);
-      if (row === undefined || id === undefined || this.#backlog.hasReceipt(id)) this.#backlog.settle(queued, id, now);
-      else if (this.#backlog.hasReceipt(queued.triedId)) this.#backlog.settle(queued, queued.triedId, now);
+      if (row === undefined || id === undefined || this.#backlog.hasReceipt(id))
+        this.#backlog.settle(queued, row && stateOf(row), now);
+      else if (this.#backlog.hasReceipt(queued.tried?.id)) this.#backlog.settle(queued, queued.tried, now);
       else candidates.push({ queued, row, id });
     }
     if (candidates.length === 0) return due.length > 0 ? this.#schedule(0) : undefined;
@@ -234,13 +236,13 @@ export class Dispatcher {
 
   #apply({ queued, row, id }: Candidate, verdict: Verdict): void {
     const now = performance.now();
-    queued.triedId = id;
+    queued.tried = { id, sequence: row.lastSequence };
     if (
       verdict === "delivered" ||
       this.#backlog.hasReceipt(id) ||
       (verdict === "old" && this.#backlog.isInherited(row))
     ) {
-      this.#backlog.settle(queued, id, now);
+      this.#backlog.settle(queued, queued.tried, now);
     } else if (verdict === "claimed") {
       queued.retryAt = now + retryDelayMs(1);
     } else if (!this.#breaker.isOpen || this.#granted.size + this.#running.size < this.#options.concurrency) {
@@ -274,10 +276,12 @@ export class Dispatcher {
       if (row === undefined) return;
       const id = eventIdOf(row);
       if (!this.#backlog.hasReceipt(id)) {
-        await unlessAborted(Promise.resolve(handler(eventOf(row, this.#host.token(row.name)), { signal })), signal);
+        const token = this.#host.token(row.name);
+        queued.editors = await findEditors(this.#host, row, queued.editors, signal);
+        await unlessAborted(Promise.resolve(handler(eventOf(row, token, queued.editors.users), { signal })), signal);
         this.#succeeded(id);
       }
-      this.#backlog.settle(queued, id, performance.now());
+      this.#backlog.settle(queued, { id, sequence: row.lastSequence }, performance.now());
     } catch (error) {
       this.#failed(queued, error);
     } finally {

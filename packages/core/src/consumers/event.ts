@@ -13,7 +13,7 @@ export function eventIdOf({ name, incarnation, fingerprint }: DocumentRow): stri
   return shortHash(name, incarnation, Buffer.from(fingerprint).toString("hex"));
 }
 
-export function eventOf(row: DocumentRow, token: string): DocumentEvent {
+export function eventOf(row: DocumentRow, token: string, editors: readonly string[]): DocumentEvent {
   const { name, incarnation } = row;
   const erasure = lastErasure(incarnation);
   const ended = incarnation === erasure ? "document.erased" : "document.deleted";
@@ -26,5 +26,6 @@ export function eventOf(row: DocumentRow, token: string): DocumentEvent {
     erasures: erasure / ERASURE_STEP,
     changedAt: new Date(row.lastArrivalMs),
     token,
+    editors: [...editors],
   };
 }

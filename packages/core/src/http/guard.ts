@@ -7,7 +7,7 @@
  * 2. Once a credential has expired or been withdrawn, no write begins and no further content is produced.
  */
 import type { AskingRequest } from "../api/auth.ts";
-import type { HttpError } from "./error-reply.ts";
+import { HttpError } from "./error-reply.ts";
 import { includes } from "./route.ts";
 import type { Caller, Right, Scope } from "./route.ts";
 
@@ -30,6 +30,8 @@ export interface HttpRequest {
 export interface Demand {
   readonly right: Right;
   readonly scope: Scope;
+  /** Whether the request can reveal deleted text. */
+  readonly history?: boolean;
   /** Aborted when the request is over. */
   readonly done: AbortSignal;
   /** Ends the request because its credential is no longer sufficient. */
@@ -49,6 +51,13 @@ export interface Guard {
   /** Counts request bytes against a user's quota. */
   received?(user: string, bytes: number): void;
   corsHeaders?(request: HttpRequest): Readonly<Record<string, string>>;
+}
+
+/** The error for a caller whose grant has `history: false`. */
+export function refuseHistory(): HttpError {
+  return new HttpError(403, "not allowed: this request can reveal deleted text, and needs the right to history", {
+    "www-authenticate": 'Bearer error="insufficient_scope"',
+  });
 }
 
 export class RequestAccess {
@@ -71,10 +80,11 @@ export class RequestAccess {
   }
 
   /** Throws unless the caller has the right. From then on, losing it aborts {@link signal}. */
-  async demand(request: HttpRequest, right: Right, scope: Scope): Promise<Caller> {
+  async demand(request: HttpRequest, right: Right, scope: Scope, history = false): Promise<Caller> {
     const revoke = (reason: HttpError): void => this.#revoked.abort(reason);
-    const admitted = await this.#guard.admit(request, { right, scope, done: this.#done, revoke });
+    const admitted = await this.#guard.admit(request, { right, scope, history, done: this.#done, revoke });
     if (!includes(admitted.right, right)) throw this.#guard.refuse(right);
+    if (history && admitted.history === false) throw refuseHistory();
     this.#admitted.push(admitted);
     return admitted;
   }

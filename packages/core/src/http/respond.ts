@@ -73,7 +73,7 @@ async function createContext(
   const known = Object.keys((route.query as unknown as z.ZodObject).shape);
   const request = known.includes("token") ? withoutUrlToken(received) : received;
   const scope = route.scope?.(request.search) ?? { name };
-  const caller = await access.demand(request, route.right, scope);
+  const caller = await access.demand(request, route.right, scope, route.history?.(request.search));
   const sources = "select" in api ? api.select(route, scope, spaces) : withoutSpaces(api, spaces);
   const query = readQuery(route, known, request.search);
   const { signal } = access;

@@ -47,6 +47,8 @@ export interface Caller {
    * Users always write under their own name, and are not shown paths or addresses in errors and reports.
    */
   readonly user: string | undefined;
+  /** Set if the caller must not see deleted text. */
+  readonly history?: false | undefined;
 }
 
 /** The parts of a peer that handlers use. */
@@ -81,7 +83,7 @@ export interface RouteContext<Query, Body> extends Sources {
   readonly body: Body;
   readonly caller: Caller;
   /** Throws unless the caller also has this right. Call it before touching any document outside the route's scope. */
-  readonly demand: (right: Right, scope: Scope) => Promise<unknown>;
+  readonly demand: (right: Right, scope: Scope) => Promise<Caller>;
   /** Counts bytes against the user's quota. The request body is already counted. */
   readonly countBytes: (bytes: number) => void;
   /** The author to record: the authenticated user if there is one, otherwise the `principal` parameter or "". */
@@ -142,6 +144,8 @@ export interface Route<Query = unknown, Body = unknown, Result = unknown> {
    * document in the path, or all documents if the path names none.
    */
   readonly scope: ((search: URLSearchParams) => Scope) | undefined;
+  /** Whether the request can reveal deleted text, judged by its raw parameters. A grant can forbid that. */
+  readonly history: ((search: URLSearchParams) => boolean) | undefined;
   /** Whether the route changes the document in its path and honours If-Match and If-None-Match. */
   readonly conditional: boolean;
   readonly query: z.ZodType<Query>;
@@ -164,6 +168,7 @@ interface RouteSpec<Shape extends z.core.$ZodLooseShape, Body, Result, Kind exte
   readonly summary: string;
   readonly right: Right;
   readonly scope?: Route["scope"];
+  readonly history?: Route["history"];
   readonly conditional?: boolean;
   readonly query?: Shape;
   readonly body?: BodySpec<Body>;
@@ -181,6 +186,7 @@ export function route<
 >(spec: RouteSpec<Shape, Body, Result, Kind>): Route<z.output<z.ZodObject<Shape>>, Body, Result> {
   return {
     scope: undefined,
+    history: undefined,
     conditional: false,
     body: undefined,
     kind: "value",

@@ -6,12 +6,14 @@ import type { Authentication } from "../sessions/authentication.ts";
 import { TOO_MANY_ATTEMPTS } from "../auth/failed-attempts.ts";
 import type { Visitor } from "../auth/admission.ts";
 import { readToken } from "../auth/authorize.ts";
-import type { Grant, Refused, Subject } from "../auth/authorize.ts";
+import type { Grant, Refused } from "../auth/authorize.ts";
+import { subjectOf } from "../auth/revocation-list.ts";
 import type { AskingRequest } from "../api/auth.ts";
 import { HttpError } from "./error-reply.ts";
+import { refuseHistory } from "./guard.ts";
 import type { Admitted, Demand, Guard, HttpRequest } from "./guard.ts";
 import { includes } from "./route.ts";
-import type { Right, Scope } from "./route.ts";
+import type { Right } from "./route.ts";
 
 export interface ServiceGuardParts {
   /** Undefined if authentication is off. Every caller that passes `refusal` may then manage documents. */
@@ -56,7 +58,7 @@ export class ServiceGuard implements Guard {
       const overQuota = users.refuseWrite(grant, includes(demand.right, "write") ? name : undefined);
       if (overQuota !== undefined) throw new HttpError(429, overQuota, RETRY_LATER);
     }
-    return { right: grant.access, user: grant.user, renew };
+    return { right: grant.access, user: grant.user, history: grant.history, renew };
   }
 
   /** Allowed origins may read responses and send bearer tokens. Cross-origin cookies are not allowed. */
@@ -88,13 +90,14 @@ export class ServiceGuard implements Guard {
    * `Admitted.renew`.
    */
   #watch({ grants }: Authentication, source: AskingRequest, demand: Demand, first: Grant): () => Promise<void> {
-    const { right, scope, done, revoke } = demand;
+    const { right, scope, history, done, revoke } = demand;
     let { until } = first;
     const answered = (answer: Grant | Refused): void => {
       if (!answer.granted) revoke(errorFor(answer, source));
       else if (answer.user !== first.user)
         revoke(new HttpError(401, "the credential now belongs to a different user", INVALID_TOKEN));
       else if (!includes(answer.access, right)) revoke(this.refuse(right));
+      else if (history === true && answer.history === false) revoke(refuseHistory());
       else ({ until } = answer);
     };
     const stop = grants.watch(source, subjectOf(scope), first, answered);
@@ -104,10 +107,6 @@ export class ServiceGuard implements Guard {
       if (until <= Date.now()) await grants.ask(source, subjectOf(scope), answered);
     };
   }
-}
-
-function subjectOf({ name, prefix }: Scope): Subject {
-  return name ?? (prefix === undefined ? undefined : { prefix });
 }
 
 function errorFor(refused: Refused, source: AskingRequest): HttpError {

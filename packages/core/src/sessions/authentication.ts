@@ -19,6 +19,8 @@ export interface Authentication {
 interface AuthenticationOptions {
   readonly authorize: Authorize | undefined;
   readonly userLimits: UserLimitOptions;
+  readonly allowOrigins?: readonly string[] | undefined;
+  readonly config?: { readonly keepDeleted?: number };
   readonly log: (line: LogLine) => void;
 }
 
@@ -31,11 +33,12 @@ interface AuthenticationParts {
 
 /** Returns undefined if the peer has no `authorize` function. */
 export function createAuthentication(
-  { authorize, log, userLimits }: AuthenticationOptions,
+  { authorize, log, userLimits, allowOrigins, config }: AuthenticationOptions,
   { sessions, counters, isKnown }: AuthenticationParts,
 ): Authentication | undefined {
   if (authorize === undefined) return undefined;
-  const authorizer = new Authorizer({ authorize, log });
+  const keepsDeleted = (config?.keepDeleted ?? 0) > 0;
+  const authorizer = new Authorizer({ authorize, log, allowOrigins, counters, keepsDeleted });
   const users = new UserLimits(userLimits, { isKnown, counters });
   return {
     authorizer,

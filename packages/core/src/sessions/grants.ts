@@ -1,15 +1,17 @@
 /**
  * Expiry and revocation of access for open sessions and long requests. `authorize` is called again when a grant
- * expires, and when the program calls `recheck`.
+ * expires, when the program calls `recheck`, and when a revocation arrives.
  *
  * Invariants
  *
- * 1. After `recheck`, no earlier answer counts for the affected users, including answers that were still pending.
+ * 1. After a recheck, no earlier answer counts for the affected grants, including cached and pending answers.
  * 2. An expired grant never causes a permanent rejection. The client may have a newer token, and must be able to
  *    reconnect with it.
  */
 import type { SubscriberId } from "@yarrow/replica";
 import type { Authorizer, Grant, Refused, Subject } from "../auth/authorize.ts";
+import { AUTHORIZE_UNAVAILABLE } from "../auth/authorize.ts";
+import type { GrantFilter } from "../auth/revocation-list.ts";
 import type { AskingRequest } from "../api/auth.ts";
 import { CLOSE_DENIED, CLOSE_EXPIRED } from "./rejections.ts";
 import type { SessionSockets } from "./session-sockets.ts";
@@ -19,6 +21,8 @@ import type { UserLimits } from "../auth/user-limits.ts";
 const LANES = 32;
 /** Retries of an `authorize` call that keeps being invalidated by rechecks. The client is then told to try later. */
 const ASKED_AGAIN_MAX = 5;
+/** After a revocation, grants that could not be evaluated within this time end without an answer. */
+const REVOKE_MS = 10_000;
 /** The longest delay that `setTimeout` supports. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
@@ -30,9 +34,9 @@ interface Watch {
   timer: NodeJS.Timeout | undefined;
 }
 
-/** A pending `authorize` call, with the users rechecked since it began. An undefined entry means all users. */
+/** A pending `authorize` call, with the rechecks since it began. */
 interface Question {
-  readonly changed: Set<string | undefined>;
+  readonly changed: Set<GrantFilter>;
 }
 
 export class Grants {
@@ -62,7 +66,7 @@ export class Grants {
       const answer = await this.#authorizer.ask(request, subject);
       this.#questions.delete(question);
       const { changed } = question;
-      if (changed.size === 0 || (answer.granted && !changed.has(undefined) && !changed.has(answer.user))) {
+      if (changed.size === 0 || (answer.granted && ![...changed].some((matches) => matches(answer.user, subject)))) {
         return settle(answer);
       }
       if (asked >= ASKED_AGAIN_MAX) return settle({ granted: false, because: "failed", reason: "try again" });
@@ -108,11 +112,24 @@ export class Grants {
   }
 
   /** Re-evaluates all grants, or those of one user. Resolves when every answer has been applied. */
-  async recheck(user: string | undefined): Promise<void> {
-    for (const { changed } of this.#questions) changed.add(user);
-    const next = [...this.#watches].filter(({ grant }) => user === undefined || grant.user === user).values();
+  recheck(user: string | undefined): Promise<void> {
+    return this.#recheck((holder) => user === undefined || holder === user, Number.POSITIVE_INFINITY);
+  }
+
+  /** Like {@link recheck}, except that a slow `authorize` cannot keep the matching sessions open for long. */
+  revoke(matches: GrantFilter): Promise<void> {
+    return this.#recheck(matches, performance.now() + REVOKE_MS);
+  }
+
+  async #recheck(matches: GrantFilter, deadlineMs: number): Promise<void> {
+    this.#authorizer.forget(matches);
+    for (const { changed } of this.#questions) changed.add(matches);
+    const next = [...this.#watches].filter(({ grant, subject }) => matches(grant.user, subject)).values();
     const lane = async (): Promise<void> => {
-      for (const watch of next) await this.#renew(watch);
+      for (const watch of next) {
+        if (performance.now() < deadlineMs) await this.#renew(watch);
+        else this.#apply(watch, { granted: false, because: "failed", reason: AUTHORIZE_UNAVAILABLE });
+      }
     };
     await Promise.all(Array.from({ length: LANES }, lane));
   }
@@ -134,13 +151,15 @@ export class Grants {
   }
 
   async #renew(watch: Watch): Promise<void> {
-    await this.ask(watch.request, watch.subject, (answer) => {
-      if (!this.#watches.has(watch)) return;
-      if (answer.granted) {
-        watch.grant = answer;
-        this.#wait(watch);
-      } else this.#stop(watch);
-      watch.answered(answer);
-    });
+    await this.ask(watch.request, watch.subject, (answer) => this.#apply(watch, answer));
+  }
+
+  #apply(watch: Watch, answer: Grant | Refused): void {
+    if (!this.#watches.has(watch)) return;
+    if (answer.granted) {
+      watch.grant = answer;
+      this.#wait(watch);
+    } else this.#stop(watch);
+    watch.answered(answer);
   }
 }

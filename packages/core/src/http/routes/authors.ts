@@ -19,6 +19,7 @@ export const authorRoutes = {
   "GET /authors/{name}": route({
     summary: "Get a root's text as runs with their authors, optionally compared with a version",
     right: "read",
+    history: (search) => search.has("since") || search.has("version"),
     query: {
       root: text().describe("Default: the document's only root.").optional(),
       since: text().describe("The id of a version to compare with.").optional(),

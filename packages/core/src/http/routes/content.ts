@@ -3,7 +3,7 @@ import { DOCUMENT_BYTES_MAX } from "@yarrow/protocol";
 import { z } from "zod";
 import type { WriteResult } from "../../api/content.ts";
 import { decodeSavedText } from "../../base/text-decoding.ts";
-import { formatBase } from "../../content/base.ts";
+import { formatBase, parseBase } from "../../content/base.ts";
 import { CONTENT_BYTES_MAX } from "../../content/limits.ts";
 import type { SourceOptions } from "../../content/peer-content.ts";
 import type { RenderedContent } from "../../content/content-work.ts";
@@ -63,6 +63,7 @@ export const contentRoutes = {
   "PATCH /documents/{name}": route({
     summary: "Change a map with a JSON merge patch (RFC 7396)",
     right: "write",
+    history: hasVersionBase,
     conditional: true,
     query: writing,
     body: rawBody([MERGE_PATCH, JSON_TYPE], CONTENT_BYTES_MAX),
@@ -70,6 +71,11 @@ export const contentRoutes = {
     handle: (context) => write(context, "merge-patch"),
   }),
 };
+
+/** A write that is based on a version carries that version's content, which may have been deleted since. */
+export function hasVersionBase(search: URLSearchParams): boolean {
+  return search.has("base") && parseBase(search.get("base") ?? "") === undefined;
+}
 
 /** Whether a PUT replaces plain text in the current state, which needs no conversion. */
 export function isPlainText({ body, query }: RouteContext<PutQuery, RawBody>): boolean {

@@ -2,6 +2,7 @@
 import { checkName } from "@yarrow/replica";
 import { z } from "zod";
 import type { CopyOptions } from "../../documents/copy.ts";
+import { refuseHistory } from "../guard.ts";
 import { route, text, waiting, whole } from "../route.ts";
 import type { RouteContext } from "../route.ts";
 
@@ -32,17 +33,21 @@ export const copyRoutes = {
     conditional: true,
     query: target,
     result,
-    handle: async (context) => context.copier.rename(context.name, context.query.to, await authorizeTarget(context)),
+    handle: async (context) =>
+      context.copier.rename(context.name, context.query.to, await authorizeTarget(context, true)),
   }),
 };
 
 /** Runs before either document is looked at, so that a refusal does not reveal whether they exist. */
 async function authorizeTarget(
   context: RouteContext<z.output<z.ZodObject<typeof target>>, undefined>,
+  movesHistory = false,
 ): Promise<CopyOptions> {
-  const { query, names, demand, countBytes, principal, expects, signal } = context;
+  const { query, names, caller, demand, countBytes, principal, expects, signal } = context;
   checkName(query.to);
-  await demand("write", { name: query.to });
+  const atTarget = await demand("write", { name: query.to });
+  // Otherwise a user could move a document to a name whose history they may read.
+  if (movesHistory && caller.history === false && atTarget.history !== false) throw refuseHistory();
   names.checkTarget(query.to);
   return { copies: query.copies, timeoutMs: query.timeoutMs, principal, expects, signal, onWrite: countBytes };
 }

@@ -15,6 +15,7 @@ import {
   contentReply,
   contentWritten,
   currentBase,
+  hasVersionBase,
   isPlainText,
   isRichFormat,
   putBody,
@@ -127,6 +128,7 @@ export const documentRoutes = {
   "PUT /documents/{name}": route({
     summary: "Replace a root with text, Markdown, ProseMirror JSON or JSON by applying a diff",
     right: "write",
+    history: hasVersionBase,
     conditional: true,
     query: putQuery,
     body: putBody,

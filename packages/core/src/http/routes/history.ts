@@ -41,6 +41,7 @@ export const historyRoutes = {
   "GET /past/{name}": route({
     summary: "Read a document as it was at a point in time or in a named version",
     right: "read",
+    history: () => true,
     query: {
       at: wanted.optional(),
       version,
@@ -87,6 +88,7 @@ export const historyRoutes = {
   "GET /history/{name}": route({
     summary: "List a document's changes, newest first, one page at a time",
     right: "read",
+    history: () => true,
     query: {
       limit: whole(1, HISTORY_PAGE_MAX).describe(`Default ${HISTORY_PAGE}.`).optional(),
       before: whole(0, Number.MAX_SAFE_INTEGER).describe("The `next` value of the previous page.").optional(),
@@ -120,6 +122,7 @@ export const historyRoutes = {
   "POST /revert/{name}": route({
     summary: "Revert a document to a point in time or a named version, as a new edit",
     right: "manage",
+    history: () => true,
     conditional: true,
     query: {
       at: wanted.optional(),

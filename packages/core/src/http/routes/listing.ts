@@ -77,6 +77,7 @@ export const listingRoutes = {
   "GET /changes": route({
     summary: "Read the change feed after a cursor, one change per line; long-polls if there is none yet",
     right: "read",
+    history: (search) => search.get("updates") !== "false",
     scope: prefixScope,
     query: polling,
     result: z.union([change, end]),

@@ -20,6 +20,7 @@ export const versionRoutes = {
   "POST /versions/{name}": route({
     summary: "Save a document's current content as a named version",
     right: "write",
+    history: () => true,
     conditional: true,
     query: {
       copies: whole(0, 1_000).describe("Wait until this many other peers have the version.").optional(),
@@ -45,6 +46,7 @@ export const versionRoutes = {
   "GET /versions/{name}": route({
     summary: "List a document's versions, newest first",
     right: "read",
+    history: () => true,
     result: z.object({ versions: list(version) }),
     handle: async ({ peer, name }) => ({ versions: (await peer.versions(name)).map(asJson) }),
   }),
@@ -52,6 +54,7 @@ export const versionRoutes = {
   "DELETE /versions/{name}": route({
     summary: "Remove a version on all peers",
     right: "manage",
+    history: () => true,
     query: { version: text().describe("The id of the version.") },
     result: z.object({ removed: z.boolean().describe("False if there was no such version.") }),
     handle: async ({ peer, name, query }) => ({ removed: await peer.removeVersion(name, query.version) }),

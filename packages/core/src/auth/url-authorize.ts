@@ -1,0 +1,192 @@
+/**
+ * Authorization over HTTP: an `authorize` function that asks the application and caches its grants. `yarrow serve
+ * --authorize-url` uses it, and a program can pass it to `createPeer`.
+ *
+ * Invariants
+ * 1. Only a valid grant with status 200 admits a client. Refusals and failures are never cached.
+ * 2. Concurrent questions with the same credentials and subject share one request.
+ * 3. After `forget`, no earlier answer is cached or shared, including one that was still on its way.
+ * 4. The grace period applies only while the application is unreachable or answers with a 5xx status.
+ */
+import { hash } from "node:crypto";
+import { YarrowError } from "@yarrow/protocol";
+import type {
+  Authorize,
+  AuthorizeAnswer,
+  AuthorizeGrant,
+  AuthorizeQuestion,
+  AuthorizeUrlOptions,
+} from "../api/auth.ts";
+import { AUTHORIZE_RUNNING_MAX, AUTHORIZE_TIMEOUT_MS, AUTHORIZE_WAITING_MAX } from "../base/limits.ts";
+import { Slots } from "../base/shared-slots.ts";
+import {
+  NetworkError,
+  checkEndpoint,
+  describeStatus,
+  discardResponse,
+  postSigned,
+  readResponse,
+} from "../base/signed-request.ts";
+import type { SignedEndpoint } from "../base/signed-request.ts";
+import { defaultAuthorities } from "../base/trusted-authorities.ts";
+import { hostOf, registerService } from "./auth-host.ts";
+import type { AuthHost, AuthService } from "./auth-host.ts";
+import { AUTHORIZE_UNAVAILABLE, readGrant } from "./authorize.ts";
+import { mayUseCookies } from "./origins.ts";
+import { subjectOf } from "./revocation-list.ts";
+import type { GrantFilter, Subject } from "./revocation-list.ts";
+
+/** Cached grants. Beyond this, the least recently used one is dropped. */
+const GRANTS_MAX = 50_000;
+/** The lifetime of a grant without `until`. */
+const GRANT_MS = 5 * 60_000;
+/** The time for a complete response. */
+const RESPONSE_MS = 5_000;
+/** The time in the queue. Together with the response it stays below the peer's own timeout, so that grace applies. */
+const QUEUE_MS = AUTHORIZE_TIMEOUT_MS - RESPONSE_MS - 500;
+/** How often the application is asked about a grant in its grace period. */
+const GRACE_RETRY_MS = 60_000;
+const RESPONSE_BYTES_MAX = 64 * 1024;
+const OPTIONS = ["url", "secret", "graceMs"];
+
+type TimedGrant = AuthorizeGrant & { readonly until: number };
+
+interface Cached {
+  /** During the grace period, its `until` is the time of the next attempt. */
+  grant: TimedGrant;
+  readonly graceEndsMs: number;
+  readonly subject: Subject;
+}
+
+/** Errors: YARROW_CONFIG_INVALID. */
+export function authorizeByUrl(options: AuthorizeUrlOptions): Authorize {
+  const { url, secret, graceMs = 0 } = { ...options };
+  const unknown = Object.keys({ ...options }).find((name) => !OPTIONS.includes(name));
+  if (unknown !== undefined)
+    throw invalid(`${unknown} is not an option of authorizeByUrl; the options are ${OPTIONS.join(", ")}`);
+  if (!(typeof graceMs === "number" && graceMs >= 0))
+    throw invalid(`graceMs must be a number of at least 0, not ${String(graceMs)}`);
+  const application = new Application(checkEndpoint("authorize hook", url, secret), graceMs);
+  const authorize: Authorize = (question) => application.authorize(question);
+  registerService(authorize, application);
+  return authorize;
+}
+
+class Application implements AuthService {
+  readonly limitsItself = true;
+  readonly #endpoint: SignedEndpoint;
+  readonly #graceMs: number;
+  readonly #slots = new Slots(AUTHORIZE_RUNNING_MAX, RESPONSE_MS);
+  /** By a hash of the request's data, so that no credential stays in memory. The least recently used comes first. */
+  readonly #grants = new Map<string, Cached>();
+  readonly #pending = new Map<string, Promise<AuthorizeAnswer>>();
+  /** Running and queued requests, including those that `forget` has removed from `#pending`. */
+  #requests = 0;
+
+  constructor(endpoint: SignedEndpoint, graceMs: number) {
+    this.#endpoint = endpoint;
+    this.#graceMs = graceMs;
+  }
+
+  forget(matches: GrantFilter): void {
+    this.#pending.clear();
+    for (const [key, { grant, subject }] of this.#grants) if (matches(grant.user, subject)) this.#grants.delete(key);
+  }
+
+  authorize({ request, name, prefix, token }: AuthorizeQuestion): AuthorizeAnswer | Promise<AuthorizeAnswer> {
+    const host = hostOf(request);
+    host?.attach(this);
+    const cookie = mayUseCookies(request, host?.policy.allowOrigins) ? request.headers.cookie : undefined;
+    const data = { name, prefix, token, cookie };
+    const key = hash("sha256", JSON.stringify(data), "base64");
+    const cached = this.#grants.get(key);
+    if (cached !== undefined && cached.grant.until > Date.now()) return this.#remember(key, cached);
+    const shared = this.#pending.get(key);
+    if (shared !== undefined) return shared;
+    const isCurrent = (): boolean => this.#pending.get(key) === pending && this.#pending.delete(key);
+    const pending: Promise<AuthorizeAnswer> = this.#ask(data, host).then(
+      (answer) => {
+        host?.hookAnswered();
+        this.#grants.delete(key);
+        if (!isCurrent() || "refusal" in answer || answer.until <= Date.now()) return answer;
+        const graceEndsMs = answer.until + this.#graceMs;
+        return this.#remember(key, { grant: answer, graceEndsMs, subject: subjectOf(data) });
+      },
+      (error: Error) => {
+        isCurrent();
+        host?.hookFailed(`the authorize URL failed: ${error.message}`);
+        const extended = error instanceof NetworkError ? this.#extend(key) : undefined;
+        return extended ?? { refusal: AUTHORIZE_UNAVAILABLE, again: true };
+      },
+    );
+    this.#pending.set(key, pending);
+    return pending;
+  }
+
+  /** Returns a copy, because a program that wraps this function may change the grant. */
+  #remember(key: string, cached: Cached): TimedGrant {
+    this.#grants.delete(key);
+    this.#grants.set(key, cached);
+    if (this.#grants.size > GRANTS_MAX) this.#grants.delete(this.#grants.keys().next().value!);
+    return { ...cached.grant };
+  }
+
+  #extend(key: string): TimedGrant | undefined {
+    const cached = this.#grants.get(key);
+    const now = Date.now();
+    if (cached === undefined || cached.graceEndsMs <= now) return undefined;
+    cached.grant = { ...cached.grant, until: Math.min(cached.graceEndsMs, now + GRACE_RETRY_MS) };
+    return this.#remember(key, cached);
+  }
+
+  /** Rejects with a {@link NetworkError} in the cases of invariant 4. */
+  async #ask(data: object, host: AuthHost | undefined): ReturnType<typeof readDecision> {
+    if (this.#requests >= AUTHORIZE_WAITING_MAX) throw overloaded();
+    const queued = AbortSignal.timeout(QUEUE_MS);
+    let response: AbortSignal | undefined;
+    const send = async (): ReturnType<typeof readDecision> => {
+      response = AbortSignal.timeout(RESPONSE_MS);
+      const authorities = host?.parts.authorities ?? defaultAuthorities();
+      return readDecision(await postSigned(this.#endpoint, { type: "authorize", data }, authorities, response));
+    };
+    this.#requests += 1;
+    try {
+      return await this.#slots.run(send, queued);
+    } catch (error) {
+      if (response === undefined) throw overloaded();
+      throw response.aborted ? new NetworkError(`no response within ${RESPONSE_MS / 1_000} s`) : error;
+    } finally {
+      this.#requests -= 1;
+    }
+  }
+}
+
+/** No message quotes the body, which may repeat the credentials. */
+async function readDecision(response: Response): Promise<TimedGrant | { refusal: string; forbidden: boolean }> {
+  const { status } = response;
+  if (status !== 200) {
+    await discardResponse(response);
+    if (status === 401 || status === 403) return { refusal: "not allowed", forbidden: status === 403 };
+    throw status >= 500 ? new NetworkError(describeStatus(status)) : new Error(describeStatus(status));
+  }
+  const body = new TextDecoder().decode(await readResponse(response, RESPONSE_BYTES_MAX));
+  let parsed: Partial<Record<keyof AuthorizeGrant, unknown>>;
+  try {
+    parsed = { ...(JSON.parse(body) as object) };
+  } catch {
+    throw new Error("the response is not JSON");
+  }
+  const until = parsed.until ?? Date.now() + GRANT_MS;
+  if (typeof until !== "number") throw new Error("until must be a number of ms since 1970");
+  if (typeof (parsed.history ?? true) !== "boolean") throw new Error("history must be true or false");
+  const { user, access, history } = readGrant(parsed);
+  return { user, access, until, ...(history === false ? { history } : {}) };
+}
+
+function overloaded(): NetworkError {
+  return new NetworkError("too many requests are waiting for the application");
+}
+
+function invalid(message: string): YarrowError {
+  return new YarrowError("YARROW_CONFIG_INVALID", message);
+}

@@ -1,0 +1,167 @@
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { mayUseCookies } from "../../src/auth/origins.ts";
+import { authorizeByUrl } from "../../src/auth/url-authorize.ts";
+import { startPeer, until } from "../peers.ts";
+import { caller, openTab, startApplication, statusOf, syncedTab } from "./application.ts";
+
+const grant = ({ token, cookie }) => ({ user: token ?? cookie, access: "write" });
+
+async function start(answer = grant, { graceMs, ...options } = {}) {
+  const application = await startApplication(answer);
+  const { url, secret } = application;
+  const peer = await startPeer({ authorize: authorizeByUrl({ url, secret, graceMs }), ...options });
+  await peer.write("plan", "text", { format: "text" });
+  const read = (token, headers) => statusOf(caller(peer, token, headers)("GET", "/documents/plan"));
+  return { application, peer, read };
+}
+
+/** Moves the wall clock forward, which is what grants expire by. */
+function advance(ms) {
+  vi.useFakeTimers({ toFake: ["Date"], now: Date.now() + ms, shouldAdvanceTime: true });
+  onTestFinished(() => vi.useRealTimers());
+}
+
+test("[APP1] the application gets one signed request per credential and subject", async () => {
+  const { application, peer, read } = await start();
+  const statuses = await Promise.all(Array.from({ length: 20 }, () => read("ann", { cookie: "id=1" })));
+  expect(new Set(statuses)).toEqual(new Set([200]));
+  await syncedTab(peer, "plan", { token: "ann", headers: { cookie: "id=1" } });
+  await syncedTab(peer, "plan", { headers: { cookie: "id=2" } });
+  expect(await statusOf(caller(peer, "ann")("GET", "/documents?prefix=p"))).toBe(200);
+  expect(application.requests.map(({ type, data }) => [type, data])).toEqual([
+    ["authorize", { name: "plan", token: "ann", cookie: "id=1" }],
+    ["authorize", { name: "plan", cookie: "id=2" }],
+    ["authorize", { prefix: "p", token: "ann" }],
+  ]);
+});
+
+test("[APP1] a grant without until lasts five minutes, and refusals are not cached", async () => {
+  const { application, read } = await start();
+  await read("ann");
+  application.answer = () => 403;
+  advance(290_000);
+  expect(await read("ann")).toBe(200);
+  advance(11_000);
+  expect(await read("ann")).toBe(403);
+  application.answer = () => 401;
+  expect(await read("ann")).toBe(401);
+  application.answer = grant;
+  expect(await read("ann")).toBe(200);
+});
+
+test("recheck asks the application again instead of the cache", async () => {
+  const { application, peer } = await start();
+  const tab = await syncedTab(peer, "plan", { token: "ann" });
+  application.answer = () => 403;
+  await peer.recheck("ann");
+  await until(() => tab.closes.length > 0);
+  expect(tab.closes[0]).toBe(4401);
+});
+
+test("[APP2] any other answer admits nobody, and shows in the status, the log and the counters", async () => {
+  const lines = [];
+  const { application, peer, read } = await start(grant, { log: (line) => lines.push(line) });
+  const valid = { user: "ann", access: "write" };
+  const answers = [
+    () => 204,
+    () => 404,
+    () => 500,
+    (_data, response) => void response.writeHead(307, { location: application.url }).end(),
+    (_data, response) => void response.destroy(),
+    () => ["text/html", "<h1>Sign in, secret-token</h1>"],
+    () => ["application/json", ""],
+    () => ["application/json", "null"],
+    () => ({}),
+    () => ({ ...valid, user: 7 }),
+    () => ({ ...valid, access: "admin" }),
+    () => ({ ...valid, until: "tomorrow" }),
+    () => ({ ...valid, history: "no" }),
+    () => ({ ...valid, padding: "x".repeat(70_000) }),
+  ];
+  for (const answer of answers) {
+    application.answer = answer;
+    expect([String(answer), await read("secret-token")]).toEqual([String(answer), 503]);
+  }
+  expect(peer.counters().hookFailures.authorize).toBe(answers.length);
+  const tab = openTab(peer, "plan", { token: "secret-token" });
+  await until(() => tab.closes[0] === 4501);
+  expect(peer.status().problems).toMatchObject([{ part: "auth", detail: expect.stringContaining("authorize URL") }]);
+  expect(JSON.stringify(lines)).toContain("HTTP 204");
+  expect(JSON.stringify(lines)).not.toContain("secret-token");
+  application.answer = grant;
+  await until(() => tab.provider.synced);
+  expect(peer.status().problems).toEqual([]);
+});
+
+test("[APP3] the grace period extends cached grants during an outage, and nothing else", async () => {
+  const { application, peer, read } = await start((data) => ({ ...grant(data), until: Date.now() + 30_000 }), {
+    graceMs: 200_000,
+  });
+  await Promise.all([read("ann"), read("bob"), read("cy")]);
+  advance(31_000);
+  application.answer = () => 404;
+  expect(await read("ann")).toBe(503);
+  application.answer = () => 502;
+  expect([await read("ann"), await read("bob"), await read("new")]).toEqual([200, 200, 503]);
+  expect(await statusOf(caller(peer, "ann")("GET", "/documents/other"))).toBe(503);
+
+  application.answer = () => 403;
+  expect(await read("bob")).toBe(200);
+  advance(61_000);
+  expect(await read("bob")).toBe(403);
+  application.answer = (_data, response) => void response.destroy();
+  expect([await read("ann"), await read("bob")]).toEqual([200, 503]);
+  advance(140_000);
+  expect([await read("ann"), await read("cy")]).toEqual([503, 503]);
+});
+
+test("[APP3] a silent application gets at most 100 requests at once, and delays no cached grant", async () => {
+  const { application, read } = await start();
+  await read("ann");
+  const release = Promise.withResolvers();
+  application.answer = (data) => release.promise.then(() => grant(data));
+  const waiting = Array.from({ length: 130 }, (_, index) => read(`user${index}`));
+  await until(() => application.requests.length >= 101);
+  expect(await read("ann")).toBe(200);
+  expect(application.requests).toHaveLength(101);
+  release.resolve();
+  expect(new Set(await Promise.all(waiting))).toEqual(new Set([200]));
+});
+
+describe("[APP4] cookies", () => {
+  test("a page from another origin is admitted without its cookies", async () => {
+    const answer = (data) => (data.cookie === undefined ? 401 : grant(data));
+    const { read } = await start(answer, { allowOrigins: ["*", "https://app.example"] });
+    const from = (origin) => read(undefined, { cookie: "id=1", origin });
+    expect([await from("https://app.example"), await from("https://other.example")]).toEqual([200, 401]);
+  });
+
+  test.each([
+    [{}, undefined, true],
+    [{ "sec-fetch-site": "same-origin" }, undefined, true],
+    [{ "sec-fetch-site": "cross-site" }, undefined, false],
+    [{ "sec-fetch-site": "same-site" }, undefined, false],
+    [{ origin: "https://sync.example" }, undefined, true],
+    [{ origin: "https://sync.example" }, ["*"], true],
+    [{ origin: "http://sync.example:3000" }, undefined, true],
+    [{ origin: "http://sync.example:3000" }, ["https://app.example"], false],
+    [{ origin: "http://sync.example", "x-forwarded-proto": "https" }, undefined, false],
+    [{ origin: "https://app.example", "x-forwarded-host": "app.example" }, undefined, true],
+    [{ origin: "https://user.sync.example" }, undefined, false],
+    [{ origin: "http://localhost:3000" }, undefined, false],
+    [{ origin: "http://localhost:3000" }, ["http://localhost:3000"], true],
+    [{ origin: "chrome-extension://sync.example" }, undefined, false],
+    [{ origin: "null" }, ["null"], false],
+  ])("a request with %j and the allowed origins %j uses them: %s", (headers, listed, expected) => {
+    expect(mayUseCookies({ headers: { host: "sync.example", ...headers } }, listed)).toBe(expected);
+  });
+});
+
+test("invalid options are rejected without quoting the URL", () => {
+  const secret = `whsec_${"A".repeat(32)}`;
+  const url = "http://127.0.0.1/authorize";
+  expect(() => authorizeByUrl({ url: "ftp://ann:password@host", secret })).toThrow(/^the authorize hook URL must be/);
+  expect(() => authorizeByUrl({ url })).toThrow("needs a secret");
+  expect(() => authorizeByUrl({ url, secret, graceMs: "1h" })).toThrow("graceMs");
+  expect(() => authorizeByUrl({ url, secret, grace: 1 })).toThrow("grace is not an option");
+});

@@ -1,0 +1,112 @@
+import { expect, test } from "vitest";
+import * as Y from "yjs";
+import { createApplicationKey } from "../../src/auth/application-key.ts";
+import { signToken } from "../../src/auth/sign-token.ts";
+import { authorizeByToken } from "../../src/auth/token-authorize.ts";
+import { ROUTES } from "../../src/http/route-list.ts";
+import { startPeer, until } from "../peers.ts";
+import { caller, openTab, statusOf, syncedTab } from "./application.ts";
+
+const WORD = "DELETEDWORD";
+const key = createApplicationKey();
+const authorize = () => authorizeByToken({ issuers: [{ keys: [key.publicKey] }] });
+const sign = (history) => signToken({ ...key, user: "ann", documents: { "*": "manage" }, forMs: 3_600_000, history });
+
+/** Writes a document whose history and version contain a word that it no longer has. */
+async function prepare(peer, name) {
+  const since = peer.cursor();
+  await peer.write(name, `Public ${WORD}`, { format: "markdown" });
+  const { id } = await peer.saveVersion(name, { label: "draft" });
+  const at = Date.now();
+  await until(() => Date.now() > at + 1);
+  const { token } = await peer.write(name, "Public", { format: "markdown" });
+  return { since, id, at, token };
+}
+
+/** Also looks inside base64. */
+function reveals(bytes) {
+  const text = Buffer.from(bytes).toString("latin1");
+  const decoded = [...text.matchAll(/[\w+/]{16,}/g)].map(([part]) => Buffer.from(part, "base64").toString("latin1"));
+  return [text, ...decoded].some((part) => part.includes(WORD));
+}
+
+test("[APP6] with history: false, no route that reads returns a deleted word", async () => {
+  const peer = await startPeer({ authorize: authorize(), authors: true });
+  const { since, id, at, token } = await prepare(peer, "memo");
+  const searches = ["", "format=update", "update=true", `at=${at}`, `version=${id}`, `since=${id}`];
+  searches.push(`waitMs=0&since=${since}`, `waitMs=0&since=${since}&updates=false`, `q=Public&after=${token}`);
+  const paths = Object.keys(ROUTES)
+    .filter((route) => route.startsWith("GET "))
+    .flatMap((route) => searches.map((search) => `${route.slice(4).replace("{name}", "memo")}?${search}`))
+    .filter((path) => path !== "/changes?");
+  const leaks = async (history) => {
+    const ask = caller(peer, await sign(history));
+    const found = new Set();
+    for (const path of paths) if (reveals(await (await ask("GET", path)).arrayBuffer())) found.add(path.split("?")[0]);
+    return [...found];
+  };
+  expect(await leaks(true)).toEqual(expect.arrayContaining(["/changes", "/past/memo", "/authors/memo"]));
+  expect(await leaks(false)).toEqual([]);
+  const tab = await syncedTab(peer, "memo", { token: await sign(false), doc: new Y.Doc({ gc: false }) });
+  expect(reveals(Y.encodeStateAsUpdate(tab.doc))).toBe(false);
+});
+
+test("[APP6] requests about history get 403, and all others still work", async () => {
+  const peer = await startPeer({ authorize: authorize(), authors: true });
+  const { id, at } = await prepare(peer, "memo");
+  const { base } = await peer.read("memo", { format: "markdown" });
+  const ask = caller(peer, await sign(false));
+  for (const [status, ...request] of [
+    [403, "GET", `/past/memo?at=${at}`],
+    [403, "GET", "/history/memo"],
+    [403, "GET", "/versions/memo"],
+    [403, "POST", "/versions/memo", { label: "new" }],
+    [403, "DELETE", `/versions/memo?version=${id}`],
+    [403, "POST", `/revert/memo?at=${at}`],
+    [403, "GET", `/authors/memo?since=${id}`],
+    [403, "GET", `/authors/memo?version=${id}`],
+    [403, "GET", "/changes?waitMs=0"],
+    [403, "PUT", `/documents/memo?base=${id}`, "New", "text/markdown"],
+    [403, "PATCH", `/documents/memo?base=${id}&root=meta`, { a: 1 }],
+    [200, "GET", "/authors/memo"],
+    [200, "GET", "/changes?waitMs=0&updates=false"],
+    [200, "PUT", `/documents/memo?base=${base}`, "New", "text/markdown"],
+    [200, "POST", "/copy/memo?to=copy"],
+    [200, "POST", "/rename/memo?to=renamed"],
+  ])
+    expect([request, await statusOf(ask(...request))]).toEqual([request, status]);
+});
+
+test("[APP6] a user cannot reach the history through a name for which they have the right", async () => {
+  const peer = await startPeer({
+    authorize: ({ name }) => ({ user: "ann", access: "manage", history: name.startsWith("own/") }),
+  });
+  await prepare(peer, "memo");
+  const ask = caller(peer, "ann");
+  expect(await statusOf(ask("POST", "/rename/memo?to=own/memo"))).toBe(403);
+  expect(await statusOf(ask("POST", "/copy/memo?to=own/memo"))).toBe(200);
+  expect(await peer.versions("own/memo")).toEqual([]);
+  expect(reveals(await (await ask("GET", `/past/own/memo?at=${Date.now()}`)).arrayBuffer())).toBe(false);
+});
+
+test("[APP6] a running request ends when its grant loses the right to history", async () => {
+  const state = { history: true, asked: 0 };
+  const peer = await startPeer({
+    authorize: () => (state.asked++, { user: "ann", access: "read", history: state.history }),
+  });
+  const polling = caller(peer, "ann")("GET", "/changes?waitMs=30000").then((response) => response.text());
+  await until(() => state.asked > 0);
+  state.history = false;
+  await peer.recheck();
+  await prepare(peer, "memo");
+  expect(reveals(await polling.catch(() => ""))).toBe(false);
+});
+
+test("[APP6] a peer that keeps deleted text refuses a grant without history", async () => {
+  const peer = await startPeer({ authorize: authorize(), keepDeleted: true });
+  await prepare(peer, "memo");
+  const read = async (history) => statusOf(caller(peer, await sign(history))("GET", "/documents/memo"));
+  expect([await read(true), await read(false)]).toEqual([200, 403]);
+  const tab = openTab(peer, "memo", { token: await sign(false) });
+  await until(() => tab.closes[0] === 4401);
+});
