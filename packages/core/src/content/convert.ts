@@ -1,13 +1,15 @@
 /** Reads a root of a Y.Doc in a format, and edits a root to match content in a format. */
+import { createHash } from "node:crypto";
 import { YarrowError } from "@yarrow/protocol";
 import { rootValue } from "@yarrow/replica/content";
-import type * as Y from "yjs";
+import * as Y from "yjs";
 import type { ContentFormat } from "../api/content.ts";
 import { editText } from "../documents/edit-text.ts";
 import type { ContentEdit } from "./content-work.ts";
 import { editFragment } from "./edit-fragment.ts";
 import { editJson, mergePatch } from "./edit-json.ts";
 import { EditorSchema } from "./editor-schema.ts";
+import { toEditorNodes } from "./markdown-naming.ts";
 import { parseMarkdown } from "./markdown-parser.ts";
 import { writeMarkdown } from "./markdown-writer.ts";
 import { invalidContent, isObject, quoted, toJson } from "./nodes.ts";
@@ -51,11 +53,19 @@ export function editRoot(doc: Y.Doc, edit: RootEdit, current: readonly Uint8Arra
   else {
     const fragment = doc.getXmlFragment(chosen.root);
     const stored = readFragment(fragment);
-    const schema = new EditorSchema(edit.schema, stored);
-    const wanted = format === "markdown" ? parseMarkdown(source, schema.hasBlockImages) : documentFromJson(value);
+    const schema = new EditorSchema(edit.schema, { document: stored, root: chosen.root, format });
+    const wanted =
+      format === "markdown"
+        ? toEditorNodes(parseMarkdown(source, schema.hasBlockImages), schema, () => idSeed(doc, source))
+        : documentFromJson(value);
     removeElements(doc, editFragment({ fragment, stored, wanted, format, schema, check: edit.check }), current);
   }
   return chosen;
+}
+
+/** Differs between writes, but not between attempts of one write, which must produce the same update. */
+function idSeed(doc: Y.Doc, source: string): string {
+  return createHash("sha256").update(Y.encodeStateVector(doc)).update(source).digest("hex");
 }
 
 /** The named root's kind decides what JSON means. Without one, the shape of the JSON does. */

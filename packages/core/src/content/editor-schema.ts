@@ -8,15 +8,13 @@
 import { YarrowError } from "@yarrow/protocol";
 import { Schema } from "prosemirror-model";
 import type { AttributeSpec, MarkSpec, MarkType, NodeSpec, NodeType } from "prosemirror-model";
+import { CONTAINER, GROUP } from "./blocknote.ts";
+import { detectSchema } from "./detect-schema.ts";
+import type { SchemaSpec, SchemaSubject } from "./detect-schema.ts";
+import { BLOCKNOTE_NAMES, COMMON_NAMES } from "./editor-names.ts";
+import type { EditorNames } from "./editor-names.ts";
 import { NO_ATTRS, invalidContent, isObject, isText, quoted } from "./nodes.ts";
 import type { Attrs, RichMark, RichNode, Where } from "./nodes.ts";
-import { STARTER_KIT } from "./starter-kit.ts";
-
-export interface SchemaSpec {
-  readonly nodes: Record<string, NodeSpec>;
-  readonly marks: Record<string, MarkSpec>;
-  readonly topNode: string;
-}
 
 const HINT = "Give the peer your editor's schema with --editor-schema, or skip this check with check=false.";
 
@@ -37,6 +35,10 @@ export function parseSchemaSpec(json: string): SchemaSpec {
     if (!isObject(given) || !isObject(given["nodes"])) throw new Error('it must be an object with "nodes"');
     const topNode = typeof given["topNode"] === "string" ? given["topNode"] : "doc";
     const spec = { nodes: specsOf(given["nodes"]), marks: specsOf(given["marks"] ?? {}), topNode };
+    // JSON omits a default of `undefined`, which BlockNote gives its optional attributes.
+    if (GROUP in spec.nodes)
+      for (const { attrs = {} } of Object.values(spec.nodes))
+        for (const attr of Object.values(attrs)) attr.default ??= null;
     // The constructor validates the specification.
     void new Schema(spec);
     return spec;
@@ -61,14 +63,46 @@ function specsOf(map: unknown): Record<string, NodeSpec & MarkSpec> {
 }
 
 export class EditorSchema {
+  readonly isBlockNote: boolean;
+  readonly #names: EditorNames;
   readonly #schema: Schema;
+  readonly #isPartial: boolean;
   readonly #defaults = new Map<string, Attrs>();
 
-  /** `json` is the configured specification, if any. `document` is the stored content. */
-  constructor(json: string | undefined, document: RichNode) {
-    const spec = json === undefined ? structuredClone(STARTER_KIT) : parseSchemaSpec(json);
-    new SchemaExtender(spec).extend(document);
+  /** `json` is the configured specification, if any. */
+  constructor(json: string | undefined, subject: SchemaSubject) {
+    const { spec, isPartial } = detectSchema(json === undefined ? undefined : parseSchemaSpec(json), subject);
+    new SchemaExtender(spec).extend(subject.document);
     this.#schema = new Schema(spec);
+    this.#isPartial = isPartial;
+    this.isBlockNote = GROUP in spec.nodes;
+    this.#names = this.isBlockNote ? BLOCKNOTE_NAMES : COMMON_NAMES;
+  }
+
+  /** The node or mark type for a role, if the schema has one. */
+  typeOf(role: string): NodeType | MarkType | undefined {
+    const { nodes, marks } = this.#schema;
+    const name = this.#names.typesOf(role).find((type) => type in nodes || type in marks);
+    return name === undefined ? undefined : (nodes[name] ?? marks[name]);
+  }
+
+  /** The name for a role. If the schema lacks the role, this is the name that its editor most likely uses. */
+  nameOf(role: string): string {
+    const [tiptap = role, classic = tiptap] = this.#names.typesOf(role);
+    const isClassic = this.#isPartial || "strong" in this.#schema.marks;
+    return this.typeOf(role)?.name ?? (isClassic && role !== "code" ? classic : tiptap);
+  }
+
+  /** The name of an attribute of a role, if the schema has it. */
+  attrOf(role: string, attr: string): string | undefined {
+    const known = this.typeOf(role)?.spec.attrs ?? {};
+    return this.#names.attrNames(role, attr).find((name) => Object.hasOwn(known, name));
+  }
+
+  /** Whether marks of this type may overlap, in which case the binding stores each under a name with a hash. */
+  overlaps(mark: string): boolean {
+    const type = this.#schema.marks[mark];
+    return type !== undefined && !type.excludes(type);
   }
 
   /** Tiptap's images are blocks unless they are configured otherwise. */
@@ -91,7 +125,7 @@ export class EditorSchema {
   checkType({ type, where }: RichNode): void {
     if (this.#schema.nodes[type] !== undefined) return;
     const name = typeof where === "number" && Object.hasOwn(MARKDOWN_NAMES, type) ? MARKDOWN_NAMES[type] : undefined;
-    const missing = `the editor schema has no node type ${quoted(type)}`;
+    const missing = this.#lacks(`node type ${quoted(type)}`);
     throw invalidContent(where, name === undefined ? missing : `${name} cannot be stored, because ${missing}`, HINT);
   }
 
@@ -119,12 +153,17 @@ export class EditorSchema {
     throw invalidContent(node.where, problem, HINT);
   }
 
+  #lacks(what: string): string {
+    if (!this.#isPartial) return `the editor schema has no ${what}`;
+    return `the document does not appear to be from Tiptap, and does not show that its editor has the ${what}`;
+  }
+
   #checkMarks(marks: readonly RichMark[], parent: NodeType, where: Where | undefined): void {
     const seen: MarkType[] = [];
     for (const mark of marks) {
       const type = this.#schema.marks[mark.type];
       const name = quoted(mark.type);
-      if (type === undefined) throw invalidContent(where, `the editor schema has no mark ${name}`, HINT);
+      if (type === undefined) throw invalidContent(where, this.#lacks(`mark ${name}`), HINT);
       if (!parent.allowsMarkType(type))
         throw invalidContent(where, `the editor schema does not allow the mark ${name} in "${parent.name}"`, HINT);
       const other = seen.find((earlier) => earlier.excludes(type) || type.excludes(earlier));
@@ -159,6 +198,12 @@ function misplaced(parent: NodeType, child: string): string {
   return `the editor schema does not allow ${quoted(child)} at this position in "${parent.name}": ${rule}`;
 }
 
+/** The group of a custom node type inside these BlockNote nodes. */
+const BLOCKNOTE_GROUPS = new Map([
+  [GROUP, "blockGroupChild"],
+  [CONTAINER, "blockContent"],
+]);
+
 /** Adds to a specification what a stored document shows to be valid. */
 class SchemaExtender {
   readonly #spec: SchemaSpec;
@@ -186,7 +231,9 @@ class SchemaExtender {
     if (isText(node)) {
       for (const mark of node.marks) {
         if (Object.hasOwn(nodes, mark.type) || mark.type in Object.prototype) continue;
-        addAttrs((marks[mark.type] ??= { excludes: "" }), mark.attrs);
+        const spec = (marks[mark.type] ??= {});
+        if (mark.format !== mark.type && !(mark.type in this.#original.marks)) spec.excludes = "";
+        addAttrs(spec, mark.attrs);
       }
     } else if (!Object.hasOwn(nodes, node.type) && !this.#add(node, parent)) return;
     else addAttrs(nodes[node.type] ?? {}, node.attrs);
@@ -208,7 +255,7 @@ class SchemaExtender {
     const terms = this.#added.get(parent)?.terms;
     const spec = this.#spec.nodes[type] ?? {};
     if (terms === undefined) {
-      if (added !== undefined) spec.group = added.inline ? "inline" : "block";
+      if (added !== undefined) spec.group = added.inline ? "inline" : (BLOCKNOTE_GROUPS.get(parent) ?? "block");
       return;
     }
     const group = this.#isInline(type) ? "inline" : "block";

@@ -24,20 +24,18 @@ export function writeInline(children: readonly View[], italic: Italic): string {
   const views = joinText(children);
   const pieces: Piece[] = [];
   const open: MarkView[] = [];
-  const delimit = (kind: "open" | "close", { mark, attrs }: MarkView): void => {
-    if (mark.type !== "link")
-      pieces.push({ kind, source: mark.type === "bold" ? "**" : mark.type === "strike" ? "~~" : italic });
+  const delimit = (kind: "open" | "close", { role, attrs }: MarkView): void => {
+    if (role !== "link") pieces.push({ kind, source: role === "bold" ? "**" : role === "strike" ? "~~" : italic });
     else pieces.push({ kind: "syntax", source: kind === "open" ? "[" : `](${target(attrs["href"], attrs)})` });
   };
   for (let index = 0; index <= views.length; index++) {
     const view = views[index];
-    const marks = view?.marks.filter(({ mark }) => mark.type !== "code") ?? [];
+    const marks = view?.marks.filter(({ role }) => role !== "code") ?? [];
     const ending = open.findIndex((mark) => !includes(marks, mark));
     if (ending >= 0) for (const mark of open.splice(ending).reverse()) delimit("close", mark);
     // Marks that last longer are opened first, so that they need not be closed and reopened.
     const starting = marks.filter((mark) => !includes(open, mark));
-    const rank = (mark: MarkView): number =>
-      extent(views, index, mark) * NESTING.length - NESTING.indexOf(mark.mark.type);
+    const rank = (mark: MarkView): number => extent(views, index, mark) * NESTING.length - NESTING.indexOf(mark.role);
     for (const mark of starting.sort((left, right) => rank(right) - rank(left))) {
       open.push(mark);
       delimit("open", mark);
@@ -61,14 +59,14 @@ function extent(views: readonly View[], start: number, mark: MarkView): number {
 }
 
 function writeView(view: View): Piece {
-  const { type, attrs, text, marks, isExact, node } = view;
+  const { type, role, roleAttrs: attrs, text, marks, isExact, node } = view;
   if (isText(view))
     return hasMark(marks, "code") ? { kind: "syntax", source: codeSpan(text) } : { kind: "text", source: escape(text) };
   if (isExact) {
     const json = escapeIn(JSON.stringify(toJson(node)), /[\\']/g);
     return { kind: "syntax", source: `![${escape(type)}](${EMBED}: '${json}')` };
   }
-  if (type === "hardBreak") return { kind: "syntax", source: "\\\n" };
+  if (role === "hardBreak") return { kind: "syntax", source: "\\\n" };
   const alt = typeof attrs["alt"] === "string" ? attrs["alt"] : "";
   return { kind: "syntax", source: `![${escape(alt)}](${target(attrs["src"], attrs)})` };
 }

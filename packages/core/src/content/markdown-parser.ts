@@ -69,8 +69,8 @@ export function parseMarkdown(markdown: string, blockImages: boolean): RichNode 
 }
 
 /** Whether the editor needs an empty paragraph before these children: list items start with one, and no node is empty. */
-export function needsFiller(type: string, first: { readonly type: string } | undefined): boolean {
-  if (type === "listItem" || type === "taskItem") return first?.type !== "paragraph";
+export function needsFiller(type: string, first: string | undefined): boolean {
+  if (type === "listItem" || type === "taskItem") return first !== "paragraph";
   return first === undefined && (type === "blockquote" || type === "tableCell" || type === "tableHeader");
 }
 
@@ -152,7 +152,7 @@ class TreeBuilder {
     if (type === "paragraph") return this.#paragraph(content, line);
     if (type === "tableCell" || type === "tableHeader") content = this.#paragraph(content, line);
     if (type === "tableRow") checkTableRow((this.#lines ??= this.#source.split("\n")), line, content.length);
-    if (needsFiller(type, content[0])) content = [element("paragraph", NO_ATTRS, NONE, line), ...content];
+    if (needsFiller(type, content[0]?.type)) content = [element("paragraph", NO_ATTRS, NONE, line), ...content];
     return [element(listType(type, content), attrsOf(type, token), content, line)];
   }
 

@@ -5,47 +5,76 @@
  * again to verify this. A block that would come back differently is embedded as JSON instead.
  */
 import { YarrowError } from "@yarrow/protocol";
+import { hasNestedBlocks, isBlockNote, toBlockNote } from "./blocknote.ts";
 import { writeInline } from "./markdown-inline.ts";
 import type { Italic } from "./markdown-inline.ts";
 import { EMBED, parseMarkdown } from "./markdown-parser.ts";
-import { NO_ATTRS, element, toJson } from "./nodes.ts";
+import { toJson } from "./nodes.ts";
 import type { RichNode } from "./nodes.ts";
-import { Views, isEmptyParagraph } from "./views.ts";
+import { Views, isEmptyBlock, isEmptyParagraph } from "./views.ts";
 import type { View } from "./views.ts";
 
 const RULES: Readonly<Record<string, string>> = { left: ":--", center: ":-:", right: "--:" };
 
 export function writeMarkdown(document: RichNode): string {
   const views = new Views();
-  const blocks = views.markdown(document).children;
-  const alternates = alternation(blocks);
-  const blockImages = !hasInlineImage(document);
-  const written = blocks.map((block, index) => {
+  const isWrapped = isBlockNote(document);
+  const blockImages = isWrapped || !hasInlineImage(document);
+  const topLevel = (root: RichNode): readonly View[] => {
+    const { children } = views.markdown(root);
+    return isWrapped ? children.flatMap((group) => (group.isExact ? [group] : group.children)) : children;
+  };
+  const readsAs = (markdown: string, sources: readonly View[]): boolean => {
+    try {
+      const parsed = parseMarkdown(markdown, blockImages);
+      const read = topLevel(isWrapped ? toBlockNote(parsed, () => "") : parsed);
+      return read.length === sources.length && read.every(({ key }, index) => key === sources[index]?.key);
+    } catch (error) {
+      if (error instanceof YarrowError) return false;
+      throw error;
+    }
+  };
+  const stored = topLevel(document);
+  const blocks = isWrapped ? unwrapBlocks(stored) : stored.map((block) => ({ block, sources: [block] }));
+  const alternates = alternation(blocks.map(({ block }) => block));
+  const written = blocks.map(({ block, sources }, index) => {
     if (block.isExact) return embed(block.node);
     // Asterisks also work inside words. Underscores are needed where italic and bold text overlap.
     for (const italic of ["*", "_"] as const) {
       const markdown = writeBlock(block, alternates[index] === true, italic).join("\n");
-      if (readsAs(markdown, block, views, blockImages)) return markdown;
+      if (readsAs(markdown, sources)) return markdown;
     }
-    return embed(block.node);
+    return sources.map(({ node }) => embed(node)).join("\n\n");
   });
   return written.length === 0 ? "" : `${written.join("\n\n")}\n`;
+}
+
+/** Turns BlockNote's containers into Markdown's blocks. `sources` are the containers that a block is made of. */
+function unwrapBlocks(containers: readonly View[]): { readonly block: View; readonly sources: View[] }[] {
+  const blocks: { readonly block: View; readonly sources: View[] }[] = [];
+  let items: View[] = [];
+  for (const container of containers) {
+    if (isEmptyBlock(container)) continue;
+    const [content = container, group] = container.isExact ? [] : container.children;
+    if (content.isExact || !hasNestedBlocks(content.role)) {
+      blocks.push({ block: content, sources: [container] });
+      continue;
+    }
+    const nested = unwrapBlocks(group?.children ?? []).map(({ block }) => block);
+    const item = { ...content, children: [{ ...content, role: "paragraph" }, ...nested] };
+    const last = blocks.at(-1);
+    if (content.role === "blockquote") blocks.push({ block: item, sources: [container] });
+    else if (last?.block.role === content.role && !last.block.isExact) {
+      items.push(item);
+      last.sources.push(container);
+    } else blocks.push({ block: { ...content, children: (items = [item]) }, sources: [container] });
+  }
+  return blocks;
 }
 
 function hasInlineImage({ type, content }: RichNode): boolean {
   const isTextblock = type === "paragraph" || type === "heading";
   return content.some((child) => (isTextblock ? child.type === "image" : hasInlineImage(child)));
-}
-
-function readsAs(markdown: string, block: View, views: Views, blockImages: boolean): boolean {
-  try {
-    const { content } = parseMarkdown(markdown, blockImages);
-    const [only, ...more] = views.markdown(element("doc", NO_ATTRS, content)).children;
-    return only?.key === block.key && more.length === 0;
-  } catch (error) {
-    if (error instanceof YarrowError) return false;
-    throw error;
-  }
 }
 
 function embed(node: RichNode): string {
@@ -56,7 +85,7 @@ function embed(node: RichNode): string {
 function alternation(blocks: readonly View[]): boolean[] {
   const alternates: boolean[] = [];
   const marker = (block: View | undefined): string | undefined =>
-    block?.type === "taskList" ? "bulletList" : block?.type;
+    block?.role === "taskList" ? "bulletList" : block?.role;
   for (const [index, block] of blocks.entries())
     alternates.push(marker(block) === marker(blocks[index - 1]) && alternates[index - 1] === false);
   return alternates;
@@ -64,9 +93,9 @@ function alternation(blocks: readonly View[]): boolean[] {
 
 /** Returns the lines of a block. */
 function writeBlock(block: View, isAlternate: boolean, italic: Italic): string[] {
-  const { type, attrs, children } = block;
+  const { role, roleAttrs: attrs, children } = block;
   if (block.isExact) return embed(block.node).split("\n");
-  switch (type) {
+  switch (role) {
     case "paragraph":
       return writeInline(children, italic).split("\n");
     case "image":
@@ -96,10 +125,10 @@ function writeBlocks(all: readonly View[], italic: Italic, isTight: boolean): st
   return lines.length === 0 ? [""] : lines;
 }
 
-function writeList({ type, attrs, children: items }: View, isAlternate: boolean, italic: Italic): string[] {
+function writeList({ role, roleAttrs: attrs, children: items }: View, isAlternate: boolean, italic: Italic): string[] {
   const isTight = items.every(({ children }) => children.slice(1).every(mayInterruptParagraph));
   return items.flatMap((item, index) => {
-    const number = type === "orderedList" ? Number(attrs["start"]) + index : undefined;
+    const number = role === "orderedList" ? Number(attrs["start"] ?? 1) + index : undefined;
     const marker = number === undefined ? (isAlternate ? "* " : "- ") : `${number}${isAlternate ? ")" : "."} `;
     const [first = "", ...rest] = writeItem(item, italic, isTight);
     const indent = " ".repeat(marker.length);
@@ -108,25 +137,25 @@ function writeList({ type, attrs, children: items }: View, isAlternate: boolean,
   });
 }
 
-function writeItem({ type, attrs, children }: View, italic: Italic, isTight: boolean): string[] {
+function writeItem({ roleAttrs: attrs, children }: View, italic: Italic, isTight: boolean): string[] {
   const lines = writeBlocks(children, italic, isTight);
   const startsEmpty = children[0] !== undefined && isEmptyParagraph(children[0]);
   const hasMore = startsEmpty && children.length > 1;
   // On the marker's line, a rule or an empty list would be read as a rule, and any block as the text of a task.
-  if (type !== "taskItem") return hasMore && /^[-* ]+$/.test(lines[0] ?? "") ? ["", ...lines] : lines;
+  if (attrs["checked"] === undefined) return hasMore && /^[-* ]+$/.test(lines[0] ?? "") ? ["", ...lines] : lines;
   const box = attrs["checked"] === true ? "[x]" : "[ ]";
   if (startsEmpty) return hasMore ? [box, "", ...lines] : [box];
   return [`${box} ${lines[0] ?? ""}`, ...lines.slice(1)];
 }
 
 /** Whether a block may follow a paragraph without a blank line. */
-function mayInterruptParagraph({ type, attrs, children, isExact }: View): boolean {
-  if (isExact || !type.endsWith("List") || (attrs["start"] ?? 1) !== 1) return false;
+function mayInterruptParagraph({ role, roleAttrs: attrs, children, isExact }: View): boolean {
+  if (isExact || !role.endsWith("List") || (attrs["start"] ?? 1) !== 1) return false;
   const first = children[0]?.children[0];
   return first !== undefined && !isEmptyParagraph(first);
 }
 
-function writeCode({ attrs, children }: View): string[] {
+function writeCode({ roleAttrs: attrs, children }: View): string[] {
   const text = children.map((run) => run.text).join("");
   const language = typeof attrs["language"] === "string" ? attrs["language"] : "";
   const character = language.includes("`") ? "~" : "`";
@@ -140,7 +169,9 @@ function writeTable(rows: readonly View[], italic: Italic): string[] {
   const line = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
   const writeCell = ({ children }: View): string =>
     children.flatMap((block) => writeBlock(block, false, italic).map((text) => text.replaceAll("|", "\\|"))).join("");
-  const [header = "", ...body] = rows.map(({ children }) => line(children.map(writeCell)));
-  const rules = rows[0]?.children.map(({ attrs }) => RULES[String(attrs["align"])] ?? "---") ?? [];
-  return [header, line(rules), ...body];
+  const lines = rows.map(({ children }) => line(children.map(writeCell)));
+  const columns = rows[0]?.children ?? [];
+  const header = columns[0]?.role === "tableHeader" ? lines.shift() : undefined;
+  const rules = columns.map(({ roleAttrs }) => RULES[String(roleAttrs["align"])] ?? "---");
+  return [header ?? line(columns.map(() => "")), line(rules), ...lines];
 }

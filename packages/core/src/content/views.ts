@@ -9,7 +9,11 @@
  * - empty paragraphs, and spaces and line breaks at the end of a paragraph;
  * - emphasis on the spaces at either end of emphasized text.
  * A node that Markdown cannot express gets its exact view, and is embedded as JSON.
+ *
+ * Views have the structure and the names of the stored content. Keys depend only on roles (see `editor-names.ts`).
  */
+import { CONTAINER, GROUP, hasNestedBlocks, isBlockNote } from "./blocknote.ts";
+import { BLOCKNOTE_NAMES, COMMON_NAMES } from "./editor-names.ts";
 import { EMBED, needsFiller } from "./markdown-parser.ts";
 import { NO_ATTRS, NONE, canonicalJson, isSafeUrl, isText } from "./nodes.ts";
 import type { Attrs, RichMark, RichNode } from "./nodes.ts";
@@ -19,6 +23,13 @@ export interface View {
   readonly node: RichNode;
   readonly type: string;
   readonly attrs: Attrs;
+  /** What the node is in Markdown, and its attributes under that role's names. In an exact view, as `type` and `attrs`. */
+  readonly role: string;
+  readonly roleAttrs: Attrs;
+  /** A node can be edited into another only if both are of the same kind. */
+  readonly kind: string;
+  /** Whether the node is known to have inline content, even if it is empty. */
+  readonly isTextblock: boolean;
   readonly children: readonly View[];
   readonly text: string;
   readonly marks: readonly MarkView[];
@@ -31,6 +42,7 @@ export interface View {
 
 export interface MarkView {
   readonly mark: RichMark;
+  readonly role: string;
   readonly attrs: Attrs;
   readonly key: string;
 }
@@ -38,12 +50,13 @@ export interface MarkView {
 /** The default attribute values of a node or mark type. */
 export type Defaults = (type: string) => Attrs;
 
-const EMPHASIS = new Set(["bold", "italic", "strike"]);
-const ITEM_TYPES: Readonly<Record<string, string>> = {
+const EMPHASIS = new Set<unknown>(["bold", "italic", "strike"]);
+const ITEM_ROLES: Readonly<Record<string, string>> = {
   bulletList: "listItem",
   orderedList: "listItem",
   taskList: "taskItem",
 };
+const TEXTBLOCKS = new Set<unknown>(["paragraph", "heading", "codeBlock"]);
 const ALIGNMENTS = new Set<unknown>(["left", "center", "right"]);
 /** CommonMark allows nine digits in a list number. */
 const LIST_NUMBER_MAX = 999_999_999;
@@ -52,6 +65,7 @@ const LIST_NUMBER_MAX = 999_999_999;
 export class Views {
   readonly #defaults: Defaults;
   readonly #ids = new Map<string, string>();
+  #names = COMMON_NAMES;
 
   constructor(defaults: Defaults = () => NO_ATTRS) {
     this.#defaults = defaults;
@@ -62,13 +76,16 @@ export class Views {
       const children = node.content.map((child) => this.exact(child));
       return this.#element(node, this.#withoutDefaults(node), children, true);
     }
-    const marks = node.marks.map((mark) => markView(mark, this.#withoutDefaults(mark)));
+    const marks = node.marks.map((mark) => markView(mark, mark.type, this.#withoutDefaults(mark)));
     return textView(node, node.text, marks, true);
   }
 
   /** The Markdown view of a `doc` node. */
   markdown(document: RichNode): View {
-    return this.#container(document, NO_ATTRS);
+    this.#names = isBlockNote(document) ? BLOCKNOTE_NAMES : COMMON_NAMES;
+    if (this.#names === COMMON_NAMES) return this.#container(document, NO_ATTRS);
+    const groups = document.content.map((node) => this.#group(node, true));
+    return this.#element(document, NO_ATTRS, groups, false);
   }
 
   #block(node: RichNode): View {
@@ -76,18 +93,20 @@ export class Views {
   }
 
   #expressible(node: RichNode): View | undefined {
-    const { type, attrs, content } = node;
-    switch (type) {
+    const { type, content } = node;
+    const role = this.#names.roleOf(type);
+    switch (role) {
       case "paragraph":
         return this.#textblock(node, NO_ATTRS, true);
       case "heading": {
-        const level = attrs["level"] ?? 1;
+        const level = node.attrs["level"] ?? 1;
         return isWithin(level, 1, 6) ? this.#textblock(node, { level }, false) : undefined;
       }
       case "codeBlock": {
+        const attrs = this.#strings(node, "language");
         if (!content.every(isText) || attrs["language"] === EMBED) return undefined;
         const runs = content.map((run) => textView(run, run.text, NONE, false));
-        return this.#element(node, strings(attrs, "language"), runs, false);
+        return this.#element(node, attrs, runs, false);
       }
       case "horizontalRule":
         return content.length === 0 ? this.#element(node, NO_ATTRS, NONE, false) : undefined;
@@ -98,9 +117,10 @@ export class Views {
       case "bulletList":
       case "orderedList":
       case "taskList":
-        return this.#list(node);
+        return this.#list(node, role);
       case "table":
         return this.#table(node);
+      case undefined:
       default:
         return undefined;
     }
@@ -110,52 +130,94 @@ export class Views {
     const all = node.content.map((child) => this.#block(child));
     const visible = all.filter((child) => !isEmptyParagraph(child));
     const [first] = all;
-    if (first !== undefined && isEmptyParagraph(first) && needsFiller(node.type, visible[0])) visible.unshift(first);
+    if (first !== undefined && isEmptyParagraph(first) && needsFiller(this.#roleOf(node), visible[0]?.role))
+      visible.unshift(first);
     return this.#element(node, attrs, visible, false);
   }
 
-  #list(node: RichNode): View | undefined {
-    const { type, content } = node;
-    const start = node.attrs["start"] ?? 1;
-    if (content.length === 0 || content.some((item) => item.type !== ITEM_TYPES[type] || item.content.some(isText)))
-      return undefined;
-    if (type === "orderedList" && !isWithin(start, 0, LIST_NUMBER_MAX)) return undefined;
-    const items = content.map((item) =>
-      this.#container(item, type === "taskList" ? { checked: item.attrs["checked"] === true } : NO_ATTRS),
-    );
-    return this.#element(node, type === "orderedList" ? { start } : NO_ATTRS, items, false);
+  /** A group of BlockNote blocks. It cannot be empty, so if it has only empty paragraphs, the first stays visible. */
+  #group(node: RichNode, isTop: boolean): View {
+    if (node.type !== GROUP || node.isEmbedded === true) return this.exact(node);
+    const visible: View[] = [];
+    for (const child of node.content) {
+      const view = this.#blockContainer(child, visible.at(-1)?.node.content[0]);
+      if (!isEmptyBlock(view)) visible.push(view);
+    }
+    const [first] = node.content;
+    if (visible.length === 0 && first !== undefined)
+      visible.push(isTop ? this.#blockContainer(first, undefined) : this.exact(first));
+    return this.#element(node, NO_ATTRS, visible, false);
   }
 
-  /** A Markdown table has one header row, no merged cells, one line per cell and one alignment per column. */
+  /** `previous` is the content of the block before it. Only the first item of a numbered list sets its start. */
+  #blockContainer(node: RichNode, previous: RichNode | undefined): View {
+    const [content, nested, ...more] = node.content;
+    if (node.type !== CONTAINER || node.isEmbedded === true || content === undefined || more.length > 0)
+      return this.exact(node);
+    const role = content.isEmbedded === true ? undefined : this.#names.roleOf(content.type);
+    if (!hasNestedBlocks(role))
+      return nested === undefined ? this.#element(node, NO_ATTRS, [this.#block(content)], false) : this.exact(node);
+    const start = role === "orderedList" && previous?.type !== content.type ? (content.attrs["start"] ?? 1) : 1;
+    if (!isWithin(start, 0, LIST_NUMBER_MAX)) return this.exact(node);
+    const attrs =
+      role === "taskList" ? { checked: content.attrs["checked"] === true } : start === 1 ? NO_ATTRS : { start };
+    const text = this.#textblock(content, attrs, true);
+    return this.#element(node, NO_ATTRS, nested === undefined ? [text] : [text, this.#group(nested, false)], false);
+  }
+
+  #list(node: RichNode, role: string): View | undefined {
+    const { content } = node;
+    const start = this.#names.attr(node, "start") ?? 1;
+    if (
+      content.length === 0 ||
+      content.some((item) => this.#roleOf(item) !== ITEM_ROLES[role] || item.content.some(isText))
+    )
+      return undefined;
+    if (role === "orderedList" && !isWithin(start, 0, LIST_NUMBER_MAX)) return undefined;
+    const items = content.map((item) =>
+      this.#container(item, role === "taskList" ? { checked: item.attrs["checked"] === true } : NO_ATTRS),
+    );
+    return this.#element(node, role === "orderedList" ? { start } : NO_ATTRS, items, false);
+  }
+
+  /**
+   * A Markdown table has one header row, no merged cells, one paragraph per cell and one alignment per column. In
+   * BlockNote the header row is optional, and Markdown shows its absence as an empty one.
+   */
   #table(node: RichNode): View | undefined {
-    const header = node.content[0]?.content ?? NONE;
+    const first = node.content[0]?.content ?? NONE;
+    const isHeaderOptional = this.#names === BLOCKNOTE_NAMES;
+    const hasHeader = !isHeaderOptional || first[0]?.type === "tableHeader";
+    const aligns = first.map((cell) => this.#names.attr(cell, "align"));
     const rows: View[] = [];
     for (const row of node.content) {
-      if (row.type !== "tableRow" || row.content.length !== header.length) return undefined;
-      const type = rows.length === 0 ? "tableHeader" : "tableCell";
+      if (this.#roleOf(row) !== "tableRow" || row.content.length !== first.length) return undefined;
+      const role = rows.length === 0 && hasHeader ? "tableHeader" : "tableCell";
       const cells = row.content.map((cell, column) =>
-        cell.type === type ? this.#cell(cell, header[column]?.attrs["align"] ?? null) : undefined,
+        this.#roleOf(cell) === role ? this.#cell(cell, aligns[column]) : undefined,
       );
       if (!cells.every((cell) => cell !== undefined)) return undefined;
       rows.push(this.#element(row, NO_ATTRS, cells, false));
     }
-    return header.length === 0 ? undefined : this.#element(node, NO_ATTRS, rows, false);
+    if (isHeaderOptional && hasHeader && rows.length > 1 && rows[0]?.children.every(isEmptyBlock)) return undefined;
+    return first.length === 0 ? undefined : this.#element(node, NO_ATTRS, rows, false);
   }
 
   #cell(node: RichNode, align: unknown): View | undefined {
     const { attrs, content } = node;
     const [only] = content;
-    if ((attrs["colspan"] ?? 1) !== 1 || (attrs["rowspan"] ?? 1) !== 1 || content.length !== 1) return undefined;
-    if ((attrs["align"] ?? null) !== align || (align !== null && !ALIGNMENTS.has(align))) return undefined;
-    const line = only?.type === "paragraph" ? this.#textblock(only, NO_ATTRS, false) : only && this.#image(only);
-    return line && this.#element(node, strings(attrs, "align"), [line], false);
+    if ((attrs["colspan"] ?? 1) !== 1 || (attrs["rowspan"] ?? 1) !== 1 || only === undefined || content.length > 1)
+      return undefined;
+    if (this.#names.attr(node, "align") !== align || (align !== null && !ALIGNMENTS.has(align))) return undefined;
+    const line = this.#roleOf(only) === "paragraph" ? this.#textblock(only, NO_ATTRS, false) : this.#image(only);
+    return line && this.#element(node, this.#strings(node, "align"), [line], false);
   }
 
   #image(node: RichNode): View | undefined {
-    const { src } = node.attrs;
     if (node.type !== "image" || node.content.length > 0 || node.isEmbedded === true) return undefined;
+    const src = this.#names.attr(node, "src");
     if (typeof src !== "string" || !isSafeUrl(src) || src === `${EMBED}:`) return undefined;
-    return this.#element(node, { src, ...strings(node.attrs, "alt", "title") }, NONE, false);
+    return this.#element(node, { src, ...this.#strings(node, "alt", "title") }, NONE, false);
   }
 
   /** `allowsBreaks` is false where Markdown allows only one line. */
@@ -163,7 +225,8 @@ export class Views {
     const children: View[] = [];
     for (const child of node.content) {
       if (isText(child)) addRun(children, child);
-      else if (child.type === "hardBreak" && allowsBreaks) children.push(this.#element(child, NO_ATTRS, NONE, false));
+      else if (this.#roleOf(child) === "hardBreak" && allowsBreaks)
+        children.push(this.#element(child, NO_ATTRS, NONE, false));
       else children.push(this.#image(child) ?? this.exact(child));
     }
     trimEnd(children);
@@ -171,16 +234,55 @@ export class Views {
     return this.#element(node, attrs, children, false);
   }
 
-  #element(node: RichNode, attrs: Attrs, children: readonly View[], isExact: boolean): View {
+  #element(node: RichNode, roleAttrs: Attrs, children: readonly View[], isExact: boolean): View {
     const { type } = node;
+    const known = this.#roleOf(node);
+    const role = isExact ? type : known;
     const contentKey = this.#id(describeChildren(children));
     const [only] = children;
     // A paragraph with one image looks the same in Markdown as a block image.
     const isImage =
-      !isExact && type === "paragraph" && children.length === 1 && only?.type === "image" && !only.isExact;
-    const attrsKey = attrs === NO_ATTRS ? "{}" : canonicalJson(attrs);
-    const key = isImage ? only.key : this.#id(`${isExact ? "=" : "~"}${type} ${attrsKey}${contentKey}`);
-    return { node, type, attrs, children, text: "", marks: NONE, isExact, key, contentKey };
+      !isExact && role === "paragraph" && children.length === 1 && only?.role === "image" && !only.isExact;
+    const attrsKey = roleAttrs === NO_ATTRS ? "{}" : canonicalJson(roleAttrs);
+    const key = isImage ? only.key : this.#id(`${isExact ? "=" : "~"}${role} ${attrsKey}${contentKey}`);
+    const attrs = isExact || roleAttrs === NO_ATTRS ? roleAttrs : this.#storedAttrs(node, roleAttrs);
+    // BlockNote deletes a container with two content nodes, which replacing one during concurrent typing would leave.
+    const kind = type === CONTAINER ? `${type} ${node.content[0]?.type}` : type;
+    const isTextblock =
+      TEXTBLOCKS.has(known) || (this.#names === BLOCKNOTE_NAMES && hasNestedBlocks(this.#names.roleOf(type)));
+    return {
+      node,
+      type,
+      attrs,
+      role,
+      roleAttrs,
+      kind,
+      isTextblock,
+      children,
+      text: "",
+      marks: NONE,
+      isExact,
+      key,
+      contentKey,
+    };
+  }
+
+  #roleOf({ type }: RichNode): string {
+    return this.#names.roleOf(type) ?? type;
+  }
+
+  #storedAttrs(node: RichNode, roleAttrs: Attrs): Attrs {
+    return Object.fromEntries(
+      Object.entries(roleAttrs).map(([attr, value]) => [this.#names.attrName(node, attr), value]),
+    );
+  }
+
+  /** The named attributes of a node's role that are non-empty strings. */
+  #strings(node: RichNode, ...attrs: readonly string[]): Attrs {
+    const present = attrs
+      .map((attr) => [attr, this.#names.attr(node, attr)] as const)
+      .filter(([, value]) => isFilled(value));
+    return present.length === 0 ? NO_ATTRS : Object.fromEntries(present);
   }
 
   /** Replaces a description by a short id, so that keys do not grow with the depth of the tree. */
@@ -204,11 +306,17 @@ export class Views {
 export function isHiddenInMarkdown(mark: RichMark): boolean {
   const { href } = mark.attrs;
   if (mark.type === "link") return typeof href !== "string" || !isSafeUrl(href);
-  return mark.type !== "code" && !EMPHASIS.has(mark.type);
+  const role = COMMON_NAMES.roleOf(mark.type);
+  return role !== "code" && !EMPHASIS.has(role);
 }
 
-export function isEmptyParagraph({ type, children, isExact }: View): boolean {
-  return type === "paragraph" && children.length === 0 && !isExact;
+export function isEmptyParagraph({ role, children, isExact }: View): boolean {
+  return role === "paragraph" && children.length === 0 && !isExact;
+}
+
+/** Whether a BlockNote container or a table cell has nothing but an empty paragraph. */
+export function isEmptyBlock({ children, isExact }: View): boolean {
+  return !isExact && children.every(isEmptyParagraph);
 }
 
 /** Joins adjacent text with equal marks, because it does not matter how text is divided into runs. */
@@ -227,14 +335,28 @@ function describeChildren(children: readonly View[]): string {
   return joinText(children).map(describe).join("");
 }
 
-function markView(mark: RichMark, attrs: Attrs): MarkView {
-  return { mark, attrs, key: `${mark.type} ${attrs === NO_ATTRS ? "{}" : canonicalJson(attrs)}` };
+function markView(mark: RichMark, role: string, attrs: Attrs): MarkView {
+  return { mark, role, attrs, key: `${role} ${attrs === NO_ATTRS ? "{}" : canonicalJson(attrs)}` };
 }
 
 function textView(node: RichNode, text: string, marks: readonly MarkView[], isExact: boolean): View {
   const keys = marks.map(({ key }) => key);
   const key = keys.sort().join();
-  return { node, type: "text", attrs: NO_ATTRS, children: NONE, text, marks, isExact, key, contentKey: "" };
+  return {
+    node,
+    type: "text",
+    attrs: NO_ATTRS,
+    role: "text",
+    roleAttrs: NO_ATTRS,
+    kind: "text",
+    isTextblock: false,
+    children: NONE,
+    text,
+    marks,
+    isExact,
+    key,
+    contentKey: "",
+  };
 }
 
 /** Adds the Markdown view of a run. Spaces around emphasized text become views of their own for `trimEmphasis`. */
@@ -242,9 +364,11 @@ function addRun(views: View[], run: RichNode): void {
   const { text } = run;
   const marks = run.marks
     .filter((mark) => !isHiddenInMarkdown(mark))
-    .map((mark) =>
-      markView(mark, mark.type === "link" ? { href: mark.attrs["href"], ...strings(mark.attrs, "title") } : NO_ATTRS),
-    );
+    .map((mark) => {
+      const { href, title } = mark.attrs;
+      if (mark.type === "link") return markView(mark, "link", isFilled(title) ? { href, title } : { href });
+      return markView(mark, COMMON_NAMES.roleOf(mark.type) ?? mark.type, NO_ATTRS);
+    });
   if (marks.length === 0 || hasMark(marks, "code")) return void views.push(textView(run, text, marks, false));
   const end = text.trimEnd().length;
   const start = Math.min(end, text.length - text.trimStart().length);
@@ -255,7 +379,7 @@ function addRun(views: View[], run: RichNode): void {
 
 function trimEnd(views: View[]): void {
   for (let last; (last = views.at(-1)) !== undefined; views.pop()) {
-    if (last.type === "hardBreak") continue;
+    if (last.role === "hardBreak") continue;
     if (!isText(last) || hasMark(last.marks, "code") || hasMark(last.marks, "link")) return;
     const text = last.text.trimEnd();
     if (text === "") continue;
@@ -269,21 +393,19 @@ function trimEmphasis(views: View[]): void {
   const trim = (index: number, neighbour: View | undefined): void => {
     const view = views[index];
     if (view === undefined || view.marks.length === 0 || view.text.trim() !== "" || hasMark(view.marks, "code")) return;
-    const marks = view.marks.filter(({ mark }) => !EMPHASIS.has(mark.type) || hasMark(neighbour?.marks, mark.type));
+    const marks = view.marks.filter(({ role }) => !EMPHASIS.has(role) || hasMark(neighbour?.marks, role));
     views[index] = textView(view.node, view.text, marks, false);
   };
   for (let index = 0; index < views.length; index++) trim(index, views[index - 1]);
   for (let index = views.length - 1; index >= 0; index--) trim(index, views[index + 1]);
 }
 
-export function hasMark(marks: readonly MarkView[] | undefined, type: string): boolean {
-  return marks?.some(({ mark }) => mark.type === type) === true;
+export function hasMark(marks: readonly MarkView[] | undefined, role: string): boolean {
+  return marks?.some((mark) => mark.role === role) === true;
 }
 
-/** The named attributes that are non-empty strings. */
-function strings(attrs: Attrs, ...names: readonly string[]): Attrs {
-  const present = names.filter((name) => typeof attrs[name] === "string" && attrs[name] !== "");
-  return present.length === 0 ? NO_ATTRS : Object.fromEntries(present.map((name) => [name, attrs[name]]));
+function isFilled(value: unknown): boolean {
+  return typeof value === "string" && value !== "";
 }
 
 function isWithin(value: unknown, min: number, max: number): boolean {
