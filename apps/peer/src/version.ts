@@ -1,2 +1,2 @@
 /** Version of Yarrow. */
-export const VERSION = "0.2.0";
+export const VERSION = "0.3.0";

@@ -35,7 +35,7 @@ test("[OPS5] the way to have the command leads there", async () => {
     `ln -s "${REPOSITORY}apps" apps`,
   ];
   const isIt = '[ "$(command -v yarrow)" = "$PWD/node_modules/.bin/yarrow" ]';
-  const whole = page(checkout.join("\n")) + read("README.md") + page(`${isIt}\nyarrow --version`, "0.2.0");
+  const whole = page(checkout.join("\n")) + read("README.md") + page(`${isIt}\nyarrow --version`, "0.3.0");
   expect(await followGuide(whole)).toEqual([]);
 });
 
