@@ -34,6 +34,11 @@ const AWAITED = {
 /** Paths that this module serves even when the HTTP API is on. */
 const OWN = ["/", "*", "/healthz", "/readyz", "/writers"];
 
+const API_OFF = {
+  error: "this port does not serve the HTTP API, because the peer has no authentication",
+  hint: "Start the peer with --auth (embedded: the option `authorize`), or use its --admin address or control socket.",
+};
+
 /** Health checks reveal only whether the peer is usable, so they need neither authentication nor TLS. */
 export function isHealthCheck(request: IncomingMessage): boolean {
   return ["/healthz", "/readyz"].includes(withoutLastSlash(targetOf(request).path));
@@ -54,8 +59,9 @@ export function respondOpen(
   if (targets?.respond !== undefined && !OWN.includes(route)) return targets.respond(request, response);
   const toPages = route === "/writers" && targets?.refusal(request.headers) === undefined ? TO_PAGES : {};
   if (request.method === "OPTIONS") return answerOptions(response, READ_METHODS, toPages);
+  const why = targets === undefined || OWN.includes(route) ? undefined : API_OFF;
   if (request.method !== "GET" && request.method !== "HEAD")
-    return answerJson(response, 405, { error: "method not allowed" }, { allow: READ_METHODS });
+    return answerJson(response, 405, why ?? { error: "method not allowed" }, { allow: READ_METHODS });
   if (route === "/healthz") return answerJson(response, 200, { status: "ok" });
   // Load balancers check `/` by default, and other Yjs servers respond there.
   if (route === "/readyz" || route === "/") return respondReady(response, search, targets, space);
@@ -65,7 +71,7 @@ export function respondOpen(
       : answerJson(response, 200, targets.writers(space), toPages);
   }
   const error = "this is a WebSocket address; plain HTTP is served only at /healthz, /readyz and /writers";
-  answerJson(response, 426, { error }, { upgrade: "websocket", connection: "Upgrade" });
+  answerJson(response, 426, { error, hint: why?.hint }, { upgrade: "websocket", connection: "Upgrade" });
 }
 
 /**

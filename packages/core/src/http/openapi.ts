@@ -10,6 +10,43 @@ const CONDITIONS = {
   "If-None-Match": "Write only if the document has none of these ETags. `*`: only if it does not exist.",
 };
 
+/** The JSON that a route returns instead of its result, by the value of its `format` parameter. */
+const FORMAT_RESULTS: Readonly<Record<string, object>> = {
+  prosemirror: { $ref: "#/components/schemas/ProseMirrorNode" },
+};
+
+const ETAG = { ETag: header("The document's fingerprint, for If-Match and If-None-Match.") };
+const STATE_HEADERS = { ...ETAG, "Yarrow-Base": header("Identifies the state that was read. Pass it as `base`.") };
+
+/** The routes that return a state of a document, and therefore honour conditional reads. */
+const STATE_ROUTES = new Set(["GET /documents/{name}", "GET /past/{name}"]);
+const READ_CONDITIONS = {
+  "If-Match": "Fail with 412 unless the document has one of these ETags.",
+  "If-None-Match": "Respond with 304 if the document has one of these ETags.",
+};
+
+const STRING = { type: "string" };
+const OBJECT = { type: "object", additionalProperties: true };
+const REFUSAL = { $ref: "#/components/schemas/Refusal" };
+
+const SCHEMAS = {
+  Refusal: { type: "object", required: ["error"], properties: { error: STRING, code: STRING, hint: STRING } },
+  ProseMirrorNode: {
+    type: "object",
+    required: ["type"],
+    properties: {
+      type: STRING,
+      attrs: OBJECT,
+      content: { type: "array", items: { $ref: "#/components/schemas/ProseMirrorNode" } },
+      marks: {
+        type: "array",
+        items: { type: "object", required: ["type"], properties: { type: STRING, attrs: OBJECT } },
+      },
+      text: STRING,
+    },
+  },
+};
+
 interface Parameter {
   readonly name: string;
   readonly in: "path" | "query" | "header";
@@ -46,17 +83,11 @@ export function describeRoutes(routes: Readonly<Record<string, Route>>, hasSpace
     paths,
     components: {
       securitySchemes: { token: { type: "http", scheme: "bearer" } },
-      schemas: {
-        Refusal: {
-          type: "object",
-          required: ["error"],
-          properties: { error: { type: "string" }, code: { type: "string" }, hint: { type: "string" } },
-        },
-      },
+      schemas: SCHEMAS,
       responses: {
         Refused: {
           description: "An error, with a code and a hint where they apply.",
-          content: { "application/json": { schema: { $ref: "#/components/schemas/Refusal" } } },
+          content: { "application/json": { schema: REFUSAL } },
         },
       },
     },
@@ -64,35 +95,52 @@ export function describeRoutes(routes: Readonly<Record<string, Route>>, hasSpace
 }
 
 function describeRoute(key: string, route: Route, hasSpaces: boolean): object {
-  const { summary, right, body, kind, otherTypes, result } = route;
-  const schema = schemaOf(result);
-  const json = kind === "lines" ? { [NDJSON]: { schema } } : { "application/json": { schema } };
-  const others: Record<string, object> = Object.fromEntries(
-    otherTypes.map((type) => [type, { schema: rawSchema(type) }]),
-  );
-  const isOnlyRaw = otherTypes.length > 0 && result instanceof z.ZodNull;
+  const { summary, right, body } = route;
+  const bodyTypes = body?.types.map((type) => [
+    type,
+    { schema: body.schema === undefined ? rawSchema(type) : schemaOf(body.schema, "input") },
+  ]);
+  const success = { description: "Success.", content: responseContent(route) };
   return {
     operationId: operationId(key),
     summary,
     description: `Requires the right \`${right}\`.`,
     parameters: [...parametersOf(key, route), ...(hasSpaces ? [SPACE] : [])],
-    ...(body === undefined
-      ? {}
-      : {
-          requestBody: {
-            required: true,
-            content: Object.fromEntries(
-              body.types.map((type) => [
-                type,
-                { schema: body.schema === undefined ? rawSchema(type) : schemaOf(body.schema) },
-              ]),
-            ),
-          },
-        }),
+    ...(bodyTypes && { requestBody: { required: true, content: Object.fromEntries(bodyTypes) as object } }),
     responses: {
-      200: { description: "Success.", content: { ...(isOnlyRaw ? {} : json), ...others } },
+      ...(STATE_ROUTES.has(key)
+        ? { 200: { ...success, headers: STATE_HEADERS }, 304: { description: "Not modified.", headers: ETAG } }
+        : { 200: success }),
       default: { $ref: "#/components/responses/Refused" },
     },
+  };
+}
+
+/** The schema of a successful response, by media type. That of NDJSON describes one line. */
+function responseContent({ kind, otherTypes, query, result }: Route): object {
+  const schema = schemaOf(result);
+  if (kind === "lines") return { [NDJSON]: { schema } };
+  const others = Object.fromEntries(otherTypes.map((type) => [type, { schema: rawSchema(type) }]));
+  if (otherTypes.length > 0 && result instanceof z.ZodNull) return others;
+  const { properties } = schemaOf(query) as {
+    readonly properties?: { readonly format?: { readonly enum?: string[] } };
+  };
+  const formats = properties?.format?.enum?.flatMap((format) => FORMAT_RESULTS[format] ?? []) ?? [];
+  // A write's `format` describes its request body. Only routes that return content have other media types.
+  const json = otherTypes.length === 0 || formats.length === 0 ? schema : { anyOf: [schema, ...formats] };
+  const lines = kind === "long" ? { [NDJSON]: { schema: progressLine(schema) } } : {};
+  return { "application/json": { schema: json }, ...lines, ...others };
+}
+
+/** See `progressLines`. */
+function progressLine(result: object): object {
+  const lines = Object.entries({ result, progress: OBJECT, elapsedMs: { type: "number" } });
+  return {
+    description: "Sent only if Accept names this type. The last line has `result` or `error`.",
+    anyOf: [
+      ...lines.map(([name, schema]) => ({ type: "object", required: [name], properties: { [name]: schema } })),
+      REFUSAL,
+    ],
   };
 }
 
@@ -110,17 +158,24 @@ function parametersOf(key: string, { query, conditional }: Route): Parameter[] {
     const described = description === undefined ? {} : { description };
     parameters.push({ name, in: "query", required: required.includes(name), ...described, schema });
   }
-  for (const [name, description] of conditional ? Object.entries(CONDITIONS) : [])
+  const conditions = conditional ? CONDITIONS : STATE_ROUTES.has(key) ? READ_CONDITIONS : {};
+  for (const [name, description] of Object.entries<string>(conditions))
     parameters.push({ name, in: "header", required: false, description, schema: { type: "string" } });
   return parameters;
 }
 
-function schemaOf(schema: z.ZodType): object {
-  const { $schema: _dialect, ...rest } = z.toJSONSchema(schema, { io: "output" });
+function schemaOf(schema: z.ZodType, io: "input" | "output" = "output"): object {
+  const { $schema: _dialect, ...rest } = z.toJSONSchema(schema, { io });
   return rest;
 }
 
+function header(description: string): object {
+  return { description, schema: { type: "string" } };
+}
+
+/** The schema of a JSON media type describes the parsed value, not its text. */
 function rawSchema(type: string): object {
+  if (/[/+]json$/.test(type)) return {};
   return type.startsWith("text/") ? { type: "string" } : { type: "string", format: "binary" };
 }
 

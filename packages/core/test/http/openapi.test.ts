@@ -1,19 +1,13 @@
-/** The description of the HTTP interface, held against what it answers. */
+/** Checks real requests and responses of every route against the OpenAPI document. */
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { expect, it } from "vitest";
 import { ROUTES } from "../../src/http/route-list.ts";
 import { askPeer } from "../ask.ts";
 import { startPeer, temporaryFolder } from "../peers.ts";
 
-interface Described {
-  readonly openapi: string;
-  readonly paths: Record<
-    string,
-    Record<string, { readonly responses: { readonly 200: { readonly content: Content } } }>
-  >;
-}
-type Content = Record<string, { readonly schema: object }>;
+const NDJSON = "application/x-ndjson";
 
+/** A request that succeeds, for each route that needs more than the document `a`. */
 const PATHS: Readonly<Record<string, string>> = {
   "GET /past/{name}": "/past/a?at=-1",
   "GET /documents/{name}": "/documents/a?update=true",
@@ -38,30 +32,104 @@ const BODIES: Readonly<Record<string, object | string>> = {
   "PATCH /documents/{name}": { title: "Plan" },
   "POST /documents/{name}": "more",
 };
-/** What needs more than a peer alone, or ends it; and bytes, which have no schema. */
-const ELSEWHERE = ["POST /wait", "POST /links/forget", "POST /stop", "GET /backup/{name}", "GET /metrics"];
-/** What leaves nothing to ask for. */
-const LAST = ["DELETE /documents/{name}", "POST /erase/{name}"];
+/** These routes leave no document, or no peer, for the others. */
+const LAST = ["DELETE /documents/{name}", "POST /erase/{name}", "POST /stop"];
+/** Succeeds only for a peer that has been removed from the cluster, which a single peer does not have. */
+const FORGET = "POST /links/forget";
 
-it("every route answers as its description says", async () => {
+/** Starts a peer with the document `a`. Its `call` fails unless the document describes the whole exchange. */
+async function startDescribedPeer() {
   const data = temporaryFolder();
-  await startPeer({ data, admin: "127.0.0.1:0" });
-  await askPeer(data, "PUT", "/documents/a", "text", { "content-type": "text/plain" });
-  const { openapi, paths } = (await askPeer(data, "GET", "/openapi.json")).json() as Described;
-  expect(openapi).toBe("3.1.0");
+  const metrics = async () => ({ contentType: "text/plain; version=0.0.4", body: "up 1\n" });
+  await startPeer({ data, admin: "127.0.0.1:0", metrics });
+  const api = (await askPeer(data, "GET", "/openapi.json")).json();
   const ajv = new Ajv2020({ strict: false, validateFormats: false });
-  const keys = Object.keys(ROUTES).filter((key) => !ELSEWHERE.includes(key) && !LAST.includes(key));
-  for (const key of [...keys, ...LAST]) {
-    const [method = "", path = ""] = key.split(" ");
-    const body = BODIES[key];
-    const type: Record<string, string> = typeof body === "string" ? { "content-type": "text/plain" } : {};
-    const answer = await askPeer(data, method, PATHS[key] ?? path.replace("{name}", "a"), body, type);
-    expect([key, answer.status, answer.text]).toEqual([key, 200, expect.any(String)]);
-    const content = paths[path]?.[method.toLowerCase()]?.responses[200].content ?? {};
-    const { schema } = content[answer.headers["content-type"] ?? ""] ?? {};
-    expect(schema, key).toBeDefined();
-    const isSo = ajv.compile(schema ?? false);
-    for (const line of answer.text.trim().split("\n")) isSo(JSON.parse(line));
-    expect([key, isSo.errors]).toEqual([key, null]);
+  const expectFits = (label, content, type, values) => {
+    expect(Object.keys(content ?? {}), label).toContain(type);
+    const fits = ajv.compile({ ...content[type].schema, components: api.components });
+    for (const value of values) expect([label, fits(value), fits.errors]).toEqual([label, true, null]);
+  };
+  const operationOf = (key) => api.paths[key.split(" ")[1]][key.split(" ")[0].toLowerCase()];
+  const call = async (key, path, body, headers = {}) => {
+    const { requestBody, responses, parameters } = operationOf(key);
+    const sent = { ...(typeof body === "string" ? { "content-type": "text/plain" } : {}), ...headers };
+    if (body !== undefined) expectFits(path, requestBody.content, sent["content-type"] ?? "application/json", [body]);
+    const used = [...new URL(path, "http://peer").searchParams.keys(), ...Object.keys(headers).filter(isCondition)];
+    expect(
+      parameters.map(({ name }) => name),
+      path,
+    ).toEqual(expect.arrayContaining(used));
+    const answer = await askPeer(data, key.split(" ")[0], path, body, sent);
+    const response = answer.status < 400 ? responses[answer.status] : api.components.responses.Refused;
+    expect(response, `${path}: ${answer.status}`).toBeDefined();
+    const described = Object.keys(response.headers ?? {}).map((name) => name.toLowerCase());
+    const returned = Object.keys(answer.headers).filter((name) => /^(etag|yarrow-)/.test(name));
+    if (answer.status < 400) expect(described, path).toEqual(expect.arrayContaining(returned));
+    const type = answer.headers["content-type"]?.split(";")[0];
+    if (type !== undefined) expectFits(`${key} ${path}`, response.content, type, valuesOf(type, answer.text));
+    return answer;
+  };
+  const { token } = (await call("PUT /documents/{name}", "/documents/a", "text")).json();
+  return { api, call, operationOf, token };
+}
+
+const isCondition = (header) => header.startsWith("If-");
+
+function valuesOf(type, text) {
+  if (!type.endsWith("json")) return [text];
+  return (type === NDJSON ? text.trim().split("\n") : [text]).map((line) => JSON.parse(line));
+}
+
+it.each(["application/json", NDJSON])("[OAS1] every route responds as described, to Accept: %s", async (accept) => {
+  const { call, token } = await startDescribedPeer();
+  const { offered } = (await call("POST /backup", "/backup", {})).json();
+  const paths = {
+    ...PATHS,
+    "POST /wait": `/wait?token=${token}`,
+    "GET /backup/{name}": `/backup/${offered}`,
+    [FORGET]: "/links/forget?peer=unknown",
+  };
+  const first = ["GET /backup/{name}"];
+  for (const key of new Set([...first, ...Object.keys(ROUTES).filter((one) => !LAST.includes(one)), ...LAST])) {
+    const path = paths[key] ?? key.split(" ")[1].replace("{name}", "a");
+    const { status, text } = await call(key, path, BODIES[key], { accept });
+    expect(status === 200 || key === FORGET, `${key}: ${text}`).toBe(true);
   }
+});
+
+it("[OAS1] every format of every read, and a conditional read, is described", async () => {
+  const { call, operationOf } = await startDescribedPeer();
+  const markdown = "# Plan\n\n- [a **link**](https://example.com)";
+  await call("PUT /documents/{name}", "/documents/rich", markdown, { "content-type": "text/markdown" });
+  for (const key of Object.keys(ROUTES).filter((one) => one.startsWith("GET "))) {
+    const formats = operationOf(key).parameters.find(({ name }) => name === "format")?.schema.enum ?? [];
+    for (const format of formats) {
+      const statuses = [];
+      for (const name of ["a", "rich"]) {
+        const path = `${key.slice(4).replace("{name}", name)}?format=${format}${key.includes("past") ? "&at=-1" : ""}`;
+        statuses.push((await call(key, path)).status);
+      }
+      expect(statuses, `${key} ${format}`).toContain(200);
+    }
+  }
+  const { etag } = (await call("GET /documents/{name}", "/documents/a")).headers;
+  expect((await call("GET /documents/{name}", "/documents/a", undefined, { "If-None-Match": etag })).status).toBe(304);
+});
+
+it("[OAS1] a JSON body is described as its value, and operation ids are unique", async () => {
+  const { api, call, operationOf } = await startDescribedPeer();
+  const patch = { "content-type": "application/merge-patch+json" };
+  expect((await call("PUT /documents/{name}", "/documents/map", { open: true })).status).toBe(200);
+  expect((await call("PATCH /documents/{name}", "/documents/map", { open: null }, patch)).status).toBe(200);
+  const ids = Object.keys(ROUTES).map((key) => operationOf(key).operationId);
+  expect([api.openapi, new Set(ids).size]).toEqual(["3.1.0", ids.length]);
+});
+
+it("a write to the main port of a peer without authentication is refused with that reason", async () => {
+  const { url } = await startPeer();
+  const response = await fetch(`${url.replace("ws:", "http:")}/documents/a`, { method: "PUT", body: "text" });
+  expect([response.status, await response.json()]).toEqual([
+    405,
+    { error: expect.stringContaining("has no authentication"), hint: expect.stringContaining("--auth") },
+  ]);
 });
