@@ -4,6 +4,7 @@ import { ask, LatestTask } from "./api.ts";
 import type { Listed, ListPage } from "./document-finder.ts";
 import { count, formatBytes, formatNumber, formatTime, printable } from "./format.ts";
 import { badge, inputById, render, withCode } from "./render.ts";
+import { readableText } from "./rich-text.ts";
 
 interface Change {
   readonly at: string;
@@ -179,7 +180,8 @@ function drawContent({ state, roots, whole }: Content): HTMLElement[] {
   const shown = all.slice(0, ROOTS_MAX);
   const share = Math.floor(CHARACTERS_MAX / shown.length);
   const parts = shown.map(([name, { kind, value }]) => {
-    const text = typeof value === "string" ? value : JSON.stringify(value, undefined, 2);
+    const source = typeof value === "string" ? value : JSON.stringify(value, undefined, 2);
+    const text = kind === "xml" ? readableText(source) : source;
     const cut = `Showing ${formatNumber(share)} of ${count(text.length, "character")}. \`yarrow show\` prints them all.`;
     return element(
       "section",
