@@ -16,6 +16,7 @@ import { runFolders } from "./folders.ts";
 import { runFollowers } from "./followers.ts";
 import { runGossip } from "./gossip.ts";
 import { runHistory } from "./history.ts";
+import { type IndexingOptions, runIndexing } from "./indexing.ts";
 import { type IngestOptions, runIngest } from "./ingest.ts";
 import { describeMachine } from "./machine.ts";
 import { runMembership } from "./membership.ts";
@@ -228,6 +229,16 @@ program
   .option("--queries-per-second <n>", "queries per second", count, 20)
   .action(async (chosen: QueryRunOptions) => {
     await conclude("query", (progress) => runQueries({ ...chosen, progress }));
+  });
+
+program
+  .command("indexing")
+  .description("measure the CPU time of building the search index, for three languages")
+  .option("--documents <n>", "documents of each language", count, 2_000)
+  .option("--runs <n>", "rebuilds to take the median of", count, 3)
+  .option("--against <folder>", "take turns with another built clone, and compare")
+  .action(async (chosen: Omit<IndexingOptions, "progress">) => {
+    await conclude("indexing", (progress) => runIndexing({ ...chosen, progress }));
   });
 
 program

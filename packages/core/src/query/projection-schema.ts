@@ -1,20 +1,22 @@
 /**
- * The schema of `query.db`. Queries read `documents` and `documents_fts`, which docs/guides/sql.md describes. `projection`
- * records how far the file has caught up.
+ * The schema of `query.db`. Queries read `documents` and `documents_fts`, which docs/guides/sql.md describes. Searches read
+ * `search_index`, which has the terms of `words.ts`. `projection` records how far the file has caught up.
  *
  * A file of another version is not migrated but rebuilt from the stored documents.
  */
+import { INDEX_BUFFER_BYTES } from "./query-limits.ts";
 
 export const PROJECTION_FILE = "query.db";
 
-/** Increase this when the tables change, or when `ReadableDocument` gives a different result for the same bytes. */
-export const PROJECTION_VERSION = 2;
-
-export const TOKENIZER = "unicode61 remove_diacritics 2";
+/** Increase this when the tables change, or when `ReadableDocument` or `words.ts` gives a different result. */
+export const PROJECTION_VERSION = 3;
 
 /**
  * The large columns come last, so that reading the small ones does not have to skip over them. The table rejects a body
  * that SQLite cannot parse as JSON, because one such row would fail every query that looks into bodies.
+ *
+ * One index cannot serve both purposes. SQL's `snippet` and `highlight` need an index of the original text, and the
+ * driver cannot register a tokenizer.
  */
 export const PROJECTION_SCHEMA = `
 CREATE TABLE documents (
@@ -32,8 +34,13 @@ CREATE TABLE documents (
 ) STRICT;
 
 CREATE VIRTUAL TABLE documents_fts USING fts5 (
-  name UNINDEXED, text, content = 'documents', content_rowid = 'id', tokenize = '${TOKENIZER}'
+  name UNINDEXED, text, content = 'documents', content_rowid = 'id', tokenize = 'unicode61 remove_diacritics 2'
 );
+
+CREATE VIRTUAL TABLE search_index USING fts5 (terms, content = '', contentless_delete = 1, tokenize = 'ascii');
+
+INSERT INTO documents_fts (documents_fts, rank) VALUES ('hashsize', ${INDEX_BUFFER_BYTES});
+INSERT INTO search_index (search_index, rank) VALUES ('hashsize', ${INDEX_BUFFER_BYTES});
 
 CREATE TABLE projection (
   id INTEGER PRIMARY KEY CHECK (id = 1),

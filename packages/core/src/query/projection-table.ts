@@ -1,4 +1,4 @@
-/** The storage layer of `query.db`: document rows, the full-text index, and the projection's position in the log. */
+/** The storage layer of `query.db`: document rows, the full-text indexes, and the projection's position in the log. */
 import fs from "node:fs";
 import path from "node:path";
 import Database from "better-sqlite3";
@@ -8,6 +8,7 @@ import { sharePageCache } from "../store/shared-page-cache.ts";
 import { createDataFile } from "../base/private-file.ts";
 import { PROJECTION_FILE, PROJECTION_SCHEMA, PROJECTION_VERSION } from "./projection-schema.ts";
 import type { SourceDocument } from "./replica-source.ts";
+import { indexedText } from "./words.ts";
 
 /** How far the projection has caught up. */
 export interface ProjectionPosition {
@@ -36,6 +37,8 @@ export class ProjectionTable {
   readonly #remove: Database.Statement;
   readonly #index: Database.Statement;
   readonly #unindex: Database.Statement;
+  readonly #addTerms: Database.Statement;
+  readonly #removeTerms: Database.Statement;
   readonly #moveTo: Database.Statement;
   readonly #releaseCache: () => void;
   #position: ProjectionPosition | undefined;
@@ -61,12 +64,12 @@ export class ProjectionTable {
          kinds = excluded.kinds, body = excluded.body, text = excluded.text`,
     );
     this.#remove = database.prepare("DELETE FROM documents WHERE id = ?");
-    this.#index = database.prepare(
-      "INSERT INTO documents_fts (rowid, name, text) SELECT id, name, text FROM documents WHERE id = ?",
-    );
+    this.#index = database.prepare("INSERT INTO documents_fts (rowid, name, text) VALUES (?, ?, ?)");
     this.#unindex = database.prepare(
       "INSERT INTO documents_fts (documents_fts, rowid, name, text) VALUES ('delete', ?, ?, ?)",
     );
+    this.#addTerms = database.prepare("INSERT INTO search_index (rowid, terms) VALUES (?, ?)");
+    this.#removeTerms = database.prepare("DELETE FROM search_index WHERE rowid = ?");
     this.#moveTo = database.prepare(
       "INSERT OR REPLACE INTO projection (id, cursor, sequence, swept_through) VALUES (1, ?, ?, ?)",
     );
@@ -106,13 +109,16 @@ export class ProjectionTable {
     if (sameWords) return;
     // An external-content FTS5 index must be given exactly the text that was indexed in order to remove it.
     if (before !== undefined) this.#unindex.run(id, before.name, before.text);
-    this.#index.run(id);
+    this.#index.run(id, name, text);
+    if (before !== undefined) this.#removeTerms.run(id);
+    this.#addTerms.run(id, indexedText(text));
   }
 
   remove(id: DocumentId): void {
     const before = this.#find.get(id);
     if (before === undefined) return;
     this.#unindex.run(id, before.name, before.text);
+    this.#removeTerms.run(id);
     this.#remove.run(id);
   }
 
@@ -132,15 +138,14 @@ export class ProjectionTable {
 
   /** Removes all rows. */
   clear(): void {
-    this.#database.exec(
-      "INSERT INTO documents_fts (documents_fts) VALUES ('delete-all'); DELETE FROM documents; DELETE FROM projection;",
-    );
+    this.#commandIndexes("delete-all");
+    this.#database.exec("DELETE FROM documents; DELETE FROM projection;");
     this.#position = undefined;
   }
 
-  /** Merges the full-text index. Removed words stay in its segments until they are merged. */
+  /** Merges the full-text indexes. Removed words stay in their segments until they are merged. */
   mergeIndex(): void {
-    this.#database.exec("INSERT INTO documents_fts (documents_fts) VALUES ('optimize')");
+    this.#commandIndexes("optimize");
   }
 
   /** Checkpoints and truncates the write-ahead log. Returns false while a query still reads an older snapshot. */
@@ -152,6 +157,11 @@ export class ProjectionTable {
   close(): void {
     this.#releaseCache();
     this.#database.close();
+  }
+
+  #commandIndexes(command: "delete-all" | "optimize"): void {
+    for (const index of ["documents_fts", "search_index"])
+      this.#database.exec(`INSERT INTO ${index} (${index}) VALUES ('${command}')`);
   }
 
   #readPosition(): ProjectionPosition | undefined {

@@ -14,6 +14,8 @@ export const PROJECTION_INTERVAL_MS = 500;
  */
 export const PASS_DOCUMENTS_MAX = 512;
 export const PASS_BYTES_MAX = 8 * MIB;
+/** The memory in which each full-text index gathers the terms of a pass. Lower: more index segments to merge. */
+export const INDEX_BUFFER_BYTES = 8 * MIB;
 /** The most log rows that one pass examines. */
 export const PASS_ROWS_MAX = 8_192;
 /** The largest stored size of a document that is projected. A larger document is recorded as too large. */

@@ -2,11 +2,11 @@
  * Search snippets: a short excerpt around the matching words, with their positions instead of markup.
  *
  * FTS5's own `snippet` takes time quadratic in the number of matches in a document, and marks them with strings that a
- * document could also contain. This takes one pass. Its idea of a word approximates the index's tokenizer, so a match
- * on a rare symbol may have no highlight.
+ * document could also contain. This takes one pass.
  */
 import type { SearchResult } from "../api/search.ts";
 import { SNIPPET_LENGTH } from "./query-limits.ts";
+import { phrasesOf, wordsOf } from "./words.ts";
 
 interface Match {
   readonly start: number;
@@ -14,15 +14,12 @@ interface Match {
   readonly word: string;
 }
 
-/** The length is bounded because an unbounded repetition can exhaust the regular expression engine's stack. */
-const WORD = /[\p{L}\p{N}\p{Co}][\p{L}\p{N}\p{Co}\p{M}]{0,1023}/gu;
-const ACCENTS = /[\u0300-\u036f]/g;
 const ELLIPSIS = "…";
 /** How much text is shown before the first match. */
 const LEAD_LENGTH = SNIPPET_LENGTH / 5;
 
 export function snippetOf(text: string, query: string): Pick<SearchResult, "snippet" | "highlights"> {
-  const wanted = new Set(Array.from(query.matchAll(WORD), ([word]) => fold(word)));
+  const wanted = new Set(phrasesOf(query).flatMap((phrase) => phrase.map(({ term }) => term)));
   const first = bestStart(text, wanted);
   const start = first <= LEAD_LENGTH ? 0 : wordStart(text, first - LEAD_LENGTH, first);
   const end = wordEnd(text, start + SNIPPET_LENGTH);
@@ -32,7 +29,7 @@ export function snippetOf(text: string, query: string): Pick<SearchResult, "snip
     .trim()
     .toWellFormed();
   const snippet = (start > 0 ? ELLIPSIS : "") + excerpt + (end < text.length ? ELLIPSIS : "");
-  return { snippet, highlights: Array.from(matchesIn(snippet, wanted), ({ start, end }) => ({ start, end })) };
+  return { snippet, highlights: highlightsIn(snippet, wanted) };
 }
 
 /** Where the first passage with the most distinct query words begins. */
@@ -51,21 +48,27 @@ function bestStart(text: string, wanted: ReadonlySet<string>): number {
 }
 
 function* matchesIn(text: string, wanted: ReadonlySet<string>): Generator<Match> {
-  for (const { 0: found, index: start } of text.matchAll(WORD)) {
-    const word = fold(found);
-    if (wanted.has(word)) yield { start, end: start + found.length, word };
+  for (const { start, end, term, first } of wordsOf(text)) {
+    if (first !== undefined && first.term !== term && wanted.has(first.term))
+      yield { start, end: first.end, word: first.term };
+    if (wanted.has(term)) yield { start, end, word: term };
   }
 }
 
-/** Ignores case and accents. The final sigma is the one letter that lower case does not unify. */
-function fold(word: string): string {
-  const lower = word.toLowerCase();
-  return /^\w*$/.test(lower) ? lower : lower.normalize("NFD").replaceAll(ACCENTS, "").replaceAll("ς", "σ");
+/** Merges the overlapping pairs of a Chinese, Japanese or Korean word. */
+function highlightsIn(snippet: string, wanted: ReadonlySet<string>): SearchResult["highlights"] {
+  const highlights: { start: number; end: number }[] = [];
+  for (const { start, end } of matchesIn(snippet, wanted)) {
+    const last = highlights.at(-1);
+    if (last !== undefined && start < last.end) last.end = Math.max(last.end, end);
+    else highlights.push({ start, end });
+  }
+  return highlights;
 }
 
-/** The position after the first space from `from` on, or `limit` if there is none before it. */
+/** The position after the first space or full-width punctuation from `from` on, or `limit` if there is none before it. */
 function wordStart(text: string, from: number, limit: number): number {
-  const space = text.slice(from, limit).search(/\s/);
+  const space = text.slice(from, limit).search(/[\s、。，；！？]/);
   return space === -1 ? limit : from + space + 1;
 }
 
