@@ -32,7 +32,14 @@ export {
   VIEW_PEERS_MAX,
   WALK_MAX,
 } from "./limits.ts";
-export { FINGERPRINT_VERSION, LINK_SUBPROTOCOL, PROTOCOL_VERSION, PROTOCOL_VERSION_MIN } from "./version.ts";
+export {
+  EXPRESS_ROUND,
+  FEATURE_EXPRESS_REPAIR,
+  FINGERPRINT_VERSION,
+  LINK_SUBPROTOCOL,
+  PROTOCOL_VERSION,
+  PROTOCOL_VERSION_MIN,
+} from "./version.ts";
 export type {
   Acknowledge,
   Beat,

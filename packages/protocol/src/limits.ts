@@ -13,8 +13,8 @@ export const NAME_BYTES_MAX = 256;
 export const DOCUMENT_BYTES_MAX = 32 * MIB;
 
 /**
- * Size of the fragments into which large messages between peers are split, so that live updates can pass between them.
- * Higher: large documents delay live updates.
+ * Largest size of the fragments into which large messages between peers are split, so that live updates can pass between
+ * them. A slow link uses smaller ones.
  */
 export const LINK_FRAME_BYTES = 256 * KIB;
 
@@ -25,7 +25,7 @@ export const LINK_FRAME_BYTES_MAX = 1 * MIB;
 export const LINK_MESSAGE_BYTES_MAX = DOCUMENT_BYTES_MAX + 4 * MIB;
 
 /**
- * Unacknowledged fragments of one message on a link. Lower: large documents transfer more slowly over high-latency
+ * Unacknowledged fragments of the largest size on a link. Lower: large documents transfer more slowly over high-latency
  * links.
  */
 export const FRAGMENTS_IN_FLIGHT_MAX = 4;

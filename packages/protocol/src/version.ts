@@ -15,5 +15,11 @@ export const PROTOCOL_VERSION_MIN = 3;
  */
 export const FINGERPRINT_VERSION = 1;
 
+/** The feature bit of a peer that answers a `documents-ask` of {@link EXPRESS_ROUND} with small differences only. */
+export const FEATURE_EXPRESS_REPAIR = 4;
+
+/** The round number of anti-entropy messages that belong to no round. Rounds are numbered from 1. */
+export const EXPRESS_ROUND = 0;
+
 /** The WebSocket subprotocol that marks a connection as a link between peers. */
 export const LINK_SUBPROTOCOL = "yarrow.peer.1";

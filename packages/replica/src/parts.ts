@@ -3,6 +3,8 @@
  * layer up.
  */
 import type { ClusterId, PeerId, ProcessId, Role } from "@yarrow/protocol";
+import { FEATURE_EXPRESS_REPAIR } from "@yarrow/protocol";
+import { ExpressRepair } from "./anti-entropy/express-repair.ts";
 import { Reconciler } from "./anti-entropy/reconciler.ts";
 import { Responder } from "./anti-entropy/responder.ts";
 import { Surplus } from "./anti-entropy/surplus.ts";
@@ -99,7 +101,7 @@ export interface Waking {
 const UNDECIDED = "00000000000000000000000000000000" as ClusterId;
 
 export function assembleParts(options: PartsOptions) {
-  const { config, store, peerId, processId, emit } = options;
+  const { config, store, peerId, emit } = options;
   const documents = assembleDocuments(options);
   const { highWater, surplus, merges, catalog } = documents;
   const joining = (): boolean => options.clusterId() === undefined;
@@ -123,21 +125,27 @@ export function assembleParts(options: PartsOptions) {
   const { filling } = linking;
   const lag: Lag = new Lag({ config, links, peerId, role, suspect });
   const freshReads = new FreshReads({ ...options, catalog, lagMs: (at) => lag.lagMs(at) });
-  const spreading = assembleGossip(options, links, suspect);
-  const { interest, gossip, copies, confirmations } = spreading;
-  const subscribers = new Subscribers({ ...options, ...documents, confirmations, interest, joining, refusal });
-  const replication = new Replication({ ...options, ...documents, gossip, copies, confirmations });
+  const spreading = assembleGossip(options, documents, links, { suspect, subscribers: () => subscribers });
+  const subscribers: Subscribers = new Subscribers({
+    ...options,
+    ...documents,
+    ...spreading,
+    joining,
+    refusal,
+  });
+  const replication = new Replication({ ...options, ...documents, ...spreading });
 
   const equal = (link: Link, at: number): void => {
     repairs.equal(link, at);
     merges.equal(link, at);
+    spreading.express.equal(link);
     surplus.settled(link);
     highWater.equal(link, at);
     lag.verified(link, link.lag.mark(), at);
     filling.held(link, at);
   };
   const reconciler: Reconciler = new Reconciler({ ...options, ...documents, equal, lag, filling });
-  const publisher: Publisher = new Publisher({ config, catalog, gossip, links, reconciler, lag, processId, role });
+  const publisher: Publisher = new Publisher({ ...options, ...spreading, catalog, links, reconciler, lag, role });
   const evict = (name: string, detail: string): void => subscribers.quarantine(name, detail);
   const repairs = new Repairs({ ...options, ...documents, evict, suspect: (at) => lag.lost(at) });
   const quarantine = new Quarantine({ ...options, ...documents, repairs, links });
@@ -170,6 +178,7 @@ export function timedParts(parts: Parts): readonly Waking[] {
     { when: "afterCommit", part: parts.repairs },
     { when: "afterCommit", part: parts.publisher },
     { when: "afterCommit", part: parts.reconciler },
+    { when: "afterCommit", part: parts.express },
     { when: "afterCommit", part: parts.membership },
     { when: "afterCommit", part: parts.highWater },
     { when: "afterCommit", part: parts.phase },
@@ -203,7 +212,7 @@ function assembleLinks(
     ...common,
     ...membership.linksOptions(),
     lastSequence: () => documents.highWater.own,
-    features: () => filling.features,
+    features: () => filling.features | FEATURE_EXPRESS_REPAIR,
     greeted: (link, hello) => readiness.greeted(link, hello),
     opened: options.linkOpened,
     ended: options.linkEnded,
@@ -239,12 +248,24 @@ function assembleDocuments({ config, store, peerId, emit, clusterId }: PartsOpti
 }
 
 /** Builds the parts that spread changes and awareness. */
-function assembleGossip(options: PartsOptions, links: Links, suspect: (link: LinkId, now: number) => void) {
+function assembleGossip(
+  options: PartsOptions,
+  documents: ReturnType<typeof assembleDocuments>,
+  links: Links,
+  {
+    suspect,
+    subscribers,
+  }: { readonly suspect: (link: LinkId, now: number) => void; readonly subscribers: () => Subscribers },
+) {
+  const express = new ExpressRepair({ ...options, ...documents, openDocuments: () => subscribers().watched() });
+  const dropped = (link: Link, name: string, now: number): void => {
+    if (subscribers().isWatched(name)) express.want(link, name, now);
+  };
   const interest = new Interest({ ...options, links });
-  const gossip = new Gossip({ ...options, links, interest, suspect });
+  const gossip = new Gossip({ ...options, links, interest, suspect, dropped });
   const copies = new CopyRequests({ ...options, gossip });
   const confirmations = new Confirmations({ ...options, gossip });
-  return { interest, gossip, copies, confirmations };
+  return { interest, gossip, express, copies, confirmations };
 }
 
 /** Builds the parts for background maintenance and verification. */

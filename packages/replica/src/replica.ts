@@ -417,6 +417,7 @@ export class Replica {
     this.#parts.highWater.linkOpened(link, this.#parts.links.open(), now);
     this.#parts.lag.hurry();
     this.#parts.interest.linkOpened(link);
+    this.#parts.express.linkOpened(link, now);
     this.#parts.filling.linkOpened(link, now);
     this.#later.push((then) => {
       if (link.state.kind !== "open") return;
@@ -432,6 +433,7 @@ export class Replica {
     this.#parts.interest.linkEnded(link, now);
     this.#parts.filling.linkEnded(link);
     this.#parts.reconciler.linkEnded(link, now);
+    this.#parts.express.linkEnded(link);
     this.#parts.surplus.linkEnded(link);
     this.#parts.verifier.linkEnded(link);
   }

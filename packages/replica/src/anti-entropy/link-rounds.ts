@@ -20,6 +20,8 @@ export interface LinkRounds {
   /** The transfers that a due round is waiting for. */
   awaited: AwaitedTransfers | undefined;
   busySkips: number;
+  /** Whether the other side has begun a round of its own, and has not asked for our root since. */
+  isAsked: boolean;
   /** Both roots at the end of the last round, to distinguish a stuck round from a busy set. */
   rootsBefore: string;
   /** The other side's last reported document count. */
@@ -48,6 +50,7 @@ export function createLinkRounds(link: Link, busySkips: number): LinkRounds {
     fruitless: 0,
     awaited: undefined,
     busySkips,
+    isAsked: false,
     rootsBefore: "",
     theirDocuments: 0,
     comparesOnly: false,

@@ -118,6 +118,12 @@ export class Reconciler {
     if (state.round === undefined) state.dueAt = Math.min(state.dueAt, now + state.backoffMs);
   }
 
+  /** Notes a request of the other side's round. */
+  asked(link: Link): void {
+    const state = this.#links.get(link.id);
+    if (state !== undefined) state.isAsked = true;
+  }
+
   /** Content from this link could not be committed. On a full disk an immediate retry would fail again, so back off. */
   uncommitted(id: LinkId, now: number): void {
     const state = this.#links.get(id);
@@ -131,7 +137,10 @@ export class Reconciler {
     if (state === undefined) return;
     const { tree } = this.#parts;
     state.theirDocuments = message.documents;
-    if (message.answer) this.sendDigest(link, false);
+    if (message.answer) {
+      state.isAsked = false;
+      this.sendDigest(link, false);
+    }
     if (this.#compareRoots(state, message.root, now)) return;
     if (state.round?.phase === "verify") return this.#verified(state, state.round, message.root, now);
     if (state.round !== undefined) return;
@@ -211,7 +220,7 @@ export class Reconciler {
       }
       if (state.round !== undefined || now < state.dueAt) continue;
       if (this.active >= this.#parts.config.roundsAtOnceMax) continue;
-      if (awaitsTransfers(state, this.#parts.config.roundTimeoutMs, now))
+      if (this.#yields(state, now) || awaitsTransfers(state, this.#parts.config.roundTimeoutMs, now))
         state.dueAt = now + this.#parts.config.graftWaitMs;
       else this.#start(state, now);
     }
@@ -225,6 +234,14 @@ export class Reconciler {
       else if (!full) next = Math.min(next, state.dueAt);
     }
     return next;
+  }
+
+  /**
+   * True while the other side's round transfers a backlog that a round of ours would transfer again. Either side starts
+   * a round when it knows of a gap, so the one that does not normally drive the link gives way.
+   */
+  #yields({ link, isAsked, theirDocuments }: LinkRounds, now: number): boolean {
+    return isAsked && link.isBacklogged(now) && !isAsker(link, this.#parts, this.#parts.tree.documents, theirDocuments);
   }
 
   #start(state: LinkRounds, now: number): void {
@@ -255,6 +272,7 @@ export class Reconciler {
     this.#keepWaiting(round, now);
     round.compare(tree, BATCH_DOCUMENTS_MAX);
     if (round.differing.size >= BATCH_DOCUMENTS_MAX || (round.differing.size > 0 && round.paths.length === 0)) {
+      if (this.#yields(state, now)) return this.#end(state, round, "progress", now);
       if (this.#askDocuments(state.link, round, now)) return;
       return this.#advance(state, round, now);
     }
@@ -362,6 +380,7 @@ export class Reconciler {
     state.round = undefined;
     state.filling = undefined;
     state.awaited = undefined;
+    state.isAsked = false;
     state.comparesOnly = false;
     this.#slices.release(state.link.id);
     state.dueAt = Number.POSITIVE_INFINITY;

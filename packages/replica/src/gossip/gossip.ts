@@ -10,7 +10,7 @@
  *    only where it was new. Unusable messages are not forwarded.
  * 3. A broadcast goes only to peers that accept our changes, and only over its origin's eager links. Awareness goes
  *    towards peers with the document open. A copy query follows its broadcast, and is flooded when it is repeated.
- * 4. A congested link gets no live push. It is marked dirty, and repaired once it has drained.
+ * 4. A push is dropped if its lane of the link is full. The link is marked dirty, and repaired once it has drained.
  */
 import type { Broadcast, CoverAsk, Message, PeerId, Presence, ProcessId } from "@yarrow/protocol";
 import { encodeMessage } from "@yarrow/protocol";
@@ -18,6 +18,7 @@ import type { ReplicaConfig } from "../config.ts";
 import type { Effect } from "../effect.ts";
 import type { LinkId } from "../event.ts";
 import type { Link } from "../links/link.ts";
+import { trafficOf } from "../links/link.ts";
 import type { Links } from "../links/links.ts";
 import { Passed } from "./passed.ts";
 import type { GossipStatus } from "./plumtree.ts";
@@ -32,6 +33,7 @@ export class Gossip {
   readonly #trees: Plumtree;
   readonly #processId: ProcessId;
   readonly #emit: (effect: Effect) => void;
+  readonly #dropped: (link: Link, name: string, now: number) => void;
   #sequence = 0;
   #ordinal = 0;
   /** For each origin, the link that first delivered its latest message. Acknowledgements are routed back over it. */
@@ -46,11 +48,17 @@ export class Gossip {
     readonly processId: ProcessId;
     readonly emit: (effect: Effect) => void;
     readonly suspect: (link: LinkId, now: number) => void;
+    /** Called when a change of a document is not pushed to a link. */
+    readonly dropped: (link: Link, name: string, now: number) => void;
   }) {
     this.#links = options.links;
     this.#interest = options.interest;
     this.#seen = new Seen(options.config);
-    this.#trees = new Plumtree({ ...options, push: (link, encoded) => this.#push(link, encoded, "broadcast") });
+    this.#trees = new Plumtree({
+      ...options,
+      push: (link, message, encoded, now) => this.#push(link, message, encoded, now),
+    });
+    this.#dropped = options.dropped;
     this.#processId = options.processId;
     this.#emit = options.emit;
     this.#routesMax = options.config.originsMax;
@@ -87,6 +95,11 @@ export class Gossip {
     if (fresh) this.#remember(origin, link.id);
     if (fresh && message.type === "cover-ask") this.#passed.asked(origin, message.subject);
     return fresh;
+  }
+
+  /** True if so many later broadcasts have overtaken this one that {@link isNew} can no longer tell. */
+  isOvertaken(message: Broadcast): boolean {
+    return this.#trees.isOvertaken(message);
   }
 
   /** Handles Plumtree control messages. */
@@ -139,7 +152,7 @@ export class Gossip {
     const inTree = message.type === "broadcast" && message.ordinal > 0;
     if (links.length === 0 && !inTree) return { links: 0, bytes: 0 };
     const encoded = encodeMessage(message);
-    for (const link of links) this.#push(link, encoded, message.type);
+    for (const link of links) this.#push(link, message, encoded, now);
     if (inTree) this.#trees.pushed(message, encoded, now);
     return { links: links.length, bytes: encoded.length * links.length };
   }
@@ -156,11 +169,15 @@ export class Gossip {
     }
   }
 
-  #push(link: Link, encoded: Uint8Array, type: Message["type"]): void {
-    if (!link.congested) return type === "presence" ? link.pushPresence(encoded) : link.outgoing.push(encoded);
-    if (type === "broadcast") {
+  #push(link: Link, message: Broadcast | CoverAsk | Presence, encoded: Uint8Array, now: number): void {
+    const traffic = trafficOf(message);
+    if (!link.isFull(encoded.length, traffic))
+      return message.type === "presence" ? link.pushPresence(encoded) : link.outgoing.push(encoded, traffic);
+    if (message.type === "broadcast") {
       link.dirty = true;
+      link.droppedAt = now;
       link.lag.deny();
+      this.#dropped(link, message.name, now);
     }
     this.#emit({ type: "observe", fact: { kind: "push-dropped", link: link.id } });
   }

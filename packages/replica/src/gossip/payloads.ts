@@ -44,6 +44,11 @@ export class Payloads {
     return { ...message, ageMs: message.ageMs + Math.round(now - payload.at) };
   }
 
+  /** Whether the broadcast was cached at or before `time`. */
+  isFrom(origin: ProcessId, ordinal: number, time: number): boolean {
+    return (this.#byId.get(idOf(origin, ordinal))?.at ?? Number.POSITIVE_INFINITY) <= time;
+  }
+
   wake(now: number): void {
     if (now < this.#trimAt) return;
     this.#evict(now);

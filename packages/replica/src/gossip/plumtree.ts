@@ -27,6 +27,7 @@ import type { Effect, Fact } from "../effect.ts";
 import type { LinkId } from "../event.ts";
 import type { Link } from "../links/link.ts";
 import type { Links } from "../links/links.ts";
+import { LIVE_BYTES_MAX } from "../links/outgoing.ts";
 import { ByOrigin } from "./by-origin.ts";
 import { clip, countOrdinals, lastOf, Ordinals } from "./ordinals.ts";
 import { Payloads } from "./payloads.ts";
@@ -53,7 +54,7 @@ export interface PlumtreeParts {
   readonly emit: (effect: Effect) => void;
   /** Schedules anti-entropy on a link for content that live push cannot deliver. */
   readonly suspect: (link: LinkId, now: number) => void;
-  readonly push: (link: Link, encoded: Uint8Array) => void;
+  readonly push: (link: Link, message: Broadcast, encoded: Uint8Array, now: number) => void;
 }
 
 export class Plumtree {
@@ -86,7 +87,7 @@ export class Plumtree {
       return false;
     }
     if (!tree.take(ordinal)) {
-      if (this.#isFedByAnother(tree, link)) this.#prune(tree, origin, link, now);
+      if (!tree.heard.mayHaveSkipped(ordinal) && this.#isFedByAnother(tree, link)) this.#prune(tree, origin, link, now);
       return false;
     }
     this.#wanted.delete(origin, ordinal);
@@ -96,6 +97,10 @@ export class Plumtree {
     tree.highest = Math.max(tree.highest, ordinal);
     tree.broughtBy(link, config.pruneIntervalMs, now);
     return true;
+  }
+
+  isOvertaken({ origin, ordinal }: Broadcast): boolean {
+    return ordinal > 0 && this.#trees.get(origin)?.heard.mayHaveSkipped(ordinal) === true;
   }
 
   /** True if this origin's broadcasts are pushed to the link. */
@@ -132,20 +137,24 @@ export class Plumtree {
   }
 
   takeGraft(link: Link, { origins }: Graft, now: number): void {
-    const { config, push } = this.#parts;
+    const { config } = this.#parts;
     if (!link.takesOurs) return;
     const gone = new Ordinals();
     for (const { origin, ranges } of clip(origins, config.seenWindowMax)) {
       const tree = this.#trees.get(origin);
       // The link is now eager and will miss the pending announcement, so send it those broadcasts too.
-      const untold = tree?.lazy.delete(link.id) === true ? this.#news.rangesOf(origin) : [];
+      const wasLazy = tree?.lazy.delete(link.id) === true;
+      const untold = wasLazy ? this.#news.rangesOf(origin) : [];
       for (const { from, to } of [...ranges, ...untold]) {
         for (let ordinal = from; ordinal <= to; ordinal++) {
           // The peer will request the rest again.
           if (!link.takesAnswers) break;
           const message = this.#payloads.get(origin, ordinal, now);
-          if (message !== undefined) push(link, encodeMessage(message));
-          else if (!this.#mayCome(tree, origin, ordinal)) gone.add(origin, ordinal);
+          // The broadcast was pushed before, and is still queued.
+          if (message !== undefined && !wasLazy && link.outgoing.holds(message.name)) continue;
+          const isComing =
+            message === undefined ? this.#mayCome(tree, origin, ordinal) : this.#resend(link, message, now);
+          if (!isComing) gone.add(origin, ordinal);
         }
       }
     }
@@ -181,7 +190,11 @@ export class Plumtree {
 
   wake(now: number): void {
     if (now >= this.#tellAt) this.#tell();
-    if (now >= this.#wanted.nextDeadline()) this.#ask(this.#wanted.takeDue(now, this.#isFilling(now)), now);
+    if (now >= this.#wanted.nextDeadline())
+      this.#ask(
+        this.#wanted.takeDue(now, (origin) => this.#isBacklogged(origin, now)),
+        now,
+      );
     this.#payloads.wake(now);
   }
 
@@ -232,10 +245,21 @@ export class Plumtree {
     return !tree.heard.has(ordinal) && (ordinal > tree.highest || this.#wanted.has(origin, ordinal));
   }
 
-  /** True if fragments of a large message arrived recently. */
-  #isFilling(now: number): boolean {
-    const { config, links } = this.#parts;
-    return links.open().some((link) => link.feedsUs && now - link.pieceAt < config.graftWaitMs);
+  /** Returns false for a large broadcast that is left to the anti-entropy round which follows a dropped push. */
+  #resend(link: Link, message: Broadcast, now: number): boolean {
+    const encoded = encodeMessage(message);
+    if (encoded.length > LIVE_BYTES_MAX && this.#payloads.isFrom(message.origin, message.ordinal, link.droppedAt))
+      return false;
+    this.#parts.push(link, message, encoded, now);
+    return true;
+  }
+
+  /** True if a link that pushes this origin's broadcasts to us carries bulk traffic, which smaller messages overtake. */
+  #isBacklogged(origin: ProcessId, now: number): boolean {
+    const pruned = this.#trees.get(origin)?.pruned;
+    return this.#parts.links
+      .open()
+      .some((link) => link.feedsUs && link.isBacklogged(now) && pruned?.has(link.id) !== true);
   }
 
   #ask(due: readonly DueWant[], now: number): void {
@@ -283,7 +307,7 @@ export class Plumtree {
 
   #tellLink(link: Link, origins: Have["origins"]): void {
     // As with a dropped push, the next anti-entropy round delivers the content.
-    if (link.congested) return void (link.dirty = true);
+    if (link.isFull()) return void (link.dirty = true);
     link.send({ type: "have", origins });
     this.#observe({ kind: "announced", broadcasts: countOrdinals(origins) });
   }

@@ -98,17 +98,18 @@ export class Wanted {
   }
 
   /**
-   * Returns the broadcasts to request now. Each becomes due again after half its initial wait. `filling` means that a
-   * large message is arriving, which may be the missing one. First requests then wait for it, for up to
+   * Returns the broadcasts to request now. Each becomes due again after half its initial wait. `isBacklogged` tells
+   * whether the missing broadcast of an origin may be queued behind bulk traffic. First requests then wait for it, for up to
    * `roundTimeoutMs`.
    */
-  takeDue(now: number, filling: boolean): DueWant[] {
+  takeDue(now: number, isBacklogged: (origin: ProcessId) => boolean): DueWant[] {
     if (now < this.#dueAt) return [];
     const due: DueWant[] = [];
     let next = Number.POSITIVE_INFINITY;
     for (const [origin, wants] of this.#byOrigin) {
+      const mayBeQueued = isBacklogged(origin);
       for (const [ordinal, want] of wants) {
-        const patient = filling && want.tries === 0 && now - want.since < this.#config.roundTimeoutMs;
+        const patient = mayBeQueued && want.tries === 0 && now - want.since < this.#config.roundTimeoutMs;
         if (want.at <= now && patient) want.at = now + want.waitMs / 2;
         else if (want.at <= now) {
           due.push({ origin, ordinal, announcers: want.announcers, tries: want.tries });

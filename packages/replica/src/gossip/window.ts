@@ -4,6 +4,8 @@ export class Window {
   readonly #max: number;
   /** Every number up to this one was seen or has been given up on. */
   #mark: number;
+  /** The highest number that was given up on. */
+  #skipped = 0;
   readonly #beyond = new Set<number>();
 
   /** Starts below `first`, because messages can be reordered and earlier ones may still arrive. */
@@ -16,11 +18,16 @@ export class Window {
     return number <= this.#mark || this.#beyond.has(number);
   }
 
+  /** True if the window may have moved past this number without seeing it. */
+  mayHaveSkipped(number: number): boolean {
+    return number <= this.#skipped;
+  }
+
   /** Returns true the first time a number is given. */
   add(number: number): boolean {
     if (this.has(number)) return false;
     this.#beyond.add(number);
-    if (this.#beyond.size > this.#max) this.#mark = Math.min(...this.#beyond) - 1;
+    if (this.#beyond.size > this.#max) this.#mark = this.#skipped = Math.min(...this.#beyond) - 1;
     while (this.#beyond.delete(this.#mark + 1)) this.#mark++;
     return true;
   }

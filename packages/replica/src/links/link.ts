@@ -4,11 +4,14 @@ import { encodeMessage } from "@yarrow/protocol";
 import type { LinkId } from "../event.ts";
 import { LinkLag } from "../lag/link-lag.ts";
 import { Incoming } from "./incoming.ts";
+import type { Traffic } from "./outgoing.ts";
 import { Outgoing } from "./outgoing.ts";
 
 const FIRST_PING_WAIT_MS = 125;
 /** The shortest time between extra pings on a link, however often they are requested. */
 const PROBE_INTERVAL_MS_MIN = 200;
+/** A link counts as carrying bulk traffic for this long after a fragment. Fragments are far apart on slow links. */
+const BACKLOG_MS = 2_000;
 
 /**
  * Bytes of replies that a congested socket still accepts. Without this allowance, a slow link that is always busy would
@@ -33,6 +36,16 @@ const URGENT: ReadonlySet<Message["type"]> = new Set([
   "acknowledge",
   "beat",
   "lag-report",
+] as const);
+
+/** Anti-entropy messages that describe or carry documents. They stay behind the changes that were pushed earlier. */
+const REPAIR: ReadonlySet<Message["type"]> = new Set([
+  "nodes-ask",
+  "nodes",
+  "documents-ask",
+  "documents",
+  "stream-ask",
+  "stream",
 ] as const);
 
 export type LinkState =
@@ -94,6 +107,8 @@ export class Link {
   #answeredBytes = 0;
   /** Whether live updates were dropped or rejected, so that only anti-entropy can bring the replicas back in sync. */
   dirty = false;
+  /** When a push was last dropped. */
+  droppedAt = Number.NEGATIVE_INFINITY;
   /** When the two replicas were last known to be equal. */
   equalAt: number | undefined;
   equal = false;
@@ -124,9 +139,19 @@ export class Link {
     this.#answeredBytes = 0;
   }
 
-  /** Whether live pushes are being dropped. */
+  /** Whether pushes of some size are being dropped. */
   get congested(): boolean {
     return this.socketCongested || this.outgoing.over;
+  }
+
+  /** Whether bulk traffic is crossing the link, in either direction. */
+  isBacklogged(now: number): boolean {
+    return now - this.pieceAt < BACKLOG_MS;
+  }
+
+  /** Whether a push of this size and kind has to be dropped. The default is a small control message. */
+  isFull(bytes = 0, traffic: Traffic = "control"): boolean {
+    return this.socketCongested || !this.outgoing.takes(bytes, traffic);
   }
 
   /** The id and addresses by which an operator may refer to the other peer. */
@@ -200,8 +225,8 @@ export class Link {
     return this.feedsUs && this.own.role === "follower";
   }
 
-  send(message: Message): void {
-    this.#push(message);
+  send(message: Message, traffic?: Traffic): void {
+    this.#push(message, traffic);
   }
 
   /**
@@ -214,9 +239,9 @@ export class Link {
   }
 
   /** Returns the encoded size. */
-  #push(message: Message): number {
+  #push(message: Message, traffic: Traffic = trafficOf(message)): number {
     const bytes = encodeMessage(message);
-    this.outgoing.push(bytes, URGENT.has(message.type));
+    this.outgoing.push(bytes, traffic);
     return bytes.length;
   }
 
@@ -226,9 +251,9 @@ export class Link {
   }
 
   /** Sends a reply, unless the other peer has stopped reading. */
-  answer(message: Message): void {
+  answer(message: Message, traffic?: Traffic): void {
     if (!this.takesAnswers) return;
-    const bytes = this.#push(message);
+    const bytes = this.#push(message, traffic);
     if (this.socketCongested) this.#answeredBytes += bytes;
   }
 
@@ -251,6 +276,7 @@ export class Link {
   takePong({ sequence, stopwatchMs }: Pong, now: number): void {
     if (sequence !== this.#pingSequence) return;
     this.#pongAwaitedSince = undefined;
+    this.outgoing.arrivedBefore(this.#pingSentAt);
     this.rttMs = now - this.#pingSentAt;
     this.lag.stopwatch.sample(this.#pingSentAt, stopwatchMs, now);
   }
@@ -262,6 +288,12 @@ export class Link {
   pingWaitMs(intervalMs: number): number {
     return this.beatsIn ? Math.min(intervalMs, FIRST_PING_WAIT_MS * 2 ** this.#pingSequence) : intervalMs;
   }
+}
+
+export function trafficOf(message: Message): Traffic {
+  if (message.type === "broadcast" || message.type === "cover-ask") return message;
+  if (URGENT.has(message.type)) return "urgent";
+  return REPAIR.has(message.type) ? "repair" : "control";
 }
 
 /** Whether `side` accepts changes from a peer with the role `from`. */

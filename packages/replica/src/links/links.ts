@@ -303,7 +303,7 @@ export class Links {
         return this.#options.followed(link);
       case "fragment-taken":
         link.pieceAt = now;
-        return link.outgoing.fragmentTaken();
+        return link.outgoing.fragmentTaken(message.transfer, now);
       case "fragment": {
         link.pieceAt = now;
         const whole = link.incoming.take(message);

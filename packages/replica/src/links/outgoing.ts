@@ -1,37 +1,46 @@
 /**
- * The send queue of one link, with fragmentation, rate limiting and backpressure. The small messages of a batch share a
- * frame. A message larger than a frame is sent as fragments, a few at a time, so that live updates can pass in between
- * and a slow link's socket never buffers a whole document.
+ * The send queue of one link, with priorities, fragmentation, rate limiting and backpressure. Messages wait in three
+ * lanes, and a faster lane overtakes a slower one:
  *
- * With a rate limit, everything waits here except the urgent messages that keep the link alive. Fragments and small
- * messages alternate, and a fragment takes at most a quarter of a second at that rate.
+ * - *live*: keystrokes and control messages. Only the rate limit delays them.
+ * - *medium*: changes that fit into one fragment.
+ * - *bulk*: anti-entropy, and messages that are sent as several fragments.
+ *
+ * The last two also wait for the window (`send-window.ts`), so that a slow link's backlog stays here and not in the
+ * socket. On a link that keeps up, nothing waits and nothing is reordered.
  *
  * Invariants
- * 1. Messages are sent in the order in which they were queued, except urgent and fragmented ones and awareness.
- * 2. `Gossip` pushes nothing while the queue is `over` its budget. The queue therefore holds at most the budget, the
+ * 1. A message never overtakes an earlier one of its own or a faster lane, or an earlier change of its document.
+ *    Anti-entropy therefore sees every change that was pushed before it, and does not send it again. Only urgent
+ *    messages and awareness bypass the lanes.
+ * 2. No lane starves: it gets a turn once the others have sent a fragment's worth of bytes.
+ * 3. `Gossip` pushes nothing into a lane that is over its budget. A lane therefore holds at most twice the budget, the
  *    replies to the other peer's requests, and one more message.
+ * 4. Only one message is sent in fragments at a time, so the receiver holds at most one incomplete message.
  */
 import {
-  assert,
   encodeFrame,
   encodeMessage,
-  FRAGMENTS_IN_FLIGHT_MAX,
   LINK_FRAME_BYTES,
   LINK_FRAME_BYTES_MAX,
   LINK_MESSAGE_BYTES_MAX,
 } from "@yarrow/protocol";
+import { Lane } from "./lane.ts";
+import { SendWindow } from "./send-window.ts";
 import { TokenBucket } from "./token-bucket.ts";
 
-interface Transfer {
-  readonly id: number;
-  readonly bytes: Uint8Array;
-  sent: number;
-}
+/**
+ * What a message is, which decides its lane. `urgent` messages are small, keep the link alive and bypass the rate limit.
+ * `repair` is anti-entropy. A message about one document gives its name.
+ */
+export type Traffic = "urgent" | "control" | "repair" | { readonly name: string };
 
+/** A change up to this size is a live edit, which overtakes larger ones on a slow link. */
+export const LIVE_BYTES_MAX = 1024;
 /** Leaves space for the fragment's header and length prefix. */
 const FRAGMENT_BYTES = LINK_FRAME_BYTES - 64;
 const MESSAGE_BYTES_UNCUT = LINK_FRAME_BYTES_MAX / 2;
-/** Bytes that may be queued before live pushes are dropped. Higher: more memory for each slow link. */
+/** Bytes that may be queued in a lane before pushes to it are dropped. Higher: more memory for each slow link. */
 export const WAITING_BYTES_MAX = 8 * 1024 * 1024;
 /**
  * Bytes that may be queued before the other peer's requests go unanswered. It retries after `roundTimeoutMs`. Higher:
@@ -49,24 +58,27 @@ const DRAINED_SHARE = 0.25;
 const PIECES_PER_SECOND = 4;
 
 export class Outgoing {
+  /** Messages that leave with this step: those already packed into frames, then the others. */
+  #frames: Uint8Array[] = [];
   #ready: Uint8Array[] = [];
   #readyBytes = 0;
   readonly #presence: Uint8Array[] = [];
-  /** Small messages that are waiting for the rate limiter. */
-  #queue: Uint8Array[] = [];
-  #queuedBytes = 0;
-  readonly #transfers: Transfer[] = [];
-  #inFlight = 0;
-  #nextTransfer = 1;
+  readonly #live = new Lane();
+  readonly #medium = new Lane();
+  readonly #bulk = new Lane();
+  /** Fastest first. */
+  readonly #lanes = [this.#live, this.#medium, this.#bulk];
+  readonly #window = new SendWindow();
+  /** Bytes of the slower lanes sent since the last fragment. The next fragment's acknowledgement covers them. */
+  #uncoveredBytes = 0;
+  #nextOrder = 1;
+  #transfer = 0;
   #bucket: TokenBucket | undefined;
-  /** Whether a fragment goes next, rather than a small message. */
-  #pieceNext = false;
-  #over = false;
   #drained = false;
 
   /** Bytes that have not been sent yet. */
   get waitingBytes(): number {
-    return this.#transfers.reduce((sum, transfer) => sum + transfer.bytes.length - transfer.sent, this.#queuedBytes);
+    return this.#live.bytes + this.#medium.bytes + this.#bulk.bytes;
   }
 
   /** The rate limit in bytes per second, if there is one. */
@@ -74,9 +86,9 @@ export class Outgoing {
     return this.#bucket?.bytesPerSecond;
   }
 
-  /** Whether the queue is over its budget. Callers should then skip anything that anti-entropy can repair later. */
+  /** Whether any lane is over its budget. */
   get over(): boolean {
-    return this.#over;
+    return this.#live.isOver || this.#medium.isOver || this.#bulk.isOver;
   }
 
   /** Whether a reply may be queued. A peer that keeps asking without reading eventually gets none. */
@@ -84,31 +96,42 @@ export class Outgoing {
     return this.#readyBytes + this.waitingBytes <= ANSWERS_BYTES_MAX;
   }
 
-  /** Fragmented messages with ids below `left` have been sent. The next one to be queued gets the id `next`. */
+  /** Positions in the queue: the bulk lane has sent everything below `left`, and the next message gets `next`. */
   get transfers(): { readonly left: number; readonly next: number } {
-    return { left: this.#transfers[0]?.id ?? this.#nextTransfer, next: this.#nextTransfer };
+    return { left: this.#bulk.head?.order ?? this.#nextOrder, next: this.#nextOrder };
+  }
+
+  /** False if the message's lane is over its budget. Callers then skip what anti-entropy can repair later. */
+  takes(bytes: number, traffic: Traffic): boolean {
+    const own = this.#laneOf(bytes, traffic);
+    const lane = this.#behindDocument(own, traffic);
+    return lane === own ? !lane.isOver : lane.followingBytes <= this.#budget;
+  }
+
+  /** Whether a message about this document waits for the window. */
+  holds(name: string): boolean {
+    return this.#medium.holds(name) || this.#bulk.holds(name);
   }
 
   limit(bytesPerSecond: number | undefined, now: number): void {
     if (bytesPerSecond === this.rate) return;
     this.#bucket = bytesPerSecond === undefined ? undefined : new TokenBucket(bytesPerSecond, now);
-    // Release the waiting messages first, to keep the order.
-    if (bytesPerSecond === undefined) this.#releaseAll();
+    this.#releaseUnlimited();
   }
 
-  /** Queues one encoded message. An `urgent` message is small, keeps the link alive, and bypasses the rate limit. */
-  push(message: Uint8Array, urgent = false): void {
-    if (message.length > (this.#bucket === undefined ? MESSAGE_BYTES_UNCUT : this.#pieceBytes)) {
-      this.#transfers.push({ id: this.#nextTransfer++, bytes: message, sent: 0 });
-      if (this.#bucket === undefined) this.#sendFragments();
-    } else if (urgent || this.#bucket === undefined) {
-      this.#leave(message);
-      this.#bucket?.takeAtMost(message.length);
-    } else {
-      this.#queue.push(message);
-      this.#queuedBytes += message.length;
+  /** Queues one encoded message. */
+  push(bytes: Uint8Array, traffic: Traffic = "control"): void {
+    const own = this.#laneOf(bytes.length, traffic);
+    const lane = this.#behindDocument(own, traffic);
+    if (lane === this.#live && (traffic === "urgent" || (this.#bucket === undefined && this.waitingBytes === 0))) {
+      this.#leave(bytes);
+      this.#bucket?.takeAtMost(bytes.length);
+      return;
     }
-    if (this.waitingBytes > this.#budget) this.#over = true;
+    const name = typeof traffic === "string" ? undefined : traffic.name;
+    lane.push({ order: this.#nextOrder++, bytes, name, follows: lane !== own });
+    this.#releaseUnlimited();
+    if (lane.bytes > this.#budget) lane.isOver = true;
   }
 
   /** Queues a `presence` message for frames of its own, which need not wait for either peer's disk. */
@@ -122,37 +145,49 @@ export class Outgoing {
   }
 
   /** Called when the other peer has acknowledged a fragment. */
-  fragmentTaken(): void {
-    if (this.#inFlight > 0) this.#inFlight--;
-    if (this.#bucket === undefined) this.#sendFragments();
+  fragmentTaken(transfer: number, now: number): void {
+    this.#window.acknowledged(transfer, now);
+    this.#releaseUnlimited();
+  }
+
+  /** Called when the other peer has answered a message that was sent at `time`. */
+  arrivedBefore(time: number): void {
+    this.#window.arrivedBefore(time);
+    this.#releaseUnlimited();
   }
 
   /** Returns everything that may be sent now, packed into frames. */
   takeFrames(now: number): Uint8Array[] {
-    if (this.#bucket === undefined) this.#releaseAll();
-    else this.#releaseAtRate(this.#bucket, now);
-    if (this.#over && this.waitingBytes <= this.#budget * DRAINED_SHARE) {
-      this.#over = false;
+    while (this.#bucket?.mayTake(now) === true) {
+      const lane = this.#nextLane();
+      if (lane === undefined) break;
+      this.#bucket.take(this.#sendFrom(lane));
+    }
+    this.#window.flushed(now);
+    for (const lane of this.#lanes) {
+      if (!lane.isOver || lane.bytes > this.#budget * DRAINED_SHARE) continue;
+      lane.isOver = false;
       this.#drained = true;
     }
-    const frames = packFrames(this.#ready);
-    this.#ready = [];
+    this.#endFrame();
+    const frames = this.#frames;
+    this.#frames = [];
     this.#readyBytes = 0;
     return frames;
   }
 
-  /** Returns true once after the queue has stopped being `over`. */
+  /** Returns true once after a lane has stopped being over its budget. */
   takeDrained(): boolean {
     const drained = this.#drained;
     this.#drained = false;
     return drained;
   }
 
-  /** Returns when the rate limiter will release the next message, or 0 if the queue has just drained. */
+  /** Returns when the rate limiter will release the next message, or 0 if a lane has just drained. */
   nextDeadline(): number {
     if (this.#drained) return 0;
-    const waits = this.#queue.length > 0 || this.#mayCut;
-    return this.#bucket === undefined || !waits ? Number.POSITIVE_INFINITY : this.#bucket.readyAt();
+    if (this.#bucket === undefined || this.#nextLane() === undefined) return Number.POSITIVE_INFINITY;
+    return this.#bucket.readyAt();
   }
 
   get #budget(): number {
@@ -161,62 +196,83 @@ export class Outgoing {
     return Math.min(WAITING_BYTES_MAX, Math.max(LIMITED_BYTES_MIN, bytes));
   }
 
+  /** The size of a fragment. With a rate limit, it takes at most a quarter of a second. */
   get #pieceBytes(): number {
-    if (this.#bucket === undefined) return FRAGMENT_BYTES;
-    return Math.min(FRAGMENT_BYTES, Math.ceil(this.#bucket.bytesPerSecond / PIECES_PER_SECOND));
+    return Math.min(FRAGMENT_BYTES, this.#window.fragmentBytes, this.#ratePieceBytes ?? FRAGMENT_BYTES);
   }
 
-  get #mayCut(): boolean {
-    return this.#transfers.length > 0 && this.#inFlight < FRAGMENTS_IN_FLIGHT_MAX;
+  get #ratePieceBytes(): number | undefined {
+    return this.#bucket && Math.min(FRAGMENT_BYTES, Math.ceil(this.#bucket.bytesPerSecond / PIECES_PER_SECOND));
+  }
+
+  #laneOf(bytes: number, traffic: Traffic): Lane {
+    if (traffic === "repair") return this.#bulk;
+    // Control messages stay whole if they can, because the handshake accepts no fragments.
+    if (typeof traffic === "string")
+      return bytes > (this.#ratePieceBytes ?? MESSAGE_BYTES_UNCUT) ? this.#bulk : this.#live;
+    if (bytes <= LIVE_BYTES_MAX) return this.#live;
+    return bytes <= this.#pieceBytes ? this.#medium : this.#bulk;
+  }
+
+  /** The slowest lane that holds the message's document, if that is slower than its own. */
+  #behindDocument(own: Lane, traffic: Traffic): Lane {
+    if (typeof traffic === "string" || this.waitingBytes === 0) return own;
+    return this.#lanes.findLast((lane) => lane === own || lane.holds(traffic.name))!;
+  }
+
+  /** The lane whose turn it is. Undefined if all are empty or wait for the window. */
+  #nextLane(): Lane | undefined {
+    let next: Lane | undefined;
+    let oldest = Number.POSITIVE_INFINITY;
+    for (const lane of this.#lanes) {
+      const { head } = lane;
+      if (head === undefined || head.order > oldest || (lane !== this.#live && !this.#window.isOpen)) continue;
+      oldest = head.order;
+      if (next === undefined || lane.passedBytes >= Math.max(this.#pieceBytes, next.passedBytes)) next = lane;
+    }
+    return next;
+  }
+
+  #releaseUnlimited(): void {
+    if (this.#bucket !== undefined) return;
+    for (let lane = this.#nextLane(); lane !== undefined; lane = this.#nextLane()) this.#sendFrom(lane);
+  }
+
+  /** Sends a lane's next message or fragment, and returns its size. */
+  #sendFrom(lane: Lane): number {
+    const total = lane.head!.bytes.length;
+    const isFirst = lane.sent === 0;
+    const isUnderway = this.#bulk.sent > 0;
+    const pieceBytes = this.#pieceBytes;
+    let bytes = lane.take(lane === this.#bulk ? pieceBytes : total);
+    if (lane !== this.#live) {
+      this.#uncoveredBytes += bytes.length;
+      // Only fragments are acknowledged. In a run of whole messages, one is sent as a fragment now and then.
+      if (bytes.length < total || (!isUnderway && this.#uncoveredBytes >= pieceBytes)) {
+        if (isFirst) this.#transfer++;
+        this.#window.sent(this.#transfer, this.#uncoveredBytes);
+        this.#uncoveredBytes = 0;
+        bytes = encodeMessage({ type: "fragment", transfer: this.#transfer, total, bytes });
+      }
+    }
+    for (const other of this.#lanes) {
+      other.passedBytes = other === lane || other.head === undefined ? 0 : other.passedBytes + bytes.length;
+    }
+    this.#leave(bytes);
+    // A frame is received whole, so a fragment ends its frame. Its acknowledgement would otherwise wait for later ones.
+    if (lane !== this.#live && this.#uncoveredBytes === 0) this.#endFrame();
+    return bytes.length;
+  }
+
+  #endFrame(): void {
+    if (this.#ready.length === 0) return;
+    this.#frames.push(...packFrames(this.#ready));
+    this.#ready = [];
   }
 
   #leave(message: Uint8Array): void {
     this.#ready.push(message);
     this.#readyBytes += message.length;
-  }
-
-  #releaseAll(): void {
-    for (const message of this.#queue) this.#leave(message);
-    this.#queue = [];
-    this.#queuedBytes = 0;
-    this.#sendFragments();
-  }
-
-  #releaseAtRate(bucket: TokenBucket, now: number): void {
-    let taken = 0;
-    while (bucket.mayTake(now)) {
-      const message = this.#queue[taken];
-      if (message === undefined && !this.#mayCut) break;
-      if (this.#mayCut && (this.#pieceNext || message === undefined)) {
-        this.#pieceNext = false;
-        bucket.take(this.#sendFragment());
-        continue;
-      }
-      this.#pieceNext = true;
-      taken++;
-      this.#queuedBytes -= message!.length;
-      this.#leave(message!);
-      bucket.take(message!.length);
-    }
-    this.#queue.splice(0, taken);
-  }
-
-  #sendFragments(): void {
-    while (this.#mayCut) this.#sendFragment();
-  }
-
-  /** Sends transfers one after the other, so that the receiver holds at most one incomplete message per link. */
-  #sendFragment(): number {
-    const transfer = this.#transfers[0];
-    assert(transfer !== undefined, "a transfer is queued");
-    const bytes = transfer.bytes.subarray(transfer.sent, transfer.sent + this.#pieceBytes);
-    assert(bytes.length > 0, "a transfer must have data to send");
-    const piece = encodeMessage({ type: "fragment", transfer: transfer.id, total: transfer.bytes.length, bytes });
-    this.#leave(piece);
-    transfer.sent += bytes.length;
-    this.#inFlight++;
-    if (transfer.sent === transfer.bytes.length) this.#transfers.shift();
-    return piece.length;
   }
 }
 

@@ -112,7 +112,7 @@ export class Filling {
     const stage = stageIn(link.hello?.features ?? 0);
     this.#neighbours.set(link.id, { stage, since: now, heldAsOf: Number.NEGATIVE_INFINITY });
     // Our stage may have changed since we sent the handshake.
-    if (link.sentHello?.features !== this.features) this.#tell(link);
+    if (stageIn(link.sentHello?.features ?? 0) !== this.#stage) this.#tell(link);
     // Other peers may have just started too, so redial now.
     this.#hurryAt = now;
   }

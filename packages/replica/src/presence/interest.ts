@@ -122,7 +122,7 @@ export class Interest {
     this.#table.forget(now);
     for (const id of this.#owed) {
       const link = this.#parts.links.get(id);
-      if (link?.congested === true) continue;
+      if (link?.isFull() === true) continue;
       this.#owed.delete(id);
       if (link?.state.kind === "open") this.#tellAll(link);
     }
@@ -234,7 +234,7 @@ export class Interest {
   }
 
   #send(link: Link, message: InterestMessage): void {
-    if (!link.congested) return link.send(message);
+    if (!link.isFull()) return link.send(message);
     this.#owed.add(link.id);
   }
 }

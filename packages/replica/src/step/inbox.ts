@@ -3,7 +3,7 @@
  * documents are handled after the batch is committed.
  */
 import type { DocumentDifference, Message, Stream } from "@yarrow/protocol";
-import { assert, BATCH_DOCUMENTS_MAX } from "@yarrow/protocol";
+import { assert, BATCH_DOCUMENTS_MAX, EXPRESS_ROUND } from "@yarrow/protocol";
 import type { Gossip } from "../gossip/gossip.ts";
 import type { Link } from "../links/link.ts";
 import type { Parts } from "../parts.ts";
@@ -85,7 +85,8 @@ export class Inbox {
       case "documents": {
         const changed = replication.differences(link, message.documents, true, now);
         return this.#later((then) => {
-          if (message.reply) reconciler.takeDocuments(link, message, changed, then);
+          if (message.round === EXPRESS_ROUND) this.#parts.express.take(link, message, then);
+          else if (message.reply) reconciler.takeDocuments(link, message, changed, then);
           else link.send({ type: "documents-taken", round: message.round, root: tree.root() });
         });
       }
@@ -181,10 +182,14 @@ export class Inbox {
       case "documents-taken":
         return reconciler.takeTaken(link, message, now);
       case "nodes-ask":
+        reconciler.asked(link);
         return responder.nodes(link, message);
       case "documents-ask":
+        if (message.round === EXPRESS_ROUND) return this.#parts.express.answer(link, message.summaries, true, now);
+        reconciler.asked(link);
         return responder.documents(link, message, now);
       case "stream-ask":
+        reconciler.asked(link);
         return responder.stream(link, message, now);
       case "verify-ask":
         return verifier.answer(link, message, now);

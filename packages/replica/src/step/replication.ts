@@ -27,6 +27,7 @@ import type { CopyRequests } from "../copies/copies.ts";
 import type { Gossip } from "../gossip/gossip.ts";
 import type { Isolation } from "../quarantine/isolation.ts";
 import type { Link } from "../links/link.ts";
+import type { ExpressRepair } from "../anti-entropy/express-repair.ts";
 import type { MergeRecords } from "../anti-entropy/merge-records.ts";
 import type { SegmentSource } from "../store.ts";
 
@@ -34,6 +35,7 @@ export interface ReplicationParts {
   readonly config: ReplicaConfig;
   readonly catalog: Catalog;
   readonly gossip: Gossip;
+  readonly express: ExpressRepair;
   readonly merges: MergeRecords;
   readonly copies: CopyRequests;
   readonly confirmations: Confirmations;
@@ -72,17 +74,21 @@ export class Replication {
     // step.
     const ageMs = message.ageMs + Math.round(link.lag.transitMs ?? (link.rttMs ?? 0) / 2);
     this.#observe({ kind: "broadcast-received", duplicate: !fresh, bytes, ageMs });
-    if (!fresh) return;
+    // A large broadcast can arrive after thousands of later ones. Dropping it would transfer it a second time.
+    if (!fresh && !gossip.isOvertaken(message)) return;
     if (message.incarnation === 0) return;
-    this.#parts.isolation.guard(message.name, now, () => this.#take(link, message, ageMs, now));
+    this.#parts.isolation.guard(message.name, now, () =>
+      this.#take(link, message, fresh && message.ordinal > 0, ageMs, now),
+    );
   }
 
-  #take(link: Link, message: Broadcast, ageMs: number, now: number): void {
+  /** `isOwed` means that downstream peers expect the broadcast, even if it changes nothing here. */
+  #take(link: Link, message: Broadcast, isOwed: boolean, ageMs: number, now: number): void {
     const { catalog, gossip } = this.#parts;
     const entry = catalog.entry(message.name, now);
     if (message.incarnation < entry.incarnation) {
       this.#answerWithOurs(link, message.name);
-      if (message.ordinal === 0) return;
+      if (!isOwed) return;
       return this.#parts.later((then) => gossip.forward({ ...message, ageMs }, then, link.id));
     }
     const staged = catalog.staged(entry);
@@ -93,7 +99,8 @@ export class Replication {
       changed ||= outcome === "changed";
       if (outcome !== "unusable") usable.push(segment);
     }
-    if (!changed && message.ordinal === 0) return;
+    if (entry.pending.length > 0) this.#parts.express.want(link, message.name, now);
+    if (!changed && !isOwed) return;
     const segments = usable.length === message.segments.length ? message.segments : usable;
     staged.forwards.push({ link: link.id, message: { ...message, segments, ageMs } });
   }

@@ -314,6 +314,10 @@ export class Subscribers {
     return this.#byId.get(id)?.name;
   }
 
+  watched(): Iterable<string> {
+    return this.#byName.keys();
+  }
+
   isWatched(name: string): boolean {
     return this.#byName.has(name);
   }

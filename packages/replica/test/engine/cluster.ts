@@ -1,11 +1,12 @@
 /** A few replicas over memory stores, joined by wires that deliver in order, driven by a clock that the test moves. */
 import type { ClusterId, Message, PeerId, ProcessId, Role } from "@yarrow/protocol";
-import { decodeFrame } from "@yarrow/protocol";
+import { decodeFrame, decodeMessage } from "@yarrow/protocol";
 import * as Y from "yjs";
 import { doWork } from "../../src/work/do-work.ts";
 import { clusterIdOf } from "../../src/document/keys.ts";
 import type { Effect, Fact } from "../../src/effect.ts";
 import type { Event } from "../../src/event.ts";
+import { Incoming } from "../../src/links/incoming.ts";
 import { MemoryStore } from "../../src/memory/memory-store.ts";
 import { Replica } from "../../src/replica.ts";
 import { asVersion3 } from "./version-3.ts";
@@ -69,12 +70,14 @@ export class Cluster {
   #nextLink = 1;
   #nextProcess = 1;
   readonly #wires: Wire[] = [];
+  readonly #incoming = new Map<number, Incoming>();
   #seed: number;
   /** Set to keep what goes over the wires in `sent`. */
   records = false;
   readonly sent: Sent[] = [];
   /** Frames for which it says so are lost. */
-  loses: (sent: Omit<Sent, "message"> & { readonly messages: () => Message[] }) => boolean = () => false;
+  loses: (sent: Omit<Sent, "message"> & { readonly bytes: number; readonly messages: () => Message[] }) => boolean =
+    () => false;
 
   /** Frames for which it says so wait, and with them all that follow, until {@link flow} is called. */
   stalls: (from: Peer, to: Peer) => boolean = () => false;
@@ -85,6 +88,9 @@ export class Cluster {
 
   /** Milliseconds that frames take; 0 = they are there in the same turn. */
   latencyMs = 0;
+  /** The bandwidth of every wire in each direction, if `latencyMs` is set. Frames queue without limit, as in a socket's send buffer. */
+  bytesPerSecond = Number.POSITIVE_INFINITY;
+  readonly #busyUntil = new Map<number, number>();
   readonly #underway: { readonly at: number; readonly to: Peer; readonly event: Event }[] = [];
 
   constructor(seed = 1) {
@@ -226,13 +232,34 @@ export class Cluster {
   #carry({ from, to, toLink }: Wire, sent: Uint8Array): void {
     const bytes = this.isOfVersion3(from) || this.isOfVersion3(to) ? asVersion3(sent) : sent;
     if (bytes.length === 0) return;
-    const messages = (): Message[] => decodeFrame(bytes);
-    if (this.loses({ from, to, messages })) return;
+    const joined = this.#join(toLink, decodeFrame(bytes));
+    const messages = (): Message[] => joined;
+    if (this.loses({ from, to, bytes: bytes.length, messages })) return;
     if (this.records) for (const message of messages()) this.sent.push({ from, to, message });
     const event = { type: "link-frame", link: toLink, bytes: bytes.slice() } as const;
     if (this.stalls(from, to)) this.#stalled.push({ to, event });
     else if (this.latencyMs === 0) to.inbox.push(event);
-    else this.#underway.push({ at: this.now + this.latencyMs, to, event });
+    else {
+      const sentAt =
+        Math.max(this.now, this.#busyUntil.get(toLink) ?? 0) + (bytes.length * 1_000) / this.bytesPerSecond;
+      this.#busyUntil.set(toLink, sentAt);
+      const at = Math.ceil(sentAt) + this.latencyMs;
+      const index =
+        this.bytesPerSecond === Infinity
+          ? this.#underway.length
+          : this.#underway.findLastIndex((other) => other.at <= at) + 1;
+      this.#underway.splice(index, 0, { at, to, event });
+    }
+  }
+
+  /** Adds the messages that fragments complete, each after its last fragment. */
+  #join(link: number, messages: Message[]): Message[] {
+    return messages.flatMap((message) => {
+      if (message.type !== "fragment") return message;
+      if (!this.#incoming.has(link)) this.#incoming.set(link, new Incoming());
+      const whole = this.#incoming.get(link)!.take(message);
+      return whole === undefined ? message : [message, decodeMessage(whole)!];
+    });
   }
 
   #dial(peer: Peer, url: string): void {

@@ -26,9 +26,7 @@ function noise(length: number): string {
 function measure(cluster: Cluster, from: Peer, to: Peer, ms: number): number {
   let bytes = 0;
   cluster.loses = (sent) => {
-    if (sent.from === from && sent.to === to) {
-      for (const message of sent.messages()) bytes += encodeMessage(message).length;
-    }
+    if (sent.from === from && sent.to === to) bytes += sent.bytes;
     return false;
   };
   cluster.run(ms);

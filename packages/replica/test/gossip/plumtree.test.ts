@@ -212,7 +212,7 @@ describe("mending", () => {
     second.say({ type: "have", origins: ranges(new Author().origin, [1, 1]) });
     cluster.run(200);
     first.say(piece);
-    cluster.run(240);
+    cluster.run(1_990);
     expect(second.heard()).toEqual([]);
     cluster.run(60);
     expect(second.heard()).toMatchObject([{ type: "graft" }]);

@@ -28,14 +28,14 @@ describe("wanted broadcasts", () => {
   it("remember eight links that have one, and no link twice", () => {
     const wants = wanted();
     for (const link of [1, 1, 2, 3, 4, 5, 6, 7, 8, 9]) wants.add(A, 1, { link, waitMs: 250 }, 0);
-    expect(wants.takeDue(250, false)[0]!.announcers).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
+    expect(wants.takeDue(250, () => false)[0]!.announcers).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
   });
 
   it("each has its own time, and again half of it", () => {
     const wants = wanted();
     wants.add(A, 1, { link: 1, waitMs: 250 }, 0);
     wants.add(A, 2, { link: 1, waitMs: 600 }, 10);
-    const due = (now: number) => wants.takeDue(now, false).map(({ ordinal, tries }) => [ordinal, tries]);
+    const due = (now: number) => wants.takeDue(now, () => false).map(({ ordinal, tries }) => [ordinal, tries]);
     expect(due(249)).toEqual([]);
     expect(due(250)).toEqual([[1, 0]]);
     expect(wants.nextDeadline()).toBe(375);

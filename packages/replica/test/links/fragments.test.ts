@@ -49,12 +49,13 @@ describe("sending", () => {
     for (const frame of frames) expect(frame.length).toBeLessThanOrEqual(LINK_FRAME_BYTES);
   });
 
-  it("a large message goes in pieces, four at a time, and others pass between them", () => {
+  it("sends a large message in fragments within a window that grows to 1 MiB, and lets others pass between them", () => {
     const outgoing = new Outgoing();
     const incoming = new Incoming();
     const large = noise(3 * KIB * KIB + 17);
     let whole: Uint8Array | undefined;
     let most = 0;
+    let mostBytes = 0;
     outgoing.push(large);
     for (let turn = 0; whole === undefined && turn < 50; turn++) {
       outgoing.push(ping);
@@ -62,10 +63,16 @@ describe("sending", () => {
       const pieces = messages.filter((message) => message.type === "fragment");
       expect(messages.filter((message) => message.type === "ping").length).toBe(1);
       most = Math.max(most, pieces.length);
+      mostBytes = Math.max(
+        mostBytes,
+        pieces.reduce((sum, { bytes }) => sum + bytes.length, 0),
+      );
       for (const fragment of pieces) whole = incoming.take(fragment) ?? whole;
-      for (const _ of pieces) outgoing.fragmentTaken();
+      for (const { transfer } of pieces) outgoing.fragmentTaken(transfer, 0);
     }
-    expect(most).toBe(FRAGMENTS_IN_FLIGHT_MAX);
+    expect(most).toBeLessThanOrEqual(2 * FRAGMENTS_IN_FLIGHT_MAX);
+    expect(mostBytes).toBeGreaterThan(KIB * KIB - LINK_FRAME_BYTES);
+    expect(mostBytes).toBeLessThan(KIB * KIB + LINK_FRAME_BYTES);
     expect(Buffer.compare(whole!, large)).toBe(0);
     expect(outgoing.waitingBytes).toBe(0);
   });
@@ -75,8 +82,18 @@ describe("sending", () => {
     outgoing.push(noise(3 * KIB * KIB));
     expect(sent(outgoing).length).toBe(FRAGMENTS_IN_FLIGHT_MAX);
     expect(sent(outgoing)).toEqual([]);
-    outgoing.fragmentTaken();
-    expect(sent(outgoing).length).toBe(1);
+    outgoing.fragmentTaken(1, 0);
+    expect(sent(outgoing).length).toBeOneOf([1, 2]);
+  });
+
+  it("reopens the window after a later ping is answered, although the acknowledgements were lost", () => {
+    const outgoing = new Outgoing();
+    outgoing.push(noise(3 * KIB * KIB));
+    sent(outgoing);
+    outgoing.arrivedBefore(0);
+    expect(sent(outgoing)).toEqual([]);
+    outgoing.arrivedBefore(1);
+    expect(sent(outgoing).length).toBe(FRAGMENTS_IN_FLIGHT_MAX);
   });
 
   it("two large messages go one after the other, whole", () => {
@@ -100,7 +117,7 @@ describe("sending", () => {
         if (message.type !== "fragment") continue;
         const whole = incoming.take(message);
         if (whole !== undefined) received.push(whole);
-        outgoing.fragmentTaken();
+        outgoing.fragmentTaken(message.transfer, 0);
       }
     }
     expect(received).toEqual([first, second]);
@@ -109,7 +126,7 @@ describe("sending", () => {
 
   it("acknowledgements of nothing open no further window", () => {
     const outgoing = new Outgoing();
-    for (let i = 0; i < 9; i++) outgoing.fragmentTaken();
+    for (let i = 0; i < 9; i++) outgoing.fragmentTaken(1, 0);
     outgoing.push(noise(3 * KIB * KIB));
     expect(sent(outgoing).length).toBe(FRAGMENTS_IN_FLIGHT_MAX);
   });

@@ -20,8 +20,8 @@ function drain(outgoing: Outgoing, ms: number, from = 0): { at: number; bytes: n
     const frames = outgoing.takeFrames(at);
     if (frames.length === 0) continue;
     sent.push({ at, bytes: frames.reduce((sum, { length }) => sum + length, 0), frames });
-    for (const { type } of frames.flatMap((frame) => decodeFrame(frame))) {
-      if (type === "fragment") outgoing.fragmentTaken();
+    for (const one of frames.flatMap((frame) => decodeFrame(frame))) {
+      if (one.type === "fragment") outgoing.fragmentTaken(one.transfer, at);
     }
   }
   return sent;
@@ -59,7 +59,8 @@ describe("a limited link", () => {
     for (let i = 0; i < 100; i++) outgoing.push(message(KIB, i));
     const sent = drain(outgoing, 10_000);
     const bytes = sent.reduce((sum, one) => sum + one.bytes, 0);
-    const seconds = sent.at(-1)!.at / 1_000;
+    // The last fragment also needs its time at the rate.
+    const seconds = sent.at(-1)!.at / 1_000 + sent.at(-1)!.bytes / (64 * KIB);
     expect(bytes).toBeGreaterThan(400 * KIB);
     expect(bytes / seconds).toBeLessThan(64 * KIB * 1.06);
     expect(bytes / seconds).toBeGreaterThan(64 * KIB * 0.94);
@@ -79,7 +80,7 @@ describe("a limited link", () => {
     outgoing.limit(LINK_RATE_MIN, 0);
     for (let i = 0; i < 40; i++) outgoing.push(message(KIB));
     drain(outgoing, 100);
-    outgoing.push(ping, true);
+    outgoing.push(ping, "urgent");
     expect(outgoing.takeFrames(100).flatMap((frame) => decodeFrame(frame))).toEqual([{ type: "ping", sequence: 1 }]);
     expect(outgoing.waitingBytes).toBeGreaterThan(30 * KIB);
   });
@@ -120,13 +121,9 @@ describe("a link whose other end does not read", () => {
     expect(outgoing.waitingBytes).toBeGreaterThan(WAITING_BYTES_MAX);
     expect(outgoing.waitingBytes).toBeLessThanOrEqual(WAITING_BYTES_MAX + large.length);
     expect(outgoing.takeFrames(0)).toHaveLength(FRAGMENTS_IN_FLIGHT_MAX);
-    drain(outgoing, 1);
-    outgoing.fragmentTaken();
-    while (outgoing.waitingBytes > 0) {
-      outgoing.takeFrames(1);
-      outgoing.fragmentTaken();
-    }
-    outgoing.takeFrames(1);
+    outgoing.fragmentTaken(1, 1);
+    drain(outgoing, 1_000, 1);
+    expect(outgoing.waitingBytes).toBe(0);
     expect([outgoing.over, outgoing.takeDrained()]).toEqual([false, true]);
   });
 

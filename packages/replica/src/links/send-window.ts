@@ -1,0 +1,88 @@
+/**
+ * Delay-based flow control for one link. The window limits the unacknowledged bytes of bulk traffic to what the path
+ * carries in one round trip plus {@link QUEUE_DELAY_MS}. Bytes beyond that would only wait in the socket and in the
+ * network, where a live edit cannot overtake them.
+ *
+ * Each `fragment-taken` is a sample: the bytes that were in flight when the fragment left took that long to arrive.
+ */
+import { FRAGMENTS_IN_FLIGHT_MAX, LINK_FRAME_BYTES } from "@yarrow/protocol";
+
+/**
+ * How long bulk traffic may delay a live edit on a slow link. Lower: transfers slow down when the round-trip time
+ * varies.
+ */
+const QUEUE_DELAY_MS = 500;
+/** Unacknowledged bulk bytes on a link that is new or was idle. The window can double with each round trip. */
+export const WINDOW_BYTES_INITIAL = 64 * 1024;
+const WINDOW_BYTES_MIN = 8 * 1024;
+const WINDOW_BYTES_MAX = FRAGMENTS_IN_FLIGHT_MAX * LINK_FRAME_BYTES;
+/** After this time without bulk traffic, the path is measured again, because it may have become slower. */
+const WINDOW_IDLE_MS = 5_000;
+
+interface Flight {
+  readonly transfer: number;
+  readonly bytes: number;
+  /** The bytes in flight when it left, including its own. */
+  readonly total: number;
+  /** Undefined until the end of the step that sends it. */
+  sentAt: number | undefined;
+}
+
+export class SendWindow {
+  #bytes = WINDOW_BYTES_INITIAL;
+  /** Oldest first. */
+  readonly #flights: Flight[] = [];
+  #inFlight = 0;
+  /** The shortest sample, which approximates the round-trip time of the empty path. */
+  #baseMs = Number.POSITIVE_INFINITY;
+  #sampledAt = 0;
+
+  get isOpen(): boolean {
+    return this.#inFlight < this.#bytes;
+  }
+
+  /** The fragment size at which the window holds {@link FRAGMENTS_IN_FLIGHT_MAX} fragments. */
+  get fragmentBytes(): number {
+    return Math.ceil(this.#bytes / FRAGMENTS_IN_FLIGHT_MAX);
+  }
+
+  /** Records a fragment. `bytes` includes the unacknowledged messages before it. */
+  sent(transfer: number, bytes: number): void {
+    this.#inFlight += bytes;
+    this.#flights.push({ transfer, bytes, total: this.#inFlight, sentAt: undefined });
+  }
+
+  /** Call at the end of each step. */
+  flushed(now: number): void {
+    for (const flight of this.#flights) flight.sentAt ??= now;
+    if (this.#flights.length === 0 && now - this.#sampledAt > WINDOW_IDLE_MS)
+      this.#bytes = Math.min(this.#bytes, WINDOW_BYTES_INITIAL);
+  }
+
+  acknowledged(transfer: number, now: number): void {
+    const [flight] = this.#flights;
+    if (flight?.sentAt === undefined || flight.transfer > transfer) return;
+    this.#land();
+    this.#sampledAt = now;
+    const delayMs = Math.max(1, now - flight.sentAt);
+    // If even the smallest window is late, the path itself has become longer.
+    this.#baseMs = this.#bytes === WINDOW_BYTES_MIN ? delayMs : Math.min(this.#baseMs, delayMs);
+    const fitting = Math.floor((flight.total * (this.#baseMs + QUEUE_DELAY_MS)) / delayMs);
+    if (fitting < flight.total) {
+      this.#bytes = Math.max(WINDOW_BYTES_MIN, Math.min(this.#bytes, Math.max(fitting, this.#bytes >> 1)));
+    } else {
+      // Grow only as far as the window was used, because a traffic shaper lets short bursts through at full speed.
+      const grown = Math.min(fitting, 2 * flight.total, this.#bytes + flight.bytes, WINDOW_BYTES_MAX);
+      this.#bytes = Math.max(this.#bytes, grown);
+    }
+  }
+
+  /** Frees the fragments that left before `time`, so that a lost acknowledgement cannot close the window forever. */
+  arrivedBefore(time: number): void {
+    while ((this.#flights[0]?.sentAt ?? time) < time) this.#land();
+  }
+
+  #land(): void {
+    this.#inFlight -= this.#flights.shift()!.bytes;
+  }
+}
