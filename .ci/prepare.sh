@@ -93,23 +93,27 @@ prepare_deploy() {
   install_debian buildah buildah
   install_debian bwrap bubblewrap
   install_debian ip iproute2
+  install_debian lintian lintian
   install_debian mmdebstrap mmdebstrap
   install_debian systemd-analyze systemd
   install_debian umoci umoci
   unpack_debian promtool prometheus
+  install_conda actionlint actionlint
   install_conda docker-compose docker-compose
   install_conda etcd etcd
   install_conda helm kubernetes-helm
   install_conda kube-apiserver "kubernetes-server=$KUBERNETES_VERSION"
   install_conda kubectl "kubernetes-client=$KUBERNETES_VERSION"
+  install_conda shellcheck shellcheck
   install_conda traefik traefik
 }
 
 # Fails if the S3 server cannot be started. Any other missing program fails the tests that need it.
 prepare() {
   prepare_deploy
-  # Without a system Chromium, the tests fall back to the one in an npm package.
+  # Naming the browser keeps the tests from falling back to the one in an npm package if the installation fails.
   [ -n "${CHROMIUM_PATH:-}" ] || install_debian chromium chromium
+  export CHROMIUM_PATH=${CHROMIUM_PATH:-/usr/bin/chromium}
   install_debian nginx nginx || install_conda nginx nginx
   install_debian openssl openssl
   install_debian curl curl && install_conda weed "seaweedfs=$SEAWEEDFS_VERSION" && start_s3

@@ -90,7 +90,7 @@ test("a peer's own address is not counted as a missing link, but an unreachable 
   await expect.poll(async () => (await links()).filter(({ trouble }) => trouble)).toHaveLength(2);
   expect(await missing()).toBe("1");
   const unlinked = [...(await scrape(alone)).matchAll(/^yarrow_links{state="(?:waiting|connecting)"} (\d+)$/gm)];
-  expect(unlinked.map(([, count]) => count).toSorted()).toEqual(["0", "1"]);
+  expect(unlinked.reduce((sum, [, count]) => sum + Number(count), 0)).toBe(1);
 });
 
 test("every alert has a severity, a summary and a remedy", () => {

@@ -1,7 +1,8 @@
 /** Builds the Debian package from the files in ../debian, the built command and the project's version of Node. */
 import { createHash } from "node:crypto";
-import { chmodSync, cpSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from "node:fs";
-import { join, relative } from "node:path";
+import { chmodSync, cpSync, globSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
+import { gzipSync } from "node:zlib";
 import { ROOT, copyProgram, readManifest } from "./program.ts";
 import { run } from "./run.ts";
 
@@ -23,6 +24,7 @@ const SOURCES = join(import.meta.dirname, "../debian");
 /** Where each source file goes. */
 const FILES = {
   conffiles: "DEBIAN/conffiles",
+  "lintian-overrides": "usr/share/lintian/overrides/yarrow",
   postinst: "DEBIAN/postinst",
   postrm: "DEBIAN/postrm",
   prerm: "DEBIAN/prerm",
@@ -30,7 +32,7 @@ const FILES = {
   "yarrow.service": "usr/lib/systemd/system/yarrow.service",
   "yarrow.yaml": "etc/yarrow/yarrow.yaml",
 };
-const EXECUTABLE = /^(?:DEBIAN\/p\w+|usr\/bin\/yarrow|usr\/lib\/yarrow\/(?:node|peer\/bin\/yarrow\.js))$/;
+const EXECUTABLE = /^(?:DEBIAN\/p\w+|usr\/bin\/yarrow|usr\/lib\/yarrow\/node)$/;
 
 /** Returns the name of the file. */
 export async function buildDebianPackage(options: DebianPackageOptions): Promise<string> {
@@ -43,7 +45,8 @@ export async function buildDebianPackage(options: DebianPackageOptions): Promise
   copyProgram(join(tree, "usr/lib/yarrow"), new RegExp(`^linux-${cpu}\\b(?!.*musl)`));
   const node = await fetchNode(cpu, scratch);
   cpSync(join(node, "bin/node"), join(tree, "usr/lib/yarrow/node"));
-  writeCopyright(join(tree, "usr/share/doc/yarrow"), node);
+  removeInterpreterLines(join(tree, "usr/lib/yarrow"));
+  writeDocumentation(tree, node, version);
   const files = setModes(tree).filter((file) => !file.startsWith("DEBIAN/"));
   const kibibytes = files.reduce((sum, file) => sum + Math.ceil(statSync(join(tree, file)).size / 1024), 0);
   const fields = `Version: ${version}\nArchitecture: ${architecture}\nInstalled-Size: ${kibibytes}\n`;
@@ -65,15 +68,41 @@ async function fetchNode(cpu: string, scratch: string): Promise<string> {
   return join(scratch, "package");
 }
 
-function writeCopyright(folder: string, node: string): void {
-  const parts = [
-    readFileSync(join(ROOT, "LICENSE"), "utf8"),
-    "The licences of included libraries are in /usr/lib/yarrow/peer/dist/LICENSES.md and in each folder of\n" +
-      "/usr/lib/yarrow/node_modules.\n",
-    readFileSync(join(node, "LICENSE"), "utf8"),
+/** Only /usr/bin/yarrow is a command. The libraries' scripts name a `node` that the package does not put on the PATH. */
+function removeInterpreterLines(program: string): void {
+  for (const file of globSync("**/*.{js,cjs,mjs}", { cwd: program })) {
+    const text = readFileSync(join(program, file), "utf8");
+    if (text.startsWith("#!")) writeFileSync(join(program, file), text.replace(/^#!.*/, ""));
+  }
+}
+
+/** Writes the copyright file, the changelogs and the manual page that Debian policy requires. */
+function writeDocumentation(tree: string, node: string, version: string): void {
+  const read = (...path: string[]): string => readFileSync(join(...path), "utf8");
+  const program = join(tree, "usr/lib/yarrow");
+  const libraries = globSync("node_modules/*/LICENSE*", { cwd: program }).toSorted();
+  const copyright = [
+    read(ROOT, "LICENSE"),
+    "The package includes Node.js and libraries, whose licences follow. Debian systems also have the licences that\n" +
+      "these refer to in /usr/share/common-licenses/Apache-2.0 and /usr/share/common-licenses/GPL.\n",
+    read(node, "LICENSE"),
+    read(program, "peer/dist/LICENSES.md"),
+    ...libraries.map((file) => `${dirname(file)}:\n\n${read(program, file)}`),
   ];
-  mkdirSync(folder, { recursive: true });
-  writeFileSync(join(folder, "copyright"), parts.join("\n"));
+  const maintainer = /^Maintainer: (.*)$/m.exec(read(SOURCES, "control"))?.[1];
+  const date = new Date().toUTCString().replace("GMT", "+0000");
+  const changes = `yarrow (${version}) unstable; urgency=medium\n\n  * NEWS.gz lists the changes of this release.\n`;
+  const files = {
+    "doc/yarrow/copyright": copyright.join("\n"),
+    "doc/yarrow/changelog.gz": `${changes}\n -- ${maintainer}  ${date}\n`,
+    "doc/yarrow/NEWS.gz": read(ROOT, "CHANGELOG.md"),
+    "man/man1/yarrow.1.gz": read(SOURCES, "yarrow.1"),
+  };
+  for (const [name, text] of Object.entries(files)) {
+    const path = join(tree, "usr/share", name);
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, name.endsWith(".gz") ? gzipSync(text, { level: 9 }) : text);
+  }
 }
 
 /** Makes permissions independent of the checkout, and returns the paths of all files. */

@@ -4,7 +4,7 @@
  * last build.
  */
 import { createHash } from "node:crypto";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
@@ -13,12 +13,19 @@ import { writeImageContext } from "./image-context.ts";
 import { ROOT, readManifest } from "./program.ts";
 import { run } from "./run.ts";
 
-const USAGE = "usage: npm run release [-- --out FOLDER] [--fast]";
+const USAGE = "usage: npm run release [-- --out FOLDER] [--image REPOSITORY] [--fast]";
 /** Commands that show whether a program is installed, and where to get it. */
 const TOOLS = [
   { command: ["dpkg-deb", "--version"], advice: "build the release on Debian or Ubuntu" },
   { command: ["helm", "version"], advice: "install Helm 3 or later" },
 ];
+
+interface ReleaseOptions {
+  readonly out: string;
+  /** The image that the packaged chart uses by default. */
+  readonly image: string | undefined;
+  readonly fast: boolean;
+}
 
 try {
   await release(readOptions());
@@ -27,18 +34,20 @@ try {
   process.exitCode = 1;
 }
 
-function readOptions(): { out: string; fast: boolean } {
+function readOptions(): ReleaseOptions {
   try {
-    const { values } = parseArgs({ options: { out: { type: "string" }, fast: { type: "boolean", default: false } } });
+    const { values } = parseArgs({
+      options: { out: { type: "string" }, image: { type: "string" }, fast: { type: "boolean", default: false } },
+    });
     // npm runs scripts in the package's folder, and passes the user's folder in INIT_CWD.
     const out = resolve(process.env["INIT_CWD"] ?? ".", values.out ?? join(ROOT, "dist/release"));
-    return { out, fast: values.fast };
+    return { out, image: values.image, fast: values.fast };
   } catch (error) {
     throw new Error(`${(error as Error).message}\n${USAGE}`, { cause: error });
   }
 }
 
-async function release({ out, fast }: { out: string; fast: boolean }): Promise<void> {
+async function release({ out, image, fast }: ReleaseOptions): Promise<void> {
   for (const { command, advice } of TOOLS) {
     await run(command).catch((cause: unknown) => {
       throw new Error(`cannot run ${command[0]}; ${advice}`, { cause });
@@ -53,7 +62,7 @@ async function release({ out, fast }: { out: string; fast: boolean }): Promise<v
   const steps: ((scratch: string) => Promise<string>)[] = [
     // This comes first, because packing also builds the command.
     () => packNpm(out),
-    () => packChart(out, version),
+    (scratch) => packChart(scratch, out, version, image),
     (scratch) => packImageContext(scratch, out, version),
     (scratch) => buildDebianPackage({ version, architecture: "amd64", fast, scratch, out }),
     (scratch) => buildDebianPackage({ version, architecture: "arm64", fast, scratch, out }),
@@ -76,8 +85,12 @@ async function packNpm(out: string): Promise<string> {
   return filename;
 }
 
-async function packChart(out: string, version: string): Promise<string> {
-  const chart = join(import.meta.dirname, "../chart");
+async function packChart(chart: string, out: string, version: string, image: string | undefined): Promise<string> {
+  cpSync(join(import.meta.dirname, "../chart"), chart, { recursive: true });
+  if (image !== undefined) {
+    const values = readFileSync(join(chart, "values.yaml"), "utf8");
+    writeFileSync(join(chart, "values.yaml"), values.replace("repository: yarrow", `repository: ${image}`));
+  }
   await run(["helm", "package", chart, "--version", version, "--app-version", version, "--destination", out]);
   return `yarrow-${version}.tgz`;
 }

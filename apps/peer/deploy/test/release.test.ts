@@ -1,4 +1,13 @@
-import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync } from "node:fs";
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
@@ -21,7 +30,8 @@ beforeAll(async () => {
   folder = makeLargeFolder();
   out = join(folder, "release files");
   const env = { ...process.env, YARROW_BUILT: "1", TMPDIR: folder };
-  await run(["sh", "-c", 'umask 077 && exec "$@"', "sh", process.execPath, MAIN, "--fast", "--out", out], { env });
+  const options = ["--fast", "--out", out, "--image", "registry.example/team/yarrow"];
+  await run(["sh", "-c", 'umask 077 && exec "$@"', "sh", process.execPath, MAIN, ...options], { env });
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -43,7 +53,7 @@ describe("the release", () => {
     const chart = join(out, `yarrow-${version}.tgz`);
     for (const source of [chart, join(ROOT, "apps/peer/deploy/chart")])
       expect(parse(await run(["helm", "show", "chart", source]))).toMatchObject({ version, appVersion: version });
-    expect(await run(["helm", "template", "notes", chart])).toContain(`yarrow:${version}`);
+    expect(await run(["helm", "template", "notes", chart])).toContain(`"registry.example/team/yarrow:${version}"`);
   });
 
   test("has a build context that gives an image of this version", async () => {
@@ -77,6 +87,31 @@ describe("the release", () => {
 });
 
 describe("the Debian package", () => {
+  test("passes lintian", async () => {
+    // --fast leaves the package uncompressed.
+    const fast = "--suppress-tags=uses-no-compression-for-control-tarball,uses-no-compression-for-data-tarball";
+    const file = join(out, `yarrow_${version}_${ARCHITECTURE}.deb`);
+    const lintian = ["lintian", "--allow-root", "--fail-on=none", fast, file];
+    expect(await run(lintian, { env: { ...process.env, TMPDIR: folder } })).toBe("");
+  });
+
+  test("restarts a running service in an upgrade, unless policy-rc.d forbids it", async () => {
+    const system = await install();
+    const write = (path: string, script: string) =>
+      writeFileSync(join(system.root, path), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+    // The system has no systemd. This stand-in reports a service that is running but not enabled, and logs its orders.
+    mkdirSync(join(system.root, "run/systemd/system"), { recursive: true });
+    write("usr/bin/systemctl", 'case "$1" in is-active) echo active ;; start | stop) echo "$1" >>/srv/orders ;; esac');
+    const upgrade = async () => {
+      writeFileSync(join(system.root, "srv/orders"), "");
+      await system.run("dpkg", "--install", `/mnt/yarrow_${version}_${ARCHITECTURE}.deb`);
+      return readFileSync(join(system.root, "srv/orders"), "utf8");
+    };
+    expect(await upgrade()).toBe("stop\nstart\n");
+    write("usr/sbin/policy-rc.d", "exit 101");
+    expect(await upgrade()).toBe("");
+  });
+
   test("has a unit that systemd accepts and rates as hardened", async () => {
     const { root } = await install();
     const verify = ["systemd-analyze", "verify", `--root=${root}`, "--recursive-errors=no", "yarrow.service"];

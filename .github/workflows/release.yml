@@ -1,0 +1,148 @@
+# Publishes a version when its tag is pushed. CONTRIBUTING.md lists what must be set up first.
+# Each registry has its own job, so that a failed one can be run again without repeating the others.
+name: Release
+
+on:
+  push:
+    tags: ["v[0-9]*"]
+
+permissions:
+  contents: read
+
+jobs:
+  names:
+    runs-on: ubuntu-24.04
+    outputs:
+      version: ${{ steps.names.outputs.version }}
+      registry: ${{ steps.names.outputs.registry }}
+      channel: ${{ steps.names.outputs.channel }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - id: names
+        run: |
+          version=$(node --print 'require("./package.json").version')
+          if [ "$GITHUB_REF_NAME" != "v$version" ]; then
+            echo "The tag $GITHUB_REF_NAME does not match version $version in package.json." >&2
+            exit 1
+          fi
+          case "$version" in *-*) channel=next ;; *) channel=latest ;; esac
+          {
+            echo "version=$version"
+            echo "registry=ghcr.io/${GITHUB_REPOSITORY_OWNER,,}"
+            echo "channel=$channel"
+          } >>"$GITHUB_OUTPUT"
+
+  test:
+    needs: names
+    uses: ./.github/workflows/ci.yml
+
+  build:
+    needs: [names, test]
+    runs-on: ubuntu-24.04
+    env:
+      REGISTRY: ${{ needs.names.outputs.registry }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - uses: azure/setup-helm@v4
+      # npm accepts provenance only for a package that names the repository in which it was built.
+      - run: npm pkg set repository.type=git "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
+      - run: npm run release -- --image "$REGISTRY/yarrow"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: release
+          path: dist/release
+          if-no-files-found: error
+
+  image:
+    needs: [names, build]
+    runs-on: ubuntu-24.04
+    environment: release
+    permissions:
+      packages: write
+    env:
+      VERSION: ${{ needs.names.outputs.version }}
+      CHANNEL: ${{ needs.names.outputs.channel }}
+      IMAGE: ${{ needs.names.outputs.registry }}/yarrow
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          name: release
+      - uses: docker/setup-qemu-action@v3
+      - uses: docker/setup-buildx-action@v3
+      - uses: docker/login-action@v3
+        with:
+          registry: ghcr.io
+          username: ${{ github.actor }}
+          password: ${{ secrets.GITHUB_TOKEN }}
+      - run: >-
+          docker buildx build --push --platform linux/amd64,linux/arm64
+          --tag "$IMAGE:$VERSION" --tag "$IMAGE:$CHANNEL"
+          --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
+          - <"yarrow-image-context-$VERSION.tar.gz"
+
+  chart:
+    # The chart refers to the image.
+    needs: [names, image]
+    runs-on: ubuntu-24.04
+    environment: release
+    permissions:
+      packages: write
+    env:
+      VERSION: ${{ needs.names.outputs.version }}
+      REGISTRY: ${{ needs.names.outputs.registry }}
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          name: release
+      - uses: azure/setup-helm@v4
+      - env:
+          TOKEN: ${{ secrets.GITHUB_TOKEN }}
+        run: |
+          helm registry login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
+          helm push "yarrow-$VERSION.tgz" "oci://$REGISTRY/charts"
+
+  npm:
+    needs: [names, build]
+    runs-on: ubuntu-24.04
+    environment: release
+    permissions:
+      # For the provenance statement.
+      id-token: write
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          name: release
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+          registry-url: https://registry.npmjs.org
+      - env:
+          VERSION: ${{ needs.names.outputs.version }}
+          CHANNEL: ${{ needs.names.outputs.channel }}
+          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
+        run: npm publish "./yarrow-core-$VERSION.tgz" --provenance --access public --tag "$CHANNEL"
+
+  github:
+    # The release announces the version, so it comes last. It also publishes the Debian packages.
+    needs: [names, chart, npm]
+    runs-on: ubuntu-24.04
+    environment: release
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          name: release
+      - env:
+          GH_TOKEN: ${{ secrets.GITHUB_TOKEN }}
+          PRERELEASE: ${{ needs.names.outputs.channel == 'next' }}
+        run: >-
+          gh release create "$GITHUB_REF_NAME" ./* --repo "$GITHUB_REPOSITORY" --verify-tag --prerelease="$PRERELEASE"
+          --notes "See the [changelog]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/CHANGELOG.md)."
