@@ -89,6 +89,7 @@ async function describeComparison(saved: readonly SavedResult[], page: Page): Pr
     "### Method",
     ...runs.flatMap(({ row, result }) => [
       wrap(row.method),
+      ...describeFailedChecks(result),
       ...describeRun(result, `compare --only ${row.name}`, page),
     ]),
     wrap(`Versions: ${[...versions].join("; ")}.`),
@@ -103,9 +104,13 @@ async function describe(result: SavedResult, page: Page): Promise<string[]> {
     wrap(section?.method(result) ?? `${result.summary}.`),
     ...(await page.draw(result.workload, section?.figure?.(result))),
     ...tables.map(({ head, rows }) => formatMarkdown(head, keepRows(rows, section))),
-    ...result.checks.flatMap(({ name, good, found }) => (good ? [] : [wrap(`**Failed check:** ${name}: ${found}.`)])),
+    ...describeFailedChecks(result),
     ...describeRun(result, [result.workload, ...flagsOf(result, section)].join(" "), page),
   ];
+}
+
+function describeFailedChecks({ checks }: SavedResult): string[] {
+  return checks.flatMap(({ name, good, found }) => (good ? [] : [wrap(`**Failed check:** ${name}: ${found}.`)]));
 }
 
 function keepRows(rows: Table["rows"], section: Section | undefined): Table["rows"] {

@@ -53,6 +53,15 @@ test("a report shows every table, a promise that was not kept, the machine, the 
     expect(text).toContain(word);
 });
 
+test("BENCHMARKS shows every failed check of every committed result", async () => {
+  const page = await readFile(new URL("../../../docs/BENCHMARKS.md", import.meta.url), "utf8");
+  const text = page.replaceAll("\n", " ");
+  for (const file of (await readdir(RESULTS)).filter((name) => name.endsWith(".json"))) {
+    const { checks } = JSON.parse(await readFile(join(RESULTS, file), "utf8")) as SavedResult;
+    for (const { name } of checks.filter(({ good }) => !good)) expect(text, file).toContain(`Failed check:** ${name}:`);
+  }
+});
+
 const storm: SavedResult = {
   ...result,
   workload: "storm",
