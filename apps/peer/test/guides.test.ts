@@ -16,16 +16,20 @@ function read(page: string): string {
 const WALKTHROUGHS = [
   "backup-follower.md",
   "chain.md",
+  "durability.md",
   "from-hocuspocus.md",
   "from-y-websocket-server.md",
-  "internet.md",
   "multi-master.md",
-  "new-site.md",
-  "primary-and-replicas.md",
+  "tls.md",
 ];
 
 test.each(WALKTHROUGHS)("[OPS5] %s does what it says", async (page) => {
   expect(await followGuide(read(page))).toEqual([]);
+});
+
+test("[OPS5] the walkthrough in peer-authentication.md adds a site", async () => {
+  const [, walkthrough] = read("peer-authentication.md").split("\n## ");
+  expect(await followGuide(walkthrough)).toEqual([]);
 });
 
 test("[OPS5] the way to have the command leads there", async () => {

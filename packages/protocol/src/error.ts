@@ -108,7 +108,7 @@ export type YarrowErrorCode =
    */
   | "YARROW_DOCUMENT_TOO_LARGE"
   /**
-   * A [follower](../guides/failover.md) received an edit or a deletion, and stored none of it. A client gets close code
+   * A [follower](../guides/durability.md) received an edit or a deletion, and stored none of it. A client gets close code
    * 4403. An embedded handle is replaced, and its `saved()` rejects. The message lists the connected writers or, if
    * there are none, this follower's upstream peers. Programs can get the same list from `GET /writers`.
    */

@@ -114,7 +114,15 @@ describe("the Debian package", () => {
 
   test("has a unit that systemd accepts and rates as hardened", async () => {
     const { root } = await install();
-    const verify = ["systemd-analyze", "verify", `--root=${root}`, "--recursive-errors=no", "yarrow.service"];
+    // It would look for the manual page on this machine, and not below the root.
+    const verify = [
+      "systemd-analyze",
+      "verify",
+      `--root=${root}`,
+      "--man=no",
+      "--recursive-errors=no",
+      "yarrow.service",
+    ];
     // The base system has no systemd, so it lacks the target that every service requires.
     appendFileSync(join(root, "usr/lib/systemd/system/sysinit.target"), "[Unit]\n");
     expect(await run(["sh", "-c", '"$@" 2>&1', "sh", ...verify])).toBe("");

@@ -72,7 +72,7 @@ export const configSchema = z.object({
     .meta({ more: "Also accepts wss:// and a path, for proxies. One reachable peer is enough." }),
   role: role
     .describe("Run as a writer or as a read-only follower; a role set by promote or demote overrides this")
-    .meta({ more: "See [failover](../guides/failover.md)." }),
+    .meta({ more: "See [failover](../guides/durability.md)." }),
   discovery: flag
     .describe("Discover more peers through connected ones")
     .meta({ more: "With `--no-discovery`, the peer connects only to the listed addresses." }),
