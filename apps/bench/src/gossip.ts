@@ -19,6 +19,7 @@ const DEGREE = 6;
 const ORIGINS = 20;
 const INTERVAL_MS = 20;
 const LOSS = 0.01;
+const JITTER = 0.1;
 const DEATHS_SHARE = 0.3;
 /** Longer than any push takes. An update still missing by then has to wait for anti-entropy. */
 const DRAIN_MS = 6_000;
@@ -94,7 +95,9 @@ class Run {
     this.#random = seededRandom(seed);
     this.#tally = new MeshTally(count);
     const topology = count <= FULL_MESH_MAX ? fullMesh(count) : randomGraph(count, DEGREE, this.#random);
-    this.#mesh = new Mesh(count, topology, this.#random, this.#tally);
+    this.#mesh = new Mesh(this.#random, this.#tally);
+    this.#mesh.jitter = JITTER;
+    this.#mesh.startLinked(count, topology);
     // In a smaller cluster, every peer is an origin.
     const origins = Math.min(ORIGINS, count);
     this.#writers = Array.from({ length: origins }, (_, i) => this.#createWriter(Math.floor((i * count) / origins)));

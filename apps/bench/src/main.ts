@@ -13,9 +13,7 @@ import { failoverResult, runFailover } from "./failover.ts";
 import { type FanoutOptions, runFanout } from "./fanout.ts";
 import { runLag } from "./lag.ts";
 import { runFolders } from "./folders.ts";
-import { runFollowers } from "./followers.ts";
 import { runGossip } from "./gossip.ts";
-import { runHistory } from "./history.ts";
 import { type IndexingOptions, runIndexing } from "./indexing.ts";
 import { type IngestOptions, runIngest } from "./ingest.ts";
 import { describeMachine } from "./machine.ts";
@@ -26,8 +24,6 @@ import { runMoves } from "./move/moves.ts";
 import { runOrder } from "./order.ts";
 import { assertBuilt, endAllProcesses } from "./processes.ts";
 import { type Progress, makeProgress } from "./progress.ts";
-import { JUDGED, SMALL } from "./judged.ts";
-import { type MeshRunOptions, runMesh } from "./run-mesh.ts";
 import { RESULTS, placesIn, writeReport } from "./report.ts";
 import { type QueryRunOptions, runQueries } from "./query.ts";
 import { type Result, isGood, publish } from "./results.ts";
@@ -51,11 +47,21 @@ Examples:
   npm run bench -- --slow-disk 5 order
   npm run bench -- failover --kills 200 --copies 2
   npm run bench -- fanout --runs 5 --json apps/bench/results/fanout.json
-  npm run bench -- mesh --missing --cache /var/tmp/folders
+  npm run bench -- size --cache /var/tmp/folders
   npm run bench -- all --quick
 
 Each command starts its own servers on loopback, in temporary folders, and stops them afterwards.
 Run one command at a time, or they will distort each other's results.`;
+
+/** The sizes that `--small` uses. */
+const SMALL = {
+  gossip: { peers: [10, 50], seconds: 2 },
+  membership: { peers: 100 },
+  size: { documents: 20_000, streamed: 20_000 },
+  growth: { documents: [1, 20_000], updates: [1_000, 20_000], starts: 1 },
+  simulation: { hours: 1, severeHours: 1 },
+  storm: { peers: 5, minutes: 1, rate: 40 },
+} as const;
 
 /** If set, each result is saved here as `<workload>.json`. */
 let resultsFolder: string | undefined;
@@ -272,15 +278,6 @@ program
   });
 
 program
-  .command("followers")
-  .description("check that followers replicate everything and reject all writes")
-  .option("--updates <n>", "updates to the primary", count, 10_000)
-  .option("--small", "run a smoke test with 500 updates")
-  .action(async ({ updates, small = false }: { updates: number; small?: boolean }) => {
-    await conclude("followers", (progress) => runFollowers({ updates: small ? 500 : updates, progress }), small);
-  });
-
-program
   .command("lag")
   .description("measure replication lag along a chain of four followers, and check the lag they report")
   .option("--rate <n>", "updates per second", count, 100)
@@ -329,20 +326,6 @@ program
   });
 
 program
-  .command("history")
-  .description("check document history at random points in time")
-  .option("--instants <n>", "instants to compare", count, 1_000)
-  .option("--small", "run a smoke test with 40 instants")
-  .option("--seed <n>", "random seed for the changes (default: random)", count)
-  .action(async ({ instants, small = false, ...chosen }: { instants: number; small?: boolean; seed?: number }) => {
-    await conclude(
-      "history",
-      (progress) => runHistory({ ...chosen, instants: small ? 40 : instants, progress }),
-      small,
-    );
-  });
-
-program
   .command("size")
   .description("measure repair, memory, start-up and initial sync with a million documents")
   .option("--documents <n>", "documents of the two replicas", count, 1_000_000)
@@ -366,21 +349,6 @@ program
     const sizes = small ? SMALL.storm : {};
     const run = async (progress: Progress) => stormResult(await runStorm({ ...options, ...sizes, progress }));
     await conclude("storm", run, small);
-  });
-
-program
-  .command("mesh")
-  .description("run all cluster-scale workloads, and update their results and the report")
-  .option("--small", "run a smoke test, which saves nothing unless --results is given")
-  .option("--results <folder>", "keep results and the report here (default: apps/bench/results and docs)")
-  .option("--only <list>", `run only some of: ${JUDGED.map(({ workload }) => workload).join(", ")}`, words)
-  .option("--missing", "run only workloads that have no result yet, to resume a long run")
-  .option("--cache <folder>", "keep generated data folders here and reuse them")
-  .action(async (options: MeshRunOptions) => {
-    assertBuilt();
-    const { result, report } = await runMesh(options);
-    await conclude("mesh", () => Promise.resolve(result));
-    if (report !== undefined) process.stdout.write(`wrote ${report}\n`);
   });
 
 program
@@ -412,7 +380,7 @@ program
 
 program
   .command("all")
-  .description("run the small-cluster workloads in turn (see also mesh and compare)")
+  .description("run the small-cluster workloads in turn (see also compare)")
   .option("--quick", "run a smoke test at small sizes")
   .option("--results <folder>", "write each result as JSON into this folder")
   .action(async ({ quick = false, results }: { quick?: boolean; results?: string }) => {
@@ -488,9 +456,7 @@ async function runAll(quick: boolean): Promise<void> {
   await conclude("folders", (progress) => runFolders({ progress }));
   await conclude("backup", (progress) => runBackup({ bytes: quick ? 20_000_000 : 1_000_000_000, progress }));
   await conclude("archive", (progress) => runArchive({ ...(quick ? { documents: [10_000] } : {}), progress }));
-  await conclude("followers", (progress) => runFollowers({ updates: quick ? 500 : 10_000, progress }));
   await conclude("lag", (progress) => runLag({ seconds: quick ? 2 : 20, progress }));
-  await conclude("history", (progress) => runHistory({ instants: quick ? 40 : 1_000, progress }));
   await conclude("chaos", async (progress) => chaosResult(await runChaos({ ...chaos, progress }), chaos));
   const failover = { kills: quick ? 5 : 200, copies: 2 };
   await conclude("failover", async (progress) =>

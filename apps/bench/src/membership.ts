@@ -2,8 +2,8 @@
  * Simulates peer discovery. A thousand peers join through one address, 30 % of them crash, and the whole network fails
  * twice. It measures view sizes, connectivity and dial rates.
  */
-import type { DialledPeer } from "./dialled-mesh.ts";
-import { DialledMesh, STARTED_AT, urlOf } from "./dialled-mesh.ts";
+import type { SimulatedPeer } from "./mesh.ts";
+import { Mesh, STARTED_AT, urlOf } from "./mesh.ts";
 import { type Progress, silent } from "./progress.ts";
 import type { Check, Result, Series } from "./results.ts";
 import { seededRandom } from "./statistics.ts";
@@ -63,7 +63,7 @@ interface Phase {
 export function runMembership(options: MembershipOptions): Result {
   const { peers: count, seed, unreachable, progress = silent } = options;
   const random = seededRandom(seed);
-  const mesh = new DialledMesh(random);
+  const mesh = new Mesh(random);
   const phases: Phase[] = [];
   progress.say(`${count} peers join through one address`);
   mesh.start(0, { peers: [], reachable: true });
@@ -85,7 +85,7 @@ export function runMembership(options: MembershipOptions): Result {
   return describe(options, phases, alone);
 }
 
-function outage(mesh: DialledMesh, outageMs: number, progress: Progress): Phase[] {
+function outage(mesh: Mesh, outageMs: number, progress: Progress): Phase[] {
   const words = outageMs < 120_000 ? `${outageMs / 1_000} s` : `${outageMs / 60_000} min`;
   progress.say(`no network for ${words}`);
   mesh.clearDials();
@@ -98,7 +98,7 @@ function outage(mesh: DialledMesh, outageMs: number, progress: Progress): Phase[
 }
 
 /** Runs for `ms` and records when the cluster became connected with enough links per peer. */
-function watch(mesh: DialledMesh, name: string, ms: number, progress: Progress): Phase {
+function watch(mesh: Mesh, name: string, ms: number, progress: Progress): Phase {
   let tookMs: number | undefined;
   for (let passed = 0; passed < ms; passed += LOOK_MS) {
     mesh.run(LOOK_MS);
@@ -110,7 +110,7 @@ function watch(mesh: DialledMesh, name: string, ms: number, progress: Progress):
   return phaseOf(mesh, name, tookMs, undefined);
 }
 
-function phaseOf(mesh: DialledMesh, name: string, tookMs: number | undefined, settledMs: number | undefined): Phase {
+function phaseOf(mesh: Mesh, name: string, tookMs: number | undefined, settledMs: number | undefined): Phase {
   const seconds = [...mesh.dials.bySecond].sort(([a], [b]) => a - b);
   const first = seconds[0]?.[0] ?? 0;
   const settled = settledMs === undefined ? [] : seconds.filter(([second]) => second >= first + settledMs / 1_000);
@@ -128,7 +128,7 @@ function phaseOf(mesh: DialledMesh, name: string, tookMs: number | undefined, se
   return phase;
 }
 
-function shapeOf(mesh: DialledMesh): Shape {
+function shapeOf(mesh: Mesh): Shape {
   const alive = mesh.peers.filter((peer) => peer.alive);
   // A link that is being opened or closed looks one-sided, so check again after it has settled.
   const found = oneSidedOf(alive);
@@ -144,19 +144,19 @@ function shapeOf(mesh: DialledMesh): Shape {
   };
 }
 
-function oneSidedOf(peers: readonly DialledPeer[]): string[] {
+function oneSidedOf(peers: readonly SimulatedPeer[]): string[] {
   return peers.flatMap((peer) =>
     [...peer.open].flatMap(([link, other]) => (isOpen(other, peer) ? [] : `${peer.index} ${link}`)),
   );
 }
 
-function isOpen(peer: DialledPeer, to: DialledPeer): boolean {
+function isOpen(peer: SimulatedPeer, to: SimulatedPeer): boolean {
   for (const other of peer.open.values()) if (other === to) return true;
   return false;
 }
 
 /** Counts the connected components of live peers, using links that both ends consider open. */
-function partsOf(mesh: DialledMesh): number {
+function partsOf(mesh: Mesh): number {
   const left = new Set(mesh.peers.filter((peer) => peer.alive));
   let parts = 0;
   for (const first of left) {
@@ -171,7 +171,7 @@ function partsOf(mesh: DialledMesh): number {
 }
 
 /** Peers without any link. */
-function aloneIn(mesh: DialledMesh): number {
+function aloneIn(mesh: Mesh): number {
   return mesh.peers.filter(({ alive, open }) => alive && open.size === 0).length;
 }
 

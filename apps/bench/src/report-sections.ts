@@ -167,6 +167,15 @@ export const SECTIONS: readonly Section[] = [
     ],
   },
   {
+    workload: "indexing",
+    title: "Building the search index",
+    method: fill(`The index of {documents} documents, each of 1,000 generated words, is rebuilt {runs} times. The table
+      gives the median of the peer's CPU time. The other build is release 0.2.0, which has no segmentation. It is given
+      with \`--against FOLDER\`.`),
+    flags: { documents: "--documents", runs: "--runs" },
+    tables: [["text", "CPU ms per MB", "other build"]],
+  },
+  {
     workload: "backup",
     title: "Backup and restore",
     method:
@@ -304,23 +313,6 @@ export const SECTIONS: readonly Section[] = [
     method: fill("`strace` records a peer's system calls, to check that each write is synced before its echo is sent."),
     flags: { writes: "--writes" },
     tables: [["writes", "synced before echoed"]],
-  },
-  {
-    workload: "history",
-    title: "Accuracy of document history",
-    method: fill(`Two peers make random edits, deletions, reverts, compactions and restarts. At {instants} random points
-      in time, every document is later read from history and compared with what the peer served then. {passed}`),
-    flags: { instants: "--instants", seed: "--seed" },
-    tables: [["edits", "deletions", "reverts", "compactions", "restarts"]],
-  },
-  {
-    workload: "followers",
-    title: "Read-only followers",
-    method: fill(`A primary replicates {updates} updates to three followers, one of them through another. Each follower
-      must reject writes from browsers, the command line, embedding programs and other followers. Then the primary is
-      killed with unsent edits and a follower is promoted. Those edits must merge when the primary returns. {passed}`),
-    flags: { updates: "--updates" },
-    tables: [],
   },
   {
     workload: "folders",

@@ -20,8 +20,6 @@ export const RESULTS = fileURLToPath(new URL("../results/", import.meta.url));
 const REPORT = fileURLToPath(new URL("../../../docs/BENCHMARKS.md", import.meta.url));
 const IMAGES = fileURLToPath(new URL("../../../docs/images/benchmarks/", import.meta.url));
 
-/** This result only repeats the checks of other results. */
-const COMPOSED = "mesh.json";
 const COLUMNS_MAX = 120;
 
 export interface ReportPaths {
@@ -46,7 +44,7 @@ export function placesIn(results: string | undefined): ReportPaths {
 /** Returns the report's path. Throws if there are no results, or if a result lacks a column that the page shows. */
 export async function writeReport(places: ReportPaths = {}): Promise<string> {
   const { results = RESULTS, report = REPORT, images = IMAGES } = places;
-  const names = (await readdir(results)).filter((name) => name.endsWith(".json") && name !== COMPOSED).sort();
+  const names = (await readdir(results)).filter((name) => name.endsWith(".json")).sort();
   if (names.length === 0) throw new Error(`There are no results in ${results}; run a workload with --json first.`);
   const saved = await Promise.all(
     names.map(async (name) => JSON.parse(await readFile(join(results, name), "utf8")) as SavedResult),
@@ -97,7 +95,7 @@ async function describeComparison(saved: readonly SavedResult[], page: Page): Pr
 }
 
 async function describe(result: SavedResult, page: Page): Promise<string[]> {
-  const section = result.failed === true ? undefined : SECTIONS.find(({ workload }) => workload === result.workload);
+  const section = SECTIONS.find(({ workload }) => workload === result.workload);
   const tables = section?.tables.map((columns) => select(result, columns)) ?? result.tables;
   return [
     `## ${section?.title ?? result.workload}`,

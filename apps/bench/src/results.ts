@@ -48,8 +48,6 @@ export interface Result {
   readonly spans?: readonly Span[];
   /** The run used smoke-test sizes. */
   readonly small?: boolean;
-  /** The run did not finish. */
-  readonly failed?: boolean;
 }
 
 export interface SavedResult extends Result {

@@ -5,9 +5,8 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { describeMachine } from "../src/machine.ts";
-import { JUDGED, judgedRows, meshResult } from "../src/judged.ts";
 import { RESULTS, type ReportPaths, writeReport } from "../src/report.ts";
-import { type SavedResult, isGood, publish } from "../src/results.ts";
+import { type SavedResult, publish } from "../src/results.ts";
 import { type Scratch, makeScratch } from "../src/scratch.ts";
 
 const result: SavedResult = {
@@ -119,23 +118,13 @@ test("the docs' report and figures are those that follow from the committed resu
   }
 });
 
-test("promises of a mesh stand in one table, and what was not measured is said to be so", () => {
-  expect(judgedRows([storm])).toContainEqual([
-    "faults and kill -9, real processes",
-    "nothing is missing",
-    "yes",
-    "0 missing",
-  ]);
-  expect(judgedRows([result]).map(([, promise, kept]) => [promise, kept])).toEqual(
-    JUDGED.map(({ workload }) => [`see \`npm run bench -- ${workload}\``, "not measured"]),
-  );
-  const mesh = meshResult([{ ...storm, checks: result.checks }], true);
-  expect(isGood(mesh)).toBe(false);
-  expect(mesh.summary).toContain("smoke-test sizes");
-});
-
-test("a run of a small size says of each promise that it was of a small size", () => {
-  expect(judgedRows([{ ...storm, small: true }]).map(([, , kept]) => kept)).toContain("yes, at a small size");
+test("the page says when a result comes from a smoke test, and repeats its notes", async () => {
+  await using scratch = await makeScratch("report");
+  await mkdir(scratch.inside("results"));
+  const small = { ...result, small: true, notes: ["They are counted."] };
+  await writeFile(scratch.inside("results/readers.json"), JSON.stringify(small));
+  const page = await readFile(await writeReport(placesIn(scratch)), "utf8");
+  expect(page.replaceAll("\n", " ")).toContain("They are counted. **This was a smoke test at a small size");
 });
 
 test("a result with series has its figure beside the report, and one without has none", async () => {
@@ -179,7 +168,7 @@ test("the comparison comes first, then the known workloads in page order, then a
   for (const name of ["chaos", "compare-pair", "compare-fanout", "gossip"]) {
     await writeFile(scratch.inside(`results/${name}.json`), await readFile(join(RESULTS, `${name}.json`)));
   }
-  for (const workload of ["another", "mesh"]) {
+  for (const workload of ["another"]) {
     await writeFile(scratch.inside(`results/${workload}.json`), JSON.stringify({ ...result, workload }));
   }
   const text = await readFile(await writeReport(placesIn(scratch)), "utf8");

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import Database from "better-sqlite3";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { ProjectionTable, wipeProjection } from "../../src/query/projection-table.ts";
 import { runSearch } from "../../src/query/run-search.ts";
@@ -88,7 +88,10 @@ it.each([
 ])("[LNG1] %s is not found by %s", (text, words) => expect(openIndex(text).search(words)).toEqual([]));
 
 it("[LNG1] the index gets the same terms as searches and snippets, for any text", () => {
-  const unit = fc.oneof(fc.constantFrom(..."aZ9 _'é\u0301\u00ad\0語カกิ，⑴ﷺ\ud800"), fc.string({ unit: "binary" }));
+  const unit = fc.oneof(
+    fc.constantFrom(..."aZ9 _'é\u0301\u00ad\0語カกิ，⑴ﷺ\ud800".split("")),
+    fc.string({ unit: "binary" }),
+  );
   fc.assert(
     fc.property(fc.string({ unit, maxLength: 40 }), (text) => {
       const lowered = indexedText(text).replaceAll(/[A-Z]/g, (letter) => letter.toLowerCase());
