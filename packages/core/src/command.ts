@@ -22,7 +22,7 @@ export {
   spaceFolder,
   spaceNameProblem,
   spaceOf,
-} from "./base/space-name.ts";
+} from "./scopes/space-name.ts";
 export { shellQuote } from "./base/shell-quote.ts";
 export type { Access } from "./api/auth.ts";
 export type { ControlClient } from "./http/control-client.ts";

@@ -12,7 +12,7 @@ import {
   spaceClusterName,
   spaceFolder,
   spaceNameProblem,
-} from "./base/space-name.ts";
+} from "./scopes/space-name.ts";
 import { followInvitation } from "./join.ts";
 import { createCredentials, TrustedKeys } from "./members/credentials.ts";
 import { checkInvitation, checkParts, checkRole, checkText, checkUrls, invalid, mustBe } from "./options.ts";
@@ -20,7 +20,6 @@ import type { CheckedOptions } from "./options.ts";
 import type { Hosting } from "./server/hosting.ts";
 import { Listener } from "./server/listener.ts";
 import { Host } from "./spaces/host.ts";
-import { createHostPeer } from "./spaces/host-peer.ts";
 import type { SpacePlan } from "./spaces/space.ts";
 import type { Plans } from "./spaces/space-set.ts";
 import { refuseHalfRestored } from "./store/database-file.ts";
@@ -63,9 +62,10 @@ export async function openHost(given: PeerOptions, options: CheckedOptions, open
     if (!hasRoot) refuseHalfRestored(folder);
     await listener.listen(log);
     const credentials = createCredentials(folder, undefined, log, options);
-    host = new Host({ options, listener, credentials, clock: () => performance.now(), startRoot, unlock });
+    const plan = (spaces: SpaceList): Plans => planSpaces(spaces, { ...process, isRunning: true });
+    host = new Host({ options, listener, credentials, clock: () => performance.now(), startRoot, plan, unlock });
     await host.start(plans);
-    return createHostPeer(host, (spaces) => planSpaces(spaces, { ...process, isRunning: true }));
+    return host.peer;
   } catch (error) {
     await (host?.close("owner") ?? listener.close().then(unlock));
     throw error;
@@ -117,6 +117,7 @@ function planSpace(name: string, entry: SpaceOptions, process: Process): SpacePl
     throw invalid(`${option}.join is an invitation to ${address}, not to this space`);
   return {
     closed,
+    role,
     identity: JSON.stringify([own.role, own.trust?.file, join]),
     peers: [...new Set([...own.peers, ...(own.join === undefined ? [] : [own.join.address])])],
     start: async (hosting) => {

@@ -16,7 +16,7 @@ import { adoptOwner } from "./members/owner-option.ts";
 import { createAddressResolver } from "./links/address-resolver.ts";
 import { createClock } from "./base/clock.ts";
 import type { Clock } from "./base/clock.ts";
-import { SPACES_FOLDER } from "./base/space-name.ts";
+import { SPACES_FOLDER } from "./scopes/space-name.ts";
 import type { Hosting } from "./server/hosting.ts";
 import { Listener } from "./server/listener.ts";
 import { checkOptions } from "./options.ts";
@@ -106,24 +106,24 @@ async function openPeer(checked: CheckedOptions, hosting?: Hosting): Promise<Pee
     checked.log({ level: "warn", message, fields: { folder: checked.folder } });
   }
   const listener = hosting?.listener ?? new Listener(checked.listen);
-  let peer: RunningPeer;
+  let running: RunningPeer;
   try {
     // Bind first, because the engine advertises the address. Requests get 503 until the peer is ready.
     if (hosting === undefined) await listener.listen(checked.log);
     else hosting.prepareFolder(checked.folder);
-    peer = assemble(checked, { store, listener, clock, hosting });
+    running = assemble(checked, { store, listener, clock, hosting });
   } catch (error) {
     if (hosting === undefined) await listener.close();
     store.close();
     throw error;
   }
   try {
-    await peer.start();
+    await running.start();
   } catch (error) {
-    await peer.close();
+    await running.peer.close();
     throw error;
   }
-  return peer;
+  return running.peer;
 }
 
 function assemble(options: CheckedOptions, opened: Opened): RunningPeer {

@@ -15,7 +15,7 @@ export type * from "./api/backup.ts";
 export type * from "./api/archive.ts";
 export type * from "./api/consumers.ts";
 export type * from "./api/spaces.ts";
-export { SPACES_MAX, spaceArchiveUrl, spaceFolder, spaceNameProblem, spaceOf } from "./base/space-name.ts";
+export { SPACES_MAX, spaceArchiveUrl, spaceFolder, spaceNameProblem, spaceOf } from "./scopes/space-name.ts";
 export type { LogLine } from "./base/log.ts";
 export type { Problem } from "./base/problems.ts";
 export type * from "./api/history.ts";

@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import type { ClusterId, ProcessId } from "@yarrow/protocol";
 import { Replica } from "@yarrow/replica";
 import { onTestFinished } from "vitest";
+import type { Peer } from "../src/api/peer.ts";
 import { createCredentials } from "../src/members/credentials.ts";
 import { Listener } from "../src/server/listener.ts";
 import { createClock } from "../src/base/clock.ts";
@@ -13,7 +14,7 @@ import { openSqliteStore, recordBoot } from "../src/store/open-store.ts";
 import type { SqliteStore } from "../src/store/sqlite-store.ts";
 
 export interface PeerOnStore {
-  readonly peer: RunningPeer;
+  readonly peer: Peer;
   readonly store: SqliteStore;
 }
 
@@ -36,7 +37,7 @@ export async function startOnStore(data: string): Promise<PeerOnStore> {
     discovery: false,
     now: clock(),
   });
-  const peer = new RunningPeer({
+  const running = new RunningPeer({
     credentials: createCredentials(options.folder, options.trust, options.log),
     addresses: [],
     options,
@@ -48,7 +49,8 @@ export async function startOnStore(data: string): Promise<PeerOnStore> {
     times: new ArrivalTimes(clock, store),
     random: Math.random,
   });
+  const { peer } = running;
   onTestFinished(() => peer.close());
-  await peer.start();
+  await running.start();
   return { peer, store };
 }

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { createApplicationKey, publicKeyOf } from "@yarrow/core/command";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
-import { spaceNameProblem } from "../../../../packages/core/src/base/space-name.ts";
+import { spaceNameProblem } from "../../../../packages/core/src/scopes/space-name.ts";
 import { ROUTES } from "../../../../packages/core/src/http/route-list.ts";
 import { CONFIG_KEYS } from "../../src/config/config-schema.ts";
 import { CHART } from "./cluster.ts";

@@ -1,7 +1,7 @@
 /** Public types: the {@link Peer} that `createPeer` returns, and its events. */
 import type { ConsumeHandler, ConsumeOptions, Consumer } from "./consumers.ts";
 import type { PeerId, ProcessId, Role } from "@yarrow/protocol";
-import type { VerifyReport, Fact, QuarantinedDocument } from "@yarrow/replica";
+import type { Fact, QuarantinedDocument } from "@yarrow/replica";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import type * as Y from "yjs";
@@ -30,7 +30,7 @@ import type { AuthorMethods } from "./authors.ts";
 import type { VersionMethods } from "./versions.ts";
 import type { PastMethods } from "./history.ts";
 import type { BroadcastStatelessOptions, UpgradeOptions, SessionInfo, StatelessMessage } from "./sessions.ts";
-import type { SpaceList } from "./spaces.ts";
+import type { PeerVerifyReport, SpaceList } from "./spaces.ts";
 import type { PeerStatus } from "./status.ts";
 
 /** An embedded peer. Close it, or declare it with `await using`. */
@@ -143,7 +143,7 @@ export interface Peer<Doc = Y.Doc>
     readonly perDocument?: boolean;
     readonly timeoutMs?: number;
     readonly signal?: AbortSignal;
-  }): Promise<VerifyReport>;
+  }): Promise<PeerVerifyReport>;
   /** Compacts every document now. */
   compact(): Promise<CompactReport>;
   /**
@@ -224,7 +224,7 @@ export interface Peer<Doc = Y.Doc>
   /**
    * Returns one of the `spaces` as a peer of its own, which accepts only that space's names. It closes when the space
    * stops, and the `space` event announces its successor. Closing it yourself restarts the space.
-   * Errors: YARROW_SPACE_UNKNOWN, YARROW_SPACE_AWAY, YARROW_SPACE_UNAVAILABLE.
+   * `_unlisted` selects the documents outside all spaces. Errors: YARROW_SPACE_UNKNOWN, YARROW_SPACE_AWAY, YARROW_SPACE_UNAVAILABLE.
    */
   space(name: string): Peer<Doc>;
   /**

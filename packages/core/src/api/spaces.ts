@@ -1,5 +1,6 @@
 /** Public types: spaces, which let one process host several independent clusters. See docs/guides/spaces.md. */
 import type { ClusterId, PeerId, Role } from "@yarrow/protocol";
+import type { VerifyReport } from "@yarrow/replica";
 
 /** The spaces of a peer, by name. `away` marks a space that is hosted elsewhere, and null means default options. */
 export type SpaceList = Readonly<Record<string, SpaceOptions | "away" | null>>;
@@ -39,6 +40,8 @@ export interface SpaceStatus {
   readonly name: string;
   readonly state: SpaceState;
   readonly closed: boolean;
+  /** The `role` in the space's own entry, if it has one. */
+  readonly configuredRole: Role | undefined;
   /** Why the space has failed. Undefined in any other state. */
   readonly failure: { readonly code: string | undefined; readonly detail: string } | undefined;
   /** This and the next three fields are undefined while the space is not running, and the counts are 0. */
@@ -56,4 +59,9 @@ export interface SpaceStatus {
   readonly equalLinks: number;
   /** Addresses that should have a link, and whose last connection attempt failed. */
   readonly downLinks: number;
+}
+
+/** The result of `verify`. On a peer with spaces it merges the reports of all of them, and `spaces` lists them. */
+export interface PeerVerifyReport extends VerifyReport {
+  readonly spaces?: readonly { readonly name: string; readonly equal: boolean; readonly root: string }[] | undefined;
 }

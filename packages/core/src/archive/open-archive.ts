@@ -1,7 +1,7 @@
 /** Opens an existing archive for reading: its object store and a listing of its contents. */
 import { YarrowError } from "@yarrow/protocol";
 import type { ClusterId } from "@yarrow/protocol";
-import { SPACES_FOLDER, SPACES_MAX } from "../base/space-name.ts";
+import { SPACES_FOLDER, SPACES_MAX } from "../scopes/space-name.ts";
 import { listContents } from "./contents.ts";
 import type { Contents } from "./contents.ts";
 import { readManifests } from "./manifest.ts";

@@ -11,7 +11,7 @@
 import type { DocumentKey } from "@yarrow/protocol";
 import { isReservedName } from "@yarrow/replica";
 import type { ArrivalSequence, DocumentRow, Store } from "@yarrow/replica";
-import type { ServedNames } from "../base/served-names.ts";
+import type { ServedNames } from "../scopes/served-names.ts";
 import { CONSUMER_PAGE_ROWS, CONSUMER_QUEUE_MAX, CONSUMER_RECEIPTS_MAX } from "./consumer-limits.ts";
 import { BEFORE_ALL, readCursor, writeCursor } from "./cursor-file.ts";
 import type { Cursor } from "./cursor-file.ts";

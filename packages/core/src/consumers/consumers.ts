@@ -5,7 +5,7 @@ import type { Replica } from "@yarrow/replica";
 import type { ConsumeHandler, ConsumeOptions, Consumer, ConsumerStatus } from "../api/consumers.ts";
 import type { LogLine } from "../base/log.ts";
 import type { Problems } from "../base/problems.ts";
-import type { ServedNames } from "../base/served-names.ts";
+import type { ServedNames } from "../scopes/served-names.ts";
 import type { Authorities } from "../base/trusted-authorities.ts";
 import { encodeTokenText } from "../documents/fresh-reads.ts";
 import type { AwarenessHost } from "../documents/handle-awareness.ts";

@@ -13,7 +13,7 @@ import type { DocumentKey } from "@yarrow/protocol";
 import type { DocumentRow, Phase, Store } from "@yarrow/replica";
 import type { ConsumeHandler, ConsumerStatus } from "../api/consumers.ts";
 import type { LogLine } from "../base/log.ts";
-import type { ServedNames } from "../base/served-names.ts";
+import type { ServedNames } from "../scopes/served-names.ts";
 import { unlessAborted } from "../base/unless-aborted.ts";
 import type { AwarenessHost } from "../documents/handle-awareness.ts";
 import { Backlog, stateOf } from "./backlog.ts";

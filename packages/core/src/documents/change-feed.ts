@@ -9,7 +9,7 @@ import { YarrowError, isAlive } from "@yarrow/protocol";
 import { isReservedName } from "@yarrow/replica";
 import type { ArrivalRow, ArrivalSequence, BootRow, LogSegment, Store } from "@yarrow/replica";
 import { FEED_PAGE_ROWS } from "../base/limits.ts";
-import { ServedNames } from "../base/served-names.ts";
+import { ServedNames } from "../scopes/served-names.ts";
 import type { Change, ChangesOptions } from "../api/documents.ts";
 
 export type FeedStore = Pick<Store, "readChanges" | "listArrivals" | "listBoots" | "lastSequence" | "prunedThrough">;

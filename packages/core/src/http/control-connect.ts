@@ -9,7 +9,7 @@ import type { Socket } from "node:net";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { YarrowError } from "@yarrow/protocol";
-import { SPACES_FOLDER } from "../base/space-name.ts";
+import { SPACES_FOLDER } from "../scopes/space-name.ts";
 import { findSocketLocations } from "./control-path.ts";
 import type { SocketLocation } from "./control-path.ts";
 import { userName, explainDeniedAccess } from "../base/file-owner.ts";

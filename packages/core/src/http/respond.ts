@@ -4,6 +4,8 @@
  */
 import { YarrowError } from "@yarrow/protocol";
 import type { z } from "zod";
+import { operationOfRoute } from "../scopes/operations.ts";
+import type { Operation } from "../scopes/operations.ts";
 import { readBody } from "./body.ts";
 import { conditionalRead, expectationOf } from "./conditions.ts";
 import { HttpError, errorBody, isInternal, jsonReply, errorReply } from "./error-reply.ts";
@@ -27,7 +29,7 @@ export interface SourceRouter {
    * Chooses the peer for an authorized request. `spaces` are those that the request names in its path or parameters.
    * Errors: the YARROW_SPACE_ codes.
    */
-  select(route: Route, scope: Scope, spaces: readonly string[]): Sources;
+  select(operation: Operation, scope: Scope, spaces: readonly string[]): Sources;
 }
 
 /** One request and everything needed to answer it. */
@@ -38,6 +40,10 @@ interface Exchange {
   readonly access: RequestAccess;
   readonly progress: LatestProgress;
 }
+
+const OPERATION_OF = new Map<unknown, Operation>(
+  Object.entries(ROUTES).map(([key, route]) => [route, operationOfRoute(key)]),
+);
 
 const PATHS = [...new Set(Object.keys(ROUTES).map((key) => key.slice(key.indexOf(" ") + 1)))].join(", ");
 
@@ -74,7 +80,8 @@ async function createContext(
   const request = known.includes("token") ? withoutUrlToken(received) : received;
   const scope = route.scope?.(request.search) ?? { name };
   const caller = await access.demand(request, route.right, scope, route.history?.(request.search));
-  const sources = "select" in api ? api.select(route, scope, spaces) : withoutSpaces(api, spaces);
+  const operation = OPERATION_OF.get(route)!;
+  const sources = "select" in api ? api.select(operation, scope, spaces) : withoutSpaces(api, spaces);
   const query = readQuery(route, known, request.search);
   const { signal } = access;
   const countBytes = (bytes: number): void => guard.received?.(caller.user ?? "", bytes);
@@ -83,8 +90,7 @@ async function createContext(
   if (route.right !== "observe") await sources.synced();
   // An upload can take longer than its credential lasts.
   await access.confirm();
-  // The names in operators' routes are those of backups and of stored documents, which may be hidden ones.
-  if (name !== undefined && route.right !== "operate") sources.names.check(name);
+  if (name !== undefined) sources.enter(operation, name);
   return {
     ...sources,
     name: name ?? "",

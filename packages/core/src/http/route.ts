@@ -5,7 +5,8 @@
 import { z } from "zod";
 import type { HandOvers } from "../backup/hand-over.ts";
 import type { LogLine } from "../base/log.ts";
-import type { ServedNames } from "../base/served-names.ts";
+import type { Operation } from "../scopes/operations.ts";
+import type { ServedNames } from "../scopes/served-names.ts";
 import type { DocumentCopier } from "../documents/copy.ts";
 import type { ChangeFeed } from "../documents/change-feed.ts";
 import type { CursorCipher } from "./prefix-cursors.ts";
@@ -65,6 +66,10 @@ export interface Sources {
   readonly handOvers: HandOvers;
   readonly members: MemberAdmin;
   readonly log: (line: LogLine) => void;
+  /** Makes the checks that precede an operation; see `PeerContext.enter`. */
+  readonly enter: (operation: Operation, name: string) => void;
+  /** The replicas that the request covers: one, or all of a host. Errors: YARROW_SPACE_UNAVAILABLE. */
+  readonly replicas: () => readonly Pick<Sources, "peer" | "names">[];
   /** Resolves when the store can be read without blocking on a disk sync. */
   readonly synced: () => Promise<void>;
   /** Pings every open link. */

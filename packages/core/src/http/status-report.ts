@@ -82,6 +82,7 @@ const spaceReport = z.object({
   links: amount.describe("Open links."),
   equalLinks: amount.describe("Open links whose peer had the same documents at the last comparison."),
   downLinks: amount.describe("Addresses that should have a link, and whose last connection attempt failed."),
+  configuredRole: role.nullable().describe("The role in the space's own entry of the settings."),
 });
 
 /** New keys go at the end, so that existing keys keep their order in the output. */

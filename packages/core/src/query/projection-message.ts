@@ -1,6 +1,6 @@
 /** Messages between the main thread and the projection thread. */
 import type { ArrivalSequence, DocumentId } from "@yarrow/replica";
-import type { NameScope } from "../base/served-names.ts";
+import type { NameScope } from "../scopes/served-names.ts";
 
 export interface ProjectionSetup {
   readonly folder: string;

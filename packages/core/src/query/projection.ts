@@ -12,7 +12,7 @@ import { performance } from "node:perf_hooks";
 import type { Worker } from "node:worker_threads";
 import type { ArrivalSequence, DocumentId } from "@yarrow/replica";
 import type { LogLine } from "../base/log.ts";
-import type { ServedNames } from "../base/served-names.ts";
+import type { ServedNames } from "../scopes/served-names.ts";
 import { joinThread } from "../base/shared-thread.ts";
 import type { Tenancy, TenantEnd } from "../base/shared-thread.ts";
 import { startThread } from "../base/start-thread.ts";

@@ -11,7 +11,7 @@
  */
 import { ReadableDocument, isReservedName } from "@yarrow/replica/content";
 import type { ArrivalSequence, DocumentId, ReadableContent } from "@yarrow/replica";
-import { ServedNames } from "../base/served-names.ts";
+import { ServedNames } from "../scopes/served-names.ts";
 import { formatCursor, parseCursor } from "../documents/change-feed.ts";
 import { OpenDocuments } from "./open-documents.ts";
 import type { OpenDocument } from "./open-documents.ts";

@@ -18,7 +18,7 @@ import type { Counters } from "../base/counters.ts";
 import type { Peer } from "../api/peer.ts";
 import type { QueryOptions, QueryResult, QueryStatus } from "../api/query.ts";
 import type { LogLine } from "../base/log.ts";
-import type { ServedNames } from "../base/served-names.ts";
+import type { ServedNames } from "../scopes/served-names.ts";
 import type { SearchOptions, SearchResults } from "../api/search.ts";
 import { checkSearch, within } from "./check-search.ts";
 import { checkQuery, invalid } from "./check-sql.ts";

@@ -11,7 +11,7 @@ import { OriginGuard } from "../auth/origins.ts";
 import type { Proxies } from "../auth/proxies.ts";
 import type { Certificate } from "../base/certificate.ts";
 import type { LogLine } from "../base/log.ts";
-import { SPACES_MAX } from "../base/space-name.ts";
+import { SPACES_MAX } from "../scopes/space-name.ts";
 import { errorReply } from "../http/error-reply.ts";
 import { answerFetch } from "../http/fetch.ts";
 import { serve } from "../http/http.ts";

@@ -3,7 +3,7 @@ import type { SubscriberId } from "@yarrow/replica";
 import type { EraseReport } from "../api/documents.ts";
 import type { Peer } from "../api/peer.ts";
 import type { Counters } from "../base/counters.ts";
-import type { ServedNames } from "../base/served-names.ts";
+import type { ServedNames } from "../scopes/served-names.ts";
 import type { Erasures } from "../documents/erasures.ts";
 import type { Sources } from "../http/route.ts";
 import type { Authentication } from "../sessions/authentication.ts";

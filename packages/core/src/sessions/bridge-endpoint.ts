@@ -19,7 +19,7 @@ import { WebSocketServer } from "ws";
 import type { WebSocket } from "ws";
 import { answerJson, answerPlainly, targetOf } from "../base/http-messages.ts";
 import { BRIDGE_DOCUMENTS_MAX, BRIDGE_GONE_MS, SESSION_FRAME_BYTES_MAX } from "../base/limits.ts";
-import type { ServedNames } from "../base/served-names.ts";
+import type { ServedNames } from "../scopes/served-names.ts";
 import { CLOSE_WRONG_SPACE } from "./rejections.ts";
 import { SessionWebSocket } from "./session-web-socket.ts";
 import type { SessionSockets } from "./session-sockets.ts";

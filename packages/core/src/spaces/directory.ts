@@ -1,19 +1,18 @@
 /**
- * Finds the peer for a document name, a prefix or a space. Every endpoint of a host asks here, so all give the same
- * answer. The root set is the replica that the data folder held before it had spaces; it keeps all unlisted names.
+ * Finds the replica for a document name, a prefix or a space. Every endpoint of a host asks here, so all give the same
+ * answer. The root set is the replica in the data folder itself, which holds the unlisted documents. It never answers
+ * for documents that a hosted space holds.
  */
 import { YarrowError } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
-import { wrongSpace } from "../base/served-names.ts";
-import { spaceNameProblem, spaceOf } from "../base/space-name.ts";
+import { listNames } from "../scopes/combine.ts";
+import { wrongSpace } from "../scopes/served-names.ts";
+import { spaceNameProblem, spaceOf, UNLISTED } from "../scopes/space-name.ts";
 import type { PeerBackend } from "../server/hosting.ts";
 import type { Space } from "./space.ts";
 
 /** Operators include links and the embedding program. Only they reach closed spaces and learn why a space has failed. */
 export type Audience = "client" | "operator";
-
-/** The most spaces that an error message lists. */
-const NAMES_SHOWN = 10;
 
 export class Directory {
   /** In order of name. */
@@ -23,6 +22,11 @@ export class Directory {
 
   get hosted(): Space[] {
     return [...this.listed.values()].filter((space) => space !== "away");
+  }
+
+  /** What `ofSpace` can select: the root set if there is one, and the hosted spaces. */
+  get choices(): string[] {
+    return [...(this.root === undefined ? [] : [UNLISTED]), ...this.hosted.map(({ name }) => name)];
   }
 
   /** The root set and the spaces that can serve this audience now. */
@@ -39,10 +43,12 @@ export class Directory {
 
   /** Errors: YARROW_SPACE_UNKNOWN, YARROW_SPACE_AWAY, YARROW_SPACE_UNAVAILABLE, YARROW_PEER_CLOSED. */
   ofSpace(name: string, audience: Audience): PeerBackend {
-    this.#assertOpen();
+    this.assertOpen();
+    if (name === UNLISTED && this.root !== undefined) return this.root;
     const space = this.listed.get(name);
     if (space === undefined) {
-      const message = spaceNameProblem(name) ?? `this peer hosts no space named ${name}`;
+      const problem = name === UNLISTED ? "this peer keeps no unlisted documents" : spaceNameProblem(name);
+      const message = problem ?? `this peer hosts no space named ${name}`;
       throw new YarrowError("YARROW_SPACE_UNKNOWN", message, this.#hint("", audience));
     }
     if (space === "away")
@@ -60,30 +66,44 @@ export class Directory {
    */
   ofName(name: string, within: string | undefined, audience: Audience): PeerBackend {
     checkName(name);
-    return this.#ofStart(name, within, audience);
+    return this.ofStoredName(name, within, audience);
   }
 
   /** Errors: YARROW_SPACE_REQUIRED, YARROW_SPACE_MISMATCH, and those of {@link ofSpace}. */
   ofPrefix(prefix: string, within: string | undefined, audience: Audience): PeerBackend {
-    if (spaceOf(prefix) !== undefined) return this.#ofStart(prefix, within, audience);
-    if (within === undefined) return this.ofRoot(audience);
+    if (spaceOf(prefix) !== undefined) return this.ofStoredName(prefix, within, audience);
+    if (within === undefined) {
+      const isShared = this.hosted.some(({ name }) => name.startsWith(prefix));
+      if (isShared) throw this.spaceRequired(audience);
+      return this.ofRoot(audience);
+    }
     // Otherwise a right to any prefix would let a caller test which spaces exist.
-    if (!`${within}/`.startsWith(prefix)) throw wrongSpace(prefix, within);
+    if (within !== UNLISTED && !`${within}/`.startsWith(prefix)) throw wrongSpace(prefix, within);
     return this.ofSpace(within, audience);
   }
 
-  /** For work that names no space. Errors: YARROW_SPACE_REQUIRED, YARROW_PEER_CLOSED. */
+  /** For work that concerns only unlisted documents. Errors: YARROW_SPACE_REQUIRED, YARROW_PEER_CLOSED. */
   ofRoot(audience: Audience): PeerBackend {
-    this.#assertOpen();
-    if (this.root !== undefined) return this.root;
-    const how = "Name one with --space NAME, ?space=NAME or peer.space(name), or give a prefix such as NAME/. ";
-    const message = "this peer hosts spaces, and the request does not say which one it is for";
-    throw new YarrowError("YARROW_SPACE_REQUIRED", message, this.#hint(how, audience));
+    this.assertOpen();
+    if (this.root === undefined) throw this.spaceRequired(audience);
+    return this.root;
   }
 
-  #ofStart(text: string, within: string | undefined, audience: Audience): PeerBackend {
-    this.#assertOpen();
+  /** The error for a call that cannot cover several replicas. It lists the choices. */
+  spaceRequired(audience: Audience, why = "this request applies to one space, but none was given"): YarrowError {
+    this.assertOpen();
+    const how = "Name one with --space NAME, ?space=NAME or peer.space(name), or give a prefix such as NAME/. ";
+    return new YarrowError("YARROW_SPACE_REQUIRED", why, this.#hint(how, audience));
+  }
+
+  /** Like {@link ofName}, for a name that need not be valid. */
+  ofStoredName(text: string, within: string | undefined, audience: Audience): PeerBackend {
+    this.assertOpen();
     const space = spaceOf(text);
+    if (within === UNLISTED) {
+      if (this.listed.has(space ?? "")) throw wrongSpace(text, undefined);
+      return this.ofSpace(within, audience);
+    }
     if (within !== undefined && space !== within) throw wrongSpace(text, within);
     if (this.root !== undefined && !this.listed.has(space ?? "")) return this.root;
     if (space !== undefined) return this.ofSpace(space, audience);
@@ -93,12 +113,10 @@ export class Directory {
 
   #hint(advice: string, audience: Audience): { readonly hint?: string } {
     if (audience === "client") return advice === "" ? {} : { hint: advice.trim() };
-    const names = this.hosted.map(({ name }) => name);
-    const more = names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : "";
-    return { hint: `${advice}Spaces hosted here: ${names.slice(0, NAMES_SHOWN).join(", ") || "none"}${more}.` };
+    return { hint: `${advice}Spaces hosted here: ${listNames(this.choices)}.` };
   }
 
-  #assertOpen(): void {
+  assertOpen(): void {
     if (this.isClosed) throw new YarrowError("YARROW_PEER_CLOSED", "the peer is closed");
   }
 }

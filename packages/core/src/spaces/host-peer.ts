@@ -1,98 +1,72 @@
 /**
- * The `Peer` of a host. A method that takes a name, a prefix or a consistency token goes to that space. Any other goes
- * to the root set, or fails with YARROW_SPACE_REQUIRED.
+ * The `Peer` of a host. The table of operations says where each method runs: in the replica that its name, prefix or
+ * consistency token selects, or in all replicas. A method that can do neither fails with YARROW_SPACE_REQUIRED.
  */
 import { YarrowError } from "@yarrow/protocol";
 import type { Instant } from "../api/history.ts";
 import type { Peer } from "../api/peer.ts";
 import type { SpaceList } from "../api/spaces.ts";
-import { spaceOf } from "../base/space-name.ts";
 import { documentOfToken } from "../documents/fresh-reads.ts";
+import { listNames, requireAll } from "../scopes/combine.ts";
+import type { Outcome } from "../scopes/combine.ts";
+import { callMethod, createRoutedMethods } from "../scopes/operations.ts";
+import type { Operation } from "../scopes/operations.ts";
+import { spaceOf } from "../scopes/space-name.ts";
+import type { Directory } from "./directory.ts";
 import type { Host } from "./host.ts";
-import { listAcrossSpaces } from "./list-documents.ts";
+import { listAcrossSpaces, listPastAcrossSpaces } from "./list-documents.ts";
 import type { Plans } from "./space-set.ts";
-
-const BY_NAME = [
-  "open",
-  "show",
-  "read",
-  "write",
-  "seed",
-  "delete",
-  "erase",
-  "importUpdate",
-  "importState",
-  "copy",
-  "rename",
-  "history",
-  "revert",
-  "saveVersion",
-  "versions",
-  "openVersion",
-  "restoreVersion",
-  "removeVersion",
-  "authors",
-] as const;
-
-const OF_ROOT = [
-  "query",
-  "verify",
-  "compact",
-  "backup",
-  "setRole",
-  "waitUntilFresh",
-  "pauseLinks",
-  "limitLink",
-  "forgetPeer",
-] as const;
 
 /** `plan` validates a list. Errors: YARROW_CONFIG_INVALID. */
 export function createHostPeer(host: Host, plan: (spaces: SpaceList) => Plans): Peer {
-  const { directory, frontend } = host;
-  const ofName = (name: string): Peer => directory.ofName(name, undefined, "operator").peer;
-  const ofPrefix = (prefix = ""): Peer => directory.ofPrefix(prefix, undefined, "operator").peer;
-  const assertOpen = (): void => {
-    if (directory.isClosed) throw new YarrowError("YARROW_PEER_CLOSED", "the peer is closed");
-  };
+  const { directory } = host;
+  const routed = createRoutedMethods((method, operation, args) => {
+    const call = (peer: Peer): unknown => callMethod(peer, method, args);
+    const isWhole = operation.combine !== undefined && directory.hosted.length > 0;
+    return isWhole ? runEverywhere(directory, operation, call) : call(select(directory, operation, args));
+  });
   return {
-    ...forward(BY_NAME, (name) => ofName(name as string)),
-    ...forward(OF_ROOT, () => ofPrefix()),
-    peerId: host.peerId,
-    processId: directory.root?.peer.processId ?? host.processId,
+    ...routed,
+    documents: (options = {}) => {
+      directory.assertOpen();
+      if (spaceOf(options.prefix ?? "") !== undefined) return routed.documents(options);
+      return listAcrossSpaces(directory, "operator", options);
+    },
+    // `changes` checks the prefix, and a space rejects a cursor of another replica.
+    cursor: () => directory.ofRoot("operator").peer.cursor(),
+    // Each space links under its own peer id and address, so a named link belongs to one of them.
+    pauseLinks: async (paused, peer) =>
+      peer === undefined ? routed.pauseLinks(paused) : ofPrefix(directory).pauseLinks(paused, peer),
+    setRole: async (role) => {
+      if (role === "writer") assertNoFollowerByEntry(directory);
+      await routed.setRole(role);
+    },
+    get peerId() {
+      return host.peerId;
+    },
+    get processId() {
+      return directory.root?.peer.processId ?? host.processId;
+    },
     url: host.url,
     get adminUrl() {
-      return frontend.adminUrl;
+      return host.frontend.adminUrl;
     },
     get metricsUrl() {
-      return frontend.metricsUrl;
+      return host.frontend.metricsUrl;
     },
     get role() {
       return host.role;
     },
     status: () => host.status(),
     counters: () => host.counters,
-    documents: (options = {}) => {
-      assertOpen();
-      if (spaceOf(options.prefix ?? "") !== undefined) return ofPrefix(options.prefix).documents(options);
-      return listAcrossSpaces(directory, "operator", options);
-    },
-    at: (instant) => pastOf(instant, ofName, ofPrefix),
-    search: async (text, options) => ofPrefix(options?.prefix).search(text, options),
-    consume: async (group, handler, options) => ofPrefix(options?.prefix).consume(group, handler, options),
-    changes: (options) => ofPrefix(options?.prefix).changes(options),
-    cursor: () => ofPrefix().cursor(),
-    rebuildProjection: () => ofPrefix().rebuildProjection(),
-    quarantined: () => ofPrefix().quarantined(),
-    release: async (name) => ofPrefix(name).release(name),
-    waitFor: async (token, options) => ofName(nameOfToken(token)).waitFor(token, options),
-    broadcastStateless: (name, ...rest) => ofName(name).broadcastStateless(name, ...rest),
-    handleUpgrade: (request, socket, head, options) => frontend.handleUpgrade(request, socket, head, options),
-    handleRequest: (request, response) => frontend.handleRequest(request, response),
-    fetch: (request) => frontend.fetch(request),
+    at: (instant) => pastOf(directory, instant),
+    handleUpgrade: (request, socket, head, options) => host.frontend.handleUpgrade(request, socket, head, options),
+    handleRequest: (request, response) => host.frontend.handleRequest(request, response),
+    fetch: (request) => host.frontend.fetch(request),
     recheck: (user) => host.recheck(user),
     space: (name) => directory.ofSpace(name, "operator").peer,
     setSpaces: async (spaces) => {
-      assertOpen();
+      directory.assertOpen();
       await host.setSpaces(plan(spaces));
     },
     on: (event, listener) => host.listeners.add(event, listener),
@@ -101,33 +75,74 @@ export function createHostPeer(host: Host, plan: (spaces: SpaceList) => Plans): 
   };
 }
 
-/** Creates asynchronous methods that call the same method of the peer that `find` chooses by the first argument. */
-function forward<Method extends keyof Peer>(
-  methods: readonly Method[],
-  find: (first: unknown) => Peer,
-): Pick<Peer, Method> {
-  const entries = methods.map((method) => {
-    const call = async (...request: unknown[]): Promise<unknown> => {
-      const peer = find(request[0]);
-      return (peer[method] as (...request: unknown[]) => Promise<unknown>).apply(peer, request);
-    };
-    return [method, call];
-  });
-  return Object.fromEntries(entries) as Pick<Peer, Method>;
+function select(directory: Directory, { scope, optionsAt = 0 }: Operation, args: readonly unknown[]): Peer {
+  const first = args[0] as string;
+  switch (scope) {
+    case "name":
+      return ofName(directory, first);
+    case "stored-name":
+      return directory.ofStoredName(first, undefined, "operator").peer;
+    case "token":
+      return ofName(directory, nameOfToken(first));
+    case "prefix":
+      return ofPrefix(directory, (args[optionsAt] as { readonly prefix?: string } | undefined)?.prefix);
+    case "replica":
+    case "process":
+      return ofPrefix(directory);
+  }
+}
+
+/** Runs in all replicas at once. One that fails or is not running does not keep the others from doing their part. */
+function runEverywhere(directory: Directory, { combine, isSync }: Operation, call: (peer: Peer) => unknown): unknown {
+  const start = (space: string): Outcome<unknown> => {
+    try {
+      return { space, value: call(directory.ofSpace(space, "operator").peer) };
+    } catch (error) {
+      return { space, error };
+    }
+  };
+  const finish = (outcomes: readonly Outcome<unknown>[]): unknown => combine!(requireAll(outcomes as Outcome<never>[]));
+  const started = directory.choices.map(start);
+  return isSync ? finish(started) : Promise.all(started.map(settle)).then(finish);
+}
+
+async function settle(started: Outcome<unknown>): Promise<Outcome<unknown>> {
+  const { space } = started;
+  try {
+    return "value" in started ? { space, value: await started.value } : started;
+  } catch (error) {
+    return { space, error };
+  }
+}
+
+/** A failover must not turn a site's read-only copy of a space into a writer. */
+function assertNoFollowerByEntry(directory: Directory): void {
+  const followers = directory.hosted.filter(({ role }) => role === "follower").map(({ name }) => name);
+  if (followers.length === 0) return;
+  const why = `the whole peer cannot be promoted, because its settings give the role follower to ${listNames(followers)}`;
+  throw directory.spaceRequired("operator", why);
 }
 
 /** A relative moment is fixed now, and not when a space is chosen. */
-function pastOf(
-  instant: Instant,
-  ofName: (name: string) => Peer,
-  ofPrefix: (prefix?: string) => Peer,
-): ReturnType<Peer["at"]> {
+function pastOf(directory: Directory, instant: Instant): ReturnType<Peer["at"]> {
   const at = new Date(typeof instant === "number" && instant < 0 ? Date.now() + instant : instant);
   return {
     at,
-    open: async (name, options) => ofName(name).at(at).open(name, options),
-    documents: async (options) => ofPrefix(options?.prefix).at(at).documents(options),
+    open: async (name, options) => ofName(directory, name).at(at).open(name, options),
+    documents: async (options) => {
+      directory.assertOpen();
+      if (spaceOf(options?.prefix ?? "") === undefined) return listPastAcrossSpaces(directory, at, options);
+      return ofPrefix(directory, options?.prefix).at(at).documents(options);
+    },
   };
+}
+
+function ofName(directory: Directory, name: string): Peer {
+  return directory.ofName(name, undefined, "operator").peer;
+}
+
+function ofPrefix(directory: Directory, prefix = ""): Peer {
+  return directory.ofPrefix(prefix, undefined, "operator").peer;
 }
 
 function nameOfToken(token: string): string {

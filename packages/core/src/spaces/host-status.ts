@@ -1,8 +1,8 @@
 /** The status of a host: a summary of each space, totals, and the problems of all of them. */
-import { createHash } from "node:crypto";
 import type { SpaceStatus } from "../api/spaces.ts";
 import type { PeerStatus } from "../api/status.ts";
 import type { Problem } from "../base/problems.ts";
+import { combineRoots } from "../scopes/combine.ts";
 import type { Directory } from "./directory.ts";
 import { describeUncopied } from "./old-copies.ts";
 import type { Space } from "./space.ts";
@@ -79,7 +79,7 @@ export class HostStatus {
     const sum = (of: (status: PeerStatus) => number): number => all.reduce((total, status) => total + of(status), 0);
     const count = (state: keyof PeerStatus["documents"]): number => sum(({ documents }) => documents[state]);
     return {
-      ...(root ?? { ...NO_SET, ...own, root: rootOf(spaces) }),
+      ...(root ?? { ...NO_SET, ...own, root: combineRoots(spaces) }),
       state: own.state === "ready" ? (root?.state ?? own.state) : own.state,
       documents: {
         alive: count("alive"),
@@ -129,6 +129,7 @@ function summarize(name: string, space: Space | "away", status: PeerStatus | und
     name,
     state: status === undefined || status.state === "closing" ? stopped : status.state,
     closed,
+    configuredRole: space === "away" ? undefined : space.role,
     failure: status === undefined ? failure : undefined,
     role: status?.role,
     peerId: status?.peerId,
@@ -145,11 +146,4 @@ function summarize(name: string, space: Space | "away", status: PeerStatus | und
 
 function isDown({ state, trouble }: PeerStatus["links"][number]): boolean {
   return state !== "open" && state !== "paused" && trouble !== undefined;
-}
-
-/** Equal on hosts that run the same spaces with the same content. */
-function rootOf(spaces: readonly SpaceStatus[]): string {
-  const hash = createHash("sha256");
-  for (const { name, root } of spaces) if (root !== undefined) hash.update(`${name} ${root}\n`);
-  return hash.digest("hex").slice(0, 32);
 }

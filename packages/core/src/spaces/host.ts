@@ -12,14 +12,15 @@ import type { PeerId, ProcessId, Role } from "@yarrow/protocol";
 import type { SubscriberId } from "@yarrow/replica";
 import type { UserLimitOptions } from "../api/auth.ts";
 import type { Peer, PeerEvents } from "../api/peer.ts";
+import type { SpaceList } from "../api/spaces.ts";
 import type { PeerStatus } from "../api/status.ts";
 import { signInKeysOf } from "../auth/token-authorize.ts";
 import { createCounters } from "../base/counters.ts";
 import type { Counters } from "../base/counters.ts";
 import { Problems } from "../base/problems.ts";
 import type { Problem } from "../base/problems.ts";
-import { ServedNames } from "../base/served-names.ts";
-import { spaceFolder } from "../base/space-name.ts";
+import { ServedNames } from "../scopes/served-names.ts";
+import { spaceFolder } from "../scopes/space-name.ts";
 import type { Authorities } from "../base/trusted-authorities.ts";
 import { VERSION } from "../base/version.ts";
 import { PeerListeners } from "../engine/peer-listeners.ts";
@@ -33,6 +34,7 @@ import { createAuthentication } from "../sessions/authentication.ts";
 import type { Authentication } from "../sessions/authentication.ts";
 import { Directory } from "./directory.ts";
 import type { Audience } from "./directory.ts";
+import { createHostPeer } from "./host-peer.ts";
 import { HostStatus } from "./host-status.ts";
 import { createHostedFrontend } from "./hosted-frontend.ts";
 import { createBridgeRouter, createHttpRouter } from "./http-router.ts";
@@ -60,6 +62,8 @@ export interface HostParts extends FrontendParts {
   readonly credentials: PeerCredentials;
   /** Undefined if the data folder holds no set of its own. */
   readonly startRoot: SpacePlan["start"] | undefined;
+  /** Validates a new list. Errors: YARROW_CONFIG_INVALID. */
+  readonly plan: (spaces: SpaceList) => Plans;
   /** Unlocks the data folder, unless the root set has locked it. */
   readonly unlock: () => void;
 }
@@ -73,6 +77,7 @@ export class Host {
   readonly processId: ProcessId = randomBytes(8).toString("hex") as ProcessId;
   readonly listeners: PeerListeners;
   readonly frontend: ProcessFrontend;
+  readonly peer: Peer;
   readonly #parts: HostParts;
   readonly #problems: Problems;
   readonly #sockets = new SocketRouter(this.directory);
@@ -101,6 +106,7 @@ export class Host {
     this.#authentication = createAuthentication(options, { sessions: this.#sockets, counters, isKnown });
     const auth = { authorities, log, problems: this.#problems, recheck: () => this.recheck() };
     this.#stopAuthentication = this.#authentication?.authorizer.attach(auth);
+    this.peer = createHostPeer(this, parts.plan);
     this.frontend = new ProcessFrontend(parts, this.#createBackend());
     const create = (name: string, plan: SpacePlan): Space => this.#createSpace(name, plan);
     this.#spaces = new SpaceSet({ directory, create, listed: () => this.#listed() });
@@ -111,7 +117,8 @@ export class Host {
   }
 
   get role(): Role {
-    return this.#root?.role ?? this.#parts.options.role ?? "writer";
+    const [shared, other] = new Set(this.directory.running().map(({ peer }) => peer.role));
+    return this.#root?.role ?? (other === undefined ? shared : undefined) ?? this.#parts.options.role ?? "writer";
   }
 
   /** Without a root set there is no stored id. Several machines may share the key and the folder's path. */
@@ -131,6 +138,7 @@ export class Host {
     };
     this.#root = await this.#parts.startRoot?.(this.#hosting(undefined, accepting));
     this.#root?.on("failed", (error) => void (this.#closing ??= this.#shutDown("failed", error)));
+    this.#root?.on("closed", (by) => void this.close(by));
     // The list is in effect before any request arrives, and each space serves as soon as it has started.
     const started = this.#spaces.apply(plans);
     await this.frontend.openToOperators();
@@ -292,7 +300,7 @@ export class Host {
   #createApi(audience: Audience, within: string | undefined): Backend["operatorApi"] {
     const { metrics, log } = this.#parts.options;
     const process = {
-      peer: this,
+      peer: this.peer,
       metrics,
       log,
       probeLinks: () => this.directory.running().forEach(({ sources }) => sources.probeLinks()),

@@ -3,30 +3,18 @@ import type { IncomingMessage } from "node:http";
 import { YarrowError } from "@yarrow/protocol";
 import type { Peer } from "../api/peer.ts";
 import { answerJson, answerPlainly, targetOf } from "../base/http-messages.ts";
-import { spaceOf } from "../base/space-name.ts";
+import { OPERATIONS } from "../scopes/operations.ts";
+import type { Operation } from "../scopes/operations.ts";
+import { spaceOf } from "../scopes/space-name.ts";
 import type { BridgeUpgrade } from "../http/control-server.ts";
 import { errorBody } from "../http/error-reply.ts";
 import type { SourceRouter } from "../http/respond.ts";
-import { ROUTES } from "../http/route-list.ts";
-import type { Route, Scope, Sources } from "../http/route.ts";
+import type { Scope, Sources } from "../http/route.ts";
 import type { Audience, Directory } from "./directory.ts";
 import { listAcrossSpaces } from "./list-documents.ts";
 
-/** All that the routes in {@link OF_THE_PROCESS} use. */
-interface ProcessSources extends Pick<Sources, "metrics" | "log" | "probeLinks" | "consoleUrl" | "stop"> {
-  readonly peer: Pick<Peer, "status">;
-}
-
-/** Routes that concern the whole process unless they name a space. */
-const OF_THE_PROCESS: ReadonlySet<unknown> = new Set([
-  ROUTES["GET /alive"],
-  ROUTES["GET /status"],
-  ROUTES["GET /metrics"],
-  ROUTES["GET /openapi.json"],
-  ROUTES["POST /links/probe"],
-  ROUTES["POST /console-url"],
-  ROUTES["POST /stop"],
-]);
+/** All that a route uses if it covers the whole process. */
+type ProcessSources = Pick<Sources, "peer" | "metrics" | "log" | "probeLinks" | "consoleUrl" | "stop">;
 
 export interface HttpRouterParts {
   readonly directory: Directory;
@@ -37,24 +25,42 @@ export interface HttpRouterParts {
 }
 
 export function createHttpRouter({ directory, process, audience, within }: HttpRouterParts): SourceRouter {
-  const select = (route: Route, { name, prefix = "" }: Scope, spaces: readonly string[]): Sources => {
+  const replicas: Sources["replicas"] = () =>
+    directory.choices.map((space) => directory.ofSpace(space, audience).sources);
+  const select = (operation: Operation, { name, prefix = "" }: Scope, spaces: readonly string[]): Sources => {
     const space = onlySpace(within, spaces);
-    if (space === undefined && OF_THE_PROCESS.has(route))
-      return { ...process, synced: async () => undefined } as Sources;
-    if (space === undefined && route === (ROUTES["GET /documents"] as unknown) && spaceOf(prefix) === undefined)
-      return listingSources(directory, audience);
-    if (name === undefined) return directory.ofPrefix(prefix, space, audience).sources;
-    if (route.right !== "operate") return directory.ofName(name, space, audience).sources;
-    // The name of a backup or of a quarantined document need not lie in its space.
-    return directory.ofPrefix(space === undefined ? name : "", space, audience).sources;
+    if (space === undefined) {
+      if (operation.scope === "process") return { ...process, synced: async () => undefined } as Sources;
+      if (operation.combine !== undefined)
+        return { ...process, replicas, synced: () => allSynced(directory, audience) } as Sources;
+      if (operation === OPERATIONS.documents && spaceOf(prefix) === undefined)
+        return listingSources(directory, audience);
+    }
+    switch (operation.scope) {
+      case "name":
+      case "token":
+        // A malformed token has no name, and the handler says what is wrong with it.
+        if (name !== undefined) return directory.ofName(name, space, audience).sources;
+        return (space === undefined ? directory.ofRoot(audience) : directory.ofSpace(space, audience)).sources;
+      case "stored-name":
+        // A replica may store names from outside its space.
+        if (space !== undefined) return directory.ofSpace(space, audience).sources;
+        return directory.ofStoredName(name ?? "", space, audience).sources;
+      case "prefix":
+      case "replica":
+      case "process":
+        return directory.ofPrefix(prefix, space, audience).sources;
+    }
   };
   return { log: process.log, select };
 }
 
 /** A bridge runs for one space, which it names with `?space=`, or for the root set. */
 export function createBridgeRouter(directory: Directory, within: string | undefined): BridgeUpgrade {
-  const find = (request: IncomingMessage): BridgeUpgrade =>
-    directory.ofPrefix("", onlySpace(within, targetOf(request).search.getAll("space")), "operator").bridge;
+  const find = (request: IncomingMessage): BridgeUpgrade => {
+    const space = onlySpace(within, targetOf(request).search.getAll("space"));
+    return (space === undefined ? directory.ofRoot("operator") : directory.ofSpace(space, "operator")).bridge;
+  };
   return (request, socket, head, answer) => {
     try {
       find(request)(request, socket, head, answer);
@@ -79,8 +85,9 @@ function listingSources(directory: Directory, audience: Audience): Sources {
   const peer: Pick<Peer, "documents"> = {
     documents: (options) => listAcrossSpaces(directory, audience, options),
   };
-  const synced = async (): Promise<void> => {
-    await Promise.all(directory.running(audience).map(({ sources }) => sources.synced()));
-  };
-  return { peer, synced } as Sources;
+  return { peer, synced: () => allSynced(directory, audience) } as Sources;
+}
+
+async function allSynced(directory: Directory, audience: Audience): Promise<void> {
+  await Promise.all(directory.running(audience).map(({ sources }) => sources.synced()));
 }

@@ -1,6 +1,8 @@
 /** Lists documents across spaces, in the order that a single set would have. */
 import type { DocumentInfo, ListOptions } from "../api/documents.ts";
+import type { PastDocumentInfo } from "../api/history.ts";
 import { checkPageLimit } from "../documents/document-detail.ts";
+import { UNLISTED } from "../scopes/space-name.ts";
 import type { Audience, Directory } from "./directory.ts";
 
 /**
@@ -20,6 +22,22 @@ export function listAcrossSpaces(directory: Directory, audience: Audience, optio
     inside.push(...peer.documents({ ...options, limit: limit - inside.length }));
   }
   return [...outside, ...inside].toSorted((a, b) => compareNames(a.name, b.name)).slice(0, limit);
+}
+
+/** Like {@link listAcrossSpaces}, at an earlier time. It reads one page of each replica that the prefix covers. */
+export async function listPastAcrossSpaces(
+  directory: Directory,
+  at: Date,
+  options: ListOptions = {},
+): Promise<PastDocumentInfo[]> {
+  const limit = checkPageLimit(options.limit);
+  let page: PastDocumentInfo[] = [];
+  for (const space of directory.choices) {
+    if (space !== UNLISTED && !space.startsWith(options.prefix ?? "")) continue;
+    const found = await directory.ofSpace(space, "operator").peer.at(at).documents(options);
+    page = [...page, ...found].toSorted((a, b) => compareNames(a.name, b.name)).slice(0, limit);
+  }
+  return page;
 }
 
 function compareNames(a: string, b: string): number {

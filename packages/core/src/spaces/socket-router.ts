@@ -8,7 +8,7 @@ import type { SubscriberId } from "@yarrow/replica";
 import type { Grant } from "../auth/authorize.ts";
 import { nameFromPath } from "../base/document-name.ts";
 import { targetOf } from "../base/http-messages.ts";
-import { spaceNameProblem } from "../base/space-name.ts";
+import { spaceNameProblem } from "../scopes/space-name.ts";
 import type { ClientRouter, Endpoint, LinkTargets } from "../server/upgrades.ts";
 import { backsOff, CLOSE_TRY_LATER, CLOSE_WRONG_SPACE } from "../sessions/rejections.ts";
 import type { Refusal } from "../sessions/rejections.ts";

@@ -5,6 +5,7 @@
  * 2. After `stop` has been called, no further attempt begins.
  */
 import { YarrowError } from "@yarrow/protocol";
+import type { Role } from "@yarrow/protocol";
 import type { Peer } from "../api/peer.ts";
 import type { SpaceStatus } from "../api/spaces.ts";
 import type { LogLine } from "../base/log.ts";
@@ -20,6 +21,8 @@ export type Accepting = (backend: PeerBackend | undefined) => void;
 /** A validated entry of the list. */
 export interface SpacePlan {
   readonly closed: boolean;
+  /** The role in the space's own entry. */
+  readonly role: Role | undefined;
   readonly peers: readonly string[];
   /** Identifies the options that need a restart when they change. */
   readonly identity: string;
@@ -56,6 +59,10 @@ export class Space {
   /** Whether clients are refused. */
   get closed(): boolean {
     return this.#plan.closed;
+  }
+
+  get role(): SpacePlan["role"] {
+    return this.#plan.role;
   }
 
   /** Applies a plan without a restart. Returns false, and changes nothing, if the plan needs one. */

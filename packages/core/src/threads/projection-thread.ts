@@ -7,7 +7,7 @@ import Database from "better-sqlite3";
 import { collectWhenIdle } from "../base/idle-gc.ts";
 import { lowerThreadPriority } from "../base/lower-priority.ts";
 import { SharedBudget } from "../base/memory-budget.ts";
-import { ServedNames } from "../base/served-names.ts";
+import { ServedNames } from "../scopes/served-names.ts";
 import { serveTenants } from "../base/shared-thread.ts";
 import type { Tenant } from "../base/shared-thread.ts";
 import { OpenDocuments } from "../query/open-documents.ts";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { RESERVED_PREFIX } from "@yarrow/replica";
 import { describe, expect, test } from "vitest";
 import { restoreBackup } from "../../src/backup/offline.ts";
-import { ServedNames } from "../../src/base/served-names.ts";
+import { ServedNames } from "../../src/scopes/served-names.ts";
 import { Backlog } from "../../src/consumers/backlog.ts";
 import { CONSUMER_PAGE_ROWS, CONSUMER_QUEUE_MAX } from "../../src/consumers/consumer-limits.ts";
 import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../peers.ts";

@@ -238,9 +238,10 @@ describe("a folder that already holds a set", () => {
     expect(namesOf(host)).toEqual(KEPT);
     expect(namesOf(host, { limit: 1, after: "shop-7" })).toEqual(["shop-70/a"]);
     expect((await host.at(new Date()).documents({ limit: 3 })).map(({ name }) => name)).toEqual(KEPT.slice(0, 3));
-    expect(await queried(host)).toEqual(KEPT);
-    expect((await host.search("words", { timeoutMs: 60_000 })).total).toBe(KEPT.length);
-    const { text } = await ask(data, "GET", `/changes?since=${since}&waitMs=0`);
+    const unlisted = host.space("_unlisted");
+    expect(await queried(unlisted)).toEqual(KEPT);
+    expect((await unlisted.search("words", { timeoutMs: 60_000 })).total).toBe(KEPT.length);
+    const { text } = await ask(data, "GET", `/changes?since=${since}&waitMs=0&space=_unlisted`);
     expect(
       text
         .trim()
@@ -248,7 +249,7 @@ describe("a folder that already holds a set", () => {
         .flatMap((line) => JSON.parse(line).name ?? []),
     ).toEqual(KEPT);
     const consumed = [];
-    await host.consume("all", ({ name }) => consumed.push(name), { existing: true, debounceMs: 0 });
+    await unlisted.consume("all", ({ name }) => consumed.push(name), { existing: true, debounceMs: 0 });
     await until(() => consumed.includes("z") && host.status().consumers[0].waiting === 0);
     expect(new Set(consumed)).toEqual(new Set(KEPT));
     const exported = Array.from(exportDocuments(data, "shop-7/"), ({ name }) => name);

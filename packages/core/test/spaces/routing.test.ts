@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
-import { spaceFolder, spaceNameProblem } from "../../src/base/space-name.ts";
+import { spaceFolder, spaceNameProblem } from "../../src/scopes/space-name.ts";
 import { ROUTES } from "../../src/http/route-list.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { connectSynced } from "../stock-client.ts";
@@ -132,7 +132,7 @@ describe("HTTP", () => {
     const codeOf = async (method, path, to = host.url) => (await ask(to, method, path)).json.code;
     expect(await codeOf("GET", "/changes")).toBe("YARROW_SPACE_REQUIRED");
     expect(await codeOf("GET", "/search?q=a&prefix=shop-7")).toBe("YARROW_SPACE_REQUIRED");
-    expect((await ask(data, "POST", "/compact")).json.hint).toContain("shop-10, shop-7, shop-8");
+    expect((await ask(data, "POST", "/backup")).json.hint).toContain("shop-10, shop-7, shop-8");
     for (const [method, path] of [
       ["GET", "/shop-7/documents?space=shop-8"],
       ["GET", "/shop-7/documents?prefix=shop-8/"],

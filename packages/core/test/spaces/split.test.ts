@@ -62,7 +62,7 @@ it("[MOV11] an erasure fails with the reason if the old copy is on a follower", 
   const { host, copy } = await startUnsplit({ "shop/a": "secret" });
   await host.setSpaces({ shop: {} });
   await copy();
-  await host.setRole("follower");
+  await host.space("_unlisted").setRole("follower");
   await expect(host.erase("shop/a")).rejects.toThrow("the copy of shop/a from before the split was not erased");
 });
 

@@ -28,6 +28,9 @@ const verified = z.object({
       documents: list(z.object({ name: z.string(), mine: z.string(), theirs: z.string() })),
     }),
   ),
+  spaces: list(z.object({ name: z.string(), equal: z.boolean(), root: z.string() }))
+    .describe("The spaces that the report covers, if the request named none on a peer that has spaces.")
+    .optional(),
 });
 
 const missingPeer = z.object({ peerId: peerId.nullable(), url: z.string().nullable(), reason: z.string() });
@@ -71,8 +74,8 @@ export const maintenanceRoutes = {
       missing: list(missingPeer).describe("Peers that should be linked but are not, and were therefore not compared."),
     }),
     kind: "long",
-    handle: async ({ peer, query, signal }) => {
-      const unlinked = unlinkedPeers(peer.status());
+    handle: async ({ peer, replicas, query, signal }) => {
+      const unlinked = replicas().flatMap((replica) => unlinkedPeers(replica.peer.status()));
       const report = await peer.verify({ ...query, signal });
       const compared = new Set<string | null>(report.peers.map(({ peerId }) => peerId));
       return { ...report, missing: unlinked.filter(({ peerId }) => !compared.has(peerId)) };
@@ -134,7 +137,7 @@ export const maintenanceRoutes = {
     summary: "List links to other peers, and addresses that should have one",
     right: "read",
     result: list(linkReport),
-    handle: ({ peer }) => peer.status().links.map(reportLink),
+    handle: ({ replicas }) => replicas().flatMap(({ peer }) => peer.status().links.map(reportLink)),
   }),
 
   "POST /links/pause": route({
@@ -189,8 +192,10 @@ export const maintenanceRoutes = {
     right: "read",
     result: list(quarantined),
     // Operators also see the names that the peer does not serve, because they must be able to release them.
-    handle: ({ peer, names, caller }) =>
-      peer.quarantined().filter(({ name }) => caller.user === undefined || names.has(name)),
+    handle: ({ replicas, caller }) =>
+      replicas().flatMap(({ peer, names }) =>
+        peer.quarantined().filter(({ name }) => caller.user === undefined || names.has(name)),
+      ),
   }),
 
   "POST /quarantine/{name}": route({

@@ -9,6 +9,9 @@ export const SPACES_LISTED_MAX = 10_000;
 /** The subfolder for spaces in a data folder, a backup folder and an archive. */
 export const SPACES_FOLDER = "spaces";
 
+/** Selects the unlisted documents wherever a space can be chosen. No space can have this name. */
+export const UNLISTED = "_unlisted";
+
 const DNS_LABEL = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
 
 /** First segments of the peer's own HTTP paths. A router could not tell such a space from the route. */

@@ -1,0 +1,98 @@
+/** What a running peer offers to its endpoints, its HTTP routes and a host. */
+import { lastErasure } from "@yarrow/protocol";
+import { HandOvers } from "./backup/hand-over.ts";
+import { CursorCipher } from "./http/prefix-cursors.ts";
+import type { Sources } from "./http/route.ts";
+import { addressesToDial } from "./members/inviter.ts";
+import type { EraseReport } from "./api/documents.ts";
+import type { LinkStatus } from "./api/status.ts";
+import { notReady } from "./http/open-routes.ts";
+import { createLinkTargets } from "./server/backend.ts";
+import type { PeerBackend } from "./server/hosting.ts";
+import type { PeerContext } from "./peer-context.ts";
+
+/** The first protocol version with erasure. Older peers treat an erasure as a deletion. */
+const ERASING_PROTOCOL = 4;
+
+export function createBackend(running: PeerContext): PeerBackend {
+  const { peer, parts, services } = running;
+  const { options, credentials, store } = parts;
+  const { guard, links, problems, authentication, sessions, isKnown } = services;
+  const linkTargets = createLinkTargets({ ...parts, guard, links });
+  const sources = createSources(running);
+  return {
+    peer,
+    sources,
+    problems,
+    authentication,
+    isOpenToPages: store.isOpenToPages,
+    sessions,
+    router: undefined,
+    linkTargets: () => linkTargets,
+    api: () => sources,
+    operatorApi: sources,
+    bridge: (...request) => services.bridge.upgrade(...request),
+    notReady: (maxLagMs) => notReady(peer.status(), maxLagMs),
+    writers: () => peer.status(),
+    isKnown,
+    firstStored: (prefix) =>
+      store.syncs.peek(() => store.listDocuments({ prefix, limit: 1, include: "alive" }))[0]?.name,
+    erasures: services.features.erasures,
+    finishErasure: (name, how) => finishErasure(running, name, how),
+    namesChanged: () => services.namesChanged(),
+    setPeers: (peers) => {
+      guard.setPeers(peers);
+      const addresses = addressesToDial({ ...options, peers }, credentials.statements, store);
+      services.loop.submit({ type: "set-peers", peers: addresses });
+    },
+  };
+}
+
+/** See `PeerBackend.finishErasure`. */
+export async function finishErasure(
+  { peer, parts, services: { features, backups } }: PeerContext,
+  name: string,
+  { signal, timeoutMs }: Parameters<PeerBackend["finishErasure"]>[1],
+): ReturnType<PeerBackend["finishErasure"]> {
+  const wiped = features.erasures.wiped(signal, timeoutMs);
+  const [archived] = await Promise.all([features.erasures.unarchive(name, signal), wiped]);
+  const { links, archive } = peer.status();
+  return {
+    archive: archived && { url: archive?.url ?? "", ...archived },
+    peers: links.map(describeReach),
+    backups: backups.holding(name, lastErasure(parts.store.readDocument(name)?.incarnation ?? 0)),
+  };
+}
+
+function createSources(running: PeerContext): Sources {
+  const { peer, parts, services } = running;
+  const { folder, metrics, log } = parts.options;
+  const { names, feed, queries, members } = services;
+  const { writes, copier, content } = services.features;
+  return {
+    peer,
+    names,
+    writes,
+    copier,
+    content,
+    feed,
+    queries,
+    members,
+    metrics,
+    log,
+    enter: (operation, name) => running.enter(operation, name),
+    replicas: () => [{ peer, names }],
+    synced: () => parts.store.syncs.synced(),
+    cursors: new CursorCipher(parts.credentials.sign),
+    handOvers: new HandOvers(folder),
+    probeLinks: () => services.loop.submit({ type: "probe-links" }),
+    consoleUrl: () => running.frontend.consoleUrl(),
+    stop: parts.hosting ? undefined : () => void running.close("control"),
+  };
+}
+
+/** How an erasure affects the peer at the other end of a link. */
+function describeReach({ peerId, url, state, protocol = 0 }: LinkStatus): EraseReport["peers"][number] {
+  const isOlder = protocol < ERASING_PROTOCOL;
+  return { peerId, url, state: state !== "open" ? "away" : isOlder ? "older" : "told" };
+}

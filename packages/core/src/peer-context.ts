@@ -1,0 +1,26 @@
+/** A running peer as its methods, its status and its backend see it. `peer.ts` implements it. */
+import type { Peer, PeerEvents } from "./api/peer.ts";
+import type { PeerParts, PeerServices } from "./peer-services.ts";
+import type { Operation } from "./scopes/operations.ts";
+import type { Frontend } from "./server/frontend.ts";
+
+export type Lifecycle = "starting" | "ready" | "closing" | "closed" | "failed";
+
+export interface PeerContext {
+  readonly parts: PeerParts;
+  readonly services: PeerServices;
+  readonly peer: Peer;
+  readonly frontend: Frontend;
+  readonly lifecycle: Lifecycle;
+  /** Whether the store is closed. */
+  readonly isOver: boolean;
+  /**
+   * Checks a call before it runs. Every method passes here unless its scope is `process`, and so does every route that
+   * names a document. Errors: YARROW_PEER_CLOSED, YARROW_SPACE_MISMATCH, YARROW_NAME_INVALID.
+   */
+  enter(operation: Operation, name?: unknown, target?: unknown): void;
+  assertOpen(): void;
+  /** After this, a read does not block on a disk sync. Errors: YARROW_PEER_CLOSED. */
+  synced(): Promise<void>;
+  close(by: PeerEvents["closed"]): Promise<void>;
+}

@@ -1,0 +1,165 @@
+/** The public `Peer` of one replica: each method's implementation, behind the checks that its scope calls for. */
+import { YarrowError } from "@yarrow/protocol";
+import { checkStoredName } from "@yarrow/replica";
+import type { Compacted, Released, RoleSet, Verified } from "@yarrow/replica";
+import type { Peer } from "./api/peer.ts";
+import { VERIFY_TIMEOUT_MS } from "./base/limits.ts";
+import { checkPageLimit, describeDocument, listDocuments } from "./documents/document-detail.ts";
+import { LiveDocument } from "./documents/document-handle.ts";
+import { checkTimeout, waitForToken, waitUntilFresh } from "./documents/fresh-reads.ts";
+import { importState } from "./documents/import-state.ts";
+import { importUpdate } from "./documents/import-update.ts";
+import { checkPrincipal } from "./documents/single-edit.ts";
+import { LinkAdmin } from "./engine/link-admin.ts";
+import type { PeerContext } from "./peer-context.ts";
+import { finishErasure } from "./peer-backend.ts";
+import { createStatusReader } from "./peer-status.ts";
+import { callMethod, createRoutedMethods, OPERATIONS, OTHER_OPERATIONS } from "./scopes/operations.ts";
+import type { RoutedMethod } from "./scopes/operations.ts";
+
+type Methods = Pick<Peer, RoutedMethod>;
+
+export function createPeerMethods(running: PeerContext): Peer {
+  const { parts, services } = running;
+  const { store, listener, options, hosting } = parts;
+  const methods: Methods = { ...documentMethods(running), ...replicaMethods(running) };
+  return {
+    ...createRoutedMethods((method, operation, args) => {
+      running.enter(operation, args[0], args[1]);
+      return callMethod(methods, method, args);
+    }),
+    peerId: store.readPeerId(),
+    processId: parts.processId,
+    url: listener.urlFor(options.tls !== undefined)?.concat(hosting?.path ?? ""),
+    get adminUrl() {
+      return running.frontend.adminUrl;
+    },
+    get metricsUrl() {
+      return running.frontend.metricsUrl;
+    },
+    get role() {
+      return services.role;
+    },
+    at: (instant) => pastOf(running, instant),
+    status: createStatusReader(running),
+    counters: () => services.counters,
+    handleUpgrade: (...request) => running.frontend.handleUpgrade(...request),
+    handleRequest: (...request) => running.frontend.handleRequest(...request),
+    fetch: (request) => running.frontend.fetch(request),
+    recheck: async (user) => {
+      running.assertOpen();
+      await services.authentication?.grants.recheck(user);
+    },
+    space: (name) => {
+      throw new YarrowError("YARROW_SPACE_UNKNOWN", `this peer hosts no spaces, so it has none named ${name}`);
+    },
+    setSpaces: async () => {
+      throw new YarrowError("YARROW_CONFIG_INVALID", "this peer was started without spaces; restart it to add them");
+    },
+    on: (event, listen) => services.listeners.add(event, listen),
+    close: () => running.close("owner"),
+    [Symbol.asyncDispose]: () => running.close("owner"),
+  };
+}
+
+function documentMethods(running: PeerContext) {
+  const { store, replica, clock, hosting } = running.parts;
+  const { handleHost: handles, features, pool, sessions, bridge, requests } = running.services;
+  const { history, versions, content, copier } = features;
+  return {
+    open: async (name, options = {}) => {
+      options.signal?.throwIfAborted();
+      const handle = new LiveDocument(handles, name, { principal: checkPrincipal(options.principal) });
+      await handle.opened(options.signal);
+      return handle;
+    },
+    show: async (name, options = {}) => {
+      await running.synced();
+      return describeDocument(replica, pool, name, clock(), options);
+    },
+    read: (...request) => content.read(...request),
+    write: (...request) => content.write(...request),
+    seed: (...request) => features.seeds.seed(...request),
+    importUpdate: (name, update, options) => importUpdate({ handles, pool }, name, update, options) as Promise<never>,
+    importState: (...request) => {
+      const { assertMayDelete } = bridge;
+      return importState({ handles, store, policy: running.parts.options.copies, assertMayDelete }, ...request);
+    },
+    delete: (name) => features.writes.delete(name),
+    erase: async (name, options = {}) => {
+      const both = hosting && (await hosting.eraseWithOldCopy(name, options));
+      if (both !== undefined) return both;
+      const was = await features.erasures.erase(name, options.expects);
+      return { was, ...(await finishErasure(running, name, options)) };
+    },
+    copy: (...request) => copier.copy(...request),
+    rename: (...request) => copier.rename(...request),
+    history: (...request) => history.history(...request),
+    revert: (...request) => history.revert(...request),
+    saveVersion: (...request) => versions.save(...request),
+    versions: (name) => versions.list(name),
+    openVersion: (...request) => versions.open(...request),
+    restoreVersion: (...request) => versions.restore(...request),
+    removeVersion: (...request) => versions.remove(...request),
+    authors: (...request) => versions.authors(...request),
+    broadcastStateless: (...request) => sessions.broadcastStateless(...request),
+    waitFor: (token, options) => waitForToken(requests, token, options),
+    release: async (name) => {
+      checkStoredName(name);
+      const { outcome, detail } = await requests.ask<Released>((request) => ({ type: "release", request, name }));
+      return { outcome, detail };
+    },
+  } satisfies Partial<Methods>;
+}
+
+function replicaMethods({ parts: { store, replica, clock }, services }: PeerContext) {
+  const { names, feed, queries, consumers, backups, requests } = services;
+  const links = new LinkAdmin(replica, services.loop);
+  return {
+    documents: (options = {}) =>
+      names.list(options, checkPageLimit(options.limit), (page) => listDocuments(store, page)),
+    cursor: () => feed.cursor(),
+    changes: (options) => feed.changes(options),
+    consume: (...request) => consumers.consume(...request),
+    search: (text, options) => queries.search(text, options),
+    query: (...request) => queries.query(...request),
+    rebuildProjection: () => queries.rebuild(),
+    backup: (...request) => backups.write(...request),
+    verify: async ({ deep = false, perDocument, timeoutMs = VERIFY_TIMEOUT_MS, signal } = {}) => {
+      checkTimeout(timeoutMs);
+      const asked = { type: "verify", deep, perDocument, timeoutMs } as const;
+      return (await requests.ask<Verified>((request) => ({ ...asked, request }), { signal })).report;
+    },
+    compact: async () => {
+      const done = await requests.ask<Compacted>((request) => ({ type: "compact", request }));
+      return { documents: done.documents, bytesBefore: done.bytesBefore, bytesAfter: done.bytesAfter };
+    },
+    setRole: async (role) => {
+      if (role !== "writer" && role !== "follower")
+        throw new YarrowError("YARROW_CONFIG_INVALID", `role must be writer or follower, not "${String(role)}"`);
+      const { failure } = await requests.ask<RoleSet>((request) => ({ type: "set-role", request, role }));
+      if (failure !== undefined) throw new YarrowError(failure.code, failure.detail);
+    },
+    waitUntilFresh: (options) => waitUntilFresh(requests, options),
+    pauseLinks: (paused, peer) => links.pause(paused, peer),
+    limitLink: (peer, bytesPerSecond) => links.limit(peer, bytesPerSecond),
+    forgetPeer: (peer) => links.forget(peer),
+    quarantined: () => replica.quarantined(clock()),
+  } satisfies Partial<Methods>;
+}
+
+function pastOf(running: PeerContext, instant: Parameters<Peer["at"]>[0]): ReturnType<Peer["at"]> {
+  const { features, names } = running.services;
+  const past = features.history.at(instant);
+  return {
+    at: past.at,
+    open: async (name, options) => {
+      running.enter(OTHER_OPERATIONS.openPast, name);
+      return past.open(name, options);
+    },
+    documents: async (options = {}) => {
+      running.enter(OPERATIONS.documents);
+      return names.listAsync(options, checkPageLimit(options.limit), (page) => past.documents(page));
+    },
+  };
+}

@@ -1,0 +1,301 @@
+/**
+ * Wires the parts of a running peer: the engine with its sockets, handles and workers, and the services that follow
+ * its commits. `peer.ts` starts and stops them.
+ *
+ * An update travels: socket → `Loop.receive` → `relay.step` (which commits) → `perform` → sockets, links, handles.
+ */
+import type { ProcessId, Role } from "@yarrow/protocol";
+import { Relay } from "@yarrow/relay";
+import type { Fact, Replica, SubscriberId } from "@yarrow/replica";
+import type { PeerArchive } from "./archive/peer-archive.ts";
+import { Backups } from "./backup/backups.ts";
+import { Consumers } from "./consumers/consumers.ts";
+import { ChangeFeed } from "./documents/change-feed.ts";
+import type { HandleHost } from "./documents/document-handle.ts";
+import { encodeTokenText } from "./documents/fresh-reads.ts";
+import { Handles } from "./documents/handles.ts";
+import { countBatch, createCounters } from "./base/counters.ts";
+import type { Counters } from "./base/counters.ts";
+import { FactLog } from "./engine/fact-log.ts";
+import { Loop } from "./engine/loop.ts";
+import { PeerListeners } from "./engine/peer-listeners.ts";
+import { Features } from "./features.ts";
+import { perform } from "./perform.ts";
+import type { Targets } from "./perform.ts";
+import { Problems } from "./base/problems.ts";
+import { Requests } from "./engine/requests.ts";
+import { Watchdog } from "./engine/watchdog.ts";
+import { WorkerPool } from "./engine/worker-pool.ts";
+import { shareReplicaBudgets } from "./base/memory-budget.ts";
+import { MemberAdmin } from "./members/member-admin.ts";
+import type { CheckedOptions } from "./options.ts";
+import type { ArrivalTimes } from "./history/arrival-times.ts";
+import type { Peer } from "./api/peer.ts";
+import { Queries } from "./query/queries.ts";
+import { BridgeEndpoint } from "./sessions/bridge-endpoint.ts";
+import type { PeerCredentials } from "./members/credentials.ts";
+import { LinkGuard } from "./links/link-guard.ts";
+import { LinkSockets } from "./links/link-sockets.ts";
+import { ServedNames } from "./scopes/served-names.ts";
+import type { Hosting } from "./server/hosting.ts";
+import type { Listener } from "./server/listener.ts";
+import { createAuthentication } from "./sessions/authentication.ts";
+import type { Authentication } from "./sessions/authentication.ts";
+import { SessionSockets } from "./sessions/session-sockets.ts";
+import type { SessionSocketsOptions } from "./sessions/session-sockets.ts";
+import { watchTrust } from "./members/trust-watch.ts";
+import { IdleCheckpoint } from "./store/idle-checkpoint.ts";
+import { watchDiskSpace } from "./store/disk-space-watch.ts";
+import { watchSyncs } from "./store/sync-watch.ts";
+import type { SqliteStore } from "./store/sqlite-store.ts";
+import { doJob } from "./threads/do-job.ts";
+
+export interface PeerParts {
+  readonly options: CheckedOptions;
+  readonly archive: PeerArchive | undefined;
+  readonly store: SqliteStore;
+  readonly replica: Replica;
+  readonly listener: Listener;
+  /** Set if the peer shares its process's endpoints with others. */
+  readonly hosting?: Hosting | undefined;
+  readonly processId: ProcessId;
+  readonly credentials: PeerCredentials;
+  /** The URLs that this peer advertises to other peers. */
+  readonly addresses: readonly string[];
+  readonly clock: () => number;
+  readonly times: ArrivalTimes;
+  readonly random: () => number;
+}
+
+const NO_LOG =
+  "yarrow.db was copied from a running or crashed peer without yarrow.db-wal; copy the whole folder, or use a backup";
+
+/** What the parts need of the peer that owns them. */
+export interface ServicesOwner {
+  /** Available once all parts have been created. */
+  readonly peer: () => Peer;
+  readonly assertOpen: () => void;
+  readonly fail: (error: unknown) => void;
+}
+
+export class PeerServices {
+  /** The root as of the last disk sync. */
+  readonly root: () => string;
+  readonly loop: Loop;
+  readonly counters: Counters;
+  readonly names: ServedNames;
+  readonly problems: Problems;
+  readonly sessions: SessionSockets;
+  /** Undefined if authentication is off. */
+  readonly authentication: Authentication | undefined;
+  readonly guard: LinkGuard;
+  readonly links: LinkSockets;
+  readonly bridge: BridgeEndpoint;
+  readonly handles: Handles = new Handles();
+  readonly requests: Requests;
+  readonly handleHost: HandleHost;
+  readonly feed: ChangeFeed;
+  readonly consumers: Consumers;
+  readonly pool: WorkerPool;
+  readonly queries: Queries;
+  readonly listeners: PeerListeners;
+  readonly idle: IdleCheckpoint;
+  readonly backups: Backups;
+  readonly features: Features;
+  readonly members: MemberAdmin;
+  role: Role;
+  readonly #parts: PeerParts;
+  readonly #owner: ServicesOwner;
+  readonly #relay: Relay;
+  readonly #watchdog: Watchdog;
+  readonly #factLog: FactLog;
+  readonly #targets: Targets;
+  #lastSubscriber: SubscriberId = 0;
+  #storeFull = false;
+
+  constructor(parts: PeerParts, owner: ServicesOwner) {
+    this.#parts = parts;
+    this.#owner = owner;
+    const { options, replica, store, random, clock, hosting } = parts;
+    const names = (this.names = hosting?.names ?? new ServedNames());
+    this.role = replica.status(clock()).role;
+    this.root = store.syncs.view(() => replica.root());
+    this.#relay = new Relay({ replica, random });
+    const counters = (this.counters = hosting?.counters ?? createCounters());
+    this.#watchdog = new Watchdog({ counters, commitMs: () => store.commitMs, log: options.log });
+    this.loop = this.#createLoop();
+    this.pool = new WorkerPool(doJob, { early: options.earlyWorker, log: options.log });
+    const submit = (event: Parameters<Loop["submit"]>[0]): void => this.loop.submit(event);
+    const receive = (event: Parameters<Loop["submit"]>[0], bytes: number): void => this.loop.receive(event, bytes);
+    this.sessions = this.#createSessions({ submit, receive, counters });
+    this.bridge = new BridgeEndpoint({ ...options, names, sessions: this.sessions, submit, role: () => this.role });
+    this.authentication =
+      hosting?.authentication ??
+      createAuthentication(options, { sessions: this.sessions, counters, isKnown: this.isKnown });
+    this.problems = new Problems(options.log);
+    const { authorities } = options;
+    const guard = (this.guard = new LinkGuard(options, parts.credentials, this.problems));
+    this.links = new LinkSockets({ submit, receive, counters, guard, credentials: parts.credentials, authorities });
+    this.requests = new Requests(submit);
+    this.handleHost = this.#createHandleHost();
+    this.#targets = this.#createTargets();
+    this.consumers = new Consumers({ ...parts, names, awareness: this.handleHost, problems: this.problems });
+    this.feed = new ChangeFeed(store, () => store.syncs.synced(), names);
+    const peer: Pick<Peer, "status" | "waitFor"> = {
+      status: () => owner.peer().status(),
+      waitFor: (...request) => owner.peer().waitFor(...request),
+    };
+    this.queries = new Queries({ ...options, enabled: options.query, peer, names, store, counters });
+    this.listeners = new PeerListeners(options.log);
+    this.#factLog = new FactLog(options.log, clock);
+    if (store.lacksLog) this.problems.report("edits", NO_LOG);
+    this.idle = new IdleCheckpoint(store, (error) => this.#owner.fail(error));
+    this.backups = new Backups({ store, options, problems: this.problems, ended: () => this.idle.postpone() });
+    this.features = new Features({
+      ...parts,
+      host: this.handleHost,
+      pool: this.pool,
+      queries: this.queries,
+      problems: this.problems,
+      assertOpen: () => owner.assertOpen(),
+      assertMayDelete: this.bridge.assertMayDelete,
+      onFailed: (error) => this.#owner.fail(error),
+    });
+    this.members = this.#createMemberAdmin();
+  }
+
+  /** Starts the background monitors and returns a stop function for each. */
+  watch(): (() => void)[] {
+    const { options, store, hosting } = this.#parts;
+    const { trust, log, authorities } = options;
+    const auth = { authorities, log, problems: this.problems, recheck: () => this.#owner.peer().recheck() };
+    return [
+      (hosting ? undefined : this.authentication?.authorizer.attach(auth)) ?? (() => undefined),
+      this.#watchdog.start(),
+      shareReplicaBudgets(this.#parts.replica.config, options.config),
+      watchTrust(trust, () => this.loop.submit({ type: "credentials-changed" }), log, this.problems),
+      watchSyncs(store.syncs, this.problems),
+      watchDiskSpace({ store, log, onFailed: (error) => this.#owner.fail(error) }),
+    ];
+  }
+
+  #afterBatch(events: number, ms: number): void {
+    this.feed.wake();
+    this.consumers.wake();
+    this.queries.committed();
+    this.#parts.archive?.committed(this.#parts.store.lastSequence());
+    countBatch(this.counters, events, ms);
+  }
+
+  #observe(fact: Fact): void {
+    if (fact.kind === "committed") this.idle.postpone();
+    if (fact.kind === "store-full" || fact.kind === "store-recovered") this.#storeFull = fact.kind === "store-full";
+    this.links.observe(fact);
+    this.queries.observe(fact);
+    this.features.observe(fact);
+    this.members.observe(fact);
+    if (fact.kind === "role") this.role = fact.role;
+    this.#factLog.observe(fact);
+    this.listeners.emit("fact", fact);
+  }
+
+  #createSessions(engine: Pick<SessionSocketsOptions, "submit" | "receive" | "counters">): SessionSockets {
+    return new SessionSockets({
+      ...engine,
+      nextSubscriber: this.#nextSubscriber,
+      sent: (user, bytes) => this.authentication?.users.sent(user, bytes) ?? true,
+      opened: (session) => this.listeners.emit("session-opened", session),
+      tooLarge: ({ name, address }) => {
+        const message = "permanently rejected a client that sent a frame larger than the document size limit";
+        this.#parts.options.log({ level: "warn", message, fields: { name, address } });
+      },
+      statelessTooLarge: (name, bytes) => {
+        const message = "a stateless message exceeds 1 MiB and was not forwarded to other peers";
+        this.#parts.options.log({ level: "warn", message, fields: { name, bytes } });
+      },
+      settled: () => this.loop.settled(),
+      stateless: (message) => this.listeners.emit("stateless", message),
+      spoke: (session) => this.bridge.opened(session),
+      closed: (session, id, hasSpoken) => {
+        this.authentication?.grants.release(id);
+        this.#parts.hosting?.sessionClosed(id);
+        if (hasSpoken) this.bridge.left(session);
+        this.listeners.emit("session-closed", session);
+      },
+    });
+  }
+
+  #createLoop(): Loop {
+    return new Loop({
+      engine: this.#relay,
+      syncs: this.#parts.store.syncs,
+      clock: this.#parts.clock,
+      perform: (effect) => perform(effect, this.#targets),
+      flush: () => this.sessions.flush(),
+      onBatch: (events, ms) => this.#afterBatch(events, ms),
+      watch: (batch) => this.#watchdog.batch(batch),
+      onFailed: (error) => this.#owner.fail(error),
+    });
+  }
+
+  #createTargets(): Targets {
+    return {
+      sessions: this.sessions,
+      links: this.links,
+      handles: this.handles,
+      requests: this.requests,
+      pool: this.pool,
+      submit: (event) => this.loop.submit(event),
+      observe: (fact) => this.#observe(fact),
+    };
+  }
+
+  #createMemberAdmin(): MemberAdmin {
+    const { credentials, options, replica, clock } = this.#parts;
+    return new MemberAdmin({
+      members: credentials.statements,
+      settings: options,
+      problems: this.problems,
+      hasList: options.trust !== undefined,
+      markFolder: () => this.#parts.store.markAccessControlled(),
+      clusterId: () => replica.status(clock()).clusterId,
+      submit: (event) => this.loop.submit(event),
+    });
+  }
+
+  readonly #nextSubscriber = (): SubscriberId => this.#parts.hosting?.nextSubscriber() ?? ++this.#lastSubscriber;
+
+  /** This only decides whether a name counts towards a quota, so it need not wait for a disk sync. */
+  readonly isKnown = (name: string): boolean => {
+    const { store } = this.#parts;
+    return store.syncs.peek(() => store.listDocuments({ prefix: name, limit: 1, include: "all" }))[0]?.name === name;
+  };
+
+  /** Ends all access to the names that are no longer served. */
+  namesChanged(): void {
+    const ended = this.handles.endSome((name) => (this.names.has(name) ? undefined : this.names.refusal(name)));
+    for (const subscriber of ended) this.loop.submit({ type: "detach", subscriber });
+    this.bridge.namesChanged();
+    this.feed.namesChanged();
+    this.consumers.namesChanged();
+    this.queries.namesChanged();
+  }
+
+  #createHandleHost(): HandleHost {
+    return {
+      requests: this.requests,
+      yjs: this.#parts.options.yjs,
+      copiesWanted: this.#parts.options.copies.copies,
+      submit: (event) => this.loop.submit(event),
+      settled: () => this.loop.settled(),
+      nextSubscriber: this.#nextSubscriber,
+      token: (subscriber, name) => encodeTokenText(this.#parts.replica.token(subscriber, name)),
+      refusal: () => this.#parts.replica.refusal(),
+      readOnly: () => this.#storeFull || this.role === "follower",
+      register: (handle, subscriber) => this.handles.register(handle, subscriber),
+      unregister: (handle, subscriber) => this.handles.unregister(handle, subscriber),
+      openVirtual: (...line) => this.sessions.openVirtual(...line),
+      onListenerError: (error, where) => this.listeners.report(error, where),
+    };
+  }
+}

@@ -1,0 +1,81 @@
+/** The status of one replica and its services. */
+import type { ReplicaStatus } from "@yarrow/replica";
+import { signInKeysOf } from "./auth/token-authorize.ts";
+import { VERSION } from "./base/version.ts";
+import type { LinkStatus, PeerStatus } from "./api/status.ts";
+import { formatKey } from "./members/credentials.ts";
+import { adviceFor } from "./links/link-advice.ts";
+import type { PeerContext } from "./peer-context.ts";
+
+export function createStatusReader(running: PeerContext): () => PeerStatus {
+  const { replica, clock } = running.parts;
+  let last = replica.status(clock());
+  return () => {
+    // A closed store cannot be read, so the last status is reused.
+    if (!running.isOver) last = replica.status(clock());
+    return describe(running, last);
+  };
+}
+
+function describe(running: PeerContext, status: ReplicaStatus): PeerStatus {
+  const { parts, services } = running;
+  const { options, store } = parts;
+  const { peerId, url } = running.peer;
+  const { alive, deleted, pending, quarantined, bytes, logRows } = status.counts;
+  return {
+    peerId: peerId,
+    incarnation: parts.processId,
+    version: VERSION,
+    clusterId: status.clusterId,
+    publicKey: formatKey(parts.credentials.publicKey),
+    role: status.role,
+    rememberedRole: status.rememberedRole,
+    writers: writersOf(running, status),
+    upstream: status.upstream,
+    state: stateOf(running, status),
+    url: url,
+    root: services.root(),
+    documents: { alive, deleted, pending, quarantined },
+    links: status.links.map(withAdvice),
+    gossip: status.gossip,
+    membership: status.membership,
+    sessions: services.sessions.size,
+    store: { bytes, logRows, synchronous: store.synchronous },
+    copies: status.copies,
+    query: services.queries.status,
+    lag: status.lag,
+    paused: status.paused,
+    apart: status.apart,
+    filling: status.filling,
+    catchingUp: status.catchingUp,
+    duplicateIdentity: status.duplicateIdentity,
+    merged: status.merged,
+    rolledBack: status.rolledBack,
+    backup: services.backups.status,
+    archive: parts.archive?.status,
+    consumers: services.consumers.status,
+    problems: [...services.problems.all, ...options.problems()],
+    members: services.members.status,
+    addresses: parts.addresses,
+    signInKeys: options.authorize && signInKeysOf(options.authorize),
+  };
+}
+
+/** Lists this peer first if it is a writer. */
+function writersOf({ peer, parts }: PeerContext, { role, writers }: ReplicaStatus): PeerStatus["writers"] {
+  if (role === "follower") return writers;
+  return [{ peerId: peer.peerId, url: parts.options.advertise?.[0] ?? peer.url }, ...writers];
+}
+
+function stateOf({ lifecycle, parts }: PeerContext, status: ReplicaStatus): PeerStatus["state"] {
+  if (lifecycle === "starting") return "starting";
+  if (lifecycle !== "ready") return "closing";
+  if (status.clusterId === undefined || status.filling !== undefined || status.catchingUp !== undefined)
+    return "joining";
+  return parts.store.full ? "read-only" : "ready";
+}
+
+function withAdvice(link: ReplicaStatus["links"][number]): LinkStatus {
+  const { trouble } = link;
+  return trouble === undefined ? link : { ...link, trouble: { ...trouble, hint: adviceFor(trouble.code) } };
+}

@@ -1,0 +1,140 @@
+/**
+ * The table of operations. Each method of `Peer` and each HTTP route appears once, with its scope. The checks before a
+ * call (`peer-methods.ts`, `http/respond.ts`) and the choice of a space (`spaces/`) follow from the scope.
+ */
+import type { Peer } from "../api/peer.ts";
+import { combineCompacted, combineLists, combineNothing, combineVerified } from "./combine.ts";
+import type { Part } from "./combine.ts";
+
+/**
+ * What an operation acts on, and so where a peer with spaces runs it:
+ * - `name`: the document in the first argument or in the path. The name must be valid and served.
+ * - `stored-name`: the same, but the name may be invalid or hidden.
+ * - `token`: the document of a consistency token.
+ * - `prefix`: the documents under the `prefix` option, which must all lie in one replica.
+ * - `replica`: a whole replica. With `combine`, it runs in every one. Otherwise the caller must choose one.
+ * - `process`: the process, whatever it hosts.
+ */
+export type OperationScope = "name" | "stored-name" | "token" | "prefix" | "replica" | "process";
+
+export interface Operation {
+  readonly scope: OperationScope;
+  readonly routes?: readonly string[];
+  /** The method returns no promise, so it throws its errors. */
+  readonly isSync?: true;
+  /** The second argument is a name that the operation writes. It must lie in the same replica. */
+  readonly hasTarget?: true;
+  /** The method has no effect on a closed peer or an invalid name, and does not report either. */
+  readonly isBestEffort?: true;
+  /** The position of the options that hold `prefix`. */
+  readonly optionsAt?: number;
+  /** Merges the results of all replicas into one. */
+  readonly combine?: (parts: readonly Part<never>[]) => unknown;
+}
+
+export type Method = keyof {
+  [Key in keyof Peer & string as Peer[Key] extends (...args: never[]) => unknown ? Key : never]: true;
+};
+
+export const OPERATIONS = {
+  open: { scope: "name" },
+  show: { scope: "name", routes: ["GET /documents/{name}"] },
+  read: { scope: "name" },
+  write: { scope: "name", routes: ["PUT /documents/{name}", "PATCH /documents/{name}"] },
+  seed: { scope: "name" },
+  importUpdate: { scope: "name" },
+  importState: { scope: "name", routes: ["POST /import/{name}"] },
+  delete: { scope: "name", routes: ["DELETE /documents/{name}"] },
+  erase: { scope: "name", routes: ["POST /erase/{name}"] },
+  copy: { scope: "name", hasTarget: true, routes: ["POST /copy/{name}"] },
+  rename: { scope: "name", hasTarget: true, routes: ["POST /rename/{name}"] },
+  history: { scope: "name", routes: ["GET /history/{name}"] },
+  revert: { scope: "name", routes: ["POST /revert/{name}"] },
+  saveVersion: { scope: "name", routes: ["POST /versions/{name}"] },
+  versions: { scope: "name", routes: ["GET /versions/{name}"] },
+  openVersion: { scope: "name" },
+  restoreVersion: { scope: "name" },
+  removeVersion: { scope: "name", routes: ["DELETE /versions/{name}"] },
+  authors: { scope: "name", routes: ["GET /authors/{name}"] },
+  broadcastStateless: { scope: "name", isSync: true, isBestEffort: true },
+  release: { scope: "stored-name", routes: ["POST /quarantine/{name}"] },
+  waitFor: { scope: "token", routes: ["POST /wait"] },
+
+  // A host also lists documents across replicas; see `spaces/list-documents.ts`.
+  documents: { scope: "prefix", optionsAt: 0, isSync: true, routes: ["GET /documents"] },
+  changes: { scope: "prefix", optionsAt: 0, isSync: true, routes: ["GET /changes"] },
+  search: { scope: "prefix", optionsAt: 1, routes: ["GET /search"] },
+  consume: { scope: "prefix", optionsAt: 2 },
+
+  verify: { scope: "replica", combine: combineVerified, routes: ["POST /verify"] },
+  compact: { scope: "replica", combine: combineCompacted, routes: ["POST /compact"] },
+  setRole: { scope: "replica", combine: combineNothing, routes: ["PUT /role"] },
+  pauseLinks: { scope: "replica", combine: combineNothing, routes: ["POST /links/pause", "POST /links/resume"] },
+  waitUntilFresh: { scope: "replica", combine: combineNothing },
+  rebuildProjection: { scope: "replica", combine: combineNothing, isSync: true, routes: ["POST /query/rebuild"] },
+  quarantined: { scope: "replica", combine: combineLists, isSync: true, routes: ["GET /quarantine"] },
+  backup: { scope: "replica", routes: ["POST /backup", "GET /backup/{name}"] },
+  query: { scope: "replica", routes: ["POST /query"] },
+  limitLink: { scope: "replica", routes: ["POST /links/limit"] },
+  forgetPeer: { scope: "replica", routes: ["POST /links/forget"] },
+  cursor: { scope: "replica", isSync: true },
+
+  // The methods of its result have the scopes of `open` and `documents`.
+  at: { scope: "process" },
+  status: { scope: "process", routes: ["GET /status"] },
+  counters: { scope: "process" },
+  recheck: { scope: "process" },
+  space: { scope: "process" },
+  setSpaces: { scope: "process" },
+  handleUpgrade: { scope: "process" },
+  handleRequest: { scope: "process" },
+  fetch: { scope: "process" },
+  on: { scope: "process" },
+  close: { scope: "process", routes: ["POST /stop"] },
+} as const satisfies Record<Method, Operation>;
+
+/** Operations that are not methods of `Peer`. */
+export const OTHER_OPERATIONS = {
+  /** Merges an update, or appends a line. */
+  edit: { scope: "name", routes: ["POST /documents/{name}"] },
+  openPast: { scope: "name", routes: ["GET /past/{name}"] },
+  links: { scope: "replica", combine: combineLists, routes: ["GET /links"] },
+  members: { scope: "replica", routes: ["POST /members"] },
+  monitor: {
+    scope: "process",
+    routes: ["GET /alive", "GET /metrics", "GET /openapi.json", "POST /links/probe", "POST /console-url"],
+  },
+} as const satisfies Record<string, Operation>;
+
+/** The methods that a host passes on to its replicas. It implements the others itself. */
+export type RoutedMethod = {
+  [Key in Method]: (typeof OPERATIONS)[Key]["scope"] extends "process" ? never : Key;
+}[Method];
+
+const BY_ROUTE = new Map<string, Operation>(
+  Object.values<Operation>({ ...OPERATIONS, ...OTHER_OPERATIONS }).flatMap((operation) =>
+    (operation.routes ?? []).map((route) => [route, operation] as const),
+  ),
+);
+
+/** A route that is missing from the table gets the narrowest scope, so it never answers for a part of a host. */
+export function operationOfRoute(route: string): Operation {
+  return BY_ROUTE.get(route) ?? { scope: route.endsWith("{name}") ? "name" : "replica" };
+}
+
+/** Builds the methods whose scope is not `process`. `call` is given each call, and its errors become rejections. */
+export function createRoutedMethods(
+  call: (method: RoutedMethod, operation: Operation, args: readonly unknown[]) => unknown,
+): Pick<Peer, RoutedMethod> {
+  const routed = Object.entries<Operation>(OPERATIONS).filter(([, { scope }]) => scope !== "process");
+  const methods = routed.map(([method, operation]) => {
+    const run = (...args: unknown[]): unknown => call(method as RoutedMethod, operation, args);
+    return [method, operation.isSync ? run : async (...args: unknown[]) => run(...args)];
+  });
+  return Object.fromEntries(methods) as Pick<Peer, RoutedMethod>;
+}
+
+/** Calls a method with arguments that `createRoutedMethods` has passed on. */
+export function callMethod(peer: Pick<Peer, RoutedMethod>, method: RoutedMethod, args: readonly unknown[]): unknown {
+  return (peer[method] as (...args: readonly unknown[]) => unknown)(...args);
+}
