@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, it, vi } from "vitest";
-import { heapGrowthPercent, needsLargerYoungGeneration } from "../src/serve/v8-flags.ts";
+import { heapGrowthPercent, needsLargerYoungGeneration, youngGrowthFactorFor } from "../src/serve/v8-flags.ts";
 
 it("the flags for V8 are known to this Node", async () => {
   const module = fileURLToPath(new URL("../src/serve/v8-flags.ts", import.meta.url));
@@ -31,7 +31,7 @@ it("a start-up so slow that V8's memory reducer has begun does not crash", async
   const words = ["--optimize-for-size", "--input-type=module", "-e", script, module];
   const { stdout } = await promisify(execFile)(process.execPath, words);
   expect(stdout).toBe("running\n");
-}, 60_000);
+});
 
 it.each([
   [0, 16, 300],
@@ -44,13 +44,18 @@ it.each([
   constrained.mockRestore();
 });
 
-// The limit is applied after each collection, not inside it, and about one run in a hundred grows one step further.
-it(
-  "the young generation stops growing, however much long-lived data passes through it",
-  { retry: 2, timeout: 60_000 },
-  async () => {
-    const module = fileURLToPath(new URL("../src/serve/v8-flags.ts", import.meta.url));
-    const script = `
+it.each([
+  [16, false, 2],
+  [31.5, false, 1],
+  [64, false, 1],
+  [32, true, 2],
+])("a young generation of %d MiB that may outgrow its limit (%s) grows by a factor of %d", (size, mayGrow, factor) => {
+  expect(youngGrowthFactorFor(size * 2 ** 20, mayGrow)).toBe(factor);
+});
+
+it("the young generation stops growing, however much long-lived data passes through it", async () => {
+  const module = fileURLToPath(new URL("../src/serve/v8-flags.ts", import.meta.url));
+  const script = `
     (await import(process.argv[1])).setV8Flags();
     const kept = [];
     let largest = 0;
@@ -62,16 +67,13 @@ it(
       largest = Math.max(largest, spaces.find((space) => space.space_name === "new_space").space_size);
     }
     console.log(largest);`;
-    const { stdout, stderr } = await promisify(execFile)(process.execPath, [
-      "--input-type=module",
-      "-e",
-      script,
-      module,
-    ]);
-    expect(stderr).toBe("");
-    expect(Number(stdout)).toBeLessThanOrEqual(33 * 2 ** 20);
-  },
-);
+  // Without this flag, V8's background threads decide when a collection ends, and so whether the limit is set in time.
+  const words = ["--predictable", "--input-type=module", "-e", script, module];
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, words);
+  expect(stderr).toBe("");
+  // The size would double from 32 MiB, and also counts pages that a collection has yet to release.
+  expect(Number(stdout)).toBeLessThan(63 * 2 ** 20);
+});
 
 it("the young generation grows past that limit when short-lived data keeps outliving it", async () => {
   const module = fileURLToPath(new URL("../src/serve/v8-flags.ts", import.meta.url));
@@ -91,7 +93,7 @@ it("the young generation grows past that limit when short-lived data keeps outli
   const words = ["--no-allocation-site-pretenuring", "--input-type=module", "-e", script, module];
   const { stdout } = await promisify(execFile)(process.execPath, words);
   expect(Number(stdout)).toBeGreaterThan(100 * 2 ** 20);
-}, 60_000);
+});
 
 it.each([
   [64, 30, true],

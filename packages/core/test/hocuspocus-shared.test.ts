@@ -75,7 +75,7 @@ describe.each([2, 3, 4])("provider %i", (release) => {
     const document = new Y.Doc();
     Y.applyUpdate(document, Y.encodeStateAsUpdate(gone.document));
     const returned = connect(peer.url, release).open("gone", "token", { document });
-    await expect.poll(() => reported(returned), { timeout: 10_000 }).toEqual(reported(gone));
+    await expect.poll(() => reported(returned)).toEqual(reported(gone));
     other.text.insert(0, "still here");
     await saved(other);
     expect(closes).toEqual([]);

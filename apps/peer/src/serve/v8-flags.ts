@@ -54,6 +54,7 @@ export function setV8Flags(): void {
   let oldBytes = oldGenerationBytes();
   let mayGrowYoung = false;
   setHeapGrowth(oldBytes);
+  limitYoungGeneration(mayGrowYoung);
   new PerformanceObserver((entries) => {
     const bytesBefore = oldBytes;
     oldBytes = oldGenerationBytes();
@@ -79,6 +80,11 @@ export function needsLargerYoungGeneration(freedBytes: number, liveBytes: number
   return freedBytes > Math.max(liveBytes, YOUNG_BYTES_MAX);
 }
 
+/** Sizes double, so anything above three quarters of the maximum is the maximum itself, less a page or two. */
+export function youngGrowthFactorFor(youngBytes: number, mayGrow: boolean): number {
+  return !mayGrow && youngBytes > 0.75 * YOUNG_BYTES_MAX ? 1 : 2;
+}
+
 /** V8's `gc` function for the main thread. The flag adds it only to contexts created after {@link setV8Flags}. */
 export function exposedGc(): NodeJS.GCFunction | undefined {
   return runInNewContext("globalThis.gc") as NodeJS.GCFunction | undefined;
@@ -97,8 +103,7 @@ function oldGenerationBytes(): number {
 /** `--max-semi-space-size` has no effect on an existing heap, but V8 reads the growth factor each time it grows. */
 function limitYoungGeneration(mayGrow: boolean): void {
   const bytes = getHeapSpaceStatistics().find((space) => space.space_name === "new_space")?.space_size ?? 0;
-  // Sizes double, so anything above three quarters is the maximum itself, less a page or two.
-  const factor = !mayGrow && bytes > 0.75 * YOUNG_BYTES_MAX ? 1 : 2;
+  const factor = youngGrowthFactorFor(bytes, mayGrow);
   if (factor !== youngGrowthFactor) setFlagsFromString(`--semi-space-growth-factor=${(youngGrowthFactor = factor)}`);
 }
 

@@ -56,8 +56,9 @@ it("[BAK1] a backup holds one moment: what is committed while it is taken is not
 it("[BAK2] a backup is never taken before what is in it arrived, wherever the wall clock was set meanwhile", async () => {
   const folder = makeTemporaryFolder();
   const store = openFilled(folder, 1);
+  const startedMs = Date.now();
   const here = await backUp(folder, join(makeTemporaryFolder(), "a.backup"));
-  expect(Math.abs(here.takenMs - Date.now())).toBeLessThan(60_000);
+  expect([here.takenMs >= startedMs, here.takenMs <= Date.now()]).toEqual([true, true]);
   const ahead = Date.now() + 3_600_000;
   store.transaction(() => append(store, "ahead", 10, ahead));
   expect((await backUp(folder, join(makeTemporaryFolder(), "b.backup"))).takenMs).toBe(ahead);

@@ -1,4 +1,4 @@
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { createCounters } from "../../src/base/counters.ts";
 import type { Batch } from "../../src/engine/loop.ts";
 import { Loop } from "../../src/engine/loop.ts";
@@ -6,6 +6,7 @@ import type { LogLine } from "../../src/base/log.ts";
 import { LOOP_BLOCKED_MS } from "../../src/base/limits.ts";
 import { Watchdog } from "../../src/engine/watchdog.ts";
 
+const SAMPLE_MS = 50;
 const BLOCKED_MS = LOOP_BLOCKED_MS + 100;
 
 function block(ms: number): void {
@@ -91,18 +92,28 @@ describe("the watchdog", () => {
   });
 });
 
-it("tells how late the loop runs: nothing for one that is on time, and a block in its length", async () => {
+it("reports no loop delay while timers are on time, and a block with its length", () => {
+  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+  let nowMs = 0;
+  vi.spyOn(performance, "now").mockImplementation(() => nowMs);
+  const sample = (times, lateMs = 0) => {
+    for (let count = 0; count < times; count++) {
+      nowMs += SAMPLE_MS + lateMs;
+      vi.advanceTimersByTime(SAMPLE_MS);
+    }
+  };
   const counters = createCounters();
   const blocked: number[] = [];
   const log = ({ fields }) => void blocked.push(fields.ms);
-  onTestFinished(new Watchdog({ counters, commitMs: () => 0, log }).start(250));
+  const stop = new Watchdog({ counters, commitMs: () => 0, log }).start(5 * SAMPLE_MS);
   counters.loopDelayP50Ms = Number.POSITIVE_INFINITY;
-  // However busy the machine: of many windows, one is on time.
-  await expect.poll(() => counters.loopDelayP50Ms).toBeLessThan(10);
-  const { loopLooks, loopDelayTotalMs } = counters;
-  block(BLOCKED_MS);
-  // It may begin right after a look, of which there are 20 a second.
-  await expect.poll(() => Math.max(...blocked)).toBeGreaterThan(BLOCKED_MS - 51);
-  expect(counters.loopLooks).toBeGreaterThan(loopLooks);
-  expect(counters.loopDelayTotalMs).toBeGreaterThan(loopDelayTotalMs);
+  sample(5);
+  expect([counters.loopDelayP50Ms, counters.loopLooks, blocked]).toEqual([expect.closeTo(0), 5, []]);
+  sample(1, BLOCKED_MS);
+  stop();
+  expect([counters.loopLooks, counters.loopDelayTotalMs, blocked]).toEqual([
+    6,
+    expect.closeTo(BLOCKED_MS, -1),
+    [expect.closeTo(BLOCKED_MS, -1)],
+  ]);
 });

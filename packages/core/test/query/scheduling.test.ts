@@ -47,7 +47,10 @@ it("a report from before a rebuild does not make the projection ready", async ()
   // Block this thread until the first rebuild has finished, so that its report is still undelivered.
   const database = new Database(join(folder, PROJECTION_FILE), { readonly: true });
   const isBuilt = database.prepare("SELECT count(*) FROM documents").pluck();
-  for (const deadline = Date.now() + 30_000; isBuilt.get() === 0;) expect(Date.now()).toBeLessThan(deadline);
+  // The runner's timeout cannot interrupt a blocked thread, so this has its own against a hang.
+  const hangsAt = Date.now() + 300_000;
+  while (isBuilt.get() === 0 && Date.now() < hangsAt);
+  expect(isBuilt.get()).toBe(1);
   database.close();
   projection.rebuild();
   await until(() => states.length === 2);

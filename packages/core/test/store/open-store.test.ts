@@ -280,10 +280,13 @@ test("emptying the write-ahead log waits for no reader, and lets one that comes 
   reader.exec("BEGIN");
   reader.prepare("SELECT count(*) FROM document").get();
   store.transaction(() => writeEverything(store, "y"));
-  const startedMs = performance.now();
-  expect(store.checkpoint("truncate")).toBe(false);
-  // A lock is waited for for five seconds.
-  expect(performance.now() - startedMs).toBeLessThan(5_000);
+  const pragma = Reflect.get(Database.prototype, "pragma");
+  const busyTimeouts = [];
+  vi.spyOn(Database.prototype, "pragma").mockImplementation(function (source, options) {
+    if (source.startsWith("wal_checkpoint")) busyTimeouts.push(pragma.call(this, "busy_timeout", { simple: true }));
+    return pragma.call(this, source, options);
+  });
+  expect([store.checkpoint("truncate"), busyTimeouts]).toEqual([false, [0]]);
   reader.close();
   expect(store.checkpoint("truncate")).toBe(true);
   store.close();

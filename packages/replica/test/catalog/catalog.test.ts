@@ -169,13 +169,12 @@ describe("updates that wait", () => {
   it("sent backwards, or each needing another client's by turns, cost no more than forwards", () => {
     const bench = new Bench();
     const turns = takingTurns(1_500);
-    const startedMs = performance.now();
     for (const update of [...typed("x".repeat(1_500), 9), ...turns].reverse()) {
       bench.offer("n", update);
       bench.commit();
+      // Each arrival examines every pending update, so this bounds its cost.
       expect(bench.catalog.entry("n", 0).pending.length).toBeLessThanOrEqual(100);
     }
-    expect(performance.now() - startedMs).toBeLessThan(10_000);
     expect(bench.store.counts().pending).toBe(0);
     expect(bench.catalog.entry("n", 0).lattice.stateVector).toEqual(
       new Map([

@@ -286,10 +286,13 @@ test("20,000 clients that wait for each other in a chain are resolved in linear 
   }
   sections.push([1, 1, 0, 4, 1, 1, 0x74, 1, 0x61]);
   const update = Uint8Array.from([...varUint(clients), ...sections.flat(), 0]);
-  const startedMs = performance.now();
-  const { accepted } = absorb(new Lattice(KEY), scanUpdate(update));
+  const scanned = scanUpdate(update);
+  let reads = 0;
+  const counted = (section) => new Proxy(section, { get: (target, key) => (reads++, target[key]) });
+  const { accepted } = absorb(new Lattice(KEY), { ...scanned, sections: scanned.sections.map(counted) });
   expect(accepted).toBe(update);
-  expect(performance.now() - startedMs).toBeLessThan(2000);
+  expect(reads).toBeGreaterThan(clients);
+  expect(reads).toBeLessThan(50 * clients);
 });
 
 test("what is there already is not accepted again, however much of it an update repeats", () => {

@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import * as Y from "yjs";
 import { toHex } from "@yarrow/protocol";
 import { absorb } from "../../src/document/absorb.ts";
@@ -10,6 +10,7 @@ import { Lattice } from "../../src/document/lattice.ts";
 import { encodeStateVector } from "../../src/document/state-vector.ts";
 import { EMPTY_UPDATE, encodeDifference, mergeUpdates } from "../../src/document/merge.ts";
 import { scanUpdate } from "../../src/document/scan-update.ts";
+import { MERGE_PARTS_MAX } from "../../src/document/update-limits.ts";
 import { createRandom, randomSession, visibleContent } from "./random-edits.ts";
 
 const KEY = createFingerprintKey(clusterIdOf("test"));
@@ -38,9 +39,16 @@ test("thousands of parts merge into one that says the same, in time that grows w
   const parts: Uint8Array[] = [];
   doc.on("update", (update: Uint8Array) => parts.push(update));
   for (let index = 0; index < 5000; index++) doc.getText("t").insert(index % 7, "x");
-  const startedMs = performance.now();
+  // Yjs sorts the parts that it is given once for each struct, which is quadratic unless they are merged in groups.
+  const { sort } = Array.prototype;
+  let sorted = 0;
+  const spy = vi.spyOn(Array.prototype, "sort").mockImplementation(function (compare) {
+    sorted += this.length;
+    return sort.call(this, compare);
+  });
   const merged = mergeUpdates(parts);
-  expect(performance.now() - startedMs).toBeLessThan(2000);
+  spy.mockRestore();
+  expect(sorted).toBeLessThan(2 * MERGE_PARTS_MAX * parts.length);
   expect(latticeOf([merged]).encode()).toEqual(latticeOf(parts).encode());
 });
 
