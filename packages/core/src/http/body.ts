@@ -3,9 +3,17 @@ import { TextDecoder } from "node:util";
 import { YarrowError } from "@yarrow/protocol";
 import type { z } from "zod";
 import { unlessAborted } from "../base/unless-aborted.ts";
+import { uploads } from "../base/upload-budget.ts";
+import type { UploadRefusal } from "../base/upload-budget.ts";
 import { HttpError } from "./error-reply.ts";
 import type { HttpRequest } from "./guard.ts";
 import type { BodySpec, RawBody } from "./route.ts";
+
+/** A body counts against `user`'s share of the upload budget until `handled` settles. */
+export interface Sender {
+  readonly user: string;
+  readonly handled: Promise<unknown>;
+}
 
 const AHEAD = "Mount the peer's handler ahead of middleware that reads bodies, such as express.json().";
 
@@ -15,6 +23,7 @@ export async function readBody(
   spec: BodySpec<unknown> | undefined,
   signal: AbortSignal,
   received: (bytes: number) => void,
+  sender: Sender,
 ): Promise<unknown> {
   if (spec === undefined) return undefined;
   // A consumed body would look empty, and a PUT would then empty the document.
@@ -41,27 +50,81 @@ export async function readBody(
       ? new YarrowError("YARROW_UPDATE_TOO_LARGE", `the body is larger than the document limit of ${bytesMax} bytes`)
       : new HttpError(413, `the body is larger than this route's limit of ${bytesMax} bytes`);
   signal.throwIfAborted();
-  const bytes = await unlessAborted(readBytes(request, bytesMax, tooLarge), signal);
+  const bytes = await readBytes(request, { bytesMax, tooLarge, sender, signal });
   received(bytes.length);
   if (schema !== undefined) return readJson(bytes, schema);
   const charset = /charset="?([^"\s]+)/i.exec(parameters.join(";"))?.[1] ?? "utf-8";
   return { type, bytes, text: () => decodeText(bytes, charset) } satisfies RawBody;
 }
 
+/**
+ * Passes a body's chunks to `take`, and stops reading while the upload budget is full. Rejects with the
+ * signal's reason, or with an `HttpError` if the budget refuses it.
+ */
+export async function readWithinBudget(
+  { body }: Pick<HttpRequest, "body">,
+  { user, handled }: Sender,
+  signal: AbortSignal,
+  take: (chunk: Uint8Array) => void,
+): Promise<void> {
+  signal.throwIfAborted();
+  const refused = new AbortController();
+  const ended = AbortSignal.any([signal, refused.signal]);
+  let resume = (): void => undefined;
+  const upload = uploads.begin(user, { resume: () => resume(), refuse: (why) => refused.abort(refusalOf(why)) });
+  const release = (): void => upload.release();
+  handled.then(release, release);
+  const read = async (): Promise<void> => {
+    let length = 0;
+    for await (const chunk of body ?? []) {
+      ended.throwIfAborted();
+      take(chunk);
+      length += chunk.length;
+      if (!upload.grow(length)) await unlessAborted(new Promise<void>((resolve) => (resume = resolve)), ended);
+    }
+    upload.complete();
+  };
+  await unlessAborted(read(), ended);
+}
+
+function refusalOf(why: UploadRefusal): HttpError {
+  if (why === "stalled")
+    return new HttpError(408, "the request body stalled while other uploads were waiting; nothing was changed");
+  const hint = "Send fewer large requests at once.";
+  return new HttpError(
+    503,
+    "the peer has no memory for more uploads now; nothing was changed",
+    { "retry-after": "5" },
+    hint,
+  );
+}
+
+interface Reading {
+  readonly bytesMax: number;
+  readonly tooLarge: Error;
+  readonly sender: Sender;
+  readonly signal: AbortSignal;
+}
+
 /** Returns the complete body or throws. A part of a body must never reach a handler: a PUT would delete the rest. */
-async function readBytes(request: HttpRequest, bytesMax: number, tooLarge: Error): Promise<Uint8Array> {
+async function readBytes(request: HttpRequest, { bytesMax, tooLarge, sender, signal }: Reading): Promise<Uint8Array> {
   const declared = Number(request.header("content-length") ?? 0);
   if (declared > bytesMax) throw tooLarge;
   const chunks: Uint8Array[] = [];
   let length = 0;
   try {
-    for await (const chunk of request.body ?? []) {
+    await readWithinBudget(request, sender, signal, (chunk) => {
       length += chunk.length;
       if (length > bytesMax) throw tooLarge;
       chunks.push(chunk);
-    }
+    });
   } catch (error) {
-    throw error === tooLarge ? error : new HttpError(400, "the request body was cut off; nothing was changed");
+    // A read that is still pending keeps the array alive for as long as the client keeps its connection.
+    chunks.length = 0;
+    signal.throwIfAborted();
+    throw error === tooLarge || error instanceof HttpError
+      ? error
+      : new HttpError(400, "the request body was cut off; nothing was changed");
   }
   if (length < declared)
     throw new HttpError(400, `only ${length} of the request body's ${declared} bytes arrived; nothing was changed`);

@@ -39,6 +39,8 @@ interface Exchange {
   readonly api: Api;
   readonly access: RequestAccess;
   readonly progress: LatestProgress;
+  /** Resolves when the reply is ready. */
+  readonly handled: Promise<void>;
 }
 
 const OPERATION_OF = new Map<unknown, Operation>(
@@ -49,8 +51,11 @@ const PATHS = [...new Set(Object.keys(ROUTES).map((key) => key.slice(key.indexOf
 
 /** The caller must abort `done` when the response has been sent or the client has disconnected. */
 export async function respond(request: HttpRequest, guard: Guard, api: Api, done: AbortSignal): Promise<Reply> {
-  const exchange = { request, guard, api, access: new RequestAccess(guard, done), progress: new LatestProgress() };
+  const { promise: handled, resolve } = Promise.withResolvers<void>();
+  const access = new RequestAccess(guard, done);
+  const exchange = { request, guard, api, access, progress: new LatestProgress(), handled };
   const reply = await dispatch(exchange).catch((error: unknown) => errorReply(error, describe(exchange, error)));
+  resolve();
   const common = { "cache-control": "no-store", ...guard.corsHeaders?.(request) };
   return new Reply(reply.status, { ...common, ...reply.headers }, reply.body);
 }
@@ -71,7 +76,7 @@ async function dispatch(exchange: Exchange): Promise<Reply> {
 
 /** Authorizes the request, then reads and validates its input. */
 async function createContext(
-  { request: received, guard, api, access, progress }: Exchange,
+  { request: received, guard, api, access, progress, handled }: Exchange,
   route: Route,
   name: string | undefined,
   spaces: readonly string[],
@@ -85,7 +90,7 @@ async function createContext(
   const query = readQuery(route, known, request.search);
   const { signal } = access;
   const countBytes = (bytes: number): void => guard.received?.(caller.user ?? "", bytes);
-  const body = await readBody(request, route.body, signal, countBytes);
+  const body = await readBody(request, route.body, signal, countBytes, { user: caller.user ?? "", handled });
   // Status, health and metrics read nothing that is unsynced, and must answer while the disk hangs.
   if (route.right !== "observe") await sources.synced();
   // An upload can take longer than its credential lasts.

@@ -47,6 +47,7 @@ export class FrameGate {
   /** Size so far of a fragmented message; undefined between messages. */
   #messageBytes: number | undefined;
   #isTruncated = false;
+  #bufferedBytes = 0;
 
   constructor(forward: (bytes: Buffer) => void) {
     this.#forward = forward;
@@ -55,6 +56,11 @@ export class FrameGate {
   /** True while the message that `ws` is delivering is only the beginning of what the client sent. */
   get isTruncated(): boolean {
     return this.#isTruncated;
+  }
+
+  /** How much `ws` holds of a message that is not complete yet. */
+  get bufferedBytes(): number {
+    return this.#bufferedBytes;
   }
 
   /** Processes unread bytes and `chunk`. Returns false if reading has stopped; call again after a change of mode. */
@@ -67,6 +73,8 @@ export class FrameGate {
       if (this.#toForward > 0) {
         const count = Math.min(this.#toForward, bytes.length - at);
         this.#toForward -= count;
+        const isWhole = this.#toForward === 0 && (this.#messageBytes === undefined || this.#isTruncated);
+        this.#bufferedBytes = isWhole ? 0 : this.#bufferedBytes + count;
         this.#forward(count === bytes.length ? bytes : bytes.subarray(at, at + count));
         at += count;
       } else if (this.#toDiscard > 0) {

@@ -1,13 +1,16 @@
 /**
  * A client's WebSocket, with the limits that apply from the upgrade on: before authentication, as one session, or
- * shared by many documents. It accepts only small messages until {@link SessionWebSocket.read} says otherwise.
+ * shared by many documents. It accepts only small messages until {@link SessionWebSocket.read} says otherwise. A
+ * large message counts against the upload budget while it arrives.
  */
 import type { Writable } from "node:stream";
 import { WebSocket } from "ws";
-import { SESSION_ANSWERS_UNREAD_MAX, SESSION_BUFFER_BYTES_MAX } from "../base/limits.ts";
+import { CLOSE_TIMEOUT_MS, SESSION_ANSWERS_UNREAD_MAX, SESSION_BUFFER_BYTES_MAX } from "../base/limits.ts";
+import { UPLOAD_SMALL_BYTES, uploads } from "../base/upload-budget.ts";
+import type { Upload, UploadRefusal } from "../base/upload-budget.ts";
 import { FrameGate } from "./frame-gate.ts";
 import type { ReadMode } from "./frame-gate.ts";
-import { CLOSE_TOO_LARGE } from "./rejections.ts";
+import { CLOSE_TOO_LARGE, CLOSE_TRY_LATER } from "./rejections.ts";
 
 export class SessionWebSocket extends WebSocket {
   /** True for a bridge's session, which represents all clients of the other server. */
@@ -16,15 +19,22 @@ export class SessionWebSocket extends WebSocket {
   path: string | undefined;
   /** The client backs off by itself after a rejection, so the peer never delays one. */
   backsOff = false;
+  /** The user whose share of the upload budget this connection uses. */
+  user = "";
   #unreadAnswers = 0;
   #gate: FrameGate | undefined;
+  /** Reading is paused by the gate (`#isStopped`) or by the upload budget (`#isWaiting`). */
   #isStopped = false;
+  #isWaiting = false;
+  #upload: Upload | undefined;
 
   constructor(...given: unknown[]) {
     super(...(given as ConstructorParameters<typeof WebSocket>));
     // An invalid frame can arrive before a session has taken over, and an unhandled error would crash the process.
     this.on("error", () => undefined);
     this.once("open", () => this.#installGate());
+    this.on("message", () => this.#endUpload());
+    this.once("close", () => this.#upload?.release());
   }
 
   /** True during a `message` event if the message exceeded the size limit and only its beginning was kept. */
@@ -42,7 +52,7 @@ export class SessionWebSocket extends WebSocket {
     this.#gate.mode = mode;
     if (!this.#isStopped) return;
     this.#isStopped = false;
-    this.resume();
+    if (!this.#isWaiting) this.resume();
     this.#push(this.#gate);
   }
 
@@ -74,8 +84,39 @@ export class SessionWebSocket extends WebSocket {
   }
 
   #push(gate: FrameGate, chunk?: Buffer): void {
-    if (gate.push(chunk)) return;
-    this.#isStopped = true;
+    if (!gate.push(chunk)) {
+      this.#isStopped = true;
+      this.pause();
+    }
+    if (gate.bufferedBytes <= UPLOAD_SMALL_BYTES || this.readyState === WebSocket.CLOSED) return;
+    this.#upload ??= uploads.begin(this.user, { resume: () => this.#resume(), refuse: (why) => this.#refuse(why) });
+    if (this.#upload.grow(gate.bufferedBytes)) return;
+    this.#isWaiting = true;
     this.pause();
+  }
+
+  /** The message keeps its memory until the engine's next step has taken it. */
+  #endUpload(): void {
+    const upload = this.#upload;
+    if (upload === undefined) return;
+    this.#upload = undefined;
+    upload.complete();
+    setImmediate(() => upload.release());
+    this.#resume();
+  }
+
+  #resume(): void {
+    this.#isWaiting = false;
+    if (!this.#isStopped) this.resume();
+  }
+
+  /** Reading stays paused, so the client's close frame never arrives. Providers reconnect and send the update again. */
+  #refuse(why: UploadRefusal): void {
+    this.#isWaiting = true;
+    this.pause();
+    const reason =
+      why === "stalled" ? "a large message stalled while others were waiting" : "no memory for more large messages now";
+    this.close(CLOSE_TRY_LATER, `${reason}; try again`);
+    setTimeout(() => this.terminate(), CLOSE_TIMEOUT_MS).unref();
   }
 }

@@ -13,7 +13,7 @@ import type { Catalog } from "../catalog/catalog.ts";
 import type { Encoder } from "../catalog/encoder.ts";
 import type { Entry } from "../catalog/entry.ts";
 import { readRows } from "../catalog/entry-loader.ts";
-import { compactText } from "../document/compact.ts";
+import { alreadyCompact, compactText } from "../document/compact.ts";
 import { encodeFence } from "../document/fence.ts";
 import type { Effect } from "../effect.ts";
 import type { Compact, RequestId } from "../event.ts";
@@ -47,6 +47,8 @@ export interface CompactorParts {
 
 /** Maximum number of concurrent compactions. */
 const AT_ONCE = 8;
+/** No further compaction of a long tail starts while the running ones hold this many bytes. */
+const UNDERWAY_BYTES_MAX = 16 * 1024 * 1024;
 /**
  * Random jitter on the tail threshold, as a fraction of it. Peers receive the same rows, and would otherwise all
  * compact at once.
@@ -74,6 +76,8 @@ export class Compactor {
   readonly #retirement: Retirement;
   readonly #tailBytesMax: number;
   #underway = 0;
+  /** The stored size of the documents that are being compacted. */
+  #underwayBytes = 0;
 
   constructor(parts: CompactorParts) {
     this.#parts = parts;
@@ -105,7 +109,14 @@ export class Compactor {
     if (row === undefined || !entry.alive || entry.compacting || row.tailBytes === 0) return done(0, 0);
     entry.compacting = true;
     this.#underway++;
-    this.#gathering.push(new Gathering(entry, done));
+    const bytes = row.headBytes + row.tailBytes;
+    this.#underwayBytes += bytes;
+    this.#gathering.push(
+      new Gathering(entry, (before, after) => {
+        this.#underwayBytes -= bytes;
+        done(before, after);
+      }),
+    );
   }
 
   /**
@@ -139,7 +150,7 @@ export class Compactor {
   /** Advances queued and full compactions. Call when nothing is staged. */
   wake(now: number): void {
     for (const name of this.#due) {
-      if (this.#underway >= AT_ONCE) break;
+      if (this.#underway >= AT_ONCE || this.#underwayBytes >= UNDERWAY_BYTES_MAX) break;
       this.#due.delete(name);
       const entry = this.#parts.catalog.entry(name, now);
       if (this.#isDue(entry)) this.compact(entry, () => {});
@@ -207,8 +218,8 @@ export class Compactor {
     };
     const { config, workQueue } = this.#parts;
     // Plain text is cheaper to compact inline than in a worker, which often has to be started first.
-    const text = before <= config.inlineJoinBytes ? compactText(parts, deleteSet) : undefined;
-    if (text !== undefined) return finish(text, now);
+    const inline = before <= config.inlineJoinBytes ? compactText(parts, deleteSet) : alreadyCompact(parts, deleteSet);
+    if (inline !== undefined) return finish(inline, now);
     const keepDeleted = config.keepDeleted > 0;
     workQueue.run(
       () => ({ kind: "compact", parts, deleteSet, keepDeleted }),

@@ -7,6 +7,7 @@
  *
  * Either way, the listed content that is left is then removed from the bytes, because readers get a snapshot as stored.
  */
+import * as decoding from "lib0/decoding";
 import * as Y from "yjs";
 import { joinTyping } from "./join-typing.ts";
 import { loadDoc } from "./load-doc.ts";
@@ -16,6 +17,9 @@ import { scanUpdate, type ScannedUpdate } from "./scan-update.ts";
 import { replaceDeleteSet } from "./split-update.ts";
 import { stripListedDeletes } from "./strip-deleted.ts";
 import { MERGED_LIMITS } from "./update-limits.ts";
+
+/** With structs of this average size, merging them could save at most a thousandth. */
+const LARGE_STRUCT_BYTES = 64 * 1024;
 
 /** Returns a snapshot with the same state vector and exactly the given delete set (encoded as in an update). */
 export function compactUpdates(
@@ -35,6 +39,18 @@ export function compactUpdates(
 /** Fast path for plain text without deletions, which can be compacted without decoding it. Otherwise undefined. */
 export function compactText(parts: readonly Uint8Array[], deleteSet: Uint8Array): Uint8Array | undefined {
   return deleteSet[0] === 0 ? joinTyping(parts) : undefined;
+}
+
+/**
+ * Returns the only part if compaction could not shrink it, as with an uploaded file: one client, a few large structs
+ * and no deletions. Decoding it would take several times its size in memory.
+ */
+export function alreadyCompact(parts: readonly Uint8Array[], deleteSet: Uint8Array): Uint8Array | undefined {
+  const [part] = parts;
+  if (part === undefined || parts.length > 1 || deleteSet[0] !== 0) return undefined;
+  const header = decoding.createDecoder(part);
+  const isOneClient = decoding.readVarUint(header) === 1;
+  return isOneClient && decoding.readVarUint(header) * LARGE_STRUCT_BYTES <= part.length ? part : undefined;
 }
 
 /** Merges updates into one, and drops the content that they themselves delete. */

@@ -106,6 +106,24 @@ describe("compaction", () => {
     return effects.find((effect) => effect.type === "work");
   }
 
+  it("stores an uploaded file as its own snapshot, without a worker", () => {
+    const { cluster, peer, writer } = written(0);
+    writer.type("f".repeat(1024 * 1024));
+    cluster.run(10);
+    expect(peer.of("work")).toEqual([]);
+    expect(rowOf(peer)).toMatchObject({ headBytes: writer.everything().length, tailBytes: 0 });
+    expect(textOf(peer, "n", cluster.now)).toBe(writer.text);
+  });
+
+  it("compacts very large documents one after the other", () => {
+    const { cluster, peer } = written(0);
+    for (const name of ["a", "b"]) new Editor(cluster, peer, name).type("f".repeat(17 * 1024 * 1024)).type("!", 0);
+    cluster.step(peer, ...peer.inbox.splice(0));
+    expect(peer.of("work").filter(({ job }) => job.kind === "compact")).toHaveLength(1);
+    cluster.run(10);
+    expect(peer.facts("compacted").map(({ name }) => name)).toEqual(["a", "b"]);
+  });
+
   it("one that comes back after a newer one changes nothing", () => {
     const { cluster, peer, writer } = written(10, { ...BY_WORKER, entryIdleMs: 100, compactTailBytes: 6_000 });
     const work = begin(cluster, peer)!;
