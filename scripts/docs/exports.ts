@@ -15,6 +15,12 @@ interface Export {
 const ENTRY_POINTS = [
   ["@yarrow/core", "packages/core/src/index.ts", "The public API. [api.md](api.md) explains its main types."],
   [
+    "@yarrow/core/client",
+    "packages/core/src/client/index.ts",
+    "The [client](../guides/client.md) for pages and Node.js.",
+  ],
+  ["@yarrow/core/client/extras", "packages/core/src/client/extras.ts", "Optional functions for the client."],
+  [
     "@yarrow/core/command",
     "packages/core/src/command.ts",
     "**Internal** to the `yarrow` command. Released names keep working, but applications should not start to use them.",

@@ -176,6 +176,7 @@ test.each(["Ann", "Ben"])("an offline copy of a deleted note does not hide a new
   await creator.append("new text");
   await open(other, title);
   await soon(other.text).toBe("new text");
+  expect(await creator.text()).toBe("new text");
   await choose(ann, "Delete");
   await press(ann, "Delete");
   await soon(() => titles(ben)).not.toContain(title);

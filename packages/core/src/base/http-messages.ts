@@ -13,7 +13,7 @@ export interface Target {
 }
 
 /** Parses a request's target, including the absolute form that proxies use: `GET http://HOST/PATH`. */
-export function targetOf({ url = "/", headers }: IncomingMessage): Target {
+export function targetOf({ url = "/", headers }: Pick<IncomingMessage, "url" | "headers">): Target {
   const absolute = /^https?:\/\/([^/?#]*)(.*)$/is.exec(url);
   const rest = absolute?.[2] ?? url;
   const query = rest.indexOf("?");

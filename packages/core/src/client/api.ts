@@ -5,7 +5,10 @@ import type * as Y from "yjs";
 export interface ClientOptions {
   /** Peer URLs in order of preference: `ws:`, `wss:`, `http:`, `https:`, or in a page a path such as `/sync`. */
   readonly peers: readonly string[];
-  /** An access token, or a function that fetches one. The function is called again when a peer rejects its token. */
+  /**
+   * An access token, or a function that fetches one. The function is called again when a peer rejects its token. All
+   * documents share one token, unless the function reads `scope.name`.
+   */
   readonly token?: string | ((scope: TokenScope) => string | Promise<string>) | undefined;
   /** The user's id. If set, documents are stored in IndexedDB under this id and shared between the user's tabs. */
   readonly offline?: string | undefined;
@@ -40,6 +43,7 @@ export interface Subscribable<State> {
 }
 
 export interface ClientDocument extends Subscribable<DocumentState> {
+  /** It changes when the document is renamed. */
   readonly name: string;
   readonly doc: Y.Doc;
   /** The same provider for the document's lifetime, whichever peer it is connected to. */
@@ -48,6 +52,8 @@ export interface ClientDocument extends Subscribable<DocumentState> {
   saved(options?: SavedOptions): Promise<void>;
   /** Listens for the document's deletion. Returns a function that removes the listener. */
   on(event: "deleted", listener: (deletion: Deletion) => void): () => void;
+  /** Listens for a rename. The document goes on under its new name, with the same `doc` and `provider`. */
+  on(event: "renamed", listener: (rename: Rename) => void): () => void;
   /** Connects again immediately with a new token, for example after the user was granted access. */
   reconnect(): void;
   /** Releases the document. If it has unsaved edits, it stays connected in the background until they are saved. */
@@ -68,13 +74,20 @@ export interface Deletion {
   readonly unsaved: boolean;
 }
 
-/** The client keeps retrying while `connecting` or `offline`, and has stopped in the last three states. */
+export interface Rename {
+  readonly from: string;
+  readonly to: string;
+}
+
+/** The client has stopped when `deleted` or `closed`. When `refused`, it retries rarely, and only if that can help. */
 export type Connection = "connecting" | "connected" | "offline" | "refused" | "deleted" | "closed";
 
 export interface DocumentState {
   readonly connection: Connection;
   /** The URL of the connected peer. */
   readonly peer: string | undefined;
+  /** How that peer is connected. The client uses HTTP only while WebSockets fail. */
+  readonly transport: "websocket" | "http" | undefined;
   /** Whether content has arrived from a peer or from the offline copy. */
   readonly loaded: boolean;
   /** Whether every insertion and deletion in `doc` is on a peer's disk. */

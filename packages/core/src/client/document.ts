@@ -1,29 +1,45 @@
 /** An open document: connects a Y.Doc, its provider, failover, acknowledgements and the offline copy to one state. */
 import * as decoding from "lib0/decoding";
-import { deleteDB } from "lib0/indexeddb";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
 import { Acknowledgements } from "./acknowledgements.ts";
-import type { ClientDocument, ClientError, DocumentState, SavedOptions } from "./api.ts";
+import type { ClientDocument, ClientError, ClientOptions, DocumentState, SavedOptions } from "./api.ts";
 import { Failover, MESSAGE_SYNC, SYNC_STEP_1 } from "./failover.ts";
-import { COPIES_TIMEOUT_MS, FORWARD_TICKS, STORAGE_TICKS, TICK_MS } from "./limits.ts";
-import { openCopy } from "./offline-copy.ts";
+import type { ConnectionState } from "./failover.ts";
+import { COPIES_TIMEOUT_MS, FORWARD_TICKS, STORAGE_RETRY_TICKS, STORAGE_TICKS, TICK_MS } from "./limits.ts";
+import { deleteCopy, openCopy } from "./offline-copy.ts";
 import type { OfflineCopy } from "./offline-copy.ts";
 import { request } from "./peers.ts";
-import type { Peers, Token } from "./peers.ts";
+import type { Peers } from "./peers.ts";
 import { Store, clientError, stateError } from "./store.ts";
+import { joinTabs } from "./tabs.ts";
+import type { TabSync } from "./tabs.ts";
+import { Token } from "./token.ts";
+import type { SharedToken } from "./token.ts";
+
+/** What a document needs of its client. */
+interface Owner {
+  readonly peers: Peers;
+  readonly token: ClientOptions["token"];
+  readonly sharedToken: SharedToken;
+  readonly offline: string | undefined;
+}
 
 const MESSAGE_AUTH = 2;
 const AUTH_DENIED = 0;
+const DISCONNECTED = { peer: undefined, transport: undefined };
 
 export class OpenDocument extends Store<DocumentState> implements ClientDocument {
-  declare readonly name: string;
+  declare name: string;
   readonly doc = new Y.Doc();
   declare readonly provider: WebsocketProvider;
+  /** Handles a message from another tab. Undefined until the offline copy is loaded. */
+  declare receiveFromTab: ((message: TabSync) => void) | undefined;
 
+  readonly #peers: Peers;
   readonly #token: Token;
-  /** The name of the offline copy and of the channel to other tabs. Undefined if there are none. */
-  readonly #key: string | undefined;
+  /** The prefix of the offline copy's name. Undefined if there is no copy. */
+  readonly #namespace: string | undefined;
   readonly #acknowledgements = new Acknowledgements();
   readonly #failover: Failover;
   readonly #ticker = setInterval(() => this.#tick(), TICK_MS);
@@ -41,10 +57,11 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
   #ticksToForward = 0;
   #mustRemember = false;
 
-  constructor(name: string, peers: Peers, token: Token, namespace: string | undefined) {
+  constructor(name: string, { peers, token, sharedToken, offline: namespace }: Owner) {
     super({
       connection: "connecting",
       peer: undefined,
+      transport: undefined,
       loaded: false,
       saved: !namespace,
       copies: 0,
@@ -53,16 +70,28 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
       error: undefined,
     });
     this.name = name;
-
-    this.#token = token;
-    this.#key = namespace && namespace + name;
-
-    this.provider = new WebsocketProvider("", encodeURIComponent(name), this.doc, { connect: false });
-    this.#failover = new Failover(this.provider, peers, token, (state) => this.#connectionChanged(state));
+    this.#peers = peers;
+    this.#namespace = namespace;
+    const readName = (): string => ((sharedToken.readsName = true), this.name);
+    this.#token = new Token(
+      token,
+      {
+        get name() {
+          return readName();
+        },
+      },
+      sharedToken,
+    );
+    // The provider neither connects nor retries by itself, and `tabs.ts` replaces its channel, which it never closes.
+    const options = { connect: false, disableBc: true, maxBackoffTime: 0 };
+    this.provider = new WebsocketProvider("", encodeURIComponent(name), this.doc, options);
+    // Node.js warns of more than ten such listeners. The peer clears the awareness of a closed connection anyway.
+    (globalThis as { process?: Partial<NodeJS.EventEmitter> }).process?.off?.("exit", this.provider._exitHandler);
+    this.#failover = new Failover(this, peers, this.#token);
     this.#interceptMessages();
     // This event precedes all observers, so they never see an edit together with `saved`.
     this.doc.on("beforeObserverCalls", (transaction) => this.#changed(transaction));
-    if (this.#key) this.#openCopy(this.#key);
+    if (namespace) this.#openCopy();
     else this.#start();
   }
 
@@ -82,7 +111,8 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
     // Writing the content again changes nothing, but the response waits until other peers have all of it.
     await request(
       `${this.state.peer}/documents/${encodeURIComponent(this.name)}`,
-      { ...(await this.#token.get()), copies, timeoutMs: timeoutMs ?? COPIES_TIMEOUT_MS },
+      await this.#token.get(),
+      { copies, timeoutMs: timeoutMs ?? COPIES_TIMEOUT_MS },
       {
         method: "POST",
         headers: { "content-type": "application/octet-stream" },
@@ -96,7 +126,8 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
   }
 
   reconnect(): void {
-    this.#token.discard();
+    this.#token.renew();
+    this.#peers.connections.dialAt.clear();
     if (this.#hasStarted && !this.#hasEnded) this.#failover.connect();
   }
 
@@ -110,6 +141,18 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
     if (this.state.connection === "offline" && this.state.error) this.#failover.retry(this.state.error, 0);
   }
 
+  /** Goes on under a new name. A rename keeps the ids of the content, so the same Y.Doc syncs there. */
+  follow(to: string): void {
+    const from = this.name;
+    this.name = to;
+    this.provider.roomname = encodeURIComponent(to);
+    this.#token.discard();
+    // The old copy may hold the only stored form of unsaved edits, so it stays until the new one is written.
+    if (this.#namespace) this.#openCopy(() => this.#deleteCopy(from));
+    this.#failover.connect();
+    this.emit("renamed", { from, to });
+  }
+
   /** Stops permanently. The Y.Doc stays readable. */
   end(reason: ClientError = stateError("closed")): void {
     if (this.#hasEnded) return;
@@ -121,16 +164,24 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
     this.provider.awareness.destroy();
     this.provider.destroy();
     this.#failover.stop();
-    // A copy that cannot be deleted now is rejected again when the document is next opened.
-    if (isDeleted && this.#key) deleteDB(this.#key).catch(() => {});
+    if (isDeleted) this.#deleteCopy(this.name);
     this.emit("closed", isDeleted);
-    this.#publish({ connection: reason.code as "deleted" | "closed", peer: undefined, error: reason });
+    this.#publish({ connection: reason.code as "deleted" | "closed", ...DISCONNECTED, error: reason });
     if (isDeleted) this.emit("deleted", { doc: this.doc, unsaved: !this.#acknowledgements.isSaved });
   }
 
-  #openCopy(key: string): void {
-    this.#copy = openCopy(key, this.doc, this.#acknowledgements, (storage) => {
+  connectionChanged(state: ConnectionState): void {
+    if (state.connection === "deleted") return this.end(state.error);
+    const isConnected = state.connection === "connected";
+    if (isConnected && this.#namespace && !this.#copy) this.#openCopy();
+    this.#publish({ ...DISCONNECTED, ...state, loaded: this.state.loaded || isConnected });
+  }
+
+  #openCopy(written?: () => void): void {
+    this.#copy?.close();
+    this.#copy = openCopy(this.#namespace + this.name, this.doc, this.#acknowledgements, (storage) => {
       if (storage === "failed") this.#copy = undefined;
+      else written?.();
       this.#publish({
         storage,
         loaded: this.state.loaded || this.doc.store.clients.size > 0,
@@ -139,31 +190,23 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
     });
   }
 
+  /** A copy that cannot be deleted now is rejected again when the document is next opened. */
+  #deleteCopy(name: string): void {
+    if (this.#namespace) deleteCopy(this.#namespace + name).catch(() => {});
+  }
+
   /** Connects for the first time. The offline copy is loaded before, so that the peer can reject a deleted one. */
   #start(): void {
     if (this.#hasStarted || this.#hasEnded) return;
     this.#hasStarted = true;
-    const { provider } = this;
-    // Join the user's own channel, and only once. The provider would send the whole document at every reconnect.
-    provider.bcChannel = this.#key!;
-    if (this.#key) provider.connectBc();
-    provider.disableBc = true;
+    if (this.#namespace) this.receiveFromTab = joinTabs(this.provider, (message) => this.emit("tabs", message));
     this.#failover.connect();
-  }
-
-  #connectionChanged(state: Pick<DocumentState, "connection" | "peer" | "error">): void {
-    if (state.connection === "deleted") return this.end(state.error);
-    const isConnected = state.connection === "connected";
-    // Try failed storage again. Now is safe, because the peer has just confirmed that the content is not deleted.
-    if (isConnected && this.#key && !this.#copy) this.#openCopy(this.#key);
-    this.#publish({ ...state, loaded: this.state.loaded || isConnected });
   }
 
   #interceptMessages(): void {
     const { provider } = this;
-    provider.messageHandlers = provider.messageHandlers.map((handle, type) => (encoder, decoder, _, isFromPeer) => {
-      const passOn = (): void => handle(encoder, decoder, provider, isFromPeer, type);
-      if (!isFromPeer) return passOn();
+    provider.messageHandlers = provider.messageHandlers.map((handle, type) => (encoder, decoder) => {
+      const passOn = (): void => handle(encoder, decoder, provider, true, type);
       this.#failover.heard();
       if (type === MESSAGE_SYNC) this.#receiveSync(decoding.clone(decoder), passOn);
       else if (type === MESSAGE_AUTH) this.#publish({ readOnly: decoding.readVarUint(decoder) === AUTH_DENIED });
@@ -216,10 +259,11 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
   }
 
   #tick(): void {
-    const { connection, readOnly } = this.state;
-    const isWaiting = !this.#acknowledgements.isSaved && !readOnly && connection !== "refused";
-    if (this.users < 1 && this.#hasStarted && !isWaiting) return this.end();
+    const { connection, readOnly, storage } = this.state;
+    const isWaiting = !this.#acknowledgements.isSaved && !readOnly;
+    if (this.users < 1 && this.#hasStarted && (!isWaiting || connection === "refused")) return this.end();
     if (++this.#ticks === STORAGE_TICKS) this.#start();
+    if (storage === "failed" && this.#ticks % STORAGE_RETRY_TICKS === 0 && !this.#copy) this.#openCopy();
     // The other tab normally saves its own edits. This covers a tab that was closed or disconnected first.
     if (--this.#ticksToForward === 0 && isWaiting) this.#forward();
     this.#remember();

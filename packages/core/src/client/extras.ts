@@ -2,9 +2,11 @@
 import type { Client, ClientOptions, Deletion, TokenScope } from "./api.ts";
 import type { OpenDocument } from "./document.ts";
 import { listCopies } from "./offline-copy.ts";
-import { Token } from "./peers.ts";
 import type { Peers } from "./peers.ts";
 import { clientError } from "./store.ts";
+import { Token } from "./token.ts";
+
+export { HttpSocket } from "./http-socket.ts";
 
 /** Like `fetch`, for a path of the HTTP API such as `/search?q=plan`. The body must not be a stream. */
 export type PeerFetch = (path: string, init?: RequestInit) => Promise<Response>;
@@ -32,8 +34,14 @@ export function createFetch(client: Client, scope: TokenScope = {}): PeerFetch {
     // Any other path would become part of the host name, and the token would be sent there.
     if (!path.startsWith("/")) throw clientError("config", `the path must start with "/", got ${JSON.stringify(path)}`);
     const headers = new Headers(init.headers);
-    const { token: value } = await token.get();
-    if (value) headers.set("authorization", `Bearer ${value}`);
+    const value = await token.get();
+    try {
+      if (value) headers.set("authorization", `Bearer ${value}`);
+    } catch (cause) {
+      // It is probably an error message from the token's route, so the next request fetches another.
+      token.discard();
+      throw clientError("token", "the token has characters that an HTTP header cannot hold", cause);
+    }
     return sendToAnyPeer(peers, path, { ...init, headers });
   };
   return async (path, init) => {
@@ -66,7 +74,7 @@ export async function sendOfflineEdits(
       // The client has been closed.
       return;
     }
-    document.on("deleted", (deletion: Deletion) => onDeleted?.(name, deletion));
+    document.on("deleted", (deletion: Deletion) => onDeleted?.(document.name, deletion));
     await untilLoaded(document);
     document.close();
     // End it now instead of at its next tick, before it connects.

@@ -8,13 +8,27 @@
  *    own retries.
  * 2. Backoff is reset by useful work, not by an open socket. A peer with a full disk syncs and then rejects each edit.
  * 3. Silence is counted in timer ticks, not read from a clock, so a suspended or busy page does not blame its peer.
+ * 4. Only a rejection of the document's own name or content is final. Any other refusal is retried at long intervals.
  */
 import type { WebsocketProvider } from "y-websocket";
-
 import type { ClientError, DocumentState } from "./api.ts";
-import { BUSY_TICKS, IDLE_TICKS, RETURN_TICKS, RETURN_TICKS_MAX, TIMEOUT_TICKS } from "./limits.ts";
-import type { Peers, Token } from "./peers.ts";
+import { CLOSE_REOPEN } from "./connections.ts";
+import type { Channel } from "./connections.ts";
+import {
+  BUSY_TICKS,
+  IDLE_TICKS,
+  REFUSED_TICKS_MAX,
+  RENAME_TRIES,
+  RESPONSE_MS,
+  RETURN_TICKS,
+  RETURN_TICKS_MAX,
+  TIMEOUT_TICKS,
+} from "./limits.ts";
+import { CLOSE_OTHER_SPACE } from "./multiplexer.ts";
+import { request } from "./peers.ts";
+import type { Peers } from "./peers.ts";
 import { clientError } from "./store.ts";
+import type { Token } from "./token.ts";
 
 export const MESSAGE_SYNC = 0;
 export const SYNC_STEP_1 = 0;
@@ -27,36 +41,60 @@ const REJECTIONS: Readonly<Record<number, ClientError["code"]>> = {
   4404: "deleted",
   4413: "too-large",
 };
+const CLOSE_WRONG_SPACE = 4421;
 const CLOSE_TOKEN_EXPIRED = 4501;
 
-type Report = (state: Pick<DocumentState, "connection" | "peer" | "error">) => void;
+export type ConnectionState = Pick<DocumentState, "connection" | "error"> &
+  Partial<Pick<DocumentState, "peer" | "transport">>;
+
+/** What failover needs of its document. */
+interface Owner {
+  readonly name: string;
+  readonly provider: WebsocketProvider;
+  connectionChanged(state: ConnectionState): void;
+  /** The document has been renamed. */
+  follow(name: string): void;
+}
 
 export class Failover {
-  readonly #provider: WebsocketProvider;
+  readonly #owner: Owner;
   readonly #peers: Peers;
   readonly #token: Token;
-  readonly #report: Report;
   #index: number;
-  /** Counts connection attempts, so that a token that arrives for an earlier one is ignored. */
+  /** Set if the document needs a connection for its own space. */
+  #space: string | undefined;
+  /** Counts connection attempts, so that a token or response that arrives for an earlier one is ignored. */
   #attempt = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
-  /** Consecutive connections that did no useful work, and how many of them timed out. */
+  /** Consecutive connections that did no useful work, and how many of them ended in each way. */
   #failures = 0;
   #timeouts = 0;
+  #refusals = 0;
+  #misses = 0;
+  #renameTries = 0;
+  /** Counts up from 1 while a refused document waits for its next attempt. */
+  #refusedTicks = 0;
   #silentTicks = 0;
   #probedTicks = 0;
+  #progress: number | undefined;
   #returns = 0;
   #checks = 0;
   #ticksToCheck = 0;
-  /** The socket that is checking a more preferred peer. */
-  #check: WebSocket | undefined;
+  /** The channel that is checking a more preferred peer. */
+  #check: Channel | undefined;
+  #lastToken: string | undefined;
 
-  constructor(provider: WebsocketProvider, peers: Peers, token: Token, report: Report) {
-    this.#provider = provider;
+  constructor(owner: Owner, peers: Peers, token: Token) {
+    const { provider } = owner;
+    this.#owner = owner;
     this.#peers = peers;
     this.#token = token;
-    this.#report = report;
     this.#index = peers.current;
+    const open = (): Channel => this.#open(this.#index);
+    // The provider calls this with `new`, which an arrow function does not allow.
+    provider._WS = function () {
+      return open();
+    } as never;
     provider.on("connection-close", (event) => {
       const wasWanted = provider.shouldConnect;
       provider.shouldConnect = false;
@@ -66,18 +104,23 @@ export class Failover {
         if (attempt !== this.#attempt) return;
         if (wasWanted) this.#closed(event?.code, event?.reason);
         // The application called `provider.disconnect()`.
-        else report({ connection: "offline", peer: undefined, error: undefined });
+        else owner.connectionChanged({ connection: "offline", error: undefined });
       });
     });
     provider.on("sync", (isSynced) => {
       if (!isSynced) return;
-      // Count a second use, so that a later rejection of this token leads to a new one.
-      token.get().catch(() => {});
+      token.accepted();
+      this.#refusals = this.#misses = this.#renameTries = 0;
       this.#scheduleCheck();
       // Other clients ignore an awareness state with a clock that they have already seen.
       provider.awareness.setLocalState(provider.awareness.getLocalState());
-      report({ connection: "connected", peer: provider.serverUrl, error: undefined });
+      const transport = this.#channel?.connection?.transport ?? "websocket";
+      owner.connectionChanged({ connection: "connected", peer: provider.serverUrl, transport, error: undefined });
     });
+  }
+
+  get #channel(): Channel | null {
+    return this.#owner.provider.ws as Channel | null;
   }
 
   /** Drops the current connection, if any, and connects after a delay. */
@@ -86,7 +129,7 @@ export class Failover {
     const { urls, error: invalid } = this.#peers;
     if (!invalid) this.#timer = setTimeout(() => void this.#dial(), delayMs);
     const connection = invalid ? "refused" : this.#failures < urls.length ? "connecting" : "offline";
-    this.#report({ connection, peer: undefined, error });
+    this.#owner.connectionChanged({ connection, error });
   }
 
   /** Connects again after a backoff delay. */
@@ -96,9 +139,10 @@ export class Failover {
 
   stop(): void {
     clearTimeout(this.#timer);
+    this.#refusedTicks = 0;
     this.#check?.close();
-    // Close the socket without waiting for the peer. `provider.disconnect()` would also stop syncing with other tabs.
-    this.#provider.ws?.onclose?.(null as never);
+    // Close the socket without waiting for the peer, and without clearing the awareness state.
+    this.#channel?.onclose?.(null as never);
     // Ignore the close event that this has just caused, and any token that is still being fetched.
     this.#attempt++;
   }
@@ -116,54 +160,101 @@ export class Failover {
     this.#peers.current = this.#index;
   }
 
-  /** Call every `TICK_MS`. `isWaiting` says whether edits are waiting for the peer's acknowledgement. */
+  /** Call every `TICK_MS`. `isWaiting` says whether edits are waiting for a peer's acknowledgement. */
   tick(isWaiting: boolean): void {
-    const { ws, synced } = this.#provider;
-    if (!ws) return;
+    const refusedTicksMax = Math.min(BUSY_TICKS * 2 ** this.#refusals, isWaiting ? IDLE_TICKS : REFUSED_TICKS_MAX);
+    if (this.#refusedTicks && this.#refusedTicks++ > refusedTicksMax) void this.#dial();
+    const channel = this.#channel;
+    const { synced } = this.#owner.provider;
+    if (!channel) return;
     if (synced && !isWaiting && this.#index > 0 && --this.#ticksToCheck < 0) this.#checkPreferred();
+    const { connection } = channel;
+    if (this.#progress !== connection?.progress) this.heard();
+    this.#progress = connection?.progress;
     if (++this.#silentTicks <= (isWaiting || !synced ? BUSY_TICKS : IDLE_TICKS)) return;
     // Browsers cannot send WebSocket pings, but a peer always answers this query.
-    if (this.#probedTicks++ === 0 && synced) ws.send(Uint8Array.of(MESSAGE_QUERY_AWARENESS));
+    if (this.#probedTicks++ === 0 && synced) channel.send(Uint8Array.of(MESSAGE_QUERY_AWARENESS));
     if (this.#probedTicks <= TIMEOUT_TICKS * 2 ** Math.floor(this.#timeouts / this.#peers.urls.length)) return;
     this.#timeouts++;
+    // The fault may lie with this document alone, so the other documents keep their channels.
+    if (connection) connection.isRetired = true;
     this.#closed(0, "timeout");
   }
 
   async #dial(): Promise<void> {
-    const provider = this.#provider;
+    const { provider } = this.#owner;
     const attempt = this.#attempt;
-    let token: { token?: string };
+    this.#refusedTicks = 0;
     try {
-      token = await this.#token.get();
+      this.#lastToken = await this.#token.get();
     } catch (error) {
       if (attempt === this.#attempt) this.retry(error as ClientError);
       return;
     }
     if (attempt !== this.#attempt) return;
     provider.serverUrl = this.#peers.urls[this.#index]!;
-    provider.params = { client: "yarrow", ...token };
     this.heard();
     try {
       provider.connect();
     } catch (error) {
-      // For example, an https page may not open a ws: URL.
       this.#closed(0, String(error));
     }
   }
 
+  #open(index: number): Channel {
+    return this.#peers.connections.open(this.#peers.urls[index]!, this.#owner.name, this.#lastToken, this.#space);
+  }
+
   #closed(closeCode = 0, reason?: string): void {
+    if (closeCode === CLOSE_REOPEN) return this.connect();
+    if (closeCode === CLOSE_OTHER_SPACE && !this.#space) {
+      this.#space = this.#owner.name.split("/")[0];
+      return this.connect();
+    }
+    const { length } = this.#peers.urls;
     const isExpired = closeCode === CLOSE_TOKEN_EXPIRED;
     const isRejected = closeCode >= 4400 && closeCode < 4500;
+    const isMiss = closeCode === CLOSE_WRONG_SPACE;
     const code = isRejected ? (REJECTIONS[closeCode] ?? "invalid") : isExpired ? "token" : "unavailable";
-    const error = clientError(code, `${this.#provider.serverUrl}: ${reason || code}`);
+    const error = clientError(code, `${this.#owner.provider.serverUrl}: ${reason || code}`);
+    if (code === "deleted") return void this.#findNewName(error);
     // An old token may simply be out of date. If a new one fails too, this peer may be unable to check it.
     if ((isExpired || code === "denied") && this.#token.discard()) return this.retry(error);
-    if (isRejected && code !== "read-only") {
-      this.stop();
-      return this.#report({ connection: code === "deleted" ? code : "refused", peer: undefined, error });
+    this.#index = (this.#index + 1) % length;
+    this.#misses = isMiss ? this.#misses + 1 : 0;
+    if (!isRejected || code === "read-only" || (isMiss && this.#misses < length)) return this.retry(error);
+    this.stop();
+    // Invariant 4. For example, the token may have been an error page.
+    if (isMiss || code === "denied") this.#refusedTicks = 1 + Math.random() * ++this.#refusals;
+    this.#owner.connectionChanged({ connection: "refused", error });
+  }
+
+  /** A peer closes a renamed document like a deleted one, and its HTTP API tells them apart. */
+  async #findNewName(error: ClientError): Promise<void> {
+    const owner = this.#owner;
+    const { doc, serverUrl, roomname } = owner.provider;
+    this.stop();
+    const attempt = this.#attempt;
+    owner.connectionChanged({ connection: "connecting", error: undefined });
+    // The name may have had several documents. The writers with the most content identify this one.
+    const writers = [...doc.store.clients].sort((a, b) => b[1].length - a[1].length).map(([id]) => id);
+    let answer: { to?: string | null; pending?: boolean } = {};
+    try {
+      const query = { clients: writers.slice(0, 16) };
+      const init = { signal: AbortSignal.timeout(RESPONSE_MS) };
+      if (writers.length > 0)
+        answer = JSON.parse(
+          await request(`${serverUrl}/renamed/${roomname}`, await this.#token.get(), query, init),
+        ) as typeof answer;
+    } catch (failure) {
+      // An earlier release has no such route. A page cannot tell that from a lost request if CORS hides the response.
+      answer.pending = (failure as ClientError).code !== "invalid" && ++this.#renameTries < RENAME_TRIES;
+      if ((failure as ClientError).code === "denied") this.#token.discard();
     }
-    this.#index = (this.#index + 1) % this.#peers.urls.length;
-    this.retry(error);
+    if (attempt !== this.#attempt) return;
+    if (answer.to) owner.follow(answer.to);
+    else if (answer.pending) this.retry(clientError("unavailable", error.message));
+    else owner.connectionChanged({ connection: "deleted", error });
   }
 
   #scheduleCheck(): void {
@@ -172,16 +263,16 @@ export class Failover {
 
   /** Opens the document on one of the more preferred peers, and moves there once that peer starts to sync. */
   #checkPreferred(): void {
-    const provider = this.#provider;
     const index = this.#checks++ % this.#index;
     this.#scheduleCheck();
+    // An earlier check that is still open has had no answer.
+    if (this.#check?.connection && this.#check.readyState < 2) this.#check.connection.isRetired = true;
     this.#check?.close();
-    const socket = (this.#check = new WebSocket(provider.url.replace(provider.serverUrl, this.#peers.urls[index]!)));
-
+    const check = (this.#check = this.#open(index));
     // The last two bytes are the empty state vector.
-    socket.onopen = () => socket.send(Uint8Array.of(MESSAGE_SYNC, SYNC_STEP_1, 1, 0));
-    // A peer that is still joining its cluster accepts the socket, but sends nothing.
-    socket.onmessage = () => {
+    check.onopen = () => check.send(Uint8Array.of(MESSAGE_SYNC, SYNC_STEP_1, 1, 0));
+    // A peer that is still joining its cluster accepts the session, but sends nothing.
+    check.onmessage = () => {
       this.#returns++;
       this.#index = index;
       this.connect();

@@ -18,6 +18,20 @@ export const TIMEOUT_TICKS = 8;
 export const RETURN_TICKS = 20;
 export const RETURN_TICKS_MAX = 1_200;
 
+// Connections
+
+/** How long a WebSocket may take to open before HTTP is tried too. It leaves HTTP half of the time to a timeout. */
+export const FALLBACK_MS = 1_500;
+/** Time between attempts to return from HTTP to a WebSocket. It doubles up to the maximum. */
+export const UPGRADE_MS = 5_000;
+export const UPGRADE_MS_MAX = 300_000;
+/** Shortest time between failed attempts to reach a peer or fetch a shared token, however many documents are open. */
+export const REDIAL_MS = 500;
+/** How long a closed HTTP connection may take to send its last messages. */
+export const CLOSE_MS = 1_000;
+/** Repeats of an HTTP request that reaches the wrong peer. Among 12 peers, one request in 6,000 needs more. */
+export const MISDIRECTED_MAX = 100;
+
 // Retries and tokens
 
 /** Longest delay before the next peer is tried. It spreads the clients of a failed peer over time. */
@@ -25,6 +39,10 @@ export const FAILOVER_MS = 400;
 /** Longest delay after all peers have failed once. It doubles with each further round, up to `BACKOFF_MAX_MS`. */
 export const BACKOFF_MS = 1_000;
 export const BACKOFF_MAX_MS = 10_000;
+/** Longest time between the attempts of a refused document that has no unsaved edits. */
+export const REFUSED_TICKS_MAX = 240;
+/** Requests for the new name of a document that may fail before it counts as deleted. */
+export const RENAME_TRIES = 3;
 /** How long the application's token function may take. */
 export const TOKEN_TIMEOUT_MS = 10_000;
 
@@ -36,6 +54,8 @@ export const COPIES_TIMEOUT_MS = 10_000;
 export const FORWARD_TICKS = 3;
 /** How long the first connection waits for the offline copy. Storage that hangs must not keep the page offline. */
 export const STORAGE_TICKS = 8;
+/** Time between attempts to use storage that has failed. */
+export const STORAGE_RETRY_TICKS = 20;
 
 // Lists
 

@@ -3,8 +3,9 @@ import type { ClientError, DocumentList, ListState, ListedDocument } from "./api
 import { PAUSE_MS, POLL_MS, RESPONSE_MS } from "./limits.ts";
 import { listCopies } from "./offline-copy.ts";
 import { request } from "./peers.ts";
-import type { Peers, Token } from "./peers.ts";
+import type { Peers } from "./peers.ts";
 import { Store } from "./store.ts";
+import type { Token } from "./token.ts";
 
 interface Page {
   readonly documents: readonly Required<ListedDocument>[];
@@ -28,6 +29,8 @@ export class LiveList extends Store<ListState> implements DocumentList {
   #documents = new Map<string, ListedDocument>();
   #index: number;
   #failures = 0;
+  /** Consecutive peers that have rejected the request. */
+  #rejections = 0;
 
   constructor(prefix: string, peers: Peers, token: Token, namespace: string | undefined) {
     super({ connection: peers.error ? "refused" : "connecting", documents: [], error: peers.error });
@@ -64,10 +67,18 @@ export class LiveList extends Store<ListState> implements DocumentList {
       if (this.#abort.signal.aborted) return;
       const { length } = this.#peers.urls;
       const isDenied = error.code === "denied";
-      if (!isDenied) this.#index = (this.#index + 1) % length;
-      else if (!this.#token.discard()) return this.set({ connection: "refused", error });
-      this.#timer = setTimeout(() => this.#start(), this.#peers.delayMs(this.#failures));
-      this.set({ connection: this.#failures++ < length ? "connecting" : "offline", error });
+      const hadOldToken = isDenied && this.#token.discard();
+      if (!hadOldToken) this.#index = (this.#index + 1) % length;
+      // Another peer may host the space or serve the HTTP API.
+      this.#rejections = error.code === "invalid" ? this.#rejections + 1 : 0;
+      const isRefused = isDenied ? !hadOldToken : this.#rejections >= length;
+      // A refusal may pass too, so only the delay differs.
+      const failures = this.#failures++;
+      this.#timer = setTimeout(
+        () => this.#start(),
+        this.#peers.delayMs(isRefused ? (failures + 1) * length : failures),
+      );
+      this.set({ connection: isRefused ? "refused" : failures < length ? "connecting" : "offline", error });
     });
   }
 
@@ -97,7 +108,7 @@ export class LiveList extends Store<ListState> implements DocumentList {
         { updates: false, waitMs: POLL_MS, since: lines.at(-1)!.cursor },
         POLL_MS,
       );
-      this.#failures = 0;
+      this.#failures = this.#rejections = 0;
     }
   }
 
@@ -111,10 +122,10 @@ export class LiveList extends Store<ListState> implements DocumentList {
   /** Returns the JSON lines of a response. */
   async #get<Result>(route: string, query: object, waitMs = 0): Promise<Result[]> {
     const { urls } = this.#peers;
-    const params = { ...(await this.#token.get()), ...query, prefix: this.#prefix };
+    const token = await this.#token.get();
     const timeout = AbortSignal.timeout(waitMs + RESPONSE_MS * (1 + Math.floor(this.#failures / urls.length)));
     const signal = AbortSignal.any([this.#abort.signal, timeout]);
-    const text = await request(`${urls[this.#index]}/${route}`, params, { signal });
+    const text = await request(`${urls[this.#index]}/${route}`, token, { ...query, prefix: this.#prefix }, { signal });
     return text.match(/[^\n]+/g)!.map((line) => JSON.parse(line) as Result);
   }
 }

@@ -1,4 +1,5 @@
 /** A document's offline copy: `y-indexeddb`, with a database per user and document, and with failures reported. */
+import { deleteDB } from "lib0/indexeddb";
 import type { IndexeddbPersistence } from "y-indexeddb";
 import type * as Y from "yjs";
 import type { Acknowledgements, RangeSet } from "./acknowledgements.ts";
@@ -13,6 +14,7 @@ export interface OfflineCopy {
 declare const indexedDB: { databases(): Promise<{ name: string }[]> };
 
 interface Transaction {
+  oncomplete: (event: unknown) => void;
   commit(): void;
 }
 interface Database extends Record<"onabort" | "onclose" | "onversionchange", () => void> {
@@ -20,6 +22,9 @@ interface Database extends Record<"onabort" | "onclose" | "onversionchange", () 
 }
 
 const ACKNOWLEDGED = "saved";
+
+/** The check of storage that is in progress. Documents share it, because it lists the databases of all of them. */
+let listing: Promise<unknown> | undefined;
 
 /** The prefix of a user's database and channel names. The id is encoded, so no user's prefix starts with another's. */
 export function namespaceOf(user: string): string {
@@ -35,6 +40,11 @@ export async function listCopies(prefix: string): Promise<string[]> {
   }
 }
 
+/** Rejects if storage is missing, where the library would throw. */
+export async function deleteCopy(name: string): Promise<void> {
+  await deleteDB(name);
+}
+
 /** Loads the copy into `doc` and stores all its changes. After reporting `failed`, it does nothing more. */
 export function openCopy(
   name: string,
@@ -44,8 +54,11 @@ export function openCopy(
 ): OfflineCopy {
   let persistence: IndexeddbPersistence | undefined;
   let isClosed = false;
+  let last: Transaction;
+  const commit = (_: unknown, origin: unknown): unknown => origin === persistence || last.commit();
   const close = (): void => {
     isClosed = true;
+    doc.off("update", commit);
     // This rejects only if the database never opened, which has been reported.
     persistence?.destroy().catch(fail);
   };
@@ -56,7 +69,7 @@ export function openCopy(
   };
   const open = async (): Promise<void> => {
     // Fail early if storage is missing or forbidden. `y-indexeddb` would cause an unhandled rejection.
-    await indexedDB.databases();
+    await (listing ??= indexedDB.databases().finally(() => (listing = undefined)));
     const library = await import("y-indexeddb");
     if (isClosed) return;
     persistence = new library.IndexeddbPersistence(name, doc);
@@ -65,11 +78,13 @@ export function openCopy(
     database.onabort = database.onclose = database.onversionchange = fail;
     // `y-indexeddb` starts a transaction for each update and leaves it to commit later. A reload would abort those that
     // are still queued, and lose the last keystrokes, so commit each one explicitly.
-    let last: Transaction;
     const begin = database.transaction.bind(database);
     database.transaction = (...args) => (last = begin(...args));
-    doc.on("update", (_, origin) => isClosed || origin === persistence || last.commit());
+    if (isClosed) return;
+    doc.on("update", commit);
     await persistence.whenSynced;
+    // The copy is ready only once the document's present content is written, which fails if storage is still full.
+    await new Promise((resolve) => (begin("updates").oncomplete = resolve));
     acknowledgements.restore((await persistence.get(ACKNOWLEDGED)) as RangeSet | undefined);
     if (!isClosed) report("ready");
   };

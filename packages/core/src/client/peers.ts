@@ -1,12 +1,14 @@
-/** The list of peers, the retry policy, access tokens and HTTP requests. */
-import type { ClientError, ClientOptions, TokenScope } from "./api.ts";
-import { BACKOFF_MAX_MS, BACKOFF_MS, FAILOVER_MS, TOKEN_TIMEOUT_MS } from "./limits.ts";
+/** The list of peers, the retry policy and HTTP requests. */
+import type { ClientError } from "./api.ts";
+import { Connections } from "./connections.ts";
+import { BACKOFF_MAX_MS, BACKOFF_MS, FAILOVER_MS } from "./limits.ts";
 import { clientError } from "./store.ts";
 
 export class Peers {
   /** WebSocket URLs without a trailing slash. Empty if the configuration is invalid. */
   readonly urls: readonly string[] = [];
   readonly error: ClientError | undefined;
+  readonly connections = new Connections();
   /** The index of the peer that worked last. New documents start there, and so skip a peer that is known to hang. */
   current = 0;
 
@@ -28,56 +30,31 @@ export class Peers {
   }
 }
 
-/** The cached access token of one document or list. */
-export class Token {
-  readonly #source: ClientOptions["token"];
-  readonly #scope: TokenScope;
-  #value: string | undefined;
-  #uses = 0;
-
-  constructor(source: ClientOptions["token"], scope: TokenScope) {
-    this.#source = source;
-    this.#scope = scope;
-  }
-
-  /** Resolves to the token as a query parameter. Errors: token. */
-  async get(): Promise<{ token?: string }> {
-    const source = this.#source;
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    try {
-      const token = (this.#value ??= await Promise.race([
-        typeof source === "function" ? source(this.#scope) : source,
-        new Promise<never>((_, reject) => (timer = setTimeout(reject, TOKEN_TIMEOUT_MS, "timeout"))),
-      ]));
-      this.#uses++;
-      return token ? { token } : {};
-    } catch (cause) {
-      throw clientError("token", `the token function failed: ${String(cause)}`, cause);
-    } finally {
-      clearTimeout(timer);
-    }
-  }
-
-  /** Discards the token. Returns false if this was its first use, in which case a new one would be rejected too. */
-  discard(): boolean {
-    const wasOld = this.#uses > 1;
-    this.#value = undefined;
-    this.#uses = 0;
-    return wasOld;
-  }
-}
-
-/** Sends an HTTP request to a peer's WebSocket URL and returns the body. Errors: denied, unavailable. */
-export async function request(url: string, query: object, init: RequestInit): Promise<string> {
+/**
+ * Sends an HTTP request to a peer's WebSocket URL and returns the body. Errors: denied, invalid if the peer would reject
+ * the request again, and unavailable.
+ */
+export async function request(
+  url: string,
+  token: string | undefined,
+  query: object,
+  init: RequestInit,
+): Promise<string> {
+  const params = new URLSearchParams(query as never);
+  const headers = new Headers(init.headers);
+  // Proxies log URLs, so the token goes there only if a header cannot hold its characters.
+  if (token && /[^ -~]/.test(token.trim())) params.set("token", token);
+  else if (token) headers.set("authorization", `Bearer ${token.trim()}`);
   let status = 0;
   try {
-    const response = await fetch(`http${url.slice(2)}?${String(new URLSearchParams(query as never))}`, init);
+    const response = await fetch(`http${url.slice(2)}?${String(params)}`, { ...init, headers });
     const text = await response.text();
     if (response.ok) return text;
     status = response.status;
     throw new Error(`${status} ${text}`);
   } catch (cause) {
-    const code = status === 401 || status === 403 ? "denied" : "unavailable";
+    const isInvalid = [400, 404, 405, 421, 426].includes(status);
+    const code = status === 401 || status === 403 ? "denied" : isInvalid ? "invalid" : "unavailable";
     throw clientError(code, `${url}: ${String(cause)}`, cause);
   }
 }

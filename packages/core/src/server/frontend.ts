@@ -82,6 +82,7 @@ export class ProcessFrontend implements Frontend {
 
   stopAccepting(): void {
     this.#parts.listener.stopAccepting();
+    this.#endpoints.stopAccepting();
   }
 
   async close(): Promise<void> {

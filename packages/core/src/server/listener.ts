@@ -30,6 +30,8 @@ import type { UpgradeOptions } from "../api/sessions.ts";
 export interface ListenerTargets extends OpenTargets, UpgradeTargets {
   /** Called when a connection is rejected because of the open file limit. */
   readonly crowded?: (detail: string) => void;
+  /** Serves a request if it is part of a client's sync, with or without authentication. Returns whether it is. */
+  readonly respondToClient?: (request: IncomingMessage, response: ServerResponse) => boolean;
 }
 
 export class Listener {
@@ -129,6 +131,11 @@ export class Listener {
     });
   }
 
+  /** Starts a shared connection whose transport is not a WebSocket. Returns undefined if the peer has stopped. */
+  share(...connection: Parameters<Upgrades["share"]>): ReturnType<Upgrades["share"]> {
+    return this.#upgrades.share(...connection);
+  }
+
   /** Stops accepting connections, and leaves the open ones alone. */
   stopAccepting(): void {
     this.#targets = undefined;
@@ -155,7 +162,7 @@ export class Listener {
   #onRequest(request: IncomingMessage, response: ServerResponse): void {
     if (this.#lacksTls(request) && !isHealthCheck(request))
       return answerJson(response, 426, { error: TLS_REQUIRED }, { upgrade: "TLS/1.3", connection: "Upgrade" });
-    respondOpen(request, response, this.#targets);
+    if (this.#targets?.respondToClient?.(request, response) !== true) respondOpen(request, response, this.#targets);
   }
 
   #lacksTls({ socket }: IncomingMessage): boolean {

@@ -1,6 +1,6 @@
 /**
  * Handles WebSocket upgrade requests, from the peer's own port or from an embedding program's server. A request with
- * the link subprotocol is a peer link. Any other is a client session, whose document name is the path unless the
+ * the link subprotocol is a peer link, and one with the channels subprotocol is a shared connection. Any other is a client session, whose document name is the path unless the
  * program has chosen one.
  *
  * No session or link is created before the connection has been admitted.
@@ -20,6 +20,7 @@ import {
   targetOf,
 } from "../base/http-messages.ts";
 import { LINK_SOCKETS_MAX, LINK_SOCKET_FRAME_BYTES_MAX, SESSION_FRAME_BYTES_MAX } from "../base/limits.ts";
+import type { AskingRequest } from "../api/auth.ts";
 import { readToken, SESSION_SUBPROTOCOL } from "../auth/authorize.ts";
 import type { Grant, Refused } from "../auth/authorize.ts";
 import {
@@ -31,6 +32,7 @@ import {
   Denials,
 } from "../sessions/rejections.ts";
 import type { Denial, Refusal } from "../sessions/rejections.ts";
+import { CHANNELS_SUBPROTOCOL } from "../client/multiplexer.ts";
 import { LINK_REFUSED, TLS_DEMAND } from "../links/dial-failure.ts";
 import type { IncomingEndpoint, LinkVerdict } from "../links/link-guard.ts";
 import { LOCAL_PROOF_HEADER } from "../members/local-proof.ts";
@@ -42,6 +44,8 @@ import type { Authentication } from "../sessions/authentication.ts";
 import { TOO_MANY_ATTEMPTS } from "../auth/failed-attempts.ts";
 import { SessionWebSocket } from "../sessions/session-web-socket.ts";
 import { FirstFrames } from "../sessions/first-frame.ts";
+import type { SharedConnection, SharedConnectionParts, Transport } from "../sessions/shared-connection.ts";
+import { SharedConnections } from "../sessions/shared-connections.ts";
 import type { SessionSockets } from "../sessions/session-sockets.ts";
 
 /** The parts of a peer that admit links and take them over. */
@@ -56,7 +60,7 @@ export interface LinkTargets {
 /** Decides which documents a client connection can reach, on a peer with spaces. */
 export interface ClientRouter {
   /** Finds the document that a request names, and the space to which its connection is confined, if any. */
-  locate(request: IncomingMessage, via: Endpoint): { readonly name: string; readonly space: string | undefined };
+  locate(request: AskingRequest, via: Place): { readonly name: string; readonly space: string | undefined };
   /** Returns why a document cannot be opened. It reveals which spaces exist, so call it only after authentication. */
   refusal(name: string, space: string | undefined): Refusal | undefined;
 }
@@ -76,7 +80,7 @@ export interface UpgradeTargets {
   readonly nameRefused?: (problem: string, address: string) => void;
   /** Undefined if clients are not authenticated. */
   readonly authentication?: Authentication | undefined;
-  /** False rejects the Hocuspocus protocol, which names documents inside the connection. */
+  /** False rejects the Hocuspocus protocol and shared connections, which name documents inside the connection. */
   readonly hocuspocus?: boolean;
 }
 
@@ -92,6 +96,9 @@ export interface Endpoint {
   /** Set if the program has confined the connection to one space. */
   readonly space?: string | undefined;
 }
+
+/** The part of an endpoint that decides which documents a client can reach. */
+export type Place = Pick<Endpoint, "endpoint" | "name" | "space">;
 
 /** A client connection that may become a session. */
 interface PendingClient {
@@ -109,6 +116,8 @@ interface PendingClient {
 export class Upgrades {
   readonly #sessions: WebSocketServer;
   readonly #links: WebSocketServer;
+  readonly #channels: WebSocketServer;
+  readonly #connections = new SharedConnections();
   readonly #denials = new Denials();
   /** Clients that are waiting for `authorize`. They count towards the session limit. */
   readonly #asking = new Set<PendingClient>();
@@ -128,6 +137,12 @@ export class Upgrades {
       WebSocket: SessionWebSocket,
       maxPayload: SESSION_FRAME_BYTES_MAX,
       handleProtocols: ([...offered]) => (offered.includes(SESSION_SUBPROTOCOL) ? SESSION_SUBPROTOCOL : offered[0]!),
+    });
+    this.#channels = new WebSocketServer({
+      ...common,
+      WebSocket: SessionWebSocket,
+      maxPayload: SESSION_FRAME_BYTES_MAX,
+      handleProtocols: () => CHANNELS_SUBPROTOCOL,
     });
     this.#links = new WebSocketServer({
       ...common,
@@ -153,6 +168,7 @@ export class Upgrades {
     this.#targets = undefined;
     this.#denials.close();
     this.#undecided.close();
+    this.#connections.stop();
     for (const shared of this.#shared) shared.stop();
     for (const { request, socket } of this.#asking) refuseForNow(request, socket, "the peer is stopping");
     this.#asking.clear();
@@ -174,12 +190,36 @@ export class Upgrades {
     if (via.isCrowded(socket)) return refuseForNow(request, socket, "too many files are open");
     if (!this.#limit.admits(targets.sessionSockets.size + this.#asking.size))
       return refuseForNow(request, socket, "too many sessions");
-    const { name, space } = targets.router?.locate(request, via) ?? {
-      name: via.name ?? nameFromPath(targetOf(request).path),
-      space: undefined,
-    };
     const address = targets.clientOf(request) ?? "";
+    // Otherwise the client sees another subprotocol, and opens a WebSocket for each document.
+    if (protocols.includes(CHANNELS_SUBPROTOCOL) && via.name === undefined && targets.hocuspocus !== false) {
+      return this.#channels.handleUpgrade(request, socket, head, (webSocket) => {
+        socket.off("error", ignoreSocketError);
+        this.#connections.openWebSocket(this.#partsOf(request, address, via, targets), webSocket as SessionWebSocket);
+      });
+    }
+    const { name, space } = locate(request, via, targets);
     this.#receive({ request, socket, head, name, onlyName: via.name, space, address }, targets);
+  }
+
+  /** Starts a shared connection on another transport, for a request that has passed the origin and address checks. */
+  share(request: AskingRequest, address: string, via: Place, transport: Transport): SharedConnection | undefined {
+    return this.#targets && this.#connections.open(this.#partsOf(request, address, via, this.#targets), transport);
+  }
+
+  #partsOf(request: AskingRequest, address: string, via: Place, targets: UpgradeTargets): SharedConnectionParts {
+    const { sessionSockets: sessions, authentication, router } = targets;
+    const { name, space } = locate(request, via, targets);
+    return {
+      request,
+      name,
+      address,
+      authentication,
+      sessions,
+      hasRoom: () => this.#limit.admits(sessions.size + this.#asking.size),
+      refusal: (asked) => router?.refusal(asked, space),
+      nameRefused: (problem) => targets.nameRefused?.(problem, address),
+    };
   }
 
   async #openLink(
@@ -304,6 +344,10 @@ export class Upgrades {
       );
     });
   }
+}
+
+function locate(request: AskingRequest, via: Place, { router }: UpgradeTargets): ReturnType<ClientRouter["locate"]> {
+  return router?.locate(request, via) ?? { name: via.name ?? nameFromPath(targetOf(request).path), space: undefined };
 }
 
 function denialOf({ because, reason }: Refused, { request, name, address }: PendingClient): Denial {

@@ -31,6 +31,7 @@ import type { Refusal } from "./rejections.ts";
 import type { SessionSockets, SharedTransport } from "./session-sockets.ts";
 import type { SessionWebSocket } from "./session-web-socket.ts";
 import { UnsyncedChanges } from "./unsynced-changes.ts";
+import { withToken } from "./with-token.ts";
 
 export interface HocuspocusParts {
   readonly webSocket: SessionWebSocket;
@@ -339,18 +340,4 @@ export class HocuspocusDocument {
     if (this.#credentials?.readsClose === true) return;
     this.#timer = setTimeout(() => close(CLOSE_EXPIRED, reason), TOKEN_REQUEST_MS).unref();
   }
-}
-
-/** The connection's upgrade request, with `token` in place of any token that it carried. */
-function withToken(request: IncomingMessage, token: string | undefined): IncomingMessage {
-  if (token === undefined || token === "") return request;
-  const { "sec-websocket-protocol": _protocol, ...headers } = request.headers;
-  const { url = "" } = request;
-  const [path = ""] = url.split("?", 1);
-  const query = new URLSearchParams(url.slice(path.length));
-  query.delete("token");
-  return Object.create(request, {
-    headers: { value: { ...headers, authorization: `Bearer ${token}` } },
-    url: { value: query.size === 0 ? path : `${path}?${query.toString()}` },
-  }) as IncomingMessage;
 }

@@ -6,6 +6,7 @@
  * frames synchronously and whole, so frames never interleave. Invariant: nothing is written to a session after a close
  * frame, whichever side closed first.
  */
+import type { EventEmitter } from "node:events";
 import type { Socket } from "node:net";
 import { YarrowError } from "@yarrow/protocol";
 import type { SubscriberId } from "@yarrow/replica";
@@ -25,6 +26,7 @@ import {
   STATELESS_BYTES_MAX,
 } from "../base/limits.ts";
 import { nameProblem } from "../base/document-name.ts";
+import { Channel } from "./channel.ts";
 import { HOCUSPOCUS, readStateless } from "./hocuspocus-frames.ts";
 import { CLOSE_GOING_AWAY, CLOSE_TOO_LARGE, CLOSE_TRY_LATER, isPermanent } from "./rejections.ts";
 import { SessionWebSocket } from "./session-web-socket.ts";
@@ -55,6 +57,9 @@ export interface VirtualSession {
   readonly close: () => void;
 }
 
+/** What a session needs of its WebSocket or channel. */
+type SessionEnd = EventEmitter & Pick<Channel, "readyState" | "close" | "terminate" | "ping">;
+
 interface Session {
   readonly id: SubscriberId;
   info: SessionInfo;
@@ -67,8 +72,8 @@ interface Session {
   mayHaveEdited: boolean;
   /** The size of its stateless messages that wait for earlier edits. */
   statelessBytes: number;
-  readonly webSocket: WebSocket;
-  readonly socket: Socket;
+  readonly webSocket: SessionEnd;
+  readonly socket: Socket | Channel;
   /** Undefined if the session has its own connection. */
   readonly shared: SharedTransport | undefined;
   /** The first unwritten frame of this turn. It is usually the only one, so it avoids an array per receiver. */
@@ -139,8 +144,8 @@ export class SessionSockets {
    * Opens a session on its own connection, or on a `shared` one. Without a grant, the user is anonymous and may write.
    */
   open(
-    webSocket: WebSocket,
-    socket: Socket,
+    webSocket: SessionEnd,
+    socket: Socket | Channel,
     name: string,
     address: string,
     grant?: Grant,
@@ -149,7 +154,8 @@ export class SessionSockets {
     const id = this.#options.nextSubscriber();
     const own = shared === undefined && webSocket instanceof SessionWebSocket ? webSocket : undefined;
     own?.read("single");
-    const { isBridge = false, path, backsOff = false } = own ?? {};
+    const isBridge = own?.isBridge ?? false;
+    const { path, backsOff = false } = (webSocket instanceof Channel ? webSocket : own) ?? {};
     const session: Session = {
       id,
       info: { name, user: grant?.user ?? "", address, access: grant?.access ?? "write", path },
@@ -407,7 +413,9 @@ export class SessionSockets {
     session.frame = session.frames = undefined;
     // `ws` answers a client's close frame itself, and the socket stays open until its send buffer is empty.
     if (webSocket.readyState !== WebSocket.OPEN || !socket.writable) return;
-    if (frames === undefined) {
+    if (socket instanceof Channel) {
+      for (const next of [frame, ...(frames ?? [])]) socket.write(next);
+    } else if (frames === undefined) {
       writeAtOnce(socket, frame);
     } else if (frames.reduce((bytes, { length }) => bytes + length, frame.length) <= JOINED_BYTES_MAX) {
       writeAtOnce(socket, Buffer.concat([frame, ...frames]));

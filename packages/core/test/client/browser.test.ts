@@ -10,7 +10,7 @@ import { launchBrowser } from "../../../../scripts/browser.ts";
 import type { Client, ClientDocument, ClientOptions } from "../../src/client/index.ts";
 import { startPeer, temporaryFolder } from "../peers.ts";
 import { bundleClient } from "./bundle.ts";
-import { Wire, storedText } from "./clients.ts";
+import { TRANSPORTS, Wire, storedText } from "./clients.ts";
 
 /** Globals of the page. */
 declare const client: Client;
@@ -83,36 +83,52 @@ it.each(["SIGKILL", "SIGSTOP"] as const)("[WEB5] saves on the other peer after %
   if (signal === "SIGSTOP") await stateOf(page).toMatchObject({ saved: true, peer: url });
 });
 
-it("[WEB9] keeps offline edits of two tabs through a reload, saves them once, and clears them at logout", async () => {
-  const peer = await startPeer();
-  const wire = await Wire.to(peer);
-  const profile = await newProfile();
-  const errors: unknown[] = [];
-  profile.on("weberror", (error) => errors.push(error.error()));
-  const options = { peers: [wire.url], offline: "ann" };
-  const [first, second] = [await openTab(profile, options), await openTab(profile, options)];
-  await type(first, "online,");
-  await stateOf(first).toMatchObject({ saved: true });
-  wire.cut();
-  await type(first, "offline,");
-  await expect.poll(() => textIn(second)).toBe("online,offline,");
-  await type(second, "tab");
-  await expect.poll(() => textIn(first)).toBe("online,offline,tab");
-  await second.close();
-  await first.reload();
-  await stateOf(first).toMatchObject({ connection: "offline", loaded: true, saved: false, storage: "ready" });
-  expect(await textIn(first)).toBe("online,offline,tab");
-  wire.mode = "up";
-  await stateOf(first).toMatchObject({ saved: true });
-  expect(await storedText(peer)).toBe("online,offline,tab");
+it.each(TRANSPORTS)(
+  "[WEB9] keeps offline edits of two tabs through a reload, saves them once over %s, and clears them at logout",
+  async (transport) => {
+    const peer = await startPeer();
+    const wire = await Wire.to(peer);
+    wire.refusesUpgrades = transport === "http";
+    const profile = await newProfile();
+    const errors: unknown[] = [];
+    profile.on("weberror", (error) => errors.push(error.error()));
+    const options = { peers: [wire.url], offline: "ann" };
+    const [first, second] = [await openTab(profile, options), await openTab(profile, options)];
+    await type(first, "online,");
+    await stateOf(first).toMatchObject({ saved: true });
+    wire.cut();
+    await type(first, "offline,");
+    await expect.poll(() => textIn(second)).toBe("online,offline,");
+    await type(second, "tab");
+    await expect.poll(() => textIn(first)).toBe("online,offline,tab");
+    await second.close();
+    await first.reload();
+    await stateOf(first).toMatchObject({ connection: "offline", loaded: true, saved: false, storage: "ready" });
+    expect(await textIn(first)).toBe("online,offline,tab");
+    wire.mode = "up";
+    await stateOf(first).toMatchObject({ saved: true, transport });
+    expect(await storedText(peer)).toBe("online,offline,tab");
 
-  const third = await openTab(profile, options);
-  await stateOf(third).toMatchObject({ storage: "ready" });
-  await first.evaluate(() => client.logout());
-  await stateOf(third).toMatchObject({ connection: "closed" });
-  expect(await first.evaluate(() => indexedDB.databases())).toEqual([]);
-  await type(third, "after");
-  expect(errors).toEqual([]);
+    const third = await openTab(profile, options);
+    await stateOf(third).toMatchObject({ storage: "ready" });
+    await first.evaluate(() => client.logout());
+    await stateOf(third).toMatchObject({ connection: "closed" });
+    expect(await first.evaluate(() => indexedDB.databases())).toEqual([]);
+    await type(third, "after");
+    expect(errors).toEqual([]);
+  },
+);
+
+it("[WEB16] opens 1,000 documents over one WebSocket", async () => {
+  const wire = await Wire.to(await startPeer());
+  const page = await openTab(await newProfile(), { peers: [wire.url] });
+  await stateOf(page).toMatchObject({ transport: "websocket" });
+  const before = wire.connections;
+  await page.evaluate(() => {
+    const cards = Array.from({ length: 999 }, (_, index) => client.open(`card-${index}`));
+    return Promise.all(cards.map(({ provider }) => new Promise((resolve) => provider.once("sync", resolve))));
+  });
+  expect(wire.connections).toBe(before);
 });
 
 it.each(["full", "cleared"])("[WEB7] reports storage that is %s, and saves from memory", async (fault) => {

@@ -8,7 +8,7 @@ import type { Peer } from "../../src/api/peer.ts";
 import type { Deletion } from "../../src/client/index.ts";
 import { Peers } from "../../src/client/peers.ts";
 import { startLine, startPeer, until } from "../peers.ts";
-import { Wire, openConnected, startClient, storedText, textOf } from "./clients.ts";
+import { TRANSPORTS, Wire, openConnected, startClient, storedText, textOf, useTransport } from "./clients.ts";
 
 const anyone: Authorize = () => ({ user: "ann", access: "manage" });
 const startTwo = async (options = {}) => (await startLine(2, options)) as [Peer, Peer];
@@ -21,7 +21,9 @@ function write(peer: Peer, name: string, text = "text") {
   return peer.importUpdate(name, Y.encodeStateAsUpdate(doc));
 }
 
-describe("the saved state", () => {
+describe.each(TRANSPORTS)("the saved state, over %s", (transport) => {
+  useTransport(transport);
+
   it("[WEB1] is false from an insertion or deletion until the peer has it, and is replaced only when it changes", async () => {
     const peer = await startPeer();
     const note = await openConnected({ peers: [peer.url!] }, "a/50% <b>?");
@@ -29,6 +31,7 @@ describe("the saved state", () => {
     textOf(note).observe(() => inObserver.push(note.state.saved));
     const before = note.getState();
     expect(before).toMatchObject({ saved: true, loaded: true, readOnly: false, storage: "off", peer: peer.url });
+    expect(before.transport).toBe(transport);
     textOf(note).insert(0, "hello");
     const unsaved = note.state;
     textOf(note).insert(5, "!");
@@ -99,7 +102,9 @@ describe("the saved state", () => {
   });
 });
 
-describe("failover", () => {
+describe.each(TRANSPORTS)("failover, over %s", (transport) => {
+  useTransport(transport);
+
   it.each(["down", "frozen"] as const)("[WEB5] leaves a peer that is %s, and returns to it later", async (mode) => {
     const [a, b] = await startTwo();
     const wire = await Wire.to(a);
@@ -163,7 +168,9 @@ describe("failover", () => {
   );
 });
 
-describe("tokens", () => {
+describe.each(TRANSPORTS)("tokens, over %s", (transport) => {
+  useTransport(transport);
+
   it("[WEB8] are renewed when they expire, without losing an edit", async () => {
     const peer = await startPeer({
       authorize: ({ token }) =>
@@ -180,7 +187,7 @@ describe("tokens", () => {
     expect(token).toHaveBeenCalledWith({ name: "note" });
   });
 
-  it("[WEB7] are fetched again after the function throws, and a denial holds until `reconnect`", async () => {
+  it("[WEB7] are fetched again after the function throws, and `reconnect` ends a denial at once", async () => {
     const peer = await startPeer({ authorize: (asked) => (asked.token === "good" ? anyone(asked) : undefined) });
     let token = (): string => {
       throw new Error("login is down");
@@ -199,7 +206,9 @@ describe("tokens", () => {
   });
 });
 
-describe("offline copies", () => {
+describe.each(TRANSPORTS)("offline copies, over %s", (transport) => {
+  useTransport(transport);
+
   it("[WEB9] remember whether they were saved, belong to one user, and are deleted at logout in every tab", async () => {
     const peer = await startPeer();
     const wire = await Wire.to(peer);

@@ -1,12 +1,37 @@
 /** Test helpers: clients that are closed after the test, and a TCP proxy that can be cut, frozen and slowed. */
 import { once } from "node:events";
+import { createServer as createHttpServer } from "node:http";
 import { connect as connectTcp, createServer } from "node:net";
 import type { AddressInfo, Socket } from "node:net";
-import { onTestFinished } from "vitest";
+import { beforeEach, onTestFinished, vi } from "vitest";
 import type { Peer } from "../../src/api/peer.ts";
 import { connect } from "../../src/client/index.ts";
 import type { Client, ClientDocument, ClientOptions } from "../../src/client/index.ts";
 import { until } from "../peers.ts";
+
+export const TRANSPORTS = ["websocket", "http"] as const;
+
+/** With `http`, the WebSockets of the enclosing tests go to a server that refuses them, as a filtering proxy does. */
+export function useTransport(transport: (typeof TRANSPORTS)[number]): void {
+  if (transport === "websocket") return;
+  beforeEach(async () => {
+    const filter = createHttpServer((_, response) => response.writeHead(403, { connection: "close" }).end());
+    await once(filter.listen(0, "127.0.0.1"), "listening");
+    const url = `ws://127.0.0.1:${(filter.address() as AddressInfo).port}`;
+    vi.stubGlobal(
+      "WebSocket",
+      class extends WebSocket {
+        constructor(_url: string, protocols: string[]) {
+          super(url, protocols);
+        }
+      },
+    );
+    return () => {
+      vi.unstubAllGlobals();
+      filter.close();
+    };
+  });
+}
 
 export function startClient(options: ClientOptions): Client {
   const client = connect(options);
@@ -31,6 +56,10 @@ export class Wire {
   /** `down` refuses connections. `frozen` accepts them and forwards nothing. */
   mode: "up" | "down" | "frozen" = "up";
   connections = 0;
+  /** Answers WebSocket requests with 403, as a filtering proxy does. */
+  refusesUpgrades = false;
+  /** The first line of each HTTP request, as in an access log. */
+  readonly log: string[] = [];
   /** Decides how many bytes of a chunk are forwarded. Fewer than all cuts the connection. */
   allow: (bytes: number, toPeer: boolean) => number = (bytes) => bytes;
   readonly #sockets = new Set<Socket>();
@@ -69,6 +98,10 @@ export class Wire {
     });
     from.on("data", (chunk) => {
       if (this.mode === "frozen" || to.writableEnded) return;
+      const line = toPeer ? /^[A-Z]+ \S+(?= HTTP\/1\.1\r\n)/.exec(chunk.toString("latin1")) : null;
+      if (line) this.log.push(line[0]);
+      if (line && this.refusesUpgrades && /^upgrade: websocket/im.test(String(chunk)))
+        return void from.end("HTTP/1.1 403 Forbidden\r\ncontent-length: 0\r\n\r\n");
       const allowed = this.allow(chunk.length, toPeer);
       to.write(chunk.subarray(0, allowed));
       if (allowed === chunk.length) return;

@@ -6,13 +6,13 @@ import "fake-indexeddb/auto";
 import { randomUUID } from "node:crypto";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import * as prng from "lib0/prng";
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import type { Peer } from "../../src/api/peer.ts";
 import { seeds } from "../../../../scripts/test/rounds.ts";
 import type { ClientDocument } from "../../src/client/index.ts";
 import { startPeer, until } from "../peers.ts";
-import { Wire, startClient, storedText, textOf } from "./clients.ts";
+import { TRANSPORTS, Wire, startClient, storedText, textOf, useTransport } from "./clients.ts";
 
 const SEEDS = seeds(10);
 const CUTS_PER_SEED = 100;
@@ -33,68 +33,72 @@ async function isStored(peer: Peer, { sv, ds }: Y.Snapshot): Promise<boolean> {
   return hasInsertions && Y.equalDeleteSets(held.ds, Y.mergeDeleteSets([held.ds, ds]));
 }
 
-it.each(SEEDS)("[WEB1] `saved` is never shown for an edit that the peer lacks, with seed %i", async (seed) => {
-  const random = prng.create(seed);
-  const peer = await startPeer();
-  const wire = await Wire.to(peer);
-  const offline = randomUUID();
-  /** The content at the last moment when the page showed "saved". Content only grows, so it includes earlier claims. */
-  let claimed = Y.emptySnapshot;
-  const look = (note: ClientDocument) => {
-    if (note.state.saved) claimed = Y.snapshot(note.doc);
-  };
-  const load = async () => {
-    const client = startClient({ peers: [wire.url], offline });
-    const note = client.open("note");
-    note.subscribe(() => look(note));
-    note.doc.on("update", () => look(note));
-    await until(() => note.state.storage === "ready");
-    return { client, note };
-  };
-  let page = await load();
-  // This tab has no peer, so its edits can only be saved through the page.
-  const tab = startClient({ peers: [], offline }).open("note");
-  const seen = { saved: 0, lacking: 0 };
+describe.each(TRANSPORTS)("over %s", (transport) => {
+  useTransport(transport);
 
-  for (let cut = 0; cut < CUTS_PER_SEED; cut++) {
-    // The handshake grows with the document, so both it and the edits after it are cut.
-    let budget = prng.int32(random, 1, 2_500 + 40 * cut);
-    wire.allow = (bytes) => {
-      const allowed = Math.min(bytes, budget);
-      budget -= allowed;
-      if (budget === 0) wire.mode = "down";
-      return allowed;
+  it.each(SEEDS)("[WEB1] `saved` is never shown for an edit that the peer lacks, with seed %i", async (seed) => {
+    const random = prng.create(seed);
+    const peer = await startPeer();
+    const wire = await Wire.to(peer);
+    const offline = randomUUID();
+    /** The content at the last moment when the page showed "saved". Content only grows, so it includes earlier claims. */
+    let claimed = Y.emptySnapshot;
+    const look = (note: ClientDocument) => {
+      if (note.state.saved) claimed = Y.snapshot(note.doc);
     };
+    const load = async () => {
+      const client = startClient({ peers: [wire.url], offline });
+      const note = client.open("note");
+      note.subscribe(() => look(note));
+      note.doc.on("update", () => look(note));
+      await until(() => note.state.storage === "ready");
+      return { client, note };
+    };
+    let page = await load();
+    // This tab has no peer, so its edits can only be saved through the page.
+    const tab = startClient({ peers: [], offline }).open("note");
+    const seen = { saved: 0, lacking: 0 };
+
+    for (let cut = 0; cut < CUTS_PER_SEED; cut++) {
+      // The handshake grows with the document, so both it and the edits after it are cut.
+      let budget = prng.int32(random, 1, (transport === "http" ? 8_000 : 2_500) + 40 * cut);
+      wire.allow = (bytes) => {
+        const allowed = Math.min(bytes, budget);
+        budget -= allowed;
+        if (budget === 0) wire.mode = "down";
+        return allowed;
+      };
+      wire.mode = "up";
+      page.note.reconnect();
+      const typing = prng.create(prng.uint32(random, 0, 2 ** 31));
+      const edits = prng.int32(random, 0, 6);
+      for (let made = 0; wire.mode === "up";) {
+        await nextTurn();
+        if (prng.int32(typing, 0, 3) > 0) continue;
+        if (made < edits && (page.note.provider.synced || prng.int32(typing, 0, 20) === 0)) {
+          edit(prng.int32(typing, 0, 3) === 0 ? tab : page.note, typing);
+          made++;
+        } else if (page.note.provider.synced) page.note.provider.awareness.setLocalState({ filler: "x".repeat(100) });
+      }
+      // Reconnecting drops whatever the page has not read yet.
+      if (prng.bool(random)) await until(() => page.note.state.connection !== "connected");
+      if (prng.bool(random)) edit(prng.bool(random) ? tab : page.note, typing);
+      if (prng.int32(random, 0, 9) === 0) {
+        page.client.close();
+        page = await load();
+      }
+      look(page.note);
+      expect(await isStored(peer, claimed), `cut ${cut}`).toBe(true);
+      if (page.note.state.saved) seen.saved++;
+      else if (!(await isStored(peer, Y.snapshot(page.note.doc)))) seen.lacking++;
+    }
+
+    // Both outcomes must occur, or the comparison above proves nothing.
+    expect(Math.min(seen.saved, seen.lacking), JSON.stringify(seen)).toBeGreaterThan(0);
+    wire.allow = (bytes) => bytes;
     wire.mode = "up";
     page.note.reconnect();
-    const typing = prng.create(prng.uint32(random, 0, 2 ** 31));
-    const edits = prng.int32(random, 0, 6);
-    for (let made = 0; wire.mode === "up";) {
-      await nextTurn();
-      if (prng.int32(typing, 0, 3) > 0) continue;
-      if (made < edits && (page.note.provider.synced || prng.int32(typing, 0, 20) === 0)) {
-        edit(prng.int32(typing, 0, 3) === 0 ? tab : page.note, typing);
-        made++;
-      } else if (page.note.provider.synced) page.note.provider.awareness.setLocalState({ filler: "x".repeat(100) });
-    }
-    // Reconnecting drops whatever the page has not read yet.
-    if (prng.bool(random)) await until(() => page.note.state.connection !== "connected");
-    if (prng.bool(random)) edit(prng.bool(random) ? tab : page.note, typing);
-    if (prng.int32(random, 0, 9) === 0) {
-      page.client.close();
-      page = await load();
-    }
-    look(page.note);
-    expect(await isStored(peer, claimed), `cut ${cut}`).toBe(true);
-    if (page.note.state.saved) seen.saved++;
-    else if (!(await isStored(peer, Y.snapshot(page.note.doc)))) seen.lacking++;
-  }
-
-  // Both outcomes must occur, or the comparison above proves nothing.
-  expect(Math.min(seen.saved, seen.lacking), JSON.stringify(seen)).toBeGreaterThan(0);
-  wire.allow = (bytes) => bytes;
-  wire.mode = "up";
-  page.note.reconnect();
-  await until(() => textOf(tab).toJSON() === textOf(page.note).toJSON() && page.note.state.saved);
-  expect(await storedText(peer)).toBe(textOf(page.note).toJSON());
+    await until(() => textOf(tab).toJSON() === textOf(page.note).toJSON() && page.note.state.saved);
+    expect(await storedText(peer)).toBe(textOf(page.note).toJSON());
+  });
 });

@@ -1,0 +1,32 @@
+/** Syncs a document with the user's other tabs, without a network. One channel carries the messages of all documents. */
+import { applyAwarenessUpdate, encodeAwarenessUpdate } from "y-protocols/awareness";
+import type { WebsocketProvider } from "y-websocket";
+import * as Y from "yjs";
+
+/** A tab that sends its state vector asks for the content that it lacks. */
+export interface TabSync {
+  readonly update?: Uint8Array;
+  readonly stateVector?: Uint8Array | undefined;
+  readonly awareness?: Uint8Array;
+}
+
+/** Starts to post the document's changes. Returns the function that handles messages from other tabs. */
+export function joinTabs(provider: WebsocketProvider, post: (message: TabSync) => void): (message: TabSync) => void {
+  const { doc, awareness } = provider;
+  const postAwareness = (): void => post({ awareness: encodeAwarenessUpdate(awareness, [doc.clientID]) });
+  doc.on("update", (update, origin) => origin === provider || post({ update }));
+  awareness.on("update", (_: unknown, origin: unknown) => origin === "local" && postAwareness());
+  post({ stateVector: Y.encodeStateVector(doc) });
+  return (message) => {
+    // With the provider as their origin, changes are neither posted back nor sent to the peer.
+    if (message.update) Y.applyUpdate(doc, message.update, provider);
+    if (message.awareness) applyAwarenessUpdate(awareness, message.awareness, provider);
+    if (!message.stateVector) return;
+    // A tab that has just joined may have content that this one lacks, so ask it too.
+    post({
+      update: Y.encodeStateAsUpdate(doc, message.stateVector),
+      stateVector: message.update ? undefined : Y.encodeStateVector(doc),
+    });
+    postAwareness();
+  };
+}

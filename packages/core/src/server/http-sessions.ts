@@ -1,0 +1,174 @@
+/**
+ * Carries shared connections over plain HTTP, for clients whose network blocks WebSockets. The client posts to the URL of
+ * its WebSocket: `send=N` delivers frames, and `receive=N` is a long poll. `receive=0` opens the connection.
+ *
+ * Invariants
+ * 1. Each direction counts from zero. A wrong number or a failed request closes the connection, so a lost, repeated or
+ *    reordered request has the effect of a broken WebSocket.
+ * 2. The id in the URL only finds the connection. Using it takes the key with which the body of each request begins.
+ * 3. A request with an unknown id or a wrong key changes nothing and gets 421. Clients repeat it, which is how they
+ *    find their peer behind a load balancer without session affinity.
+ */
+import { timingSafeEqual } from "node:crypto";
+import { WINDOW_BYTES } from "../client/multiplexer.ts";
+import { jsonReply } from "../http/error-reply.ts";
+import type { HttpRequest } from "../http/guard.ts";
+import { Reply } from "../http/route.ts";
+import type { SharedConnection, Transport } from "../sessions/shared-connection.ts";
+
+/** How long a poll is held when there is nothing to send. It is below the idle timeouts of common proxies. */
+const POLL_MS = 8_000;
+/** A connection without any request for this long has been abandoned. */
+export const ABANDONED_MS = 30_000;
+const KEY_BYTES = 16;
+/** A full window, with room for the frames that do not wait for it. */
+const BODY_BYTES_MAX = 2 * WINDOW_BYTES;
+const ID = /^[\w-]{16,64}$/;
+const BINARY = { "content-type": "application/octet-stream" };
+
+/** Whether a request belongs to a connection, whatever its path. */
+export function isSessionRequest(method: string | undefined, search: URLSearchParams): boolean {
+  return method === "POST" && search.has("session") && (search.has("send") || search.has("receive"));
+}
+
+export class HttpSessions {
+  readonly #transports = new Map<string, HttpTransport>();
+
+  /** `open` starts a connection on a new transport, or returns undefined if the peer has stopped. */
+  async respond(
+    request: HttpRequest,
+    done: AbortSignal,
+    open: (transport: Transport) => SharedConnection | undefined,
+  ): Promise<Reply> {
+    const { search } = request;
+    const id = search.get("session") ?? "";
+    const direction = search.has("send") ? "send" : "receive";
+    const number = search.get(direction);
+    if (!ID.test(id)) return jsonReply(400, { error: "session must have 16 to 64 letters, digits or hyphens" });
+    const isOpening = direction === "receive" && number === "0";
+    if (!isOpening && !this.#transports.has(id)) return misdirected();
+    const body = await readBody(
+      request,
+      (key) => direction === "send" && this.#transports.get(id)?.opens(key) === true,
+    );
+    const key = body.bytes.subarray(0, KEY_BYTES);
+    if (key.length < KEY_BYTES)
+      return jsonReply(400, { error: `the body must begin with a key of ${KEY_BYTES} bytes` });
+    const transport = this.#transports.get(id) ?? (isOpening ? this.#open(id, key, open) : undefined);
+    if (transport === undefined || !transport.opens(key)) return misdirected();
+    if (body.isComplete && transport.advance(direction, number)) {
+      if (direction === "receive") return transport.poll(done);
+      transport.connection?.receive(body.bytes.subarray(KEY_BYTES));
+      return new Reply(204, {});
+    }
+    transport.connection?.close();
+    return closed();
+  }
+
+  /** Closes all connections. Their clients could not answer a closing handshake, because requests are now rejected. */
+  stop(): void {
+    for (const { connection } of this.#transports.values()) connection?.close();
+  }
+
+  #open(
+    id: string,
+    key: Buffer,
+    open: (transport: Transport) => SharedConnection | undefined,
+  ): HttpTransport | undefined {
+    const transport = new HttpTransport(Buffer.from(key), () => this.#transports.delete(id));
+    this.#transports.set(id, transport);
+    transport.connection = open(transport);
+    if (transport.connection !== undefined) return transport;
+    transport.close();
+    return undefined;
+  }
+}
+
+class HttpTransport implements Transport {
+  connection: SharedConnection | undefined;
+  bufferedAmount = 0;
+  readonly #key: Buffer;
+  readonly #forget: () => void;
+  readonly #next = { send: 0, receive: 0 };
+  readonly #outgoing: Uint8Array[] = [];
+  readonly #abandoned = setTimeout(() => this.connection?.close(), ABANDONED_MS).unref();
+  /** Ends the poll that is being held. */
+  #wake: (() => void) | undefined;
+  #isClosed = false;
+
+  constructor(key: Buffer, forget: () => void) {
+    this.#key = key;
+    this.#forget = forget;
+  }
+
+  opens(key: Buffer): boolean {
+    return timingSafeEqual(key, this.#key);
+  }
+
+  /** Counts a request, and returns whether it is the one that is due. */
+  advance(direction: "send" | "receive", number: string | null): boolean {
+    this.#abandoned.refresh();
+    return number === String(this.#next[direction]++) && (direction === "send" || this.#wake === undefined);
+  }
+
+  async poll(done: AbortSignal): Promise<Reply> {
+    if (this.#outgoing.length === 0 && !done.aborted) {
+      const { promise, resolve } = Promise.withResolvers<void>();
+      const wake = (this.#wake = () => resolve());
+      const timer = setTimeout(wake, POLL_MS);
+      done.addEventListener("abort", wake);
+      await promise;
+      clearTimeout(timer);
+      this.#wake = undefined;
+    }
+    // The page has closed the connection, or has been closed itself.
+    if (done.aborted) this.connection?.close();
+    if (this.#isClosed && this.#outgoing.length === 0) return closed();
+    this.bufferedAmount = 0;
+    return new Reply(200, BINARY, Buffer.concat(this.#outgoing.splice(0)));
+  }
+
+  send(bytes: Uint8Array): void {
+    this.#outgoing.push(bytes);
+    this.bufferedAmount += bytes.length;
+    this.#wake?.();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#abandoned);
+    this.#forget();
+    this.#wake?.();
+  }
+}
+
+/** Reads a body, but no more than its key unless `mayContinue` accepts that. It is incomplete if it was cut short. */
+async function readBody(
+  { body }: HttpRequest,
+  mayContinue: (key: Buffer) => boolean,
+): Promise<{ readonly bytes: Buffer; readonly isComplete: boolean }> {
+  const chunks: Uint8Array[] = [];
+  let size = 0;
+  let isAccepted = false;
+  try {
+    for await (const chunk of body ?? []) {
+      chunks.push(chunk);
+      size += chunk.length;
+      if (size <= KEY_BYTES) continue;
+      isAccepted ||= mayContinue(Buffer.concat(chunks, KEY_BYTES));
+      if (!isAccepted || size > BODY_BYTES_MAX) return { bytes: Buffer.concat(chunks, KEY_BYTES), isComplete: false };
+    }
+    return { bytes: Buffer.concat(chunks), isComplete: true };
+  } catch {
+    return { bytes: Buffer.concat(chunks), isComplete: false };
+  }
+}
+
+/** Closing the TCP connection makes a load balancer that works per connection choose again. */
+function misdirected(): Reply {
+  return jsonReply(421, { error: "this peer has no such session" }, { connection: "close" });
+}
+
+function closed(): Reply {
+  return jsonReply(410, { error: "the session is closed" });
+}

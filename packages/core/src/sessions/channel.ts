@@ -1,0 +1,96 @@
+/**
+ * One session on a shared connection. To `SessionSockets` it is both the WebSocket and its socket, so such a session has
+ * the same backpressure, limits and closing handshake as one with a connection of its own.
+ */
+import { EventEmitter } from "node:events";
+import { payloadOf } from "@yarrow/relay";
+import { WebSocket } from "ws";
+import { SESSION_FRAME_BYTES_MAX } from "../base/limits.ts";
+import { truncateReason } from "../base/web-sockets.ts";
+import { MESSAGE } from "../client/multiplexer.ts";
+import type { Multiplexer } from "../client/multiplexer.ts";
+
+const CLOSE_ABNORMAL = 1006;
+
+export class Channel extends EventEmitter {
+  readonly backsOff = true;
+  readonly path: string;
+  readyState: WebSocket["readyState"] = WebSocket.OPEN;
+  /** Bytes that wait for the connection's window. */
+  writableLength = 0;
+  readonly #id: number;
+  readonly #multiplexer: Multiplexer;
+  /** The fragments of the message that is arriving. Undefined after a message has exceeded the size limit. */
+  #parts: Buffer[] | undefined = [];
+  #partsBytes = 0;
+
+  constructor(id: number, name: string, multiplexer: Multiplexer) {
+    super();
+    this.#id = id;
+    this.path = encodeURIComponent(name);
+    this.#multiplexer = multiplexer;
+  }
+
+  get writable(): boolean {
+    return this.readyState === WebSocket.OPEN;
+  }
+
+  /** Handles a fragment from the client. Returns false if it takes its message over the size limit. */
+  receive(fragment: Uint8Array, isLast: boolean): boolean {
+    if (this.#parts === undefined) return true;
+    this.#partsBytes += fragment.length;
+    if (this.#partsBytes > SESSION_FRAME_BYTES_MAX) {
+      this.#parts = undefined;
+      return false;
+    }
+    // Copied, because a view would keep the frames of other channels in memory.
+    this.#parts.push(Buffer.from(fragment));
+    if (!isLast) return true;
+    const parts = this.#parts.splice(0);
+    this.#partsBytes = 0;
+    this.emit("message", parts.length === 1 ? parts[0] : Buffer.concat(parts), true);
+    return true;
+  }
+
+  /** Sends the payload of a WebSocket frame, which is the form in which the relay builds its messages. */
+  write(frame: Uint8Array): void {
+    const payload = payloadOf(frame);
+    this.writableLength += payload.length;
+    this.#multiplexer.send(this.#id, MESSAGE, payload);
+  }
+
+  /** Some of the written bytes have left the queue. */
+  sent(bytes: number): void {
+    this.writableLength -= bytes;
+    if (this.writableLength === 0) this.emit("drain");
+  }
+
+  /** The connection has one heartbeat for all of its channels. */
+  ping(): void {
+    queueMicrotask(() => this.emit("pong"));
+  }
+
+  /** Begins the closing handshake. Messages are still received until the client has answered. */
+  close(code: number, reason: string): void {
+    if (this.readyState !== WebSocket.OPEN) return;
+    this.readyState = WebSocket.CLOSING;
+    this.#multiplexer.close(this.#id, closePayload(code, reason));
+  }
+
+  terminate(): void {
+    this.close(CLOSE_ABNORMAL, "");
+    // Like a socket, it reports the close later, because the caller may be iterating over sessions.
+    queueMicrotask(() => this.end(CLOSE_ABNORMAL));
+  }
+
+  /** The client has closed the channel, or the connection has ended. */
+  end(code: number): void {
+    if (this.readyState === WebSocket.CLOSED) return;
+    this.readyState = WebSocket.CLOSED;
+    this.emit("close", code);
+  }
+}
+
+export function closePayload(code: number, reason: string): Buffer {
+  return Buffer.from(JSON.stringify([code, truncateReason(reason)]));
+}

@@ -1,0 +1,258 @@
+/**
+ * The peer's end of a connection that carries all documents of one `@yarrow/core/client`. It authorizes each channel
+ * with that channel's token, and opens an ordinary session for it. The transport is a WebSocket or HTTP requests.
+ *
+ * Invariants
+ * 1. A client sends nothing on a channel before it is accepted, so only the requests to open one are buffered. They are
+ *    acknowledged when they are answered, which limits them to the window.
+ * 2. A document's problem closes only its channel. Only a violation of the framing closes the connection.
+ */
+import type { SubscriberId } from "@yarrow/replica";
+import type { AskingRequest } from "../api/auth.ts";
+import type { Grant } from "../auth/authorize.ts";
+import { TOO_MANY_ATTEMPTS } from "../auth/failed-attempts.ts";
+import { nameProblem } from "../base/document-name.ts";
+import { spaceOf } from "../base/space-name.ts";
+import {
+  ACK,
+  CHANNELS_MAX,
+  CLOSE,
+  CLOSE_OTHER_SPACE,
+  encodeFrames,
+  FRAGMENT_BYTES,
+  HEADER_BYTES,
+  MESSAGE,
+  Multiplexer,
+  OPEN,
+  PART,
+  WINDOW_BYTES,
+} from "../client/multiplexer.ts";
+import type { Authentication } from "./authentication.ts";
+import { Channel, closePayload } from "./channel.ts";
+import { CLOSE_DENIED, CLOSE_EXPIRED, CLOSE_GOING_AWAY, CLOSE_NAME_INVALID, CLOSE_TRY_LATER } from "./rejections.ts";
+import type { Refusal } from "./rejections.ts";
+import type { SessionSockets } from "./session-sockets.ts";
+import { withToken } from "./with-token.ts";
+
+export interface Transport {
+  /** Bytes that the client has not taken yet. */
+  readonly bufferedAmount: number;
+  send(bytes: Uint8Array): void;
+  close(): void;
+}
+
+export interface SharedConnectionParts {
+  /** The request that opened the connection. */
+  readonly request: AskingRequest;
+  /** The document in the request's URL. */
+  readonly name: string;
+  /** The client's network address. */
+  readonly address: string;
+  readonly authentication: Authentication | undefined;
+  readonly sessions: Pick<SessionSockets, "open" | "rejectTooLarge">;
+  /** Whether the peer has capacity for one more session. */
+  readonly hasRoom: () => boolean;
+  /** Returns why an authenticated client cannot open a document here, if there is a reason. */
+  readonly refusal: (name: string) => Refusal | undefined;
+  readonly nameRefused: (problem: string) => void;
+}
+
+/** `idle` is a connection without a session. */
+export type ConnectionState = "idle" | "busy" | "closed";
+
+/** A request to open a channel. */
+interface Opening {
+  readonly name: string;
+  readonly token: string;
+  readonly bytes: number;
+}
+
+/** Concurrent `authorize` calls for one connection, so that a page with many documents leaves room for other pages. */
+const AUTHORIZATIONS_MAX = 32;
+/** Bytes that a client may leave unread. The window keeps an honest client far below this. */
+const UNREAD_BYTES_MAX = 8 * WINDOW_BYTES;
+
+const CLOSE_NORMAL = 1000;
+const EMPTY = new Uint8Array();
+
+export class SharedConnection {
+  readonly #parts: SharedConnectionParts;
+  readonly #transport: Transport;
+  readonly #changed: (state: ConnectionState) => void;
+  readonly #multiplexer: Multiplexer;
+  readonly #channels = new Map<number, { readonly channel: Channel; readonly session: SubscriberId }>();
+  /** The requests that have not been answered, and those of them that still wait for their turn. */
+  readonly #openings = new Map<number, Opening>();
+  readonly #waiting = new Set<number>();
+  #openingBytes = 0;
+  #authorizations = 0;
+  #hasReportedName = false;
+  #isStopping = false;
+  #isClosed = false;
+
+  constructor(parts: SharedConnectionParts, transport: Transport, changed: (state: ConnectionState) => void) {
+    this.#parts = parts;
+    this.#transport = transport;
+    this.#changed = changed;
+    this.#multiplexer = new Multiplexer(
+      (bytes) => this.#write(bytes),
+      (id, kind, payload) => this.#handle(id, kind, payload),
+      (id, _kind, payload) => this.#channels.get(id)?.channel.sent(payload.length),
+    );
+    transport.send(encodeFrames([[0, ACK, EMPTY]]));
+  }
+
+  receive(bytes: Uint8Array): void {
+    if (!this.#isClosed && !this.#multiplexer.receive(bytes)) this.close();
+  }
+
+  /** The peer is stopping. A connection with sessions closes after the last of them. */
+  stop(): void {
+    this.#isStopping = true;
+    for (const id of this.#openings.keys()) this.#refuse(id, CLOSE_GOING_AWAY, "the peer is stopping");
+    if (this.#channels.size === 0) this.close();
+  }
+
+  close(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#openings.clear();
+    this.#waiting.clear();
+    for (const { channel } of this.#channels.values()) channel.terminate();
+    this.#transport.close();
+    this.#changed("closed");
+  }
+
+  #write(bytes: Uint8Array): void {
+    if (this.#isClosed) return;
+    if (this.#transport.bufferedAmount > UNREAD_BYTES_MAX) this.close();
+    else this.#transport.send(bytes);
+  }
+
+  #handle(id: number, kind: number, payload: Uint8Array): void {
+    if (this.#isClosed || kind === ACK) return;
+    if (kind === OPEN) return this.#request(id, payload);
+    // Many tiny fragments would take far more memory than their bytes.
+    if (kind === PART && payload.length !== FRAGMENT_BYTES) return this.close();
+    if (kind === CLOSE) this.#settle(id);
+    // Frames for a channel that has just been closed may still be in transit.
+    const { channel, session } = this.#channels.get(id) ?? {};
+    if (channel === undefined || session === undefined) return;
+    if (kind !== CLOSE) {
+      if (!channel.receive(payload, kind === MESSAGE)) this.#parts.sessions.rejectTooLarge(session);
+      return;
+    }
+    // This also drops the messages that are still queued for the channel.
+    channel.close(CLOSE_NORMAL, "");
+    channel.end(CLOSE_NORMAL);
+  }
+
+  #request(id: number, payload: Uint8Array): void {
+    const isInUse = this.#openings.has(id) || this.#channels.has(id);
+    const isFull = this.#openingBytes > 2 * WINDOW_BYTES;
+    if (isInUse || isFull) return this.close();
+    const [given, token] = readRequest(payload) ?? [];
+    const bytes = HEADER_BYTES + payload.length;
+    // A null name stands for the document in the URL, which only the peer can tell from a proxy's path prefix.
+    const name = given ?? this.#parts.name;
+    this.#openings.set(id, { name, token: token ?? "", bytes });
+    this.#openingBytes += bytes;
+    this.#multiplexer.acknowledge(-bytes);
+    // The client splits a request that exceeds a frame. The usual cause is an error page in place of a token.
+    if (token === undefined) return this.#refuse(id, CLOSE_DENIED, "the name or token is malformed or too long");
+    if (this.#isStopping) return this.#refuse(id, CLOSE_GOING_AWAY, "the peer is stopping");
+    if (this.#openings.size + this.#channels.size > CHANNELS_MAX)
+      return this.#refuse(id, CLOSE_TRY_LATER, `one connection can carry at most ${CHANNELS_MAX} documents`);
+    const problem = nameProblem(name);
+    if (problem !== undefined) {
+      if (!this.#hasReportedName) this.#parts.nameRefused(problem);
+      this.#hasReportedName = true;
+      return this.#refuse(id, CLOSE_NAME_INVALID, problem);
+    }
+    this.#waiting.add(id);
+    this.#authorizeWaiting();
+  }
+
+  #authorizeWaiting(): void {
+    for (const id of this.#waiting) {
+      if (this.#authorizations >= AUTHORIZATIONS_MAX) return;
+      this.#waiting.delete(id);
+      this.#authorize(id, this.#openings.get(id)!);
+    }
+  }
+
+  #authorize(id: number, opening: Opening): void {
+    const { authentication, request, address } = this.#parts;
+    const { name, token } = opening;
+    if (authentication === undefined) return this.#accept(id, name, request, undefined);
+    const { attempts, grants } = authentication;
+    if (!attempts.mayTry(address)) return this.#refuse(id, CLOSE_TRY_LATER, TOO_MANY_ATTEMPTS);
+    const asking = withToken(withName(request, name, this.#parts.name), token);
+    this.#authorizations += 1;
+    void grants.ask(asking, name, (answer) => {
+      this.#authorizations -= 1;
+      if (!answer.granted) attempts.refused(answer, address);
+      if (this.#openings.get(id) === opening) {
+        if (answer.granted) this.#accept(id, name, asking, answer);
+        else this.#refuse(id, answer.because === "denied" ? CLOSE_DENIED : CLOSE_EXPIRED, answer.reason);
+      }
+      this.#authorizeWaiting();
+    });
+  }
+
+  #accept(id: number, name: string, asking: AskingRequest, grant: Grant | undefined): void {
+    const { authentication, sessions, address, hasRoom } = this.#parts;
+    const refusal = this.#parts.refusal(name);
+    if (refusal !== undefined) {
+      const isOtherSpace = spaceOf(name) !== spaceOf(this.#parts.name);
+      return this.#refuse(id, isOtherSpace ? CLOSE_OTHER_SPACE : refusal.code, refusal.reason);
+    }
+    const overLimit = hasRoom() ? grant && authentication?.users.refuseSession(grant, name) : "too many sessions";
+    if (overLimit !== undefined) return this.#refuse(id, CLOSE_TRY_LATER, overLimit);
+    this.#settle(id);
+    if (this.#isClosed) return;
+    const channel = new Channel(id, name, this.#multiplexer);
+    this.#multiplexer.send(id, OPEN, EMPTY);
+    const session = sessions.open(channel, channel, name, address, grant);
+    if (grant !== undefined) authentication?.grants.hold(session, asking, name, grant);
+    this.#channels.set(id, { channel, session });
+    this.#changed("busy");
+    channel.once("close", () => {
+      this.#channels.delete(id);
+      if (this.#channels.size > 0 || this.#isClosed) return;
+      if (this.#isStopping) this.close();
+      else this.#changed("idle");
+    });
+  }
+
+  #refuse(id: number, code: number, reason: string): void {
+    this.#settle(id);
+    this.#multiplexer.close(id, closePayload(code, reason));
+  }
+
+  /** Forgets a request, and lets the client send that many bytes again. */
+  #settle(id: number): void {
+    const bytes = this.#openings.get(id)?.bytes ?? 0;
+    this.#openings.delete(id);
+    this.#waiting.delete(id);
+    this.#openingBytes -= bytes;
+    this.#multiplexer.acknowledge(bytes);
+  }
+}
+
+/** Returns undefined if the request is malformed. */
+function readRequest(payload: Uint8Array): readonly [name: string | null, token: string] | undefined {
+  try {
+    const [name, token] = JSON.parse(new TextDecoder().decode(payload)) as unknown[];
+    return (name === null || typeof name === "string") && typeof token === "string" ? [name, token] : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The request as it would be for a connection of this document alone, because `authorize` may read its URL. */
+function withName(request: AskingRequest, name: string, nameInUrl: string): AskingRequest {
+  if (name === nameInUrl) return request;
+  const url = (request.url ?? "").replace(/[^/?]*(?=\?|$)/, () => encodeURIComponent(name));
+  return Object.create(request, { url: { value: url } }) as AskingRequest;
+}

@@ -1,0 +1,147 @@
+/** The peer's end of shared connections, with clients that break the rules. */
+import { randomBytes, randomUUID } from "node:crypto";
+import { once } from "node:events";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { WebSocket } from "ws";
+import type { Peer } from "../src/api/peer.ts";
+import {
+  CHANNELS_SUBPROTOCOL,
+  CLOSE,
+  MESSAGE,
+  Multiplexer,
+  OPEN,
+  PART,
+  WINDOW_BYTES,
+  encodeFrames,
+} from "../src/client/multiplexer.ts";
+import { ABANDONED_MS } from "../src/server/http-sessions.ts";
+import { IDLE_CONNECTIONS_MAX } from "../src/sessions/shared-connections.ts";
+import { startPeer, until } from "./peers.ts";
+
+const opening = (id: number, name: string, token = "") =>
+  encodeFrames([[id, OPEN, Buffer.from(JSON.stringify([name, token]))]]);
+
+/** The answers in a batch of frames: "open", or a close code. */
+function answersIn(bytes: Uint8Array): unknown[] {
+  const answers: unknown[] = [];
+  const handle = (_id: number, kind: number, payload: Uint8Array) => {
+    if (kind === OPEN) answers.push("open");
+    if (kind === CLOSE) answers.push(JSON.parse(Buffer.from(payload).toString())[0]);
+  };
+  new Multiplexer(() => {}, handle).receive(bytes);
+  return answers;
+}
+
+function httpSession(peer: Peer, id: string = randomUUID()) {
+  const key = randomBytes(16);
+  const post = (query: string, body: Uint8Array = new Uint8Array(), headers = {}) =>
+    peer.fetch(
+      new Request(`http://127.0.0.1/note?session=${id}&${query}`, {
+        method: "POST",
+        body: Buffer.concat([key, body]),
+        headers,
+      }),
+    );
+  return { id, post, status: async (...request: Parameters<typeof post>) => (await post(...request)).status };
+}
+
+const authorize = ({ token }) => (token === "ann" ? { user: token, access: "write" as const } : undefined);
+
+describe("a connection over HTTP", () => {
+  it("[WEB19] cannot be read, written or closed with its id alone", async () => {
+    const peer = await startPeer({ authorize });
+    const owner = httpSession(peer);
+    await owner.post("receive=0");
+    const other = httpSession(peer, owner.id);
+    for (const query of ["receive=0", "receive=1", "send=0", "send=9"]) expect(await other.status(query)).toBe(421);
+    expect(await owner.status("send=0", opening(1, "note", "ann"))).toBe(204);
+    expect(answersIn(await (await owner.post("receive=1")).bytes())).toEqual(["open"]);
+  });
+
+  it.each([
+    ["a repeated number", "receive=0", new Uint8Array()],
+    ["a skipped number", "send=1", new Uint8Array()],
+    ["a malformed body", "send=0", Uint8Array.of(1, 2, 3)],
+    ["an oversized body", "send=0", new Uint8Array(3 * WINDOW_BYTES)],
+  ])("[WEB19] is closed by %s", async (_what, query, body) => {
+    const session = httpSession(await startPeer({ authorize }));
+    await session.post("receive=0");
+    await session.post(query, body);
+    expect(await session.status("receive=1")).toBe(421);
+  });
+
+  it("[WEB19] has the authentication, origin check and user limits of a WebSocket", async () => {
+    const peer = await startPeer({ authorize, userLimits: { sessions: 1 } });
+    expect(await httpSession(peer).status("receive=0", undefined, { origin: "https://other.example" })).toBe(403);
+    const session = httpSession(peer);
+    await session.post("receive=0");
+    const answers: unknown[] = [];
+    for (const [index, token] of ["", "eve", "ann", "ann"].entries()) {
+      await session.post(`send=${index}`, opening(index, `note-${index}`, token));
+      answers.push(...answersIn(await (await session.post(`receive=${index + 1}`)).bytes()));
+    }
+    expect(answers).toEqual([4401, 4401, "open", 1013]);
+    expect(await httpSession(await startPeer({ authorize, hocuspocus: false })).status("receive=0")).toBe(403);
+  });
+
+  it("[WEB19] is closed when too many newer ones have no session, unless it has one", async () => {
+    const peer = await startPeer({ authorize });
+    const [used, idle] = [httpSession(peer), httpSession(peer)];
+    await used.post("receive=0");
+    await used.post("send=0", opening(1, "note", "ann"));
+    await used.post("receive=1");
+    await idle.post("receive=0");
+    for (let count = 0; count < IDLE_CONNECTIONS_MAX; count++) await httpSession(peer).post("receive=0");
+    expect([await used.status("send=1"), await idle.status("send=0")]).toEqual([204, 421]);
+  });
+
+  it("[WEB19] is closed with its sessions when it is abandoned", async () => {
+    const peer = await startPeer({ authorize });
+    const session = httpSession(peer);
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+    onTestFinished(() => void vi.useRealTimers());
+    await session.post("receive=0");
+    await session.post("send=0", opening(1, "note", "ann"));
+    await session.post("receive=1");
+    vi.advanceTimersByTime(ABANDONED_MS - 1);
+    expect(await session.status("send=1")).toBe(204);
+    vi.advanceTimersByTime(ABANDONED_MS);
+    expect(await session.status("send=2")).toBe(421);
+  });
+});
+
+describe("a shared WebSocket", () => {
+  async function connect(peer: Peer) {
+    const webSocket = new WebSocket(`${peer.url}/note`, CHANNELS_SUBPROTOCOL);
+    onTestFinished(() => webSocket.terminate());
+    await once(webSocket, "message");
+    const answers: unknown[] = [];
+    webSocket.on("message", (bytes: Buffer) => answers.push(...answersIn(bytes)));
+    return { webSocket, answers };
+  }
+
+  it.each([
+    ["an unknown kind of frame", [Uint8Array.of(0, 0, 0, 1, 9, 0, 0)]],
+    ["a truncated frame", [Uint8Array.of(0, 0, 0, 1, MESSAGE, 0, 5, 1)]],
+    ["a short fragment", [encodeFrames([[1, PART, Uint8Array.of(1)]])]],
+    ["a channel that is opened twice", [opening(1, "a"), opening(1, "b")]],
+    ["a message over 64 KiB", [new Uint8Array(70_000)]],
+    ["requests beyond the window", Array.from({ length: 40 }, (_, id) => opening(id, "a", "t".repeat(16_000)))],
+  ])("[WEB17] is closed by %s", async (_what, messages) => {
+    const { promise, resolve } = Promise.withResolvers<undefined>();
+    const { webSocket } = await connect(await startPeer({ authorize: () => promise }));
+    for (const message of messages) webSocket.send(message);
+    await until(() => webSocket.readyState === WebSocket.CLOSED);
+    resolve(undefined);
+    expect(webSocket.readyState).toBe(WebSocket.CLOSED);
+  });
+
+  it("[WEB17] closes only the channel that sends an invalid message", async () => {
+    const { webSocket, answers } = await connect(await startPeer());
+    webSocket.send(opening(1, "a"));
+    webSocket.send(encodeFrames([[1, MESSAGE, Uint8Array.of(0, 0, 200)]]));
+    await until(() => answers.length === 2);
+    webSocket.send(opening(2, "a"));
+    await expect.poll(() => answers).toEqual(["open", 4400, "open"]);
+  });
+});
