@@ -10,18 +10,21 @@ import { ClientGuard } from "../auth/admission-guard.ts";
 import { OriginGuard } from "../auth/origins.ts";
 import type { Proxies } from "../auth/proxies.ts";
 import type { Certificate } from "../base/certificate.ts";
+import { targetOf } from "../base/http-messages.ts";
 import type { LogLine } from "../base/log.ts";
 import { SPACES_MAX } from "../scopes/space-name.ts";
-import { errorReply } from "../http/error-reply.ts";
+import { errorReply, jsonReply } from "../http/error-reply.ts";
 import { answerFetch } from "../http/fetch.ts";
 import { serve } from "../http/http.ts";
 import { respond } from "../http/respond.ts";
 import type { HttpRequest } from "../http/respond.ts";
-import type { Reply } from "../http/route.ts";
+import { Reply } from "../http/route.ts";
 import { ServiceGuard } from "../http/service-guard.ts";
+import { splitSpacePath } from "../http/space-path.ts";
 import type { PeerTls } from "../members/peer-tls.ts";
 import { SessionLimit } from "../sessions/session-limit.ts";
 import type { Backend } from "./backend.ts";
+import { HttpSessions, isSessionRequest } from "./http-sessions.ts";
 import type { Listener } from "./listener.ts";
 import type { LinkTargets } from "./upgrades.ts";
 import { serveWebTls } from "./web-tls.ts";
@@ -45,6 +48,15 @@ export interface EndpointParts {
   readonly clock: () => number;
 }
 
+interface Guards {
+  readonly endpoint: "listener" | "embedded";
+  readonly origins: OriginGuard;
+  readonly clients: ClientGuard;
+  readonly http: ServiceGuard;
+}
+
+const HTTP_SYNC_DISABLED = "sync over HTTP is disabled on this peer, together with the Hocuspocus protocol";
+
 /** Rejected connections come in bursts. A burst is reported as one problem, which ends after this much quiet. */
 const BURST_MS = 60_000;
 
@@ -58,7 +70,8 @@ export class Endpoints {
   readonly #parts: EndpointParts;
   readonly #backend: Backend;
   /** Guards HTTP requests from the embedding program's server. Undefined until {@link open}. */
-  #embedded: ServiceGuard | undefined;
+  #embedded: Guards | undefined;
+  readonly #httpSessions = new HttpSessions();
   #stopTls: (() => void) | undefined;
 
   constructor(parts: EndpointParts, backend: Backend) {
@@ -77,7 +90,7 @@ export class Endpoints {
     const own = this.#guards("listener", backend.isOpenToPages);
     // The first release had no embedded endpoints, so its data folders need no exception from the origin check there.
     const embedded = this.#guards("embedded", false);
-    this.#embedded = embedded.http;
+    this.#embedded = embedded;
     listener.serve({
       refusal: (headers) => own.origins.refusal(headers),
       clientRefusal: (request, endpoint) => (endpoint === "listener" ? own : embedded).clients.refusal(request),
@@ -93,8 +106,15 @@ export class Endpoints {
       notReady: backend.notReady,
       writers: (space) => describeWriters(backend.writers(space)),
       // Without authentication, the port lets a client open a document by name, but not list all documents.
-      respond:
-        authentication === undefined ? undefined : (request, response) => this.#serve(own.http, request, response),
+      respond: authentication === undefined ? undefined : (request, response) => this.#serve(own, request, response),
+      respondToClient: (request, response) => {
+        const { path, search } = targetOf(request);
+        // A client that may open a document by name may also learn its new name.
+        const isAboutRename = (router === undefined ? path : splitSpacePath(path).path).startsWith("/renamed/");
+        const isOfClient = isAboutRename || isSessionRequest(request.method, search);
+        if (isOfClient) this.#serve(own, request, response);
+        return isOfClient;
+      },
       sessionSockets: backend.sessions,
       hocuspocus: options.hocuspocus,
       nameRefused: (reason, address) =>
@@ -112,15 +132,16 @@ export class Endpoints {
     return answerFetch(request, (asked, gone) => this.#respond(this.#embedded, asked, gone, space));
   }
 
+  stopAccepting(): void {
+    this.#httpSessions.stop();
+  }
+
   /** Stops watching the certificate files. */
   close(): void {
     this.#stopTls?.();
   }
 
-  #guards(
-    endpoint: "listener" | "embedded",
-    isOpen: boolean,
-  ): { readonly origins: OriginGuard; readonly clients: ClientGuard; readonly http: ServiceGuard } {
+  #guards(endpoint: Guards["endpoint"], isOpen: boolean): Guards {
     const { options } = this.#parts;
     const { authentication } = this.#backend;
     const { log, proxies } = options;
@@ -133,7 +154,7 @@ export class Endpoints {
       clientOf: (request) => proxies.clientOf(request),
       refusal: (request) => clients.refusal(request),
     });
-    return { origins, clients, http };
+    return { endpoint, origins, clients, http };
   }
 
   #openTls(): void {
@@ -146,18 +167,39 @@ export class Endpoints {
     this.#stopTls = web.stop;
   }
 
-  #serve(guard: ServiceGuard | undefined, request: IncomingMessage, response: ServerResponse, space?: string): void {
-    void serve(request, response, (asked, gone) => this.#respond(guard, asked, gone, space));
+  #serve(guards: Guards | undefined, request: IncomingMessage, response: ServerResponse, space?: string): void {
+    void serve(request, response, (asked, gone) => this.#respond(guards, asked, gone, space));
   }
 
   async #respond(
-    guard: ServiceGuard | undefined,
+    guards: Guards | undefined,
     request: HttpRequest,
     gone: AbortSignal,
     space: string | undefined,
   ): Promise<Reply> {
-    if (guard === undefined) return errorReply(new YarrowError("YARROW_PEER_CLOSED", "the peer is closed"));
-    return respond(request, guard, this.#backend.api(space), gone);
+    if (guards === undefined) return errorReply(new YarrowError("YARROW_PEER_CLOSED", "the peer is closed"));
+    if (isSessionRequest(request.method, request.search)) return this.#respondInSession(guards, request, gone, space);
+    return respond(request, guards.http, this.#backend.api(space), gone);
+  }
+
+  /** Applies the checks of a WebSocket's upgrade to each request of a connection over HTTP. */
+  async #respondInSession(
+    { endpoint, clients }: Guards,
+    request: HttpRequest,
+    gone: AbortSignal,
+    space: string | undefined,
+  ): Promise<Reply> {
+    const { options, listener } = this.#parts;
+    const { source } = request;
+    const error = options.hocuspocus ? clients.refusal(source) : HTTP_SYNC_DISABLED;
+    if (error !== undefined) return jsonReply(403, { error });
+    const { status, headers, body } = await this.#httpSessions.respond(request, gone, (transport) =>
+      listener.share(source, options.proxies.clientOf(source) ?? "", { endpoint, space }, transport),
+    );
+    // An allowed origin may use cookies here, as it may with a WebSocket.
+    const { origin } = source.headers;
+    const cors = origin && { "access-control-allow-origin": origin, "access-control-allow-credentials": "true" };
+    return new Reply(status, { "cache-control": "no-store", ...cors, ...headers }, body);
   }
 }
 

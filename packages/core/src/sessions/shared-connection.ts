@@ -12,7 +12,7 @@ import type { AskingRequest } from "../api/auth.ts";
 import type { Grant } from "../auth/authorize.ts";
 import { TOO_MANY_ATTEMPTS } from "../auth/failed-attempts.ts";
 import { nameProblem } from "../base/document-name.ts";
-import { spaceOf } from "../base/space-name.ts";
+import { spaceOf } from "../scopes/space-name.ts";
 import {
   ACK,
   CHANNELS_MAX,

@@ -5,11 +5,12 @@
 import type { IncomingMessage } from "node:http";
 import { YarrowError } from "@yarrow/protocol";
 import type { SubscriberId } from "@yarrow/replica";
+import type { AskingRequest } from "../api/auth.ts";
 import type { Grant } from "../auth/authorize.ts";
 import { nameFromPath } from "../base/document-name.ts";
 import { targetOf } from "../base/http-messages.ts";
 import { spaceNameProblem } from "../scopes/space-name.ts";
-import type { ClientRouter, Endpoint, LinkTargets } from "../server/upgrades.ts";
+import type { ClientRouter, Endpoint, LinkTargets, Place } from "../server/upgrades.ts";
 import { backsOff, CLOSE_TRY_LATER, CLOSE_WRONG_SPACE } from "../sessions/rejections.ts";
 import type { Refusal } from "../sessions/rejections.ts";
 import type { SessionSockets } from "../sessions/session-sockets.ts";
@@ -30,7 +31,7 @@ export class SocketRouter implements ClientRouter {
     this.#directory = directory;
   }
 
-  locate(request: IncomingMessage, via: Endpoint): ReturnType<ClientRouter["locate"]> {
+  locate(request: AskingRequest, via: Place): ReturnType<ClientRouter["locate"]> {
     if (via.name !== undefined) return { name: via.name, space: via.space };
     const { path } = targetOf(request);
     const [, first = "", second = "", ...others] = path.split("/");
