@@ -27,7 +27,7 @@ interface ShowOptions extends ControlOptions {
   readonly at?: number;
   /** Set by `yarrow versions show`. */
   readonly version?: string;
-  readonly format?: "json" | "text" | "update" | "markdown" | "prosemirror";
+  readonly format?: "json" | "text" | "update" | "markdown" | "prosemirror" | "delta";
   readonly root?: string;
   readonly as?: RootContent["kind"];
   readonly after?: string;
@@ -44,8 +44,8 @@ export function defineShow(command: Command, end: (code: ExitCode) => void): voi
     .addOption(
       choiceOption(
         "--format <format>",
-        "print everything as JSON (json), one root as plain text (text), rich text (markdown, prosemirror), or the raw bytes of one Yjs update (update)",
-        ["json", "text", "update", "markdown", "prosemirror"],
+        "print everything as JSON (json), one root as plain text (text), rich text (markdown, prosemirror, delta), or the raw bytes of one Yjs update (update)",
+        ["json", "text", "update", "markdown", "prosemirror", "delta"],
         { md: "markdown", txt: "text", plain: "text", yupdate: "update", binary: "update" },
       ),
     )
@@ -88,7 +88,7 @@ export function defineShow(command: Command, end: (code: ExitCode) => void): voi
 const helpText: readonly Block[] = [
   "--at accepts the formats that `date`, SQL and logs print, a date, a time of day, a relative time, Unix time, or a backup's file name. A time without a zone is in this machine's zone. Ambiguous values (01/02/2026, CST) are rejected.",
   "With --json: {name, state, incarnation, fingerprint, contentDigest, pending, roots{NAME:{kind, value}}}. With --at it also has at, changedAt and whole, which is false if part of that history is damaged. Exit codes: 1 the document does not exist, or is deleted and the format is text or update; 2 --format text needs --root because there are several roots.",
-  "With --json and --format markdown or prosemirror: {name, base, content}. Pass the base to `yarrow write --base`.",
+  "With --json and --format markdown, prosemirror or delta: {name, base, content}. Pass the base to `yarrow write --base`.",
   examples(
     "yarrow show notes/today --data ./a",
     "yarrow show notes/today --data ./a --json | jq .contentDigest",
@@ -105,7 +105,7 @@ const helpText: readonly Block[] = [
 export async function show(name: string, options: ShowOptions): Promise<ExitCode> {
   if (options.as !== undefined && options.root === undefined)
     throw usageError("--as needs --root NAME: it says how to read that root");
-  if (options.format === "markdown" || options.format === "prosemirror")
+  if (options.format === "markdown" || options.format === "prosemirror" || options.format === "delta")
     return showRichText(name, options.format, options);
   if (options.json && options.format !== undefined && options.format !== "json") {
     throw usageError(`--json cannot be combined with --format ${options.format}`);
@@ -124,7 +124,11 @@ export async function show(name: string, options: ShowOptions): Promise<ExitCode
   });
 }
 
-async function showRichText(name: string, format: "markdown" | "prosemirror", options: ShowOptions): Promise<ExitCode> {
+async function showRichText(
+  name: string,
+  format: "markdown" | "prosemirror" | "delta",
+  options: ShowOptions,
+): Promise<ExitCode> {
   if (options.from !== undefined) throw usageError(`--format ${format} works only with a peer, not with an archive`);
   const { root, at, version, after, timeout } = options;
   return withPeer(options, async (peer) => {

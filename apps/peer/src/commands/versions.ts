@@ -58,7 +58,7 @@ export function defineVersions(command: Command, end: (code: ExitCode) => void):
       choiceOption(
         "--format <format>",
         "print in this format, as `yarrow show` does",
-        ["json", "text", "update", "markdown", "prosemirror"],
+        ["json", "text", "update", "markdown", "prosemirror", "delta"],
         {},
       ),
     )

@@ -16,13 +16,14 @@ import type { ControlOptions } from "./options.ts";
 import { examples, addHelp } from "./help.ts";
 import type { Block } from "./help.ts";
 
-const FORMATS = ["markdown", "prosemirror", "json", "merge-patch", "text"] as const;
+const FORMATS = ["markdown", "prosemirror", "json", "merge-patch", "text", "delta"] as const;
 
 interface WriteOptions extends ControlOptions {
   readonly format?: (typeof FORMATS)[number];
   readonly root?: string;
   readonly base?: string;
   readonly check: boolean;
+  readonly lossy?: boolean;
   readonly copies?: number;
   readonly timeout: number;
 }
@@ -38,7 +39,7 @@ const MEDIA_TYPES: Readonly<Record<string, string>> = {
 export function defineWrite(command: Command, end: (code: ExitCode) => void): void {
   command
     .description(
-      "Replace the content of a document's root with Markdown, ProseMirror JSON, JSON or text, creating the document " +
+      "Replace the content of a document's root with Markdown, ProseMirror JSON, a Quill Delta, JSON or text, creating the document " +
         "if needed. Only the differences are written, as an ordinary edit.",
     )
     .argument("<name>", "document name (not URL-encoded)")
@@ -54,6 +55,7 @@ export function defineWrite(command: Command, end: (code: ExitCode) => void): vo
     .option("--root <name>", "write this root (default: the only root that fits the format)")
     .option("--base <base>", "preserve edits made since this base (from `yarrow show --json`) or version")
     .option("--no-check", "skip the check against the peer's editor schema")
+    .option("--lossy", "store the closest match for Markdown that the editor cannot represent, with warnings")
     .addOption(
       new Option(
         "--copies <n>",
@@ -72,7 +74,7 @@ export function defineWrite(command: Command, end: (code: ExitCode) => void): vo
 
 const helpText: readonly Block[] = [
   "Without --base, the content replaces the current state, including anything typed since you read it. Files may be UTF-8 or UTF-16, and line endings are converted to line feeds.",
-  "With --json: {name, root, changed, token}.",
+  "With --json: {name, root, changed, token}, and warnings[{line, message}] if Markdown was stored differently.",
   examples(
     "yarrow write handbook/rules rules.md --data ./a",
     ["yarrow show plan --data ./a --format markdown --json > read.json", "read the content and its base"],
@@ -82,7 +84,7 @@ const helpText: readonly Block[] = [
 ];
 
 async function write(name: string, file: string, options: WriteOptions): Promise<ExitCode> {
-  const { format, root, base, check, copies, timeout: timeoutMs } = options;
+  const { format, root, base, check, lossy, copies, timeout: timeoutMs } = options;
   const type = format === undefined ? MEDIA_TYPES[extname(file).toLowerCase()] : "text/plain";
   if (type === undefined)
     throw usageError(
@@ -96,15 +98,17 @@ async function write(name: string, file: string, options: WriteOptions): Promise
       ? peer.ask("PATCH /documents/{name}", { name, query, body, headers: { "content-type": "application/json" } })
       : peer.ask("PUT /documents/{name}", {
           name,
-          query: { ...query, check, format: format ?? (type === "text/plain" ? "text" : undefined) },
+          query: { ...query, check, lossy, format: format ?? (type === "text/plain" ? "text" : undefined) },
           body,
           headers: { "content-type": type },
         }));
-    const { changed, token, others } = written;
+    const { changed, token, others, warnings } = written;
     const target = `the root "${printable(written.root ?? "")}" of ${printable(name)}`;
     if (others.length > 0)
       process.stderr.write(`${target} is new; an editor bound to ${printable(others.join(" or "))} will not show it\n`);
-    if (options.json) await printJson({ name, root: written.root, changed, token });
+    for (const { line, message } of options.json ? [] : (warnings ?? []))
+      process.stderr.write(`line ${line}: ${printable(message)}\n`);
+    if (options.json) await printJson({ name, root: written.root, changed, token, warnings });
     else await printLine(changed === true ? `wrote ${target}` : `${target} is unchanged`);
     return EXIT_CODES.good;
   });

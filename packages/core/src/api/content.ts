@@ -15,12 +15,41 @@ export interface ProseMirrorMark {
   readonly attrs?: Readonly<Record<string, unknown>> | undefined;
 }
 
-/** The content type of each format. `json` is for maps and arrays, `text` for a Y.Text, and the others for rich text. */
+/** The content of a Quill editor, as `quill.getContents()` returns it. */
+export interface Delta {
+  readonly ops: readonly DeltaInsert[];
+}
+
+export interface DeltaInsert {
+  /** Text, or an embed such as `{ image: url }`. */
+  readonly insert: string | Readonly<Record<string, unknown>>;
+  readonly attributes?: Readonly<Record<string, unknown>> | undefined;
+}
+
+/** The content of a write with the format `replace`. For rich text, both strings are Markdown. */
+export interface Replacement {
+  /** A passage that occurs exactly once. */
+  readonly find: string;
+  readonly replace: string;
+}
+
+/** A difference between the Markdown of a write and what was stored. */
+export interface ContentWarning {
+  /** The line in the Markdown, from 1. */
+  readonly line: number;
+  readonly message: string;
+}
+
+/**
+ * The content type of each format. `json` is for maps and arrays, `text` and `delta` are for a Y.Text, and the others
+ * are for rich text.
+ */
 export interface ContentFormats {
   readonly markdown: string;
   readonly prosemirror: ProseMirrorNode;
   readonly json: unknown;
   readonly text: string;
+  readonly delta: Delta;
 }
 
 export type ContentFormat = keyof ContentFormats;
@@ -41,11 +70,14 @@ export interface ReadResult<Format extends ContentFormat = ContentFormat> {
 }
 
 export interface ContentWriteOptions extends WriteOptions {
-  /** The format of the content. `merge-patch` is a JSON merge patch (RFC 7396) for a map. */
-  readonly format: ContentFormat | "merge-patch";
+  /**
+   * The format of the content. `merge-patch` is a JSON merge patch (RFC 7396) for a map. `replace` takes a
+   * {@link Replacement}, and changes one passage of text or rich text.
+   */
+  readonly format: ContentFormat | "merge-patch" | "replace";
   /**
    * The root to write. Default: the document's only root that fits the format. In an empty document it is `default` for
-   * rich text, `data` for JSON and `text` for text.
+   * rich text, `data` for JSON, `text` for text and `quill` for a Delta.
    */
   readonly root?: string | undefined;
   /**
@@ -55,6 +87,8 @@ export interface ContentWriteOptions extends WriteOptions {
   readonly base?: string | undefined;
   /** Checks rich text against the peer's `editorSchema`. Default true. */
   readonly check?: boolean | undefined;
+  /** Stores the closest match for Markdown that the editor cannot represent, instead of rejecting it. Default false. */
+  readonly lossy?: boolean | undefined;
 }
 
 export interface WriteResult {
@@ -65,4 +99,6 @@ export interface WriteResult {
   readonly token: string;
   /** If this write created the root: the roots that already existed. An editor may display only those. */
   readonly others: readonly string[];
+  /** For Markdown: each place that was stored differently. Without `lossy`, absent if there is none. */
+  readonly warnings?: readonly ContentWarning[] | undefined;
 }

@@ -3,23 +3,27 @@ import { createHash } from "node:crypto";
 import { YarrowError } from "@yarrow/protocol";
 import { rootValue } from "@yarrow/replica/content";
 import * as Y from "yjs";
-import type { ContentFormat } from "../api/content.ts";
+import type { ContentFormat, WriteResult } from "../api/content.ts";
 import { editText } from "../documents/edit-text.ts";
+import { withLineEndsOf } from "../documents/line-ends.ts";
 import type { ContentEdit } from "./content-work.ts";
+import { editDelta, readDelta } from "./delta.ts";
 import { editFragment } from "./edit-fragment.ts";
 import { editJson, mergePatch } from "./edit-json.ts";
 import { EditorSchema } from "./editor-schema.ts";
-import { toEditorNodes } from "./markdown-naming.ts";
-import { parseMarkdown } from "./markdown-parser.ts";
+import { applyMarkdown } from "./markdown-edit.ts";
 import { writeMarkdown } from "./markdown-writer.ts";
 import { invalidContent, isObject, quoted, toJson } from "./nodes.ts";
+import type { RichNode } from "./nodes.ts";
 import { checkText, checkValue, documentFromJson, isProseMirrorDocument, parseJson } from "./parse-json.ts";
 import { readFragment } from "./read-fragment.ts";
 import { removeElements } from "./remove-elements.ts";
+import { replacePassage, replacementOf } from "./replace-passage.ts";
 import { chooseRoot, wrongKind } from "./roots.ts";
 import type { ChosenRoot } from "./roots.ts";
 
-export type RootEdit = Pick<ContentEdit, "root" | "format" | "source" | "schema" | "check">;
+export type RootEdit = Pick<ContentEdit, "root" | "format" | "source" | "schema" | "check" | "lossy">;
+export type EditedRoot = Pick<WriteResult, "root" | "others" | "warnings">;
 
 /** Errors: YARROW_DOCUMENT_NOT_FOUND for a missing root, YARROW_CONTENT_INVALID, YARROW_CONFIG_INVALID. */
 export function renderRoot(
@@ -33,6 +37,7 @@ export function renderRoot(
     throw new YarrowError("YARROW_DOCUMENT_NOT_FOUND", message);
   }
   if (format === "text") return { root, text: doc.getText(root).toJSON() };
+  if (format === "delta") return { root, text: JSON.stringify(readDelta(doc.getText(root))) };
   if (format === "json") return { root, text: JSON.stringify(rootValue(sharedRoot(doc, root), kind ?? "array")) };
   const document = readFragment(doc.getXmlFragment(root));
   return { root, text: format === "markdown" ? writeMarkdown(document) : JSON.stringify(toJson(document)) };
@@ -42,25 +47,35 @@ export function renderRoot(
  * Must run inside a transaction. `current` is as for {@link removeElements}. After an error the Y.Doc must be
  * discarded. Errors: YARROW_CONTENT_INVALID, YARROW_UPDATE_TOO_LARGE, YARROW_CONFIG_INVALID.
  */
-export function editRoot(doc: Y.Doc, edit: RootEdit, current: readonly Uint8Array[]): ChosenRoot {
+export function editRoot(doc: Y.Doc, edit: RootEdit, current: readonly Uint8Array[]): EditedRoot {
   const { source } = edit;
   checkText(source, undefined);
   const value = edit.format === "markdown" || edit.format === "text" ? undefined : parseJson(source);
   const format = edit.format === "any-json" ? jsonFormat(doc, edit.root, value) : edit.format;
   const chosen = chooseRoot(doc, edit.root, format);
-  if (format === "text") editText(doc.getText(chosen.root), source);
+  const { root, others } = chosen;
+  if (format === "replace") {
+    const shown = chosen.kind === "xml" ? "markdown" : "text";
+    const replaced = replacePassage(renderRoot(doc, root, shown).text, replacementOf(value), shown);
+    return editRoot(doc, { ...edit, root, format: shown, source: replaced }, current);
+  }
+  if (format === "text") editText(doc.getText(root), withLineEndsOf(doc.getText(root).toJSON(), source));
+  else if (format === "delta") editDelta(doc.getText(root), value);
   else if (format === "json" || format === "merge-patch") editValue(doc, chosen, value, format === "merge-patch");
   else {
-    const fragment = doc.getXmlFragment(chosen.root);
+    const fragment = doc.getXmlFragment(root);
     const stored = readFragment(fragment);
-    const schema = new EditorSchema(edit.schema, { document: stored, root: chosen.root, format });
-    const wanted =
-      format === "markdown"
-        ? toEditorNodes(parseMarkdown(source, schema.hasBlockImages), schema, () => idSeed(doc, source))
-        : documentFromJson(value);
-    removeElements(doc, editFragment({ fragment, stored, wanted, format, schema, check: edit.check }), current);
+    const schema = new EditorSchema(edit.schema, { document: stored, root, format });
+    const apply = (wanted: RichNode): void =>
+      removeElements(doc, editFragment({ fragment, stored, wanted, format, schema, check: edit.check }), current);
+    if (format === "prosemirror") apply(documentFromJson(value));
+    else {
+      const isLossy = edit.lossy === true;
+      const warnings = applyMarkdown({ source, schema, isLossy, seed: () => idSeed(doc, source) }, apply);
+      if (isLossy || warnings.length > 0) return { root, others, warnings };
+    }
   }
-  return chosen;
+  return { root, others };
 }
 
 /** Differs between writes, but not between attempts of one write, which must produce the same update. */

@@ -44,7 +44,11 @@ export class EditorNames {
   /** The value of an attribute of a node's role, or null. */
   attr(node: RichNode, attr: string): unknown {
     const value = node.attrs[this.attrName(node, attr)] ?? null;
-    return value === this.#table.unset[`${this.roleOf(node.type)}.${attr}`] ? null : value;
+    return this.isUnset(this.roleOf(node.type) ?? node.type, attr, value) ? null : value;
+  }
+
+  isUnset(role: string, attr: string, value: unknown): boolean {
+    return value === this.#table.unset[`${role}.${attr}`];
   }
 }
 

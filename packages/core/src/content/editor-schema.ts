@@ -79,23 +79,27 @@ export class EditorSchema {
     this.#names = this.isBlockNote ? BLOCKNOTE_NAMES : COMMON_NAMES;
   }
 
-  /** The node or mark type for a role, if the schema has one. */
-  typeOf(role: string): NodeType | MarkType | undefined {
-    const { nodes, marks } = this.#schema;
-    const name = this.#names.typesOf(role).find((type) => type in nodes || type in marks);
-    return name === undefined ? undefined : (nodes[name] ?? marks[name]);
+  /** The node type for a role, if the schema has one. */
+  nodeTypeOf(role: string): NodeType | undefined {
+    const { nodes } = this.#schema;
+    return nodes[this.#names.typesOf(role).find((type) => type in nodes) ?? role];
+  }
+
+  markTypeOf(role: string): MarkType | undefined {
+    const { marks } = this.#schema;
+    return marks[COMMON_NAMES.typesOf(role).find((type) => type in marks) ?? role];
   }
 
   /** The name for a role. If the schema lacks the role, this is the name that its editor most likely uses. */
   nameOf(role: string): string {
     const [tiptap = role, classic = tiptap] = this.#names.typesOf(role);
     const isClassic = this.#isPartial || "strong" in this.#schema.marks;
-    return this.typeOf(role)?.name ?? (isClassic && role !== "code" ? classic : tiptap);
+    return (this.nodeTypeOf(role) ?? this.markTypeOf(role))?.name ?? (isClassic && role !== "code" ? classic : tiptap);
   }
 
   /** The name of an attribute of a role, if the schema has it. */
   attrOf(role: string, attr: string): string | undefined {
-    const known = this.typeOf(role)?.spec.attrs ?? {};
+    const known = (this.nodeTypeOf(role) ?? this.markTypeOf(role))?.spec.attrs ?? {};
     return this.#names.attrNames(role, attr).find((name) => Object.hasOwn(known, name));
   }
 
@@ -103,11 +107,6 @@ export class EditorSchema {
   overlaps(mark: string): boolean {
     const type = this.#schema.marks[mark];
     return type !== undefined && !type.excludes(type);
-  }
-
-  /** Tiptap's images are blocks unless they are configured otherwise. */
-  get hasBlockImages(): boolean {
-    return this.#schema.nodes["image"]?.isInline !== true;
   }
 
   /** ProseMirror does not allow a node and a mark with the same name, so one lookup serves both. */
@@ -234,11 +233,21 @@ class SchemaExtender {
         const spec = (marks[mark.type] ??= {});
         if (mark.format !== mark.type && !(mark.type in this.#original.marks)) spec.excludes = "";
         addAttrs(spec, mark.attrs);
+        this.#allowTogether(mark.type, node.marks);
       }
     } else if (!Object.hasOwn(nodes, node.type) && !this.#add(node, parent)) return;
     else addAttrs(nodes[node.type] ?? {}, node.attrs);
     this.#allow(node.type, parent.type);
     for (const child of node.content) this.#visit(child, node);
+  }
+
+  /** Text with both inline code and a link, for example, shows that the editor does not make them exclude each other. */
+  #allowTogether(name: string, marks: readonly RichMark[]): void {
+    const [type, spec] = [this.#original.marks[name], this.#spec.marks[name]];
+    if (type === undefined || spec?.excludes === undefined || marks.length < 2) return;
+    const others = marks.map((mark) => mark.type).filter((other) => other !== name);
+    const excluded = spec.excludes === "_" ? Object.keys(this.#original.marks) : spec.excludes.split(" ");
+    spec.excludes = excluded.filter((other) => !others.includes(other)).join(" ");
   }
 
   /** Returns false for a name that a schema cannot have. */

@@ -14,3 +14,15 @@ export const JSON_DEPTH_MAX = 60;
 
 /** Characters of content that may wait for the worker thread. Further writes fail with YARROW_PEER_BUSY. */
 export const QUEUED_CHARACTERS_MAX = 128 * 1024 * 1024;
+
+/** Lines of Markdown in one write. The tokenizer keeps five numbers for each. */
+export const LINES_MAX = 1_000_000;
+
+/** Blocks, runs of plain text and special characters that the Markdown tokenizer examines. Prose has 0.1 per byte. */
+export const MARKDOWN_STEPS_MAX = 3_000_000;
+
+/** Characters in the URLs and titles of one write, after link references have been expanded. */
+export const LINK_CHARACTERS_MAX = 2 * CONTENT_BYTES_MAX;
+
+/** Warnings in the result of one write. One more gives the number of those that are left out. */
+export const WARNINGS_MAX = 10_000;

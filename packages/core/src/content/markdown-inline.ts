@@ -1,11 +1,16 @@
 /** Writes the inline content of a block as Markdown: escaping, nested marks, and CommonMark's rules for emphasis. */
 import { EMBED } from "./markdown-parser.ts";
+import { VERBATIM_START, verbatimAt } from "./markdown-verbatim.ts";
 import { isText, toJson } from "./nodes.ts";
 import type { Attrs } from "./nodes.ts";
 import { hasMark, joinText } from "./views.ts";
 import type { MarkView, View } from "./views.ts";
 
-export type Italic = "*" | "_";
+export interface Style {
+  readonly italic: "*" | "_";
+  /** Whether math, wiki links, bare URLs and alerts are left unescaped. */
+  readonly isVerbatim: boolean;
+}
 
 /** `open` and `close` are emphasis delimiters. `syntax` is other markup, which must not be altered. */
 interface Piece {
@@ -20,7 +25,8 @@ const BLOCK_START = /^(?:[>=|:-]|#(?=#*(?: |\t|$))|\+(?=[ \t+]|$))/;
 const PUNCTUATION = /[\p{P}\p{S}]/u;
 const WORD_CHARACTER = /[^\s\p{P}\p{S}]/u;
 
-export function writeInline(children: readonly View[], italic: Italic): string {
+/** `lineBreak` is `<br>` where Markdown allows only one line. */
+export function writeInline(children: readonly View[], { italic, isVerbatim }: Style, lineBreak = "\\\n"): string {
   const views = joinText(children);
   const pieces: Piece[] = [];
   const open: MarkView[] = [];
@@ -40,7 +46,7 @@ export function writeInline(children: readonly View[], italic: Italic): string {
       open.push(mark);
       delimit("open", mark);
     }
-    if (view !== undefined) pieces.push(writeView(view));
+    if (view !== undefined) pieces.push(writeView(view, isVerbatim, lineBreak));
   }
   for (const [index, piece] of pieces.entries()) if (piece.kind === "text") escapeEdges(pieces, index, piece);
   for (const index of pieces.keys()) makeFlanking(pieces, index);
@@ -58,21 +64,44 @@ function extent(views: readonly View[], start: number, mark: MarkView): number {
   return length;
 }
 
-function writeView(view: View): Piece {
+function writeView(view: View, isVerbatim: boolean, lineBreak: string): Piece {
   const { type, role, roleAttrs: attrs, text, marks, isExact, node } = view;
+  if (hasMark(marks, "code")) return { kind: "syntax", source: codeSpan(text) };
   if (isText(view))
-    return hasMark(marks, "code") ? { kind: "syntax", source: codeSpan(text) } : { kind: "text", source: escape(text) };
+    return { kind: "text", source: isVerbatim ? escapeAround(text) : escapeFully(text, hasMark(marks, "link")) };
   if (isExact) {
     const json = escapeIn(JSON.stringify(toJson(node)), /[\\']/g);
     return { kind: "syntax", source: `![${escape(type)}](${EMBED}: '${json}')` };
   }
-  if (role === "hardBreak") return { kind: "syntax", source: "\\\n" };
+  if (role === "hardBreak") return { kind: "syntax", source: lineBreak };
   const alt = typeof attrs["alt"] === "string" ? attrs["alt"] : "";
-  return { kind: "syntax", source: `![${escape(alt)}](${target(attrs["src"], attrs)})` };
+  return {
+    kind: "syntax",
+    source: `![${isVerbatim ? escape(alt) : escapeFully(alt, true)}](${target(attrs["src"], attrs)})`,
+  };
 }
 
 function escape(text: string): string {
   return text.replaceAll(SPECIAL, "\\$&").replaceAll(/[\r\n]/g, entity);
+}
+
+/** Escapes everything but verbatim syntax. */
+function escapeAround(text: string): string {
+  let [written, from] = ["", 0];
+  for (const { index } of text.matchAll(VERBATIM_START)) {
+    const found = index < from ? undefined : verbatimAt(text, index);
+    if (found?.isSafe !== true || /[\r\n]/.test(found.text)) continue;
+    written += escape(text.slice(from, index)) + found.text;
+    from = index + found.text.length;
+  }
+  return written + escape(text.slice(from));
+}
+
+/** Also prevents the text from being read as math, which `\[` and `\]` can delimit. */
+function escapeFully(text: string, isInBrackets: boolean): string {
+  return escape(text)
+    .replaceAll("$", "\\$")
+    .replaceAll("\\]", isInBrackets ? entity("]") : "]");
 }
 
 /** Escapes a URL or a title. */

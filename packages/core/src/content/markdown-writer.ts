@@ -6,9 +6,11 @@
  */
 import { YarrowError } from "@yarrow/protocol";
 import { hasNestedBlocks, isBlockNote, toBlockNote } from "./blocknote.ts";
+import { Differences } from "./markdown-differences.ts";
 import { writeInline } from "./markdown-inline.ts";
-import type { Italic } from "./markdown-inline.ts";
+import type { Style } from "./markdown-inline.ts";
 import { EMBED, parseMarkdown } from "./markdown-parser.ts";
+import { ALERT, isSafeVerbatim, mathBlockEnd } from "./markdown-verbatim.ts";
 import { toJson } from "./nodes.ts";
 import type { RichNode } from "./nodes.ts";
 import { Views, isEmptyBlock, isEmptyParagraph } from "./views.ts";
@@ -16,17 +18,23 @@ import type { View } from "./views.ts";
 
 const RULES: Readonly<Record<string, string>> = { left: ":--", center: ":-:", right: "--:" };
 
+/** In order of preference. Asterisks also work inside words. Underscores are needed where italic and bold overlap. */
+const STYLES = [true, false].flatMap((isVerbatim): Style[] => [
+  { italic: "*", isVerbatim },
+  { italic: "_", isVerbatim },
+]);
+
 export function writeMarkdown(document: RichNode): string {
   const views = new Views();
   const isWrapped = isBlockNote(document);
-  const blockImages = isWrapped || !hasInlineImage(document);
+  const target = { hasBlockImages: isWrapped || !hasInlineImage(document), hasFlatLists: isWrapped };
   const topLevel = (root: RichNode): readonly View[] => {
     const { children } = views.markdown(root);
     return isWrapped ? children.flatMap((group) => (group.isExact ? [group] : group.children)) : children;
   };
   const readsAs = (markdown: string, sources: readonly View[]): boolean => {
     try {
-      const parsed = parseMarkdown(markdown, blockImages);
+      const parsed = parseMarkdown(markdown, target, new Differences(false));
       const read = topLevel(isWrapped ? toBlockNote(parsed, () => "") : parsed);
       return read.length === sources.length && read.every(({ key }, index) => key === sources[index]?.key);
     } catch (error) {
@@ -39,9 +47,8 @@ export function writeMarkdown(document: RichNode): string {
   const alternates = alternation(blocks.map(({ block }) => block));
   const written = blocks.map(({ block, sources }, index) => {
     if (block.isExact) return embed(block.node);
-    // Asterisks also work inside words. Underscores are needed where italic and bold text overlap.
-    for (const italic of ["*", "_"] as const) {
-      const markdown = writeBlock(block, alternates[index] === true, italic).join("\n");
+    for (const style of STYLES) {
+      const markdown = writeBlock(block, alternates[index] === true, style).join("\n");
       if (readsAs(markdown, sources)) return markdown;
     }
     return sources.map(({ node }) => embed(node)).join("\n\n");
@@ -92,53 +99,71 @@ function alternation(blocks: readonly View[]): boolean[] {
 }
 
 /** Returns the lines of a block. */
-function writeBlock(block: View, isAlternate: boolean, italic: Italic): string[] {
+function writeBlock(block: View, isAlternate: boolean, style: Style): string[] {
   const { role, roleAttrs: attrs, children } = block;
   if (block.isExact) return embed(block.node).split("\n");
   switch (role) {
     case "paragraph":
-      return writeInline(children, italic).split("\n");
+      return ((style.isVerbatim ? mathBlock(children) : undefined) ?? writeInline(children, style)).split("\n");
     case "image":
-      return [writeInline([block], italic)];
+      return [writeInline([block], style)];
     case "heading":
-      return [`${"#".repeat(Number(attrs["level"]))} ${writeInline(children, italic).replace(/#$/, "\\#")}`.trimEnd()];
+      return [
+        `${"#".repeat(Number(attrs["level"]))} ${writeInline(children, style, "<br>").replace(/#$/, "\\#")}`.trimEnd(),
+      ];
     case "horizontalRule":
       return ["---"];
     case "codeBlock":
       return writeCode(block);
     case "blockquote":
-      return writeBlocks(children, italic, false).map((line) => (line === "" ? ">" : `> ${line}`));
+      return writeQuote(children, style);
     case "table":
-      return writeTable(children, italic);
+      return writeTable(children, style);
     default:
-      return writeList(block, isAlternate, italic);
+      return writeList(block, isAlternate, style);
   }
 }
 
-function writeBlocks(all: readonly View[], italic: Italic, isTight: boolean): string[] {
+/** The text of a paragraph that consists of math on several lines. */
+function mathBlock(children: readonly View[]): string | undefined {
+  if (!/^(?:\$|\\)/.test(children[0]?.text ?? "")) return undefined;
+  const text = children.map((child) => (child.role === "hardBreak" ? "\n" : child.text)).join("");
+  const end = mathBlockEnd(text.split("\n", 1)[0] ?? "");
+  return end !== undefined && text.includes("\n") && text.endsWith(end) && isSafeVerbatim(text) ? text : undefined;
+}
+
+function writeQuote(blocks: readonly View[], style: Style): string[] {
+  const [first = "", ...rest] = writeBlocks(blocks, style, false);
+  const hasBreak = blocks[0]?.children.some(({ role }) => role === "hardBreak") === true;
+  const title = first.slice(0, hasBreak ? -1 : undefined).replace(/^\\(\[![\w-]+)\\\]/, "$1]");
+  const isAlert = style.isVerbatim && first.startsWith("\\") && ALERT.test(title);
+  return [isAlert ? title : first, ...rest].map((line) => (line === "" ? ">" : `> ${line}`));
+}
+
+function writeBlocks(all: readonly View[], style: Style, isTight: boolean): string[] {
   const blocks = all.filter((block) => !isEmptyParagraph(block));
   const alternates = alternation(blocks);
   const lines = blocks.flatMap((block, index) => {
-    const written = writeBlock(block, alternates[index] === true, italic);
+    const written = writeBlock(block, alternates[index] === true, style);
     return index === 0 || isTight ? written : ["", ...written];
   });
   return lines.length === 0 ? [""] : lines;
 }
 
-function writeList({ role, roleAttrs: attrs, children: items }: View, isAlternate: boolean, italic: Italic): string[] {
+function writeList({ role, roleAttrs: attrs, children: items }: View, isAlternate: boolean, style: Style): string[] {
   const isTight = items.every(({ children }) => children.slice(1).every(mayInterruptParagraph));
   return items.flatMap((item, index) => {
     const number = role === "orderedList" ? Number(attrs["start"] ?? 1) + index : undefined;
     const marker = number === undefined ? (isAlternate ? "* " : "- ") : `${number}${isAlternate ? ")" : "."} `;
-    const [first = "", ...rest] = writeItem(item, italic, isTight);
+    const [first = "", ...rest] = writeItem(item, style, isTight);
     const indent = " ".repeat(marker.length);
     const lines = [first === "" ? marker.trimEnd() : marker + first, ...rest.map((line) => line && indent + line)];
     return index === 0 || isTight ? lines : ["", ...lines];
   });
 }
 
-function writeItem({ roleAttrs: attrs, children }: View, italic: Italic, isTight: boolean): string[] {
-  const lines = writeBlocks(children, italic, isTight);
+function writeItem({ roleAttrs: attrs, children }: View, style: Style, isTight: boolean): string[] {
+  const lines = writeBlocks(children, style, isTight);
   const startsEmpty = children[0] !== undefined && isEmptyParagraph(children[0]);
   const hasMore = startsEmpty && children.length > 1;
   // On the marker's line, a rule or an empty list would be read as a rule, and any block as the text of a task.
@@ -165,10 +190,12 @@ function writeCode({ roleAttrs: attrs, children }: View): string[] {
   return [fence + language.replaceAll(/[\\&]/g, "\\$&"), ...(text === "" ? [] : text.split("\n")), fence];
 }
 
-function writeTable(rows: readonly View[], italic: Italic): string[] {
+function writeTable(rows: readonly View[], style: Style): string[] {
   const line = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
-  const writeCell = ({ children }: View): string =>
-    children.flatMap((block) => writeBlock(block, false, italic).map((text) => text.replaceAll("|", "\\|"))).join("");
+  const writeCell = ({ children }: View): string => {
+    const inline = children.flatMap((block) => (block.role === "image" ? [block] : block.children));
+    return writeInline(inline, style, "<br>").replaceAll("|", "\\|");
+  };
   const lines = rows.map(({ children }) => line(children.map(writeCell)));
   const columns = rows[0]?.children ?? [];
   const header = columns[0]?.role === "tableHeader" ? lines.shift() : undefined;

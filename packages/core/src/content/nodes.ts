@@ -78,10 +78,22 @@ export function invalidContent(where: Where | undefined, problem: string, hint?:
   return new YarrowError("YARROW_CONTENT_INVALID", message, hint === undefined ? {} : { hint });
 }
 
-export function tooManyNodes(): YarrowError {
-  return new YarrowError("YARROW_UPDATE_TOO_LARGE", `the content has more than ${NODES_MAX} nodes`, {
+/** `limit` is a number with its unit. */
+export function tooLarge(limit: string): YarrowError {
+  return new YarrowError("YARROW_UPDATE_TOO_LARGE", `the content has more than ${limit}`, {
     hint: "Split it across several documents.",
   });
+}
+
+export function tooManyNodes(): YarrowError {
+  return tooLarge(`${NODES_MAX} nodes`);
+}
+
+/** Counts a character without allocating anything. */
+export function countOf(text: string, character: string): number {
+  let count = 0;
+  for (let at = text.indexOf(character); at >= 0; at = text.indexOf(character, at + 1)) count++;
+  return count;
 }
 
 /** Quotes a value from the request for an error message, shortened if necessary. */

@@ -7,7 +7,7 @@ const NODE_FIELDS = new Set(["type", "attrs", "content", "marks"]);
 const TEXT_FIELDS = new Set(["type", "text", "marks"]);
 const MARK_FIELDS = new Set(["type", "attrs"]);
 /** Marks on one run of text. Checking them against each other takes quadratic time. */
-const MARKS_MAX = 100;
+export const MARKS_MAX = 100;
 
 /** Errors: YARROW_CONTENT_INVALID. */
 export function parseJson(source: string, where?: Where): unknown {

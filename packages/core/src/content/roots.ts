@@ -23,13 +23,15 @@ const FORMATS: Readonly<Record<Format, { readonly kinds: readonly RootKind[]; re
   "merge-patch": { kinds: ["map"], root: "data" },
   "any-json": { kinds: ["xml", "map", "array"], root: "data" },
   text: { kinds: ["text"], root: "text" },
+  delta: { kinds: ["text"], root: "quill" },
+  replace: { kinds: ["xml", "text"], root: "text" },
 };
 
 const KINDS: Readonly<Record<RootKind, { readonly name: string; readonly use: string }>> = {
   xml: { name: "rich text", use: "Markdown or ProseMirror JSON" },
   map: { name: "a map", use: "a JSON object" },
   array: { name: "an array", use: "a JSON array" },
-  text: { name: "plain text", use: "text (text/plain)" },
+  text: { name: "plain text", use: "text (text/plain) or a Delta" },
 };
 
 /** Errors: YARROW_CONFIG_INVALID if the choice is ambiguous; YARROW_CONTENT_INVALID if the format does not fit. */

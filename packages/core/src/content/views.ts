@@ -97,10 +97,10 @@ export class Views {
     const role = this.#names.roleOf(type);
     switch (role) {
       case "paragraph":
-        return this.#textblock(node, NO_ATTRS, true);
+        return this.#textblock(node, NO_ATTRS);
       case "heading": {
         const level = node.attrs["level"] ?? 1;
-        return isWithin(level, 1, 6) ? this.#textblock(node, { level }, false) : undefined;
+        return isWithin(level, 1, 6) ? this.#textblock(node, { level }) : undefined;
       }
       case "codeBlock": {
         const attrs = this.#strings(node, "language");
@@ -161,7 +161,7 @@ export class Views {
     if (!isWithin(start, 0, LIST_NUMBER_MAX)) return this.exact(node);
     const attrs =
       role === "taskList" ? { checked: content.attrs["checked"] === true } : start === 1 ? NO_ATTRS : { start };
-    const text = this.#textblock(content, attrs, true);
+    const text = this.#textblock(content, attrs);
     return this.#element(node, NO_ATTRS, nested === undefined ? [text] : [text, this.#group(nested, false)], false);
   }
 
@@ -209,7 +209,7 @@ export class Views {
     if ((attrs["colspan"] ?? 1) !== 1 || (attrs["rowspan"] ?? 1) !== 1 || only === undefined || content.length > 1)
       return undefined;
     if (this.#names.attr(node, "align") !== align || (align !== null && !ALIGNMENTS.has(align))) return undefined;
-    const line = this.#roleOf(only) === "paragraph" ? this.#textblock(only, NO_ATTRS, false) : this.#image(only);
+    const line = this.#roleOf(only) === "paragraph" ? this.#textblock(only, NO_ATTRS) : this.#image(only);
     return line && this.#element(node, this.#strings(node, "align"), [line], false);
   }
 
@@ -220,13 +220,11 @@ export class Views {
     return this.#element(node, { src, ...this.#strings(node, "alt", "title") }, NONE, false);
   }
 
-  /** `allowsBreaks` is false where Markdown allows only one line. */
-  #textblock(node: RichNode, attrs: Attrs, allowsBreaks: boolean): View {
+  #textblock(node: RichNode, attrs: Attrs): View {
     const children: View[] = [];
     for (const child of node.content) {
       if (isText(child)) addRun(children, child);
-      else if (this.#roleOf(child) === "hardBreak" && allowsBreaks)
-        children.push(this.#element(child, NO_ATTRS, NONE, false));
+      else if (this.#roleOf(child) === "hardBreak") children.push(this.#element(child, NO_ATTRS, NONE, false));
       else children.push(this.#image(child) ?? this.exact(child));
     }
     trimEnd(children);

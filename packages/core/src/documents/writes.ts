@@ -6,6 +6,7 @@ import { importUpdate } from "./import-update.ts";
 import type { ImportHost } from "./import-update.ts";
 import { LiveDocument } from "./document-handle.ts";
 import { editText } from "./edit-text.ts";
+import { withLineEndsOf } from "./line-ends.ts";
 import { checkWrite } from "./single-edit.ts";
 import type { WriteOptions } from "../api/documents.ts";
 
@@ -33,7 +34,8 @@ export class Writes {
   /** Replaces a text by applying a minimal diff. */
   replace(target: TextTarget, text: string, options: WriteOptions): Promise<string> {
     return this.#edit(target, options, (document) => {
-      document.doc.transact(() => editText(document.doc.getText(target.root), text));
+      const shared = document.doc.getText(target.root);
+      document.doc.transact(() => editText(shared, withLineEndsOf(shared.toJSON(), text)));
     });
   }
 
@@ -41,7 +43,7 @@ export class Writes {
   append(target: TextTarget, line: string, options: WriteOptions): Promise<string> {
     return this.#edit(target, options, ({ doc }) => {
       const text = doc.getText(target.root);
-      text.insert(text.length, `${line}\n`);
+      text.insert(text.length, withLineEndsOf(line.includes("\r") ? text.toJSON() : "", `${line}\n`));
     });
   }
 

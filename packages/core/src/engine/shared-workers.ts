@@ -15,7 +15,7 @@
 import type { Worker } from "node:worker_threads";
 import { WORK_LONG_MS, WORK_THREADS_MAX, WORK_YOUNG_HEAP_MIB } from "../base/limits.ts";
 import { startThread } from "../base/start-thread.ts";
-import type { JobResult } from "./jobs.ts";
+import type { JobResult, LimitExceeded } from "./jobs.ts";
 
 /** The thread sends `ready` once, then one result per job. */
 export type WorkThreadMessage = { readonly kind: "ready" } | JobResult;
@@ -47,6 +47,12 @@ export class SharedWorkers {
   readonly #waiting = new Set<Task>();
   #peers = 0;
   #growing: NodeJS.Timeout | undefined;
+  readonly #heapMib: number | undefined;
+
+  /** A job that needs a larger heap than `heapMib` fails. The default is Node's, which depends on the machine. */
+  constructor(heapMib?: number) {
+    this.#heapMib = heapMib;
+  }
 
   join(): void {
     this.#peers++;
@@ -103,7 +109,9 @@ export class SharedWorkers {
   }
 
   #start(): Thread {
-    const worker = startThread("work", { resourceLimits: { maxYoungGenerationSizeMb: WORK_YOUNG_HEAP_MIB } });
+    const worker = startThread("work", {
+      resourceLimits: { maxYoungGenerationSizeMb: WORK_YOUNG_HEAP_MIB, maxOldGenerationSizeMb: this.#heapMib },
+    });
     const thread: Thread = { worker, isReady: false, task: undefined, sinceMs: 0, timer: undefined };
     this.#threads.add(thread);
     worker.on("message", (message: WorkThreadMessage) => {
@@ -112,7 +120,10 @@ export class SharedWorkers {
       thread.isReady = true;
       if (thread.task !== undefined) this.#watch(thread, thread.task);
     });
-    worker.on("error", (error) => this.#fail(thread, messageOf(error), !thread.isReady));
+    worker.on("error", (error: NodeJS.ErrnoException) => {
+      const exceeded = error.code === "ERR_WORKER_OUT_OF_MEMORY" ? "memory" : undefined;
+      this.#fail(thread, messageOf(error), !thread.isReady, exceeded);
+    });
     worker.on("exit", (code) => this.#fail(thread, `the worker ended with code ${code}`, false));
     return thread;
   }
@@ -122,7 +133,7 @@ export class SharedWorkers {
     thread.sinceMs = performance.now();
     thread.timer = setTimeout(() => {
       const what = thread.isReady ? "no result" : "the worker was not ready";
-      this.#fail(thread, `${what} after ${timeoutMs} ms`, !thread.isReady);
+      this.#fail(thread, `${what} after ${timeoutMs} ms`, !thread.isReady, "time");
     }, timeoutMs);
   }
 
@@ -138,11 +149,11 @@ export class SharedWorkers {
     this.#dispatch();
   }
 
-  #fail(thread: Thread, detail: string, couldNotStart: boolean): void {
+  #fail(thread: Thread, detail: string, couldNotStart: boolean, exceeded?: LimitExceeded["exceeded"]): void {
     if (!this.#threads.has(thread)) return;
     void this.#end(thread);
     if (couldNotStart) thread.task?.runInline(detail);
-    else thread.task?.done({ kind: "failed", detail });
+    else thread.task?.done({ kind: "failed", detail, ...(exceeded && { exceeded }) });
     this.#dispatch();
   }
 

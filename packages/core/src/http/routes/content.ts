@@ -1,4 +1,4 @@
-/** Routes that write content as Markdown, ProseMirror JSON, JSON or text, and the response for reading it. */
+/** Routes that write content as Markdown, ProseMirror JSON, a Delta, JSON or text, and the response for reading it. */
 import { DOCUMENT_BYTES_MAX } from "@yarrow/protocol";
 import { z } from "zod";
 import type { WriteResult } from "../../api/content.ts";
@@ -9,7 +9,7 @@ import type { SourceOptions } from "../../content/peer-content.ts";
 import type { RenderedContent } from "../../content/content-work.ts";
 import { HttpError } from "../error-reply.ts";
 import { Reply, choice, flag, list, rawBody, route, text, waiting, whole } from "../route.ts";
-import type { RawBody, RouteContext } from "../route.ts";
+import type { BodySpec, RawBody, RouteContext } from "../route.ts";
 
 export const MARKDOWN = "text/markdown";
 const TEXT = "text/plain";
@@ -38,15 +38,26 @@ const writing = {
   timeoutMs: waiting.describe("How long to wait, in milliseconds.").optional(),
 };
 
-export const putQuery = {
-  ...writing,
-  format: choice("markdown", "prosemirror", "json", "text")
-    .describe("The format of the body. Default: by Content-Type. JSON for a rich text root is ProseMirror JSON.")
-    .optional(),
+const richText = {
   check: flag().describe("Check rich text against the peer's editor schema. Default true.").optional(),
+  lossy: flag()
+    .describe("Store the closest match for Markdown that the editor cannot represent, and return warnings.")
+    .optional(),
 };
 
-export const putBody = rawBody(Object.keys(FORMAT_OF_TYPE), DOCUMENT_BYTES_MAX);
+export const putQuery = {
+  ...writing,
+  ...richText,
+  format: choice("markdown", "prosemirror", "json", "text", "delta")
+    .describe("The format of the body. Default: by Content-Type. JSON for a rich text root is ProseMirror JSON.")
+    .optional(),
+};
+
+export const putBody: BodySpec<RawBody> = {
+  ...rawBody(Object.keys(FORMAT_OF_TYPE), DOCUMENT_BYTES_MAX),
+  bytesMaxOf: (type, search) =>
+    (search.get("format") ?? FORMAT_OF_TYPE[type]) === "text" ? DOCUMENT_BYTES_MAX : CONTENT_BYTES_MAX,
+};
 
 export const contentWritten = z.object({
   token: text().describe("A consistency token. Pass it as `after` to any peer to read this write there."),
@@ -55,20 +66,32 @@ export const contentWritten = z.object({
   ),
   root: text().describe("The root that was written. Absent for plain text without `base` or `format`.").optional(),
   changed: z.boolean().describe("False if the content equals that of the base. Absent when `root` is.").optional(),
+  warnings: list(z.object({ line: z.number(), message: z.string() }))
+    .describe("For Markdown: each place that was stored differently. Without `lossy`, absent if there is none.")
+    .optional(),
 });
 
 type PutQuery = z.output<z.ZodObject<typeof putQuery>>;
 
 export const contentRoutes = {
   "PATCH /documents/{name}": route({
-    summary: "Change a map with a JSON merge patch (RFC 7396)",
+    summary: "Change a map with a JSON merge patch (RFC 7396), or replace one passage of a text or of rich text",
     right: "write",
     history: hasVersionBase,
     conditional: true,
-    query: writing,
+    query: {
+      ...writing,
+      ...richText,
+      format: choice("merge-patch", "replace")
+        .describe(
+          "Default merge-patch. For replace, the body has the strings `find`, which must occur exactly once, and " +
+            "`replace`. For rich text, both are Markdown.",
+        )
+        .optional(),
+    },
     body: rawBody([MERGE_PATCH, JSON_TYPE], CONTENT_BYTES_MAX),
     result: contentWritten,
-    handle: (context) => write(context, "merge-patch"),
+    handle: (context) => write(context, context.query.format ?? "merge-patch"),
   }),
 };
 
@@ -93,8 +116,8 @@ export function currentBase({ peer, name }: RouteContext<unknown, unknown>): str
   return found?.name === name ? formatBase({ ...found, changedMs: found.changedAt.getTime() }) : undefined;
 }
 
-export function isRichFormat(format: string | undefined): format is "markdown" | "prosemirror" {
-  return format === "markdown" || format === "prosemirror";
+export function isRichFormat(format: string | undefined): format is "markdown" | "prosemirror" | "delta" {
+  return format === "markdown" || format === "prosemirror" || format === "delta";
 }
 
 export function contentReply({ format, text: body, base, fingerprint }: RenderedContent): Reply {
@@ -103,7 +126,10 @@ export function contentReply({ format, text: body, base, fingerprint }: Rendered
   return new Reply(200, { "content-type": type, "x-content-type-options": "nosniff", ...state }, body);
 }
 
-function write(context: RouteContext<PutQuery, RawBody>, format: SourceOptions["format"]): Promise<WriteResult> {
+function write(
+  context: RouteContext<Omit<PutQuery, "format">, RawBody>,
+  format: SourceOptions["format"],
+): Promise<WriteResult> {
   const { content, name, body, query, expects, signal, principal } = context;
   const source = decodeBody(body);
   // UTF-16 without a byte-order mark is also valid UTF-8, with a NUL next to each ASCII character.
