@@ -3,7 +3,7 @@ import { documentTools } from "../agent-tools.ts";
 import { startPeer } from "../../../packages/core/test/peers.ts";
 
 it("an agent's tools edit a passage, and tell the agent why an edit failed", async () => {
-  const authorize = ({ token }) => token === "secret" && { principal: "agent", access: "write" };
+  const authorize = ({ token }) => (token === "secret" ? { user: "agent", access: "write" } : undefined);
   const peer = await startPeer({ listen: "127.0.0.1:0", authorize });
   const name = "team/plan 1";
   await peer.write(name, "Ship on **Monday**.\n\nTest on Sunday.", { format: "markdown" });

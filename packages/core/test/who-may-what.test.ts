@@ -99,6 +99,9 @@ const REQUESTS = {
     const status = await ask("PUT", `/documents/${name}?root=body`, "put");
     expect(await ask("PUT", `/documents/${name}?root=page&format=markdown`, "# put")).toBe(status);
     expect(await ask("PATCH", `/documents/${name}?root=meta`, { patched: true })).toBe(status);
+    expect(await ask("PATCH", `/documents/${name}?root=page&format=replace`, { find: "put", replace: "set" })).toBe(
+      status,
+    );
     return status;
   },
   deletes: async (ask, name) => {

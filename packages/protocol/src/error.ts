@@ -71,6 +71,13 @@ export type YarrowErrorCode =
    */
   | "YARROW_BASE_UNKNOWN"
   /**
+   * The passage to replace is not in the document. Nothing was written. Read the document again, as Markdown if it is
+   * rich text, and copy the passage exactly.
+   */
+  | "YARROW_PASSAGE_NOT_FOUND"
+  /** The passage to replace occurs more than once. Nothing was written. Include more of the text around it. */
+  | "YARROW_PASSAGE_AMBIGUOUS"
+  /**
    * The document or root does not exist on this peer. Check the spelling with `yarrow documents --prefix`. Commands
    * take names without URL encoding.
    */
@@ -104,7 +111,8 @@ export type YarrowErrorCode =
    * The write would make the document larger than 32 MiB. The session is closed with code 4413, and the document stays
    * unchanged and readable. The limit applies to current content: if more than that is stored, the write waits for
    * compaction. Delete some content or split the document. Space freed by small deletions becomes available within a
-   * minute. Updates that another peer has already accepted are never rejected for their size.
+   * minute. Updates that another peer has already accepted are never rejected for their size. Reading or writing
+   * Markdown, JSON or a Delta also fails with this code if the conversion needs more memory than its limit.
    */
   | "YARROW_DOCUMENT_TOO_LARGE"
   /**

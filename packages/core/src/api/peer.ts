@@ -93,14 +93,15 @@ export interface Peer<Doc = Y.Doc>
    */
   seed(name: string, content: Doc | Uint8Array, options?: SeedOptions): Promise<boolean>;
   /**
-   * Reads one root as Markdown, ProseMirror JSON, JSON or text, together with a `base` for a later `write`. Errors:
-   * YARROW_DOCUMENT_NOT_FOUND, YARROW_CONTENT_INVALID (the format does not fit the root).
+   * Reads one root as Markdown, ProseMirror JSON, a Quill Delta, JSON or text, with a `base` for a later `write`.
+   * Errors: YARROW_DOCUMENT_NOT_FOUND, YARROW_CONTENT_INVALID (the format does not fit the root).
    */
   read<Format extends ContentFormat>(name: string, options: ReadOptions<Format>): Promise<ReadResult<Format>>;
   /**
    * Makes one root equal to `content` with a small edit, creating the document if needed. With `base`, edits that others
-   * made since that read are preserved, and repeating the call has no further effect. Errors: YARROW_CONTENT_INVALID,
-   * YARROW_BASE_UNKNOWN, YARROW_PEER_BUSY, and those of `importUpdate`.
+   * made since that read are preserved, and repeating the call has no further effect. The format `replace` changes one
+   * passage instead. Errors: YARROW_CONTENT_INVALID, YARROW_BASE_UNKNOWN, YARROW_PASSAGE_NOT_FOUND,
+   * YARROW_PASSAGE_AMBIGUOUS, YARROW_PEER_BUSY, and those of `importUpdate`.
    */
   write(name: string, content: unknown, options: ContentWriteOptions): Promise<WriteResult>;
   /** Deletes a document on all peers. Resolves to true if it existed. Errors: YARROW_FOLLOWER, YARROW_STORE_FULL. */

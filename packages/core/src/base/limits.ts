@@ -132,6 +132,8 @@ export const WORK_LONG_MS = 250;
 export const WORK_THREADS_MAX = 3;
 /** Young-generation heap of a worker thread. More made no measured job faster, and is held until the worker exits. */
 export const WORK_YOUNG_HEAP_MIB = 16;
+/** Heap of a worker thread that converts content. It keeps the process below 1 GB whatever a caller sends. */
+export const CONTENT_HEAP_MIB = 640;
 
 /** An event loop turn longer than this is logged. */
 export const LOOP_BLOCKED_MS = 200;

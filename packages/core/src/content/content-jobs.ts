@@ -48,9 +48,8 @@ function edit(folder: string, name: string, request: ContentEdit): PreparedEdit 
   const { result, update, client } = recordEdit(doc, scope, () => editRoot(doc, request, later));
   const edited = update && typeof base === "object" ? withVersion(update, base, current) : update;
   const complete = edited ?? (isAlive(incarnation) ? undefined : emptyDocument(scope));
-  const { root, others } = result;
   const ownClient = edited === update ? undefined : client;
-  return { root, others, update: complete, ownClient, incarnation, stateVector };
+  return { ...result, update: complete, ownClient, incarnation, stateVector };
 }
 
 /** Empty content makes no Yjs edit, but writing it must still create the document. */

@@ -1,6 +1,6 @@
 /** The arguments and results of the tasks in `content-jobs.ts`. */
 import type { Incarnation } from "@yarrow/protocol";
-import type { ContentFormat } from "../api/content.ts";
+import type { ContentFormat, ContentWarning } from "../api/content.ts";
 
 export interface ContentRead {
   readonly root: string | undefined;
@@ -12,13 +12,14 @@ export interface ContentRead {
 export interface ContentEdit {
   readonly root: string | undefined;
   /** `any-json` is ProseMirror JSON or plain JSON, depending on the root. */
-  readonly format: ContentFormat | "merge-patch" | "any-json";
+  readonly format: ContentFormat | "merge-patch" | "replace" | "any-json";
   /** The new content. JSON is parsed in the worker. */
   readonly source: string;
   readonly base: string | VersionState | undefined;
   /** A ProseMirror schema specification as JSON text. Undefined selects the default schema. */
   readonly schema: string | undefined;
   readonly check: boolean;
+  readonly lossy: boolean | undefined;
 }
 
 /** The saved state of a named version. */
@@ -40,6 +41,7 @@ export interface RenderedContent {
 export interface PreparedEdit {
   readonly root: string;
   readonly others: readonly string[];
+  readonly warnings?: readonly ContentWarning[] | undefined;
   /** Undefined if nothing changes. */
   readonly update: Uint8Array | undefined;
   /** Set if the update also carries other users' edits from a version: the client id of the caller's part. */

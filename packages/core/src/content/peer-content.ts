@@ -28,8 +28,8 @@ export interface PeerContentParts {
 
 export type SourceOptions = Omit<ContentWriteOptions, "format"> & Pick<ContentEdit, "format">;
 
-const READ_FORMATS = ["markdown", "prosemirror", "json", "text"];
-const WRITE_FORMATS = [...READ_FORMATS, "merge-patch"];
+const READ_FORMATS = ["markdown", "prosemirror", "json", "text", "delta"];
+const WRITE_FORMATS = [...READ_FORMATS, "merge-patch", "replace"];
 /** How many times a write without a base is attempted if the document keeps being created or deleted concurrently. */
 const ATTEMPTS = 5;
 /** Submitted when nothing changes, so that the replica still checks `expects` and issues a token. */
@@ -112,17 +112,19 @@ export class PeerContent {
     options: SourceOptions,
     onCommitted: () => void,
   ): Promise<WriteResult | undefined> {
-    const { format, check = true, signal } = options;
+    const { format, check = true, lossy, signal } = options;
     const { host, editorSchema: schema } = this.#parts;
     signal?.throwIfAborted();
     const base = options.base === undefined ? undefined : await this.#resolveBase(name, options.base);
-    const answer = await this.#run("edit", name, { root: options.root, format, source, base, schema, check });
+    const answer = await this.#run("edit", name, { root: options.root, format, source, base, schema, check, lossy });
     signal?.throwIfAborted();
     const { root, others, update, ownClient, incarnation, stateVector } = answer;
     const sender = ownClient === undefined ? undefined : { client: ownClient, isSync: false };
     const edit = { name, update: update ?? EMPTY_UPDATE, incarnation, stateVector, sender, onCommitted };
     const outcome = await SingleEdit.write(host, edit, options);
-    return outcome.state === "kept" ? { root, changed: update !== undefined, token: outcome.token, others } : undefined;
+    if (outcome.state !== "kept") return undefined;
+    const { warnings } = answer;
+    return { root, changed: update !== undefined, token: outcome.token, others, ...(warnings && { warnings }) };
   }
 
   async #resolveBase(name: string, base: string): Promise<string | VersionState> {

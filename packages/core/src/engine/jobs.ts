@@ -5,7 +5,12 @@ import type { RootContent } from "../api/documents.ts";
 
 export type Job = Work | DescribeWork | TaskWork;
 
-export type JobResult = WorkResult | DescribeResult | TaskResult;
+export type JobResult = WorkResult | DescribeResult | TaskResult | LimitExceeded;
+
+/** A job that was stopped at a limit, which says nothing about the state of its document. */
+export interface LimitExceeded extends Extract<WorkResult, { readonly kind: "failed" }> {
+  readonly exceeded: "time" | "memory";
+}
 
 export interface DescribeWork {
   readonly kind: "describe";

@@ -5,7 +5,7 @@
  * data folder, then the name of the document that it is about, then any arguments that can be sent to a thread.
  */
 import { YarrowError } from "@yarrow/protocol";
-import type { TaskModule } from "./jobs.ts";
+import type { LimitExceeded, TaskModule } from "./jobs.ts";
 import { WorkerPool } from "./worker-pool.ts";
 
 export type Tasks = Readonly<Record<string, (folder: string, name: string, ...args: never[]) => unknown>>;
@@ -46,6 +46,7 @@ export class TaskRunner {
       await settled();
       const result = await this.#pools[module].run({ kind: "task", module, task, folder, name, args });
       assertOpen();
+      if ("exceeded" in result) throw stopped(name, result);
       if (result.kind !== "task")
         throw failed(name, result.kind === "failed" ? result.detail : `unexpected ${result.kind} result`);
       if (result.error === undefined) return result.value as never;
@@ -57,6 +58,17 @@ export class TaskRunner {
   async close(): Promise<void> {
     await Promise.all([this.#pools.history.close(), this.#pools.content.close()]);
   }
+}
+
+function stopped(name: string, { exceeded, detail }: LimitExceeded): YarrowError {
+  if (exceeded === "time") {
+    const hint = "Try again when the peer is less busy, or split the content across several documents.";
+    return new YarrowError("YARROW_TIMEOUT", `processing ${name} took too long (${detail}); nothing was written`, {
+      hint,
+    });
+  }
+  const message = `processing ${name} needs more memory than a worker thread may use; nothing was written`;
+  return new YarrowError("YARROW_DOCUMENT_TOO_LARGE", message, { hint: "Split the content across several documents." });
 }
 
 function unreadable(name: string, detail: string): YarrowError {

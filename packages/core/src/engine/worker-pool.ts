@@ -5,14 +5,18 @@
  * Buffers are copied to the worker, because the replica still reads the originals, and several may share one
  * ArrayBuffer.
  */
-import { WORK_EARLY_MS, WORK_IDLE_MS, WORK_TIMEOUT_MS } from "../base/limits.ts";
+import { CONTENT_HEAP_MIB, WORK_EARLY_MS, WORK_IDLE_MS, WORK_TIMEOUT_MS } from "../base/limits.ts";
 import type { LogLine } from "../base/log.ts";
 import type { Job, JobResult } from "./jobs.ts";
 import { SharedWorkers } from "./shared-workers.ts";
 import type { Task } from "./shared-workers.ts";
 
 /** Each kind has its own threads, so that browsing history or converting content never delays the replica's jobs. */
-const WORKERS = { replica: new SharedWorkers(), history: new SharedWorkers(), content: new SharedWorkers() };
+const WORKERS = {
+  replica: new SharedWorkers(),
+  history: new SharedWorkers(),
+  content: new SharedWorkers(CONTENT_HEAP_MIB),
+};
 
 export interface PoolOptions {
   /** The default is `replica`. */

@@ -28,7 +28,7 @@ export async function readBody(
   if (spec === undefined) return undefined;
   // A consumed body would look empty, and a PUT would then empty the document.
   if (request.wasRead()) throw new HttpError(500, "the request body was read before it reached the peer", {}, AHEAD);
-  const { types, bytesMax, schema } = spec;
+  const { types, schema } = spec;
   const [given = "", ...parameters] = (request.header("content-type") ?? "").split(";");
   const named = given.trim().toLowerCase();
   // JSON must be declared explicitly. A cross-site form cannot send that content type without a CORS preflight.
@@ -45,9 +45,10 @@ export async function readBody(
   // RFC 9110, section 14.5: a partial PUT must not be mistaken for the whole content.
   if (request.header("content-range") !== undefined)
     throw new HttpError(400, "Content-Range is not supported; send the whole body in one request");
+  const bytesMax = spec.bytesMaxOf?.(type, request.search) ?? spec.bytesMax;
   const tooLarge =
     schema === undefined
-      ? new YarrowError("YARROW_UPDATE_TOO_LARGE", `the body is larger than the document limit of ${bytesMax} bytes`)
+      ? new YarrowError("YARROW_UPDATE_TOO_LARGE", `the body is larger than the limit of ${bytesMax} bytes`)
       : new HttpError(413, `the body is larger than this route's limit of ${bytesMax} bytes`);
   signal.throwIfAborted();
   const bytes = await readBytes(request, { bytesMax, tooLarge, sender, signal });

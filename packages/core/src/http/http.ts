@@ -6,6 +6,9 @@ import type { HttpRequest } from "./guard.ts";
 import type { Reply } from "./route.ts";
 import { targetOf } from "../base/http-messages.ts";
 
+/** How long a refused upload may continue before its connection is closed. */
+const LINGER_MS = 10_000;
+
 /** Routes without a document name also match with a trailing slash. */
 export function withoutLastSlash(path: string): string {
   return path.length > 1 && path.endsWith("/") ? path.slice(0, -1) : path;
@@ -35,12 +38,25 @@ export async function serve(
   if (!message.complete) message.resume();
 }
 
+/**
+ * Sends a whole response, but keeps its connection open until the request has arrived. Many clients read only after
+ * they have sent everything, and closing earlier would show them a broken pipe instead (RFC 9112, section 9.6).
+ */
+async function linger(response: ServerResponse, body: string | Uint8Array, done: AbortSignal): Promise<void> {
+  response.write(body);
+  const timer = setTimeout(() => response.destroy(), LINGER_MS).unref();
+  await once(response.req.resume(), "end", { signal: done }).finally(() => clearTimeout(timer));
+  response.end();
+}
+
 async function send(response: ServerResponse, { status, headers, body }: Reply, done: AbortSignal): Promise<void> {
   if (typeof body === "string" || body instanceof Uint8Array) {
     // Content-Length lets HEAD report the size, and spares old clients chunked encoding.
     const length = status === 204 || status === 304 ? {} : { "content-length": Buffer.byteLength(body) };
     response.writeHead(status, { ...headers, ...length });
-    response.end(body);
+    const isCutShort = status === 413 && !response.req.complete && !response.shouldKeepAlive;
+    if (isCutShort) await linger(response, body, done);
+    else response.end(body);
     return;
   }
   response.writeHead(status, headers);

@@ -13,6 +13,7 @@ const CONDITIONS = {
 /** The JSON that a route returns instead of its result, by the value of its `format` parameter. */
 const FORMAT_RESULTS: Readonly<Record<string, object>> = {
   prosemirror: { $ref: "#/components/schemas/ProseMirrorNode" },
+  delta: { $ref: "#/components/schemas/Delta" },
 };
 
 const ETAG = { ETag: header("The document's fingerprint, for If-Match and If-None-Match.") };
@@ -31,6 +32,20 @@ const REFUSAL = { $ref: "#/components/schemas/Refusal" };
 
 const SCHEMAS = {
   Refusal: { type: "object", required: ["error"], properties: { error: STRING, code: STRING, hint: STRING } },
+  Delta: {
+    type: "object",
+    required: ["ops"],
+    properties: {
+      ops: {
+        type: "array",
+        items: {
+          type: "object",
+          required: ["insert"],
+          properties: { insert: { anyOf: [STRING, OBJECT] }, attributes: OBJECT },
+        },
+      },
+    },
+  },
   ProseMirrorNode: {
     type: "object",
     required: ["type"],

@@ -73,10 +73,10 @@ const writing = {
 
 export const documentRoutes = {
   "GET /documents/{name}": route({
-    summary: "Read a document as JSON, text, Markdown, ProseMirror JSON or a Yjs update",
+    summary: "Read a document as JSON, text, Markdown, ProseMirror JSON, a Quill Delta or a Yjs update",
     right: "read",
     query: {
-      format: choice("json", "text", "update", "markdown", "prosemirror")
+      format: choice("json", "text", "update", "markdown", "prosemirror", "delta")
         .describe("Default json. The `Yarrow-Base` response header identifies the state that was read.")
         .optional(),
       ...asKind,
@@ -126,7 +126,7 @@ export const documentRoutes = {
   }),
 
   "PUT /documents/{name}": route({
-    summary: "Replace a root with text, Markdown, ProseMirror JSON or JSON by applying a diff",
+    summary: "Replace a root with text, Markdown, ProseMirror JSON, a Quill Delta or JSON by applying a diff",
     right: "write",
     history: hasVersionBase,
     conditional: true,

@@ -45,7 +45,7 @@ export const historyRoutes = {
     query: {
       at: wanted.optional(),
       version,
-      format: choice("json", "markdown", "prosemirror").describe("Default json.").optional(),
+      format: choice("json", "markdown", "prosemirror", "delta").describe("Default json.").optional(),
       ...asKind,
     },
     otherTypes: [MARKDOWN],

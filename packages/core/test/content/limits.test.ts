@@ -1,0 +1,86 @@
+/** Content that would expand far beyond its size, and conversions that exceed the worker's limits. */
+import { once } from "node:events";
+import { request } from "node:http";
+import { join } from "node:path";
+import { json } from "node:stream/consumers";
+import { describe, expect, it } from "vitest";
+import { CONTENT_BYTES_MAX, LINES_MAX } from "../../src/content/limits.ts";
+import { SharedWorkers } from "../../src/engine/shared-workers.ts";
+import { TaskRunner } from "../../src/engine/tasks.ts";
+import { WorkerPool } from "../../src/engine/worker-pool.ts";
+import { startPeer, temporaryFolder } from "../peers.ts";
+import { FULL, written } from "./editor.ts";
+
+describe("Markdown that expands", () => {
+  const url = `/${"u".repeat(100_000)}`;
+  const embedded = `\`\`\`yarrow-node\n{"type":"a","content":[${'{"type":"b"},'.repeat(130_000)}{"type":"b"}]}\n\`\`\`\n`;
+
+  it.each([
+    ["a run of delimiters", `a ${"*".repeat(800_000)}b`, "250000 nodes"],
+    ["a wide table", `${"|a".repeat(260_000)}\n${"|-".repeat(260_000)}`, "250000 nodes"],
+    ["blank lines", "\n".repeat(LINES_MAX + 1), "1000000 lines"],
+    ["the lines of an HTML block", "<div>\n".repeat(130_000), "250000 nodes"],
+    ["lazy lines in nested quotes", `${">".repeat(90)}${"a\n".repeat(40_000)}`, "pieces of Markdown syntax"],
+    ["a link definition with many uses", `${"[a] ".repeat(200)}\n\n[a]: ${url}`, "characters in its links"],
+    ["a link with many runs of text", `[${"*a* ".repeat(100)}](${url})`, "characters in its links"],
+    ["several embedded nodes", embedded.repeat(2), "250000 nodes"],
+  ])("[CNT4] is refused for %s", (_, markdown, cause) => {
+    expect(() => written(markdown, { schema: FULL, lossy: true })).toThrow(cause);
+  });
+});
+
+describe("a body above the limit of its format", () => {
+  const put = async (path, type) => {
+    const data = temporaryFolder();
+    await startPeer({ data });
+    const headers = { "content-type": type, "content-length": CONTENT_BYTES_MAX + 1 };
+    return request({ socketPath: join(data, "control.sock"), method: "PUT", path, headers, agent: false });
+  };
+
+  it.each([
+    ["/documents/a", "text/markdown"],
+    ["/documents/a?format=delta", "text/plain"],
+  ])("[CNT4] is refused before it is sent to %s as %s, and may still be sent without an error", async (path, type) => {
+    const asked = await put(path, type);
+    asked.flushHeaders();
+    const [response] = await once(asked, "response");
+    asked.end(Buffer.alloc(CONTENT_BYTES_MAX + 1));
+    await once(asked, "finish");
+    expect([response.statusCode, (await json(response)).code]).toEqual([413, "YARROW_UPDATE_TOO_LARGE"]);
+  });
+});
+
+describe("a conversion that is stopped", () => {
+  it("ends only its thread if it exceeds the heap limit", async () => {
+    const workers = new SharedWorkers(32);
+    workers.join();
+    const data = temporaryFolder();
+    await startPeer({ data });
+    const source = JSON.stringify(Array.from({ length: 200_000 }, (_, index) => ({ [`key${index}`]: [index] })));
+    const args = [{ format: "json", source }];
+    const job = { kind: "task", module: "content", task: "edit", folder: data, name: "a", args };
+    const result = await new Promise((done) =>
+      workers.submit({
+        timeoutMs: 60_000,
+        idleMs: 0,
+        post: (worker) => worker.postMessage(job),
+        done,
+        runInline: done,
+      }),
+    );
+    await workers.leave(undefined);
+    expect(result).toMatchObject({ kind: "failed", exceeded: "memory" });
+  });
+
+  it.each([
+    ["time", "YARROW_TIMEOUT"],
+    ["memory", "YARROW_DOCUMENT_TOO_LARGE"],
+  ])("for lack of %s does not report the document as damaged", async (exceeded, code) => {
+    const pool = Object.assign(new WorkerPool(undefined), {
+      run: async () => ({ kind: "failed", detail: "", exceeded }),
+    });
+    const tasks = new TaskRunner({ folder: "", pool, settled: async () => {}, assertOpen: () => {} });
+    await expect(tasks.of("copy")("any", "a")).rejects.toMatchObject({ code });
+    await Promise.all([tasks.close(), pool.close()]);
+  });
+});
