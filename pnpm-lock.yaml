@@ -614,6 +614,9 @@ importers:
       '@yarrow/protocol':
         specifier: workspace:*
         version: link:../protocol
+      diff:
+        specifier: 'catalog:'
+        version: 9.0.0
       lib0:
         specifier: 'catalog:'
         version: 0.2.120

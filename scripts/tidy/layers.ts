@@ -17,7 +17,7 @@ interface Layer {
 /** From the bottom up. A package that is not listed here is itself a violation. */
 const LAYERS: readonly Layer[] = [
   { name: "protocol", below: [], libraries: ["lib0"] },
-  { name: "replica", below: ["protocol"], libraries: ["lib0", "yjs"] },
+  { name: "replica", below: ["protocol"], libraries: ["diff", "lib0", "yjs"] },
   { name: "relay", below: ["protocol", "replica"], libraries: ["lib0", "yjs", "y-protocols"] },
   { name: "core", below: ["protocol", "replica", "relay"] },
   { name: "simulator", below: ["protocol", "replica", "relay"] },
@@ -35,7 +35,7 @@ const CORE_SOURCES = "packages/core/src/";
  * included. Files directly in `src` wire the folders together and share the top layer with `threads`.
  */
 const CORE_FOLDERS =
-  "client base api scopes store companions auth members links engine sessions documents authors history versions content query consumers backup archive http server spaces threads".split(
+  "client base api scopes store companions auth members links engine sessions documents authors history versions lineage content query consumers backup archive http server spaces threads".split(
     " ",
   );
 

@@ -1,23 +1,34 @@
 /**
- * Wires the features that are built on documents: history, authors, versions, content, seeds, copies and erasures. They
- * share one task runner, which waits for queued edits, and one lock per document name.
+ * Wires the features that are built on documents: history, authors, versions, content, seeds, copies, renames and
+ * erasures. They share one task runner, which waits for queued edits, and one lock per document name.
  */
-import type { Fact, Replica } from "@yarrow/replica";
+import { YarrowError } from "@yarrow/protocol";
+import type { Role } from "@yarrow/protocol";
+import type { Fact, Replica, RoleSet, SetRole } from "@yarrow/replica";
+import type { CopyResult } from "./api/copy.ts";
+import type { KeptVersion } from "./api/versions.ts";
 import type { PeerArchive } from "./archive/peer-archive.ts";
 import { AuthorRecorder } from "./authors/author-recorder.ts";
 import { NameLocks } from "./base/name-locks.ts";
 import type { Problems } from "./base/problems.ts";
 import { PeerContent } from "./content/peer-content.ts";
 import { DocumentCopier } from "./documents/copy.ts";
+import type { CopyOptions } from "./documents/copy.ts";
 import { listDocuments } from "./documents/document-detail.ts";
 import type { HandleHost } from "./documents/document-handle.ts";
 import { Erasures } from "./documents/erasures.ts";
+import { encodeTokenText } from "./documents/fresh-reads.ts";
 import { Seeds } from "./documents/seed-document.ts";
 import { Writes } from "./documents/writes.ts";
 import { TaskRunner } from "./engine/tasks.ts";
 import type { WorkerPool } from "./engine/worker-pool.ts";
 import type { ArrivalTimes } from "./history/arrival-times.ts";
 import { PeerHistory } from "./history/peer-history.ts";
+import { reachOf } from "./lineage/erasure-reach.ts";
+import { KeptEdits } from "./lineage/kept-edits.ts";
+import { Reconciler } from "./lineage/reconciler.ts";
+import { rename } from "./lineage/rename.ts";
+import type { RenameParts } from "./lineage/rename.ts";
 import type { CheckedOptions } from "./options.ts";
 import type { Queries } from "./query/queries.ts";
 import type { SqliteStore } from "./store/sqlite-store.ts";
@@ -37,6 +48,7 @@ export interface FeatureParts {
   readonly assertOpen: () => void;
   /** Throws while a bridge to another server would bring the document back. */
   readonly assertMayDelete: (name: string) => void;
+  readonly onKept: (version: KeptVersion) => void;
   readonly onFailed: (error: unknown) => void;
 }
 
@@ -49,6 +61,9 @@ export class Features {
   readonly writes: Writes;
   readonly copier: DocumentCopier;
   readonly erasures: Erasures;
+  readonly reconciler: Reconciler;
+  readonly kept: KeptEdits;
+  readonly #shared: RenameParts;
   readonly #tasks: TaskRunner;
 
   constructor(parts: FeatureParts) {
@@ -76,23 +91,57 @@ export class Features {
     this.writes = new Writes(shared, assertMayDelete);
     this.copier = new DocumentCopier({
       ...shared,
-      carry: (rename, carried) => this.versions.carry(rename, carried),
       read: (name) => replica.read(name, clock()),
-      writes: this.writes,
       keepDeleted: replica.config.keepDeleted > 0,
     });
-    this.erasures = new Erasures({ ...shared, requests: host.requests, log: options.log });
+    this.erasures = new Erasures({
+      ...shared,
+      requests: host.requests,
+      log: options.log,
+      reachOf: (name) => reachOf(store, name),
+      settle: (names) => this.reconciler.settle(names),
+    });
+    const merging = { ...shared, policy: options.copies, recorder: this.authors };
+    this.reconciler = new Reconciler({ ...merging, purge: (...ended) => this.erasures.purge(...ended) });
+    this.kept = new KeptEdits(parts);
+    this.#shared = {
+      ...merging,
+      copier: this.copier,
+      reconciler: this.reconciler,
+      tokenOf: (name) => encodeTokenText(replica.stateToken(name, clock())),
+    };
   }
+
+  readonly rename = (from: string, to: string, options?: CopyOptions): Promise<CopyResult> =>
+    rename(this.#shared, from, to, options);
 
   /** Resumes work that the previous process left unfinished. */
   start(): void {
     this.erasures.start();
     this.authors.start();
+    this.reconciler.start();
   }
 
   observe(fact: Fact): void {
     this.erasures.observe(fact);
     this.authors.observe(fact);
+    this.reconciler.observe(fact);
+    this.kept.observe(fact);
+  }
+
+  /** A follower cannot write author records, so a writer first stops taking edits, and records those that it has. */
+  setRole(role: Role): Promise<void> {
+    const ask = async (preparing: Pick<SetRole, "isPreparing">): Promise<void> => {
+      const { requests } = this.#shared.handles;
+      const { failure } = await requests.ask<RoleSet>((request) => ({ type: "set-role", request, role, ...preparing }));
+      if (failure !== undefined) throw new YarrowError(failure.code, failure.detail);
+    };
+    if (!this.authors.isEnabled) return ask({});
+    // No document has the empty name. Its lock keeps role changes in their order.
+    return this.#shared.locks.hold("", undefined, async () => {
+      if (role === "follower") await ask({ isPreparing: true }).then(() => this.flush());
+      await ask({});
+    });
   }
 
   /** Writes what is held in memory. The peer calls it before it closes its links. */
@@ -102,6 +151,6 @@ export class Features {
 
   async close(reason: Error): Promise<void> {
     this.authors.stop();
-    await Promise.all([this.#tasks.close(), this.erasures.close(reason)]);
+    await Promise.all([this.#tasks.close(), this.erasures.close(reason), this.reconciler.close()]);
   }
 }

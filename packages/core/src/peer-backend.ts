@@ -56,11 +56,20 @@ export async function finishErasure(
 ): ReturnType<PeerBackend["finishErasure"]> {
   const wiped = features.erasures.wiped(signal, timeoutMs);
   const [archived] = await Promise.all([features.erasures.unarchive(name, signal), wiped]);
+  const { former, renamedTo } = await features.erasures.reach(name);
+  const formerNames = [...new Set(former.map((place) => place.name))].sort();
   const { links, archive } = peer.status();
+  const holding = [
+    ...backups.holding(name, lastErasure(parts.store.readDocument(name)?.incarnation ?? 0)),
+    // A backup from after the rename has the name itself, so these are the earlier ones.
+    ...former.flatMap((place) => backups.holding(place.name, place.incarnation + 1)),
+  ];
   return {
     archive: archived && { url: archive?.url ?? "", ...archived },
     peers: links.map(describeReach),
-    backups: backups.holding(name, lastErasure(parts.store.readDocument(name)?.incarnation ?? 0)),
+    backups: [...new Set(holding)].sort(),
+    formerNames,
+    renamedTo,
   };
 }
 
@@ -74,6 +83,7 @@ function createSources(running: PeerContext): Sources {
     names,
     writes,
     copier,
+    rename: services.features.rename,
     content,
     feed,
     queries,

@@ -1,7 +1,7 @@
 /** The public `Peer` of one replica: each method's implementation, behind the checks that its scope calls for. */
 import { YarrowError } from "@yarrow/protocol";
 import { checkStoredName } from "@yarrow/replica";
-import type { Compacted, Released, RoleSet, Verified } from "@yarrow/replica";
+import type { Compacted, Released, Verified } from "@yarrow/replica";
 import type { Peer } from "./api/peer.ts";
 import { VERIFY_TIMEOUT_MS } from "./base/limits.ts";
 import { checkPageLimit, describeDocument, listDocuments } from "./documents/document-detail.ts";
@@ -11,6 +11,7 @@ import { importState } from "./documents/import-state.ts";
 import { importUpdate } from "./documents/import-update.ts";
 import { checkPrincipal } from "./documents/single-edit.ts";
 import { LinkAdmin } from "./engine/link-admin.ts";
+import { renamedTo } from "./lineage/renamed-to.ts";
 import type { PeerContext } from "./peer-context.ts";
 import { finishErasure } from "./peer-backend.ts";
 import { createStatusReader } from "./peer-status.ts";
@@ -93,7 +94,16 @@ function documentMethods(running: PeerContext) {
       return { was, ...(await finishErasure(running, name, options)) };
     },
     copy: (...request) => copier.copy(...request),
-    rename: (...request) => copier.rename(...request),
+    rename: features.rename,
+    renamedTo: async (name, { clients } = {}) => {
+      await handles.settled();
+      await running.synced();
+      return renamedTo(store, name, clients);
+    },
+    keptEdits: async (options = {}) => {
+      await running.synced();
+      return features.kept.list(options, checkPageLimit(options.limit), (name) => running.services.names.has(name));
+    },
     history: (...request) => history.history(...request),
     revert: (...request) => history.revert(...request),
     saveVersion: (...request) => versions.save(...request),
@@ -137,8 +147,7 @@ function replicaMethods({ parts: { store, replica, clock }, services }: PeerCont
     setRole: async (role) => {
       if (role !== "writer" && role !== "follower")
         throw new YarrowError("YARROW_CONFIG_INVALID", `role must be writer or follower, not "${String(role)}"`);
-      const { failure } = await requests.ask<RoleSet>((request) => ({ type: "set-role", request, role }));
-      if (failure !== undefined) throw new YarrowError(failure.code, failure.detail);
+      await services.features.setRole(role);
     },
     waitUntilFresh: (options) => waitUntilFresh(requests, options),
     pauseLinks: (paused, peer) => links.pause(paused, peer),

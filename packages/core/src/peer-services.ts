@@ -159,6 +159,7 @@ export class PeerServices {
       problems: this.problems,
       assertOpen: () => owner.assertOpen(),
       assertMayDelete: this.bridge.assertMayDelete,
+      onKept: (version) => this.listeners.emit("kept", version),
       onFailed: (error) => this.#owner.fail(error),
     });
     this.members = this.#createMemberAdmin();

@@ -124,7 +124,7 @@ const REQUESTS = {
 const WITHIN_PREFIX = {
   prefix: async (ask) => {
     const statuses = new Set();
-    for (const path of ["/documents?", "/changes?waitMs=0&", "/search?q=there&timeoutMs=60000&"])
+    for (const path of ["/documents?", "/versions?", "/changes?waitMs=0&", "/search?q=there&timeoutMs=60000&"])
       statuses.add(await ask("GET", `${path}prefix=notes/`));
     expect(statuses.size).toBe(1);
     return [...statuses][0];
@@ -133,7 +133,12 @@ const WITHIN_PREFIX = {
   renames: (ask, name) => ask("POST", `/rename/${name}?to=${name}-new`),
   "reads versions": async (ask, name, id) => {
     const statuses = new Set();
-    for (const path of [`/versions/${name}`, `/past/${name}?version=${id}`, `/authors/${name}?since=${id}`])
+    for (const path of [
+      `/versions/${name}`,
+      `/rename/${name}`,
+      `/past/${name}?version=${id}`,
+      `/authors/${name}?since=${id}`,
+    ])
       statuses.add(await ask("GET", path));
     expect(statuses.size).toBe(1);
     return [...statuses][0];

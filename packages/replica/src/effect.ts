@@ -296,6 +296,13 @@ export type Fact =
   | { readonly kind: "erased"; readonly name: string }
   /** A document with a reserved name was created, here or by replication. */
   | { readonly kind: "reserved-created"; readonly name: string }
+  /** A reserved document was created, changed or deleted. */
+  | { readonly kind: "reserved-changed"; readonly name: string }
+  /**
+   * An incarnation has ended, or more is known about one that has. `isSettled`: it was deleted, not renamed, and the
+   * deleting peer had seen everything that this replica had.
+   */
+  | { readonly kind: "ended"; readonly name: string; readonly isSettled: boolean }
   | { readonly kind: "store-full" }
   | { readonly kind: "store-recovered" }
   | { readonly kind: "link-up"; readonly link: LinkId; readonly peerId: PeerId; readonly url: string | undefined }

@@ -6,6 +6,7 @@
  * with its state vector, sends edits, receives updates, and detaches.
  */
 import type { DocumentKey, Incarnation, Role } from "@yarrow/protocol";
+import type { Ending } from "./document/fence-marks.ts";
 import type { Sender } from "./history/own-edit.ts";
 import type { WorkResult } from "./work/work.ts";
 
@@ -109,6 +110,12 @@ export interface DeleteDocument {
   /** Also erase its history on every peer, even if it is already deleted. Does nothing if it is already erased. */
   readonly forGood?: true;
   readonly expects?: Expected;
+  /** Delete only this incarnation. */
+  readonly incarnation?: Incarnation | undefined;
+  /** Mark the fence with this reason and with the state that is deleted; see `document/fence-marks.ts`. */
+  readonly ending?: Ending | undefined;
+  /** Reserved names that are created in the same batch, as records without content, unless the request is refused. */
+  readonly records?: readonly string[] | undefined;
 }
 
 /**
@@ -126,6 +133,9 @@ export interface ImportState {
   readonly update: Uint8Array;
   /** Merge even if the documents are unrelated. */
   readonly force: boolean;
+  readonly expects?: Expected;
+  /** As for a deletion. */
+  readonly records?: readonly string[] | undefined;
   /** Other peers to wait for. Undefined applies the replica's policy. */
   readonly copies: number | undefined;
   /** Milliseconds from the commit. */
@@ -272,6 +282,11 @@ export interface SetRole {
   readonly type: "set-role";
   readonly request: RequestId;
   readonly role: Role;
+  /**
+   * Only start to reject edits as that role would, except those of reserved documents. The caller can then write its
+   * last records about the edits, and repeats the request without this flag.
+   */
+  readonly isPreparing?: true;
 }
 
 /** Compacts every document now, however small the gain. Answered by a `compacted` effect. */

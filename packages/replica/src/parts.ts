@@ -109,7 +109,7 @@ export function assembleParts(options: PartsOptions) {
   const askDigest = (link: Link): void => reconciler.sendDigest(link, true);
   const roles: Roles = new Roles({ config, store, links: () => links, askDigest, emit }, options.initialRole);
   const role = (): Role => roles.role;
-  const refusal = (): RoleRefusal | undefined => roles.refusal();
+  const refusal = (name?: string): RoleRefusal | undefined => roles.refusal(name);
 
   const linking = assembleLinks(options, documents, {
     role,

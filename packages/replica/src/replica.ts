@@ -12,7 +12,7 @@
  * notified.
  */
 import type { ClusterId, PeerId, ProcessId, Role } from "@yarrow/protocol";
-import { assert, decodePresenceFrame, ERASURE_STEP, lastErasure, toHex, YarrowError } from "@yarrow/protocol";
+import { assert, decodePresenceFrame, toHex, YarrowError } from "@yarrow/protocol";
 import { Committer } from "./step/committer.ts";
 import type { ReplicaConfig } from "./config.ts";
 import { createConfig } from "./config.ts";
@@ -23,6 +23,7 @@ import { Contribution, decodeContribution } from "./document/contribution.ts";
 import { createFingerprintKey } from "./document/fingerprint.ts";
 import type { Effect } from "./effect.ts";
 import type { AwaitCopies, DeleteDocument, Event, PauseLinks, SubscriberId } from "./event.ts";
+import { stageDeletion } from "./step/deleter.ts";
 import { Inbox } from "./step/inbox.ts";
 import type { Credentials } from "./links/credentials.ts";
 import { encodeToken } from "./lag/token.ts";
@@ -372,20 +373,11 @@ export class Replica {
     this.#emit({ type: "deleted", request, existed: true, failure });
   }
 
-  #delete({ name, request, expects, forGood }: DeleteDocument, now: number): void {
+  #delete(event: DeleteDocument, now: number): void {
     const failure = this.#parts.roles.refusal();
-    if (failure !== undefined) return this.#emit({ type: "deleted", request, existed: false, failure });
-    const entry = this.#parts.catalog.entry(name, now);
-    const changed = entry.refusalOf(expects);
-    if (changed !== undefined) return this.#emit({ type: "deleted", request, existed: entry.alive, failure: changed });
-    const { incarnation } = entry;
-    const isLeft = forGood === true ? incarnation > lastErasure(incarnation) : entry.alive;
-    if (!isLeft) return this.#emit({ type: "deleted", request, existed: false, failure: undefined });
-    const staged = this.#parts.catalog.staged(entry);
-    const next = forGood === true ? lastErasure(incarnation) + ERASURE_STEP : incarnation + 1;
-    this.#parts.catalog.move(staged, next, []);
-    staged.announce = true;
-    staged.deletions.push(request);
+    if (failure !== undefined) return this.#emit({ type: "deleted", request: event.request, existed: false, failure });
+    const answer = stageDeletion(this.#parts.catalog, event, now);
+    if (answer !== undefined) this.#emit(answer);
   }
 
   #awaitCopies(event: AwaitCopies): void {

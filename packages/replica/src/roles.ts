@@ -11,6 +11,7 @@
  */
 import type { PeerId, Role, YarrowErrorCode } from "@yarrow/protocol";
 import type { ReplicaConfig } from "./config.ts";
+import { isReservedName } from "./document/reserved-names.ts";
 import type { Effect } from "./effect.ts";
 import type { SetRole } from "./event.ts";
 import type { Link } from "./links/link.ts";
@@ -38,6 +39,7 @@ export class Roles {
   readonly #parts: RolesParts;
   #role: Role;
   #remembered: Role | undefined;
+  #isDemoting = false;
   /** The links keep the previous role until this time at the latest. */
   #drainUntil = Number.POSITIVE_INFINITY;
 
@@ -57,9 +59,10 @@ export class Roles {
     return this.#remembered;
   }
 
-  /** Why this replica rejects local writes. Undefined if it accepts them. */
-  refusal(): RoleRefusal | undefined {
-    if (this.#role === "writer") return undefined;
+  /** Why this replica rejects local writes, or those to one document. Undefined if it accepts them. */
+  refusal(name?: string): RoleRefusal | undefined {
+    const isClosing = this.#isDemoting && name !== undefined && !isReservedName(name);
+    if (this.#role === "writer" && !isClosing) return undefined;
     const writers = namesOf(this.writers());
     const upstream = namesOf(this.upstream());
     // If no writer is linked, name the upstream followers, which may know one.
@@ -78,8 +81,10 @@ export class Roles {
   }
 
   /** Call when nothing is staged. */
-  set({ request, role }: SetRole, now: number): void {
+  set({ request, role, isPreparing }: SetRole, now: number): void {
     const { store, emit, links, config, askDigest } = this.#parts;
+    this.#isDemoting = isPreparing === true && role === "follower";
+    if (isPreparing) return emit({ type: "role-set", request, role: this.#role, failure: undefined });
     try {
       store.transaction(() => store.writeRole(role));
     } catch (error) {

@@ -83,6 +83,8 @@ export function countFact(to: Instruments, fact: Fact): void {
       return; // These are reflected in gauges, which are read from the status.
     case "erased":
     case "reserved-created":
+    case "reserved-changed":
+    case "ended":
     case "awareness-cut":
       return; // These are reported only occasionally, so a count would be meaningless.
     default:

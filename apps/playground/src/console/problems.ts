@@ -33,6 +33,7 @@ const PARTS: Readonly<Record<string, readonly [title: string, remedy: string]>> 
     "Linked peers and open tabs resend what they have. Copy a running peer only with `yarrow backup`.",
   ],
   files: ["Too many files are open", "Raise `ulimit -n` or `LimitNOFILE`."],
+  kept: ["Edits to a deleted document were kept", "Run `yarrow versions kept`, and restore or remove each version."],
   links: [
     "Peers can link without a key",
     "Authenticate them with `yarrow invite` or `--trust`, and remove the insecure setting.",
@@ -44,6 +45,10 @@ const PARTS: Readonly<Record<string, readonly [title: string, remedy: string]>> 
   settings: ["The list of spaces cannot be reloaded", "Fix the configuration file. It is reloaded automatically."],
   space: ["A space is not working", "Fix the cause. A failed space is retried, and the other spaces keep working."],
   trust: ["The trusted keys cannot be reloaded", "Fix the file. It is reloaded automatically."],
+  unsaved: [
+    "Edits to a deleted or renamed document are not saved yet",
+    "Remove the cause that the detail names. The peer keeps the edits and retries.",
+  ],
   webhook: [
     "Webhook deliveries are failing or behind",
     "Check that the receiver is reachable and returns a 2xx status. Deliveries are retried.",

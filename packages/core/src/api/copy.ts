@@ -11,10 +11,22 @@ export interface CopyMethods {
   /**
    * Moves the content, versions and authors of `from` to the new document `to`, and then deletes `from`. If it fails in
    * between, both exist, and the same call finishes the rename. Repeating a finished rename changes nothing. Edits to
-   * `from` that have not reached this peer are lost, as with any deletion.
-   * Errors: those of `copy`, and YARROW_DOCUMENT_BRIDGED.
+   * `from` that have not reached this peer are added to `to` when the peers next synchronize.
+   * Errors: those of `copy`, YARROW_VERSION_LIMIT and YARROW_DOCUMENT_BRIDGED.
    */
   rename(from: string, to: string, options?: Omit<WriteOptions, "principal">): Promise<CopyResult>;
+  /**
+   * Finds the current name of a document that was renamed from `name`, also in several steps. `clients` are Yjs client
+   * ids from the caller's copy. They select among several documents that have had this name.
+   */
+  renamedTo(name: string, options?: { readonly clients?: readonly number[] | undefined }): Promise<RenamedTo>;
+}
+
+export interface RenamedTo {
+  /** Undefined if the document was not renamed, or has since been deleted. */
+  readonly to: string | undefined;
+  /** True if the document was renamed, but its new name has not reached this peer yet. */
+  readonly pending: boolean;
 }
 
 export interface CopyResult {

@@ -137,6 +137,10 @@ export interface EraseReport {
   }[];
   /** The known backups of this peer that may contain the document. They are not modified. */
   readonly backups: readonly string[];
+  /** The document's names before it was renamed. Its history under them is erased too. */
+  readonly formerNames: readonly string[];
+  /** The names that the document was renamed to, before the erasure. It is not erased under them. */
+  readonly renamedTo: readonly string[];
 }
 
 export interface WriteOptions {

@@ -27,7 +27,7 @@ import type { CopyMethods } from "./copy.ts";
 import type { TransferMethods } from "./transfer.ts";
 import type { SearchMethods } from "./search.ts";
 import type { AuthorMethods } from "./authors.ts";
-import type { VersionMethods } from "./versions.ts";
+import type { KeptVersion, VersionMethods } from "./versions.ts";
 import type { PastMethods } from "./history.ts";
 import type { BroadcastStatelessOptions, UpgradeOptions, SessionInfo, StatelessMessage } from "./sessions.ts";
 import type { PeerVerifyReport, SpaceList } from "./spaces.ts";
@@ -264,6 +264,8 @@ export interface PeerEvents {
   readonly "session-closed": SessionInfo;
   /** A client called `sendStateless` on its Hocuspocus provider. Read-only clients can do this too. */
   readonly stateless: StatelessMessage;
+  /** Edits that a deletion had not seen were kept as a version. Every peer reports it when the version arrives. */
+  readonly kept: KeptVersion;
   /** A space has started, so `peer.space(name)` returns a new peer, or it has stopped. */
   readonly space: { readonly name: string; readonly running: boolean };
 }

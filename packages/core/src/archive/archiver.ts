@@ -20,6 +20,7 @@ import { SharedBudget } from "../base/memory-budget.ts";
 import { onInterval } from "../base/shared-timer.ts";
 import { unlessAborted } from "../base/unless-aborted.ts";
 import { ReplicaSource } from "../query/replica-source.ts";
+import { readLineage } from "../companions/records.ts";
 import { withSnapshot } from "../history/open-history.ts";
 import { encodeObject, sizeOf } from "./archive-object.ts";
 import { afterDoing, ErasureWatch, nextDue, withName } from "./archive-erasures.ts";
@@ -345,9 +346,11 @@ export class Archiver {
   async #eraseNext(signal: AbortSignal): Promise<boolean> {
     const due = nextDue(this.#mark.erasures, Date.now());
     if (due === undefined || this.#mark.own < this.#urgentThrough) return false;
-    const { storage, report } = this.#parts;
+    const { storage, report, folder } = this.#parts;
     try {
-      const objects = await eraseFrom(storage, await listContents(storage, signal), due.name, "erasure");
+      const lineages = withSnapshot(folder, (store) => [...readLineage(store, due.name)]);
+      const also = lineages.flatMap(([incarnation, { erased }]) => (erased === undefined ? [] : incarnation));
+      const objects = await eraseFrom(storage, await listContents(storage, signal), due.name, "erasure", also);
       this.#move({ erasures: afterDoing(this.#mark.erasures, due, Date.now()) });
       report({ kind: "erased", name: due.name, objects });
     } catch (error) {

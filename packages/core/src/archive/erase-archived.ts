@@ -48,27 +48,27 @@ export async function eraseArchived(url: string, name: string): Promise<number> 
   return objects;
 }
 
-/** `until` says how far to erase: up to the name's last erasure, up to a later ordinary deletion, or everything. */
+/** `until` says how far to erase: up to the name's last erasure, up to a later ordinary deletion, or everything. `also` lists single incarnations to erase. */
 export async function eraseFrom(
   storage: ObjectStore,
   contents: Contents,
   name: string,
   until: "erasure" | "deletion" | "end",
+  also: readonly Incarnation[] = [],
 ): Promise<number> {
   const reader = new ArchiveReader(storage);
   const objects: Piece[] = [...contents.log];
   // List the pieces instead of reading the bases, because an interrupted base leaves pieces too.
   for await (const piece of storage.list("piece/")) objects.push({ ...piece, firstKey: "" });
   const key = documentKey(name);
-  const holding = new Map<Piece, Incarnation>();
+  const holding = new Map<Piece, Incarnation[]>();
   const told: ArchiveRow[] = [];
   await forEachConcurrently(objects, async (object) => {
     for await (const rows of reader.read([object], { after: keyBefore(key), through: key }, Infinity)) {
       const own = rows.filter((row) => row.name === name);
       told.push(...own);
-      for (const { incarnation } of own) {
-        if (isAlive(incarnation)) holding.set(object, Math.min(incarnation, holding.get(object) ?? incarnation));
-      }
+      const alive = own.map(({ incarnation }) => incarnation).filter(isAlive);
+      holding.set(object, [...(holding.get(object) ?? []), ...alive]);
     }
   });
   const { incarnation: last } = lastOf(told, Infinity);
@@ -83,10 +83,11 @@ export async function eraseFrom(
       },
     );
   }
-  const held = [...holding].filter(([, first]) => first < end).map(([object]) => object);
+  const isCovered = (incarnation: Incarnation): boolean => incarnation < end || also.includes(incarnation);
+  const held = [...holding].filter(([, incarnations]) => incarnations.some(isCovered)).map(([object]) => object);
   for (const object of held) {
     const rows = await reader.readAll(object);
-    const isErased = (row: ArchiveRow): boolean => row.name === name && row.incarnation < end;
+    const isErased = (row: ArchiveRow): boolean => row.name === name && isCovered(row.incarnation);
     await storage.put(object.key, encodeObject(rows.map((row) => (isErased(row) ? withoutContent(row) : row))));
   }
   return held.length;

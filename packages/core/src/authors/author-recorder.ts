@@ -102,6 +102,10 @@ export class AuthorRecorder {
     this.#running = undefined;
   }
 
+  get isEnabled(): boolean {
+    return this.#parts.isEnabled;
+  }
+
   stop(): void {
     this.#isStopped = true;
     clearTimeout(this.#idle);

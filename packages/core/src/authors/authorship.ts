@@ -2,7 +2,7 @@
  * Resolves a document's claims into one author per clock. The result depends only on the set of claims, so it is the
  * same on every peer. Clocks that two different users claim have no author, because either name could be wrong.
  */
-import { MERGED_LIMITS, scanUpdate } from "@yarrow/replica";
+import { MERGED_LIMITS, reusedMark, scanUpdate } from "@yarrow/replica";
 import type { ArrivalSequence, Store, WritersOf } from "@yarrow/replica";
 import { loadAlive } from "../companions/read-stored.ts";
 import { LEDGER_ROOT, addClaimsOf, ledgerName, parseClaims } from "./claims.ts";
@@ -29,14 +29,23 @@ export function readClaims(store: Store, name: string, recordedThrough?: Arrival
   return claims;
 }
 
+/** The claims that apply in a scope. One without a scope applies unless an import or a rename has reused its client. */
+export function claimsIn(claims: readonly Claim[], scope: string, fence: ReadonlySet<number>): Claim[] {
+  const isReused = (client: number): boolean => fence.size > 0 && fence.has(reusedMark(Number(scope), client));
+  return claims.filter((claim) => (claim.scope === undefined ? !isReused(claim.client) : claim.scope === scope));
+}
+
 export function resolveClaims(claims: readonly Claim[]): Authorship {
   const byClient = Map.groupBy(claims, ({ client }) => client);
   return new Map([...byClient].map(([client, own]) => [client, resolveClient(own)]));
 }
 
 /** Names the authors of a log segment for the history. Claims take precedence over the name in the log. */
-export function writersBy(authorship: Authorship): WritersOf {
-  return ({ principal, update }) => {
+export function writersBy(claims: readonly Claim[], fence: ReadonlySet<number>): WritersOf {
+  const resolved = new Map<number, Authorship>();
+  return ({ principal, update }, incarnation) => {
+    const authorship = resolved.get(incarnation) ?? resolveClaims(claimsIn(claims, String(incarnation), fence));
+    resolved.set(incarnation, authorship);
     const bytes = new Map<string, number>();
     let unclaimed = update.length;
     const { sections } = authorship.size === 0 ? { sections: [] } : scanUpdate(update, MERGED_LIMITS);

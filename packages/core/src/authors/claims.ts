@@ -1,6 +1,8 @@
 /**
  * Authorship claims. A claim says that a user wrote a range of one Yjs client's clocks in a given minute. The claims of
  * a document are lines of text in its ledger, a companion document, so they replicate and merge like any other text.
+ *
+ * A line `@SCOPE` gives the scope of the claim on the next line. Release 0.2.0 writes no such lines, and skips them.
  */
 import { isAlive } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
@@ -19,6 +21,11 @@ export interface Claim {
   /** Minutes since 1970, on the clock of the peer that accepted the edit. */
   readonly minute: number;
   readonly user: string;
+  /**
+   * The incarnation that the claim is about, because an import can put other text under the same ids in a later one. For
+   * a version that a rename brought from an earlier document, it is that document's key and incarnation.
+   */
+  readonly scope: string | undefined;
 }
 
 export function ledgerName(name: string, incarnation: Incarnation): string {
@@ -32,7 +39,7 @@ export function addClaimsOf({ incarnation, arrivedMs, segments = [] }: LogRow, c
   for (const { source, principal: user, update } of segments) {
     if (source !== "local" || user === "") continue;
     for (const { client, start, end } of scanUpdate(update, MERGED_LIMITS).sections) {
-      claims.push({ client, from: start, to: end, minute, user });
+      claims.push({ client, from: start, to: end, minute, user, scope: String(incarnation) });
     }
   }
 }
@@ -46,6 +53,7 @@ export function joinClaims(claims: readonly Claim[]): Claim[] {
       last?.client === claim.client &&
       claim.from <= last.to &&
       last.user === claim.user &&
+      last.scope === claim.scope &&
       last.minute === claim.minute;
     if (continues) joined[joined.length - 1] = { ...last, to: Math.max(last.to, claim.to) };
     else joined.push(claim);
@@ -54,18 +62,21 @@ export function joinClaims(claims: readonly Claim[]): Claim[] {
 }
 
 export function formatClaims(claims: readonly Claim[]): string {
-  const lines = claims.map(({ client, from, to, minute, user }) => JSON.stringify([client, from, to, minute, user]));
-  return lines.map((line) => `${line}\n`).join("");
+  const lines = claims.map(({ client, from, to, minute, user, scope }) => {
+    return `${scope === undefined ? "" : `@${scope}\n`}${JSON.stringify([client, from, to, minute, user])}\n`;
+  });
+  return lines.join("");
 }
 
 /** Skips lines that it does not understand, which a later release may write. */
 export function parseClaims(text: string): Claim[] {
-  return text.split("\n").flatMap((line) => {
+  return text.split("\n").flatMap((line, index, lines) => {
     const match = /^\[(\d{1,16}),(\d{1,10}),(\d{1,10}),(\d{1,10}),(".+")\]$/s.exec(line);
     if (match === null) return [];
     const [client = 0, from = 0, to = 0, minute = 0] = match.slice(1, 5).map(Number);
+    const scope = lines[index - 1]?.startsWith("@") ? lines[index - 1]!.slice(1) : undefined;
     try {
-      return from < to ? { client, from, to, minute, user: JSON.parse(match[5]!) as string } : [];
+      return from < to ? { client, from, to, minute, scope, user: JSON.parse(match[5]!) as string } : [];
     } catch {
       return [];
     }

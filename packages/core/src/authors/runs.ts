@@ -72,11 +72,11 @@ export function comparePieces(older: readonly Piece[], newer: readonly Piece[]):
 }
 
 /** Cuts pieces where the author changes, and joins neighbours with the same author. */
-export function runsOf(pieces: readonly Piece[], authorship: Authorship): AuthorRun[] {
+export function runsOf(pieces: readonly Piece[], authorshipOf: (piece: Piece) => Authorship): AuthorRun[] {
   const runs: AuthorRun[] = [];
   for (const piece of pieces) {
     const { client, path, change } = piece;
-    for (const { from, to, span } of cutBy(authorship.get(client), piece)) {
+    for (const { from, to, span } of cutBy(authorshipOf(piece).get(client), piece)) {
       const { text, offset } = slice(piece, from, to);
       const [by, at] = span?.user ? [span.user, new Date(span.minute * MINUTE_MS)] : [];
       const end = { item: { client, clock: to - 1 }, assoc: -1 };

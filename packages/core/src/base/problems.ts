@@ -17,11 +17,13 @@ const MESSAGES = {
   disk: "the disk is not responding; edits are waiting",
   edits: "recent edits may be missing",
   files: "too many open files; rejecting new connections",
+  kept: "a deleted document had edits that the deletion had not seen; they were kept as a version",
   links: "peers can link without a key although authentication is on",
   metrics: "cannot listen on the metrics address; retrying",
   peers: "this invited peer has no address to dial",
   proxy: "a reverse proxy is blocking WebSocket connections",
   trust: "cannot reload the list of trusted keys",
+  unsaved: "edits to a deleted or renamed document cannot be saved yet; retrying",
   webhook: "the webhook is failing or behind; its events are kept until it recovers",
 } as const;
 
@@ -48,7 +50,11 @@ export class Problems {
     const known = this.#known.get(part);
     if (known?.detail !== detail) {
       this.#known.set(part, { part, detail, sinceMs: known?.sinceMs ?? Date.now() });
-      this.#log({ level: part === "links" ? "warn" : "error", message: MESSAGES[part], fields: { detail } });
+      this.#log({
+        level: part === "links" || part === "kept" ? "warn" : "error",
+        message: MESSAGES[part],
+        fields: { detail },
+      });
     }
     clearTimeout(this.#ends.get(part));
     if (lastsMs !== undefined) this.#ends.set(part, setTimeout(() => this.end(part), lastsMs).unref());
@@ -79,6 +85,7 @@ export interface Problem {
    * - `disk`: a disk sync has not returned for several seconds.
    * - `edits`: recent edits may be missing, because the database came without its write-ahead log.
    * - `files`: the open file limit.
+   * - `kept`: edits that a deletion had not seen were recently kept as a version.
    * - `links`: authentication is on, but a setting lets peers link without a credential.
    * - `log`: the reader of the log output.
    * - `metrics`: the HTTP listener that serves only metrics.
@@ -87,6 +94,7 @@ export interface Problem {
    * - `settings`: the daemon could not reload its list of spaces.
    * - `space`: a space has failed, has a full disk, or cannot reach a peer for its initial sync.
    * - `trust`: the list of trusted keys could not be reloaded.
+   * - `unsaved`: edits to a deleted or renamed document exist only in this peer's history so far.
    * - `webhook`: the webhook's receiver keeps failing or is too slow.
    */
   readonly part:
@@ -101,6 +109,7 @@ export interface Problem {
     | "disk"
     | "edits"
     | "files"
+    | "kept"
     | "links"
     | "log"
     | "metrics"
@@ -109,6 +118,7 @@ export interface Problem {
     | "settings"
     | "space"
     | "trust"
+    | "unsaved"
     | "webhook";
   readonly detail: string;
   /** When the problem started, in milliseconds since the Unix epoch. */

@@ -11,6 +11,7 @@ import type { DocumentRow, Fact } from "@yarrow/replica";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 import { COMPANION_PREFIX, eraOf, familyOf, parseCompanion } from "./names.ts";
 import { incarnationOf } from "./read-stored.ts";
+import { listAll } from "./records.ts";
 
 const RETRY_MS = 5_000;
 
@@ -50,6 +51,11 @@ export class CompanionEraser {
     return this.#store
       .listDocuments({ prefix: familyOf(name), limit: Number.MAX_SAFE_INTEGER, include: "all" })
       .filter((row) => row.incarnation > 0 && (parseCompanion(row.name)?.era ?? era) < era);
+  }
+
+  /** The companions that have been erased, whatever their era. */
+  erased(name: string): DocumentRow[] {
+    return listAll(this.#store, familyOf(name)).filter(({ incarnation }) => lastErasure(incarnation) > 0);
   }
 
   async eraseOutdated(name: string): Promise<void> {

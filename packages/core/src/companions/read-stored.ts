@@ -13,6 +13,14 @@ export function readAlive(store: Store, name: string): InspectedDocument | undef
   throw new YarrowError("YARROW_DOCUMENT_QUARANTINED", `${JSON.stringify(name)} is damaged: ${document.damage}`);
 }
 
+/** Errors: YARROW_DOCUMENT_NOT_FOUND, YARROW_DOCUMENT_DELETED, YARROW_DOCUMENT_QUARANTINED. */
+export function readExisting(store: Store, name: string): InspectedDocument {
+  const document = readAlive(store, name);
+  if (document !== undefined) return document;
+  if (incarnationOf(store, name) > 0) throw new YarrowError("YARROW_DOCUMENT_DELETED", `${name} has been deleted`);
+  throw new YarrowError("YARROW_DOCUMENT_NOT_FOUND", `this peer has no document named ${name}`);
+}
+
 export function loadAlive(store: Store, name: string): Y.Doc | undefined {
   const document = readAlive(store, name);
   return document && loadDoc(document.parts(), document.deleteSet(), { gc: true });

@@ -4,8 +4,8 @@ import { FENCE_IDS_MAX, YarrowError, isAlive } from "@yarrow/protocol";
 import { DIFFERENCE_LIMITS, checkName, doWork, isEncodingV2, mergeUpdates, scanUpdate } from "@yarrow/replica";
 import type { DocumentState } from "../api/transfer.ts";
 
-/** Allows millions of erasures of one name, and stays far from the largest number that peers can exchange. */
-const INCARNATION_MAX = 2 ** 48;
+/** Half of the largest number that peers can exchange. */
+const INCARNATION_MAX = 2 ** 52;
 /** The end of a companion's name: the era, and a part such as `authors` or `state/ID`. */
 const COMPANION = /^(?:0|[1-9][0-9]{0,9})\/[\w/-]{1,100}$/;
 

@@ -10,6 +10,7 @@ import { isAlive, lastErasure, YarrowError } from "@yarrow/protocol";
 import { checkName, decodeFence, StoreFullError } from "@yarrow/replica";
 import type { Copies, Deleted, Fact } from "@yarrow/replica";
 import { CompanionEraser } from "../companions/companion-eraser.ts";
+import type { NamedIncarnation } from "../companions/records.ts";
 import type { Requests } from "../engine/requests.ts";
 import { checkTimeout } from "./fresh-reads.ts";
 import { unlessAborted } from "../base/unless-aborted.ts";
@@ -33,8 +34,21 @@ interface ErasuresParts {
   readonly archive: { erase(name: string, signal: AbortSignal): Promise<number | undefined> } | undefined;
   /** Throws while a bridge to another server would bring the document back. */
   readonly assertMayDelete: (name: string) => void;
+  readonly reachOf: (name: string) => Reach;
+  /** Finishes the erasure under these names; see `lineage/reconciler.ts`. */
+  readonly settle: (names: readonly string[]) => Promise<void>;
   readonly log: (line: LogLine) => void;
   readonly onFailed: (error: unknown) => void;
+}
+
+/** How far an erasure of a name reaches; see `lineage/erasure-reach.ts`. */
+export interface Reach {
+  /** The lineage records that the erasure writes. */
+  readonly records: readonly string[];
+  /** The document's incarnations under other names, which are erased too. */
+  readonly former: readonly NamedIncarnation[];
+  /** The names under which the document lives on. */
+  readonly renamedTo: readonly string[];
 }
 
 /**
@@ -66,6 +80,10 @@ export class Erasures {
     });
   }
 
+  get isScrubbing(): boolean {
+    return this.#running !== undefined;
+  }
+
   /** Resumes work that the previous process left unfinished. */
   start(): void {
     const { store } = this.#parts;
@@ -87,7 +105,28 @@ export class Erasures {
   async erase(name: string, expects?: string): Promise<ErasedState> {
     const was = await this.#eraseDocument(name, expects);
     await this.#companions.eraseOutdated(name);
+    const { former } = await this.reach(name);
+    if (former.length > 0) await this.#parts.settle(former.map((place) => place.name));
     return was;
+  }
+
+  async reach(name: string): Promise<Reach> {
+    await this.#parts.store.syncs.synced();
+    this.#closing.signal.throwIfAborted();
+    return this.#parts.reachOf(name);
+  }
+
+  /** Removes one ended incarnation from this peer's disk and archive, because its document was erased elsewhere. */
+  async purge(name: string, incarnation: number): Promise<void> {
+    const { store, archive } = this.#parts;
+    await store.syncs.synced();
+    this.#closing.signal.throwIfAborted();
+    const { id } = store.readDocument(name)!;
+    // The archive may have content whose history has expired here. It finishes in the background.
+    archive?.erase(name, this.#closing.signal).catch(() => undefined);
+    if (store.incarnationBefore(id, incarnation + 1) !== incarnation) return;
+    await store.syncs.write(() => store.transaction(() => store.eraseIncarnation(id, incarnation)));
+    this.#wipe();
   }
 
   /** The stored incarnation and fence of any name, even a hidden one. Undefined if it has never existed. */
@@ -120,9 +159,13 @@ export class Erasures {
         `this peer has never had a document named ${name}; nothing was erased`,
       );
     }
+    const { records } = this.#parts.reachOf(name);
     if (incarnation === lastErasure(incarnation)) {
       if (expects !== undefined && expects !== "")
         throw new YarrowError("YARROW_DOCUMENT_CHANGED", `${name}: the document has already been erased`);
+      // An earlier release erases only the name. A follower refuses this, and gets the records from a writer.
+      if (records.some((record) => store.readDocument(record) === undefined))
+        await requests.ask<Deleted>((request) => ({ type: "delete", request, name, incarnation, records }));
       await store.syncs.write(() => store.transaction(() => store.eraseBefore(id, incarnation)));
       this.#wipe();
       return "erased";
@@ -133,6 +176,7 @@ export class Erasures {
       name,
       expects,
       forGood: true,
+      records,
     }));
     if (failure !== undefined) throw new YarrowError(failure.code, `${name}: ${failure.detail}`);
     return isAlive(incarnation) ? "alive" : "deleted";
@@ -142,7 +186,9 @@ export class Erasures {
   async unarchive(name: string, signal: AbortSignal | undefined): Promise<{ objects: number | undefined } | undefined> {
     const { archive } = this.#parts;
     if (archive === undefined) return undefined;
-    const names = [name, ...this.#companions.outdated(name).map((row) => row.name)];
+    const former = new Set((await this.reach(name)).former.map((place) => place.name));
+    const erased = [...former].flatMap((one) => this.#companions.erased(one));
+    const names = [name, ...former, ...[...this.#companions.outdated(name), ...erased].map((row) => row.name)];
     const counts = await Promise.all(names.map((one) => archive.erase(one, this.#unlessClosed(signal))));
     // An object usually holds several of these documents, so the counts cannot be added.
     return {

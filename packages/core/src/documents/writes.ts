@@ -52,7 +52,13 @@ export class Writes {
     checkName(name);
     this.#assertMayDelete(name);
     const { requests } = this.#host.handles;
-    const { existed, failure } = await requests.ask<Deleted>((request) => ({ type: "delete", request, name, expects }));
+    const { existed, failure } = await requests.ask<Deleted>((request) => ({
+      type: "delete",
+      request,
+      name,
+      expects,
+      ending: "deleted",
+    }));
     if (failure !== undefined) throw new YarrowError(failure.code, `${name}: ${failure.detail}`);
     return existed;
   }

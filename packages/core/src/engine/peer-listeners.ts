@@ -16,6 +16,7 @@ export class PeerListeners {
     "session-opened": new Set(),
     "session-closed": new Set(),
     stateless: new Set(),
+    kept: new Set(),
     space: new Set(),
   };
 

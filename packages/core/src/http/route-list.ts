@@ -12,6 +12,7 @@ import { authorRoutes } from "./routes/authors.ts";
 import { versionRoutes } from "./routes/versions.ts";
 import { historyRoutes } from "./routes/history.ts";
 import { copyRoutes } from "./routes/copy.ts";
+import { lineageRoutes } from "./routes/lineage.ts";
 import { importRoutes } from "./routes/import.ts";
 import { searchRoutes } from "./routes/search.ts";
 import { listingRoutes } from "./routes/listing.ts";
@@ -35,6 +36,7 @@ export const ROUTES = {
   ...searchRoutes,
   ...documentRoutes,
   ...copyRoutes,
+  ...lineageRoutes,
   ...importRoutes,
   ...contentRoutes,
   ...historyRoutes,

@@ -58,6 +58,7 @@ export interface Sources {
   readonly names: ServedNames;
   readonly writes: Writes;
   readonly copier: DocumentCopier;
+  readonly rename: DocumentCopier["copy"];
   readonly content: PeerContent;
   readonly feed: ChangeFeed;
   readonly cursors: CursorCipher;

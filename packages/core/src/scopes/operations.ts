@@ -48,6 +48,7 @@ export const OPERATIONS = {
   erase: { scope: "name", routes: ["POST /erase/{name}"] },
   copy: { scope: "name", hasTarget: true, routes: ["POST /copy/{name}"] },
   rename: { scope: "name", hasTarget: true, routes: ["POST /rename/{name}"] },
+  renamedTo: { scope: "name", routes: ["GET /rename/{name}"] },
   history: { scope: "name", routes: ["GET /history/{name}"] },
   revert: { scope: "name", routes: ["POST /revert/{name}"] },
   saveVersion: { scope: "name", routes: ["POST /versions/{name}"] },
@@ -64,6 +65,7 @@ export const OPERATIONS = {
   documents: { scope: "prefix", optionsAt: 0, isSync: true, routes: ["GET /documents"] },
   changes: { scope: "prefix", optionsAt: 0, isSync: true, routes: ["GET /changes"] },
   search: { scope: "prefix", optionsAt: 1, routes: ["GET /search"] },
+  keptEdits: { scope: "prefix", optionsAt: 0, routes: ["GET /versions"] },
   consume: { scope: "prefix", optionsAt: 2 },
 
   verify: { scope: "replica", combine: combineVerified, routes: ["POST /verify"] },

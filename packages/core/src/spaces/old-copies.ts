@@ -45,6 +45,8 @@ export async function eraseWithOldCopy(
     archive: own.archive && { url: own.archive.url, objects: total },
     peers: [...own.peers, ...other.peers],
     backups: [...own.backups, ...other.backups],
+    formerNames: [...new Set([...own.formerNames, ...other.formerNames])],
+    renamedTo: [...new Set([...own.renamedTo, ...other.renamedTo])],
   };
 }
 

@@ -179,18 +179,28 @@ export class LogTable {
   /** Leaves the pruning watermark unchanged. See `Store.eraseBefore`. */
   eraseBefore(document: DocumentId, below: Incarnation): void {
     let incarnation = this.incarnationBefore(document, below);
-    for (; incarnation > 0; incarnation = this.incarnationBefore(document, incarnation)) {
-      const { rows } = this.#index.removeThrough(document, incarnation, Number.MAX_SAFE_INTEGER);
-      this.#connection.totals.add("logRows", -rows);
-      this.#deleteSnapshots.run(document, incarnation);
-    }
+    for (; incarnation > 0; incarnation = this.incarnationBefore(document, incarnation))
+      this.#eraseRows(document, incarnation);
     this.#deleteEndedBefore.run(document, below);
     this.#damaged.erase(document, below);
   }
 
+  eraseIncarnation(document: DocumentId, incarnation: Incarnation): void {
+    this.#eraseRows(document, incarnation);
+    this.#deleteEnded.run(document, incarnation);
+    this.#damaged.erase(document, incarnation + 1);
+  }
+
+  #eraseRows(document: DocumentId, incarnation: Incarnation): void {
+    const { rows } = this.#index.removeThrough(document, incarnation, Number.MAX_SAFE_INTEGER);
+    this.#connection.totals.add("logRows", -rows);
+    this.#deleteSnapshots.run(document, incarnation);
+  }
+
   /** A deletion is a row of an even incarnation. Only odd incarnations are recorded as ended, so deletions are kept. */
-  sweepDead(arrivedMs: number, limit: number): number {
-    const documents = this.#dueDocuments.all(arrivedMs, limit);
+  sweepDead(arrivedMs: number, limit: number, held: ReadonlySet<DocumentId | undefined>): number {
+    const due = this.#dueDocuments.all(arrivedMs, limit + held.size);
+    const documents = due.filter(([document]) => !held.has(document)).slice(0, limit);
     for (const [document] of documents) {
       for (const [incarnation, endedMs] of this.#dueIncarnations.all(document, arrivedMs)) {
         this.delete(document, incarnation, Number.MAX_SAFE_INTEGER);

@@ -33,11 +33,11 @@ import { Checkpointer } from "./checkpointer.ts";
 import { ClockGapRow } from "./clock-gap-row.ts";
 import type { Connection } from "./connection.ts";
 import { DamagedTable } from "./damaged-table.ts";
-import { AuthorsMark } from "./authors-mark.ts";
 import { DocumentTable } from "./document-table.ts";
 import { IdentityTable } from "./identity-table.ts";
 import { KeepDeletedMark } from "./keep-deleted-mark.ts";
 import type { FolderLock } from "./lock.ts";
+import { LogMark } from "./log-mark.ts";
 import { LogTable } from "./log-table.ts";
 import type { NewLogRow } from "./log-table.ts";
 import { OpenMark } from "./open-mark.ts";
@@ -68,7 +68,10 @@ export class SqliteStore implements Store {
   readonly #clockGap: ClockGapRow;
   readonly #openMark: OpenMark;
   readonly #keepDeleted: KeepDeletedMark;
-  readonly authorsMark: AuthorsMark;
+  readonly authorsMark: LogMark;
+  readonly lineageMark: LogMark;
+  /** The documents whose ended incarnations {@link sweepDead} must leave alone for now. */
+  heldHistory: () => Iterable<string> | "all" = () => [];
   readonly #scrub: ScrubSchedule;
   /** Whether the write-ahead log is missing after an unclean shutdown, so that the latest writes may be lost. */
   readonly lacksLog: boolean;
@@ -99,7 +102,8 @@ export class SqliteStore implements Store {
     this.#identity = new IdentityTable(connection);
     this.#clockGap = new ClockGapRow(connection);
     this.#keepDeleted = new KeepDeletedMark(connection);
-    this.authorsMark = new AuthorsMark(connection);
+    this.authorsMark = new LogMark(connection, "authors_through");
+    this.lineageMark = new LogMark(connection, "lineage_through");
     this.#openMark = new OpenMark(connection);
     this.#scrub = new ScrubSchedule(connection);
     this.lacksLog = parts.hadLog === false && this.#openMark.standsFor(this.#identity.listBoots());
@@ -323,6 +327,12 @@ export class SqliteStore implements Store {
     this.#scrub.begin();
   }
 
+  /** Like {@link eraseBefore}, for one incarnation that has ended. */
+  eraseIncarnation(document: DocumentId, incarnation: Incarnation): void {
+    this.#log.eraseIncarnation(document, incarnation);
+    this.#scrub.begin();
+  }
+
   /** Completes erasures that an earlier release treated as ordinary deletions. */
   eraseUnerased(): void {
     const unerased = this.#documents.listUnerased();
@@ -356,7 +366,9 @@ export class SqliteStore implements Store {
   }
 
   sweepDead(arrivedMs: number, limit: number): number {
-    return this.#log.sweepDead(arrivedMs, limit);
+    const held = this.heldHistory();
+    if (held === "all") return 0;
+    return this.#log.sweepDead(arrivedMs, limit, new Set(Array.from(held, (name) => this.readDocument(name)?.id)));
   }
 
   readSnapshot(document: DocumentId, incarnation: Incarnation, kind: SnapshotKind): SnapshotRow | undefined {

@@ -10,6 +10,7 @@ const MODULES: Record<TaskModule, () => Promise<{ readonly TASKS: Tasks }>> = {
   copy: () => import("../documents/copy-content.ts"),
   history: () => import("../history/history-jobs.ts"),
   versions: () => import("../versions/version-tasks.ts"),
+  lineage: () => import("../lineage/plan.ts"),
   content: () => import("../content/content-jobs.ts"),
 };
 

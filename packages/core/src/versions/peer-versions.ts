@@ -5,7 +5,7 @@
 import { randomBytes } from "node:crypto";
 import { YarrowError } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
-import type { Deleted, Store } from "@yarrow/replica";
+import type { Store } from "@yarrow/replica";
 import type { AuthorsOptions, DocumentAuthors } from "../api/authors.ts";
 import type { PastDocument, PastOptions, RevertOptions, RevertResult } from "../api/history.ts";
 import type { SaveVersionOptions, Version } from "../api/versions.ts";
@@ -13,13 +13,14 @@ import type { AuthorRecorder } from "../authors/author-recorder.ts";
 import { VERSION_BYTES_MAX, VERSION_LABEL_MAX, VERSIONS_BYTES_MAX, VERSIONS_MAX } from "../base/limits.ts";
 import { eraOf } from "../companions/names.ts";
 import { incarnationOf } from "../companions/read-stored.ts";
-import type { CopyOptions, Rename } from "../documents/copy.ts";
 import type { HandleHost } from "../documents/document-handle.ts";
+import { mergeState } from "../documents/merge-state.ts";
 import { SingleEdit, checkWrite } from "../documents/single-edit.ts";
 import type { RunTask, TaskRunner } from "../engine/tasks.ts";
 import type { PeerHistory } from "../history/peer-history.ts";
-import { describeVersion, encodeValue, isVersionId, versionNames, versionSizes } from "./stored-version.ts";
-import type { NewVersion, StoredVersion, VersionNames } from "./stored-version.ts";
+import { describeVersion, encodeValue, isVersionId, versionNames, versionSizes } from "../companions/stored-version.ts";
+import type { NewVersion, StoredVersion, VersionNames } from "../companions/stored-version.ts";
+import { removalOf } from "./removal.ts";
 import type { TASKS } from "./version-tasks.ts";
 
 export interface PeerVersionsParts {
@@ -104,40 +105,16 @@ export class PeerVersions {
     const { host, store } = this.#parts;
     checkWrite(host, name, {});
     if (!isVersionId(id)) return false;
-    const { description, state } = versionNames(name, incarnationOf(store, name), id);
-    const deletions = await Promise.all(
-      [description, state].map((companion) =>
-        host.requests.ask<Deleted>((request) => ({ type: "delete", request, name: companion })),
-      ),
-    );
-    const failure = deletions.find((deletion) => deletion.failure !== undefined)?.failure;
-    if (failure !== undefined) throw new YarrowError(failure.code, `${name}: ${failure.detail}`);
-    return deletions.some(({ existed }) => existed);
+    await host.settled();
+    this.#parts.assertOpen();
+    const writes = removalOf(store, name, id);
+    await Promise.all(writes.map((write) => mergeState({ handles: host, policy: {} }, write, { copies: 0 }, name)));
+    return writes.length > 0;
   }
 
   async authors(name: string, { root, since, version }: AuthorsOptions = {}): Promise<DocumentAuthors> {
     this.#check(name);
     return this.#run("authors", name, { root, since, version }, this.#parts.recorder.through);
-  }
-
-  /**
-   * Gives a renamed document the authors and versions of its old name. Each version is removed from the old name only
-   * after it is committed under the new one, so repeating an interrupted rename moves the rest.
-   */
-  async carry(rename: Rename, { copies, timeoutMs, signal, onWrite }: CopyOptions): Promise<void> {
-    const { from, to, incarnation, shift } = rename;
-    const { store, recorder } = this.#parts;
-    const found = await this.#run("usedClaims", from, recorder.through);
-    const claims = found.map((claim) => ({ ...claim, client: claim.client + shift }));
-    if (claims.length > 0) await recorder.write({ name: to, incarnation, claims });
-    for (const id of versionSizes(store, from).keys()) {
-      const moved = await this.#run("prepareMove", from, id, rename);
-      if (moved === undefined) continue;
-      signal?.throwIfAborted();
-      onWrite?.(moved.edit.length);
-      await this.#store(to, versionNames(to, incarnation, id), moved, { copies, timeoutMs, signal });
-      await this.remove(from, id);
-    }
   }
 
   #check(name: string): void {
@@ -173,9 +150,7 @@ export class PeerVersions {
   }
 
   async #create(name: string, companion: string, update: Uint8Array, options: RevertOptions): Promise<void> {
-    // The companion has existed before if the document is renamed back.
-    const incarnation = incarnationOf(this.#parts.store, companion);
-    const edit = { name: companion, update, incarnation, stateVector: Uint8Array.of(0) };
+    const edit = { name: companion, update, incarnation: 0, stateVector: Uint8Array.of(0) };
     const outcome = await SingleEdit.write(this.#parts.host, edit, options).catch((error: unknown) => {
       if (error instanceof YarrowError)
         error.message = error.message.replace(companion, () => `the version of ${name}`);

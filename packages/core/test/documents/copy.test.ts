@@ -181,7 +181,7 @@ describe("a rename", () => {
     expect((await peers[0].show("b")).contentDigest).toBe((await peers[1].show("b")).contentDigest);
   });
 
-  it("leaves an edit that it did not see in the history of the peer that took it", async () => {
+  it("forwards an edit that it did not see, which also stays in the history of the peer that took it", async () => {
     const [here, there] = await startLine(2);
     await write(here, "a", "base");
     await until(() => rootsEqual([here, there]));
@@ -191,8 +191,8 @@ describe("a rename", () => {
     const [{ changedAt }] = there.documents();
     await until(() => Date.now() > changedAt.getTime() + 1);
     for (const peer of [here, there]) await peer.pauseLinks(false);
-    await until(() => rootsEqual([here, there]));
-    expect([namesOf(there), await textOf(there, "b")]).toEqual([["b"], "base"]);
+    await until(async () => (await textOf(here, "b")) !== "base" && rootsEqual([here, there]));
+    expect([namesOf(there), await textOf(there, "b")]).toEqual([["b"], "base late"]);
     expect((await there.at(changedAt).open("a")).roots.text.value).toBe("base late");
   });
 

@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { endingMarks } from "../../../replica/src/document/fence-marks.ts";
 import { ROUTES } from "../../src/http/route-list.ts";
 import { OPERATIONS, OTHER_OPERATIONS } from "../../src/scopes/operations.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
@@ -62,6 +63,10 @@ const BY_NAME = {
     await host.rename(name, `${name}2`);
     expect(namesOf(own, { prefix: name })).toEqual([`${name}2`]);
   },
+  renamedTo: async (host, name, own) => {
+    await own.rename(name, `${name}2`);
+    expect((await host.renamedTo(name)).to).toBe(`${name}2`);
+  },
   history: async (host, name) => expect((await host.history(name)).entries).toHaveLength(1),
   revert: async (host, name, own) => {
     const { changedAt } = own.documents({ prefix: name })[0];
@@ -104,6 +109,15 @@ const BY_PREFIX = {
   documents: (host, prefix) => namesOf(host, { prefix }),
   search: async (host, prefix) =>
     (await host.search("old", { prefix, timeoutMs: 60_000 })).results.map(({ name }) => name),
+  keptEdits: async (host, prefix) => {
+    await host.keptEdits({ prefix });
+    // Another cluster deletes the document, having seen none of it.
+    const fence = endingMarks(1, "deleted", new Map());
+    await host.importState(`${prefix}a`, { incarnation: 2, fence, update: new Uint8Array() }, { force: true });
+    await until(async () => (await host.keptEdits({ prefix })).length > 0);
+    await put(host, `${prefix}a`, "old");
+    return (await host.keptEdits({ prefix })).map(({ name }) => name);
+  },
   changes: async (host, prefix) => {
     const changes = host.changes({ prefix })[Symbol.asyncIterator]();
     const next = changes.next();

@@ -232,6 +232,7 @@ export class Catalog {
   move(staged: StagedChange, incarnation: Incarnation, fence: Iterable<number>): void {
     const { entry } = staged;
     assert(incarnation > entry.incarnation, "incarnations only grow");
+    if (entry.alive && !staged.moved) staged.ended = entry.lattice.stateVector;
     this.joinFence(staged, isAlive(entry.incarnation) ? entry.lattice.clientIds() : []);
     this.joinFence(staged, fence);
     entry.incarnation = incarnation;

@@ -42,6 +42,8 @@ export class StagedChange {
   addedPending: LogSegment[] = [];
   removedPending: number[] = [];
   fenceGrew = false;
+  /** The last state vector of the incarnation that existed before this batch, if the batch ends it. */
+  ended: ReadonlyMap<number, number> | undefined;
   /** The incarnation changed locally or through a repair, so other peers must be notified even without content. */
   announce = false;
   /** It includes a state that was imported on this replica. */

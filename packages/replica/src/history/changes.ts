@@ -27,7 +27,10 @@ export interface HistoryWriter {
 }
 
 /** Divides a segment's bytes among its authors. */
-export type WritersOf = (segment: LogSegment) => Iterable<readonly [principal: string, bytes: number]>;
+export type WritersOf = (
+  segment: LogSegment,
+  incarnation: Incarnation,
+) => Iterable<readonly [principal: string, bytes: number]>;
 
 const asLogged: WritersOf = ({ principal, update }) => [[principal, update.length]];
 
@@ -141,7 +144,7 @@ function add(
   for (const segment of segments ?? []) {
     const { source } = segment;
     sum.updates++;
-    for (const [principal, bytes] of writersOf(segment)) {
+    for (const [principal, bytes] of writersOf(segment, incarnation)) {
       const key = `${source} ${principal}`;
       const writer = sum.writers.get(key) ?? { principal, source, updates: 0, bytes: 0 };
       sum.writers.set(key, writer);

@@ -10,7 +10,7 @@ import type { View } from "./content-text.ts";
  * Shorter matches are ignored unless they cover half of the old content. They are coincidences, and would make two
  * peers restore different parts of the same text, which then would not merge into one.
  */
-const COINCIDENCE_UNITS = 16;
+export const COINCIDENCE_UNITS = 16;
 
 export interface Gap {
   readonly old: readonly Y.Item[];

@@ -4,8 +4,9 @@
  * Two peers that restore the same content while they are partitioned therefore write the same Yjs items, which merge
  * into one copy. Each insertion has its own id, so this also holds if the documents differ in other places.
  *
- * 1. An id is a hash of everything that is written under it, so different items never share an id.
- * 2. An id that the document already contains is hashed again, because its items may have been deleted since.
+ * 1. An id is a hash of everything that is written under it, so different items share an id no more often than two
+ *    browsers do.
+ * 2. An id that the document or its fence contains is hashed again, because its items may have been deleted since.
  */
 import * as encoding from "lib0/encoding";
 import { digest as sha256 } from "lib0/hash/sha256";
@@ -15,10 +16,8 @@ import type { SharedType } from "../document/type-name.ts";
 import { entryOf, unitTexts } from "./content-text.ts";
 import type { View } from "./content-text.ts";
 
-/** Every client id stays in the document's state vector, so beyond this many, insertions share ids. */
+/** Every client id stays in the document's state vector, so beyond this many insertions, they share ids. */
 const CLIENTS_MAX = 64;
-/** Derived ids lie between this and 2^53, above the 32-bit ids of browsers. */
-const FIRST_ID = 2 ** 52;
 
 /** A run of content to write into a sequence, or one value to write under a key. */
 export interface Insertion {
@@ -27,6 +26,8 @@ export interface Insertion {
   readonly origin: Y.ID | null;
   readonly rightOrigin: Y.ID | null;
   readonly contents: readonly Copy[];
+  /** The same content word by word, so that peers which lack overlapping parts of it write each word the same way. */
+  readonly parts?: readonly Insertion[];
 }
 
 export interface Copy {
@@ -36,8 +37,8 @@ export interface Copy {
   readonly source: Y.Item;
 }
 
-/** Either one fixed, unused client id, or a scope (the document's name and incarnation) to derive ids in. */
-export type Writer = { readonly clientId: number } | { readonly scope: string };
+/** Either one fixed, unused client id, or a scope to derive ids in and the ids to avoid. */
+export type Writer = { readonly clientId: number } | { readonly scope: string; readonly fence?: ReadonlySet<number> };
 
 /** `then` selects the children that are copied with a shared type. */
 export function writeInsertions(
@@ -51,9 +52,11 @@ export function writeInsertions(
     return;
   }
   const groups = new Map<number, { readonly insertion: Insertion; readonly text: string }[]>();
-  for (const [index, insertion] of insertions.entries()) {
+  const isFew = insertions.length <= CLIENTS_MAX;
+  const written = isFew ? insertions.flatMap((whole) => (whole.parts?.length ? whole.parts : whole)) : insertions;
+  for (const [index, insertion] of written.entries()) {
     const digest = sha256(encoding.encode((encoder) => describe(encoder, insertion, then)));
-    const key = insertions.length <= CLIENTS_MAX ? index : digest[0]! % CLIENTS_MAX;
+    const key = isFew ? index : digest[0]! % CLIENTS_MAX;
     const group = groups.get(key) ?? [];
     groups.set(key, group);
     group.push({ insertion, text: digest.join() });
@@ -61,7 +64,8 @@ export function writeInsertions(
   for (const group of groups.values()) {
     const texts = group.map(({ text }) => text).join(" ");
     let client = deriveId(writer.scope, texts);
-    while (transaction.doc.store.clients.has(client)) client = deriveId(String(client), texts);
+    while (transaction.doc.store.clients.has(client) || writer.fence?.has(client))
+      client = deriveId(String(client), texts);
     for (const { insertion } of group) write(transaction, insertion, then, client);
   }
 }
@@ -119,10 +123,10 @@ function describe(encoder: encoding.Encoder, insertion: Insertion, then: View): 
   encoding.writeVarString(encoder, text);
 }
 
+/** An id has 32 bits, like those of browsers, because released versions of Yrs cannot read more. */
 function deriveId(scope: string, content: string): number {
   const bytes = encoding.encode((encoder) => {
     for (const part of ["yarrow revert 1", scope, content]) encoding.writeVarString(encoder, part);
   });
-  const hash = new DataView(sha256(bytes).buffer);
-  return FIRST_ID + (hash.getUint32(0) % 2 ** 20) * 2 ** 32 + hash.getUint32(4);
+  return new DataView(sha256(bytes).buffer).getUint32(0);
 }

@@ -86,6 +86,17 @@ export function readPast(store: PastStore, name: string, timeMs: number): PastDo
   return { ...shared, state: "alive", parts, damaged };
 }
 
+/** The updates of an incarnation that has ended, as far as they can be read. Empty once its history has expired. */
+export function readEnded(store: PastStore, row: DocumentRow, incarnation: Incarnation): Uint8Array[] {
+  const head = store.readSnapshot(row.id, incarnation, "head");
+  const start = head?.update === undefined ? store.readSnapshot(row.id, incarnation, "base") : head;
+  const parts = start?.update === undefined ? [] : [start.update];
+  for (const { segments = [] } of readRows(store, row, incarnation, parts.length === 0 ? 0 : start!.sequence)) {
+    for (const { update } of segments) parts.push(update);
+  }
+  return parts;
+}
+
 /** The arrival time of the document's last change or deletion up to `timeMs`, or 0 if none is known. */
 export function lastArrivalOf(store: PastStore, name: string, timeMs: number): number {
   const row = store.readDocument(name);

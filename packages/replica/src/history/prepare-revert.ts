@@ -1,6 +1,7 @@
 /** Reads a document's history from a store and computes the edit that reverts it to a given time. */
 import { isAlive } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
+import { decodeFence } from "../document/fence.ts";
 import type { DocumentRow } from "../store.ts";
 import { readLater, readPast } from "./past.ts";
 import type { PastDocument, PastStore } from "./past.ts";
@@ -34,7 +35,7 @@ export function prepareRevert(store: PastStore, name: string, timeMs: number): P
   const { row, incarnation, parts } = past;
   const same = row.incarnation === incarnation;
   const present = same ? undefined : readPast(store, name, Number.MAX_SAFE_INTEGER);
-  return revertEdit(row, parts, {
+  return revertEdit({ ...row, fence: decodeFence(row.fence ?? new Uint8Array()) }, parts, {
     incarnation: same ? "same" : "other",
     parts: same ? readLater(store, past) : present !== undefined && "parts" in present ? present.parts : [],
   });
@@ -42,11 +43,12 @@ export function prepareRevert(store: PastStore, name: string, timeMs: number): P
 
 /** The edit that gives the document in `row` the content of `past`. Peers that restore the same content agree on it. */
 export function revertEdit(
-  { name, incarnation }: Pick<DocumentRow, "name" | "incarnation">,
+  { name, incarnation, fence }: Pick<DocumentRow, "name" | "incarnation"> & { readonly fence: ReadonlySet<number> },
   past: Revert["past"],
   present: Revert["present"],
 ): RevertEdit | { readonly state: "same" } {
-  const scope = `${isAlive(incarnation) ? incarnation : incarnation + 1} ${name}`;
-  const { update, stateVector } = revertUpdate({ past, present, scope });
+  // An existing document must get the same ids under each of its names, because a rename merges its states.
+  const scope = isAlive(incarnation) ? "" : `${incarnation + 1} ${name}`;
+  const { update, stateVector } = revertUpdate({ past, present, scope, fence });
   return update === undefined ? { state: "same" } : { state: "edit", update, incarnation, stateVector };
 }

@@ -14,17 +14,17 @@
  * A content diff would need to know the kind of every type, and cannot tell repeated text apart. Yjs's UndoManager
  * restores the same content repeatedly, and gives up on conflicting map keys. The cost of this approach is that it
  * needs the log between then and now, and both documents in a worker's memory. A document that was deleted and
- * recreated shares no items with its earlier state. It is compared as a single gap, so concurrent edits survive only in
- * the common prefix and suffix.
+ * recreated shares no items with its earlier state. It is compared as a single gap (see `align-gap.ts`).
  */
 import * as Y from "yjs";
 import { assert } from "@yarrow/protocol";
 import { itemFrom, itemUpTo } from "../document/cut-items.ts";
 import { applyParts, loadDoc } from "../document/load-doc.ts";
 import { typeName, type SharedType } from "../document/type-name.ts";
+import { alignMiddle, tokensOf } from "./align-gap.ts";
 import { describeDoc, entryOf, isLive, unitTexts } from "./content-text.ts";
 import type { View } from "./content-text.ts";
-import type { Gap, Piece } from "./gap.ts";
+import type { Gap, Middle, Piece } from "./gap.ts";
 import { contentOf, matchEnds } from "./gap.ts";
 import { copyOf, itemsOf, typeOf, writeInsertions } from "./insertions.ts";
 import type { Insertion, Writer } from "./insertions.ts";
@@ -40,6 +40,8 @@ export type Revert = Writer & {
 };
 
 const NO_DELETES = new Uint8Array(0);
+/** A passage of up to this many words or elements is restored one by one; see `Insertion.parts`. */
+const PARTS_MAX = 16;
 
 /**
  * Returns the edit to apply to the current document, and that document's encoded state vector. `update` is undefined if
@@ -142,12 +144,26 @@ class Reverter {
   }
 
   #close(target: SharedType, gap: Gap): void {
-    const { old, fresh, before, after } = matchEnds(gap, this.#then);
+    const { rest, similar } = alignMiddle(matchEnds(gap, this.#then), this.#then);
+    for (const middle of rest) this.#replace(target, middle);
+    for (const [was, is] of similar) this.revert(typeOf(is)!, typeOf(was)!);
+  }
+
+  #replace(target: SharedType, { old, fresh, before, after }: Middle): void {
     if (this.#morph(old, fresh)) return;
-    const contents = old.map((piece) => ({ content: contentOf(piece), source: piece.item }));
+    const insertionOf = (pieces: readonly Piece[]): Insertion => ({
+      parent: target,
+      key: null,
+      contents: pieces.map((piece) => ({ content: contentOf(piece), source: piece.item })),
+      ...this.#placeOf(target, pieces[0]!, before, after),
+    });
     for (const piece of fresh) this.#delete(piece);
     if (old.length === 0) return;
-    this.insertions.push({ parent: target, key: null, contents, ...this.#placeOf(target, gap, before, after) });
+    const isInPlace = before === undefined && after === undefined && old[0]!.item.parent === target;
+    const tokens = isInPlace ? tokensOf(old, this.#then) : [];
+    const parts =
+      tokens.length > 1 && tokens.length <= PARTS_MAX ? tokens.map(({ pieces }) => insertionOf(pieces)) : [];
+    this.insertions.push({ ...insertionOf(old), parts });
   }
 
   /** If both sides are shared types of pairwise equal kinds, reverts their content instead of replacing them. */
@@ -175,16 +191,23 @@ class Reverter {
   }
 
   /**
-   * Where to reinsert content: after the gap's common prefix, else before its common suffix, else at its old position.
+   * Where to reinsert content: after the unchanged content before it, else before that after it, else at its old position.
    * The old position is given by items of the earlier state only, so that it is the same on every peer.
    */
-  #placeOf(target: SharedType, { old }: Gap, before: Y.ID | undefined, after: Y.ID | undefined): Position {
+  #placeOf(
+    target: SharedType,
+    { item: first, from }: Piece,
+    before: Y.ID | undefined,
+    after: Y.ID | undefined,
+  ): Position {
     if (before !== undefined)
       return { origin: before, rightOrigin: itemUpTo(this.#transaction, before).right?.id ?? null };
     if (after !== undefined)
       return { origin: itemFrom(this.#transaction, after).left?.lastId ?? null, rightOrigin: after };
-    const first = old[0]!;
     if (first.parent !== target) return { origin: null, rightOrigin: null };
+    const { client, clock } = first.id;
+    if (from > 0)
+      return { origin: Y.createID(client, clock + from - 1), rightOrigin: Y.createID(client, clock + from) };
     let { left } = first;
     while (left !== null && left.id.clock >= (this.#clocks.get(left.id.client) ?? 0)) left = left.left;
     return { origin: left?.lastId ?? null, rightOrigin: first.id };
@@ -192,7 +215,7 @@ class Reverter {
 
   #delete({ item, from, to }: Piece): void {
     const { client, clock } = item.id;
-    if (to < item.length) itemFrom(this.#transaction, Y.createID(client, clock + to));
+    itemUpTo(this.#transaction, Y.createID(client, clock + to - 1));
     const piece = itemFrom(this.#transaction, Y.createID(client, clock + from));
     piece.delete(this.#transaction);
   }

@@ -2,8 +2,10 @@
 import type { Catalog } from "../catalog/catalog.ts";
 import type { CommitOutcome } from "../catalog/commit.ts";
 import { commitChanges, isErasure } from "../catalog/commit.ts";
+import type { StagedChange } from "../catalog/staged-change.ts";
 import type { Compactor } from "../compaction/compactor.ts";
 import type { ReplicaConfig } from "../config.ts";
+import { endingOf, wasSeen } from "../document/fence-marks.ts";
 import { isReservedName } from "../document/reserved-names.ts";
 import type { Effect, Fact } from "../effect.ts";
 import type { Isolation } from "../quarantine/isolation.ts";
@@ -80,8 +82,11 @@ export class Committer {
       this.#observe({ kind: "pending", name: entry.name, bytes: entry.pendingBytes });
     }
     if (isErasure(change)) this.#observe({ kind: "erased", name: entry.name });
-    if (change.moved && entry.alive && isReservedName(entry.name)) {
-      this.#observe({ kind: "reserved-created", name: entry.name });
+    if (isReservedName(entry.name)) {
+      if (change.moved && entry.alive) this.#observe({ kind: "reserved-created", name: entry.name });
+      this.#observe({ kind: "reserved-changed", name: entry.name });
+    } else if (change.ended !== undefined || (change.fenceGrew && change.fromIncarnation > 0)) {
+      this.#observe({ kind: "ended", name: entry.name, isSettled: isSettled(change) });
     }
     publisher.committed(change, now);
     this.#parts.freshReads.committed(entry);
@@ -121,4 +126,10 @@ export class Committer {
   #emit(effect: Effect): void {
     this.#parts.emit(effect);
   }
+}
+
+function isSettled({ entry: { fence }, fromIncarnation, ended }: StagedChange): boolean {
+  return (
+    ended !== undefined && endingOf(fence, fromIncarnation) === "deleted" && wasSeen(fence, fromIncarnation, ended)
+  );
 }

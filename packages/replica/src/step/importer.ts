@@ -15,13 +15,16 @@ import type { CopiesPolicy } from "../copies/copies-policy.ts";
 import type { CopyRequests } from "../copies/copies.ts";
 import { absorb } from "../document/absorb.ts";
 import { Contribution } from "../document/contribution.ts";
+import { reusedMark } from "../document/fence-marks.ts";
 import { Lattice } from "../document/lattice.ts";
+import { isReservedName } from "../document/reserved-names.ts";
 import type { ScannedUpdate } from "../document/scan-update.ts";
 import { isSeedId } from "../document/seed.ts";
 import type { Copies, Effect } from "../effect.ts";
 import type { ImportState } from "../event.ts";
 import type { Isolation } from "../quarantine/isolation.ts";
 import type { RoleRefusal } from "../roles.ts";
+import { stageRecords } from "./deleter.ts";
 import type { Replication } from "./replication.ts";
 
 export interface ImporterParts {
@@ -83,10 +86,12 @@ export class Importer {
     assert(event.incarnation > 0, "an imported document has existed");
     const entry = catalog.entry(event.name, now);
     const contribution = content?.contribution ?? new Contribution();
-    const refused = refusalOf(event, entry, contribution);
+    const refused = entry.refusalOf(event.expects) ?? refusalOf(event, entry, contribution);
     if (refused !== undefined) return this.#fail(event, refused);
+    stageRecords(catalog, event.records, now);
     const staged = catalog.staged(entry);
     let changed = replication.meet(staged, event);
+    catalog.joinFence(staged, reusedMarks(entry, contribution));
     // Like a difference from another peer, it may repeat the whole document and contain text that is already deleted.
     if (content !== undefined && catalog.offer(staged, content.scanned, "", "repair").outcome !== "known") {
       staged.publish.push({ principal: "", update: event.update });
@@ -130,6 +135,13 @@ function refusalOf(event: ImportState, entry: Entry, contribution: Contribution)
     return { code: "YARROW_DOCUMENT_TOO_LARGE", detail: `it has ${bytes} bytes; the limit is ${DOCUMENT_BYTES_MAX}` };
   }
   return undefined;
+}
+
+/** Unlike an edit, an import passes the fence. What is known about a fenced client need not apply to its new content. */
+function reusedMarks({ name, incarnation, fence, lattice }: Entry, { clocks }: Contribution): number[] {
+  if (fence.size === 0 || isReservedName(name)) return [];
+  const reused = [...clocks.keys()].filter((client) => fence.has(client) && !lattice.stateVector.has(client));
+  return reused.map((client) => reusedMark(incarnation, client));
 }
 
 /** Describes what merging would discard. Undefined if both sides keep everything. */

@@ -73,7 +73,7 @@ export interface SubscribersParts {
   readonly confirmations: Confirmations;
   readonly joining: () => boolean;
   /** Why edits are rejected. Undefined if they are accepted. */
-  readonly refusal: () => RoleRefusal | undefined;
+  readonly refusal: (name?: string) => RoleRefusal | undefined;
   readonly emit: (effect: Effect) => void;
   /** Runs when this batch is committed. */
   readonly later: (task: (now: number) => void) => void;
@@ -202,8 +202,8 @@ export class Subscribers {
       if (!entry.alive) {
         if (empty) return void staged.edits.push({ subscriber: id, outcome: "echo", update });
         const { incarnation } = entry;
-        if (edit.answersGaps !== undefined && !catalog.canBegin(scanned)) {
-          if (edit.answersGaps) return void staged.edits.push({ subscriber: id, outcome: "pending", update });
+        if (!catalog.canBegin(scanned)) {
+          if (edit.answersGaps === true) return void staged.edits.push({ subscriber: id, outcome: "pending", update });
           // The update depends on deleted content, as far as this peer knows. Accepting it would recreate an empty
           // document.
           if (incarnation > 0) return this.#evictStale(id, name);
@@ -267,7 +267,7 @@ export class Subscribers {
 
   /** True when a follower will not stage this edit, because it is or may be a write. */
   #isRefused({ subscriber, perhapsRead }: Edit, scanned: ScannedUpdate, entry: Entry, now: number): boolean {
-    const refusal = this.#parts.refusal();
+    const refusal = this.#parts.refusal(entry.name);
     if (refusal === undefined) return false;
     const contribution = contributionOf(scanned);
     if (entry.lattice.covers(contribution)) return false;

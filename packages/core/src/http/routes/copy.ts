@@ -33,8 +33,7 @@ export const copyRoutes = {
     conditional: true,
     query: target,
     result,
-    handle: async (context) =>
-      context.copier.rename(context.name, context.query.to, await authorizeTarget(context, true)),
+    handle: async (context) => context.rename(context.name, context.query.to, await authorizeTarget(context, true)),
   }),
 };
 

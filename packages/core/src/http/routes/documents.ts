@@ -8,6 +8,7 @@ import { documentOfToken } from "../../documents/fresh-reads.ts";
 import { etagOf } from "../conditions.ts";
 import { HttpError } from "../error-reply.ts";
 import { Reply, choice, flag, list, rawBody, route, text, waiting, whole } from "../route.ts";
+import { readableNames } from "./lineage.ts";
 import type { RouteContext } from "../route.ts";
 import {
   BASE_HEADER,
@@ -181,14 +182,21 @@ export const documentRoutes = {
       backups: list(z.string()).describe(
         "Known backups that may still contain the document. Only operators see locations.",
       ),
+      formerNames: list(z.string()).describe(
+        "The document's names before it was renamed. Their history is erased too.",
+      ),
+      renamedTo: list(z.string()).describe("Names that the document was renamed to. It is not erased under them."),
     }),
     kind: "long",
-    handle: async ({ peer, name, query, caller, expects, signal }) => {
+    handle: async (context) => {
+      const { peer, name, query, caller, expects, signal } = context;
       const report = await peer.erase(name, { ...query, expects, signal });
       const { was, backups, archive, peers } = caller.user === undefined ? report : withoutLocations(report);
       return {
         was,
         backups,
+        formerNames: await readableNames(context, report.formerNames),
+        renamedTo: await readableNames(context, report.renamedTo),
         archive: archive === undefined ? null : { url: archive.url, objects: archive.objects ?? null },
         peers: peers.map(({ peerId = null, url = null, state }) => ({ peerId, url, state })),
       };
@@ -211,7 +219,12 @@ export async function waitForWrite(
 }
 
 /** Tells an application user whether copies may remain, but not where they are. */
-function withoutLocations({ was, archive, peers, backups }: EraseReport): EraseReport {
+function withoutLocations({
+  was,
+  archive,
+  peers,
+  backups,
+}: EraseReport): Omit<EraseReport, "formerNames" | "renamedTo"> {
   return {
     was,
     archive: archive && { url: HIDDEN, objects: archive.objects },

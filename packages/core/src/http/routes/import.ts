@@ -6,6 +6,12 @@ import { flag, jsonBody, route, waiting, whole } from "../route.ts";
 /** The largest document in base64, a full fence of 16-digit ids, and the other fields. */
 const BODY_BYTES_MAX = Math.ceil(DOCUMENT_BYTES_MAX / 3) * 4 + FENCE_IDS_MAX * 18 + 4_096;
 
+/**
+ * The largest incarnation that a user may import. Billions of erasures lie between it and the limit for operators, so
+ * no user can take a document to a state that an operator's export could not restore.
+ */
+const USER_INCARNATION_MAX = 2 ** 48;
+
 const body = z.object({
   incarnation: z.number().describe("Odd if the document exists, and even if it is deleted."),
   fence: z.array(z.number()).describe("The Yjs client ids that wrote to deleted incarnations.").optional(),
@@ -28,7 +34,8 @@ export const importRoutes = {
     }),
     handle: async ({ peer, name, query, body: { content = "", fence = [], ...rest }, caller, demand, signal }) => {
       // Companions name authors, and users may write only under their own name.
-      if (rest.companion !== undefined && caller.user !== undefined) await demand("operate", { name });
+      const isReserved = rest.companion !== undefined || rest.incarnation > USER_INCARNATION_MAX;
+      if (isReserved && caller.user !== undefined) await demand("operate", { name });
       return peer.importState(name, { ...rest, fence, update: Buffer.from(content, "base64") }, { ...query, signal });
     },
   }),

@@ -7,13 +7,14 @@ import { jsonBody, list, route, text, waiting, whole } from "../route.ts";
 /** Enough for the longest label with every character escaped. */
 const BODY_BYTES_MAX = 8_192;
 
-const version = z.object({
+export const version = z.object({
   id: z.string().describe("Valid on every peer."),
   label: z.string(),
   by: z.string().nullable().describe("The user who saved the version, if known."),
   at: z.iso.datetime(),
   fingerprint: z.string().describe("The document's fingerprint when the version was saved."),
   bytes: z.number(),
+  kept: z.boolean().describe("True if it holds edits that a deletion had not seen."),
 });
 
 export const versionRoutes = {
@@ -39,7 +40,7 @@ export const versionRoutes = {
       const saved = await peer.saveVersion(name, { ...query, label, principal, expects, signal });
       // The request is small, but it stores the whole document again.
       countBytes(saved.bytes);
-      return asJson(saved);
+      return versionAsJson(saved);
     },
   }),
 
@@ -48,7 +49,7 @@ export const versionRoutes = {
     right: "read",
     history: () => true,
     result: z.object({ versions: list(version) }),
-    handle: async ({ peer, name }) => ({ versions: (await peer.versions(name)).map(asJson) }),
+    handle: async ({ peer, name }) => ({ versions: (await peer.versions(name)).map(versionAsJson) }),
   }),
 
   "DELETE /versions/{name}": route({
@@ -61,6 +62,6 @@ export const versionRoutes = {
   }),
 };
 
-function asJson(saved: Version): z.output<typeof version> {
+export function versionAsJson(saved: Version): z.output<typeof version> {
   return { ...saved, by: saved.by ?? null, at: saved.at.toISOString() };
 }

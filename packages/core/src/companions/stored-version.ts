@@ -3,22 +3,29 @@
  * description, so that listing reads no content, and one with the document's whole state. They may replicate in either
  * order, so a version exists only where both do.
  */
+import { createHash } from "node:crypto";
 import { YarrowError } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import type { Store } from "@yarrow/replica";
 import * as Y from "yjs";
 import type { Version } from "../api/versions.ts";
-import { companionName } from "../companions/names.ts";
-import { incarnationOf, loadAlive } from "../companions/read-stored.ts";
-import { randomClientId } from "../documents/client-id.ts";
+import { companionName } from "./names.ts";
+import { incarnationOf, loadAlive } from "./read-stored.ts";
 
 const ROOT = "version";
 const KEY = "value";
 
-export interface Description extends Omit<Version, "id" | "at"> {
+/** In the fence of a version's companions, this id says that a user has removed the version. */
+export const REMOVED_MARK = 0;
+
+export interface Description extends Omit<Version, "id" | "at" | "kept"> {
   readonly atMs: number;
-  /** The document's incarnation when the version was saved. */
+  /** The incarnation of the document whose items the version shares, or 0 if that was under another name. */
   readonly incarnation: Incarnation;
+  /** If `incarnation` is 0, the incarnation that a rename has moved the version to, and the scope of its authors. */
+  readonly holder?: Incarnation | undefined;
+  readonly scope?: string | undefined;
+  readonly kept?: boolean;
 }
 
 export interface StoredVersion extends Description {
@@ -35,6 +42,16 @@ export interface NewVersion {
 export interface VersionNames {
   readonly description: string;
   readonly state: string;
+}
+
+/** In the fence of a version's companions, this id says that they reached the incarnation because the version moved. */
+export function movedMark(incarnation: Incarnation): number {
+  return incarnation;
+}
+
+/** Selects the author records of a version; see `Claim.scope`. */
+export function scopeOf({ scope, incarnation }: Description): string {
+  return scope ?? String(incarnation);
 }
 
 export function isVersionId(id: unknown): boolean {
@@ -59,17 +76,24 @@ export function versionSizes(store: Pick<Store, "readDocument" | "listDocuments"
   return new Map(list(prefixes.state).filter(([id]) => described.has(id)));
 }
 
-/** The update that creates one of a version's two documents. */
+/** The update that creates one of a version's two documents. Peers that write the same value write the same item. */
 export function encodeValue(value: Description | Uint8Array): Uint8Array {
+  const stored = value instanceof Uint8Array ? value : JSON.stringify(value);
   const doc = new Y.Doc();
-  doc.clientID = randomClientId();
-  doc.getMap(ROOT).set(KEY, value instanceof Uint8Array ? value : JSON.stringify(value));
+  // The id lies above the marks in the fence.
+  doc.clientID = 2 ** 32 + createHash("sha256").update(stored).digest().readUIntBE(0, 6);
+  doc.getMap(ROOT).set(KEY, stored);
   return Y.encodeStateAsUpdate(doc);
 }
 
+export function decodeDescription(update: Uint8Array): Description | undefined {
+  const doc = new Y.Doc();
+  Y.applyUpdate(doc, update);
+  return parseDescription(doc.getMap(ROOT).get(KEY));
+}
+
 export function readDescription(store: Store, name: string, id: string): Description | undefined {
-  const json = readValue(store, versionNames(name, incarnationOf(store, name), id).description);
-  return typeof json === "string" ? (JSON.parse(json) as Description) : undefined;
+  return parseDescription(readValue(store, versionNames(name, incarnationOf(store, name), id).description));
 }
 
 export function readVersion(store: Store, name: string, id: string): StoredVersion | undefined {
@@ -78,17 +102,27 @@ export function readVersion(store: Store, name: string, id: string): StoredVersi
   return update instanceof Uint8Array ? { ...description!, update } : undefined;
 }
 
-export function describeVersion(id: string, { label, by, atMs, fingerprint, bytes }: Description): Version {
-  return { id, label, by, at: new Date(atMs), fingerprint, bytes };
+export function describeVersion(
+  id: string,
+  { label, by, atMs, fingerprint, bytes, kept = false }: Description,
+): Version {
+  return { id, label, by, at: new Date(atMs), fingerprint, bytes, kept };
 }
 
-export function versionNotFound(name: string, id: unknown): YarrowError {
+/** Errors: YARROW_VERSION_NOT_FOUND. */
+export function readKnownVersion(store: Store, name: string, id: unknown): StoredVersion {
+  const version = readVersion(store, name, id as string);
+  if (version !== undefined) return version;
   const shown = JSON.stringify(String(id).slice(0, 40));
-  return new YarrowError("YARROW_VERSION_NOT_FOUND", `${name} has no version with the id ${shown} on this peer`, {
+  throw new YarrowError("YARROW_VERSION_NOT_FOUND", `${name} has no version with the id ${shown} on this peer`, {
     hint: "List the document's versions to get their ids. A version that was saved on another peer may not have arrived yet.",
   });
 }
 
 function readValue(store: Store, companion: string): unknown {
   return loadAlive(store, companion)?.getMap(ROOT).get(KEY);
+}
+
+function parseDescription(json: unknown): Description | undefined {
+  return typeof json === "string" ? (JSON.parse(json) as Description) : undefined;
 }

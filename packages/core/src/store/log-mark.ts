@@ -1,25 +1,25 @@
-/** The log position up to which authors have been recorded. It is kept in `meta`, so it rolls back with the log. */
+/** The log position up to which a background task is done. It is kept in `meta`, so it rolls back with the log. */
 import type { ArrivalSequence } from "@yarrow/replica";
 import type { Connection } from "./connection.ts";
 
-const KEY = "authors_through";
-
-export class AuthorsMark {
+export class LogMark {
   readonly #connection: Connection;
+  readonly #key: string;
 
-  constructor(connection: Connection) {
+  constructor(connection: Connection, key: "authors_through" | "lineage_through") {
     this.#connection = connection;
+    this.#key = key;
   }
 
   read(): ArrivalSequence | undefined {
-    const stored = this.#connection.query<[string]>(`SELECT value FROM meta WHERE key = '${KEY}'`).get()?.[0];
+    const stored = this.#connection.query<[string]>(`SELECT value FROM meta WHERE key = '${this.#key}'`).get()?.[0];
     return /^[0-9]{1,15}$/.test(stored ?? "") ? Number(stored) : undefined;
   }
 
   /** Stores the position with the next transaction, which saves a sync. */
   write(sequence: ArrivalSequence): void {
     const write = this.#connection.command(
-      `INSERT INTO meta (key, value) VALUES ('${KEY}', ?) ON CONFLICT DO UPDATE SET value = excluded.value`,
+      `INSERT INTO meta (key, value) VALUES ('${this.#key}', ?) ON CONFLICT DO UPDATE SET value = excluded.value`,
     );
     this.#connection.writeWithNext(() => write.run(String(sequence)));
   }

@@ -1,0 +1,97 @@
+/**
+ * Lineage records: replicated facts about how a document moved between names. A record is a reserved name without
+ * content, and is never changed or removed, so the records of all peers merge as a set. Like the names of documents,
+ * they outlive an erasure.
+ *
+ *   r/<key>/<incarnation>/begun/<key>/<incarnation>   a rename of the first has created the second
+ *   r/<key>/<incarnation>/to/<key>/<incarnation>      that rename has also ended the first
+ *   r/<key>/<incarnation>/from/<key>/<incarnation>    the same fact, stored under the target
+ *   r/<key>/<incarnation>/erased/all                  erase this incarnation, and whatever it was renamed to
+ *   r/<key>/<incarnation>/erased/only                 erase only this incarnation
+ *   k/<key>/<version id>                              this version holds edits that a deletion had not seen
+ */
+import type { DocumentKey, Incarnation } from "@yarrow/protocol";
+import { RESERVED_PREFIX, decodeFence, documentKey } from "@yarrow/replica";
+import type { DocumentRow, Store } from "@yarrow/replica";
+
+export const LINEAGE_PREFIX = `${RESERVED_PREFIX}r/`;
+export const KEPT_PREFIX = `${RESERVED_PREFIX}k/`;
+
+export type RecordStore = Pick<Store, "readDocument" | "readDocumentByKey" | "listDocuments">;
+
+/** One document under one name, from its creation or rename until its deletion or next rename. */
+export interface NamedIncarnation {
+  readonly name: string;
+  readonly incarnation: Incarnation;
+}
+
+export type ErasureReach = "all" | "only";
+
+/** The records of one incarnation. */
+export interface Lineage {
+  readonly begun: NamedIncarnation[];
+  readonly to: NamedIncarnation[];
+  readonly from: NamedIncarnation[];
+  erased?: ErasureReach;
+  /** A record refers to a name that has not reached this peer yet. */
+  isIncomplete?: true;
+}
+
+export const NO_LINEAGE: Readonly<Lineage> = { begun: [], to: [], from: [] };
+
+export function begunRecord(source: NamedIncarnation, target: NamedIncarnation): string {
+  return `${LINEAGE_PREFIX}${pathOf(source)}/begun/${pathOf(target)}`;
+}
+
+export function renamedRecords(source: NamedIncarnation, target: NamedIncarnation): string[] {
+  const [from, to] = [pathOf(source), pathOf(target)];
+  return [`${LINEAGE_PREFIX}${from}/to/${to}`, `${LINEAGE_PREFIX}${to}/from/${from}`];
+}
+
+export function erasedRecord(erased: NamedIncarnation, reach: ErasureReach): string {
+  return `${LINEAGE_PREFIX}${pathOf(erased)}/erased/${reach}`;
+}
+
+export function keptRecord(name: string, id: string): string {
+  return `${KEPT_PREFIX}${documentKey(name)}/${id}`;
+}
+
+/** The records of a name, by incarnation in ascending order. */
+export function readLineage(store: RecordStore, name: string): Map<Incarnation, Lineage> {
+  const prefix = `${LINEAGE_PREFIX}${documentKey(name)}/`;
+  const found = new Map<Incarnation, Lineage>();
+  for (const row of listAll(store, prefix)) {
+    const [own, kind, key = "", incarnation] = row.name.slice(prefix.length).split("/");
+    const lineage = found.get(Number(own)) ?? { begun: [], to: [], from: [] };
+    found.set(Number(own), lineage);
+    if (kind === "erased") lineage.erased = key === "all" ? "all" : (lineage.erased ?? "only");
+    if (kind !== "begun" && kind !== "to" && kind !== "from") continue;
+    const other = store.readDocumentByKey(key as DocumentKey);
+    if (other === undefined) lineage.isIncomplete = true;
+    else lineage[kind].push({ name: other.name, incarnation: Number(incarnation) });
+  }
+  return new Map([...found].sort(([left], [right]) => left - right));
+}
+
+export function lineageOf(store: RecordStore, { name, incarnation }: NamedIncarnation): Readonly<Lineage> {
+  return readLineage(store, name).get(incarnation) ?? NO_LINEAGE;
+}
+
+/** The key of the document that a record or a companion is about. */
+export function ownerKeyOf(reservedName: string): DocumentKey | undefined {
+  return /^[crk]\/([0-9a-f]{16})\//.exec(reservedName.slice(RESERVED_PREFIX.length))?.[1] as DocumentKey | undefined;
+}
+
+export function listAll(store: Pick<Store, "listDocuments">, prefix: string): DocumentRow[] {
+  const rows = store.listDocuments({ prefix, limit: Number.MAX_SAFE_INTEGER, include: "all" });
+  return rows.filter(({ incarnation }) => incarnation > 0);
+}
+
+/** Empty if the document has never existed, or if its fence is damaged. */
+export function fenceOf(row: DocumentRow | undefined): Set<number> {
+  return row?.fence === undefined ? new Set() : decodeFence(row.fence);
+}
+
+export function pathOf({ name, incarnation }: NamedIncarnation): string {
+  return `${documentKey(name)}/${incarnation}`;
+}

@@ -1,0 +1,60 @@
+/** Decides which incarnations an erasure of a name covers, under that name and under the document's other names. */
+import { isAlive, lastErasure } from "@yarrow/protocol";
+import { endingOf } from "@yarrow/replica";
+import { NO_LINEAGE, erasedRecord, fenceOf, lineageOf, pathOf, readLineage } from "../companions/records.ts";
+import type { NamedIncarnation, RecordStore } from "../companions/records.ts";
+import type { Reach } from "../documents/erasures.ts";
+import { destinationsOf, sourcesOf } from "./destinations.ts";
+
+/** The latest incarnations of a name whose concurrent renames an erasure undoes. Each needs one record. */
+const INCARNATIONS_MAX = 100;
+
+/**
+ * A rename that this peer knows is left alone, so erasing an old name never erases the renamed document. Any other
+ * rename was concurrent with the erasure, and loses.
+ */
+export function reachOf(store: RecordStore, name: string): Reach {
+  const row = store.readDocument(name);
+  const current = row?.incarnation ?? 0;
+  const lineages = readLineage(store, name);
+  const fence = fenceOf(row);
+  const incarnations = new Set(lineages.keys());
+  const first = Math.max(lastErasure(current), current - 2 * INCARNATIONS_MAX);
+  for (let incarnation = current; incarnation > first; incarnation--)
+    if (isAlive(incarnation)) incarnations.add(incarnation);
+  const own = [...incarnations].filter((one) => one <= current).map((incarnation) => ({ name, incarnation }));
+  const ending = own.filter(({ incarnation }) => {
+    const { to, erased } = lineages.get(incarnation) ?? NO_LINEAGE;
+    return erased !== undefined || (to.length === 0 && endingOf(fence, incarnation) !== "renamed");
+  });
+  const renamed = sourcesOf(store, ending);
+  const earlier = renamed.filter((place) => place.name !== name).flatMap((place) => carriedBy(store, place));
+  const erased = [...renamed, ...earlier];
+  const paths = new Set(erased.map(pathOf));
+  const spared = (place: NamedIncarnation): NamedIncarnation[] => {
+    const { begun, to, erased: reach } = lineageOf(store, place);
+    return reach === "all" ? [] : [...begun, ...to].filter((target) => !paths.has(pathOf(target)));
+  };
+  const living = [...own, ...erased].flatMap(spared).flatMap((target) => destinationsOf(store, target).found);
+  return {
+    records: [
+      ...renamed.map((place) => erasedRecord(place, spared(place).length === 0 ? "all" : "only")),
+      ...earlier.map((place) => erasedRecord(place, "only")),
+    ],
+    former: erased.filter((place) => place.name !== name),
+    renamedTo: [...new Set(living.filter((place) => !paths.has(pathOf(place))).map((place) => place.name))].sort(),
+  };
+}
+
+/** The deleted incarnations just before a renamed one. The rename took their versions along, so they are its past too. */
+function carriedBy(store: RecordStore, { name, incarnation }: NamedIncarnation): NamedIncarnation[] {
+  const lineages = readLineage(store, name);
+  const fence = fenceOf(store.readDocument(name));
+  const first = Math.max(lastErasure(incarnation), incarnation - 2 * INCARNATIONS_MAX);
+  const carried: NamedIncarnation[] = [];
+  for (let before = incarnation - 2; before > first; before -= 2) {
+    if (lineages.get(before)?.to.length || endingOf(fence, before) === "renamed") break;
+    carried.push({ name, incarnation: before });
+  }
+  return sourcesOf(store, carried);
+}

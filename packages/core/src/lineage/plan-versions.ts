@@ -1,0 +1,93 @@
+/**
+ * Moves versions to a renamed document's new names, and applies removals that were made under its former names.
+ *
+ * A moved companion gets the incarnation of the document that holds it. A version that returns to a name therefore wins
+ * over the deletion with which it left that name, in whichever order peers learn of the two.
+ */
+import { ERASURE_STEP, isAlive } from "@yarrow/protocol";
+import type { Store } from "@yarrow/replica";
+import { incarnationOf } from "../companions/read-stored.ts";
+import { fenceOf, keptRecord } from "../companions/records.ts";
+import type { NamedIncarnation } from "../companions/records.ts";
+import { REMOVED_MARK, encodeValue, movedMark, scopeOf, versionNames } from "../companions/stored-version.ts";
+import { removalOf } from "../versions/removal.ts";
+import { sourcesOf } from "./destinations.ts";
+import { readLast } from "./held-versions.ts";
+import type { HeldVersion } from "./held-versions.ts";
+import { isFull } from "./planning.ts";
+import type { Planning } from "./planning.ts";
+
+export function planVersions(planning: Planning, versions: readonly HeldVersion[]): void {
+  const { store, row, lineages, plan } = planning;
+  const isRemoved = removalsUpstream(store);
+  for (const version of versions) {
+    if (!version.isWanted || isFull(plan)) continue;
+    const { id, holder, carrier, about } = version;
+    if (isAlive(about.incarnation) && isRemoved({ name: row.name, incarnation: holder }, id))
+      plan.writes.push(...removalOf(store, row.name, id));
+    else if (carrier !== undefined && lineages.get(carrier)?.erased === undefined)
+      move(planning, version, carrier, isRemoved);
+  }
+  for (const { to } of lineages.values()) plan.next.push(...to.map(({ name }) => name));
+}
+
+/** The scope of a version's authors once its carrier has been renamed to `target`; see `Claim.scope`. */
+export function carriedScope({ row }: Planning, version: HeldVersion, target: NamedIncarnation): string {
+  const { description, carrier } = version;
+  if (description.incarnation === carrier) return String(target.incarnation);
+  return description.scope ?? `${row.key}.${scopeOf(description)}`;
+}
+
+type IsRemoved = (place: NamedIncarnation, id: string) => boolean;
+
+function removalsUpstream(store: Store): IsRemoved {
+  const sources = new Map<string, NamedIncarnation[]>();
+  return (place, id) => {
+    const key = `${place.incarnation} ${place.name}`;
+    if (!sources.has(key)) sources.set(key, sourcesOf(store, [place]));
+    const abouts = sources.get(key)!.map(({ name, incarnation }) => versionNames(name, incarnation, id).description);
+    return abouts.some((about) => fenceOf(store.readDocument(about)).has(REMOVED_MARK));
+  };
+}
+
+function move(planning: Planning, version: HeldVersion, carrier: number, isRemoved: IsRemoved): void {
+  const { store, plan } = planning;
+  const { id, description, about, state } = version;
+  const { found, isIncomplete, cycle } = planning.destinations(carrier);
+  const lacking = found.filter((target) => {
+    const names = versionNames(target.name, target.incarnation, id);
+    const stored = Math.min(incarnationOf(store, names.state), incarnationOf(store, names.description));
+    return stored < target.incarnation % ERASURE_STEP && !isRemoved(target, id);
+  });
+  if (isIncomplete || cycle !== undefined) plan.waits = true;
+  else if (lacking.length === 0) {
+    // A version that has returned to this name is already stored for its new holder, and no longer gets here.
+    for (const old of [about, state]) {
+      if (old === undefined || !isAlive(old.incarnation) || found.length === 0) continue;
+      const incarnation = old.incarnation + 1;
+      if (old.incarnation <= carrier % ERASURE_STEP)
+        plan.writes.push({ name: old.name, incarnation, fence: [movedMark(incarnation)] });
+    }
+  }
+  const update = lacking.length === 0 || state === undefined ? undefined : readLast(store, state);
+  if (update === undefined) return;
+  for (const target of lacking) {
+    const names = versionNames(target.name, target.incarnation, id);
+    const incarnation = target.incarnation % ERASURE_STEP;
+    // A version from before a deletion shares no items with the document, so it gets an incarnation before all others.
+    const carried =
+      description.incarnation === carrier
+        ? { ...description, incarnation: target.incarnation, holder: undefined }
+        : {
+            ...description,
+            incarnation: 0,
+            holder: target.incarnation,
+            scope: carriedScope(planning, version, target),
+          };
+    const records = description.kept ? [keptRecord(target.name, id)] : [];
+    plan.writes.push(
+      { name: names.state, incarnation, update },
+      { name: names.description, incarnation, update: encodeValue(carried), records },
+    );
+  }
+}

@@ -1,0 +1,35 @@
+/** The plan for one name, and what its parts share while they fill it in; see `plan.ts`. */
+import type { Incarnation } from "@yarrow/protocol";
+import type { DocumentRow, Store } from "@yarrow/replica";
+import type { Gathered } from "../authors/author-recorder.ts";
+import type { Lineage } from "../companions/records.ts";
+import type { StateWrite } from "../documents/merge-state.ts";
+import type { Destinations } from "./destinations.ts";
+
+export interface Plan {
+  readonly writes: StateWrite[];
+  readonly claims: Gathered[];
+  /** Erased incarnations of this name, whose rows each peer removes from its own disk and archive. */
+  readonly purges: Incarnation[];
+  /** Other names that depend on this one. */
+  readonly next: string[];
+  /** Something that the plan needs has not reached this peer yet. */
+  waits: boolean;
+  /** Set while edits exist only in this peer's history. It says why. */
+  atRisk: string | undefined;
+}
+
+export interface Planning {
+  readonly store: Store;
+  readonly row: DocumentRow;
+  readonly lineages: ReadonlyMap<Incarnation, Lineage>;
+  readonly destinations: (incarnation: Incarnation) => Destinations;
+  readonly plan: Plan;
+}
+
+/** A plan takes no more content once it has this much. The next plan has the rest. */
+const PLAN_BYTES = 16 * 1024 * 1024;
+
+export function isFull({ writes }: Plan): boolean {
+  return writes.reduce((bytes, { update }) => bytes + (update?.length ?? 0), 0) >= PLAN_BYTES;
+}

@@ -1,0 +1,73 @@
+/**
+ * Marks in a document's fence, which say how an incarnation ended and how much of it the deleting peer had seen.
+ *
+ * A peer that has more than that knows that the deletion would discard edits which its author never saw. The fence is
+ * the only data that every release replicates together with a deletion, so a mark needs no row and no message of its
+ * own, and earlier releases pass it on as a client id that never writes.
+ *
+ * A mark is 2^52, plus a 32-bit hash of its subject times 2^20, plus a 20-bit value. Fences are merged as sets, so after
+ * two concurrent deletions the larger value counts. A full fence drops its largest ids first, which are the marks.
+ */
+import type { Incarnation } from "@yarrow/protocol";
+
+export type Ending = "deleted" | "renamed";
+
+const FIRST_MARK = 2 ** 52;
+const VALUES = 2 ** 20;
+const SUBJECTS = { deleted: 1, renamed: 2, seen: 3, reused: 4 } as const;
+
+/** The marks for the end of an incarnation whose state vector was `clocks`. */
+export function endingMarks(incarnation: Incarnation, ending: Ending, clocks: ReadonlyMap<number, number>): number[] {
+  return [markOf(SUBJECTS[ending], incarnation), ...seenMarks(incarnation, clocks)];
+}
+
+/** A clock does not fit into one value, so each client has one mark per 2^20 clocks. */
+export function seenMarks(incarnation: Incarnation, clocks: ReadonlyMap<number, number>): number[] {
+  const marks: number[] = [];
+  for (const [client, clock] of clocks) {
+    for (let from = 0; from < clock; from += VALUES) {
+      marks.push(markOf(SUBJECTS.seen, incarnation, client, from) + Math.min(clock - from, VALUES) - 1);
+    }
+  }
+  return marks;
+}
+
+/** Says that an import or a rename brought a fenced client into this incarnation, possibly with different content. */
+export function reusedMark(incarnation: Incarnation, client: number): number {
+  return markOf(SUBJECTS.reused, incarnation, client);
+}
+
+/** Undefined if an earlier release ended the incarnation. A rename takes precedence over a concurrent deletion. */
+export function endingOf(fence: ReadonlySet<number>, incarnation: Incarnation): Ending | undefined {
+  if (fence.has(markOf(SUBJECTS.renamed, incarnation))) return "renamed";
+  return fence.has(markOf(SUBJECTS.deleted, incarnation)) ? "deleted" : undefined;
+}
+
+/** Whether the marks of an incarnation cover a state vector. */
+export function wasSeen(
+  fence: ReadonlySet<number>,
+  incarnation: Incarnation,
+  clocks: ReadonlyMap<number, number>,
+): boolean {
+  const missing = seenMarks(incarnation, clocks).filter((mark) => !fence.has(mark));
+  if (missing.length === 0) return true;
+  const largest = new Map<number, number>();
+  for (const id of fence) {
+    const subject = Math.floor(id / VALUES);
+    if (id >= FIRST_MARK) largest.set(subject, Math.max(id, largest.get(subject) ?? 0));
+  }
+  return missing.every((mark) => (largest.get(Math.floor(mark / VALUES)) ?? 0) >= mark);
+}
+
+/** The hash is part of the stored format. It mixes with the finalizer of MurmurHash3. */
+function markOf(...subject: readonly number[]): number {
+  let hash = 0;
+  for (const number of subject) hash = mix(mix(hash + (number >>> 0)) ^ Math.floor(number / 2 ** 32));
+  return FIRST_MARK + hash * VALUES;
+}
+
+function mix(value: number): number {
+  const first = Math.imul(value ^ (value >>> 16), 0x85ebca6b);
+  const second = Math.imul(first ^ (first >>> 13), 0xc2b2ae35);
+  return (second ^ (second >>> 16)) >>> 0;
+}

@@ -1,0 +1,39 @@
+/** Stages the deletions and erasures that are requested on this replica. */
+import { ERASURE_STEP, lastErasure } from "@yarrow/protocol";
+import type { Catalog } from "../catalog/catalog.ts";
+import { endingMarks } from "../document/fence-marks.ts";
+import type { Deleted } from "../effect.ts";
+import type { DeleteDocument } from "../event.ts";
+
+/** A record has no content. It is stored as a deleted document, so that only its name replicates. */
+const RECORD_INCARNATION = 2;
+
+/** Returns the answer, or undefined if the answer follows the commit. */
+export function stageDeletion(catalog: Catalog, event: DeleteDocument, now: number): Deleted | undefined {
+  const { name, request, expects, forGood, ending } = event;
+  const entry = catalog.entry(name, now);
+  const changed = entry.refusalOf(expects);
+  if (changed !== undefined) return { type: "deleted", request, existed: entry.alive, failure: changed };
+  stageRecords(catalog, event.records, now);
+  const { incarnation, alive } = entry;
+  const isLeft = forGood === true ? incarnation > lastErasure(incarnation) : alive;
+  if (!isLeft || (event.incarnation ?? incarnation) !== incarnation)
+    return { type: "deleted", request, existed: false, failure: undefined };
+  const staged = catalog.staged(entry);
+  const next = forGood === true ? lastErasure(incarnation) + ERASURE_STEP : incarnation + 1;
+  catalog.move(staged, next, ending === undefined ? [] : endingMarks(incarnation, ending, entry.lattice.stateVector));
+  staged.announce = true;
+  staged.deletions.push(request);
+  return undefined;
+}
+
+/** Creates the records that do not exist yet; see `DeleteDocument.records`. */
+export function stageRecords(catalog: Catalog, names: readonly string[] | undefined, now: number): void {
+  for (const name of names ?? []) {
+    const entry = catalog.entry(name, now);
+    if (entry.incarnation > 0) continue;
+    const staged = catalog.staged(entry);
+    catalog.move(staged, RECORD_INCARNATION, []);
+    staged.announce = true;
+  }
+}
