@@ -11,6 +11,7 @@ export const USAGE = `Simulates hours of a cluster under faults, and checks its 
   npm run simulate -- --seed 7 --trace        one hour, printing every event
   npm run simulate -- --planted               check that planted bugs are detected
   npm run simulate -- --backups 1000          back up peers and restore them as new peers
+  npm run simulate -- --features --hours 2    test renames, versions and authors on real peers for two hours
 
   --hours N   number of hours (default: 1)
   --seed S    first seed (default: 1)

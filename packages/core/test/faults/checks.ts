@@ -1,0 +1,88 @@
+/** What must hold once the cluster is healed. Each check returns its violations. */
+import { spawnSync } from "node:child_process";
+import { textAt, textOfVersion, wordsIn } from "./ledger.ts";
+import { waitUntil } from "./sites.ts";
+
+/** `names` are all names that the ledger's operations have used. */
+export async function check(sites, ledger, names) {
+  const views = await Promise.all(sites.all.map(({ peer }) => readAll(peer, names, sites.prefix)));
+  const [view] = views;
+  const differing = sites.all.filter((_site, index) => JSON.stringify(views[index]) !== JSON.stringify(view));
+  return [
+    ...differing.map(({ label }) => `disagreement: ${label} shows other documents, versions or authors than A`),
+    ...lost(view, ledger),
+    ...view.flatMap((shown) => [...doubled(shown, ledger), ...misattributed(shown, ledger)]),
+    ...wrongVersions(view, ledger),
+    ...(await notErased(view, ledger, sites)),
+  ];
+}
+
+/** Every document and every version. */
+async function readAll(peer, names, prefix) {
+  const shown = [];
+  const listed = new Set((await peer.keptEdits({ prefix, limit: 1_000 })).map(({ name, id }) => name + id));
+  const runsOf = async (name, version) => (await peer.authors(name, { root: "text", version })).runs;
+  for (const name of names) {
+    if ((await peer.show(name))?.state === "alive")
+      shown.push({ name, text: await textAt(peer, name), runs: await runsOf(name) });
+    for (const { id, by, kept } of await peer.versions(name)) {
+      const [text, runs] = [await textOfVersion(peer, name, id), await runsOf(name, id)];
+      shown.push({ name, id, by, kept: kept && listed.has(name + id), text, runs });
+    }
+  }
+  return shown;
+}
+
+function lost(view, ledger) {
+  const present = new Set(view.filter(({ id, kept }) => id === undefined || kept).flatMap(({ text }) => wordsIn(text)));
+  return [...ledger.words]
+    .filter(([, { isAcknowledged, isRemoved, group }]) => isAcknowledged && !isRemoved && !ledger.erased.has(group))
+    .flatMap(([word]) => (present.has(word) ? [] : `lost: ${word} is in no document and in no kept version`));
+}
+
+function doubled({ name, id, text }, ledger) {
+  return [...Map.groupBy(wordsIn(text), (word) => word)]
+    .filter(([word, all]) => all.length > ledger.words.get(word).timesMax)
+    .map(([word, all]) => `doubled: ${word} is ${all.length} times in ${name} ${id ?? ""}`);
+}
+
+function misattributed({ name, id, runs }, ledger) {
+  return runs.flatMap(({ text, by }) =>
+    wordsIn(text).flatMap((word) => {
+      const { authors } = ledger.words.get(word);
+      // Two users who restore the same word write the same item, which then has no author.
+      const isRight = by === undefined ? ledger.words.get(word).rewrites > 1 : authors.has(by);
+      return isRight ? [] : `misattributed: ${word} in ${name} ${id ?? ""} is by ${by}, not by ${[...authors].join()}`;
+    }),
+  );
+}
+
+function wrongVersions(view, ledger) {
+  return [...ledger.versions].flatMap(([id, { group, user, text, isRemoved, mayBeGone }]) => {
+    const copies = view.filter((shown) => shown.id === id);
+    if (copies.length === 0) return mayBeGone || ledger.erased.has(group) ? [] : `version lost: ${id}`;
+    if (isRemoved && !ledger.forked.has(group)) return `version back: ${id} was removed, but ${copies[0].name} has it`;
+    const changed = copies.filter((shown) => shown.by !== user || shown.text !== (text ?? shown.text));
+    return changed.map(({ name }) => `version changed: ${id} of ${name}`);
+  });
+}
+
+async function notErased(view, ledger, sites) {
+  const erased = [...ledger.words].filter(([, { isErased, group }]) => isErased && !ledger.forked.has(group));
+  const words = erased.map(([word]) => word);
+  const shown = view.flatMap(({ name, id, text }) =>
+    words.filter((word) => text.includes(word)).map((word) => `not erased: ${word} is in ${name} ${id ?? ""}`),
+  );
+  if (shown.length > 0 || words.length === 0) return shown;
+  // Another process reads the files, because closing them here would drop SQLite's locks.
+  const search = [
+    "-rlaF",
+    "-D",
+    "skip",
+    ...words.flatMap((word) => ["-e", word]),
+    ...sites.all.map((site) => site.folder),
+  ];
+  await waitUntil("the free pages are overwritten", () => !sites.isScrubbing());
+  const files = spawnSync("grep", search, { encoding: "utf8" }).stdout.split("\n");
+  return files.filter(Boolean).map((file) => `not erased: ${file} has one of ${words.join(" ")}`);
+}

@@ -1,0 +1,72 @@
+/** The fault test of the features above the engine; see README.md. */
+import { describe, expect, it, vi } from "vitest";
+import { IS_FULL_RUN } from "../../../../scripts/test/rounds.ts";
+import { Reconciler } from "../../src/lineage/reconciler.ts";
+import { check } from "./checks.ts";
+import { OPERATIONS } from "./operations.ts";
+import { Run, runSeed, sweep } from "./run.ts";
+
+const named = (name) => OPERATIONS.find((operation) => operation.name === name);
+const PLACE = { group: "plain", name: "a", other: "b" };
+
+it.each(IS_FULL_RUN ? [1, 2, 3, 4, 5, 6] : [1, 3])(
+  "[FLT1] random operations and faults lose, double and misattribute nothing (seed %i)",
+  async (seed) => {
+    await expect(runSeed(seed)).resolves.toBeUndefined();
+  },
+);
+
+it.each(
+  (IS_FULL_RUN ? OPERATIONS : [named("rename")]).map((operation, index) => [operation.name, operation, index + 1]),
+)("[FLT1] a stop after any commit of an operation loses nothing: %s", async (_name, operation, seed) => {
+  await expect(sweep(operation, seed)).resolves.toBeUndefined();
+});
+
+describe("the checks of the fault test", () => {
+  it("[FLT1] find the edits that a rename drops when peers do not forward them, and say how to replay", async () => {
+    vi.spyOn(Reconciler.prototype, "observe").mockImplementation(() => undefined);
+    const run = new Run(1);
+    const [here, there] = run.sites.all;
+    const failure = run.verify(async () => {
+      await run.perform(named("type"), here, PLACE);
+      await run.sites.settle();
+      await run.sites.cut(there);
+      await run.perform(named("type"), there, PLACE);
+      await run.perform(named("rename"), here, PLACE);
+    });
+    await expect(failure).rejects.toThrow(/^lost: [^]*Replay: npm run simulate -- --features --seed 1$/);
+  });
+
+  it("[FLT1] each fail when the cluster differs from the ledger in that respect", async () => {
+    const run = new Run(1);
+    const { sites, ledger } = run;
+    const [, there] = sites.all;
+    const kindsFound = async () => (await check(sites, ledger, run.names)).map((line) => line.split(":")[0]);
+    const whenAltered = async (entry, changes) => {
+      const before = { ...entry };
+      Object.assign(entry, changes);
+      const kinds = await kindsFound();
+      Object.assign(entry, before);
+      return [...new Set(kinds)];
+    };
+    await run.verify(async () => {
+      for (const name of ["type", "save a version"]) await run.perform(named(name), sites.all[0], PLACE);
+      await run.heal();
+      const [[word], [version]] = [ledger.words.values(), ledger.versions.values()];
+      expect(await whenAltered(word, { timesMax: 0 })).toEqual(["doubled"]);
+      expect(await whenAltered(word, { authors: new Set(["nobody"]) })).toEqual(["misattributed"]);
+      expect(await whenAltered(word, { isErased: true })).toEqual(["not erased"]);
+      expect(await whenAltered(version, { isRemoved: true })).toEqual(["version back"]);
+      expect(await whenAltered(version, { text: "other" })).toEqual(["version changed"]);
+      await sites.cut(there);
+      await sites.all[0].peer.removeVersion("plain/a", [...ledger.versions.keys()][0]);
+      await sites.all[0].peer.delete("plain/a");
+      await sites.settle();
+      expect(await kindsFound()).toEqual(["disagreement", "lost", "version lost"]);
+      version.mayBeGone = word.isRemoved = true;
+      await run.heal();
+      // The deleted text is still in the history on disk.
+      expect(await whenAltered(word, { isErased: true })).toEqual(["not erased"]);
+    });
+  });
+});

@@ -1,0 +1,128 @@
+/**
+ * What users do in a fault test. An operation gets a step (`peer`, `name`, `other`, `user`, `group`, `random`, `ledger`)
+ * and returns the call to make, or nothing if it does not apply. The call may be repeated at any peer.
+ *
+ * Erasures happen only in the group "secret", because they also discard concurrent edits. That keeps the check for
+ * losses exact in the group "plain". `needsQuiet` says that the ledger must know exactly what the peer has.
+ */
+import { textAt, textOfVersion, wordsIn } from "./ledger.ts";
+
+const TEXT = { format: "text", root: "text" };
+
+export const OPERATIONS = [
+  { name: "type", weight: 8, prepare: type },
+  { name: "delete a word", weight: 1, prepare: deleteWord },
+  { name: "write from a stale base", weight: 3, canRetry: true, prepare: write },
+  { name: "save a version", weight: 3, prepare: saveVersion },
+  { name: "remove a version", weight: 1, canRetry: true, prepare: removeVersion },
+  { name: "restore", weight: 2, needsQuiet: true, prepare: restore },
+  { name: "copy", weight: 1, group: "plain", needsQuiet: true, prepare: copy },
+  { name: "rename", weight: 6, canRetry: true, prepare: rename },
+  { name: "delete", weight: 2, group: "plain", needsQuiet: true, prepare: deleteDocument },
+  { name: "erase", weight: 2, group: "secret", needsQuiet: true, prepare: erase },
+];
+
+export function type({ name, user, group, random, ledger }) {
+  const word = ledger.newWord(user, group);
+  const place = random.next();
+  return async (peer) => {
+    await using handle = await peer.open(name, { principal: user });
+    const text = handle.doc.getText("text");
+    const starts = [...text.toJSON().matchAll(/(\S)\1{3}|$/g)].map(({ index }) => index);
+    text.insert(starts[Math.floor(place * starts.length)], `${word} `);
+    await handle.saved();
+    ledger.acknowledge(word);
+  };
+}
+
+async function deleteWord({ peer, name, random, ledger }) {
+  const word = random.pickOrNone(wordsIn(await textAt(peer, name)));
+  if (word === undefined) return undefined;
+  ledger.remove([word]);
+  return async () => {
+    await using handle = await peer.open(name);
+    const text = handle.doc.getText("text");
+    const at = text.toJSON().indexOf(word);
+    if (at >= 0) text.delete(at, word.length);
+    await handle.saved();
+  };
+}
+
+/** The base is read here, or was read in an earlier step. */
+async function write({ peer, name, user, group, random, ledger, memory }) {
+  const read = (random.chance(0.6) && memory.get(name)) || (await peer.read(name, TEXT));
+  memory.set(name, read);
+  const word = ledger.newWord(user, group);
+  return async (at) => {
+    await at.write(name, `${read.content}${word} `, { ...TEXT, base: read.base, principal: user });
+    ledger.acknowledge(word);
+  };
+}
+
+export function saveVersion({ name, user, group, ledger }) {
+  return async (peer) => {
+    const { id } = await peer.saveVersion(name, { label: "saved", principal: user });
+    const version = { group, user, isRemoved: false, mayBeGone: false, text: undefined };
+    ledger.versions.set(id, version);
+    version.text = await textOfVersion(peer, name, id);
+  };
+}
+
+async function removeVersion({ peer, name, group, random, ledger }) {
+  const { id, kept } = random.pickOrNone(await peer.versions(name)) ?? {};
+  if (id === undefined) return undefined;
+  if (kept) ledger.remove(wordsIn(await textOfVersion(peer, name, id)));
+  const version = ledger.versions.get(id) ?? { group };
+  version.mayBeGone = true;
+  return async (at) => {
+    if (await at.removeVersion(name, id)) version.isRemoved = true;
+  };
+}
+
+async function restore({ peer, name, user, random, ledger }) {
+  const { id } = random.pickOrNone(await peer.versions(name)) ?? {};
+  if (id === undefined) return undefined;
+  const version = await peer.openVersion(name, id);
+  const present = await peer.show(name);
+  const [wanted, found] = [wordsIn(version.roots.text?.value), wordsIn(present?.roots.text?.value)];
+  const isRelated = version.incarnation === present?.incarnation;
+  ledger.remove(found.filter((word) => !wanted.includes(word)));
+  // Between unrelated documents, and next to a change, a short passage is replaced although it is equal.
+  const isShifted = wanted.some((word) => found.includes(word) && ledger.words.get(word).rewrites > 0);
+  const written = isRelated && !isShifted ? wanted.filter((word) => !found.includes(word)) : wanted;
+  ledger.rewrite(written, user, !isRelated);
+  return () => peer.restoreVersion(name, id, { principal: user });
+}
+
+async function copy({ peer, name, other, user, ledger }) {
+  ledger.rewrite(wordsIn(await textAt(peer, name)), user, true);
+  return () => peer.copy(name, other, { principal: user });
+}
+
+function rename({ name, other, group, ledger }) {
+  return async (peer) => {
+    try {
+      await peer.rename(name, other);
+    } catch (error) {
+      // An interrupted rename leaves the document under both names.
+      if (!/DOCUMENT_(NOT_FOUND|EXISTS)|FOLLOWER/.test(error.code)) ledger.forked.add(group);
+      throw error;
+    }
+    ledger.rename(name, other, group);
+  };
+}
+
+async function deleteDocument({ peer, name, ledger }) {
+  ledger.remove(wordsIn(await textAt(peer, name)));
+  return () => peer.delete(name);
+}
+
+async function erase({ peer, name, group, ledger }) {
+  const words = wordsIn(await textAt(peer, name));
+  ledger.erased.add(group);
+  return async () => {
+    const { renamedTo } = await peer.erase(name);
+    if (words.length > 0 && renamedTo.length > 0) return;
+    for (const word of words) ledger.words.get(word).isErased = true;
+  };
+}

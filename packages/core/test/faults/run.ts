@@ -1,0 +1,179 @@
+/** The two ways to run the fault test: random steps from a seed, and a stop after every commit of one operation. */
+import { YarrowError } from "@yarrow/protocol";
+import { Random } from "../../../simulator/src/random.ts";
+import { check } from "./checks.ts";
+import { Ledger } from "./ledger.ts";
+import { OPERATIONS, saveVersion, type } from "./operations.ts";
+import { Sites } from "./sites.ts";
+
+const STEPS = 70;
+const USERS = ["ann", "bob", "cyd"];
+/** The refusals that users can meet without a fault of the product. */
+const EXPECTED = /^YARROW_(DOCUMENT_(NOT_FOUND|EXISTS|DELETED)|VERSION_NOT_FOUND|BASE_UNKNOWN|FOLLOWER)$/;
+
+export class Run {
+  readonly ledger = new Ledger();
+  readonly names = new Set();
+  readonly trace = [];
+  readonly sites;
+  readonly random;
+  readonly #memory = new Map();
+  readonly #seed;
+  readonly #print;
+
+  constructor(seed, print?) {
+    this.#seed = seed;
+    this.#print = print;
+    this.random = new Random(seed);
+    this.sites = new Sites(seed % 3 === 0);
+  }
+
+  /** Runs `steps`, heals the cluster and checks it. Throws an error that says how to replay the run. */
+  async verify(steps, replay = `npm run simulate -- --features --seed ${this.#seed}`) {
+    try {
+      await this.sites.start();
+      await steps();
+      await this.heal();
+      const violations = await check(this.sites, this.ledger, this.names);
+      if (violations.length > 0) throw new Error(violations.join("\n"));
+    } catch (cause) {
+      throw new Error([cause.message, "Steps:", ...this.trace, `Replay: ${replay}`].join("\n"), { cause });
+    } finally {
+      await this.sites.close();
+    }
+  }
+
+  async heal() {
+    this.note("heal");
+    await this.sites.recover();
+    await this.sites.heal();
+    this.ledger.healed();
+  }
+
+  note(line) {
+    this.trace.push(`  ${line}`);
+    this.#print?.(line);
+  }
+
+  /** Resolves to whether a peer was stopped. `stopAfter` is the number of commits that `site` may still make. */
+  async perform(operation, site, place, { stopAfter = Number.POSITIVE_INFINITY, retryAt } = {}) {
+    const { sites, ledger } = this;
+    // Each step has a stream of its own, so that the timing of one cannot change the choices of the next.
+    const random = this.random.fork();
+    const [name, other] = [place.name, place.other].map((one) => `${sites.prefix}${place.group}/${one}`);
+    this.names.add(name).add(other);
+    if (operation.needsQuiet) await sites.settle();
+    const step = { peer: site.peer, name, other, user: random.pick(USERS), group: place.group };
+    const wordsBefore = ledger.words.size;
+    const attempt = async (at, call) => {
+      const outcome = await outcomeOf(at, call);
+      const words = [...ledger.words.keys()].slice(wordsBefore).join(" ");
+      const stop = at.isStopped ? `, stopped after ${stopAfter} commits` : "";
+      this.note(`${at.label}: ${operation.name} ${name} (${other}, ${step.user}) ${words}: ${outcome}${stop}`);
+    };
+    let call;
+    await outcomeOf(
+      site,
+      async () => (call = await operation.prepare({ ...step, random, ledger, memory: this.#memory })),
+    );
+    if (call === undefined) return false;
+    Object.assign(site, { commitsLeft: stopAfter, announces: random.chance(0.5) });
+    await attempt(site, call);
+    const wasStopped = (await sites.recover()) > 0;
+    if (operation.canRetry && (wasStopped || retryAt !== undefined)) await attempt(retryAt ?? site, call);
+    return wasStopped;
+  }
+
+  /** Connects a site again, and stops `victim` after that many commits. Resolves to whether it got that far. */
+  async reconnect(site, victim, stopAfter) {
+    this.note(`connect ${site.label}; ${victim.label} stops after ${stopAfter} commits`);
+    Object.assign(victim, { commitsLeft: stopAfter, announces: this.random.chance(0.5) });
+    await this.sites.connect(site);
+    await this.sites.settle();
+    return (await this.sites.recover()) > 0;
+  }
+}
+
+export function runSeed(seed, print?) {
+  const run = new Run(seed, print);
+  return run.verify(async () => {
+    for (const group of ["plain", "secret"])
+      await run.perform(OPERATIONS[0], run.sites.all[0], { group, name: "a", other: "b" });
+    await run.sites.settle();
+    for (let step = 0; step < STEPS; step++) await (run.random.chance(0.2) ? fault(run) : randomOperation(run));
+  });
+}
+
+/** Stops the operation after its n-th commit for every n, and then the peer that was cut off meanwhile. */
+export function sweep(operation, seed) {
+  const run = new Run(seed);
+  const [here, , there] = run.sites.all;
+  const [typing, saving] = [
+    { name: "type", prepare: type },
+    { name: "save a version", prepare: saveVersion },
+  ];
+  const steps = async () => {
+    for (let commits = 1, isStopped = true; isStopped; commits++) {
+      const place = { group: operation.group ?? "plain", name: `a${commits}`, other: `b${commits}` };
+      for (const setUp of [typing, saving, typing]) await run.perform(setUp, here, place);
+      await run.sites.settle();
+      await run.sites.cut(there);
+      for (const concurrent of [typing, saving]) await run.perform(concurrent, there, place);
+      isStopped = await run.perform(operation, here, place, { stopAfter: commits });
+      isStopped = (await run.reconnect(there, there, commits)) || isStopped;
+      await run.heal();
+    }
+  };
+  return run.verify(steps, `vitest run packages/core/test/faults -t "${operation.name}"`);
+}
+
+async function randomOperation(run) {
+  const { random, sites } = run;
+  const operation = random.pick(OPERATIONS.flatMap((one) => Array.from({ length: one.weight }, () => one)));
+  const group = operation.group ?? (random.chance(0.25) ? "secret" : "plain");
+  const site = random.pick(sites.all);
+  // Most operations need a document that exists, and a target that does not.
+  const exists = (one) => site.peer.documents({ prefix: `${sites.prefix}${group}/${one}` }).length;
+  const names = random.shuffled(["a", "b", "c", "d"]);
+  if (random.chance(0.85)) names.sort((left, right) => exists(right) - exists(left));
+  const [name, , , other] = names;
+  const stopAfter = random.chance(0.08) ? random.between(1, 4) : undefined;
+  const retryAt = random.chance(0.2) ? random.pick(sites.all) : undefined;
+  await run.perform(operation, site, { group, name, other }, { stopAfter, retryAt });
+  if (random.chance(0.3)) await sites.settle();
+}
+
+async function fault(run) {
+  const { random, sites } = run;
+  const [site, victim, choice] = [random.pick(sites.all), random.pick(sites.all), random.next()];
+  if (choice < 0.5) {
+    run.note(`cut off ${site.label}`);
+    await sites.cut(site);
+  } else if (choice < 0.75)
+    await run.reconnect(sites.all.find(({ isCut }) => isCut) ?? site, victim, random.between(1, 8));
+  else if (choice < 0.85) await run.heal();
+  else if (choice < 0.92) {
+    run.note(`restart ${site.label}`);
+    await sites.restart(site);
+  } else {
+    // A planned switchover, while a user types.
+    await run.heal();
+    run.note(`demote ${site.label}`);
+    const typed = run.perform(OPERATIONS[0], site, { group: "plain", name: "a", other: "b" });
+    await Promise.all([
+      typed,
+      random.chance(0.5) ? typed.then(() => site.peer.setRole("follower")) : site.peer.setRole("follower"),
+    ]);
+    await sites.settle();
+  }
+}
+
+async function outcomeOf(site, call) {
+  try {
+    await call(site.peer);
+    return "done";
+  } catch (error) {
+    if (site.isStopped || (error instanceof YarrowError && EXPECTED.test(error.code))) return error.code;
+    throw error;
+  }
+}

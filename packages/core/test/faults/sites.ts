@@ -1,0 +1,199 @@
+/** Three embedded peers on loopback, and the faults that can happen to them. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { StoreFailedError } from "@yarrow/replica";
+import * as Y from "yjs";
+import { createPeer } from "../../src/create-peer.ts";
+import { Features } from "../../src/features.ts";
+import { SqliteStore } from "../../src/store/sqlite-store.ts";
+
+export const SPACE = "shop";
+const WAIT_MS = 120_000;
+/** Short pauses, so that a healed link is used at once. */
+const LIMITS = {
+  redialMinMs: 20,
+  redialMaxMs: 200,
+  digestSettleMs: 20,
+  roundBackoffMinMs: 20,
+  roundBackoffMaxMs: 200,
+  graftWaitMs: 30,
+  haveIntervalMs: 20,
+  busyMs: 20,
+};
+
+export async function waitUntil(what, condition) {
+  for (const end = Date.now() + WAIT_MS; !(await condition()); await sleep(10)) {
+    if (Date.now() > end) throw new Error(`timed out waiting until ${what}`);
+  }
+}
+
+export class Site {
+  readonly folder = mkdtempSync(join(tmpdir(), "yarrow-faults-"));
+  readonly label;
+  /** What `createPeer` returned, and the peer that holds the documents. They differ with spaces. */
+  host;
+  peer;
+  isCut = false;
+  isStopped = false;
+  /** The number of commits until this peer stops. */
+  commitsLeft = Number.POSITIVE_INFINITY;
+  /** Whether the stop comes after the last commit was announced to clients and peers, or before. */
+  announces = true;
+
+  constructor(label) {
+    this.label = label;
+  }
+}
+
+export class Sites {
+  readonly all = ["A", "B", "C"].map((label) => new Site(label));
+  /** The prefix of every document name. */
+  readonly prefix;
+  readonly #options;
+  readonly #features = new Set<Features>();
+  readonly #restore;
+
+  constructor(hasSpaces, options = {}) {
+    this.prefix = hasSpaces ? `${SPACE}/` : "";
+    this.#options = { ...(hasSpaces ? { spaces: [SPACE] } : {}), ...options };
+    this.#restore = this.#intercept();
+  }
+
+  async start() {
+    for (const site of this.all) await this.#start(site);
+    await this.settle();
+  }
+
+  async cut(site) {
+    site.isCut = true;
+    await site.peer.pauseLinks(true);
+    await waitUntil(`${site.label} is cut off`, () => openLinks(site) === 0);
+  }
+
+  async connect(site) {
+    site.isCut = false;
+    await site.peer.pauseLinks(false);
+  }
+
+  /** Starts the peers again that have stopped, and cancels the stops that have not happened. Returns their number. */
+  async recover() {
+    const stopped = this.all.filter((site) => site.isStopped);
+    for (const site of this.all) site.commitsLeft = Number.POSITIVE_INFINITY;
+    for (const site of stopped) await site.host.close();
+    for (const site of stopped) await this.restart(site);
+    return stopped.length;
+  }
+
+  async restart(site) {
+    await site.host.close();
+    await this.#start(site);
+  }
+
+  /** Waits until the connected peers are equal and have nothing to do. A stop ends the wait. */
+  async settle({ isFinal = false } = {}) {
+    const state = () => this.all.map(({ peer }) => peer.status().root).join();
+    const isQuiet = () => {
+      const linked = this.all.filter((site) => !site.isCut);
+      const reconcilers = [...this.#features].map(({ reconciler }) => reconciler);
+      return (
+        new Set(linked.map(({ peer }) => peer.status().root)).size <= 1 &&
+        linked.every((site) => openLinks(site) >= linked.length - 1) &&
+        this.all.every(({ peer }) => peer.status().state === "ready") &&
+        reconcilers.every((reconciler) => (isFinal ? reconciler.isIdle : !reconciler.isBusy))
+      );
+    };
+    await waitUntil("the peers are equal and idle", async () => {
+      if (this.all.some((site) => site.isStopped)) return true;
+      if (!isQuiet()) return false;
+      const before = state();
+      await Promise.all([...this.#features].map((features) => features.flush()));
+      return isQuiet() && state() === before;
+    });
+  }
+
+  isScrubbing() {
+    return [...this.#features].some(({ erasures }) => erasures.isScrubbing);
+  }
+
+  async heal() {
+    for (const site of this.all) {
+      await site.peer.setRole("writer");
+      await this.connect(site);
+    }
+    await this.settle({ isFinal: true });
+  }
+
+  async close() {
+    try {
+      await Promise.all(this.all.map((site) => site.host?.close()));
+    } finally {
+      this.#restore();
+      for (const { folder } of this.all) rmSync(folder, { recursive: true, force: true });
+    }
+  }
+
+  async #start(site) {
+    // A peer that is cut off dials nobody, and no other peer knows its new port.
+    const others = this.all.filter((other) => other !== site && other.host !== undefined && !other.isStopped);
+    site.isStopped = false;
+    site.commitsLeft = Number.POSITIVE_INFINITY;
+    site.host = await createPeer({
+      data: site.folder,
+      cluster: "faults",
+      listen: "127.0.0.1:0",
+      peers: others.map(({ host }) => host.url),
+      discovery: false,
+      authors: true,
+      query: false,
+      catchUp: false,
+      limits: LIMITS,
+      yjs: Y,
+      ...this.#options,
+    });
+    site.peer = this.prefix === "" ? site.host : site.host.space(SPACE);
+    if (site.isCut) await this.cut(site);
+  }
+
+  /** A stop is a disk that fails from one commit on: the peer drops its connections at once, and writes nothing more. */
+  #intercept() {
+    const transaction = Reflect.get(SqliteStore.prototype, "transaction");
+    const [start, close] = ["start", "close"].map((method) => Reflect.get(Features.prototype, method));
+    const [sites, running] = [this.all, this.#features];
+    let depth = 0;
+    SqliteStore.prototype.transaction = function (body) {
+      const site = depth > 0 ? undefined : sites.find(({ folder }) => this.folder.startsWith(folder));
+      const stop = () => {
+        site.isStopped = true;
+        throw new StoreFailedError("stopped by the fault test");
+      };
+      if (site?.isStopped || site?.commitsLeft <= 0) stop();
+      depth++;
+      let result;
+      try {
+        result = transaction.call(this, body);
+      } finally {
+        depth--;
+      }
+      if (site !== undefined && --site.commitsLeft === 0 && !site.announces) stop();
+      return result;
+    };
+    Features.prototype.start = function () {
+      running.add(this);
+      start.call(this);
+    };
+    Features.prototype.close = function (reason) {
+      running.delete(this);
+      return close.call(this, reason);
+    };
+    return () => {
+      Object.assign(SqliteStore.prototype, { transaction });
+      Object.assign(Features.prototype, { start, close });
+    };
+  }
+}
+
+function openLinks({ peer }) {
+  return peer.status().links.filter(({ state }) => state === "open").length;
+}
