@@ -13,7 +13,7 @@ const monitoring = (file) => readFileSync(new URL(`../deploy/monitoring/${file}`
 const rules = parse(monitoring("alerts.yaml")).groups.flatMap((group) => group.rules);
 const dashboard = JSON.parse(monitoring("dashboard.json"));
 /** The labels that Prometheus adds. */
-const TARGET_LABELS = ["job", "instance"];
+const TARGET_LABELS = ["job", "instance", "namespace", "pod"];
 
 const bench = new Workbench();
 const at = (name) => join(bench.folder, name);

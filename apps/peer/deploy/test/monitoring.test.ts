@@ -159,6 +159,11 @@ it.each([
   expectFiring(ALERTS, [input(HEALTHY, "up", "1x45"), remaining, input(FAILING, "up", "1x29 stale")], expected);
 });
 
+it("does not report a pod that has returned with another address", () => {
+  const up = (instance, values) => ({ series: `up{job="yarrow",instance="${instance}",pod="yarrow-0"}`, values });
+  expectFiring(ALERTS, [up("10.0.0.7:9464", "1x20 stale"), up("10.0.0.8:9464", "_x22 1x23")], []);
+});
+
 describe("the chart's rules", () => {
   // Another namespace, another release in the same namespace, and a pod that a scale-down has removed.
   const OTHERS = ["staging/yarrow-1", "default/yarrow-test-1", "default/yarrow-2"];

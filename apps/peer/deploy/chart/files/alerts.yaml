@@ -15,11 +15,12 @@ groups:
           remedy: >-
             Check that the peer is running and that its --metrics address is reachable. Its log says why it stopped.
 
-      # Service discovery drops a target that has no address, so `up` ends instead of becoming 0. If the remaining peers
-      # miss no link, the peer was decommissioned or has returned under another name.
+      # Service discovery drops a target that has no address, so `up` ends instead of becoming 0. A pod that has returned
+      # with another address is not gone. If the remaining peers miss no link, the peer was decommissioned or replaced.
       - alert: YarrowGone
         expr: >-
           max_over_time(up{job=~".*yarrow.*"}[7d]) unless on (job, instance) up
+          unless on (job, namespace, pod) up{pod!=""}
           unless on (job) sum by (job) (yarrow_links{state=~"waiting|connecting"}) == 0
         for: 5m
         labels: { severity: critical }
