@@ -30,6 +30,5 @@ export async function judgeReference(workspace: Workspace): Promise<Outcome> {
   const violations = [...pages]
     .filter(([path, text]) => workspace.files.get(path) !== text)
     .map(([where]) => ({ rule: "reference", where, message: "is out of date: run `npm run docs`" }));
-  const status = violations.length === 0 ? "holds" : "broken";
-  return { name: "reference", demand: "generated pages are up to date", violations, status };
+  return { name: "reference", demand: "generated pages are up to date", violations };
 }

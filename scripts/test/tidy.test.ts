@@ -4,13 +4,11 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { drawLayers } from "../tidy/layers.ts";
-import { NOT_YET, judge } from "../tidy/rules.ts";
+import { judge } from "../tidy/rules.ts";
 import { readWorkspace } from "../tidy/workspace.ts";
 import type { Workspace } from "../tidy/workspace.ts";
 
 type Tree = Readonly<Record<string, string>>;
-
-const README = "# A package\n\nWhat it is.\nWhat it may import.\nWhere to start reading.\n";
 
 /** The smallest workspace that keeps every rule. Each test below breaks it in one place. */
 const TIDY: Tree = {
@@ -45,9 +43,8 @@ const TIDY: Tree = {
 };
 
 test("a tidy workspace keeps every rule", () => {
-  const outcomes = judge(plant({}), []);
+  const outcomes = judge(plant({}));
   expect(outcomes.flatMap(({ violations }) => violations)).toEqual([]);
-  expect(outcomes.every(({ status }) => status === "holds")).toBe(true);
 });
 
 test("the layers are drawn from the manifests", () => {
@@ -147,24 +144,6 @@ describe("one package", () => {
     expectBroken("one package", { "package.json": manifest({ lib0: "1.0.0", ws: "8.0.0", yjs: "13.0.0" }, "1.3.0") }, [
       "packages/core/src/base/version.ts must declare version 1.3.0",
       "apps/peer/src/version.ts must declare version 1.3.0",
-    ]);
-  });
-});
-
-describe("package layout", () => {
-  test("a package has a README of a few lines and an index", () => {
-    const { "packages/core/src/index.ts": _index, ...rest } = TIDY;
-    expectBroken("package layout", { "packages/core/README.md": "# core\n", "packages/core/src/index.ts": "" }, [
-      "packages/core/README.md needs a README of at least 4 lines: what it is, what it may import, where to start",
-    ]);
-    expect(judgeOf("package layout", plantWhole(rest))).toEqual([
-      "packages/core/src/index.ts needs an index of its exports",
-    ]);
-  });
-
-  test("an index names the values it exports", () => {
-    expectBroken("package layout", { "packages/protocol/src/index.ts": 'export * from "./error.ts";' }, [
-      "packages/protocol/src/index.ts:1 name the values that ./error.ts exports",
     ]);
   });
 
@@ -269,21 +248,6 @@ describe("words", () => {
   });
 });
 
-describe("rules that need not hold yet", () => {
-  test("a broken one does not fail, one that holds does", () => {
-    const workspace = plant({ "docs/guide.md": "TODO" });
-    const statusOf = (notYet: string[]): (string | undefined)[] =>
-      ["words", "layers"].map((rule) => judge(workspace, notYet).find(({ name }) => name === rule)?.status);
-    expect(statusOf([])).toEqual(["broken", "holds"]);
-    expect(statusOf(["words", "layers"])).toEqual(["not yet", "holds by now"]);
-  });
-
-  test("each names a rule", () => {
-    const names = judge(plant({}), []).map(({ name }) => name);
-    expect(NOT_YET.filter((name) => !names.includes(name))).toEqual([]);
-  });
-});
-
 test("the rules read this repository, and find its packages", () => {
   const workspace = readWorkspace(fileURLToPath(new URL("../..", import.meta.url)));
   const names = workspace.packages.map(({ name }) => name).toSorted();
@@ -310,7 +274,7 @@ function broken(rule: string, changes: Tree): string[] {
 }
 
 function judgeOf(rule: string, workspace: Workspace): string[] {
-  const outcome = judge(workspace, []).find(({ name }) => name === rule);
+  const outcome = judge(workspace).find(({ name }) => name === rule);
   if (outcome === undefined) throw new Error(`no rule is called ${rule}`);
   return outcome.violations.map(({ where, message }) => `${where} ${message}`);
 }
@@ -340,5 +304,5 @@ function pack(folder: string, dependencies: Tree, more: object = {}): Tree {
   const name = `@yarrow/${folder.split("/")[1]}`;
   const exported = folder.startsWith("packages/") ? { ".": { "yarrow-src": "./src/index.ts" } } : {};
   const manifest = { name, dependencies, exports: exported, ...more };
-  return { [`${folder}/package.json`]: JSON.stringify(manifest), [`${folder}/README.md`]: README };
+  return { [`${folder}/package.json`]: JSON.stringify(manifest) };
 }

@@ -8,7 +8,7 @@ import { parseSync, visitorKeys } from "oxc-parser";
 import type { Node, Program } from "oxc-parser";
 
 export interface Violation {
-  /** The rule's name, as `NOT_YET` and the report use it. */
+  /** The rule's name, as the report shows it. */
   readonly rule: string;
   /** Path from the root of the repository, with forward slashes; with `:line` where one is known. */
   readonly where: string;
