@@ -3,16 +3,16 @@
  *
  * 1. Everything inside one `read` comes from one snapshot, so a document's record matches its rows.
  * 2. A `read` must be short, because it prevents the write-ahead log from being truncated.
+ *
+ * The statements here are those that are polled, or that go by document id. Content is read through the store.
  */
 import path from "node:path";
 import Database from "better-sqlite3";
 import type { ArrivalSequence, BootRow, DocumentId } from "@yarrow/replica";
-import { checked } from "../store/checksum.ts";
-import { logSeed } from "../store/log-table.ts";
-import { decodeSegments } from "../store/segment-codec.ts";
-import { snapshotSeed } from "../store/snapshot-table.ts";
+import { Connection } from "../store/connection.ts";
 import { DATABASE_FILE } from "../store/database-file.ts";
 import { sharePageCache } from "../store/shared-page-cache.ts";
+import { SqliteStore } from "../store/sqlite-store.ts";
 import { syncSnapshot } from "../store/sync-file.ts";
 import { LAST_SEQUENCE } from "../store/totals.ts";
 
@@ -28,18 +28,8 @@ export interface SourceDocument {
   readonly bytes: number;
 }
 
-type StoredRow = [
-  sequence: number,
-  document: number,
-  incarnation: number,
-  arrivedMs: number,
-  checksum: number,
-  segments: Buffer,
-];
-
 const DOCUMENT = `SELECT id, name, incarnation, lower(hex(fingerprint)) AS fingerprint, last_sequence AS lastSequence,
   last_arrival_ms AS lastArrivalMs, head_bytes + tail_bytes AS bytes FROM document`;
-const ROW = "l.sequence, l.document, l.incarnation, l.arrived_ms, l.checksum, l.segments";
 
 export class ReplicaSource {
   readonly #database: Database.Database;
@@ -47,11 +37,8 @@ export class ReplicaSource {
   readonly #document: Database.Statement<[number], SourceDocument>;
   readonly #documentByName: Database.Statement<[string], SourceDocument>;
   readonly #documentsAfter: Database.Statement<[number, number], SourceDocument>;
-  readonly #head: Database.Statement<[number, number], [sequence: number, checksum: number, content: Buffer]>;
-  readonly #places: Database.Statement<[number, number, number], StoredRow>;
-  readonly #row: Database.Statement<[number], StoredRow>;
-  /** Log rows that are not indexed yet (see `store/log-index.ts`), by document. Valid for the current `read`. */
-  #fresh: Map<DocumentId, ArrivalSequence[]> | undefined;
+  /** A store caches what it reads, so it is valid only for the current `read`. */
+  #store: SqliteStore | undefined;
 
   /** Prepared once, because the archiver polls with them. */
   readonly #numbers = new Map<string, Database.Statement>();
@@ -73,18 +60,6 @@ export class ReplicaSource {
     this.#document = database.prepare(`${DOCUMENT} WHERE id = ?`);
     this.#documentByName = database.prepare(`${DOCUMENT} WHERE name = ?`);
     this.#documentsAfter = database.prepare(`${DOCUMENT} WHERE id > ? ORDER BY id LIMIT ?`);
-    this.#head = database
-      .prepare<[number, number], [sequence: number, checksum: number, content: Buffer]>(
-        "SELECT sequence, content_checksum, content FROM snapshot WHERE document = ? AND incarnation = ? AND kind = 'head'",
-      )
-      .raw(true);
-    this.#places = database
-      .prepare<[number, number, number], StoredRow>(
-        `SELECT ${ROW} FROM log_place p CROSS JOIN update_log l ON l.sequence = p.sequence
-         WHERE p.document = ? AND p.incarnation = ? AND p.sequence > ? ORDER BY p.sequence`,
-      )
-      .raw(true);
-    this.#row = database.prepare<[number], StoredRow>(`SELECT ${ROW} FROM update_log l WHERE l.sequence = ?`).raw(true);
     this.#releaseCache = sharePageCache(database);
   }
 
@@ -94,7 +69,7 @@ export class ReplicaSource {
       syncSnapshot(this.#database.name, this.lastSequence());
       return body();
     } finally {
-      this.#fresh = undefined;
+      this.#store = undefined;
       this.#database.exec("COMMIT");
     }
   }
@@ -152,28 +127,13 @@ export class ReplicaSource {
    */
   parts(document: SourceDocument, after?: ArrivalSequence): Uint8Array[] | undefined {
     const { id, incarnation } = document;
-    const parts: Uint8Array[] = [];
-    let from = after;
-    if (from === undefined) {
-      const head = this.#head.get(id, incarnation);
-      if (head !== undefined) {
-        const [sequence, checksum, content] = head;
-        const update = checked(content, checksum, snapshotSeed(id, incarnation, sequence));
-        if (update === undefined) return undefined;
-        parts.push(update);
-      }
-      from = head?.[0] ?? 0;
-    }
-    const rows = this.#places.all(id, incarnation, from);
-    for (const sequence of this.#freshOf(id)) {
-      if (sequence <= from) continue;
-      const row = this.#row.get(sequence);
-      if (row !== undefined && row[2] === incarnation) rows.push(row);
-    }
-    for (const row of rows) {
-      const updates = updatesOf(row);
-      if (updates === undefined) return undefined;
-      parts.push(...updates);
+    const store = (this.#store ??= this.#openStore());
+    const head = after === undefined ? store.readSnapshot(id, incarnation, "head") : undefined;
+    if (head !== undefined && head.update === undefined) return undefined;
+    const parts = head?.update === undefined ? [] : [head.update];
+    for (const { segments } of store.readLog(id, incarnation, after ?? head?.sequence ?? 0, Number.MAX_SAFE_INTEGER)) {
+      if (segments === undefined) return undefined;
+      for (const { update } of segments) parts.push(update);
     }
     return parts;
   }
@@ -183,17 +143,10 @@ export class ReplicaSource {
     this.#database.close();
   }
 
-  #freshOf(document: DocumentId): readonly ArrivalSequence[] {
-    if (this.#fresh === undefined) {
-      this.#fresh = new Map();
-      const indexed = this.#number("SELECT indexed FROM totals");
-      for (const { sequence, document: id } of this.#changes.all(indexed, Number.MAX_SAFE_INTEGER)) {
-        const sequences = this.#fresh.get(id);
-        if (sequences === undefined) this.#fresh.set(id, [sequence]);
-        else sequences.push(sequence);
-      }
-    }
-    return this.#fresh.get(document) ?? [];
+  #openStore(): SqliteStore {
+    const folder = path.dirname(this.#database.name);
+    const connection = new Connection(this.#database, folder, { isLazy: true });
+    return new SqliteStore({ folder, connection, lock: { release: () => {} }, now: () => 0 });
   }
 
   /** Runs a query that returns a single number. No row counts as 0. */
@@ -201,10 +154,4 @@ export class ReplicaSource {
     if (!this.#numbers.has(sql)) this.#numbers.set(sql, this.#database.prepare(sql).pluck());
     return Number(this.#numbers.get(sql)!.get() ?? 0);
   }
-}
-
-function updatesOf(row: StoredRow): Uint8Array[] | undefined {
-  const [sequence, document, incarnation, arrivedMs, checksum, bytes] = row;
-  const sound = checked(bytes, checksum, logSeed(sequence, document, incarnation, arrivedMs));
-  return (sound && decodeSegments(sound))?.map(({ update }) => update);
 }
