@@ -10,7 +10,7 @@ import { YarrowError } from "@yarrow/protocol";
 import { messageYjsSyncStep1, messageYjsSyncStep2, messageYjsUpdate } from "y-protocols/sync";
 import { FrameReader, invalidFrame } from "./frame-reader.ts";
 import { decodePresence } from "./presence-decode.ts";
-import type { DecodedState, KnowsState } from "./presence-decode.ts";
+import type { DecodedState, IsEcho, KnowsState } from "./presence-decode.ts";
 import type { RelayConfig } from "./relay-limits.ts";
 
 /** Message types of y-websocket, as in its `src/y-websocket.js`. */
@@ -32,14 +32,19 @@ export type ClientMessage =
   | { readonly type: "query-awareness" };
 
 /** Returns the known messages of one frame, in order. Errors: YARROW_FRAME_INVALID. */
-export function decodeClientFrame(bytes: Uint8Array, config: RelayConfig, knows: KnowsState): ClientMessage[] {
+export function decodeClientFrame(
+  bytes: Uint8Array,
+  config: RelayConfig,
+  knows: KnowsState,
+  isEcho?: IsEcho,
+): ClientMessage[] {
   const reader = new FrameReader(bytes);
   const messages: ClientMessage[] = [];
   while (reader.remaining > 0) {
     if (messages.length >= config.messagesPerFrameMax) throw invalidFrame("too many messages in one frame");
     let message: ClientMessage | undefined;
     try {
-      message = decodeMessage(reader, config, knows);
+      message = decodeMessage(reader, config, knows, isEcho);
       // Zero padding after a message would decode as a sync message with no bytes.
       if (messages.length > 0 && isHollow(message)) return messages;
     } catch (error) {
@@ -52,14 +57,19 @@ export function decodeClientFrame(bytes: Uint8Array, config: RelayConfig, knows:
 }
 
 /** Returns undefined for an unknown message type. */
-function decodeMessage(reader: FrameReader, config: RelayConfig, knows: KnowsState): ClientMessage | undefined {
+function decodeMessage(
+  reader: FrameReader,
+  config: RelayConfig,
+  knows: KnowsState,
+  isEcho?: IsEcho,
+): ClientMessage | undefined {
   // Known types take one byte. A longer encoding of the same number is treated as unknown, because code that inspects
   // the first bytes of a frame would not recognise it.
   switch (reader.byte()) {
     case MESSAGE_SYNC:
       return decodeSync(reader);
     case MESSAGE_AWARENESS:
-      return { type: "awareness", states: readPresence(reader, config, knows) };
+      return { type: "awareness", states: readPresence(reader, config, knows, isEcho) };
     case MESSAGE_QUERY_AWARENESS:
       return { type: "query-awareness" };
     default:
@@ -92,9 +102,14 @@ function isHollow(message: ClientMessage | undefined): boolean {
 }
 
 /** Malformed awareness is ignored: a bad cursor must not disconnect a client from its document. */
-function readPresence(reader: FrameReader, config: RelayConfig, knows: KnowsState): readonly DecodedState[] {
+function readPresence(
+  reader: FrameReader,
+  config: RelayConfig,
+  knows: KnowsState,
+  isEcho?: IsEcho,
+): readonly DecodedState[] {
   try {
-    return decodePresence(reader.varBytes(), config, knows);
+    return decodePresence(reader.varBytes(), config, knows, isEcho);
   } catch (error) {
     if (!(error instanceof YarrowError)) throw error;
     return [];

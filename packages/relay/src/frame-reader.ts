@@ -47,11 +47,16 @@ export class FrameReader {
 
   /** Reads length-prefixed bytes. Returns a view, not a copy. */
   varBytes(): Uint8Array {
+    const length = this.skipVarBytes();
+    return this.#bytes.subarray(this.#at - length, this.#at);
+  }
+
+  /** Returns the number of bytes skipped after the length. */
+  skipVarBytes(): number {
     const length = this.varUint();
     if (length > this.remaining) throw invalidFrame("bytes cut short");
-    const start = this.#at;
     this.#at += length;
-    return this.#bytes.subarray(start, this.#at);
+    return length;
   }
 
   byte(): number {

@@ -3,10 +3,17 @@
  * a frame: live sessions get it now, joining sessions get it after their SyncStep2, and for all others it is dropped.
  */
 import type { Effect, Event, SubscriberId } from "@yarrow/replica";
+import { Pacer } from "./pacer.ts";
+import type { Pace } from "./pacer.ts";
 import type { SessionEffect } from "./session-effect.ts";
 import type { Audience, Session } from "./session.ts";
 
+type Edit = Extract<Event, { readonly type: "edit" }>;
+
 export class Outbox {
+  /** The edits of crowded documents that wait for their batch, and the document of each session that has some. */
+  readonly #paced = new Pacer<Edit>();
+  readonly #pacedNames = new Map<SubscriberId, string>();
   #events: Event[] = [];
   #effects: (SessionEffect | Effect)[] = [];
   #now = 0;
@@ -24,7 +31,34 @@ export class Outbox {
    * Queues an event for the replica. If the replica has already run in this step, it gets the event in the next one.
    */
   tell(event: Event): void {
+    if (this.#pacedNames.size > 0 && "subscriber" in event) this.releaseEditsOf(event.subscriber);
     this.#events.push(event);
+  }
+
+  /** Holds an edit back until {@link releaseEdits}, or until anything else of its session has to follow it. */
+  pace(name: string, edit: Edit): void {
+    this.#paced.add(name, edit);
+    this.#pacedNames.set(edit.subscriber, name);
+  }
+
+  isPacing(name: string): boolean {
+    return this.#paced.isWaiting(name);
+  }
+
+  /** Queues the held edits that are due. Without `paceOf`, all are. */
+  releaseEdits(paceOf?: (name: string) => Pace<Edit>): void {
+    this.#release(paceOf === undefined ? this.#paced.takeAll() : this.#paced.takeDue(this.#now, paceOf));
+  }
+
+  /** If the session has held edits, queues all those of its document. */
+  releaseEditsOf(session: SubscriberId): void {
+    const name = this.#pacedNames.get(session);
+    if (name !== undefined) this.#release(this.#paced.takeAll(name));
+  }
+
+  /** When the next held edits are due. */
+  nextDeadline(): number {
+    return this.#paced.nextDeadline();
   }
 
   takeEvents(): Event[] {
@@ -73,5 +107,12 @@ export class Outbox {
     if (sessions.length === 0) return;
     audience.sentAt = this.#now;
     this.#effects.push({ type: "session-send", sessions, frame });
+  }
+
+  #release(edits: readonly Edit[]): void {
+    for (const edit of edits) {
+      this.#pacedNames.delete(edit.subscriber);
+      this.#events.push(edit);
+    }
   }
 }

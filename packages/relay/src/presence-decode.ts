@@ -19,13 +19,21 @@ export interface DecodedState {
 /** Returns true if the text is already known to be a valid state of this client. */
 export type KnowsState = (clientId: number, state: string) => boolean;
 
+/** Returns true if the table would ignore any state of this client at this clock. */
+export type IsEcho = (clientId: number, clock: number) => boolean;
+
 /**
  * Decodes the body of an awareness message. Errors: YARROW_FRAME_INVALID.
  *
- * In a busy document, most of what clients send only echoes what they just received. Texts for which `knows` returns
- * true are therefore not parsed again.
+ * In a busy document, most of what clients send only echoes what they just received. Such states are skipped without
+ * being read, and texts for which `knows` returns true are not parsed again.
  */
-export function decodePresence(bytes: Uint8Array, config: RelayConfig, knows: KnowsState): DecodedState[] {
+export function decodePresence(
+  bytes: Uint8Array,
+  config: RelayConfig,
+  knows: KnowsState,
+  isEcho?: IsEcho,
+): DecodedState[] {
   const reader = new FrameReader(bytes);
   const count = reader.varUint();
   if (count > config.presenceStatesMax) throw invalidFrame(`${count} awareness states in one message`);
@@ -33,8 +41,11 @@ export function decodePresence(bytes: Uint8Array, config: RelayConfig, knows: Kn
   for (let index = 0; index < count; index++) {
     const clientId = reader.varUint();
     const clock = reader.varUint();
+    if (clock > config.presenceClockMax || isEcho?.(clientId, clock) === true) {
+      reader.skipVarBytes();
+      continue;
+    }
     const text = reader.varBytes();
-    if (clock > config.presenceClockMax) continue;
     if (text.length > config.presenceStateBytesMax) {
       states.push({ clientId, clock, state: undefined });
       continue;

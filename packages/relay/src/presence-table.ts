@@ -14,14 +14,18 @@
  * 6. Remembered clocks are evicted to make space for states. A state over a limit only renews its client, which stays
  *    visible with its previous state or an empty one.
  *
+ * In a crowded document, changes of a client that stays are paced (`pacer.ts`), for sessions and other peers alike.
+ *
  * A removal keeps the client's clock. `applyAwarenessUpdate` in y-protocols accepts a removal at an equal clock, and a
  * higher one would make other clients ignore the tab when it reconnects.
  */
 import type { PresenceState, ProcessId } from "@yarrow/protocol";
 import type { SubscriberId } from "@yarrow/replica";
 import { LifetimeQueue } from "./lifetime-queue.ts";
+import { Pacer } from "./pacer.ts";
+import type { Pace } from "./pacer.ts";
 import { GONE } from "./presence-decode.ts";
-import type { DecodedState } from "./presence-decode.ts";
+import type { DecodedState, IsEcho } from "./presence-decode.ts";
 import { EMPTY_STATE, isBrief } from "./presence-between-peers.ts";
 import type { RelayedState } from "./presence-between-peers.ts";
 import type { RelayConfig } from "./relay-limits.ts";
@@ -46,6 +50,8 @@ interface DocumentPresence {
   readonly name: string;
   readonly entries: Map<number, Entry>;
   bytes: number;
+  /** The number of entries that are not removed. */
+  clients: number;
 }
 
 /** A client's entry. `left` means that its owner's connection broke and it may reconnect shortly. */
@@ -59,6 +65,9 @@ export interface KnownClient {
 
 /** Estimated memory per entry in addition to its text: the object and its slots in maps and queues. */
 const ENTRY_BYTES = 200;
+const INTERVAL_MS_PER_CLIENT = 0.5;
+/** However large the states, every waiting client gets its turn within this many intervals, long before it expires. */
+const TURNS_MAX = 30;
 
 export class PresenceTable {
   readonly #config: RelayConfig;
@@ -75,14 +84,21 @@ export class PresenceTable {
   /** States of local sessions, ordered by when they were last announced to other peers. */
   readonly #announced: LifetimeQueue<Entry>;
   readonly #cut: (name: string, clientId: number, bytes: number | undefined) => void;
+  readonly #sessionsOf: (name: string) => number;
+  readonly #moves = new Pacer<Entry>();
   #changed = new Map<string, Set<Entry>>();
   #toAnnounce = new Map<string, Set<Entry>>();
   #bytes = 0;
 
   /** `cut` is called for each state that exceeds a limit, with the size of its text if known. */
-  constructor(config: RelayConfig, cut: (name: string, clientId: number, bytes: number | undefined) => void) {
+  constructor(
+    config: RelayConfig,
+    cut: (name: string, clientId: number, bytes: number | undefined) => void,
+    sessionsOf: (name: string) => number,
+  ) {
     this.#config = config;
     this.#cut = cut;
+    this.#sessionsOf = sessionsOf;
     this.#live = new LifetimeQueue(config.presenceMs);
     this.#grace = new LifetimeQueue(config.presenceGraceMs);
     this.#removed = new LifetimeQueue(config.presenceRemovedMs);
@@ -152,6 +168,8 @@ export class PresenceTable {
       if (typeof entry.owner === "number" || entry.state === GONE) continue;
       this.#disown(entry);
       this.#live.delete(entry);
+      entry.document.clients--;
+      this.#moves.delete(name, entry);
       this.#changed.get(name)?.delete(entry);
       this.#forget(entry);
     }
@@ -171,7 +189,22 @@ export class PresenceTable {
       this.#grace.nextDeadline(),
       this.#removed.nextDeadline(),
       this.#announced.nextDeadline(),
+      this.#moves.nextDeadline(),
     );
+  }
+
+  /** Marks the paced changes whose turn has come for delivery. */
+  releaseMoves(now: number): void {
+    for (const entry of this.#moves.takeDue(now, this.#paceOf)) this.#publish(entry);
+  }
+
+  /** Recognizes the states that rules 2 and 4 ignore. It does not apply to a session's first message. */
+  echoesOf(name: string, session: SubscriberId): IsEcho {
+    const entries = this.#documents.get(name)?.entries;
+    return (clientId, clock) => {
+      const entry = entries?.get(clientId);
+      return entry !== undefined && (clock < entry.clock || (clock === entry.clock && entry.owner !== session));
+    };
   }
 
   /** Whether the client's stored state is exactly this text. */
@@ -234,7 +267,7 @@ export class PresenceTable {
     // Providers echo every removal, so ignore it. A removal from another peer is kept: it may have overtaken its state.
     if (state === GONE && typeof owner === "number") return;
     let document = this.#documents.get(name);
-    if (document === undefined) document = { name, entries: new Map<number, Entry>(), bytes: 0 };
+    if (document === undefined) document = { name, entries: new Map<number, Entry>(), bytes: 0, clients: 0 };
     if (!this.#mayOwn(undefined, owner) || !this.#makeRoom(document)) return this.#cut(name, clientId, undefined);
     const entry: Entry = {
       document,
@@ -311,8 +344,15 @@ export class PresenceTable {
 
   /** Moves a changed entry to the right queues, and marks it for delivery. */
   #settle(entry: Entry, now: number): void {
-    mark(this.#changed, entry);
-    if (typeof entry.owner === "number") mark(this.#toAnnounce, entry);
+    const { document } = entry;
+    const arrivals = Number(entry.state !== GONE) - Number(this.#live.has(entry));
+    document.clients += arrivals;
+    if (arrivals === 0 && entry.state !== GONE && this.#crowdOf(document.name) > this.#config.presenceCrowd) {
+      this.#moves.add(document.name, entry);
+    } else {
+      this.#moves.delete(document.name, entry);
+      this.#publish(entry);
+    }
     if (entry.state !== GONE) {
       this.#removed.delete(entry);
       this.#live.start(entry, now);
@@ -322,6 +362,28 @@ export class PresenceTable {
     this.#live.delete(entry);
     this.#removed.start(entry, now);
   }
+
+  #publish(entry: Entry): void {
+    mark(this.#changed, entry);
+    if (typeof entry.owner === "number") mark(this.#toAnnounce, entry);
+  }
+
+  /** The clients on all peers, or the local sessions if those are more. Some sessions have no awareness state. */
+  #crowdOf(name: string): number {
+    return Math.max(this.#documents.get(name)?.clients ?? 0, this.#sessionsOf(name));
+  }
+
+  readonly #paceOf = (name: string): Pace<Entry> => {
+    const { presenceIntervalMsMax, presenceBytesPerSecond } = this.#config;
+    const intervalMs = Math.min(presenceIntervalMsMax, this.#crowdOf(name) * INTERVAL_MS_PER_CLIENT);
+    const count = (entries: ReadonlySet<Entry>): number => {
+      let bytesLeft = (presenceBytesPerSecond * intervalMs) / 1_000 / Math.max(1, this.#sessionsOf(name));
+      let fitting = 0;
+      for (const { state } of entries) if ((bytesLeft -= state.length) >= 0) fitting++;
+      return Math.max(fitting, Math.ceil((this.#documents.get(name)?.clients ?? 1) / TURNS_MAX));
+    };
+    return { count, intervalMs };
+  };
 
   #own(entry: Entry, owner: PresenceOwner): void {
     entry.owner = owner;

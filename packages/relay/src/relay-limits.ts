@@ -18,6 +18,14 @@ export interface RelayConfig {
   /** Bytes of updates held for a session while its SyncStep2 is encoded. Beyond this, it is closed with 1013. */
   readonly heldBytesMax: number;
 
+  /**
+   * With more sessions than this in a document, edits are committed and sent together, at intervals of a millisecond per
+   * 20 sessions. Higher: more processor time for such documents. Lower: their keystrokes wait a little.
+   */
+  readonly editsCrowd: number;
+  /** The longest of those intervals. */
+  readonly editsIntervalMsMax: number;
+
   /** Time for a slow reader to catch up before it is closed with 1013. */
   readonly congestedMs: number;
   /**
@@ -62,6 +70,15 @@ export interface RelayConfig {
   readonly presenceStateBytesMax: number;
   /** Nesting depth of an awareness state. A deeper one counts as too large. */
   readonly presenceDepthMax: number;
+  /**
+   * With more clients than this in a document, only each client's newest awareness state is sent, at intervals of half
+   * a millisecond per client. Joins and departures never wait.
+   */
+  readonly presenceCrowd: number;
+  /** The longest of those intervals. */
+  readonly presenceIntervalMsMax: number;
+  /** Awareness sent to all sessions of a crowded document per second. Beyond this, its clients take turns. */
+  readonly presenceBytesPerSecond: number;
   /** Highest awareness clock. Without this limit, one message could set a clock that its client can never exceed. */
   readonly presenceClockMax: number;
   /** Minimum interval between reports of an oversized awareness state, per document. */
@@ -81,6 +98,9 @@ export const RELAY_DEFAULTS: RelayConfig = {
   earlyMs: 1_000,
   earlyBytesMax: 8 * MIB,
   heldBytesMax: 8 * MIB,
+
+  editsCrowd: 200,
+  editsIntervalMsMax: 40,
 
   congestedMs: 30_000,
   drainBytesPerSecond: 256 * 1024,
@@ -103,6 +123,9 @@ export const RELAY_DEFAULTS: RelayConfig = {
   presencePerSessionMax: 32,
   presenceStateBytesMax: 64 * 1024,
   presenceDepthMax: 64,
+  presenceCrowd: 16,
+  presenceIntervalMsMax: 100,
+  presenceBytesPerSecond: 32 * MIB,
   presenceClockMax: 2 ** 31,
   cutToldMs: 60_000,
   presenceDocumentBytesMax: 8 * MIB,

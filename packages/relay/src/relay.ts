@@ -18,6 +18,8 @@
  * 4. A session's awareness counts only after the step in which it attached without being evicted, so a stale tab is
  *    never shown.
  * 5. A read-only session's edits never reach the replica. In every other respect it is treated like a writer.
+ * 6. The edits of a crowded document wait for a few milliseconds before they reach the replica, and then share a commit
+ *    and a frame. Nothing that their session sends later overtakes them, except awareness.
  */
 import { YarrowError } from "@yarrow/protocol";
 import type { PresenceState } from "@yarrow/protocol";
@@ -79,6 +81,9 @@ const READER_FRAME = deniedFrame("you have read-only access to this document, so
 /** Maximum number of documents for which an oversized awareness state is reported per interval. */
 const CUT_TOLD_MAX = 100;
 
+/** A crowded document gets 20,000 socket writes a second for its edits, which is about a third of a core. */
+const EDITS_INTERVAL_MS_PER_SESSION = 1 / 20;
+
 /** Events of a session that is already open. */
 type EventOfSession = Exclude<
   Extract<SessionEvent, { readonly session: SubscriberId }>,
@@ -114,7 +119,11 @@ export class Relay {
   constructor({ replica, random, config }: RelayOptions) {
     this.#replica = replica;
     this.#config = createRelayConfig(config);
-    this.#presence = new PresenceTable(this.#config, (name, clientId, bytes) => this.#cut(name, clientId, bytes));
+    this.#presence = new PresenceTable(
+      this.#config,
+      (name, clientId, bytes) => this.#cut(name, clientId, bytes),
+      (name) => this.sessionsOf(name),
+    );
     this.#cutLately = new LifetimeQueue(this.#config.cutToldMs);
     this.#sessions = new SessionTable(this.#config, this.#outbox, this.#presence, random);
     this.#queriedLately = this.#sessions.createQueue(this.#config.askIntervalMs);
@@ -130,8 +139,8 @@ export class Relay {
     this.#attachments = new Attachments(this.#config, replica, this.#outbox, this.#presence, this.#sessions);
   }
 
-  /** Handles a batch. `now` is in ms and never goes backwards. */
-  step(events: readonly (SessionEvent | Event)[], now: number): (SessionEffect | Effect)[] {
+  /** Handles a batch. `now` is in ms and never goes backwards. With `settles`, no received edit is left waiting. */
+  step(events: readonly (SessionEvent | Event)[], now: number, settles = false): (SessionEffect | Effect)[] {
     this.#now = now;
     this.#remembersFrom = Math.min(this.#remembersFrom, now + this.#config.presenceRemovedMs);
     this.#outbox.begin(now);
@@ -143,9 +152,12 @@ export class Relay {
     for (const session of this.#admission.takeAdmitted(now)) this.#hearKept(session);
     for (const event of events) this.#translateEvent(event);
     for (const session of this.#early.takeDue(now)) this.#attach(session, NOTHING);
+    this.#outbox.releaseEdits(settles ? undefined : this.#paceOfEdits);
     for (const event of this.#takeAnnouncements()) this.#outbox.tell(event);
     for (const effect of this.#replica.step(this.#outbox.takeEvents(), now)) this.#translateEffect(effect);
     this.#admitAttached();
+    // States from other peers arrive with the replica's effects.
+    this.#presence.releaseMoves(now);
     this.#sendPresence();
     this.#refresh.call(now);
     return this.#outbox.takeEffects();
@@ -161,6 +173,7 @@ export class Relay {
     const postponed = events.filter((event) => !this.#takeAwareness(event));
     for (const event of this.#takeAnnouncements()) this.#replica.takePresence(event, now);
     for (const effect of this.#replica.flushPresence()) this.#translateEffect(effect);
+    this.#presence.releaseMoves(now);
     this.#sendPresence();
     return { effects: this.#outbox.takeEffects(), postponed };
   }
@@ -172,6 +185,7 @@ export class Relay {
     if (this.#outbox.hasEvents || this.#presence.hasAnnouncements) return this.#now;
     return Math.min(
       this.#replica.nextDeadline(),
+      this.#outbox.nextDeadline(),
       this.#presence.nextDeadline(),
       this.#sessions.nextDeadline(),
       this.#attachments.nextDeadline(),
@@ -304,7 +318,9 @@ export class Relay {
 
   #decode(session: Session, bytes: Uint8Array): readonly ClientMessage[] {
     const knows = (clientId: number, state: string): boolean => this.#presence.holds(session.name, clientId, state);
-    return decodeClientFrame(bytes, this.#config, knows);
+    // The first message tells which client the session is, so all of its states count.
+    const isEcho = session.presenceUnheard ? undefined : this.#presence.echoesOf(session.name, session.id);
+    return decodeClientFrame(bytes, this.#config, knows, isEcho);
   }
 
   #read(session: Session, bytes: Uint8Array): void {
@@ -329,23 +345,7 @@ export class Relay {
     if (!isAttached(session)) return;
     switch (message.type) {
       case "update":
-        if (message.answer) session.ownClient ??= null;
-        // Every client answers our SyncStep1, usually with an empty update. That needs no log row, echo or write
-        // access.
-        if (message.answer && isEmptyUpdate(message.update)) return this.#attachments.reportResult(session, 1, true);
-        if (session.rights.access === "read") return this.#refuseEdit(session, message.update);
-        return this.#outbox.tell({
-          type: "edit",
-          subscriber: session.id,
-          update: message.update,
-          principal: session.rights.principal,
-          sender: session.rights.principal
-            ? { client: session.ownClient ?? undefined, isSync: message.answer }
-            : undefined,
-          perhapsRead: message.answer || hasNoStructs(message.update),
-          // A SyncStep2 is all that the client has, so asking again about a gap in it would not help.
-          answersGaps: session.answers && !message.answer,
-        });
+        return this.#hearUpdate(session, message);
       case "awareness":
         if (session.ownClient === undefined)
           session.ownClient = message.states.length === 1 ? message.states[0]!.clientId : null;
@@ -356,6 +356,33 @@ export class Relay {
         return this.#hearQuery(session);
     }
   }
+
+  #hearUpdate(session: Session, { update, answer }: Extract<ClientMessage, { readonly type: "update" }>): void {
+    const { id, name, rights } = session;
+    if (answer) session.ownClient ??= null;
+    // Results are reported by count, so one that needs no commit must not overtake an edit that is held back.
+    if (answer || rights.access === "read") this.#outbox.releaseEditsOf(id);
+    // Every client answers our SyncStep1, usually with an empty update. That needs no log row, echo or write access.
+    if (answer && isEmptyUpdate(update)) return this.#attachments.reportResult(session, 1, true);
+    if (rights.access === "read") return this.#refuseEdit(session, update);
+    const edit = {
+      type: "edit",
+      subscriber: id,
+      update,
+      principal: rights.principal,
+      sender: rights.principal ? { client: session.ownClient ?? undefined, isSync: answer } : undefined,
+      perhapsRead: answer || hasNoStructs(update),
+      // A SyncStep2 is all that the client has, so asking again about a gap in it would not help.
+      answersGaps: session.answers && !answer,
+    } as const;
+    const isCrowded = this.sessionsOf(name) > this.#config.editsCrowd || this.#outbox.isPacing(name);
+    if (isCrowded) this.#outbox.pace(name, edit);
+    else this.#outbox.tell(edit);
+  }
+
+  readonly #paceOfEdits = (name: string): { readonly intervalMs: number } => ({
+    intervalMs: Math.min(this.#config.editsIntervalMsMax, this.sessionsOf(name) * EDITS_INTERVAL_MS_PER_SESSION),
+  });
 
   /**
    * Invariant 5. Content that the replica already has is not an edit. The warning is sent once, since typing may go on.
@@ -477,6 +504,7 @@ export class Relay {
   }
 
   #takeAnnouncements(): Event[] {
+    this.#presence.releaseMoves(this.#now);
     const events: Event[] = [];
     for (const [name, told] of this.#presence.takeAnnouncements(this.#now)) {
       for (const states of toMessages(told)) events.push({ type: "announce-presence", name, states });

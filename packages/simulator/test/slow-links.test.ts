@@ -12,7 +12,10 @@ test.each(seeds(8))(
   "[FAIR1, FAIR3] peers converge and keep every acknowledged edit when edits overtake backlogs, seed %i",
   (seed) => {
     // Even seeds also lose, duplicate and reorder frames.
-    const cluster = new Cluster({ seed, adversarial: seed % 2 === 0, replicaConfig: {} });
+    const adversarial = seed % 2 === 0;
+    // Every document counts as crowded, so that its edits and awareness are paced.
+    const relayConfig = { editsCrowd: 0, presenceCrowd: 0 };
+    const cluster = new Cluster({ seed, adversarial, replicaConfig: {}, relayConfig });
     const random = cluster.random.fork();
     const first = cluster.addPeer();
     const peers = [first, ...[1, 2].map(() => cluster.addPeer({ peers: [first.settings.url] }))];

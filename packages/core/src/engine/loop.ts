@@ -32,7 +32,8 @@ export type Output = Effect | SessionEffect;
 
 /** The pure state machine that the loop drives. */
 export interface Engine {
-  step(events: Input[], now: number): Output[];
+  /** `settles` means that a caller waits for this step, so the engine must not hold back any event. */
+  step(events: Input[], now: number, settles: boolean): Output[];
   /** Handles the events that need no disk, and returns the others. */
   stepAwareness(events: Input[], now: number): AwarenessStep;
   /**
@@ -203,7 +204,7 @@ export class Loop {
     this.#queuedBytes = this.#postponedBytes = 0;
     this.#isStepDue = false;
     const started = performance.now();
-    const effects = syncs.turn(() => engine.step(events, clock()));
+    const effects = syncs.turn(() => engine.step(events, clock(), this.#settled.length > 0));
     const stepMs = performance.now() - started;
     this.#held = { events, effects, stepMs, settled: this.#settled.splice(0), hasAwareness: true };
     if (syncs.isBusy) this.#waitForDisk();
