@@ -18,6 +18,7 @@ import { listDocuments } from "./documents/document-detail.ts";
 import type { HandleHost } from "./documents/document-handle.ts";
 import { Erasures } from "./documents/erasures.ts";
 import { encodeTokenText } from "./documents/fresh-reads.ts";
+import { OlderPeers } from "./documents/older-peers.ts";
 import { Seeds } from "./documents/seed-document.ts";
 import { Writes } from "./documents/writes.ts";
 import { TaskRunner } from "./engine/tasks.ts";
@@ -65,12 +66,14 @@ export class Features {
   readonly kept: KeptEdits;
   readonly #shared: RenameParts;
   readonly #tasks: TaskRunner;
+  readonly #olderPeers: OlderPeers;
 
   constructor(parts: FeatureParts) {
     const { options, store, replica, clock, host, pool, assertOpen, assertMayDelete } = parts;
     const settled = (): Promise<void> => host.settled();
     const tasks = (this.#tasks = new TaskRunner({ folder: options.folder, pool, settled, assertOpen }));
-    const shared = { ...parts, tasks, locks: new NameLocks(), handles: host };
+    this.#olderPeers = new OlderPeers(replica, clock);
+    const shared = { ...parts, tasks, locks: new NameLocks(), handles: host, hasOlderPeers: this.#olderPeers.exist };
     this.history = new PeerHistory(shared);
     this.authors = new AuthorRecorder({
       ...shared,
@@ -123,6 +126,7 @@ export class Features {
   }
 
   observe(fact: Fact): void {
+    this.#olderPeers.observe(fact);
     this.erasures.observe(fact);
     this.authors.observe(fact);
     this.reconciler.observe(fact);

@@ -22,7 +22,7 @@ export type { QuarantinedDocument } from "./quarantine/quarantine.ts";
 export type { Credentials, KnownStatements } from "./links/credentials.ts";
 export { checkName, checkStoredName, clusterIdOf, documentKey } from "./document/keys.ts";
 export { RESERVED_PREFIX, isReservedName, listVisible } from "./document/reserved-names.ts";
-export { seedUpdate } from "./document/seed.ts";
+export { markSeed, replaceClient, seedId, seedUpdate, wideId } from "./document/seed.ts";
 export { mergeUpdates, encodeDifference } from "./document/merge.ts";
 export { encodeCopy } from "./document/strip-deleted.ts";
 export { isEncodingV2 } from "./document/encoding-v2.ts";
@@ -31,7 +31,7 @@ export { decodeStateVector, encodeStateVector } from "./document/state-vector.ts
 export type { InspectedDocument } from "./verification/inspect.ts";
 export { Inspector } from "./verification/inspect.ts";
 export type { PastContent, PastDocument, PastListing, PastQuery, PastStore } from "./history/past.ts";
-export { findState } from "./history/find-state.ts";
+export { findState, readSince } from "./history/find-state.ts";
 export { lastArrivalOf, listPast, readEnded, readPast } from "./history/past.ts";
 export type { HistoryEntry, HistoryPage, HistoryQuery, HistoryWriter, WritersOf } from "./history/changes.ts";
 export { readHistory } from "./history/changes.ts";

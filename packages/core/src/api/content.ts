@@ -93,7 +93,7 @@ export interface ContentWriteOptions extends WriteOptions {
 
 export interface WriteResult {
   readonly root: string;
-  /** False if the content equals that of the base, in which case no edit was made. */
+  /** False if the write made no visible difference, for example because it had already been applied. */
   readonly changed: boolean;
   /** A consistency token. Pass it to `waitFor` on any peer to read this write there. */
   readonly token: string;

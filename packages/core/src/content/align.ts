@@ -1,232 +1,238 @@
 /**
- * Sequence alignment: decides which old elements correspond to which new ones. Equal elements are matched first (a
- * patience diff), then the most similar among the rest. Exhaustive searches are limited to small gaps, so the time
- * stays close to linear.
+ * Decides which old elements of a list correspond to which new ones, wherever they have moved. The evidence is used in
+ * order of strength, so an element is never rewritten into another while a better counterpart exists elsewhere:
+ *
+ * 1. equal content that occurs once;
+ * 2. mostly the same words, anywhere in the list;
+ * 3. equal content that is repeated, by its neighbours;
+ * 4. some of the same words, in the same place;
+ * 5. one element in place of one other, unless it is a record.
  */
-import { diffArrays } from "diff";
+import { Matching, fillGaps, matchEqual } from "./align-keys.ts";
+import type { Gap, Pair } from "./align-keys.ts";
 
-/** An index into the old sequence and one into the new sequence. Lists of pairs ascend in both. */
-export type Pair = readonly [number, number];
-
-/** What similarity is judged by. Only elements of the same kind are paired. */
+/** What similarity is judged by. */
 export interface Features {
+  /** Only elements of the same kind are paired. */
   readonly kind: string;
-  readonly words: ReadonlySet<string>;
+  /** Each word with its weight. */
+  readonly words: ReadonlyMap<string, number>;
+  /** A row, a task or an object. It holds data about one subject, which must not pass to another. */
+  readonly isRecord: boolean;
 }
 
-/** Half-open ranges of the old and the new sequence. */
-interface Gap {
-  readonly from: number;
-  readonly fromEnd: number;
-  readonly to: number;
-  readonly toEnd: number;
+export interface Alignment {
+  /** For each new element, the index of the old one, or -1. */
+  readonly sources: ArrayLike<number>;
+  /** The pairs that keep their order. Every other pair is a move. */
+  readonly inOrder: readonly Pair[];
 }
 
-/** The largest edit distance that is searched among repeated elements. The time grows with its square. */
-const EDIT_DISTANCE_MAX = 200;
-/** How often a gap is divided again at elements that are unique within it. */
-const ROUNDS_MAX = 8;
-/** The largest gap, as old times new elements, in which every combination is compared. */
+/** The weight of an `id`, which decides similarity by itself. */
+export const ID_WEIGHT = 1_000;
+
+/** The share of the weight of both elements that they must have in common to be paired anywhere. */
+const MOVED_SHARE = 0.5;
+/** The share of the weight of the smaller element that they must have in common to be paired in place. */
+const RECORD_SHARE = 0.5;
+const PROSE_SHARE = 0.2;
+/** The largest number of combinations that are all compared. */
 const COMPARISONS_MAX = 400;
 /** A word that is in more elements than this does not help to find the counterpart of an element. */
 const HOLDERS_MAX = 8;
+/** How many unchanged elements are read to learn which words are common. */
+const SAMPLE_MAX = 50;
 
-/** Matches equal keys. */
-export function matchEqual(old: readonly string[], wanted: readonly string[]): Pair[] {
-  const pairs: Pair[] = [];
-  matchIn(old, wanted, { from: 0, fromEnd: old.length, to: 0, toEnd: wanted.length }, pairs, 0);
-  return pairs;
-}
-
-/** Matches equal keys, and then similar elements between them. */
 export function align<T>(
   old: readonly T[],
   wanted: readonly T[],
   keyOf: (element: T) => string,
   featuresOf: (element: T) => Features,
-): Pair[] {
-  const pairs: Pair[] = [];
-  const whole = { from: 0, fromEnd: old.length, to: 0, toEnd: wanted.length };
-  fillGaps(whole, matchEqual(old.map(keyOf), wanted.map(keyOf)), pairs, ({ from, fromEnd, to, toEnd }) => {
-    const similar = matchSimilar(old.slice(from, fromEnd).map(featuresOf), wanted.slice(to, toEnd).map(featuresOf));
-    for (const [left, right] of similar) pairs.push([from + left, to + right]);
+): Alignment {
+  const [oldKeys, wantedKeys] = [old.map(keyOf), wanted.map(keyOf)];
+  const matching = new Matching(oldKeys, wantedKeys);
+  const { targets, sources } = matching;
+  matching.addUnique(1);
+  if (!targets.includes(-1) || !sources.includes(-1)) return { sources, inOrder: matching.inOrder() };
+  const all = { from: 0, fromEnd: old.length, to: 0, toEnd: wanted.length };
+  const unmatched = ({ from, fromEnd, to, toEnd }: Gap) =>
+    [free(targets, from, fromEnd), free(sources, to, toEnd)] as const;
+  const inGaps = (fill: (gap: Gap) => void): void => fillGaps(all, matching.inOrder(), [], fill);
+
+  const [inOld, inWanted] = [new Set(oldKeys), new Set(wantedKeys)];
+  const [freeOld, freeWanted] = unmatched(all);
+  const gone = freeOld.filter((from) => !inWanted.has(oldKeys[from] ?? ""));
+  const added = freeWanted.filter((to) => !inOld.has(wantedKeys[to] ?? ""));
+  const unchanged = old.filter((_, from) => inWanted.has(oldKeys[from] ?? "")).slice(0, SAMPLE_MAX);
+  const similarity = new Similarity(old, wanted, featuresOf, () => [gone, added, unchanged]);
+  for (const [from, to] of similarity.anywhere(gone, added)) matching.add(from, to);
+
+  const addEqual = (gap: Gap): void => {
+    const [left, right] = unmatched(gap);
+    const keys = (indexes: number[], from: string[]): string[] => indexes.map((index) => from[index] ?? "");
+    for (const [from, to] of matchEqual(keys(left, oldKeys), keys(right, wantedKeys)))
+      matching.add(left[from] ?? -1, right[to] ?? -1);
+  };
+  matching.extend();
+  inGaps(addEqual);
+  addEqual(all);
+
+  inGaps((gap) => {
+    for (const [from, to] of similarity.inPlace(...unmatched(gap))) matching.add(from, to);
   });
-  return pairs;
-}
-
-/** Appends the anchors to `pairs`, and calls `fill` in order for each gap that has elements on both sides. */
-function fillGaps(whole: Gap, anchors: readonly Pair[], pairs: Pair[], fill: (gap: Gap) => void): void {
-  let { from, to } = whole;
-  for (let index = 0; index <= anchors.length; index++) {
-    const anchor = anchors[index];
-    const [fromEnd, toEnd] = anchor ?? [whole.fromEnd, whole.toEnd];
-    if (from < fromEnd && to < toEnd) fill({ from, fromEnd, to, toEnd });
-    if (anchor !== undefined) pairs.push(anchor);
-    [from, to] = [fromEnd + 1, toEnd + 1];
-  }
-}
-
-function matchIn(old: readonly string[], wanted: readonly string[], gap: Gap, pairs: Pair[], round: number): void {
-  let { from, fromEnd, to, toEnd } = gap;
-  while (from < fromEnd && to < toEnd && old[from] === wanted[to]) pairs.push([from++, to++]);
-  while (from < fromEnd && to < toEnd && old[fromEnd - 1] === wanted[toEnd - 1])
-    [fromEnd, toEnd] = [fromEnd - 1, toEnd - 1];
-  if (from < fromEnd && to < toEnd) {
-    const middle = { from, fromEnd, to, toEnd };
-    const [left, right] = [positions(old, from, fromEnd), positions(wanted, to, toEnd)];
-    const unique: Pair[] = [];
-    for (const [key, index] of left) {
-      const other = right.get(key) ?? -1;
-      if (index >= 0 && other >= 0) unique.push([index, other]);
-    }
-    if (unique.length > 0 && round < ROUNDS_MAX)
-      fillGaps(middle, longestAscending(unique), pairs, (inner) => matchIn(old, wanted, inner, pairs, round + 1));
-    else matchRepeated(shared(old, from, fromEnd, right), shared(wanted, to, toEnd, left), pairs);
-  }
-  while (fromEnd < gap.fromEnd) pairs.push([fromEnd++, toEnd++]);
-}
-
-/** The index of each key in a range, or -1 if it occurs more than once. */
-function positions(keys: readonly string[], start: number, end: number): Map<string, number> {
-  const found = new Map<string, number>();
-  for (let index = start; index < end; index++) {
-    const key = keys[index] ?? "";
-    found.set(key, found.has(key) ? -1 : index);
-  }
-  return found;
-}
-
-interface Subsequence {
-  readonly keys: string[];
-  readonly indexes: number[];
-}
-
-/** The keys in a range that also occur on the other side. */
-function shared(all: readonly string[], start: number, end: number, other: ReadonlyMap<string, number>): Subsequence {
-  const found: Subsequence = { keys: [], indexes: [] };
-  for (let index = start; index < end; index++) {
-    const key = all[index] ?? "";
-    if (!other.has(key)) continue;
-    found.keys.push(key);
-    found.indexes.push(index);
-  }
-  return found;
-}
-
-function matchRepeated(old: Subsequence, wanted: Subsequence, pairs: Pair[]): void {
-  if (old.keys.length === 0) return;
-  let [from, to] = [0, 0];
-  for (const { count, added, removed } of diffArrays(old.keys, wanted.keys, { maxEditLength: EDIT_DISTANCE_MAX }) ??
-    []) {
-    if (added) to += count;
-    else if (removed) from += count;
-    else for (let left = count; left > 0; left--) pairs.push([old.indexes[from++] ?? 0, wanted.indexes[to++] ?? 0]);
-  }
-}
-
-/** The longest subsequence that ascends in the second index. The pairs must already ascend in the first. */
-function longestAscending(pairs: readonly Pair[]): Pair[] {
-  interface Chain {
-    readonly pair: Pair;
-    readonly previous: Chain | undefined;
-  }
-  const chains: Chain[] = [];
-  for (const pair of pairs) {
-    let [low, high] = [0, chains.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((chains[middle]?.pair[1] ?? 0) < pair[1]) low = middle + 1;
-      else high = middle;
-    }
-    chains[low] = { pair, previous: chains[low - 1] };
-  }
-  const longest: Pair[] = [];
-  for (let chain = chains.at(-1); chain !== undefined; chain = chain.previous) longest.push(chain.pair);
-  return longest.reverse();
-}
-
-function matchSimilar(old: readonly Features[], wanted: readonly Features[]): Pair[] {
-  const pairs: Pair[] = [];
-  const whole = { from: 0, fromEnd: old.length, to: 0, toEnd: wanted.length };
-  const anchors = old.length * wanted.length > COMPARISONS_MAX ? anchorsByRareWords(old, wanted) : [];
-  fillGaps(whole, anchors, pairs, (gap) => {
-    // A gap that is still large is cut into equal slices, which are compared separately.
-    const [height, width] = [gap.fromEnd - gap.from, gap.toEnd - gap.to];
-    const slices = Math.min(height, width, Math.ceil(Math.sqrt((height * width) / COMPARISONS_MAX)));
-    const cut = (start: number, length: number, slice: number): number => start + Math.floor((length * slice) / slices);
-    for (let slice = 0; slice < slices; slice++) {
-      const [from, to] = [cut(gap.from, height, slice), cut(gap.to, width, slice)];
-      const [fromEnd, toEnd] = [cut(gap.from, height, slice + 1), cut(gap.to, width, slice + 1)];
-      for (const [left, right] of bestPairs(old.slice(from, fromEnd), wanted.slice(to, toEnd)))
-        pairs.push([from + left, to + right]);
-    }
+  inGaps(({ from, fromEnd, to, toEnd }) => {
+    if (fromEnd - from === 1 && toEnd - to === 1 && similarity.mayReplace(from, to)) matching.add(from, to);
   });
-  return pairs;
+  return { sources, inOrder: matching.inOrder() };
 }
 
-/** Pairs each old element with the most similar of the new elements that share one of its rarest words. */
-function anchorsByRareWords(old: readonly Features[], wanted: readonly Features[]): Pair[] {
-  const holders = new Map<string, number[]>();
-  for (const [index, { words }] of wanted.entries()) {
-    for (const word of words) {
-      const list = holders.get(word);
-      if (list === undefined) holders.set(word, [index]);
-      else list.push(index);
+function free(partners: Int32Array, start: number, end: number): number[] {
+  const indexes: number[] = [];
+  for (let index = start; index < end; index++) if (partners[index] === -1) indexes.push(index);
+  return indexes;
+}
+
+/** Features whose weights are divided by the number of elements that have each word. */
+interface Weighted extends Features {
+  readonly total: number;
+}
+
+/** The changed old indexes, the changed new indexes, and some unchanged elements. */
+type Population<T> = readonly [readonly number[], readonly number[], readonly T[]];
+
+class Similarity<T> {
+  readonly #old: (index: number) => Weighted;
+  readonly #wanted: (index: number) => Weighted;
+
+  /** Nothing is computed until two elements are compared. */
+  constructor(
+    old: readonly T[],
+    wanted: readonly T[],
+    featuresOf: (element: T) => Features,
+    population: () => Population<T>,
+  ) {
+    const [oldFeatures, wantedFeatures] = [old, wanted].map((side) => cached((index) => featuresOf(side[index] as T)));
+    const holders = cached(() => {
+      const [gone, added, unchanged] = population();
+      const sample = unchanged.map(featuresOf);
+      return [
+        countWords([...gone.map(oldFeatures!), ...sample]),
+        countWords([...added.map(wantedFeatures!), ...sample]),
+      ];
+    });
+    this.#old = cached((index) => weigh(oldFeatures!(index), holders(0)));
+    this.#wanted = cached((index) => weigh(wantedFeatures!(index), holders(0)));
+  }
+
+  /** Pairs that share most of their words, best first. An index may occur in several. */
+  anywhere(old: readonly number[], wanted: readonly number[]): Pair[] {
+    if (old.length === 0 || wanted.length === 0) return [];
+    const candidates = old.length * wanted.length > COMPARISONS_MAX ? this.#byRareWords(wanted) : () => wanted;
+    const found: { readonly pair: Pair; readonly score: number }[] = [];
+    for (const from of old) {
+      for (const to of candidates(from)) {
+        const [left, right] = [this.#old(from), this.#wanted(to)];
+        const score = (2 * commonWeight(left, right)) / (left.total + right.total);
+        if (score > MOVED_SHARE) found.push({ pair: [from, to], score });
+      }
     }
+    const distance = ([from, to]: Pair): number => Math.abs(from - to);
+    found.sort((left, right) => right.score - left.score || distance(left.pair) - distance(right.pair));
+    return found.map(({ pair }) => pair);
   }
-  const anchors: Pair[] = [];
-  for (const [index, features] of old.entries()) {
-    const candidates = rareHolders(features, holders);
-    let [best, bestScore] = [-1, 0.5];
-    for (const candidate of candidates) {
-      const score = similarity(features, wanted[candidate]);
-      if (score > bestScore) [best, bestScore] = [candidate, score];
+
+  /** Related pairs in order. Large lists are cut into equal slices, which are compared separately. */
+  inPlace(old: readonly number[], wanted: readonly number[]): Pair[] {
+    const slices = Math.min(
+      old.length,
+      wanted.length,
+      Math.ceil(Math.max(old.length, wanted.length) / Math.sqrt(COMPARISONS_MAX)),
+    );
+    const cut = (list: readonly number[], slice: number): number[] =>
+      list.slice(Math.floor((list.length * slice) / slices), Math.floor((list.length * (slice + 1)) / slices));
+    return Array.from({ length: slices }, (_, slice) => this.#bestPairs(cut(old, slice), cut(wanted, slice))).flat();
+  }
+
+  mayReplace(from: number, to: number): boolean {
+    const [left, right] = [this.#old(from), this.#wanted(to)];
+    return left.kind === right.kind && !left.isRecord && !right.isRecord;
+  }
+
+  /** Finds the new elements that have one of the two rarest words of an old element. */
+  #byRareWords(wanted: readonly number[]): (from: number) => Iterable<number> {
+    const holders = new Map<string, number[]>();
+    for (const to of wanted) {
+      for (const word of this.#wanted(to).words.keys()) {
+        const list = holders.get(word);
+        if (list === undefined) holders.set(word, [to]);
+        else list.push(to);
+      }
     }
-    if (best >= 0) anchors.push([index, best]);
+    return (from) => {
+      const lists = [...this.#old(from).words.keys()].map((word) => holders.get(word) ?? []);
+      const rare = lists.filter(({ length }) => length > 0 && length <= HOLDERS_MAX);
+      rare.sort((left, right) => left.length - right.length);
+      return new Set(rare.slice(0, 2).flat());
+    };
   }
-  return longestAscending(anchors);
-}
 
-/** The elements that have the rarest of these words, or the next rarest. A word that many have says nothing. */
-function rareHolders({ words }: Features, holders: ReadonlyMap<string, readonly number[]>): Set<number> {
-  let rarest: readonly number[] | undefined;
-  let second: readonly number[] | undefined;
-  for (const word of words) {
-    const list = holders.get(word);
-    if (list === undefined || list.length > HOLDERS_MAX) continue;
-    if (rarest === undefined || list.length < rarest.length) [rarest, second] = [list, rarest];
-    else if (second === undefined || list.length < second.length) second = list;
-    if (second?.length === 1) break;
-  }
-  return new Set([...(rarest ?? []), ...(second ?? [])]);
-}
-
-/** The pairs with the highest total similarity, by dynamic programming. */
-function bestPairs(old: readonly Features[], wanted: readonly Features[]): Pair[] {
-  const width = wanted.length + 1;
-  const totals = new Float64Array((old.length + 1) * width);
-  const total = (from: number, to: number): number => totals[from * width + to] ?? 0;
-  for (let from = old.length - 1; from >= 0; from--) {
-    for (let to = wanted.length - 1; to >= 0; to--) {
-      const paired = total(from + 1, to + 1) + similarity(old[from], wanted[to]);
-      totals[from * width + to] = Math.max(paired, total(from + 1, to), total(from, to + 1));
+  /** The pairs with the highest total weight in common, by dynamic programming. */
+  #bestPairs(old: readonly number[], wanted: readonly number[]): Pair[] {
+    const score = (from: number, to: number): number => {
+      const [left, right] = [this.#old(old[from] ?? 0), this.#wanted(wanted[to] ?? 0)];
+      const common = commonWeight(left, right);
+      return common >= Math.min(left.total, right.total) * (left.isRecord ? RECORD_SHARE : PROSE_SHARE) ? common : 0;
+    };
+    const width = wanted.length + 1;
+    const totals = new Float64Array((old.length + 1) * width);
+    const total = (from: number, to: number): number => totals[from * width + to] ?? 0;
+    for (let from = old.length - 1; from >= 0; from--) {
+      for (let to = wanted.length - 1; to >= 0; to--) {
+        const paired = total(from + 1, to + 1) + score(from, to);
+        totals[from * width + to] = Math.max(paired, total(from + 1, to), total(from, to + 1));
+      }
     }
+    const pairs: Pair[] = [];
+    for (let from = 0, to = 0; from < old.length && to < wanted.length;) {
+      const own = score(from, to);
+      if (own > 0 && total(from, to) === total(from + 1, to + 1) + own) pairs.push([old[from++]!, wanted[to++]!]);
+      else if (total(from, to) === total(from + 1, to)) from++;
+      else to++;
+    }
+    return pairs;
   }
-  const pairs: Pair[] = [];
-  for (let from = 0, to = 0; from < old.length && to < wanted.length;) {
-    const score = similarity(old[from], wanted[to]);
-    if (score > 0 && total(from, to) === total(from + 1, to + 1) + score) pairs.push([from++, to++]);
-    else if (total(from, to) === total(from + 1, to)) from++;
-    else to++;
-  }
-  return pairs;
 }
 
-/** The Jaccard index of the words, plus a little so that elements of the same kind are paired rather than replaced. */
-function similarity(left: Features | undefined, right: Features | undefined): number {
-  if (left === undefined || right === undefined || left.kind !== right.kind) return 0;
+function cached<Value>(compute: (index: number) => Value): (index: number) => Value {
+  const values = new Map<number, Value>();
+  return (index) => {
+    if (!values.has(index)) values.set(index, compute(index));
+    return values.get(index) as Value;
+  };
+}
+
+function countWords(elements: readonly Features[]): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (const { words } of elements) for (const word of words.keys()) counts.set(word, (counts.get(word) ?? 0) + 1);
+  return counts;
+}
+
+/** A word that every row has, such as a currency, says little about which row is which. */
+function weigh(features: Features, holders: readonly ReadonlyMap<string, number>[]): Weighted {
+  const words = new Map<string, number>();
+  let total = 0;
+  for (const [word, weight] of features.words) {
+    const share = weight / Math.max(holders[0]?.get(word) ?? 1, holders[1]?.get(word) ?? 1);
+    words.set(word, share);
+    total += share;
+  }
+  return { ...features, words, total };
+}
+
+function commonWeight(left: Features, right: Features): number {
+  if (left.kind !== right.kind) return 0;
   const [fewer, more] = left.words.size < right.words.size ? [left.words, right.words] : [right.words, left.words];
   let common = 0;
-  for (const word of fewer) if (more.has(word)) common++;
-  return 0.01 + common / Math.max(1, fewer.size + more.size - common);
+  for (const [word, weight] of fewer) common += Math.min(weight, more.get(word) ?? 0);
+  return common;
 }

@@ -2,16 +2,23 @@
  * Content jobs for the worker thread, which reads the document from the store itself.
  *
  * A write loads the document as it was at the base, edits that copy, and returns the resulting update. To Yjs the caller
- * is then one more editor that was briefly offline, and its edit merges with everything written since.
+ * is then one more editor that was briefly offline. `record-edit.ts` merges its edit with everything written since.
  */
 import { createHash } from "node:crypto";
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
-import { decodeStateVector, findState, mergeUpdates, readPast } from "@yarrow/replica";
+import { decodeFence, decodeStateVector, findState, mergeUpdates, readPast, readSince } from "@yarrow/replica";
 import { loadDoc } from "@yarrow/replica/content";
 import * as Y from "yjs";
 import { markerUpdate } from "../documents/rename-marker.ts";
-import type { ContentEdit, ContentRead, PreparedEdit, RenderedContent, VersionState } from "./content-work.ts";
+import type {
+  ContentEdit,
+  ContentRead,
+  FollowUp,
+  PreparedEdit,
+  RenderedContent,
+  VersionState,
+} from "./content-work.ts";
 import { withSnapshot } from "../history/open-history.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 import { DELETED_SINCE, formatBase, parseBase, unknownBase } from "./base.ts";
@@ -22,9 +29,16 @@ import { recordEdit } from "./record-edit.ts";
 /** The current state of a document. It has no parts if the document is deleted or was never written. */
 interface Current extends Base {
   readonly parts: readonly Uint8Array[];
+  readonly fence?: Uint8Array | undefined;
 }
 
-export const TASKS = { read, edit };
+/**
+ * Writes without a base that get a derived client id, per document and process. An occasional write is then applied
+ * once even if it is repeated at another peer, while a frequent writer soon stops adding ids.
+ */
+const DERIVED_WRITES_MAX = 4;
+
+export const TASKS = { read, edit, followUp };
 
 function read(folder: string, name: string, { root, format, update }: ContentRead): RenderedContent {
   if (update !== undefined) return { format, ...renderRoot(load([update]), root, format), base: "", fingerprint: "" };
@@ -40,16 +54,51 @@ function edit(folder: string, name: string, request: ContentEdit): PreparedEdit 
     const found = readCurrent(store, name);
     return { current: found, parts: base === undefined ? found.parts : readBase(store, name, base, found) };
   });
+  return prepare(name, request, current, parts);
+}
+
+/** Repeats a committed write, which carries the typing that has arrived since. Undefined if there is none. */
+function followUp(folder: string, name: string, { request, sinceMs, incarnation }: FollowUp): PreparedEdit | undefined {
+  const states = withSnapshot(folder, (store) => {
+    if (store.readDocument(name)?.incarnation !== incarnation) return undefined;
+    const since = readSince(store, name, sinceMs);
+    // One of the later updates is the write itself.
+    if (since === undefined || since.later.length <= 1 || request.base === undefined) return undefined;
+    const current = { ...readCurrent(store, name), parts: [...since.earlier, ...since.later] };
+    return { current, parts: readBase(store, name, request.base, current) };
+  });
+  const prepared = states && prepare(name, request, states.current, states.parts);
+  return prepared?.changed === true ? prepared : undefined;
+}
+
+function prepare(name: string, request: ContentEdit, current: Current, parts: readonly Uint8Array[]): PreparedEdit {
+  const { base, own, isWide } = request;
   const { incarnation } = current;
-  const doc = load(parts);
-  const stateVector = Y.encodeStateVector(doc);
-  const scope = `${name}\0${writtenIncarnation(incarnation)}`;
-  const later = parts === current.parts ? [] : current.parts;
-  const { result, update, client } = recordEdit(doc, scope, () => editRoot(doc, request, later));
+  const isFrequent = base === undefined && own?.incarnation === incarnation && own.count >= DERIVED_WRITES_MAX;
+  const target = {
+    name,
+    incarnation: writtenIncarnation(incarnation),
+    fence: decodeFence(current.fence ?? new Uint8Array()),
+    current: typeof base === "object" ? [...current.parts, base.update] : current.parts,
+    base: parts,
+    own: isFrequent ? own : undefined,
+    isWide,
+  };
+  const recorded = recordEdit(target, (doc, draft) => editRoot(doc, request, draft));
+  const { result, update, stateVector } = recorded;
   const edited = update && typeof base === "object" ? withVersion(update, base, current) : update;
-  const complete = edited ?? (isAlive(incarnation) ? undefined : emptyDocument(scope));
-  const ownClient = edited === update ? undefined : client;
-  return { ...result, update: complete, ownClient, incarnation, stateVector };
+  const isCreated = !isAlive(incarnation);
+  return {
+    ...result,
+    update: edited ?? (isCreated ? emptyDocument(`${name}\0${target.incarnation}`) : undefined),
+    changed: recorded.changed || isCreated,
+    ownClient: edited !== update || recorded.carries === true ? recorded.client : undefined,
+    ends: recorded.ends ?? new Map(),
+    followUpSinceMs:
+      base !== undefined && recorded.changed && recorded.removesTypes === true ? current.changedMs : undefined,
+    incarnation,
+    stateVector,
+  };
 }
 
 /** Empty content makes no Yjs edit, but writing it must still create the document. */
@@ -70,7 +119,7 @@ function readCurrent(store: SqliteStore, name: string): Current {
   const row = store.readDocument(name);
   if (row === undefined) return { incarnation: 0, fingerprint: "", changedMs: 0, parts: [] };
   const { incarnation, lastArrivalMs: changedMs } = row;
-  const state = { incarnation, fingerprint: Buffer.from(row.fingerprint).toString("hex"), changedMs };
+  const state = { incarnation, fingerprint: Buffer.from(row.fingerprint).toString("hex"), changedMs, fence: row.fence };
   if (!isAlive(incarnation)) return { ...state, parts: [] };
   const past = readPast(store, name, Math.max(store.lastArrivalMs(), store.prunedThroughMs()));
   if (past.state === "alive" && !past.damaged) return { ...state, parts: past.parts };

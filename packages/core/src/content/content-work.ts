@@ -1,6 +1,7 @@
 /** The arguments and results of the tasks in `content-jobs.ts`. */
 import type { Incarnation } from "@yarrow/protocol";
 import type { ContentFormat, ContentWarning } from "../api/content.ts";
+import type { Clocks, OwnWrites } from "../documents/own-clients.ts";
 
 export interface ContentRead {
   readonly root: string | undefined;
@@ -20,6 +21,17 @@ export interface ContentEdit {
   readonly schema: string | undefined;
   readonly check: boolean;
   readonly lossy: boolean | undefined;
+  /** This process's earlier writes to the document. */
+  readonly own?: OwnWrites | undefined;
+  /** Whether the request may also be sent to a peer of release 0.2. */
+  readonly isWide?: boolean | undefined;
+}
+
+export interface FollowUp {
+  readonly request: ContentEdit;
+  /** See {@link PreparedEdit.followUpSinceMs}. */
+  readonly sinceMs: number;
+  readonly incarnation: Incarnation;
 }
 
 /** The saved state of a named version. */
@@ -44,8 +56,14 @@ export interface PreparedEdit {
   readonly warnings?: readonly ContentWarning[] | undefined;
   /** Undefined if nothing changes. */
   readonly update: Uint8Array | undefined;
-  /** Set if the update also carries other users' edits from a version: the client id of the caller's part. */
+  /** Whether the update makes a visible difference. */
+  readonly changed: boolean;
+  /** Set if the update also carries other users' edits: the client id of the caller's part. */
   readonly ownClient: number | undefined;
+  /** The clocks of this process's own ids after the update. */
+  readonly ends: Clocks;
+  /** Set if typing that is still on its way could be lost: the time of the state that the write was merged with. */
+  readonly followUpSinceMs: number | undefined;
   readonly incarnation: Incarnation;
   readonly stateVector: Uint8Array;
 }

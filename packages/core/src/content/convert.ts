@@ -8,6 +8,7 @@ import { editText } from "../documents/edit-text.ts";
 import { withLineEndsOf } from "../documents/line-ends.ts";
 import type { ContentEdit } from "./content-work.ts";
 import { editDelta, readDelta } from "./delta.ts";
+import type { Draft } from "./draft.ts";
 import { editFragment } from "./edit-fragment.ts";
 import { editJson, mergePatch } from "./edit-json.ts";
 import { EditorSchema } from "./editor-schema.ts";
@@ -17,7 +18,6 @@ import { invalidContent, isObject, quoted, toJson } from "./nodes.ts";
 import type { RichNode } from "./nodes.ts";
 import { checkText, checkValue, documentFromJson, isProseMirrorDocument, parseJson } from "./parse-json.ts";
 import { readFragment } from "./read-fragment.ts";
-import { removeElements } from "./remove-elements.ts";
 import { replacePassage, replacementOf } from "./replace-passage.ts";
 import { chooseRoot, wrongKind } from "./roots.ts";
 import type { ChosenRoot } from "./roots.ts";
@@ -44,10 +44,10 @@ export function renderRoot(
 }
 
 /**
- * Must run inside a transaction. `current` is as for {@link removeElements}. After an error the Y.Doc must be
- * discarded. Errors: YARROW_CONTENT_INVALID, YARROW_UPDATE_TOO_LARGE, YARROW_CONFIG_INVALID.
+ * Must run inside the draft's transaction. After an error the Y.Doc must be discarded. Errors:
+ * YARROW_CONTENT_INVALID, YARROW_UPDATE_TOO_LARGE, YARROW_CONFIG_INVALID.
  */
-export function editRoot(doc: Y.Doc, edit: RootEdit, current: readonly Uint8Array[]): EditedRoot {
+export function editRoot(doc: Y.Doc, edit: RootEdit, draft: Draft): EditedRoot {
   const { source } = edit;
   checkText(source, undefined);
   const value = edit.format === "markdown" || edit.format === "text" ? undefined : parseJson(source);
@@ -57,17 +57,18 @@ export function editRoot(doc: Y.Doc, edit: RootEdit, current: readonly Uint8Arra
   if (format === "replace") {
     const shown = chosen.kind === "xml" ? "markdown" : "text";
     const replaced = replacePassage(renderRoot(doc, root, shown).text, replacementOf(value), shown);
-    return editRoot(doc, { ...edit, root, format: shown, source: replaced }, current);
+    return editRoot(doc, { ...edit, root, format: shown, source: replaced }, draft);
   }
   if (format === "text") editText(doc.getText(root), withLineEndsOf(doc.getText(root).toJSON(), source));
   else if (format === "delta") editDelta(doc.getText(root), value);
-  else if (format === "json" || format === "merge-patch") editValue(doc, chosen, value, format === "merge-patch");
+  else if (format === "json" || format === "merge-patch")
+    editValue(doc, chosen, value, format === "merge-patch", draft);
   else {
     const fragment = doc.getXmlFragment(root);
     const stored = readFragment(fragment);
     const schema = new EditorSchema(edit.schema, { document: stored, root, format });
     const apply = (wanted: RichNode): void =>
-      removeElements(doc, editFragment({ fragment, stored, wanted, format, schema, check: edit.check }), current);
+      editFragment({ fragment, stored, wanted, format, schema, check: edit.check, draft });
     if (format === "prosemirror") apply(documentFromJson(value));
     else {
       const isLossy = edit.lossy === true;
@@ -89,7 +90,7 @@ function jsonFormat(doc: Y.Doc, root: string | undefined, value: unknown): "pros
   return (kind === undefined ? isProseMirrorDocument(value) : kind === "xml") ? "prosemirror" : "json";
 }
 
-function editValue(doc: Y.Doc, { root, kind }: ChosenRoot, value: unknown, isPatch: boolean): void {
+function editValue(doc: Y.Doc, { root, kind }: ChosenRoot, value: unknown, isPatch: boolean, draft: Draft): void {
   checkValue(value, undefined);
   const wantedKind = isObject(value) ? "map" : Array.isArray(value) && !isPatch ? "array" : undefined;
   if (wantedKind === undefined)
@@ -100,7 +101,7 @@ function editValue(doc: Y.Doc, { root, kind }: ChosenRoot, value: unknown, isPat
   if (kind !== undefined && kind !== wantedKind) throw wrongKind(root, kind);
   const shared = wantedKind === "map" ? doc.getMap(root) : doc.getArray(root);
   const old = rootValue(sharedRoot(doc, root), wantedKind);
-  editJson(shared, old, isPatch ? mergePatch(old, value) : value, root);
+  editJson(shared, old, isPatch ? mergePatch(old, value) : value, root, draft);
 }
 
 function sharedRoot(doc: Y.Doc, root: string): Parameters<typeof rootValue>[0] {

@@ -1,18 +1,29 @@
 /**
- * Makes stored rich text equal to new content with a small edit. Blocks are aligned level by level, equal ones are left
- * alone, and similar ones are edited in place.
+ * Makes stored rich text equal to new content with a small edit, in which every block keeps its identity:
+ *
+ * 1. Blocks are aligned level by level. Equal ones are left alone, similar ones are edited in place, and one that moves
+ *    among its siblings is copied and then edited.
+ * 2. New blocks are created. One that equals a removed block anywhere in the document is a copy of it.
+ * 3. The text of all changed blocks is aligned at once, so that comments follow a passage into another block.
+ *
+ * A copy has everything that the format leaves out, such as comments and ids.
  */
 import * as Y from "yjs";
-import { align } from "./align.ts";
-import type { Features } from "./align.ts";
-import { editInline, formatsOf, wordPattern } from "./edit-inline.ts";
+import { alignBlocks, alignColumns, isRow, isTextblock } from "./align-blocks.ts";
+import type { Alignment } from "./align.ts";
+import type { Draft } from "./draft.ts";
+import { formatsOf } from "./edit-inline.ts";
 import type { Child, InlineHost } from "./edit-inline.ts";
+import { TextEdits } from "./edit-textblocks.ts";
 import type { EditorSchema } from "./editor-schema.ts";
-import { NONE, canonicalJson, invalidContent, isText } from "./nodes.ts";
+import { copyChildren, copyContent, typeIn } from "./items.ts";
+import type { OnCopy } from "./items.ts";
+import { canonicalJson, invalidContent, isText } from "./nodes.ts";
 import type { RichNode } from "./nodes.ts";
 import { readShallow } from "./read-fragment.ts";
+import { RemovedBlocks } from "./edit-removed.ts";
 import { Views } from "./views.ts";
-import type { Defaults, View } from "./views.ts";
+import type { View } from "./views.ts";
 
 export interface FragmentEdit {
   readonly fragment: Y.XmlFragment;
@@ -21,149 +32,191 @@ export interface FragmentEdit {
   readonly format: "markdown" | "prosemirror";
   readonly schema: EditorSchema;
   readonly check: boolean;
+  readonly draft: Draft;
 }
 
-const TEXTBLOCKS = new Set(["paragraph", "heading", "codeBlock"]);
-
 /**
- * Applies insertions and changes, and returns the elements that the caller must remove. Only what changes is checked
- * against the schema. After an error the Y.Doc must be discarded. Errors: YARROW_CONTENT_INVALID.
+ * Only what changes is checked against the schema. After an error the Y.Doc must be discarded. Errors:
+ * YARROW_CONTENT_INVALID.
  */
-export function editFragment({ fragment, stored, wanted, format, schema, check }: FragmentEdit): Set<Y.XmlElement> {
+export function editFragment({ fragment, stored, wanted, format, schema, check, draft }: FragmentEdit): void {
   const text = wanted.content.find(isText);
   if (text !== undefined) throw invalidContent(text.where, "text must be inside a block, such as a paragraph");
   const views = new Views(schema.defaults);
   const view = (node: RichNode): View => (format === "markdown" ? views.markdown(node) : views.exact(node));
-  const editor = new FragmentEditor(views, schema, check);
   const [before, after] = [view(stored), view(wanted)];
-  if (before.contentKey !== after.contentKey) editor.editRoot(fragment, before, after);
-  return editor.removed;
+  if (check) draft.validate = (element) => schema.checkNode(readShallow(element), false);
+  if (before.contentKey !== after.contentKey)
+    new FragmentEditor(views, schema, check, draft).editRoot(fragment, before, after);
+}
+
+/** Consecutive new blocks, and the child that they follow. */
+interface Insertion {
+  readonly parent: Y.XmlFragment;
+  readonly previous: Child | null;
+  readonly views: View[];
 }
 
 class FragmentEditor implements InlineHost {
-  readonly removed = new Set<Y.XmlElement>();
-  readonly defaults: Defaults;
+  readonly schema: EditorSchema;
   readonly #views: Views;
-  /** Undefined if writes are not checked. */
-  readonly #schema: EditorSchema | undefined;
-  /**
-   * Removed blocks by their content. Yjs cannot move a node or change its type, so such a block is recreated. Copying
-   * the stored content preserves what Markdown leaves out, such as comments.
-   */
-  readonly #salvaged = new Map<string, View>();
+  readonly #check: boolean;
+  readonly #draft: Draft;
+  readonly #texts = new TextEdits();
+  readonly #removedBlocks = new RemovedBlocks();
+  /** They are deleted last, because copies are made from them. */
+  readonly #removed = new Set<Y.XmlElement>();
+  readonly #insertions: Insertion[] = [];
+  readonly #unchecked: (readonly [Y.XmlFragment, View])[] = [];
 
-  constructor(views: Views, schema: EditorSchema, check: boolean) {
+  constructor(views: Views, schema: EditorSchema, check: boolean, draft: Draft) {
     this.#views = views;
-    this.defaults = schema.defaults;
-    this.#schema = check ? schema : undefined;
+    this.schema = schema;
+    this.#check = check;
+    this.#draft = draft;
   }
 
   editRoot(fragment: Y.XmlFragment, old: View, wanted: View): void {
-    if (this.#editChildren(fragment, old, wanted)) this.#checkResult(fragment, wanted);
+    if (this.#editChildren(fragment, old, wanted)) this.#unchecked.push([fragment, wanted]);
+    for (const { parent, previous, views } of this.#insertions)
+      views.reduce((last: Child | null, view) => this.create(parent, last, view), previous);
+    for (const view of this.#removedBlocks.uncopiedText()) this.#texts.remove(view);
+    this.#texts.apply(this, this.#draft);
+    for (const element of this.#removed) element._item?.delete(this.#draft.transaction);
+    for (const [shared, view] of this.#unchecked) this.#checkResult(shared, view);
   }
 
   remove(element: Y.XmlElement): void {
-    this.removed.add(element);
+    this.#removed.add(element);
   }
 
   create(parent: Y.XmlFragment, previous: Child | null, view: View): Y.XmlElement {
-    const node = this.#withSalvage(view);
-    this.#checkNew(node);
-    return this.#build(parent, previous, node);
+    const source = this.#removedBlocks.take(view, parent);
+    if (source?.key === view.key) return this.#copy(parent, previous, source).node.shared as Y.XmlElement;
+    const { node } = view;
+    if (this.#check) this.schema.checkNode(node, false);
+    const element = new Y.XmlElement(node.type);
+    parent.insertAfter(previous, [element]);
+    for (const [name, value] of Object.entries({ ...this.schema.defaults(node.type), ...node.attrs })) {
+      if (value !== null && value !== undefined) element.setAttribute(name, value as string);
+    }
+    if (source !== undefined) {
+      copyChildren(this.#draft.transaction, source.node.shared as Y.XmlElement, element, this.#draft.onCopy);
+      this.#unchecked.push([element, view]);
+      return element;
+    }
+    this.#fill(element, view);
+    if (isTextblock(view)) this.#texts.add(element, view);
+    return element;
   }
 
-  #edit(old: View, wanted: View): void {
-    if (old.isExact !== wanted.isExact) return this.#edit(this.#views.exact(old.node), this.#views.exact(wanted.node));
+  /** `columns` aligns the cells of a row. */
+  #edit(old: View, wanted: View, columns?: Alignment): void {
+    if (old.isExact !== wanted.isExact)
+      return this.#edit(this.#views.exact(old.node), this.#views.exact(wanted.node), columns);
     const { shared } = old.node;
-    if (old.key === wanted.key || !(shared instanceof Y.XmlElement)) return;
+    if (!(shared instanceof Y.XmlElement) || (old.key === wanted.key && columns === undefined)) return;
     for (const name of Object.keys({ ...old.attrs, ...wanted.attrs })) {
       if (canonicalJson(old.attrs[name]) === canonicalJson(wanted.attrs[name])) continue;
-      const value = Object.hasOwn(wanted.attrs, name) ? wanted.attrs[name] : this.defaults(old.type)[name];
+      const value = Object.hasOwn(wanted.attrs, name) ? wanted.attrs[name] : this.schema.defaults(old.type)[name];
       if (value === undefined || value === null) shared.removeAttribute(name);
       else shared.setAttribute(name, value as string);
     }
-    if (old.contentKey !== wanted.contentKey) {
-      const isInline = TEXTBLOCKS.has(old.type) || old.node.content.some(isText) || wanted.children.some(isText);
-      if (isInline) editInline(shared, old.children, wanted.children, this);
-      else this.#editChildren(shared, old, wanted);
+    if (old.contentKey !== wanted.contentKey || columns !== undefined) {
+      if (isTextblock(old) || isTextblock(wanted)) this.#texts.edit(shared, old, wanted);
+      else this.#editChildren(shared, old, wanted, columns);
     }
-    this.#checkResult(shared, wanted);
+    this.#unchecked.push([shared, wanted]);
   }
 
-  /** Returns whether a child was added or removed. */
-  #editChildren(parent: Y.XmlFragment, old: View, wanted: View): boolean {
-    const pairs = align(old.children, wanted.children, ({ key }) => key, featuresOf);
-    const partners = new Map(pairs.map(([from, to]) => [to, old.children[from]]));
-    const kept = new Set(partners.values());
-    for (const child of old.children) if (!kept.has(child)) this.#discard(child);
-    this.#discardHidden(old);
+  /** Returns whether a child was added, moved or removed. */
+  #editChildren(parent: Y.XmlFragment, old: View, wanted: View, given?: Alignment): boolean {
+    const columns = alignColumns(old, wanted);
+    const { sources, inOrder } = given ?? alignBlocks(old, wanted, columns);
+    const staying = new Set(inOrder.map(([from]) => from));
+    const paired = new Set(Array.from(sources));
+    for (const [from, child] of old.children.entries()) {
+      if (!staying.has(from)) this.remove(child.node.shared as Y.XmlElement);
+      if (!paired.has(from)) this.#removedBlocks.add(child, parent);
+    }
+    this.#removeHidden(old);
+    this.#guardTable(parent, old, columns !== undefined, paired.has(-1));
     let previous: Child | null = null;
-    for (const [index, child] of wanted.children.entries()) {
-      const partner = partners.get(index);
-      if (partner !== undefined && partner.key !== child.key) this.#edit(partner, child);
-      previous = partner?.node.shared ?? this.create(parent, previous, child);
+    let insertion: Insertion | undefined;
+    for (const [to, child] of wanted.children.entries()) {
+      const from = sources[to] ?? -1;
+      const source = old.children[from];
+      if (source === undefined) {
+        if (insertion === undefined) this.#insertions.push((insertion = { parent, previous, views: [] }));
+        insertion.views.push(child);
+        continue;
+      }
+      const partner: View = staying.has(from) ? source : this.#copy(parent, previous, source);
+      const fits = (row: View, table: View): boolean => row.children.length === table.children[0]?.children.length;
+      this.#edit(partner, child, fits(source, old) && fits(child, wanted) ? columns : undefined);
+      [previous, insertion] = [partner.node.shared as Child, undefined];
     }
-    return pairs.length < Math.max(old.children.length, wanted.children.length);
+    return staying.size < Math.max(old.children.length, wanted.children.length);
   }
 
-  #discard(view: View): void {
-    if (view.node.shared instanceof Y.XmlElement) this.remove(view.node.shared);
-    const salvage = (block: View): void => {
-      if (block.isExact) return;
-      if (TEXTBLOCKS.has(block.type) && block.children.length > 0) this.#salvaged.set(block.contentKey, block);
-      else block.children.forEach(salvage);
-    };
-    salvage(view);
+  /** A new row and a changed column cannot be merged, because the row would have the old columns. */
+  #guardTable(table: Y.XmlFragment, { children: rows }: View, changesColumns: boolean, addsRows: boolean): void {
+    if (changesColumns) this.#draft.guarded.add(table);
+    const [first] = rows;
+    if (addsRows && first !== undefined && isRow(first.type)) this.#draft.guarded.add(first.node.shared as Child);
   }
 
   /** Removes the empty paragraphs that Markdown leaves out if the blocks on both sides of them are removed. */
-  #discardHidden({ node, children }: View): void {
-    const isRemoved = (view: View | undefined): boolean => this.removed.has(view?.node.shared as Y.XmlElement);
+  #removeHidden({ node, children }: View): void {
+    const isRemoved = (view: View | undefined): boolean => this.#removed.has(view?.node.shared as Y.XmlElement);
     let next = 0;
     for (const child of node.content) {
-      if (child === children[next]?.node) next++;
+      if (child.shared === children[next]?.node.shared) next++;
       else if (isRemoved(children[next - 1]) && isRemoved(children[next])) this.remove(child.shared as Y.XmlElement);
     }
   }
 
-  #withSalvage(view: View): RichNode {
-    const { node } = view;
-    if (view.isExact || this.#salvaged.size === 0 || view.children.length === 0) return node;
-    if (!TEXTBLOCKS.has(view.type)) return { ...node, content: view.children.map((child) => this.#withSalvage(child)) };
-    const source = this.#salvaged.get(view.contentKey);
-    if (source === undefined || (source.type === "codeBlock") !== (view.type === "codeBlock")) return node;
-    // A block is copied only once, so that ids in its attributes stay unique.
-    this.#salvaged.delete(view.contentKey);
-    return { ...node, attrs: source.key === view.key ? source.node.attrs : node.attrs, content: source.node.content };
+  /** Inserts a copy of a stored block, and returns its view. */
+  #copy(parent: Y.XmlFragment, previous: Child | null, source: View): View {
+    const original = source.node.shared as Y.XmlElement;
+    const element = new Y.XmlElement(original.nodeName);
+    parent.insertAfter(previous, [element]);
+    const copies = new Map<unknown, unknown>();
+    const onCopy: OnCopy = (item, copy) => {
+      this.#draft.onCopy(item, copy);
+      if (typeIn(item) !== undefined) copies.set(typeIn(item), typeIn(copy));
+    };
+    onCopy(original._item!, element._item!);
+    copyContent(this.#draft.transaction, original, element, onCopy);
+    const nodes = new Map<RichNode, RichNode>();
+    const nodeOf = (node: RichNode): RichNode => {
+      if (!nodes.has(node))
+        nodes.set(node, { ...node, content: node.content.map(nodeOf), shared: copies.get(node.shared) as Child });
+      return nodes.get(node)!;
+    };
+    const viewOf = (view: View): View => ({ ...view, node: nodeOf(view.node), children: view.children.map(viewOf) });
+    return viewOf(source);
   }
 
-  #build(parent: Y.XmlFragment, previous: Child | null, node: RichNode): Y.XmlElement {
-    const element = new Y.XmlElement(node.type);
-    parent.insertAfter(previous, [element]);
-    for (const [name, value] of Object.entries({ ...this.defaults(node.type), ...node.attrs })) {
-      if (value !== null && value !== undefined) element.setAttribute(name, value as string);
-    }
+  /** Creates the children of a new element, including those that its view leaves out. */
+  #fill(element: Y.XmlElement, { node, children }: View): void {
+    const visible = children.filter((child) => !isText(child));
+    let next = 0;
     let last: Child | null = null;
     let runs: RichNode[] = [];
     for (const [index, child] of node.content.entries()) {
       if (isText(child)) runs.push(child);
-      else last = this.#build(element, last, child);
+      else
+        last = this.create(element, last, visible[next]?.node === child ? visible[next++]! : this.#views.exact(child));
       if (runs.length > 0 && node.content[index + 1]?.type !== "text") {
         const text = new Y.XmlText();
         element.insertAfter(last, [text]);
         text.applyDelta(
-          runs.map((run) => ({ insert: run.text, attributes: formatsOf(run.marks, this.defaults, run.where) })),
+          runs.map((run) => ({ insert: run.text, attributes: formatsOf(run.marks, this.schema, run.where) })),
         );
         [last, runs] = [text, []];
       }
     }
-    return element;
-  }
-
-  #checkNew(node: RichNode): void {
-    if (this.#schema === undefined) return;
-    this.#schema.checkNode(node, false);
-    for (const child of node.content) if (!isText(child)) this.#checkNew(child);
   }
 
   /**
@@ -171,26 +224,14 @@ class FragmentEditor implements InlineHost {
    * checked too, because its errors have exact positions.
    */
   #checkResult(shared: Y.XmlFragment, wanted: View): void {
-    if (this.#schema === undefined) return;
+    if (!this.#check) return;
     const isTop = !(shared instanceof Y.XmlElement);
     const result = readShallow(shared);
-    const content = result.content.filter((child) => !this.removed.has(child.shared as Y.XmlElement));
     try {
-      this.#schema.checkNode({ ...result, content, where: wanted.node.where }, isTop);
+      this.schema.checkNode({ ...result, where: wanted.node.where }, isTop);
     } catch (error) {
-      this.#schema.checkNode(wanted.node, isTop);
+      this.schema.checkNode(wanted.node, isTop);
       throw error;
     }
   }
-}
-
-function featuresOf(view: View): Features {
-  const words = new Set<string>();
-  const collect = ({ text, attrs, children }: View): void => {
-    for (const word of text.match(wordPattern(text)) ?? NONE) words.add(word);
-    for (const name in attrs) words.add(`${name}=${canonicalJson(attrs[name])}`);
-    children.forEach(collect);
-  };
-  collect(view);
-  return { kind: view.type, words };
 }

@@ -3,17 +3,26 @@
  * marks that the view leaves out, cursor positions, and its place relative to concurrent typing.
  */
 import { createHash } from "node:crypto";
+import { encodeAny } from "lib0/buffer";
 import * as Y from "yjs";
-import { matchEqual } from "./align.ts";
+import type { Pair } from "./align-keys.ts";
+import { MOVED_IN, MOVED_OUT, NODE, isWord } from "./align-text.ts";
+import type { Tokens } from "./align-text.ts";
+import type { EditorSchema } from "./editor-schema.ts";
 import { NONE, canonicalJson, invalidContent, isSafeUrl, isText, quoted } from "./nodes.ts";
 import type { Attrs, RichMark, Where } from "./nodes.ts";
 import { isHiddenInMarkdown } from "./views.ts";
-import type { Defaults, View } from "./views.ts";
+import type { View } from "./views.ts";
 
 export type Child = Y.XmlElement | Y.XmlText;
 
+export interface InlineContent {
+  readonly views: readonly View[];
+  readonly tokens: Tokens;
+}
+
 export interface InlineHost {
-  readonly defaults: Defaults;
+  readonly schema: EditorSchema;
   /** Inserts a new element after `previous`, or at the start. */
   create(parent: Y.XmlElement, previous: Child | null, view: View): Y.XmlElement;
   remove(element: Y.XmlElement): void;
@@ -27,48 +36,58 @@ type Operation =
   | { readonly retain: number; readonly attributes: Formats }
   | { readonly delete: number };
 
-/** Stands for an inline node in the text of a block. */
-const NODE = "\uFFFC";
-const UNSPACED = String.raw`\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}`;
-/** A word, or any other visible character. In scripts without spaces, each character is a word. */
-const WORD = new RegExp(String.raw`(?:(?![${UNSPACED}])[\p{L}\p{N}\p{M}_]){1,256}|\S`, "gu");
-/** The same for ASCII text, and several times faster. */
-const ASCII_WORD = /\w{1,256}|\S/g;
-
-/** The pattern that finds the words of a text. */
-export function wordPattern(text: string): RegExp {
-  return /[\u0080-\uffff]/.test(text) ? WORD : ASCII_WORD;
+/** Text that stays in its block, but had to be inserted again. The positions are character offsets. */
+export interface Reinserted {
+  readonly from: number;
+  readonly to: number;
+  readonly length: number;
 }
 
+/** A comment on exactly the words that are replaced passes to the new ones if there are at most this many tokens. */
+const CORRECTION_TOKENS_MAX = 3;
+
+/** `kept` are the tokens that stay. */
 export function editInline(
   parent: Y.XmlElement,
-  old: readonly View[],
-  wanted: readonly View[],
+  old: InlineContent,
+  wanted: InlineContent,
+  kept: readonly Pair[],
   host: InlineHost,
-): void {
-  const [before, after] = [tokenize(old), tokenize(wanted)];
-  const editor = new InlineEditor(parent, new Cursor(old), new Cursor(wanted), host);
-  let [from, to, kept] = [0, 0, 0];
-  const pairs = matchEqual(before.keys, after.keys);
-  for (const [left, right] of [...pairs, [before.keys.length, after.keys.length] as const]) {
+): readonly Reinserted[] {
+  const [before, after] = [old.tokens, wanted.tokens];
+  const editor = new InlineEditor(parent, new Cursor(old.views), new Cursor(wanted.views), host);
+  const marksAt = markFinder(old.views);
+  let [from, to, equal, oldToken, wantedToken] = [0, 0, 0, 0, 0];
+  for (const [left, right] of [...kept, [before.keys.length, after.keys.length] as const]) {
     const [fromEnd, toEnd] = [before.starts[left] ?? before.text.length, after.starts[right] ?? after.text.length];
     const [removed, added] = [before.text.slice(from, fromEnd), after.text.slice(to, toEnd)];
-    if (removed === added && !removed.includes(NODE)) kept += removed.length;
+    if (removed === added && !removed.includes(NODE)) equal += removed.length;
     else {
       const [leading, trailing] = sharedSpaces(removed, added);
-      editor.keep(kept + leading);
-      editor.replace(removed.length - leading - trailing, added.length - leading - trailing);
-      kept = trailing;
+      const [start, end] = [from + leading, fromEnd - trailing];
+      const [gone, come] = [before.keys.slice(oldToken, left), after.keys.slice(wantedToken, right)];
+      const isCorrection = kept.length > 0 && Math.max(gone.length, come.length) <= CORRECTION_TOKENS_MAX;
+      const words = [oldToken - 1, left].filter((token) => isWord(before.keys[token]));
+      // A hidden mark, such as a comment, must cover what is replaced, and evidently be about the new words too.
+      const inherits = (mark: RichMark): boolean => {
+        const isAt = (offset: number): boolean => marksAt(offset).some((other) => isSameMark(mark, other));
+        if (gone.includes(MOVED_OUT) || come.includes(MOVED_IN) || !isAt(start < end ? end - 1 : end)) return false;
+        return isCorrection || words.some((token) => isAt(before.starts[token] ?? 0));
+      };
+      editor.keep(equal + leading);
+      editor.replace(end - start, added.length - leading - trailing, inherits);
+      equal = trailing;
     }
     const length = before.lengths[left] ?? 0;
-    [from, to, kept] = [fromEnd + length, toEnd + length, kept + length];
+    [from, to, equal, oldToken, wantedToken] = [fromEnd + length, toEnd + length, equal + length, left + 1, right + 1];
   }
-  editor.keep(kept);
+  editor.keep(equal);
   editor.finish();
+  return editor.reinserted;
 }
 
 /** The formatting attributes for a set of marks, in the form in which the editor binding stores them. */
-export function formatsOf(marks: readonly RichMark[], defaults: Defaults, where: Where | undefined): Formats {
+export function formatsOf(marks: readonly RichMark[], schema: EditorSchema, where: Where | undefined): Formats {
   const formats: Formats = {};
   for (const mark of marks) if (mark.format !== undefined) formats[mark.format] = mark.attrs;
   for (const { type, attrs, format } of marks) {
@@ -76,35 +95,30 @@ export function formatsOf(marks: readonly RichMark[], defaults: Defaults, where:
     const { href } = attrs;
     if (type === "link" && typeof href === "string" && !isSafeUrl(href))
       throw invalidContent(where, `the link ${quoted(href)} has an unsafe URL scheme`);
-    // Further marks of the same type need names of their own. The binding ignores a suffix of this form.
-    const suffix = (): string => createHash("sha256").update(canonicalJson(attrs)).digest("base64").slice(0, 8);
-    formats[Object.hasOwn(formats, type) ? `${type}--${suffix()}` : type] = { ...defaults(type), ...attrs };
+    const value = { ...schema.defaults(type), ...attrs };
+    formats[schema.overlaps(type) || Object.hasOwn(formats, type) ? overlappingName(type, value) : type] = value;
   }
   return formats;
 }
 
-interface Tokens {
-  readonly text: string;
-  readonly keys: string[];
-  readonly starts: number[];
-  readonly lengths: number[];
+/** The binding's name for a mark that may overlap others of its type: the SHA-256 of its JSON, folded to six bytes. */
+function overlappingName(type: string, attrs: Attrs): string {
+  const json = Object.keys(attrs).length > 0 ? { type, attrs } : { type };
+  const folded = Buffer.alloc(6);
+  for (const [index, byte] of createHash("sha256").update(encodeAny(json)).digest().entries())
+    folded[index % folded.length]! ^= byte;
+  return `${type}--${folded.toString("base64")}`;
 }
 
-/** Spaces are not tokens, because matching them would tie unrelated text together. */
-function tokenize(views: readonly View[]): Tokens {
-  const nodes = new Map<number, string>();
-  let text = "";
-  for (const view of views) {
-    if (!isText(view)) nodes.set(text.length, view.key);
-    text += isText(view) ? view.text : NODE;
-  }
-  const tokens: Tokens = { text, keys: [], starts: [], lengths: [] };
-  for (const { 0: word, index } of text.matchAll(wordPattern(text))) {
-    tokens.keys.push((word === NODE ? nodes.get(index) : undefined) ?? word);
-    tokens.starts.push(index);
-    tokens.lengths.push(word.length);
-  }
-  return tokens;
+/** Finds the stored marks at a character offset. It is fast for offsets that are close to the previous one. */
+function markFinder(views: readonly View[]): (offset: number) => readonly RichMark[] {
+  const lengthOf = (index: number): number => Math.max(1, views[index]?.text.length ?? 0);
+  let [index, start] = [0, 0];
+  return (offset) => {
+    while (offset < start && index > 0) start -= lengthOf(--index);
+    while (offset >= start + lengthOf(index) && index < views.length) start += lengthOf(index++);
+    return views[index]?.node.marks ?? NONE;
+  };
 }
 
 /** The lengths of the whitespace that two strings share at their start and at their end. */
@@ -122,6 +136,8 @@ class Cursor {
   readonly #views: readonly View[];
   #index = 0;
   #offset = 0;
+  /** Characters before this position. */
+  position = 0;
 
   constructor(views: readonly View[]) {
     this.#views = views;
@@ -149,6 +165,7 @@ class Cursor {
   /** Moves forward within the current view and returns the text that was passed. */
   take(length: number): string {
     const text = this.view?.text.slice(this.#offset, this.#offset + length) ?? "";
+    this.position += length;
     if (length < this.remaining) this.#offset += length;
     else [this.#index, this.#offset] = [this.#index + 1, 0];
     return text;
@@ -157,6 +174,7 @@ class Cursor {
 
 /** Turns a sequence of keep and replace steps into changes to a block's Y.XmlText and Y.XmlElement children. */
 class InlineEditor {
+  readonly reinserted: Reinserted[] = [];
   readonly #parent: Y.XmlElement;
   readonly #old: Cursor;
   readonly #wanted: Cursor;
@@ -183,10 +201,12 @@ class InlineEditor {
       const shared = old?.node.shared;
       if (old === undefined || wanted === undefined || shared === undefined) return;
       step = Math.min(left, this.#old.remaining, this.#wanted.remaining);
+      const range = { from: this.#old.position, to: this.#wanted.position, length: step };
       const text = this.#old.take(step);
       this.#wanted.take(step);
       if (shared instanceof Y.XmlElement) [this.#last, this.#open] = [shared, asText(shared.nextSibling)];
       else if (this.#split.has(shared)) {
+        this.reinserted.push(range);
         this.#push(shared, { delete: step });
         this.#insertText(text, this.#formats(old.node.marks, old, wanted));
       } else this.#push(shared, { retain: step, attributes: old.key === wanted.key ? {} : this.#change(old, wanted) });
@@ -197,15 +217,11 @@ class InlineEditor {
    * The new content goes inside the range that it replaces. Yjs orders concurrent insertions at one position
    * arbitrarily, and this keeps it apart from text that is typed directly before or after that range.
    */
-  replace(removed: number, added: number): void {
+  replace(removed: number, added: number, inherits: (hidden: RichMark) => boolean): void {
     const first = removed > 0 ? this.#old.view : this.#old.previous;
     const head = removed > this.#old.characterLength ? this.#old.characterLength : 0;
     this.#delete(head);
-    const last = this.#old.view;
-    // Hidden marks such as comments cover the new text if they cover the text on both sides of it.
-    const surrounding = (first?.node.marks ?? NONE).filter(
-      (mark) => !isHiddenInMarkdown(mark) || last?.node.marks.some((other) => isSameMark(mark, other)),
-    );
+    const surrounding = (first?.node.marks ?? NONE).filter((mark) => !isHiddenInMarkdown(mark) || inherits(mark));
     for (let left = added, step = 0; left > 0; left -= step) {
       const wanted = this.#wanted.view;
       if (wanted === undefined) break;
@@ -270,7 +286,7 @@ class InlineEditor {
       return replaced === undefined ? mark : { type: "link", attrs: { ...replaced.attrs, ...NO_TITLE, ...mark.attrs } };
     });
     const others = hidden.filter(({ type }) => !marks.some((mark) => mark.type === type));
-    return formatsOf([...others, ...marks], this.#host.defaults, wanted.node.where);
+    return formatsOf([...others, ...marks], this.#host.schema, wanted.node.where);
   }
 
   /** The attributes that turn the formatting of `old` into that of `wanted`. */
@@ -291,7 +307,7 @@ function oldLength(operation: Operation): number {
   return "retain" in operation ? operation.retain : "delete" in operation ? operation.delete : 0;
 }
 
-function isSameMark(left: RichMark, right: RichMark): boolean {
+export function isSameMark(left: RichMark, right: RichMark): boolean {
   return left.format === right.format && canonicalJson(left.attrs) === canonicalJson(right.attrs);
 }
 

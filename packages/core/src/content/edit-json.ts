@@ -1,12 +1,23 @@
 /**
- * Makes a Y.Map or Y.Array equal to a JSON value with a small edit. Nested shared types are edited in place, so they
- * stay shared. New values are stored as plain JSON.
+ * Makes a Y.Map or Y.Array equal to a JSON value with a small edit.
+ *
+ * 1. Nested shared types are edited in place, so they stay shared. One that moves in an array is copied.
+ * 2. A new value is stored in the same way as the values around it, because applications expect one type in one place.
+ * 3. A value that the write does not change stays as it is stored, even if JSON can only approximate it.
  */
 import * as Y from "yjs";
 import { editText } from "../documents/edit-text.ts";
-import { align } from "./align.ts";
+import { ID_WEIGHT, align } from "./align.ts";
 import type { Features } from "./align.ts";
+import type { Draft } from "./draft.ts";
+import { shapedLike, similarEntries } from "./edit-json-shape.ts";
+import type { Examples } from "./edit-json-shape.ts";
+import { copyContent, itemsOf, typeIn } from "./items.ts";
+import type { SharedType } from "./items.ts";
 import { canonicalJson, invalidContent, isObject } from "./nodes.ts";
+
+/** Fields that identify an object. */
+const ID_FIELDS = new Set(["id", "_id", "uuid"]);
 
 /** Applies a JSON merge patch (RFC 7396). */
 export function mergePatch(target: unknown, patch: unknown): unknown {
@@ -19,52 +30,130 @@ export function mergePatch(target: unknown, patch: unknown): unknown {
   return Object.fromEntries(merged);
 }
 
-/**
- * `old` is the value of `shared` as a read returns it. Returns false if `shared` cannot be edited into `wanted`, and
- * must be replaced. Errors: YARROW_CONTENT_INVALID.
- */
-export function editJson(shared: unknown, old: unknown, wanted: unknown, path: string): boolean {
-  if (shared instanceof Y.Map && isObject(old) && isObject(wanted)) editMap(shared, old, wanted, path);
-  else if (shared instanceof Y.Array && Array.isArray(old) && Array.isArray(wanted))
-    editArray(shared, old, wanted, path);
-  else if (shared instanceof Y.XmlFragment || shared instanceof Y.XmlText) {
-    const hint = "Leave this value unchanged, or remove it.";
-    throw invalidContent(path, "this value is nested XML or a Yjs 14 type, which cannot be edited as JSON", hint);
-  } else if (shared instanceof Y.Text && typeof wanted === "string") editText(shared, wanted);
-  else return false;
-  return true;
+/** A stored value, what a read returns for it, and what it must become. */
+interface Change<Stored = unknown, Json = unknown> {
+  readonly stored: Stored;
+  readonly old: Json;
+  readonly wanted: Json;
+  readonly path: string;
+  /** The stored values in the same place of neighbouring records. */
+  readonly examples: Examples;
 }
 
-function editMap(
-  map: Y.Map<unknown>,
-  old: Record<string, unknown>,
-  wanted: Record<string, unknown>,
-  path: string,
-): void {
+/** `old` is the value of `shared` as a read returns it. Errors: YARROW_CONTENT_INVALID. */
+export function editJson(shared: unknown, old: unknown, wanted: unknown, path: string, draft: Draft): void {
+  editShared({ stored: shared, old, wanted, path, examples: () => [] }, draft);
+}
+
+/** Whether a stored value can be edited in place. Otherwise it must be replaced. */
+function isEditable({ stored, wanted, path }: Change): boolean {
+  if (stored instanceof Y.XmlFragment || stored instanceof Y.XmlText) {
+    const hint = "Leave this value unchanged, or remove it.";
+    throw invalidContent(path, "this value is nested XML or a Yjs 14 type, which cannot be edited as JSON", hint);
+  }
+  if (stored instanceof Y.Map) return isObject(wanted);
+  return stored instanceof Y.Array ? Array.isArray(wanted) : stored instanceof Y.Text && typeof wanted === "string";
+}
+
+function editShared(change: Change, draft: Draft): void {
+  const { stored, wanted } = change;
+  if (stored instanceof Y.Map) editMap(change as Change<Y.Map<unknown>, Record<string, unknown>>, draft);
+  else if (stored instanceof Y.Array) editArray(change as Change<Y.Array<unknown>, unknown[]>, draft);
+  else editText(stored as Y.Text, wanted as string);
+}
+
+function editMap(parent: Change<Y.Map<unknown>, Record<string, unknown>>, draft: Draft): void {
+  const { stored: map, old, wanted, path } = parent;
+  const examplesOf = similarEntries(map, parent.examples);
   for (const key of Object.keys(old)) if (!Object.hasOwn(wanted, key)) map.delete(key);
   // Sorted, so that the same content in another order gives the same edit.
   for (const key of Object.keys(wanted).sort()) {
-    const value = wanted[key];
-    if (Object.hasOwn(old, key) && canonicalJson(old[key]) === canonicalJson(value)) continue;
-    if (!editJson(map.get(key), old[key], value, `${path}.${key}`)) map.set(key, value);
+    const isNew = !Object.hasOwn(old, key);
+    if (!isNew && isEqual(old[key], wanted[key])) continue;
+    const examples = (): readonly unknown[] => examplesOf(key, wanted[key]);
+    const change = { stored: map.get(key), old: old[key], wanted: wanted[key], path: `${path}.${key}`, examples };
+    if (isEditable(change)) editShared(change, draft);
+    else draft.set(map, key, replacement(change));
   }
 }
 
-function editArray(array: Y.Array<unknown>, old: readonly unknown[], wanted: readonly unknown[], path: string): void {
+function editArray(parent: Change<Y.Array<unknown>, unknown[]>, draft: Draft): void {
+  const { stored: array, old, wanted, path } = parent;
   const elements = array.toArray();
-  const kept = align(old, wanted, canonicalJson, featuresOf).filter(
-    ([from, to]) =>
-      canonicalJson(old[from]) === canonicalJson(wanted[to]) ||
-      editJson(elements[from], old[from], wanted[to], `${path}[${to}]`),
-  );
-  const splices: Splice[] = [];
-  let [from, to] = [0, 0];
+  const inherited = (): unknown[] =>
+    parent.examples().flatMap((one) => (one instanceof Y.Array ? (one.toArray() as unknown[]) : []));
+  const examples = (): readonly unknown[] => (elements.length > 0 ? elements : inherited());
+  const changeAt = (from: number, to: number): Change => {
+    return { stored: elements[from], old: old[from], wanted: wanted[to], path: `${path}[${to}]`, examples };
+  };
+  const { sources, inOrder } = align(old, wanted, canonicalJson, featuresOf);
+  const kept = inOrder.filter(([from, to]) => isEqual(old[from], wanted[to]) || isEditable(changeAt(from, to)));
+  const edits = kept.filter(([from, to]) => !isEqual(old[from], wanted[to])).map(([from, to]) => changeAt(from, to));
+  const moves: (readonly [SharedType, SharedType])[] = [];
+  const valueAt = (to: number): unknown => {
+    const change = changeAt(sources[to] ?? -1, to);
+    const { stored } = change;
+    const isChanged = stored === undefined || !isEqual(change.old, change.wanted);
+    if (!(stored instanceof Y.AbstractType) || (isChanged && !isEditable(change))) return replacement(change);
+    const copy: SharedType = stored._copy();
+    moves.push([stored, copy]);
+    if (isChanged) edits.push({ ...change, stored: copy });
+    return copy;
+  };
+  const paired = new Set(Array.from(sources));
+  const [insertions, deletions]: [Splice[], Splice[]] = [[], []];
+  let [from, to, inserted] = [0, 0, 0];
   for (const [fromEnd, toEnd] of [...kept, [old.length, wanted.length] as const]) {
-    if (fromEnd > from || toEnd > to)
-      splices.push({ at: from, removed: fromEnd - from, added: wanted.slice(to, toEnd) });
+    const indexes = Array.from({ length: toEnd - to }, (_, offset) => to + offset);
+    if (fromEnd > from) deletions.push({ at: from + inserted, removed: fromEnd - from, added: [] });
+    if (toEnd > to) insertions.push({ at: fromEnd, removed: 0, added: indexes.map(valueAt) });
+    inserted += indexes.length;
+    // The new element may be the old one, changed beyond recognition, so concurrent edits to that have no safe place.
+    if (indexes.some((index) => sources[index] === -1))
+      for (let at = from; at < fromEnd; at++) if (!paired.has(at)) guard(elements[at], draft);
     [from, to] = [fromEnd + 1, toEnd + 1];
   }
-  applySplices(array, splices, 0);
+  // Deleting an element also deletes its content, so the copies are inserted and filled first.
+  applySplices(array, insertions, 0);
+  for (const [source, copy] of moves) {
+    draft.onCopy(source._item!, copy._item!);
+    copyContent(draft.transaction, source, copy, draft.onCopy);
+  }
+  applySplices(array, deletions, 0);
+  for (const change of edits) editShared(change, draft);
+}
+
+function guard(value: unknown, draft: Draft): void {
+  if (!(value instanceof Y.AbstractType)) return;
+  draft.guarded.add(value);
+  for (const item of [...itemsOf(value), ...value._map.values()]) if (!item.deleted) guard(typeIn(item), draft);
+}
+
+/** The value to store in place of one that cannot be edited. */
+function replacement(change: Change): unknown {
+  const { stored, old, wanted, path, examples } = change;
+  const wasPlain = stored !== undefined && stored !== null && !(stored instanceof Y.AbstractType);
+  return wasPlain ? withUnchanged(stored, old, wanted) : shapedLike(examples(), wanted, path);
+}
+
+/** `wanted`, with the stored form of every part that has not changed, such as bytes that are read as Base64. */
+function withUnchanged(stored: unknown, old: unknown, wanted: unknown): unknown {
+  if (stored === undefined || stored instanceof Y.Doc) return wanted;
+  if (isEqual(old, wanted)) return stored;
+  if (Array.isArray(stored) && Array.isArray(old) && Array.isArray(wanted)) {
+    const { sources } = align(old, wanted, canonicalJson, (value) => ({ ...featuresOf(value), isRecord: false }));
+    return wanted.map((value, to) => withUnchanged(stored[sources[to] ?? -1], old[sources[to] ?? -1], value));
+  }
+  if (!isObject(stored) || !isObject(old) || !isObject(wanted)) return wanted;
+  const field = (key: string, value: unknown): unknown => {
+    if (!Object.hasOwn(old, key)) return value;
+    return stored[key] === undefined && value === null ? undefined : withUnchanged(stored[key], old[key], value);
+  };
+  return Object.fromEntries(Object.entries(wanted).map(([key, value]) => [key, field(key, value)]));
+}
+
+function isEqual(left: unknown, right: unknown): boolean {
+  return left === right || canonicalJson(left) === canonicalJson(right);
 }
 
 interface Splice {
@@ -90,9 +179,16 @@ function applySplices(array: Y.Array<unknown>, splices: readonly Splice[], shift
 }
 
 function featuresOf(value: unknown): Features {
-  if (typeof value === "string") return { kind: "string", words: new Set(value.split(/\s+/)) };
-  if (Array.isArray(value)) return { kind: "array", words: new Set(value.map(canonicalJson)) };
-  if (!isObject(value)) return { kind: "scalar", words: new Set() };
-  const fields = Object.entries(value).map(([key, field]) => `${key}=${canonicalJson(field)}`);
-  return { kind: "object", words: new Set(fields) };
+  const words = new Map<string, number>();
+  const collect = (part: unknown, field: string): void => {
+    if (typeof part === "string") for (const word of part.split(/\s+/)) words.set(`${field}=${word}`, 1);
+    else if (Array.isArray(part)) for (const element of part) collect(element, field);
+    else if (isObject(part)) for (const key in part) collect(part[key], key);
+    else words.set(`${field}=${String(part)}`, 1);
+  };
+  collect(value, "");
+  if (!isObject(value)) return { kind: Array.isArray(value) ? "array" : typeof value, words, isRecord: false };
+  for (const key of ID_FIELDS)
+    if (value[key] !== undefined) words.set(`${key} ${canonicalJson(value[key])}`, ID_WEIGHT);
+  return { kind: "object", words, isRecord: true };
 }

@@ -2,13 +2,16 @@
  * Reads and writes content on a running peer. Parsing, comparing and rendering happen in a worker thread, which is also
  * the only place that loads the Markdown and ProseMirror libraries. The resulting update is an ordinary edit.
  */
-import { DOCUMENT_BYTES_MAX, YarrowError } from "@yarrow/protocol";
+import { DOCUMENT_BYTES_MAX, YarrowError, isAlive } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
 import type { ContentFormat, ContentWriteOptions, ReadOptions, ReadResult, WriteResult } from "../api/content.ts";
 import type { PastDocument } from "../api/history.ts";
 import type { HandleHost } from "../documents/document-handle.ts";
+import { OwnWritesTable } from "../documents/own-clients.ts";
 import { SingleEdit, checkWrite } from "../documents/single-edit.ts";
-import type { ContentEdit, RenderedContent, VersionState } from "./content-work.ts";
+import type { Outcome } from "../documents/single-edit.ts";
+import type { ContentEdit, FollowUp, RenderedContent, VersionState } from "./content-work.ts";
+import type { LogLine } from "../base/log.ts";
 import type { NameLocks } from "../base/name-locks.ts";
 import type { RunTask, TaskRunner } from "../engine/tasks.ts";
 import type { TASKS } from "./content-jobs.ts";
@@ -22,6 +25,8 @@ export interface PeerContentParts {
   readonly tasks: TaskRunner;
   readonly locks: NameLocks;
   readonly assertOpen: () => void;
+  readonly hasOlderPeers: () => boolean;
+  readonly options: { readonly log: (line: LogLine) => void };
   /** Returns undefined if the document has no version with this id. */
   readonly readVersion: (name: string, id: string) => Promise<VersionState | undefined>;
 }
@@ -34,10 +39,13 @@ const WRITE_FORMATS = [...READ_FORMATS, "merge-patch", "replace"];
 const ATTEMPTS = 5;
 /** Submitted when nothing changes, so that the replica still checks `expects` and issues a token. */
 const EMPTY_UPDATE = Uint8Array.of(0, 0);
+/** How long after a write the typing that was under way has reached this peer, even from another site. */
+const FOLLOW_UP_MS = 2_000;
 
 export class PeerContent {
   readonly #parts: PeerContentParts;
   readonly #run: RunTask<typeof TASKS>;
+  readonly #own = new OwnWritesTable();
   #queuedCharacters = 0;
 
   constructor(parts: PeerContentParts) {
@@ -116,15 +124,49 @@ export class PeerContent {
     const { host, editorSchema: schema } = this.#parts;
     signal?.throwIfAborted();
     const base = options.base === undefined ? undefined : await this.#resolveBase(name, options.base);
-    const answer = await this.#run("edit", name, { root: options.root, format, source, base, schema, check, lossy });
+    const ids = { own: this.#own.get(name), isWide: this.#parts.hasOlderPeers() };
+    const request = { root: options.root, format, source, base, schema, check, lossy, ...ids };
+    const answer = await this.#run("edit", name, request);
     signal?.throwIfAborted();
-    const { root, others, update, ownClient, incarnation, stateVector } = answer;
+    const { root, others, warnings, changed, ownClient, incarnation, stateVector } = answer;
+    const { update = EMPTY_UPDATE, followUpSinceMs: sinceMs } = answer;
     const sender = ownClient === undefined ? undefined : { client: ownClient, isSync: false };
-    const edit = { name, update: update ?? EMPTY_UPDATE, incarnation, stateVector, sender, onCommitted };
-    const outcome = await SingleEdit.write(host, edit, options);
+    const committed = (): void => {
+      onCommitted();
+      if (sinceMs !== undefined) this.#followUp(name, { request, sinceMs, incarnation });
+    };
+    const submit = (): Promise<Outcome> =>
+      SingleEdit.write(host, { name, update, incarnation, stateVector, sender, onCommitted: committed }, options);
+    const written = incarnation + (isAlive(incarnation) ? 0 : 1);
+    const outcome = await (changed && base === undefined
+      ? this.#own.record(name, written, answer.ends, submit)
+      : submit());
     if (outcome.state !== "kept") return undefined;
-    const { warnings } = answer;
-    return { root, changed: update !== undefined, token: outcome.token, others, ...(warnings && { warnings }) };
+    return { root, changed, token: outcome.token, others, ...(warnings && { warnings }) };
+  }
+
+  /** A user who is typing in a block that a write removes sends a few more keys before the editor learns of it. */
+  #followUp(name: string, followUp: FollowUp): void {
+    const { host, locks, options } = this.#parts;
+    const { length } = followUp.request.source;
+    const carry = async (release: () => void): Promise<void> => {
+      const answer = await this.#run("followUp", name, followUp);
+      if (answer?.update === undefined) return;
+      const { update, incarnation, stateVector } = answer;
+      await SingleEdit.write(host, { name, update, incarnation, stateVector, onCommitted: release }, { copies: 0 });
+    };
+    const report = (error: unknown): void => {
+      if (error instanceof YarrowError && error.code === "YARROW_PEER_CLOSED") return;
+      const message = "could not check for typing in the blocks that a write removed";
+      options.log({ level: "warn", message, fields: { name, error: String(error) } });
+    };
+    this.#queuedCharacters += length;
+    const start = (): void =>
+      void locks
+        .hold(name, undefined, carry)
+        .catch(report)
+        .finally(() => (this.#queuedCharacters -= length));
+    setTimeout(start, FOLLOW_UP_MS).unref();
   }
 
   async #resolveBase(name: string, base: string): Promise<string | VersionState> {

@@ -1,48 +1,116 @@
 /**
- * Records an edit as a Yjs update whose client id is a hash of the edit, so that a repeated request is applied once.
+ * Records a write as a Yjs update, and chooses its client id.
  *
- * 1. The id covers every byte that is written under it. Different edits therefore never share an id.
- * 2. The id covers the name, the incarnation and the base's state vector, so the same change to a later state is a new
- *    edit, and an id is never one that a deletion has fenced off.
- * 3. The id does not cover deletions, which need no id and may depend on what others have typed since the base.
+ * The id is normally derived from the edit, so that a repeated request is applied once, on whichever peers:
+ * 1. The id covers every byte that is written under it, so different edits share an id only as rarely as two Yjs
+ *    clients do. An id that is known to belong to something else is derived again.
+ * 2. The id covers the base's state vector, so the same change to a later state is a new edit.
+ * 3. It covers the name and the incarnation only if the base is empty. A write is therefore recognized after a rename.
+ *
+ * A document keeps every id for good. So frequent writes without a base, which have no identity that a retry could
+ * repeat, use this process's own ids instead (see `own-clients.ts`).
  */
-import { createHash } from "node:crypto";
-import { MERGED_LIMITS, findClients, scanUpdate } from "@yarrow/replica";
-import * as encoding from "lib0/encoding";
+import { markSeed, mergeUpdates, seedId, wideId } from "@yarrow/replica";
+import { loadDoc } from "@yarrow/replica/content";
 import * as Y from "yjs";
+import { OwnClients } from "../documents/own-clients.ts";
+import type { Clocks, OwnWrites } from "../documents/own-clients.ts";
+import { dropUnusedFormats } from "../documents/unused-formats.ts";
+import { DerivedEdit, recordUpdate } from "./derived-edit.ts";
+import { Draft } from "./draft.ts";
+import { mergeEdit } from "./merge-edit.ts";
 
-/** All ids from here to 2^53 take the same number of bytes, so one can be overwritten with another. */
-const FIRST_ID = 2 ** 52;
+export interface EditTarget {
+  readonly name: string;
+  /** The incarnation that the document has after the write. */
+  readonly incarnation: number;
+  readonly fence: ReadonlySet<number>;
+  readonly current: readonly Uint8Array[];
+  /** The same array as `current` if nothing has changed since the base. */
+  readonly base: readonly Uint8Array[];
+  /** Set to write under this process's own ids. The base must be the current state. */
+  readonly own?: OwnWrites | undefined;
+  /** Derives the 53-bit id that Yarrow 0.2 does, because the request may also be sent to such a peer. */
+  readonly isWide?: boolean | undefined;
+}
 
 export interface RecordedEdit<T> {
   readonly result: T;
-  /** Undefined if nothing changed, as is `client`. */
-  readonly update?: Uint8Array;
+  readonly stateVector: Uint8Array;
+  /** Undefined if the content equals the base. */
+  readonly update?: Uint8Array | undefined;
+  /** Whether the update makes a visible difference to the current document. */
+  readonly changed: boolean;
+  /** The derived id. */
   readonly client?: number;
+  /** Whether the update also has copies of other users' edits. */
+  readonly carries?: boolean;
+  /** Whether the edit deletes a nested type, in which users may still be typing. */
+  readonly removesTypes?: boolean;
+  /** The own ids that were used. */
+  readonly ends?: Clocks;
 }
 
-/** `scope` names the document and its incarnation. */
-export function recordEdit<T>(doc: Y.Doc, scope: string, edit: () => T): RecordedEdit<T> {
-  const hash = createHash("sha256").update(`yarrow content 1\0${scope}\0`).update(Y.encodeStateVector(doc));
-  let placeholder = Number.MAX_SAFE_INTEGER;
-  while (doc.store.clients.has(placeholder)) placeholder--;
-  doc.clientID = placeholder;
-  let update: Uint8Array | undefined;
-  doc.once("update", (bytes: Uint8Array) => (update = bytes));
-  const result = doc.transact(edit);
-  if (update === undefined) return { result };
-  const digest = hash.update(update.subarray(0, scanUpdate(update, MERGED_LIMITS).deleteSetOffset)).digest();
-  const id = FIRST_ID + (digest.readUInt32BE(0) % 2 ** 20) * 2 ** 32 + digest.readUInt32BE(4);
-  replaceClient(update, encodeId(placeholder), encodeId(id));
-  return { result, update, client: id };
-}
-
-function replaceClient(update: Uint8Array, from: Uint8Array, to: Uint8Array): void {
-  for (const offset of findClients(update)) {
-    if (from.every((byte, index) => update[offset + index] === byte)) update.set(to, offset);
+/** Errors: those of `edit` and of {@link mergeEdit}. */
+export function recordEdit<T>(target: EditTarget, edit: (doc: Y.Doc, draft: Draft) => T): RecordedEdit<T> {
+  const doc = load(target.base);
+  const stateVector = Y.encodeStateVector(doc);
+  const own = target.own && new OwnClients(doc, target.incarnation, target.own);
+  let result!: T;
+  let draft!: Draft;
+  const run = (transaction: Y.Transaction): void => {
+    result = edit(doc, (draft = new Draft(transaction, own)));
+    dropUnusedFormats(transaction, transaction.changed.keys());
+    dropUnusedFormats(transaction, draft.copiedTexts);
+  };
+  if (own !== undefined) {
+    doc.clientID = own.main;
+    const update = recordUpdate(doc, run);
+    return { result, stateVector, update, changed: update !== undefined, ends: own.ends() };
   }
+  const base = Y.snapshot(doc);
+  const derived = new DerivedEdit(doc, run);
+  if (!derived.isChange) return { result, stateVector, changed: false };
+  const current = target.base === target.current ? undefined : load(target.current);
+  const length = Y.getState(doc.store, doc.clientID);
+  const clockOf = (client: number): number => Y.getState((current ?? doc).store, client);
+  const isApplied = (client: number): boolean => length > 0 && clockOf(client) === length && !base.sv.has(client);
+  const isFree = (client: number): boolean => clockOf(client) === 0 && !target.fence.has(client);
+
+  const scope = `${target.name}\0${target.incarnation}`;
+  const isFirst = base.sv.size === 0;
+  const state = withoutMarkers(base);
+  const narrow = (round: number): number => {
+    const digest = derived.digest(`yarrow content 2\0${isFirst ? scope : ""}\0${round}\0`, state);
+    return isFirst ? seedId(digest) : digest.readUInt32BE();
+  };
+  let client = narrow(0);
+  for (let round = 1; !isApplied(client) && !isFree(client); round++) client = narrow(round);
+  if (!isApplied(client) && (target.isWide === true || current !== undefined)) {
+    const wide = wideId(derived.digest(`yarrow content 1\0${scope}\0`, stateVector));
+    if (target.isWide === true || isApplied(wide)) client = wide;
+  }
+  const update = isFirst ? markSeed(derived.encode(client)) : derived.encode(client);
+  const recorded = { result, stateVector, client, removesTypes: draft.removesTypes };
+  if (current === undefined) return { ...recorded, update, changed: true };
+  const isRepeat = length > 0 ? isApplied(client) : isDeletedIn(current, draft.transaction);
+  const states = { edited: doc, base, current, currentParts: target.current, isRepeat };
+  const { additions, changed, carries } = mergeEdit(draft, states, update, client);
+  return { ...recorded, update: mergeUpdates([update, ...additions]), changed, carries };
 }
 
-function encodeId(id: number): Uint8Array {
-  return encoding.encode((encoder) => encoding.writeVarUint(encoder, id));
+function load(parts: readonly Uint8Array[]): Y.Doc {
+  return loadDoc(parts, new Uint8Array(), { gc: false });
+}
+
+/** The state vector without clients that have written one deleted position, such as the marker that a rename adds. */
+function withoutMarkers({ sv, ds }: Y.Snapshot): Uint8Array {
+  const writers = [...sv].filter(([client, clock]) => clock > 1 || !ds.clients.has(client));
+  return Y.encodeStateVector(new Map(writers));
+}
+
+/** Whether a document already lacks everything that a transaction has deleted. */
+function isDeletedIn(doc: Y.Doc, { deleteSet }: Y.Transaction): boolean {
+  const present = Y.createDeleteSetFromStructStore(doc.store);
+  return Y.equalDeleteSets(Y.mergeDeleteSets([Y.createDeleteSetFromStructStore(doc.store), deleteSet]), present);
 }

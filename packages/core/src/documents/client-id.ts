@@ -1,11 +1,7 @@
 /** Generates Yjs client ids. */
-import { randomBytes } from "node:crypto";
+import { randomInt } from "node:crypto";
 
-/**
- * Returns 52 random bits, because Yjs would treat two writers with the same id as one. Yjs can encode 53, but the upper
- * half is left to seeds, so that an import can tell whether two documents share a writer or only a template.
- */
+/** Returns 32 random bits, as Yjs does. Yrs, on which the Python and Rust clients are built, cuts off any more. */
 export function randomClientId(): number {
-  const bytes = randomBytes(7);
-  return bytes.readUIntBE(1, 6) + (bytes.readUInt8(0) % 16) * 2 ** 48;
+  return randomInt(2 ** 32);
 }

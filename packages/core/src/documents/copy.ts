@@ -22,6 +22,7 @@ export interface CopyHost {
   readonly read: (name: string) => ReplicaDocument | undefined;
   readonly assertOpen: () => void;
   readonly keepDeleted: boolean;
+  readonly hasOlderPeers: () => boolean;
 }
 
 export interface CopyOptions extends WriteOptions {
@@ -52,7 +53,8 @@ export class DocumentCopier {
     const before = this.#host.read(to)?.row.incarnation ?? 0;
     if (isAlive(before)) throw exists(to);
     const prepared = await this.content(source, "copy");
-    const update = prepared === undefined ? emptyCopy(to, before) : seedUpdate(prepared, to, before + 1);
+    const update =
+      prepared === undefined ? emptyCopy(to, before) : seedUpdate(prepared, to, before + 1, this.#host.hasOlderPeers());
     return { token: await this.#write(to, before, update, options) };
   }
 

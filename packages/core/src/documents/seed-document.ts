@@ -26,6 +26,7 @@ export interface SeedHost {
   readonly handles: HandleHost;
   readonly pool: WorkerPool;
   readonly locks: NameLocks;
+  readonly hasOlderPeers: () => boolean;
   readonly documents: (options: ListOptions) => Promise<DocumentInfo[]>;
 }
 
@@ -54,7 +55,8 @@ export class Seeds {
       options.signal?.throwIfAborted();
       const incarnation = await this.#incarnationOf(name);
       if (isAlive(incarnation)) return false;
-      const edit = { name, update: seedUpdate(prepared, name, incarnation + 1), incarnation, stateVector: NOTHING };
+      const seed = seedUpdate(prepared, name, incarnation + 1, this.#host.hasOlderPeers());
+      const edit = { name, update: seed, incarnation, stateVector: NOTHING };
       const outcome = await SingleEdit.write(handles, edit, options);
       if (outcome.state === "kept") return true;
     }

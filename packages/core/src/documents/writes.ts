@@ -1,13 +1,15 @@
 /** Write operations for callers without a live Y.Doc, such as HTTP requests and commands. */
 import type { Deleted } from "@yarrow/replica";
-import { YarrowError } from "@yarrow/protocol";
+import { YarrowError, isAlive } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
 import { importUpdate } from "./import-update.ts";
 import type { ImportHost } from "./import-update.ts";
 import { LiveDocument } from "./document-handle.ts";
 import { editText } from "./edit-text.ts";
 import { withLineEndsOf } from "./line-ends.ts";
+import { OwnClients, OwnWritesTable } from "./own-clients.ts";
 import { checkWrite } from "./single-edit.ts";
+import { dropUnusedFormats } from "./unused-formats.ts";
 import type { WriteOptions } from "../api/documents.ts";
 
 export interface TextTarget {
@@ -20,6 +22,7 @@ export interface TextTarget {
 export class Writes {
   readonly #host: ImportHost;
   readonly #assertMayDelete: (name: string) => void;
+  readonly #own = new OwnWritesTable();
 
   constructor(host: ImportHost, assertMayDelete: (name: string) => void) {
     this.#host = host;
@@ -35,7 +38,10 @@ export class Writes {
   replace(target: TextTarget, text: string, options: WriteOptions): Promise<string> {
     return this.#edit(target, options, (document) => {
       const shared = document.doc.getText(target.root);
-      document.doc.transact(() => editText(shared, withLineEndsOf(shared.toJSON(), text)));
+      document.doc.transact((transaction) => {
+        editText(shared, withLineEndsOf(shared.toJSON(), text));
+        dropUnusedFormats(transaction, [shared]);
+      });
     });
   }
 
@@ -69,12 +75,24 @@ export class Writes {
     const { signal, copies, timeoutMs, principal, expects } = options;
     await using document = new LiveDocument(this.#host.handles, name, { principal, expects });
     await document.opened(signal);
-    edit(document);
-    document.checkExpectation();
-    return await document.saved({
-      signal,
-      ...(copies === undefined ? {} : { copies }),
-      ...(timeoutMs === undefined ? {} : { timeoutMs }),
-    });
+    const { doc } = document;
+    const incarnation = document.incarnation + (isAlive(document.incarnation) ? 0 : 1);
+    const own = new OwnClients(doc, incarnation, this.#own.get(name));
+    const apply = async (): Promise<string> => {
+      const unused = doc.clientID;
+      doc.clientID = own.main;
+      edit(document);
+      // Yjs would report a collision if this handle received the next write under the same id.
+      doc.clientID = unused;
+      document.checkExpectation();
+      return document.saved({
+        signal,
+        ...(copies === undefined ? {} : { copies }),
+        ...(timeoutMs === undefined ? {} : { timeoutMs }),
+      });
+    };
+    // The edit is made before `apply` returns, and is recorded even if it throws.
+    const saved = apply();
+    return await this.#own.record(name, incarnation, own.ends(), () => saved);
   }
 }

@@ -66,8 +66,10 @@ export const read = (doc, format = "markdown", root?) => renderRoot(copyOf(doc),
 export function write(doc, content, { base = doc, ...options } = {}) {
   const source = typeof content === "string" ? content : JSON.stringify(content);
   const edit = { root: undefined, format: "markdown", schema: undefined, check: true, ...options, source } as const;
-  const draft = copyOf(base);
-  const { update } = recordEdit(draft, "test", () => editRoot(draft, edit, [Y.encodeStateAsUpdate(doc)]));
+  const current = [Y.encodeStateAsUpdate(doc)];
+  const states = { current, base: base === doc ? current : [Y.encodeStateAsUpdate(base)] };
+  const target = { name: "test", incarnation: 1, fence: new Set(), ...states };
+  const { update } = recordEdit(target, (copy, draft) => editRoot(copy, edit, draft));
   if (update !== undefined) Y.applyUpdate(doc, update);
   return update;
 }

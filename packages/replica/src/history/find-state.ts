@@ -7,7 +7,7 @@ import { Lattice } from "../document/lattice.ts";
 import { scanUpdate } from "../document/scan-update.ts";
 import { MERGED_LIMITS } from "../document/update-limits.ts";
 import type { Store } from "../store.ts";
-import { readPast } from "./past.ts";
+import { readLater, readPast } from "./past.ts";
 import type { PastStore } from "./past.ts";
 
 export interface WantedState {
@@ -42,6 +42,19 @@ export function findState(
     if (parts !== undefined) return parts;
   }
   return undefined;
+}
+
+/**
+ * The current state as it was at a time, and the updates since. Unlike a later snapshot, these still have content that
+ * arrived after its parent was deleted. Undefined if the document did not exist then.
+ */
+export function readSince(
+  store: PastStore,
+  name: string,
+  timeMs: number,
+): { readonly earlier: readonly Uint8Array[]; readonly later: readonly Uint8Array[] } | undefined {
+  const past = readPast(store, name, Math.max(timeMs, store.prunedThroughMs()));
+  return past.state === "alive" && !past.damaged ? { earlier: past.parts, later: readLater(store, past) } : undefined;
 }
 
 function replay(

@@ -19,7 +19,7 @@ import { reusedMark } from "../document/fence-marks.ts";
 import { Lattice } from "../document/lattice.ts";
 import { isReservedName } from "../document/reserved-names.ts";
 import type { ScannedUpdate } from "../document/scan-update.ts";
-import { isSeedId } from "../document/seed.ts";
+import { areOneSeed } from "../document/seed.ts";
 import type { Copies, Effect } from "../effect.ts";
 import type { ImportState } from "../event.ts";
 import type { Isolation } from "../quarantine/isolation.ts";
@@ -156,12 +156,12 @@ function lossOf({ incarnation }: ImportState, entry: Entry): string | undefined 
 
 /**
  * Client ids are random, so one that wrote to both documents shows a common history. A seed's id is derived from its
- * content, so a single id in that range suffices only if the side that loses has no other writer.
+ * content, so a shared seed suffices only if the side that loses has no other writer.
  */
 function areRelated({ incarnation, fence }: ImportState, entry: Entry, { clocks }: Contribution): boolean {
   const theirs = new Set([...fence, ...clocks.keys()]);
   const ours = new Set([...entry.fence, ...entry.lattice.clientIds()]);
   const [loser, winner] = incarnation < entry.incarnation ? [theirs, ours] : [ours, theirs];
   const shared = [...loser].filter((client) => winner.has(client));
-  return shared.length === loser.size || shared.length > 1 || shared.some((client) => !isSeedId(client));
+  return shared.length === loser.size || (shared.length > 0 && !areOneSeed(shared));
 }

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import * as Y from "yjs";
 import { scanUpdate } from "../../src/document/scan-update.ts";
 import { revertUpdate } from "../../src/history/revert.ts";
-import { prepareSeed, seedUpdate } from "../../src/document/seed.ts";
+import { markSeed, prepareSeed, seedUpdate } from "../../src/document/seed.ts";
 import { createRandom, randomSession, visibleContent } from "./random-edits.ts";
 
 function load(...updates: readonly Uint8Array[]): Y.Doc {
@@ -26,7 +26,7 @@ it("[API38] any content is begun with exactly, as what Yjs itself writes under t
     expect(visibleContent(load(seed)), `round ${round}`).toEqual(visibleContent(load(whole)));
     const clientId = writerOf(seed) ?? 0;
     const written = revertUpdate({ past: [whole], present: { incarnation: "other", parts: [] }, clientId });
-    expect(seed, `round ${round}`).toEqual(written.update);
+    expect(seed, `round ${round}`).toEqual(markSeed(written.update));
     // Begun twice, and edited in between, it is there once.
     const edited = load(seed);
     edited.getText("text").insert(0, "more ");
@@ -65,9 +65,10 @@ it("[API38] each life of each document, and each content, has a writer of its ow
   const seeds = [seedOf(update("a")), seedOf(update("a"), "m"), seedOf(update("a"), "n", 3), seedOf(update("b"))];
   const writers = new Set(seeds.map(writerOf));
   expect(writers.size).toBe(seeds.length);
-  for (const id of writers) expect(id).toBeGreaterThanOrEqual(2 ** 52);
+  for (const id of writers) expect(id).toBeLessThan(2 ** 32);
   // Peers of different releases have to agree on it.
-  expect(writerOf(seeds[0]!)).toBe(5099881648808058);
+  expect(writerOf(seeds[0]!)).toBe(34846569);
+  expect(writerOf(seedUpdate(prepareSeed(update("a")), "n", 1, true))).toBe(5099881648808058);
 });
 
 it("[API38] what says nothing is no seed, and a part of a document is refused", () => {

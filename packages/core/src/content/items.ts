@@ -1,0 +1,91 @@
+/** Reads and copies shared types item by item, which their public methods cannot do. */
+import * as Y from "yjs";
+
+// oxlint-disable-next-line typescript/no-explicit-any -- The event type is invariant, and no events are used here.
+export type SharedType = Y.AbstractType<any>;
+
+export function* itemsOf(type: SharedType): Generator<Y.Item> {
+  for (let item = type._start; item !== null; item = item.right) yield item;
+}
+
+/** The item that contains an id, unless the document lacks it or has collected it as garbage. */
+export function findItem(doc: Y.Doc, id: Y.ID): Y.Item | undefined {
+  const struct = id.clock < Y.getState(doc.store, id.client) ? Y.getItem(doc.store, id) : undefined;
+  return struct instanceof Y.Item ? struct : undefined;
+}
+
+export interface IdRange {
+  readonly id: Y.ID;
+  readonly length: number;
+}
+
+/** The items that overlap a range, which the document must have. */
+export function* itemsIn(doc: Y.Doc, { id, length }: IdRange): Generator<Y.Item> {
+  const structs = doc.store.clients.get(id.client) ?? [];
+  for (let at = Y.findIndexSS(structs, id.clock); (structs[at]?.id.clock ?? Infinity) < id.clock + length; at++) {
+    const struct = structs[at];
+    if (struct instanceof Y.Item) yield struct;
+  }
+}
+
+export function typeIn(item: Y.Item | undefined): SharedType | undefined {
+  return item?.content instanceof Y.ContentType ? item.content.type : undefined;
+}
+
+/** Empty unless the item is text. */
+export function characterAt({ content, id: start }: Y.Item, { clock }: Y.ID): string {
+  return content instanceof Y.ContentString ? content.str.charAt(clock - start.clock) : "";
+}
+
+/** Undefined for a root. */
+export function parentOf(type: SharedType): SharedType | undefined {
+  return type._item?.parent as SharedType | undefined;
+}
+
+export function offsetId({ client, clock }: Y.ID, offset: number): Y.ID {
+  return Y.createID(client, clock + offset);
+}
+
+/** The keys in a fixed order, because peers receive them in different orders. */
+export function sortedEntries(type: SharedType): [string, Y.Item][] {
+  return [...type._map].sort(([left], [right]) => (left < right ? -1 : 1));
+}
+
+export type OnCopy = (source: Y.Item, copy: Y.Item) => void;
+
+/** Copies the entries and children of `source` into `target`, which must have no children yet. */
+export function copyContent(transaction: Y.Transaction, source: SharedType, target: SharedType, onCopy?: OnCopy): void {
+  for (const [, item] of sortedEntries(source)) if (!item.deleted) copyEntry(transaction, item, target, onCopy);
+  copyChildren(transaction, source, target, onCopy);
+}
+
+export function copyChildren(
+  transaction: Y.Transaction,
+  source: SharedType,
+  target: SharedType,
+  onCopy?: OnCopy,
+): void {
+  let left: Y.Item | null = null;
+  for (const item of itemsOf(source)) if (!item.deleted) left = copyItem(transaction, item, target, left, onCopy);
+}
+
+export function copyEntry(transaction: Y.Transaction, entry: Y.Item, target: SharedType, onCopy?: OnCopy): void {
+  copyItem(transaction, entry, target, target._map.get(entry.parentSub ?? "") ?? null, onCopy);
+}
+
+function copyItem(
+  transaction: Y.Transaction,
+  item: Y.Item,
+  parent: SharedType,
+  left: Y.Item | null,
+  onCopy: OnCopy | undefined,
+): Y.Item {
+  const { store, clientID } = transaction.doc;
+  const id = Y.createID(clientID, Y.getState(store, clientID));
+  const copy = new Y.Item(id, left, left?.lastId ?? null, null, null, parent, item.parentSub, item.content.copy());
+  copy.integrate(transaction, 0);
+  onCopy?.(item, copy);
+  const [source, target] = [typeIn(item), typeIn(copy)];
+  if (source !== undefined && target !== undefined) copyContent(transaction, source, target, onCopy);
+  return copy;
+}

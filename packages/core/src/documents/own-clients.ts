@@ -1,0 +1,99 @@
+/**
+ * Lets a peer reuse its Yjs client ids for one-off writes. A document keeps every id that ever wrote to it, so a new id
+ * for each request would make it grow without end.
+ *
+ * Two different items must never get the same id and clock:
+ * 1. Ids are random and exist only in the memory of one process, so no restart, backup or cloned disk shares them.
+ * 2. An id belongs to one incarnation of one name. A rename copies its items, but never continues it.
+ * 3. The end of an edit is recorded before the next edit begins, and an id is continued only from a document that has
+ *    exactly that clock. So an id whose last edit is lost or still under way is not used.
+ */
+import { randomInt } from "node:crypto";
+import { YarrowError } from "@yarrow/protocol";
+import * as Y from "yjs";
+import { randomClientId } from "./client-id.ts";
+
+/** For each client id, the clock after its last edit. */
+export type Clocks = ReadonlyMap<number, number>;
+
+/** What a process remembers about its writes to one incarnation of a document. */
+export interface OwnWrites {
+  readonly incarnation: number;
+  readonly count: number;
+  readonly clocks: Clocks;
+}
+
+/** Documents whose ids are remembered. Beyond it, the least recently written one gets new ids next time. */
+const DOCUMENTS_MAX = 50_000;
+/** Ids that are remembered per document. Requests that overlap in time need one each. */
+const CLIENTS_MAX = 64;
+/** Ids that one write may spread the keys of maps over. */
+const MAP_CLIENTS_MAX = 12;
+
+export class OwnWritesTable {
+  readonly #documents = new Map<string, OwnWrites>();
+
+  get(name: string): OwnWrites | undefined {
+    return this.#documents.get(name);
+  }
+
+  /** Records an edit, and then waits for `submit`. Call it before another edit can read the table. */
+  async record<T>(name: string, incarnation: number, ends: Clocks, submit: () => Promise<T>): Promise<T> {
+    const previous = this.#documents.get(name);
+    const before = previous?.incarnation === incarnation ? previous : undefined;
+    const clocks = new Map([...(before?.clocks ?? []), ...ends].slice(-CLIENTS_MAX));
+    const after = { incarnation, count: (before?.count ?? 0) + 1, clocks };
+    this.#documents.delete(name);
+    if (this.#documents.size >= DOCUMENTS_MAX) this.#documents.delete(this.#documents.keys().next().value!);
+    this.#documents.set(name, after);
+    try {
+      return await submit();
+    } catch (error) {
+      // An edit whose precondition failed was stored nowhere, so its clocks are still free.
+      const isRefused = error instanceof YarrowError && error.code === "YARROW_DOCUMENT_CHANGED";
+      if (isRefused && before !== undefined && this.#documents.get(name) === after) this.#documents.set(name, before);
+      throw error;
+    }
+  }
+}
+
+/** The ids for one edit of a document that has just been loaded. */
+export class OwnClients {
+  /** The id for everything but overwritten keys. */
+  readonly main: number;
+  readonly #doc: Y.Doc;
+  readonly #starts = new Map<number, number>();
+
+  constructor(doc: Y.Doc, incarnation: number, writes: OwnWrites | undefined) {
+    this.#doc = doc;
+    for (const [client, clock] of writes?.incarnation === incarnation ? writes.clocks : [])
+      if (Y.getState(doc.store, client) === clock) this.#starts.set(client, clock);
+    this.main = this.#starts.keys().next().value ?? this.#create();
+  }
+
+  /**
+   * The id with which to overwrite an entry of a map. Yjs keeps a record of every overwritten value, and merges those
+   * only if they have consecutive clocks. So a key that changes again and again needs an id to itself.
+   */
+  toOverwrite(entry: Y.Item | undefined): number {
+    if (entry === undefined || !this.#starts.has(entry.id.client)) return this.main;
+    const { client, clock } = entry.lastId;
+    if (Y.getState(this.#doc.store, client) === clock + 1) return client;
+    return this.#starts.size < MAP_CLIENTS_MAX
+      ? this.#create()
+      : [...this.#starts.keys()][randomInt(this.#starts.size)]!;
+  }
+
+  /** The ids that the edit has used. */
+  ends(): Clocks {
+    const ends = [...this.#starts.keys()].map((client) => [client, Y.getState(this.#doc.store, client)] as const);
+    return new Map(ends.filter(([client, clock]) => clock !== this.#starts.get(client)));
+  }
+
+  #create(): number {
+    let client = randomClientId();
+    while (this.#doc.store.clients.has(client) || this.#starts.has(client)) client = randomClientId();
+    this.#starts.set(client, 0);
+    return client;
+  }
+}
