@@ -31,13 +31,14 @@ export class RunningPeer implements PeerContext {
   #lifecycle: Lifecycle = "starting";
   #failure: Error | undefined;
   #closing: Promise<void> | undefined;
+  #failing: Promise<void> | undefined;
 
   constructor(parts: PeerParts) {
     this.parts = parts;
     this.services = new PeerServices(parts, {
       peer: () => this.peer,
       assertOpen: () => this.assertOpen(),
-      fail: (error) => void this.#fail(error),
+      fail: (error) => void (this.#failing ??= this.#fail(error)),
     });
     this.peer = createPeerMethods(this);
     const backend = createBackend(this);
@@ -98,7 +99,8 @@ export class RunningPeer implements PeerContext {
   }
 
   close(by: PeerEvents["closed"]): Promise<void> {
-    this.#closing ??= this.#shutDown(by);
+    // A peer that has failed is still releasing its data folder for a moment.
+    this.#closing ??= this.#shutDown(by).then(() => this.#failing);
     return this.#closing;
   }
 
