@@ -88,7 +88,7 @@ function prepareRestore(
     return { state: "behind", update, incarnation, stateVector: Uint8Array.of(0) };
   }
   const parts = present === undefined ? [] : [encodeCopy(present.parts(), present.deleteSet(), false)];
-  return revertEdit({ name, incarnation, fence: fenceOf(store.readDocument(name)) }, [update], {
+  return revertEdit({ incarnation, fence: fenceOf(store.readDocument(name)) }, [update], {
     incarnation: isRelated ? "same" : "other",
     parts,
   });

@@ -28,6 +28,15 @@ async function copy(from, to, options = {}) {
 }
 
 const textOf = async (peer, name) => (await peer.show(name))?.roots["body"]?.value;
+/** What the root hash covers of each document. Kept versions and their marks follow a deletion later, in the background. */
+const documentsOf = (peer) => ({
+  states: peer
+    .documents({ deleted: true })
+    .map(({ name, incarnation, fingerprint }) => [name, incarnation, fingerprint]),
+  fences: [...exportStates(peer.data)].flatMap(({ state }) =>
+    state.companion ? [] : [state.fence.filter((id) => id < 2 ** 52).sort((a, b) => a - b)],
+  ),
+});
 const live = (text) => ({ incarnation: 1, fence: [], update: typed(text) });
 
 it.each([1, 2, 3])("[MOV1] copying in both directions ends as replication does (seed %i)", async (seed) => {
@@ -53,7 +62,7 @@ it.each([1, 2, 3])("[MOV1] copying in both directions ends as replication does (
     // A fence that grows on one side returns with the next copy.
     for (const from of [0, 1, 0]) await copy(copied[from], copied[1 - from], { force: true });
     await until(() => rootsEqual(linked));
-    expect(copied.map((peer) => peer.status().root)).toEqual(linked.map((peer) => peer.status().root));
+    expect(copied.map(documentsOf)).toEqual(linked.map(documentsOf));
   }
 });
 

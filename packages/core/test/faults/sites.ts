@@ -57,7 +57,7 @@ export class Sites {
 
   constructor(hasSpaces, options = {}) {
     this.prefix = hasSpaces ? `${SPACE}/` : "";
-    this.#options = { ...(hasSpaces ? { spaces: [SPACE] } : {}), ...options };
+    this.#options = { ...(hasSpaces ? { spaces: { [SPACE]: {} } } : {}), ...options };
     this.#restore = this.#intercept();
   }
 

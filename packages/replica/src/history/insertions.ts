@@ -2,7 +2,8 @@
  * Writes the content that a revert restores, under client ids that are derived from that content and its position.
  *
  * Two peers that restore the same content while they are partitioned therefore write the same Yjs items, which merge
- * into one copy. Each insertion has its own id, so this also holds if the documents differ in other places.
+ * into one copy. Each insertion has its own id, so this also holds if the documents differ in other places. The
+ * ids do not depend on the name, because a rename merges the states of a document under different names.
  *
  * 1. An id is a hash of everything that is written under it, so different items share an id no more often than two
  *    browsers do.
@@ -37,8 +38,8 @@ export interface Copy {
   readonly source: Y.Item;
 }
 
-/** Either one fixed, unused client id, or a scope to derive ids in and the ids to avoid. */
-export type Writer = { readonly clientId: number } | { readonly scope: string; readonly fence?: ReadonlySet<number> };
+/** Either one fixed, unused client id, or the ids that derived ids must avoid. */
+export type Writer = { readonly clientId: number } | { readonly fence: ReadonlySet<number> };
 
 /** `then` selects the children that are copied with a shared type. */
 export function writeInsertions(
@@ -63,8 +64,8 @@ export function writeInsertions(
   }
   for (const group of groups.values()) {
     const texts = group.map(({ text }) => text).join(" ");
-    let client = deriveId(writer.scope, texts);
-    while (transaction.doc.store.clients.has(client) || writer.fence?.has(client))
+    let client = deriveId("", texts);
+    while (transaction.doc.store.clients.has(client) || writer.fence.has(client))
       client = deriveId(String(client), texts);
     for (const { insertion } of group) write(transaction, insertion, then, client);
   }
@@ -124,9 +125,9 @@ function describe(encoder: encoding.Encoder, insertion: Insertion, then: View): 
 }
 
 /** An id has 32 bits, like those of browsers, because released versions of Yrs cannot read more. */
-function deriveId(scope: string, content: string): number {
+function deriveId(salt: string, content: string): number {
   const bytes = encoding.encode((encoder) => {
-    for (const part of ["yarrow revert 1", scope, content]) encoding.writeVarString(encoder, part);
+    for (const part of ["yarrow revert 1", salt, content]) encoding.writeVarString(encoder, part);
   });
   return new DataView(sha256(bytes).buffer).getUint32(0);
 }

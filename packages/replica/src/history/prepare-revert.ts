@@ -1,5 +1,4 @@
 /** Reads a document's history from a store and computes the edit that reverts it to a given time. */
-import { isAlive } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import { decodeFence } from "../document/fence.ts";
 import type { DocumentRow } from "../store.ts";
@@ -41,14 +40,12 @@ export function prepareRevert(store: PastStore, name: string, timeMs: number): P
   });
 }
 
-/** The edit that gives the document in `row` the content of `past`. Peers that restore the same content agree on it. */
+/** The edit that gives a document the content of `past`. Peers that restore the same content agree on it. */
 export function revertEdit(
-  { name, incarnation, fence }: Pick<DocumentRow, "name" | "incarnation"> & { readonly fence: ReadonlySet<number> },
+  { incarnation, fence }: Pick<DocumentRow, "incarnation"> & { readonly fence: ReadonlySet<number> },
   past: Revert["past"],
   present: Revert["present"],
 ): RevertEdit | { readonly state: "same" } {
-  // An existing document must get the same ids under each of its names, because a rename merges its states.
-  const scope = isAlive(incarnation) ? "" : `${incarnation + 1} ${name}`;
-  const { update, stateVector } = revertUpdate({ past, present, scope, fence });
+  const { update, stateVector } = revertUpdate({ past, present, fence });
   return update === undefined ? { state: "same" } : { state: "edit", update, incarnation, stateVector };
 }

@@ -15,7 +15,7 @@ function edited(state, edit) {
 }
 
 function restored(past, state) {
-  const { update } = revertUpdate({ past: [past], present: { incarnation: "same", parts: [state] }, scope: "1 a" });
+  const { update } = revertUpdate({ past: [past], present: { incarnation: "same", parts: [state] }, fence: new Set() });
   return Y.mergeUpdates([state, update]);
 }
 

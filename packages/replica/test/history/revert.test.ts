@@ -71,7 +71,7 @@ describe("a revert of random documents", () => {
       const cut = 1 + random.below(updates.length - 1);
       const [then, later] = [updates.slice(0, cut), updates.slice(cut)];
       const edits = [then, [Y.encodeStateAsUpdate(loadDoc(then, NONE, { gc: true }))]].flatMap(
-        (past) => revertUpdate({ past, present: { incarnation: "same", parts: later }, scope: "1 a" }).update ?? [],
+        (past) => revertUpdate({ past, present: { incarnation: "same", parts: later }, fence: new Set() }).update ?? [],
       );
       expect(content([...updates, ...edits.slice(0, 1)])).toBe(content(then));
       expect(content([...updates, ...edits])).toBe(content(then));
