@@ -1,5 +1,5 @@
 /** Connects a command to a running peer, through the control socket in its data folder or through its HTTP API. */
-import { connectControl, connectUrl, YarrowError } from "@yarrow/core/command";
+import { connectControl, connectUrl, UNLISTED, YarrowError } from "@yarrow/core/command";
 import type { ControlClient, ResultOf, StatusReport } from "@yarrow/core/command";
 
 export type { ControlClient, StatusReport } from "@yarrow/core/command";
@@ -23,10 +23,12 @@ export interface PeerTarget {
  * the peer returns.
  */
 export async function withPeer<T>(
-  { data, url, adminToken, atOnce, space }: PeerTarget,
+  target: PeerTarget,
   ask: (peer: ControlClient) => Promise<T>,
   signal?: AbortSignal,
 ): Promise<T> {
+  const { data, url, adminToken, atOnce } = target;
+  const space = await selectorOf(target);
   const client = url === undefined ? await connectControl(data, atOnce, space) : connectUrl(url, adminToken, space);
   signal?.addEventListener("abort", () => void client.close(), { once: true });
   try {
@@ -36,17 +38,36 @@ export async function withPeer<T>(
     if (!(error instanceof YarrowError) || error.code !== "YARROW_SPACE_REQUIRED") throw error;
     // An access token may not be allowed to read the status.
     const status = await client.ask("GET /status").catch(() => undefined);
-    throw spaceRequired(status === undefined ? undefined : hostedSpaces(status));
+    throw spaceRequired(status === undefined ? undefined : replicasOf(status));
   } finally {
     await client.close();
   }
 }
 
 /** Returns the status of one replica, for commands that act on its links or members. Errors: YARROW_SPACE_REQUIRED. */
-export async function replicaStatus(peer: ControlClient): Promise<StatusReport> {
+export async function replicaStatus(peer: ControlClient, space: string | undefined): Promise<StatusReport> {
   const status = await peer.ask("GET /status");
-  if (hasOnlySpaces(status)) throw spaceRequired(hostedSpaces(status));
+  if (space === undefined && (hasOnlySpaces(status) || hostedSpaces(status).length > 0))
+    throw spaceRequired(replicasOf(status));
   return status;
+}
+
+/** What `--space` can select on this peer: the unlisted documents if it keeps any, and the hosted spaces. */
+export function replicasOf(status: StatusReport): string[] {
+  return [...(hasOnlySpaces(status) ? [] : [UNLISTED]), ...hostedSpaces(status)];
+}
+
+/** Whether the peer understands `_unlisted`. Release 0.2.0 answers for those documents if a request names no space. */
+export function knowsUnlisted({ spaces, version }: StatusReport): boolean {
+  return Array.isArray(spaces) && version !== "0.2.0";
+}
+
+async function selectorOf(target: PeerTarget): Promise<string | undefined> {
+  if (target.space !== UNLISTED) return target.space;
+  const status = await withPeer({ ...target, space: undefined }, (peer) => peer.ask("GET /status")).catch(
+    () => undefined,
+  );
+  return status === undefined || knowsUnlisted(status) ? UNLISTED : undefined;
 }
 
 /** Whether this is the status of a whole process that keeps no documents outside its spaces. */

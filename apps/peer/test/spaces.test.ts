@@ -108,17 +108,13 @@ describe("headquarters and an invited shop", () => {
   });
 
   test.each([
-    ["verify"],
-    ["compact"],
     ["invite"],
     ["expel", "abc"],
-    ["promote"],
-    ["link", "list"],
-    ["link", "pause"],
-    ["quarantine", "list"],
+    ["link", "pause", "abc"],
+    ["link", "limit", "abc", "1M"],
+    ["link", "forget", "abc"],
     ["search", "oranges"],
     ["query", "SELECT 1"],
-    ["backup", join(bench.folder, "never.backup")],
     ["bridge", "ws://127.0.0.1:1"],
   ])("[SPC21] %s without --space names the spaces to choose from", async (...words) => {
     const { code, stderr } = await hq.attempt(...words);

@@ -127,7 +127,7 @@ test("[MOV9] an export of a space, or of a prefix that is listed as one, is full
     ["--prefix fresh/", ["fresh/a@1"], /^$/],
     ["--prefix away/", ["away/gone@2"], /^$/],
     ["--prefix rest/", [], "pass --full"],
-    ["--json", ["here/old@"], "spaces are left out"],
+    ["--json", ["fresh/a@", "here/new@"], "copies from before here became"],
     ["--space away", [], "YARROW_SPACE_UNKNOWN"],
     ["--space here --prefix new", [], "YARROW_SPACE_MISMATCH"],
   ]) {
@@ -140,7 +140,7 @@ test("[MOV9] an export of a space, or of a prefix that is listed as one, is full
 test("[MOV9] an import finds each document's space, and stores nothing in a wrong one", async () => {
   await using source = await createPeer({ data: place("only"), spaces: { a: {} } });
   await append(source, "a/one", "x");
-  expect((await exported(place("only"))).stderr).toContain("YARROW_SPACE_REQUIRED");
+  expect((await exported(place("only"))).summary).toEqual(["a/one@"]);
   await exported(place("only"), "--space", "a");
   await using target = await createPeer({ data: place("target"), spaces: { a: "away", b: {} } });
   const imported = (...words) => say(["import", place("out.jsonl"), "--data", place("target"), ...words]);

@@ -8,7 +8,11 @@
  * @packageDocumentation
  */
 export { ARCHIVE_KEEP_MS_MIN } from "./archive/archive-limits.ts";
-export { assertNoFolder } from "./backup/assert-new.ts";
+export { assertNew, assertNoFolder } from "./backup/assert-new.ts";
+export { BACKUP_SET_INDEX, backupInSet, isBackupSet, restoreTogether, storedReplicas } from "./backup/stored-spaces.ts";
+export { replaceFile, syncFolder } from "./base/private-file.ts";
+export { combineRoots, listNames, requireAll } from "./scopes/combine.ts";
+export type { Outcome, Part } from "./scopes/combine.ts";
 export { BACKUP_EVERY_MS_MIN, BACKUPS_KEPT_MAX } from "./backup/schedule-limits.ts";
 export { createApplicationKey } from "./auth/application-key.ts";
 export { inspectToken, publicKeyOf, signToken } from "./auth/sign-token.ts";
@@ -20,8 +24,10 @@ export {
   spaceArchiveUrl,
   spaceClusterName,
   spaceFolder,
+  spaceMembersFolder,
   spaceNameProblem,
   spaceOf,
+  UNLISTED,
 } from "./scopes/space-name.ts";
 export { shellQuote } from "./base/shell-quote.ts";
 export type { Access } from "./api/auth.ts";
@@ -44,3 +50,8 @@ export { normalOrigin } from "./auth/origins.ts";
 export { checkImport, checkImportState, joinUpdates } from "./documents/prepare-import.ts";
 export { decodeSavedText, SavedTextDecoder } from "./base/text-decoding.ts";
 export { COPIES_MAX, lastErasure, readPeerAddress, YarrowError } from "@yarrow/protocol";
+
+/** See `archive/open-archive.ts`, which is loaded on demand. */
+export async function archivedReplicas(url: string): Promise<string[]> {
+  return (await import("./archive/open-archive.ts")).archivedReplicas(url);
+}

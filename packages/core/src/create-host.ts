@@ -13,6 +13,7 @@ import {
   spaceFolder,
   spaceNameProblem,
 } from "./scopes/space-name.ts";
+import { withSnapshot } from "./history/open-history.ts";
 import { followInvitation } from "./join.ts";
 import { createCredentials, TrustedKeys } from "./members/credentials.ts";
 import { checkInvitation, checkParts, checkRole, checkText, checkUrls, invalid, mustBe } from "./options.ts";
@@ -43,9 +44,10 @@ export async function openHost(given: PeerOptions, options: CheckedOptions, open
   const { folder, log, archive } = options;
   const process = { options, clusterName: given.cluster, open, isRunning: false };
   const plans = planSpaces(given.spaces as SpaceList, process);
-  const hasRoot = Boolean(given.keepUnlisted) || hasReplica(folder);
   const isInvitedToSpace = options.join !== undefined && plans.has(lastSegment(options.join.address));
-  if (options.join !== undefined && !isInvitedToSpace && !hasRoot)
+  const isInvitedToRoot = options.join !== undefined && !isInvitedToSpace;
+  const hasRoot = Boolean(given.keepUnlisted) || (hasReplica(folder) && (isInvitedToRoot || !isEmptySet(folder)));
+  if (isInvitedToRoot && !hasRoot)
     throw invalid(`the invitation is for ${options.join.address}, which names none of the listed spaces`);
   // A bad URL would otherwise fail in every space, forever.
   if (archive !== undefined)
@@ -69,6 +71,21 @@ export async function openHost(given: PeerOptions, options: CheckedOptions, open
   } catch (error) {
     await (host?.close("owner") ?? listener.close().then(unlock));
     throw error;
+  }
+}
+
+/**
+ * Whether the peer has run without spaces, but has never had a document and is not waiting for its initial sync. Such a
+ * set would only accept mistyped names. One that cannot be read is opened, so that the reason is reported.
+ */
+function isEmptySet(folder: string): boolean {
+  try {
+    return withSnapshot(
+      folder,
+      (store) => store.readPhase() !== "filling" && store.listDocuments({ include: "all", limit: 1 }).length === 0,
+    );
+  } catch {
+    return false;
   }
 }
 

@@ -11,6 +11,8 @@ import type * as Y from "yjs";
 import { PeerArchive } from "./archive/peer-archive.ts";
 import { checkThreads } from "./base/check-threads.ts";
 import { createCredentials } from "./members/credentials.ts";
+import type { PeerCredentials } from "./members/credentials.ts";
+import { copyMembers, restoreMembers } from "./members/member-copy.ts";
 import { addressesToDial } from "./members/inviter.ts";
 import { adoptOwner } from "./members/owner-option.ts";
 import { createAddressResolver } from "./links/address-resolver.ts";
@@ -129,7 +131,7 @@ async function openPeer(checked: CheckedOptions, hosting?: Hosting): Promise<Pee
 function assemble(options: CheckedOptions, opened: Opened): RunningPeer {
   const { store, listener, clock, hosting } = opened;
   const times = new ArrivalTimes(clock, store);
-  const credentials = createCredentials(options.folder, options.trust, options.log, options);
+  const credentials = openCredentials(options, opened);
   const checksKeys = (options.join ?? options.key ?? options.owner ?? credentials.statements.owned) !== undefined;
   if (checksKeys || options.authorize !== undefined) store.markAccessControlled();
   const givenRole = joinCluster(credentials.statements, store, options);
@@ -175,6 +177,18 @@ function assemble(options: CheckedOptions, opened: Opened): RunningPeer {
     times,
     random: Math.random,
   });
+}
+
+/** A space keeps a copy of its members outside its folder, and gets them back if that folder has been replaced. */
+function openCredentials(options: CheckedOptions, { store, hosting }: Opened): PeerCredentials {
+  const { folder, trust, log } = options;
+  if (hosting?.memberCopy === undefined) return createCredentials(folder, trust, log, options);
+  const copy = { folder, copy: hosting.memberCopy, peerId: store.readPeerId(), log };
+  restoreMembers(copy, store.readClusterId() ?? options.cluster ?? options.defaultCluster);
+  const credentials = createCredentials(folder, trust, log, options);
+  copyMembers(copy);
+  credentials.statements.onWritten(() => copyMembers(copy));
+  return credentials;
 }
 
 /**

@@ -2,6 +2,8 @@
  * `yarrow archive`: inspects, verifies and erases from an archive. It reads the object store directly, without a peer.
  */
 import type { ArchiveSummary } from "@yarrow/core";
+import { archivedReplicas, requireAll, spaceArchiveUrl, spaceOf, UNLISTED } from "@yarrow/core/command";
+import type { Part } from "@yarrow/core/command";
 import type { Command } from "commander";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
@@ -12,7 +14,8 @@ import { count, formatBytes, formatDuration, formatInstant } from "../terminal/q
 import { formatFacts, formatTable } from "../terminal/table.ts";
 import { withBackupProgress } from "./backup.ts";
 import { archiveArgument, instantOption, jsonOption, spaceOption, tlsCaOption } from "./options.ts";
-import { archiveOf, inArchiveOf } from "./spaces.ts";
+import { mergeParts, printReport, printReports, runEach } from "./each-space.ts";
+import type { Report } from "./each-space.ts";
 import type { SpaceOption } from "./spaces.ts";
 import { examples, addHelp } from "./help.ts";
 import type { Block } from "./help.ts";
@@ -38,12 +41,12 @@ export function defineArchive(command: Command, end: (code: ExitCode) => void): 
     .command("status")
     .description("Show how far back an archive reaches, its size, and which peers wrote to it last.")
     .argument(...URL_ARGUMENT)
-    .action(async (url: string, options: ArchiveOptions) => end(await showStatus(archiveOf(url, options), options)));
+    .action(async (url: string, options: ArchiveOptions) => end(await showStatus(url, options)));
   command
     .command("verify")
     .description("Read every object of an archive and report those that are damaged or missing.")
     .argument(...URL_ARGUMENT)
-    .action(async (url: string, options: ArchiveOptions) => end(await verify(archiveOf(url, options), options)));
+    .action(async (url: string, options: ArchiveOptions) => end(await verify(url, options)));
   command
     .command("erase")
     .description("Erase a deleted document's content from the whole history of an archive. Its name remains.")
@@ -66,7 +69,9 @@ export function defineArchive(command: Command, end: (code: ExitCode) => void): 
     .option("--deleted", "include deleted documents")
     .action(async (url: string, options: ListOptions) => end(await listDocuments(url, options)));
   for (const part of command.commands)
-    part.addOption(spaceOption("use the archive of this space")).addOption(jsonOption());
+    part
+      .addOption(spaceOption("use only the archive of this space, or _unlisted for the one at the URL itself"))
+      .addOption(jsonOption());
   for (const part of command.commands) tlsCaOption(part);
   addHelp(command, ...lesson);
 }
@@ -82,12 +87,31 @@ const lesson: readonly Block[] = [
   ),
 ];
 
-async function showStatus(url: string, { json }: ArchiveOptions): Promise<ExitCode> {
+/** Runs a subcommand on the archive that `--space` selects, or else on every archive at the URL. */
+async function reportOnArchives(
+  url: string,
+  options: ArchiveOptions,
+  run: (space: string) => Promise<Report>,
+  merge = mergeParts,
+): Promise<ExitCode> {
+  const replicas = options.space === undefined ? await archivedReplicas(url) : [];
+  if (replicas.length === 0) return printReport(await run(options.space ?? UNLISTED), options);
+  return printReports(await runEach(replicas, run, 1), options, merge);
+}
+
+async function showStatus(url: string, options: ArchiveOptions): Promise<ExitCode> {
   const { summarizeArchive } = await import("@yarrow/core");
-  const summary = await summarizeArchive(url);
-  if (json) await printJson({ ...summary, since: summary.since ?? null });
-  else await printLine(formatSummary(summary));
-  return EXIT_CODES.good;
+  const run = async (space: string): Promise<Report> => {
+    const summary = await summarizeArchive(url, { space });
+    return { json: { ...summary, since: summary.since ?? null }, text: formatSummary(summary) };
+  };
+  return reportOnArchives(url, options, run, mergeSummaries);
+}
+
+/** No time can be restored as a whole while one archive is incomplete. */
+function mergeSummaries(parts: readonly Part<object>[]): object {
+  const isComplete = parts.every(({ value }) => "since" in value && value.since !== null);
+  return { ...mergeParts(parts), ...(isComplete ? {} : { since: null }) };
 }
 
 function formatSummary({ url, clusterId, since, peers, log, bases }: ArchiveSummary): string {
@@ -106,28 +130,34 @@ function formatSummary({ url, clusterId, since, peers, log, bases }: ArchiveSumm
   ]);
 }
 
-async function verify(url: string, { json }: ArchiveOptions): Promise<ExitCode> {
+async function verify(url: string, options: ArchiveOptions): Promise<ExitCode> {
   const { verifyArchive } = await import("@yarrow/core");
-  const verified = await withBackupProgress(json ?? false, (onProgress, signal) =>
-    verifyArchive(url, { onProgress, signal }),
-  );
-  const { objects, bytes, rows, bad, gaps } = verified;
-  if (json) await printJson(verified);
-  else {
-    for (const { detail } of bad) await printLine(`${ink("bad", "red")}  ${printable(detail)}`);
+  let cancelled: AbortSignal | undefined;
+  return reportOnArchives(url, options, async (space) => {
+    cancelled?.throwIfAborted();
+    const json = await withBackupProgress(options.json ?? false, (onProgress, signal) =>
+      verifyArchive(url, { space, onProgress, signal: (cancelled = signal) }),
+    );
+    const { objects, bytes, rows, bad, gaps } = json;
+    const lines = bad.map(({ detail }) => `${ink("bad", "red")}  ${printable(detail)}`);
     for (const { fromMs, untilMs } of gaps) {
       const period = `${new Date(fromMs).toISOString()} to ${new Date(untilMs).toISOString()}`;
-      await printLine(`${ink("gap", "yellow")}  history from ${period} is incomplete after an earlier loss`);
+      lines.push(`${ink("gap", "yellow")}  history from ${period} is incomplete after an earlier loss`);
     }
     const sound = bad.length === 0 ? ink("sound", "green") : ink(`${bad.length} bad`, "red");
-    await printLine(`${count(objects, "object")}, ${formatBytes(bytes)}, ${count(rows, "row")}: ${sound}`);
-  }
-  return bad.length === 0 ? EXIT_CODES.good : EXIT_CODES.failed;
+    lines.push(`${count(objects, "object")}, ${formatBytes(bytes)}, ${count(rows, "row")}: ${sound}`);
+    return { json, text: lines.join("\n"), code: bad.length === 0 ? EXIT_CODES.good : EXIT_CODES.failed };
+  });
 }
 
+/** After a split, the archive of the unlisted documents holds an old copy of a space's document. */
 async function erase(url: string, name: string, options: ArchiveOptions): Promise<ExitCode> {
   const { eraseArchived } = await import("@yarrow/core");
-  const objects = await inArchiveOf(name, url, options, (from) => eraseArchived(from, name));
+  const archived = options.space === undefined ? await archivedReplicas(url) : [];
+  const holders = archived.filter((space) => space === UNLISTED || space === spaceOf(name));
+  const spaces = holders.length === 0 ? [options.space ?? UNLISTED] : holders;
+  const outcomes = await runEach(spaces, (space) => eraseArchived(spaceArchiveUrl(url, space), name), 1);
+  const objects = requireAll(outcomes).reduce((total, { value }) => total + value, 0);
   if (options.json) await printJson({ name, objects });
   else if (objects === 0) await printLine(`the archive holds no content of ${printable(name)}`);
   else {
@@ -140,13 +170,11 @@ async function erase(url: string, name: string, options: ArchiveOptions): Promis
 }
 
 async function listDocuments(url: string, options: ListOptions): Promise<ExitCode> {
-  const { json, at, prefix = "", deleted = false } = options;
+  const { json, space, at, prefix = "", deleted = false } = options;
   const { listArchived } = await import("@yarrow/core");
   const bar = createProgressBar(json ?? false);
   const onProgress = (done: number, total: number): void => bar.at("reading documents", done, total);
-  const documents = await inArchiveOf(prefix, url, options, (from) =>
-    listArchived(from, { at, prefix, deleted, onProgress }),
-  ).finally(() => bar.end());
+  const documents = await listArchived(url, { space, at, prefix, deleted, onProgress }).finally(() => bar.end());
   if (json) await printJson({ documents });
   else {
     const rows = documents.map(({ name, state, changedAt }) => [

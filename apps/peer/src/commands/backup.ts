@@ -1,19 +1,22 @@
 /** `yarrow backup`: backs up a running peer, or verifies an existing backup. */
 import { resolve } from "node:path";
-import { YarrowError } from "@yarrow/core/command";
+import { backupInSet, isBackupSet, storedReplicas, YarrowError } from "@yarrow/core/command";
+import type { Part } from "@yarrow/core/command";
 import type { BackupManifest, BackupProgress } from "@yarrow/core";
 import { Option } from "commander";
 import type { Command } from "commander";
-import { withPeer } from "../control.ts";
+import { knowsUnlisted, replicasOf, withPeer } from "../control.ts";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { usageError } from "../failure.ts";
 import { onStopSignal } from "../signals.ts";
-import { printJson, printLine } from "../stdout.ts";
 import { ink, printable } from "../terminal/paint.ts";
 import { createProgressBar } from "../terminal/progress-bar.ts";
 import { count, formatBytes, formatNumber } from "../terminal/quantity.ts";
 import { formatFacts } from "../terminal/table.ts";
+import { backupOf, writeBackupSet } from "./backup-set.ts";
+import { printReport, printReports, runAll, statusOfHost } from "./each-space.ts";
+import type { Report } from "./each-space.ts";
 import { pathArgument, peerOptions, rateArgument } from "./options.ts";
 import type { ControlOptions } from "./options.ts";
 import { examples, addHelp } from "./help.ts";
@@ -57,7 +60,8 @@ export function defineBackup(command: Command, end: (code: ExitCode) => void): v
 
 const lesson: readonly Block[] = [
   "The path is interpreted by this command. If the peer cannot write to that folder (in a container, or in a unit with a private /tmp), it writes the backup in its data folder and the command downloads it. That disk then needs the space too.",
-  "With --json: the backup's manifest (BackupManifest in docs/reference/api.md).",
+  "For a peer with spaces, the backup is a folder with one file for each hosted space and one for the unlisted documents. `restore`, `export --from` and --verify accept that folder. With --space, the backup is one file.",
+  "With --json: the backup's manifest (BackupManifest in docs/reference/api.md), or {spaces[]} with one for each file.",
   "Ctrl-C cancels the backup and removes the partial file. Progress goes to stderr, as JSON lines with --json.",
   examples(
     "yarrow backup /backup/notes.backup --data ./a",
@@ -81,37 +85,65 @@ async function backup(file: string, options: BackupCommandOptions): Promise<Exit
       "Give a file name (./- for a file named -). `yarrow export -` writes documents to stdout.",
     );
   }
-  const json = options.json ?? false;
-  // Imported on demand, so that other commands start without loading the store.
-  const { verifyBackup } = await import("@yarrow/core");
-  const manifest = await withBackupProgress(json, (onProgress, signal) =>
-    options.verify ? verifyBackup(file, { onProgress, signal }) : write(file, options, onProgress, signal),
+  const done = await withBackupProgress(options.json ?? false, (onProgress, signal) =>
+    options.verify ? verify(file, options.space, { onProgress, signal }) : write(file, options, { onProgress, signal }),
   );
-  if (json) await printJson(withoutParts(manifest));
-  else await printLine(formatManifest(options.verify ? "sound" : "written", file, manifest));
-  return manifest.rows.damaged === 0 || !options.verify ? EXIT_CODES.good : EXIT_CODES.failed;
+  // The manifests of different replicas have no meaningful total.
+  return Array.isArray(done) ? printReports(done, options, () => ({})) : printReport(done, options);
 }
 
-function write(
-  file: string,
+interface Watch {
+  readonly onProgress: (progress: BackupProgress) => void;
+  readonly signal: AbortSignal;
+}
+
+async function verify(source: string, space: string | undefined, watch: Watch): Promise<Report | Part<Report>[]> {
+  // Imported on demand, so that other commands start without loading the store.
+  const { verifyBackup } = await import("@yarrow/core");
+  const verifyFile = async (file: string): Promise<Report> => {
+    const manifest = await verifyBackup(file, watch);
+    return {
+      ...reportOf("sound", file, manifest),
+      code: manifest.rows.damaged === 0 ? EXIT_CODES.good : EXIT_CODES.failed,
+    };
+  };
+  if (space !== undefined || !isBackupSet(source)) return verifyFile(backupOf(source, space));
+  return runAll([...storedReplicas(source).keys()], (one) => verifyFile(backupInSet(source, one)));
+}
+
+async function write(
+  path: string,
   options: BackupCommandOptions,
-  onProgress: (progress: BackupProgress) => void,
-  signal: AbortSignal,
-): Promise<BackupManifest> {
-  return withPeer(
-    options,
-    (peer) =>
-      peer.backup(resolve(file), {
-        onProgress,
-        force: options.force ?? false,
-        maxBytesPerSecond: options.rate,
-      }),
-    signal,
-  ).catch((error: unknown) => {
+  { onProgress, signal }: Watch,
+): Promise<Report | Part<Report>[]> {
+  const { force = false, rate: maxBytesPerSecond } = options;
+  const writeFile = (space: string | undefined, file: string, toldAs?: string): Promise<BackupManifest> =>
+    withPeer(
+      { ...options, space },
+      (peer) => peer.backup(file, { onProgress, force, maxBytesPerSecond, toldAs }),
+      signal,
+    );
+  try {
+    const status = await statusOfHost(options);
+    if (status === undefined) return reportOf("written", path, await writeFile(options.space, resolve(path)));
+    return await writeBackupSet(resolve(path), replicasOf(status), force, async (space, file) => {
+      signal.throwIfAborted();
+      const final = backupInSet(path, space);
+      return reportOf(
+        "written",
+        final,
+        await writeFile(space, file, knowsUnlisted(status) ? resolve(final) : undefined),
+      );
+    });
+  } catch (error) {
     if (!(error instanceof YarrowError) || error.code !== "YARROW_PEER_NOT_RUNNING") throw error;
     const hint = `No backup was written. Copy a stopped peer's folder with \`cp -a\`, or run the peer. ${error.hint ?? ""}`;
     throw new YarrowError(error.code, error.message, { hint: hint.trim(), cause: error });
-  });
+  }
+}
+
+function reportOf(word: string, file: string, manifest: BackupManifest): Report {
+  return { json: withoutParts(manifest), text: formatManifest(word, file, manifest) };
 }
 
 /** Runs a job with a progress bar, and cancels it on a stop signal. */

@@ -1,11 +1,9 @@
 /** `yarrow compact`: merges each document's update log into a snapshot now, instead of in the background. */
 import type { Command } from "commander";
-import { withPeer } from "../control.ts";
-import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
-import { printJson, printLine } from "../stdout.ts";
 import { count, formatBytes } from "../terminal/quantity.ts";
 import { withSpinner } from "../terminal/spinner.ts";
+import { reportOnPeer } from "./each-space.ts";
 import { peerOptions } from "./options.ts";
 import type { ControlOptions } from "./options.ts";
 import { examples, addHelp } from "./help.ts";
@@ -28,13 +26,9 @@ const helpText: readonly Block[] = [
 ];
 
 async function compact(options: ControlOptions): Promise<ExitCode> {
-  return withPeer(options, async (peer) => {
-    const result = await withSpinner("compacting", peer.compact());
-    if (options.json) await printJson(result);
-    else {
-      const sizes = `${formatBytes(result.bytesBefore)} before, ${formatBytes(result.bytesAfter)} after`;
-      await printLine(`compacted ${count(result.documents, "document")}: ${sizes}`);
-    }
-    return EXIT_CODES.good;
+  return reportOnPeer(options, async (peer) => {
+    const json = await withSpinner("compacting", peer.compact());
+    const sizes = `${formatBytes(json.bytesBefore)} before, ${formatBytes(json.bytesAfter)} after`;
+    return { json, text: `compacted ${count(json.documents, "document")}: ${sizes}` };
   });
 }

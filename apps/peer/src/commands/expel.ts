@@ -39,7 +39,7 @@ export function defineExpel(command: Command, end: (code: ExitCode) => void): vo
 
 async function expel(given: string, options: ExpelOptions): Promise<ExitCode> {
   return withPeer(options, async (peer) => {
-    const status = await replicaStatus(peer);
+    const status = await replicaStatus(peer, options.space);
     assertNotShared(status, given.trim());
     const member = findMember(status, given);
     if (member.publicKey === status.publicKey) {

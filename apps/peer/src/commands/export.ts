@@ -1,6 +1,7 @@
 /** `yarrow export`: writes documents as Yjs updates that other programs can read. */
 import { existsSync, statSync } from "node:fs";
 import { countDocuments, exportDocuments, exportStates, hasDocuments, YarrowError } from "@yarrow/core";
+import { storedReplicas } from "@yarrow/core/command";
 import type { Command } from "commander";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
@@ -89,7 +90,7 @@ const helpText: readonly Block[] = [
 async function exportAll(place: string, options: ExportOptions): Promise<ExitCode> {
   const source = await findSource(options);
   const full = options.full ?? (source.isSpace && options.format === "jsonl");
-  if (place !== "-" && isSameFile(place, source.path)) {
+  if (place !== "-" && [source.path, ...storedReplicas(source.path).values()].some((file) => isSameFile(place, file))) {
     throw new YarrowError("YARROW_USAGE", `${place} is the source of the export and would be overwritten`, {
       hint: "Choose another output file.",
     });
@@ -107,7 +108,7 @@ async function exportAll(place: string, options: ExportOptions): Promise<ExitCod
   void stop.requested.then(() => (stopped = true));
   const result: Totals = { documents: 0, bytes: 0, damaged: [], ...(full ? { deleted: 0 } : {}) };
   try {
-    const total = countDocuments(source.path);
+    const total = countDocuments(source.path, { spaces: source.spaces ?? [] });
     for (const [name, exported] of readAll(source, full)) {
       if (stopped) throw new YarrowError("YARROW_BACKUP_FAILED", "the export was interrupted by a signal");
       bar.at("exporting documents", result.documents, total);
@@ -130,7 +131,7 @@ async function exportAll(place: string, options: ExportOptions): Promise<ExitCod
     !full &&
     options.full === undefined &&
     source.prefix !== undefined &&
-    hasDocuments(source.path, source.prefix, "deleted")
+    hasDocuments(source.path, source.prefix, "deleted", { spaces: source.spaces ?? [] })
   )
     process.stderr.write(NOT_FULL);
   await report(place, options, result);
@@ -140,9 +141,12 @@ async function exportAll(place: string, options: ExportOptions): Promise<ExitCod
 const NOT_FULL =
   "deleted documents were left out; if you are moving this prefix, pass --full so that they stay deleted\n";
 
-function* readAll({ path, prefix }: ExportSource, full: boolean): Generator<[string, Exported | undefined], void> {
-  if (full) for (const { name, state } of exportStates(path, prefix)) yield [name, state];
-  else for (const { name, update } of exportDocuments(path, prefix)) yield [name, update];
+function* readAll(
+  { path, prefix, spaces = [] }: ExportSource,
+  full: boolean,
+): Generator<[string, Exported | undefined], void> {
+  if (full) for (const { name, state } of exportStates(path, prefix, { spaces })) yield [name, state];
+  else for (const { name, update } of exportDocuments(path, prefix, { spaces })) yield [name, update];
 }
 
 function addTo(totals: Totals, exported: Exported): void {

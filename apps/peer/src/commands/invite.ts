@@ -4,7 +4,7 @@
  */
 import { Option } from "commander";
 import type { Command } from "commander";
-import { SIGN_IN_UNTOLD, YarrowError } from "@yarrow/core/command";
+import { SIGN_IN_UNTOLD, UNLISTED, YarrowError } from "@yarrow/core/command";
 import { replicaStatus, withPeer } from "../control.ts";
 import type { ControlClient, StatusReport } from "../control.ts";
 import { EXIT_CODES } from "../exit-code.ts";
@@ -72,7 +72,7 @@ async function invite(options: InviteOptions): Promise<ExitCode> {
   const { for: forMs, role, json } = options;
   if (forMs < 1_000 || forMs > FOR_MS_MAX) throw usageError("--for must be between 1 second and 30 days");
   return withPeer(options, async (peer) => {
-    const status = await replicaStatus(peer);
+    const status = await replicaStatus(peer, options.space);
     if (
       status.members.known.some(({ publicKey, standing }) => publicKey === status.publicKey && standing === "expelled")
     )
@@ -80,7 +80,8 @@ async function invite(options: InviteOptions): Promise<ExitCode> {
         "this peer was expelled and cannot admit others",
         "Run the command on a member, with --data DIR or --url.",
       );
-    const address = addressOf(status, options);
+    const space = options.space === UNLISTED ? undefined : options.space;
+    const address = addressOf(status, options.address, space);
     const cluster = findOwner(status, options.ownerKey);
     const { clusterId, owner, file } = cluster;
     if (status.members.owner === null) await own(peer, status, cluster);
@@ -93,8 +94,7 @@ async function invite(options: InviteOptions): Promise<ExitCode> {
     const invitation = owner.invite({ clusterId, host: status.publicKey, address, signInKeys, role, at, until });
     if (json) await printJson({ invitation, role, until: new Date(until).toISOString(), ownerKey: file });
     else await printLine(invitation);
-    const usage =
-      options.space === undefined ? "--join INVITATION" : `--spaces '${options.space}: { join: INVITATION }'`;
+    const usage = space === undefined ? "--join INVITATION" : `--spaces '${space}: { join: INVITATION }'`;
     note(`admits one ${role} within ${formatDuration(forMs)}: yarrow serve ${usage}`);
     if (isUntold) {
       note(
@@ -157,7 +157,7 @@ function describeKey(status: StatusReport, publicKey: string) {
   return { peerId: holders[0]!.peerId!, publicKey, standing } as const;
 }
 
-function addressOf({ addresses }: StatusReport, { address: given, space }: InviteOptions): string {
+function addressOf({ addresses }: StatusReport, given: string | undefined, space: string | undefined): string {
   if (given !== undefined) {
     const parsed = parsePeerUrl(given);
     if ("problem" in parsed) throw usageError(`--address: ${parsed.problem}`);

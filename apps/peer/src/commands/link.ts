@@ -2,7 +2,7 @@
 import type { Command } from "commander";
 import { readPeerAddress, YarrowError } from "@yarrow/core/command";
 import { replicaStatus, withPeer } from "../control.ts";
-import type { StatusReport } from "../control.ts";
+import type { ControlClient, StatusReport } from "../control.ts";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { usageError } from "../failure.ts";
@@ -10,6 +10,8 @@ import { parseRate } from "../config/size.ts";
 import { printJson, printLine } from "../stdout.ts";
 import { printable } from "../terminal/paint.ts";
 import { formatBytes } from "../terminal/quantity.ts";
+import { printReport, reportOnPeer } from "./each-space.ts";
+import type { Report } from "./each-space.ts";
 import { peerOptions } from "./options.ts";
 import type { ControlOptions } from "./options.ts";
 import { formatLinks } from "./status-view.ts";
@@ -69,11 +71,9 @@ const lesson: readonly Block[] = [
 ];
 
 async function listLinks(options: ControlOptions): Promise<ExitCode> {
-  return withPeer(options, async (peer) => {
-    const { links, paused, apart } = await replicaStatus(peer);
-    if (options.json) await printJson({ paused, links, apart });
-    else await printLine(formatLinks({ links, paused, apart }));
-    return EXIT_CODES.good;
+  return reportOnPeer(options, async (peer, space) => {
+    const { links, paused, apart } = await replicaStatus(peer, space);
+    return { json: { paused, links, apart }, text: formatLinks({ links, paused, apart }) };
   });
 }
 
@@ -82,19 +82,17 @@ async function pauseLinks(
   other: string | undefined,
   options: ControlOptions,
 ): Promise<ExitCode> {
-  return withPeer(options, async (peer) => {
-    const named = other === undefined ? undefined : resolveLink(verb, other, (await replicaStatus(peer)).links);
+  const run = async (peer: ControlClient, space: string | undefined): Promise<Report> => {
+    const named = other === undefined ? undefined : resolveLink(verb, other, (await replicaStatus(peer, space)).links);
     await peer.pauseLinks(verb === "pause", named);
-    if (options.json) await printJson({ paused: verb === "pause", peer: named ?? null });
-    else {
-      const which = named === undefined ? "all links" : `the link to ${printable(named)}`;
-      const all = verb === "resume" && (await replicaStatus(peer)).paused ? "; all links are still paused" : "";
-      await printLine(
-        verb === "pause" ? `paused ${which}; undo this with \`yarrow link resume\`` : `resumed ${which}${all}`,
-      );
-    }
-    return EXIT_CODES.good;
-  });
+    const which = named === undefined ? "all links" : `the link to ${printable(named)}`;
+    const all = verb === "resume" && (await replicaStatus(peer, space)).paused ? "; all links are still paused" : "";
+    const text = verb === "pause" ? `paused ${which}; undo this with \`yarrow link resume\`` : `resumed ${which}${all}`;
+    return { json: { paused: verb === "pause", peer: named ?? null }, text };
+  };
+  // Each space links under its own peer id and address, so a named link belongs to one of them.
+  if (other === undefined) return reportOnPeer(options, run);
+  return printReport(await withPeer(options, (peer) => run(peer, options.space)), options);
 }
 
 async function limitLink(other: string, rate: string, options: ControlOptions): Promise<ExitCode> {
@@ -105,7 +103,7 @@ async function limitLink(other: string, rate: string, options: ControlOptions): 
     const named = resolveLink(
       bytesPerSecond === undefined ? "resume" : "pause",
       other,
-      (await replicaStatus(peer)).links,
+      (await replicaStatus(peer, options.space)).links,
     );
     await peer.limitLink(named, bytesPerSecond);
     if (options.json) await printJson({ peer: named, limit: bytesPerSecond ?? null });
@@ -120,7 +118,7 @@ async function limitLink(other: string, rate: string, options: ControlOptions): 
 async function forgetPeer(other: string, options: ControlOptions): Promise<ExitCode> {
   return withPeer(options, async (peer) => {
     // A peer may still be remembered after it has left the list, so a full id or address is passed on unchecked.
-    const named = resolveLink("forget", other, (await replicaStatus(peer)).links);
+    const named = resolveLink("forget", other, (await replicaStatus(peer, options.space)).links);
     await peer.forgetPeer(named);
     if (options.json) await printJson({ peer: named, forgotten: true });
     else await printLine(`forgot ${printable(named)}; it reappears if any peer links with it again`);

@@ -1,5 +1,5 @@
 /** Command-line options that several commands share, and parsers for option values. */
-import { readAuthorities, setDefaultAuthorities, spaceNameProblem } from "@yarrow/core/command";
+import { readAuthorities, setDefaultAuthorities, spaceNameProblem, UNLISTED } from "@yarrow/core/command";
 import { InvalidArgumentError, Option } from "commander";
 import type { Command } from "commander";
 import { findDataFolder } from "../config/data-folder.ts";
@@ -69,12 +69,14 @@ export function tlsCaOption(command: Command): void {
   });
 }
 
-export function spaceOption(description = "use this space of a peer that has spaces"): Option {
+export function spaceOption(
+  description = "use only this space of a peer that has spaces, or _unlisted for its other documents",
+): Option {
   return new Option("--space <name>", description).argParser(
     asArgument((text): Parsed<string> => {
       // Shell completion and document prefixes leave a trailing slash.
       const value = plainWords(text).replace(/\/$/, "");
-      const problem = spaceNameProblem(value);
+      const problem = value === UNLISTED ? undefined : spaceNameProblem(value);
       return problem === undefined ? { value } : { problem };
     }),
   );

@@ -10,6 +10,7 @@ import { ink, printable } from "../terminal/paint.ts";
 import { formatDuration, formatInstant } from "../terminal/quantity.ts";
 import { formatTable } from "../terminal/table.ts";
 import type { Column } from "../terminal/table.ts";
+import { reportOnPeer } from "./each-space.ts";
 import { peerOptions } from "./options.ts";
 import type { ControlOptions } from "./options.ts";
 import { examples, addHelp } from "./help.ts";
@@ -52,12 +53,10 @@ const helpText: readonly Block[] = [
 ];
 
 async function list(options: ControlOptions): Promise<ExitCode> {
-  return withPeer(options, async (peer) => {
+  return reportOnPeer(options, async (peer) => {
     const documents = await peer.quarantined();
-    if (options.json) await printJson({ documents: documents.map(report) });
-    else if (documents.length === 0) await printLine("no document is in quarantine");
-    else await printLine(formatTable(COLUMNS, documents.map(rowOf)));
-    return EXIT_CODES.good;
+    const text = documents.length === 0 ? "no document is in quarantine" : formatTable(COLUMNS, documents.map(rowOf));
+    return { json: { documents: documents.map(report) }, text };
   });
 }
 

@@ -1,9 +1,9 @@
 /** `yarrow query`: runs SQL over the documents of a running peer. */
-import { YarrowError } from "@yarrow/core/command";
+import { UNLISTED, YarrowError } from "@yarrow/core/command";
 import type { QueryCell, QueryResult, QueryValue } from "@yarrow/core";
 import { Argument, Option } from "commander";
 import type { Command } from "commander";
-import { hasOnlySpaces, hostedSpaces, withPeer } from "../control.ts";
+import { replicasOf, withPeer } from "../control.ts";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { print, printJson, printLine } from "../stdout.ts";
@@ -79,7 +79,8 @@ async function query(sql: string | undefined, options: QueryOptions): Promise<Ex
   if (sql === undefined && rebuild === undefined)
     throw new YarrowError("YARROW_USAGE", "missing SQL statement; pass one, or use --rebuild");
   if (json && csv) throw new YarrowError("YARROW_USAGE", "--json and --csv cannot be combined");
-  const spaces = allSpaces ? await listSpaces(options) : [options.space];
+  const isForAll = allSpaces ?? (sql === undefined && options.space === undefined);
+  const spaces = isForAll ? replicasOf(await withPeer(options, (peer) => peer.ask("GET /status"))) : [options.space];
   if (rebuild) for (const space of spaces) await withPeer({ ...options, space }, (peer) => peer.rebuildProjection());
   if (sql === undefined) {
     if (json) await printJson({ rebuilding: true });
@@ -91,12 +92,6 @@ async function query(sql: string | undefined, options: QueryOptions): Promise<Ex
   else if (csv) await printAsCsv(result);
   else await printAsTable(result);
   return EXIT_CODES.good;
-}
-
-/** Undefined stands for the documents outside all spaces. */
-async function listSpaces(options: QueryOptions): Promise<(string | undefined)[]> {
-  const status = await withPeer(options, (peer) => peer.ask("GET /status"));
-  return [...(hasOnlySpaces(status) ? [] : [undefined]), ...hostedSpaces(status)];
 }
 
 function queryOne(sql: string, space: string | undefined, options: QueryOptions): Promise<QueryResult> {
@@ -124,7 +119,10 @@ async function queryEach(
     const lags = [all.replicaLagMs, part.replicaLagMs];
     all = {
       columns: ["space", ...part.columns],
-      rows: [...all.rows, ...part.rows.slice(0, left).map((row) => [space ?? null, ...row])],
+      rows: [
+        ...all.rows,
+        ...part.rows.slice(0, left).map((row) => [space === UNLISTED ? null : (space ?? null), ...row]),
+      ],
       truncated: part.truncated || part.rows.length > left,
       projectionLagMs: Math.max(all.projectionLagMs, part.projectionLagMs),
       replicaLagMs: lags.every((lag) => lag !== undefined) ? Math.max(...lags) : undefined,

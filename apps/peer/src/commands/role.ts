@@ -3,13 +3,14 @@
  * without closing sessions.
  */
 import type { Command } from "commander";
-import { replicaStatus, withPeer } from "../control.ts";
+import { listNames, YarrowError } from "@yarrow/core/command";
+import { replicasOf, replicaStatus } from "../control.ts";
 import type { ControlClient, StatusReport } from "../control.ts";
-import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
-import { printJson, printLine } from "../stdout.ts";
 import { ink, printable } from "../terminal/paint.ts";
 import { count } from "../terminal/quantity.ts";
+import { reportOnPeer } from "./each-space.ts";
+import type { Report } from "./each-space.ts";
 import { pathArgument, peerOptions } from "./options.ts";
 import type { ControlOptions } from "./options.ts";
 import { afterAll, findOwner } from "./owner-key.ts";
@@ -56,21 +57,35 @@ export function defineDemote(command: Command, end: (code: ExitCode) => void): v
 }
 
 async function changeRole(role: Role, options: RoleOptions): Promise<ExitCode> {
-  return withPeer(options, async (peer) => {
-    const before = await replicaStatus(peer);
+  const run = async (peer: ControlClient, space: string | undefined): Promise<Report> => {
+    const before = await replicaStatus(peer, space);
     if (role === "writer") await letWrite(peer, before, options.ownerKey);
     await peer.setRole(role);
-    const { peerId, writers } = await replicaStatus(peer);
-    const others = before.writers.filter((writer) => writer.peerId !== peerId);
-    if (options.json) await printJson({ peerId, role, before: before.role, writers });
-    else {
-      const verb = before.role === role ? "was already" : "is now";
-      const does = role === "writer" ? "accepts writes" : "rejects writes";
-      await printLine(`peer ${peerId} ${verb} a ${role}: it ${does}, and keeps this role after a restart`);
-      const note = noteOn(role, others);
-      if (note !== undefined) await printLine(note);
-    }
-    return EXIT_CODES.good;
+    const { peerId, writers } = await replicaStatus(peer, space);
+    const verb = before.role === role ? "was already" : "is now";
+    const does = role === "writer" ? "accepts writes" : "rejects writes";
+    const done = `peer ${peerId} ${verb} a ${role}: it ${does}, and keeps this role after a restart`;
+    const note = noteOn(
+      role,
+      before.writers.filter((writer) => writer.peerId !== peerId),
+    );
+    return {
+      json: { peerId, role, before: before.role, writers },
+      text: note === undefined ? done : `${done}\n${note}`,
+    };
+  };
+  return reportOnPeer(options, run, role === "writer" ? { check: assertNoFollowerByEntry } : {});
+}
+
+/** A failover must not turn a site's read-only copy of a space into a writer. */
+function assertNoFollowerByEntry(status: StatusReport): void {
+  const followers = (status.spaces ?? [])
+    .filter((space) => space.configuredRole === "follower")
+    .map(({ name }) => name);
+  if (followers.length === 0) return;
+  const message = `the whole peer cannot be promoted, because its settings give the role follower to ${listNames(followers)}`;
+  throw new YarrowError("YARROW_SPACE_REQUIRED", message, {
+    hint: `Promote each space with --space NAME. This peer has ${replicasOf(status).join(", ")}.`,
   });
 }
 

@@ -1,7 +1,5 @@
 /** Finds a space's folder or archive, for the commands that work without a running peer. */
-import { existsSync, readdirSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { spaceArchiveUrl, spaceFolder as folderOf, spaceOf, YarrowError } from "@yarrow/core/command";
+import { spaceArchiveUrl, spaceOf, storedReplicas, UNLISTED, YarrowError } from "@yarrow/core/command";
 import { spaceRequired } from "../control.ts";
 
 export interface SpaceOption {
@@ -13,19 +11,15 @@ export interface SpaceOption {
  * only spaces. Errors: YARROW_SPACE_UNKNOWN, YARROW_SPACE_REQUIRED.
  */
 export function spaceFolder({ data, space }: SpaceOption & { readonly data: string }): string {
-  if (space === undefined && hasDatabase(data)) return data;
+  const replicas = storedReplicas(data);
+  const found = replicas.get(space ?? UNLISTED);
+  if (found !== undefined) return found;
   const stored = storedSpaces(data);
   if (space === undefined && stored.length === 0) return data;
   if (space === undefined) throw spaceRequired(stored);
-  if (stored.includes(space)) return folderOf(data, space);
   throw new YarrowError("YARROW_SPACE_UNKNOWN", `${data} does not contain the space ${space}`, {
     hint: stored.length === 0 ? "It has no spaces. Check --data." : `It contains ${stored.join(", ")}.`,
   });
-}
-
-/** The archive of the space that `--space` names, below the URL that the peer was given. */
-export function archiveOf(url: string, { space }: SpaceOption): string {
-  return space === undefined ? url : spaceArchiveUrl(url, space);
 }
 
 /** Runs `read` on the archive of a document's space or, if there is none, on the archive at the URL itself. */
@@ -36,21 +30,16 @@ export async function inArchiveOf<T>(
   read: (url: string) => Promise<T>,
 ): Promise<T> {
   const space = spaceOf(name);
-  if (options.space !== undefined || space === undefined) return read(archiveOf(url, options));
+  if (options.space !== undefined || space === undefined) return read(spaceArchiveUrl(url, options.space ?? UNLISTED));
   try {
-    return await read(archiveOf(url, { space }));
+    return await read(spaceArchiveUrl(url, space));
   } catch (error) {
     if (!(error instanceof Error) || error.name !== "NoArchiveError") throw error;
     return read(url);
   }
 }
 
-/** The names of the spaces that have a folder in this data folder. */
-export function storedSpaces(data: string): string[] {
-  const parent = dirname(folderOf(data, "any"));
-  return existsSync(parent) ? readdirSync(parent).filter((name) => hasDatabase(folderOf(data, name))) : [];
-}
-
-function hasDatabase(folder: string): boolean {
-  return existsSync(join(folder, "yarrow.db"));
+/** The names of the spaces in a data folder or a backup set. */
+export function storedSpaces(source: string): string[] {
+  return [...storedReplicas(source).keys()].filter((space) => space !== UNLISTED);
 }

@@ -1,16 +1,18 @@
 /** `yarrow verify`: checks the local replica for damage and compares it with the linked peers. */
 import { Option } from "commander";
 import type { Command } from "commander";
-import { withPeer } from "../control.ts";
-import type { VerifyReport } from "../control.ts";
+import { combineRoots } from "@yarrow/core/command";
+import type { Part } from "@yarrow/core/command";
+import type { ControlClient, VerifyReport } from "../control.ts";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { usageError } from "../failure.ts";
-import { printJson, printLine } from "../stdout.ts";
 import { ink, printable } from "../terminal/paint.ts";
 import { count } from "../terminal/quantity.ts";
 import { withSpinner } from "../terminal/spinner.ts";
 import { formatTable } from "../terminal/table.ts";
+import { mergeParts, reportOnPeer } from "./each-space.ts";
+import type { Report } from "./each-space.ts";
 import { durationArgument, peerOptions } from "./options.ts";
 import type { ControlOptions } from "./options.ts";
 import { examples, addHelp } from "./help.ts";
@@ -40,7 +42,9 @@ export function defineVerify(command: Command, end: (code: ExitCode) => void): v
         .argParser(durationArgument)
         .default(TIMEOUT_MS, "30s"),
     )
-    .action(async (options: VerifyOptions) => end(await verify(options)));
+    .action(async (options: VerifyOptions) =>
+      end(await reportOnPeer(options, (peer) => verify(peer, options), { merge })),
+    );
   peerOptions(command);
   addHelp(command, ...lesson);
 }
@@ -52,21 +56,23 @@ const lesson: readonly Block[] = [
   examples("yarrow verify --data ./a", "yarrow verify --data ./a --deep --timeout 5m --json"),
 ];
 
-async function verify(options: VerifyOptions): Promise<ExitCode> {
-  return withPeer(options, async (peer) => {
-    const deep = options.deep ?? false;
-    const report = await withSpinner(
-      deep ? "comparing content" : "comparing",
-      peer.ask("POST /verify", { query: { deep, timeoutMs: options.timeout } }),
-    );
-    // Peers of release 0.1.0 do not report missing peers.
-    const { missing } = report as Partial<VerifyReport>;
-    if (options.requireAll && missing === undefined)
-      throw usageError("--require-all needs a peer of release 0.2.0 or later; restart the peer with this release");
-    if (options.json) await printJson(report);
-    else await printLine([formatReport(report), ...(missing ?? []).map(formatMissing)].join("\n"));
-    return exitCodeFor(report, options.requireAll);
-  });
+async function verify(peer: ControlClient, options: VerifyOptions): Promise<Report> {
+  const deep = options.deep ?? false;
+  const report = await withSpinner(
+    deep ? "comparing content" : "comparing",
+    peer.ask("POST /verify", { query: { deep, timeoutMs: options.timeout } }),
+  );
+  // Peers of release 0.1.0 do not report missing peers.
+  const { missing } = report as Partial<VerifyReport>;
+  if (options.requireAll && missing === undefined)
+    throw usageError("--require-all needs a peer of release 0.2.0 or later; restart the peer with this release");
+  const text = [formatReport(report), ...(missing ?? []).map(formatMissing)].join("\n");
+  return { json: report, text, code: exitCodeFor(report, options.requireAll) };
+}
+
+function merge(parts: readonly Part<object>[]): object {
+  const roots = parts.map(({ space, value }) => ({ name: space, root: (value as VerifyReport).root }));
+  return { ...mergeParts(parts), root: combineRoots(roots) };
 }
 
 /** A difference takes precedence over an unreachable peer, because it is the finding that needs action. */

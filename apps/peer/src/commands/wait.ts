@@ -3,10 +3,10 @@
  * instead of sleeping.
  */
 import { setTimeout as delay } from "node:timers/promises";
-import { shellQuote, YarrowError } from "@yarrow/core/command";
+import { shellQuote, UNLISTED, YarrowError } from "@yarrow/core/command";
 import { Option } from "commander";
 import type { Command } from "commander";
-import { hasOnlySpaces, hostedSpaces, withPeer } from "../control.ts";
+import { hasOnlySpaces, hostedSpaces, knowsUnlisted, withPeer } from "../control.ts";
 import type { ControlClient, StatusReport } from "../control.ts";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
@@ -128,12 +128,14 @@ async function poll(options: WaitOptions, leftMs: number): Promise<Poll> {
   }
 }
 
-/** The spaces to check. Undefined stands for the peer itself, or for its documents outside spaces. */
+/** The spaces to check. Undefined stands for the peer itself. */
 function replicasOf(status: StatusReport, { space, links, equal }: WaitOptions): (string | undefined)[] {
   // Health checks use a plain `wait`, and one failed space must not get the whole process restarted.
   if (space !== undefined || (links === undefined && equal === undefined)) return [space];
   const spaces = hostedSpaces(status);
-  return hasOnlySpaces(status) && spaces.length > 0 ? spaces : [undefined, ...spaces];
+  return hasOnlySpaces(status) && spaces.length > 0
+    ? spaces
+    : [spaces.length > 0 && knowsUnlisted(status) ? UNLISTED : undefined, ...spaces];
 }
 
 async function pollReplica(replica: Replica, { links, equal }: WaitOptions): Promise<Poll> {

@@ -1,7 +1,7 @@
 /** Turns the `--auth` setting into an `authorize` function. Each value is a public key or the path of an issuer file. */
 import { authorizeByToken, YarrowError } from "@yarrow/core";
 import type { Authorize, IssuerOptions } from "@yarrow/core";
-import { recordKeysInUse, SIGN_IN_WITHDRAWN, spaceFolder } from "@yarrow/core/command";
+import { recordKeysInUse, SIGN_IN_WITHDRAWN, spaceFolder, spaceMembersFolder } from "@yarrow/core/command";
 import { z } from "zod";
 import { readConfigFile } from "../config/config-file.ts";
 import type { ServeConfig } from "../config/config-schema.ts";
@@ -48,7 +48,8 @@ export function createAuthorize(given: readonly string[], config: ServeConfig): 
     const issuers = readAuth(given);
     const plain = issuers.filter(({ keys: _keys, ...others }) => Object.keys(others).length === 0);
     const inUse = plain.flatMap(({ keys = [] }) => keys);
-    const folders = [config.data, ...Object.keys(config.spaces ?? {}).map((name) => spaceFolder(config.data, name))];
+    const ofSpace = (name: string): string[] => [spaceFolder(config.data, name), spaceMembersFolder(config.data, name)];
+    const folders = [config.data, ...Object.keys(config.spaces ?? {}).flatMap(ofSpace)];
     if (config.auth !== undefined) for (const folder of folders) recordKeysInUse(folder, inUse);
     return issuers;
   };

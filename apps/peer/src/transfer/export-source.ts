@@ -1,10 +1,10 @@
 /** Decides what `yarrow export` reads from a data folder that may have spaces. */
 import { existsSync } from "node:fs";
-import { join } from "node:path";
-import { hasDocuments, spaceFolder, spaceOf, YarrowError } from "@yarrow/core";
+import { hasDocuments, spaceOf, YarrowError } from "@yarrow/core";
+import { listNames, storedReplicas, UNLISTED } from "@yarrow/core/command";
 import { storedSpaces } from "../commands/spaces.ts";
-import { spaceRequired, withPeer } from "../control.ts";
-import { DATABASE_FILE } from "./write-export.ts";
+import { hostedSpaces, withPeer } from "../control.ts";
+import type { StatusReport } from "../control.ts";
 
 interface SourceOptions {
   readonly data: string;
@@ -17,6 +17,8 @@ export interface ExportSource {
   /** A data folder or a backup. */
   readonly path: string;
   readonly prefix: string | undefined;
+  /** The spaces of `path` to read besides its unlisted documents. */
+  readonly spaces?: readonly string[];
   /** Whether the documents belong to a space, in which case the export is full by default. */
   readonly isSpace: boolean;
   /** Says that a part of the folder is left out. */
@@ -26,11 +28,13 @@ export interface ExportSource {
 /** A peer that does not report its spaces within this time is treated as stopped. */
 const STATUS_TIMEOUT_MS = 5_000;
 
-/** Errors: YARROW_USAGE, YARROW_SPACE_UNKNOWN, YARROW_SPACE_MISMATCH, YARROW_SPACE_REQUIRED. */
+/** Errors: YARROW_USAGE, YARROW_SPACE_UNKNOWN, YARROW_SPACE_MISMATCH. */
 export async function findSource({ data, from, space, prefix }: SourceOptions): Promise<ExportSource> {
   const path = from ?? data;
   if (!existsSync(path)) throw new YarrowError("YARROW_USAGE", `${path} does not exist`);
   const stored = storedSpaces(path);
+  const unlisted = storedReplicas(path).get(UNLISTED);
+  if (space === UNLISTED && (unlisted !== undefined || stored.length === 0)) return { path, prefix, isSpace: false };
   if (space !== undefined) {
     if (from !== undefined && stored.length === 0) return { path, prefix: within(space, prefix), isSpace: true };
     if (stored.includes(space)) return spaceSource(path, space, prefix);
@@ -39,22 +43,28 @@ export async function findSource({ data, from, space, prefix }: SourceOptions): 
     });
   }
   const named = prefix === undefined ? undefined : spaceOf(`${prefix}/`);
-  const hasOwn = (): boolean => existsSync(join(path, DATABASE_FILE)) && hasDocuments(path, prefix ?? "", "all");
+  const hasOwn = (start: string): boolean =>
+    unlisted !== undefined && hasDocuments(unlisted, start, "all", { spaces: [] });
   if (named !== undefined && stored.includes(named)) {
-    if (!hasOwn()) return spaceSource(path, named, prefix);
+    if (!hasOwn(prefix ?? "")) return spaceSource(path, named, prefix);
     const note = `exporting the documents from before ${named} became a space; --space ${named} exports the space itself`;
     return { path, prefix, isSpace: true, note };
   }
-  if (named !== undefined && from === undefined && (await isListed(data, named)))
-    return { path, prefix, isSpace: true };
-  if (stored.length === 0 || prefix?.includes("/") === true) return { path, prefix, isSpace: false };
-  if (!hasOwn()) throw spaceRequired(stored);
-  return { path, prefix, isSpace: false, note: "spaces are left out; export each of them with --space" };
+  const status = from === undefined && (named !== undefined || stored.length > 0) ? await statusOf(data) : undefined;
+  // A space that is `away` has no folder, so only the running peer knows about it.
+  if (status?.spaces?.some(({ name }) => name === named) === true) return { path, prefix, isSpace: true };
+  if (stored.length === 0 || (unlisted !== undefined && prefix?.includes("/") === true))
+    return { path, prefix, isSpace: false };
+  // The folder of a space that is no longer hosted is out of date.
+  const hosted = status === undefined ? stored : hostedSpaces(status);
+  const hidden = hosted.filter((name) => name.startsWith(prefix ?? "") && hasOwn(`${name}/`));
+  const note = `the copies from before ${listNames(hidden)} became spaces are left out; --prefix NAME/ exports them`;
+  return { path, prefix, spaces: hosted, isSpace: false, note: hidden.length === 0 ? undefined : note };
 }
 
 /** Always has a prefix, because other peers may have replicated foreign names into the space. */
 function spaceSource(folder: string, space: string, prefix: string | undefined): ExportSource {
-  return { path: spaceFolder(folder, space), prefix: within(space, prefix), isSpace: true };
+  return { path: storedReplicas(folder).get(space)!, prefix: within(space, prefix), isSpace: true };
 }
 
 function within(space: string, prefix = ""): string {
@@ -66,9 +76,7 @@ function within(space: string, prefix = ""): string {
   });
 }
 
-/** A space that is `away` has no folder, so only the running peer knows about it. */
-async function isListed(data: string, space: string): Promise<boolean> {
+function statusOf(data: string): Promise<StatusReport | undefined> {
   const asked = withPeer({ data }, (peer) => peer.ask("GET /status"), AbortSignal.timeout(STATUS_TIMEOUT_MS));
-  const status = await asked.catch(() => undefined);
-  return status?.spaces?.some(({ name }) => name === space) === true;
+  return asked.catch(() => undefined);
 }

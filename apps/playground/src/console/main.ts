@@ -98,7 +98,7 @@ function refreshDocuments(): void {
 
 function onStatus({ peer, space }: Report): void {
   const status = space === undefined || space instanceof ApiError ? peer : space;
-  showSpaceChoice(peer.spaces);
+  showSpaceChoice(peer);
   byId("space-problem").hidden = !(space instanceof ApiError);
   render(byId("space-problem"), space instanceof ApiError ? describeError(space) : "");
   lastContactMs = Date.now();

@@ -3,7 +3,9 @@ import { byId, element } from "../element.ts";
 import { formatBytes, formatNumber } from "./format.ts";
 import { readSpace, spaceHref } from "./location.ts";
 import { badge, render, table } from "./render.ts";
-import type { Space, Tone } from "./status.ts";
+import type { Space, Status, Tone } from "./status.ts";
+
+const UNLISTED = "_unlisted";
 
 const STATES: Readonly<Record<Space["state"], readonly [label: string, tone: Tone | "neutral"]>> = {
   starting: ["Starting", "warning"],
@@ -39,12 +41,15 @@ export function startSpaceChoice(onChange: () => void): void {
 }
 
 /** Updates the selector, which is hidden on a peer without spaces. */
-export function showSpaceChoice(spaces: readonly Space[] | null): void {
+export function showSpaceChoice({ spaces, clusterId, filling }: Status): void {
   const select = selector();
   const current = readSpace();
   const hosted = (spaces ?? []).filter(({ state }) => state !== "away").map(({ name }) => name);
+  if (hosted.length > 0 && (clusterId !== null || filling !== null)) hosted.unshift(UNLISTED);
   const names = current === undefined || hosted.includes(current) ? hosted : [current, ...hosted];
-  const options = names.map((name) => element("option", { value: name }, name));
+  const options = names.map((name) =>
+    element("option", { value: name }, name === UNLISTED ? "Unlisted documents" : name),
+  );
   select.hidden = spaces === null && current === undefined;
   render(select, element("option", { value: "" }, "All spaces"), ...options);
   if (select.value !== (current ?? "")) select.value = current ?? "";

@@ -6,13 +6,23 @@ import { runInBackupThread } from "../backup/run-backup.ts";
 import type { BackupWatch } from "../backup/run-backup.ts";
 import { hashClusterName } from "../base/cluster-name.ts";
 import type { PastDocumentInfo } from "../api/history.ts";
+import { listNames } from "../scopes/combine.ts";
+import { spaceArchiveUrl, spaceNameProblem, spaceOf, UNLISTED } from "../scopes/space-name.ts";
 import { ArchiveReader } from "./archive-reader.ts";
 import { assertNoLosses, lossesAt, takeInventory } from "./find-missing.ts";
 import { lastOf } from "./fold.ts";
-import { clusterOf, openArchive } from "./open-archive.ts";
+import { archivedReplicas, clusterOf, openArchive } from "./open-archive.ts";
 import { assertRetained, estimateTotal, readDocuments } from "./read-archive.ts";
 import type { RestoreArchive, RestoredArchive } from "./restore-archive.ts";
 import type { VerifiedArchive, VerifyArchive } from "./verify-archive.ts";
+
+export interface ArchiveChoice {
+  /**
+   * Selects the archive of one space below a peer's URL, or `_unlisted` for the one at the URL itself. Without it, a
+   * function that cannot cover several archives fails with YARROW_SPACE_REQUIRED if spaces have been archived there.
+   */
+  readonly space?: string | undefined;
+}
 
 /**
  * Restores an archive into the data folder of a new peer, at its latest state or at the time `at`. The folder appears
@@ -24,19 +34,27 @@ import type { VerifiedArchive, VerifyArchive } from "./verify-archive.ts";
 export async function restoreArchive(
   url: string,
   folder: string,
-  options: BackupWatch & {
-    readonly at?: Date | number | undefined;
-    readonly cluster?: string | undefined;
-    /** Restore what is left although objects are missing. */
-    readonly acceptDamage?: boolean | undefined;
-  } = {},
+  options: BackupWatch &
+    ArchiveChoice & {
+      readonly at?: Date | number | undefined;
+      readonly cluster?: string | undefined;
+      /** Restore what is left although objects are missing. */
+      readonly acceptDamage?: boolean | undefined;
+    } = {},
 ): Promise<RestoredArchive> {
-  const { at, cluster, acceptDamage = false, ...watch } = options;
+  const { at, cluster, acceptDamage = false, space, ...watch } = options;
   const timeMs = at === undefined ? undefined : Math.floor(Number(at));
   if (timeMs !== undefined && !Number.isFinite(timeMs))
     throw new YarrowError("YARROW_CONFIG_INVALID", `at must be a Date or a timestamp in ms, not ${String(at)}`);
   const clusterId = cluster === undefined ? undefined : hashClusterName(cluster);
-  const job: RestoreArchive = { kind: "restore-archive", url, folder, timeMs, clusterId, acceptDamage };
+  const job: RestoreArchive = {
+    kind: "restore-archive",
+    url: await chooseArchive(url, space),
+    folder,
+    timeMs,
+    clusterId,
+    acceptDamage,
+  };
   return runInBackupThread(job, watch);
 }
 
@@ -44,8 +62,9 @@ export async function restoreArchive(
  * Reads every object of an archive and reports those that are damaged or missing. Errors: YARROW_RESTORE_REFUSED if
  * there is no archive, YARROW_ARCHIVE_UNREACHABLE, YARROW_ARCHIVE_REFUSED.
  */
-export function verifyArchive(url: string, watch: BackupWatch = {}): Promise<VerifiedArchive> {
-  const job: VerifyArchive = { kind: "verify-archive", url };
+export async function verifyArchive(url: string, options: BackupWatch & ArchiveChoice = {}): Promise<VerifiedArchive> {
+  const { space, ...watch } = options;
+  const job: VerifyArchive = { kind: "verify-archive", url: await chooseArchive(url, space) };
   return runInBackupThread(job, watch);
 }
 
@@ -64,8 +83,8 @@ export interface ArchiveSummary {
 }
 
 /** Summarises an archive from a listing, without reading its data. Errors: as {@link verifyArchive}. */
-export async function summarizeArchive(url: string): Promise<ArchiveSummary> {
-  const archive = await openArchive(url);
+export async function summarizeArchive(url: string, { space }: ArchiveChoice = {}): Promise<ArchiveSummary> {
+  const archive = await openArchive(await chooseArchive(url, space));
   const { storage, contents } = archive;
   const { sinceMs, log, bases } = contents;
   const written = new Map(log.map(({ peer, writtenMs }) => [peer, writtenMs]));
@@ -80,18 +99,49 @@ export async function summarizeArchive(url: string): Promise<ArchiveSummary> {
 }
 
 /**
- * Lists the archived documents by name, at the latest state or at the time `at`. Reads the whole archive. Errors: also
- * YARROW_HISTORY_GONE, and YARROW_ARCHIVE_DAMAGED if objects are damaged or missing.
+ * Lists the archived documents by name, at the latest state or at the time `at`. Reads the whole archive, and
+ * those of its spaces. Errors: also YARROW_HISTORY_GONE, and YARROW_ARCHIVE_DAMAGED if objects are damaged or missing.
  */
 export async function listArchived(
   url: string,
-  options: {
+  options: ArchiveChoice & {
     readonly at?: Date | number | undefined;
     readonly prefix?: string;
     readonly deleted?: boolean;
     /** Called with the number of documents examined and an estimate of the total. */
     readonly onProgress?: (done: number, total: number) => void;
   } = {},
+): Promise<PastDocumentInfo[]> {
+  const { space, prefix = "" } = options;
+  const replicas = space === undefined ? await archivedReplicas(url) : [];
+  if (replicas.length === 0) return listOne(await chooseArchive(url, space ?? UNLISTED), options);
+  const holderOf = (name: string): string => replicas.find((one) => one === spaceOf(name)) ?? UNLISTED;
+  const listed: PastDocumentInfo[][] = [];
+  for (const replica of replicas) {
+    if (replica !== holderOf(prefix) && !replica.startsWith(prefix)) continue;
+    const found = await listOne(spaceArchiveUrl(url, replica), options);
+    listed.push(found.filter(({ name }) => holderOf(name) === replica));
+  }
+  return listed.flat().sort((a, b) => compareNames(a.name, b.name));
+}
+
+/** Errors: YARROW_SPACE_REQUIRED, YARROW_SPACE_UNKNOWN. */
+async function chooseArchive(url: string, space: string | undefined): Promise<string> {
+  if (space !== undefined) {
+    const problem = space === UNLISTED ? undefined : spaceNameProblem(space);
+    if (problem !== undefined) throw new YarrowError("YARROW_SPACE_UNKNOWN", problem);
+    return spaceArchiveUrl(url, space);
+  }
+  const replicas = await archivedReplicas(url);
+  if (replicas.length === 0) return url;
+  throw new YarrowError("YARROW_SPACE_REQUIRED", "this location holds the archives of spaces, but none was given", {
+    hint: `Choose one with the option space: ${listNames(replicas)}.`,
+  });
+}
+
+async function listOne(
+  url: string,
+  options: NonNullable<Parameters<typeof listArchived>[1]>,
 ): Promise<PastDocumentInfo[]> {
   const { at, prefix = "", deleted = false, onProgress } = options;
   const { storage, contents } = await openArchive(url);

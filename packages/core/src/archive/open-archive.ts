@@ -1,7 +1,7 @@
 /** Opens an existing archive for reading: its object store and a listing of its contents. */
 import { YarrowError } from "@yarrow/protocol";
 import type { ClusterId } from "@yarrow/protocol";
-import { SPACES_FOLDER, SPACES_MAX } from "../scopes/space-name.ts";
+import { SPACES_FOLDER, SPACES_LISTED_MAX, spaceNameProblem, UNLISTED } from "../scopes/space-name.ts";
 import { listContents } from "./contents.ts";
 import type { Contents } from "./contents.ts";
 import { readManifests } from "./manifest.ts";
@@ -64,17 +64,31 @@ export async function openArchive(url: string): Promise<OpenedArchive> {
   });
 }
 
+/**
+ * Lists the replicas that have an archive at a peer's URL: `_unlisted`, then the spaces. Empty if no space has one.
+ * Errors: those of {@link listContents}.
+ */
+export async function archivedReplicas(url: string): Promise<string[]> {
+  const storage = await openObjectStore(url);
+  const spaces = await archivedSpaces(storage);
+  return spaces.length === 0 || (await findArchive(storage)) === undefined ? spaces : [UNLISTED, ...spaces];
+}
+
 /** Makes one request per space: it reads the first key, and then skips the rest of that space. */
 async function archivedSpaces(storage: ObjectStore): Promise<string[]> {
   const spaces: string[] = [];
-  for (let after: string | undefined; spaces.length < SPACES_MAX; after = `${SPACES_FOLDER}/${spaces.at(-1)}/~`) {
+  for (
+    let after: string | undefined;
+    spaces.length < SPACES_LISTED_MAX;
+    after = `${SPACES_FOLDER}/${spaces.at(-1)}/~`
+  ) {
     const keys = storage.list(`${SPACES_FOLDER}/`, after)[Symbol.asyncIterator]();
     const first = await keys.next();
     await keys.return?.();
     if (first.done === true) break;
     spaces.push(first.value.key.split("/")[1] ?? "");
   }
-  return spaces;
+  return spaces.filter((name) => spaceNameProblem(name) === undefined);
 }
 
 /** Errors: YARROW_ARCHIVE_DAMAGED if the archive no longer says which cluster it belongs to. */

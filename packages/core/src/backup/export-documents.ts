@@ -2,16 +2,20 @@
  * Exports documents as Yjs updates, from a data folder (even while its peer runs) or from a backup. It uses short read
  * transactions, so each document is consistent but different documents may be from different moments. For a consistent
  * snapshot of all documents, export a backup.
+ *
+ * A source with spaces is read as its peer serves it: each space in place of the unlisted documents under its name.
  */
 import fs from "node:fs";
 import path from "node:path";
 import Database from "better-sqlite3";
 import { YarrowError, isAlive } from "@yarrow/protocol";
-import { encodeCopy, Inspector, listVisible } from "@yarrow/replica";
+import { compareNames, encodeCopy, Inspector, listVisible } from "@yarrow/replica";
 import type { DocumentRow } from "@yarrow/replica";
 import type { DocumentState, ExportedState } from "../api/transfer.ts";
 import { companionName, familyOf } from "../companions/names.ts";
+import { spaceOf, UNLISTED } from "../scopes/space-name.ts";
 import { isDatabase } from "./manifest.ts";
+import { storedReplicas } from "./stored-spaces.ts";
 import { refuseInUse } from "./verify-backup.ts";
 import { withSnapshot, withFileSnapshot } from "../history/open-history.ts";
 import { translateError } from "../store/sqlite-error.ts";
@@ -25,6 +29,21 @@ export interface ExportedDocument {
    * `keepDeleted`. Undefined if the stored document is damaged.
    */
   readonly update: Uint8Array | undefined;
+}
+
+export interface ExportOptions {
+  /** The spaces to read, by default all that the source has. With an empty list, only the unlisted documents are read. */
+  readonly spaces?: readonly string[] | undefined;
+}
+
+type Include = "alive" | "deleted" | "all";
+
+/** The documents to read from one replica. */
+interface Range {
+  readonly source: string;
+  readonly prefix: string;
+  /** The spaces whose names are read from another replica. */
+  readonly except: ReadonlySet<string | undefined>;
 }
 
 interface Selection {
@@ -44,11 +63,16 @@ const PAGE_DOCUMENTS = 100;
 const PAGE_BYTES = 8 * 1024 * 1024;
 
 /**
- * Yields the live documents by name. `source` is a data folder or a backup. Errors: YARROW_CONFIG_INVALID,
+ * Yields the live documents by name. `source` is a data folder, a backup or a backup set. Errors: YARROW_CONFIG_INVALID,
  * YARROW_BACKUP_DAMAGED, YARROW_STORE_FAILED.
  */
-export function* exportDocuments(source: string, prefix = ""): Generator<ExportedDocument, void> {
-  for (const { name, state } of readPages(source, { prefix, isFull: false })) yield { name, update: state?.update };
+export function* exportDocuments(
+  source: string,
+  prefix = "",
+  options: ExportOptions = {},
+): Generator<ExportedDocument, void> {
+  for (const { name, state } of readRanges(rangesOf(source, prefix, options), false))
+    yield { name, update: state?.update };
 }
 
 /**
@@ -56,18 +80,69 @@ export function* exportDocuments(source: string, prefix = ""): Generator<Exporte
  * documents by name, each followed by the companions that hold its versions and authors. Errors: those of
  * {@link exportDocuments}.
  */
-export function* exportStates(source: string, prefix = ""): Generator<ExportedState, void> {
-  yield* readPages(source, { prefix, isFull: true });
+export function* exportStates(
+  source: string,
+  prefix = "",
+  options: ExportOptions = {},
+): Generator<ExportedState, void> {
+  yield* readRanges(rangesOf(source, prefix, options), true);
 }
 
 /** Whether a data folder or a backup has a document whose name starts with the prefix. */
-export function hasDocuments(source: string, prefix: string, include: "alive" | "deleted" | "all"): boolean {
-  return readerOf(source)((store) => listVisible(store, { prefix, include, limit: 1 }).length > 0);
+export function hasDocuments(source: string, prefix: string, include: Include, options: ExportOptions = {}): boolean {
+  return rangesOf(source, prefix, options).some((range) => namesIn(range, include).next().done !== true);
 }
 
 /** Counts the live documents in a data folder or a backup. */
-export function countDocuments(source: string): number {
-  return readerOf(source)((store) => store.counts().alive);
+export function countDocuments(source: string, options: ExportOptions = {}): number {
+  let total = 0;
+  for (const { source: replica, except } of rangesOf(source, "", options)) {
+    total += readerOf(replica)((store) => store.counts().alive);
+    for (const space of except) for (const _ of namesIn(rangeOf(replica, `${space}/`), "alive")) total--;
+  }
+  return total;
+}
+
+/** The unlisted documents come first. */
+function rangesOf(source: string, prefix: string, { spaces }: ExportOptions): Range[] {
+  const stored = storedReplicas(source);
+  const unlisted = stored.get(UNLISTED);
+  const chosen = [...stored].filter(([space]) => space !== UNLISTED && (spaces?.includes(space) ?? true));
+  if (chosen.length === 0) return [rangeOf(unlisted ?? source, prefix)];
+  // A split copies a prefix from the unlisted documents into the space of that name.
+  const old = unlisted === undefined ? undefined : rangeOf(unlisted, prefix);
+  if (old !== undefined && prefix.includes("/") && namesIn(old, "all").next().done !== true) return [old];
+  const inside = chosen
+    .filter(([space]) => space.startsWith(prefix) || space === spaceOf(prefix))
+    .map(([space, replica]) => rangeOf(replica, prefix.includes("/") ? prefix : `${space}/`))
+    .toSorted((a, b) => compareNames(a.prefix, b.prefix));
+  return old === undefined ? inside : [{ ...old, except: new Set(chosen.map(([space]) => space)) }, ...inside];
+}
+
+function rangeOf(source: string, prefix: string): Range {
+  return { source, prefix, except: new Set() };
+}
+
+function* namesIn({ source, prefix, except }: Range, include: Include): Generator<string, void> {
+  const read = readerOf(source);
+  for (let from = {}; ;) {
+    const rows = read((store) => listVisible(store, { prefix, ...from, include, limit: PAGE_DOCUMENTS }));
+    for (const { name } of rows) if (!except.has(spaceOf(name))) yield name;
+    if (rows.length < PAGE_DOCUMENTS) return;
+    from = { after: rows.at(-1)!.name };
+  }
+}
+
+/** Yields by name. The names of a space follow each other, so each space fits between two names of the first range. */
+function* readRanges([first, ...spaces]: readonly Range[], isFull: boolean): Generator<ExportedState, void> {
+  const read = ({ source, prefix }: Range): Generator<ExportedState, void> => readPages(source, { prefix, isFull });
+  if (first === undefined) return;
+  for (const state of read(first)) {
+    if (first.except.has(spaceOf(state.name))) continue;
+    while (spaces[0] !== undefined && compareNames(spaces[0].prefix, state.name) < 0) yield* read(spaces.shift()!);
+    yield state;
+  }
+  for (const space of spaces) yield* read(space);
 }
 
 function readerOf(source: string): <T>(read: (store: SqliteStore) => T) => T {

@@ -5,7 +5,7 @@
  * Invariants
  * 1. The restore is built and verified in a staging subfolder. The database then moves up first, in one rename. Before
  *    that, the folder has no replica and nothing that blocks another restore; after it, the replica is complete. A peer
- *    recreates any other missing file.
+ *    recreates any other missing file. Spaces move up just before the database, while invariant 2 keeps peers out.
  * 2. The folder is locked throughout, so that no peer creates an empty replica in it. The remains of a killed restore
  *    also keep peers out (`refuseHalfRestored`) until the next restore clears them.
  * 3. A failed restore leaves the folder as it was.
@@ -15,6 +15,7 @@ import fs from "node:fs";
 import path from "node:path";
 import { YarrowError } from "@yarrow/protocol";
 
+import { SPACES_FOLDER } from "../scopes/space-name.ts";
 import { FREE_BYTES_MIN, readFreeBytes } from "../store/boot-check.ts";
 import { DATABASE_FILE, isHalfRestored, LOCK_FILE, RESTORING } from "../store/database-file.ts";
 import { lockFolders } from "../store/lock.ts";
@@ -73,9 +74,11 @@ export class RestoreTarget {
    */
   take(): void {
     this.#assertFree(this.#folder);
-
-    const names = fs.readdirSync(this.made).filter((name) => name !== LOCK_FILE && name !== DATABASE_FILE);
-    this.#moveUp(DATABASE_FILE);
+    const staged = fs.readdirSync(this.made);
+    const names = staged.filter((name) => ![LOCK_FILE, DATABASE_FILE, SPACES_FOLDER].includes(name));
+    if (staged.includes(SPACES_FOLDER))
+      fs.renameSync(path.join(this.made, SPACES_FOLDER), path.join(this.#folder, SPACES_FOLDER));
+    if (staged.includes(DATABASE_FILE)) this.#moveUp(DATABASE_FILE);
     this.#taken = true;
     syncFolder(this.#folder);
     for (const name of names) this.#moveUp(name);

@@ -1,4 +1,5 @@
 /** Creates files and folders durably and with owner-only permissions, as the data folder requires. */
+import { randomBytes } from "node:crypto";
 import fs from "node:fs";
 import path from "node:path";
 import { YarrowError } from "@yarrow/protocol";
@@ -60,6 +61,23 @@ export function createDataFile(file: string): void {
   if (fs.existsSync(file)) return;
   createPrivateFile(file);
   giveToOwner(file);
+}
+
+/**
+ * Replaces a file atomically, by writing a temporary file and renaming it. Unless `isDurable` is false, the file and its
+ * folder are synced, so the new content survives a power failure.
+ */
+export function replaceFile(file: string, content: string | Uint8Array, { isDurable = true } = {}): void {
+  const temporary = `${file}.${randomBytes(4).toString("hex")}`;
+  try {
+    fs.writeFileSync(temporary, content, { mode: 0o600, flag: "wx", flush: isDurable });
+    giveToOwner(temporary);
+    fs.renameSync(temporary, file);
+  } catch (error) {
+    fs.rmSync(temporary, { force: true });
+    throw error;
+  }
+  if (isDurable) syncFolder(path.dirname(file));
 }
 
 /**

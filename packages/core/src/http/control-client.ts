@@ -179,11 +179,11 @@ class PeerClient implements AsyncDisposable {
 
   /** `file` must be an absolute path. Closing the client cancels the backup. */
   async backup(file: string, options: Omit<BackupOptions, "signal"> = {}): Promise<BackupManifest> {
-    const { onProgress, maxBytesPerSecond, force = false } = options;
+    const { onProgress, maxBytesPerSecond, toldAs, force = false } = options;
     const seen = lookAtFolder(path.dirname(file));
     assertNew(file, force);
     // A remote peer cannot write to a local path, so the backup is downloaded instead.
-    const where = this.#agent instanceof ControlAgent ? { file, seen, force } : {};
+    const where = this.#agent instanceof ControlAgent ? { file, seen, force, toldAs } : {};
     // JSON cannot represent Infinity.
     const rate = maxBytesPerSecond === Infinity ? Number.MAX_SAFE_INTEGER : maxBytesPerSecond;
     const body = { ...where, ...(rate === undefined ? {} : { maxBytesPerSecond: rate }) };

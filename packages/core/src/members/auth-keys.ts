@@ -7,7 +7,7 @@ import path from "node:path";
 import { readInvitedKeys } from "./member-file.ts";
 
 const FILE = "sign-in";
-const WITHDRAWN_FILE = "sign-in-withdrawn";
+export const WITHDRAWN_FILE = "sign-in-withdrawn";
 
 /** Takes the place of an invitation's keys once all are withdrawn. The peer must then be started with `--auth`. */
 export const SIGN_IN_WITHDRAWN = "withdrawn";

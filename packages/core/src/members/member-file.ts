@@ -17,7 +17,7 @@ import { MemberList, MEMBERS_MAX } from "./member-list.ts";
 import type { Owned } from "./member-list.ts";
 import { formatKey, parseKey } from "./public-key.ts";
 
-const MEMBER_FILE = "members";
+export const MEMBER_FILE = "members";
 const FIRST_WORDS = "yarrow members 1";
 /** Far more than the largest valid file. */
 const FILE_BYTES_MAX = MEMBERS_MAX * 1_024;

@@ -45,6 +45,7 @@ export class Members implements KnownStatements {
   readonly #refusals = new Map<string, string>();
   #inviter: string | undefined;
   #onOwned: (() => void) | undefined;
+  #onWritten: (() => void) | undefined;
 
   /** Errors: YARROW_STORE_FAILED. */
   constructor(options: MembersOptions) {
@@ -169,6 +170,11 @@ export class Members implements KnownStatements {
     this.#onOwned = listener;
   }
 
+  /** Sets the function to call after the list has been saved. */
+  onWritten(listener: () => void): void {
+    this.#onWritten = listener;
+  }
+
   /** Whether the invitation is newer than this peer's own membership statement. */
   needs({ permission }: Invitation): boolean {
     const known = this.#list?.get(this.publicKey);
@@ -282,6 +288,7 @@ export class Members implements KnownStatements {
       signInKeys: this.#signInKeys,
       inviter: this.#inviter,
     });
+    this.#onWritten?.();
   }
 
   #now(): number {

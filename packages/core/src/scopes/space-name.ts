@@ -42,11 +42,17 @@ export function spaceOf(name: string): string | undefined {
 
 /** A space's own folder inside a data folder or a backup folder. */
 export function spaceFolder(folder: string, space: string): string {
-  return path.join(folder, SPACES_FOLDER, space);
+  return space === UNLISTED ? folder : path.join(folder, SPACES_FOLDER, space);
+}
+
+/** Where a data folder keeps the copy of a space's members; see `members/member-copy.ts`. */
+export function spaceMembersFolder(folder: string, space: string): string {
+  return path.join(folder, "space-members", space);
 }
 
 /** A space's own location inside an archive. The URL's query is kept. */
 export function spaceArchiveUrl(url: string, space: string): string {
+  if (space === UNLISTED) return url;
   const [location = ""] = url.split(/[?#]/, 1);
   return `${location.replace(/\/$/, "")}/${SPACES_FOLDER}/${space}${url.slice(location.length)}`;
 }

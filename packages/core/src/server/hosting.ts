@@ -28,6 +28,8 @@ export interface Hosting {
   readonly sessionClosed: (id: SubscriberId) => void;
   /** Called once the peer has locked its folder, and before it reads its key. */
   readonly prepareFolder: (folder: string) => void;
+  /** The folder for the copy of a space's members. Undefined for the unlisted documents. */
+  readonly memberCopy: string | undefined;
   /** Erases a document together with its copy from before a split. Returns undefined if it has no such copy. */
   readonly eraseWithOldCopy: (name: string, options: EraseOptions) => Promise<EraseReport | undefined>;
   readonly createFrontend: (backend: PeerBackend) => Frontend;

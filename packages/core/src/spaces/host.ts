@@ -9,7 +9,7 @@
 import { createHash, randomBytes } from "node:crypto";
 import { hostname } from "node:os";
 import type { PeerId, ProcessId, Role } from "@yarrow/protocol";
-import type { SubscriberId } from "@yarrow/replica";
+import type { ReplicaConfig, SubscriberId } from "@yarrow/replica";
 import type { UserLimitOptions } from "../api/auth.ts";
 import type { Peer, PeerEvents } from "../api/peer.ts";
 import type { SpaceList } from "../api/spaces.ts";
@@ -20,7 +20,7 @@ import type { Counters } from "../base/counters.ts";
 import { Problems } from "../base/problems.ts";
 import type { Problem } from "../base/problems.ts";
 import { ServedNames } from "../scopes/served-names.ts";
-import { spaceFolder } from "../scopes/space-name.ts";
+import { spaceFolder, spaceMembersFolder } from "../scopes/space-name.ts";
 import type { Authorities } from "../base/trusted-authorities.ts";
 import { VERSION } from "../base/version.ts";
 import { PeerListeners } from "../engine/peer-listeners.ts";
@@ -54,6 +54,7 @@ export interface HostParts extends FrontendParts {
     /** Defined if the key is not that of the data folder. */
     readonly key: unknown;
     readonly catchUp: boolean;
+    readonly config: Partial<ReplicaConfig>;
     readonly durability: "full" | "normal";
     readonly userLimits: UserLimitOptions;
     readonly authorities: Authorities;
@@ -101,7 +102,7 @@ export class Host {
     this.#parts = parts;
     this.#problems = new Problems(log);
     this.listeners = new PeerListeners(log);
-    this.#readiness = new Readiness(directory, options.catchUp);
+    this.#readiness = new Readiness(directory, options.catchUp, options.config.catchUpMs);
     const isKnown = (name: string): boolean => directory.find(name)?.isKnown(name) ?? true;
     this.#authentication = createAuthentication(options, { sessions: this.#sockets, counters, isKnown });
     const auth = { authorities, log, problems: this.#problems, recheck: () => this.recheck() };
@@ -263,6 +264,7 @@ export class Host {
         const own = name === undefined ? undefined : this.directory.find(document);
         return own && root && eraseWithOldCopy(document, how, own, root);
       },
+      memberCopy: name === undefined ? name : spaceMembersFolder(options.folder, name),
       prepareFolder: (folder) => {
         if (name !== undefined && options.key === undefined) shareKey(options.folder, folder, options.log);
       },

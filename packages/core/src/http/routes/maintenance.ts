@@ -52,6 +52,7 @@ const backupRequest = z.strictObject({
     .object({ path: z.string(), device: z.string(), number: z.string() })
     .describe("The target folder as the caller sees it, to detect a different file system.")
     .optional(),
+  toldAs: text().describe("The name to show in the status, if the caller will move `file`.").optional(),
   maxBytesPerSecond: z.number().optional(),
   force: z.boolean().describe("Replace an existing file.").optional(),
 });
@@ -96,9 +97,9 @@ export const maintenanceRoutes = {
     body: jsonBody(backupRequest, JSON_BYTES_MAX),
     result: z.looseObject({ offered: z.string().optional() }) as unknown as z.ZodType<Backup>,
     kind: "long",
-    handle: async ({ peer, handOvers, caller, body: { file, seen, ...options }, signal, onProgress }) => {
+    handle: async ({ peer, handOvers, caller, body: { file, seen, toldAs, ...options }, signal, onProgress }) => {
       const write = (to: string): Promise<BackupManifest> =>
-        peer.backup(to, { ...options, toldAs: file, signal, onProgress });
+        peer.backup(to, { ...options, toldAs: file && (toldAs ?? file), signal, onProgress });
       if (file !== undefined && caller.right !== "own")
         throw new HttpError(403, "file can be given only over the control socket; omit it to download the backup");
       if (file !== undefined && (seen === undefined || canWriteTo(seen)))
@@ -221,7 +222,14 @@ export const maintenanceRoutes = {
 };
 
 /** Addresses without an open link, and writers that are members of the cluster but have no known address. */
-function unlinkedPeers({ peerId: own, role, links, members, membership }: PeerStatus): z.infer<typeof missingPeer>[] {
+function unlinkedPeers({
+  peerId: own,
+  publicKey,
+  role,
+  links,
+  members,
+  membership,
+}: PeerStatus): z.infer<typeof missingPeer>[] {
   const addresses = links
     .filter(({ state }) => state !== "open")
     .map(({ peerId = null, url = null, state, trouble }) => {
@@ -231,6 +239,10 @@ function unlinkedPeers({ peerId: own, role, links, members, membership }: PeerSt
   // Only the writers of a full mesh are all expected to link with each other.
   if (role !== "writer" || membership.mode !== "mesh") return addresses;
   const listed = new Set([own, ...links.map(({ peerId }) => peerId)]);
-  const others = members.known.filter(({ peerId, standing }) => standing === "writer" && !listed.has(peerId));
+  // A space whose folder was replaced has a new peer id, but is still the member with its key.
+  const keys = new Set([publicKey, ...links.map((link) => link.publicKey)]);
+  const others = members.known.filter(
+    (one) => one.standing === "writer" && !listed.has(one.peerId) && !keys.has(one.publicKey),
+  );
   return [...addresses, ...others.map(({ peerId }) => ({ peerId, url: null, reason: "not connected" }))];
 }
