@@ -62,11 +62,12 @@ describe("[VER4] two sites that restore the same state get the text once", () =>
     expect(textOf(restored(past, again), restored(past, again))).toBe(original);
   });
 
-  it("but different states never share a client id", () => {
+  it("but different words never share a client id", () => {
     const longer = edited(past, (t) => t.insert(5, "-"));
     const empty = edited(longer, (t) => t.delete(0, t.length));
     const [a, b] = [restored(past, empty), restored(longer, empty)];
     expect(textOf(a, b)).toBe(textOf(b, a));
-    expect(textOf(a, b)).toHaveLength(2 * original.length + 1);
+    // Equal words are the same items, and words that differ are both there.
+    expect(textOf(a, b).split(" ").sort()).toEqual([...original.split(" "), "t-wo"].sort());
   });
 });
