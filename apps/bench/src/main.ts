@@ -12,6 +12,7 @@ import { runDocuments } from "./documents.ts";
 import { failoverResult, runFailover } from "./failover.ts";
 import { type FanoutOptions, runFanout } from "./fanout.ts";
 import { runLag } from "./lag.ts";
+import { type DeletionOptions, runDeletion } from "./deletion.ts";
 import { runFolders } from "./folders.ts";
 import { runGossip } from "./gossip.ts";
 import { type IndexingOptions, runIndexing } from "./indexing.ts";
@@ -245,6 +246,15 @@ program
   .option("--against <folder>", "take turns with another built clone, and compare")
   .action(async (chosen: Omit<IndexingOptions, "progress">) => {
     await conclude("indexing", (progress) => runIndexing({ ...chosen, progress }));
+  });
+
+program
+  .command("deletion")
+  .description("measure the time to delete many documents")
+  .option("--documents <n>", "documents to delete", count, 100_000)
+  .option("--against <folder>", "take turns with another built clone, and compare")
+  .action(async (chosen: Omit<DeletionOptions, "progress">) => {
+    await conclude("deletion", (progress) => runDeletion({ ...chosen, progress }));
   });
 
 program

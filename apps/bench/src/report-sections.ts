@@ -167,6 +167,15 @@ export const SECTIONS: readonly Section[] = [
     ],
   },
   {
+    workload: "deletion",
+    title: "Deleting documents",
+    method: fill(`Two linked peers run in the benchmark's process. One deletes {documents} documents. The CPU time
+      includes the replication. The other build is release 0.2.0, whose deletions do not record what they have seen. It is
+      given with \`--against FOLDER\`, and the builds take turns of 1,000 documents.`),
+    flags: { documents: "--documents" },
+    tables: [["deletions", "time", "ms", "other build"]],
+  },
+  {
     workload: "indexing",
     title: "Building the search index",
     method: fill(`The index of {documents} documents, each of 1,000 generated words, is rebuilt {runs} times. The table
