@@ -27,6 +27,7 @@ const FIGURES = {
   cores: ["cores used", ({ cores }) => cores],
   back: ["seconds until all tabs are back", ({ returnSeconds }) => returnSeconds],
   backCpu: ["CPU ms per returning tab", ({ returnCpuMsEach }) => returnCpuMsEach],
+  backWait: ["worst delay of a connected user while they return, ms", ({ returnBystanderMs }) => returnBystanderMs],
 } as const satisfies Record<string, readonly [string, (day: Day) => number]>;
 
 type Figure = keyof typeof FIGURES;
@@ -100,6 +101,7 @@ async function measureDays({ sizes, contenders, progress }: Surroundings): Promi
     line("cores", atMost(0.6)),
     line("back", atMost(3)),
     line("backCpu"),
+    line("backWait", atMost(250)),
   ];
 }
 

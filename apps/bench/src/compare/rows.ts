@@ -9,6 +9,7 @@ import { shareProcessors } from "../processors.ts";
 import type { Progress } from "../progress.ts";
 import { type Crash, measureCrash } from "./crash.ts";
 import { DAY_ROWS } from "./day-rows.ts";
+import { INTERFERENCE_ROWS } from "./interference-rows.ts";
 import { type Line, atMost, byName, noMoreThanTheBest, noMoreThanHocuspocus, shareOfTheBest } from "./lines.ts";
 import { measureOpenings } from "./opening.ts";
 import { baselinePair, makeHocuspocusPair, yarrowPair } from "./pairs.ts";
@@ -20,6 +21,8 @@ export interface Sizes {
   /** The sizes of the working day, in ascending order, and its measured typing time. */
   readonly tabs: readonly number[];
   readonly daySeconds: number;
+  /** The share of their full size at which the rows of `interference-rows.ts` run. */
+  readonly share: number;
   readonly rounds: number;
   readonly keystrokes: number;
   readonly documents: number;
@@ -53,6 +56,7 @@ const PAIR = { readers: 1, rate: 100, turnSeconds: 5, saturated: false, processo
 
 export const ROWS: readonly Row[] = [
   ...DAY_ROWS,
+  ...INTERFERENCE_ROWS,
   {
     name: "crash",
     method: `**\`kill -9\` at full speed.** Each of 100 documents has an observer, and a writer that keeps 64 updates in

@@ -7,9 +7,9 @@ import * as Y from "yjs";
 import { BareSocket } from "../bare-socket.ts";
 import { answerQuestions } from "../crowd.ts";
 import { KeystrokeWriter, clockMs, readStamps, stampOf } from "../keystrokes.ts";
-import { quantile } from "../statistics.ts";
 import { pause } from "../waiting.ts";
 import * as wire from "../wire.ts";
+import { Arrivals, KEY_INTERVAL_MS, type Latency, TABS_PER_TYPIST, drain, spread } from "./arrivals.ts";
 import { writeRichText } from "./typing.ts";
 
 export type TabsQuestion =
@@ -21,13 +21,6 @@ export type TabsQuestion =
   /** Connects one more tab for each existing one, all at once, while the others type. */
   | { readonly kind: "join" };
 
-export interface Latency {
-  readonly p50Ms: number;
-  readonly p99Ms: number;
-  /** Some messages had not arrived when the wait ended, so the figures are lower bounds. */
-  readonly isCutOff: boolean;
-}
-
 export interface TabsAnswer {
   /** How long the step took. */
   readonly seconds: number;
@@ -36,39 +29,13 @@ export interface TabsAnswer {
 }
 
 const TABS_PER_DOCUMENT = 3;
-/** One tab in this many types. It exceeds the tabs per document, so a document has at most one typist. */
-const TABS_PER_TYPIST = 10;
-const KEY_INTERVAL_MS = 200;
 const RENEWAL_INTERVAL_MS = 15_000;
 /** Documents that are being opened at any moment before the measurement. */
 const OPENED_AT_ONCE = 32;
 /** The delay before a tab reconnects after a failure. */
 const RETRY_MS = 200;
-/** How long to wait for outstanding keystrokes. One that is still missing then counts as at least this late. */
-const DRAIN_MS = 5_000;
 
 const CONTENT = writeRichText(44_000);
-
-/** The arrival times of one kind of message during a typing step. */
-class Arrivals {
-  expected = 0;
-  readonly #startMs = clockMs();
-  readonly #latenciesMs: number[] = [];
-
-  /** A server may repeat an older awareness state, which is not counted. */
-  readonly record = (stampMs: number): void => {
-    if (stampMs >= this.#startMs) this.#latenciesMs.push(clockMs() - stampMs);
-  };
-
-  get missing(): number {
-    return Math.max(0, this.expected - this.#latenciesMs.length);
-  }
-
-  summarize(): Latency {
-    const sorted = Float64Array.from([...this.#latenciesMs, ...Array<number>(this.missing).fill(DRAIN_MS)]).sort();
-    return { p50Ms: quantile(sorted, 0.5), p99Ms: quantile(sorted, 0.99), isCutOff: this.missing > 0 };
-  }
-}
 
 /** What the tabs of one document know about it. */
 interface Document {
@@ -225,8 +192,7 @@ async function type(seconds: number): Promise<TabsAnswer> {
   const stop = startTyping();
   await pause(1_000 * seconds);
   stop();
-  const deadline = performance.now() + DRAIN_MS;
-  while (keys.missing > 0 && performance.now() < deadline) await pause(10);
+  await drain(keys);
   // Cursors have no expected count, because a server may send only the latest of several moves.
   return { seconds, keys: keys.summarize(), cursors: cursors.summarize() };
 }
@@ -242,15 +208,4 @@ async function join(): Promise<void> {
 function startTyping(): () => void {
   const typists = tabs.filter(({ types }) => types);
   return spread(typists, KEY_INTERVAL_MS, (tab) => tab.type());
-}
-
-/** Calls `act` once per interval for each tab, evenly spaced, until the returned function is called. */
-function spread(chosen: readonly Tab[], intervalMs: number, act: (tab: Tab) => void): () => void {
-  const startMs = performance.now();
-  let done = 0;
-  const timer = setInterval(() => {
-    const due = ((performance.now() - startMs) / intervalMs) * chosen.length;
-    while (done < due) act(chosen[done++ % chosen.length]!);
-  }, 1);
-  return () => clearInterval(timer);
 }

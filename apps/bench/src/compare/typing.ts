@@ -63,6 +63,22 @@ export function writeRichText(bytes: number): RichText {
   return { update: Y.encodeStateAsUpdate(doc), clocks: Y.decodeStateVector(vector), deletions };
 }
 
+/** A rich-text document of about 800 bytes per paragraph, written by 40 authors in scattered pieces. */
+export function writeLargeText(paragraphs: number): Uint8Array {
+  const random = seededRandom(paragraphs);
+  const doc = new Y.Doc();
+  for (let index = 0; index < paragraphs; index++) {
+    doc.clientID = 1_000 + (index % 40);
+    const [paragraph, text] = [new Y.XmlElement("paragraph"), new Y.XmlText()];
+    doc.getXmlFragment("default").insert(0, [paragraph]);
+    paragraph.push([text]);
+    for (let word = 0; word < 30; word++)
+      text.insert(Math.floor(random() * text.length), `word${word} `, word % 11 === 0 ? { bold: true } : undefined);
+    text.delete(5, 9);
+  }
+  return Y.encodeStateAsUpdate(doc);
+}
+
 /** The text that a client has after receiving these y-websocket frames. */
 export function textOfFrames(frames: readonly Buffer[]): string {
   const decoded = frames.map((frame) => decodeSyncFrame(frame));

@@ -5,7 +5,9 @@ import { processorSeconds } from "../processor-time.ts";
 import { residentMB } from "../resident-memory.ts";
 import { makeScratch } from "../scratch.ts";
 import { DeadlineError, pause, within } from "../waiting.ts";
-import type { Latency, TabsAnswer, TabsQuestion } from "./tabs.ts";
+import type { Latency } from "./arrivals.ts";
+import { openBystander } from "./bystander.ts";
+import type { TabsAnswer, TabsQuestion } from "./tabs.ts";
 
 export interface DayOptions {
   readonly tabs: number;
@@ -28,6 +30,8 @@ export interface Day {
   readonly returnSeconds: number;
   readonly isReturnCutOff: boolean;
   readonly returnCpuMsEach: number;
+  /** The worst delay of a user who stays connected meanwhile. Not measured on a server that needs tokens. */
+  readonly returnBystanderMs: number;
 }
 
 /** An overloaded server may never finish opening or readmitting 9,000 tabs. */
@@ -35,7 +39,7 @@ const STEP_TIMEOUT_MS = 75_000;
 const SETTLE_MS = 1_000;
 
 export function measureDay(contender: Contender, options: DayOptions): Promise<Day> {
-  return withTabs(contender, options, async (crowd, { pids }) => {
+  return withTabs(contender, options, async (crowd, { pids, url, tokenOf }) => {
     const before = { cpu: processorSeconds(...pids), atMs: performance.now() };
     const { keys, cursors } = await crowd.ask({ kind: "type", seconds: options.seconds });
     const cpu = processorSeconds(...pids);
@@ -43,14 +47,36 @@ export function measureDay(contender: Contender, options: DayOptions): Promise<D
     const memoryMB = pids.reduce((sum, pid) => sum + residentMB(pid), 0);
     const { returnSecondsMax = STEP_TIMEOUT_MS / 1_000 } = options;
     const typed = { contender: contender.name, keys: keys!, cursors: cursors!, memoryMB, cores };
-    const notBack = { ...typed, returnSeconds: Number.NaN, isReturnCutOff: false, returnCpuMsEach: Number.NaN };
+    const notBack = {
+      ...typed,
+      returnSeconds: Number.NaN,
+      isReturnCutOff: false,
+      returnCpuMsEach: Number.NaN,
+      returnBystanderMs: Number.NaN,
+    };
     if (returnSecondsMax === 0) return notBack;
-    const back = await within(crowd.ask({ kind: "return" }), 1_000 * returnSecondsMax, "the tabs").catch(unlessLate);
+    const comeBack = async (): Promise<TabsAnswer | undefined> => {
+      const answer = await within(crowd.ask({ kind: "return" }), 1_000 * returnSecondsMax, "the tabs").catch(
+        unlessLate,
+      );
+      // A tab counts as back when it has the server's answer. The server handles the tab's own answer after that.
+      await pause(SETTLE_MS);
+      return answer;
+    };
+    await using bystander = tokenOf === undefined ? await openBystander(url).catch(unlessLate) : undefined;
+    const { result: back, worstMs } = (await bystander?.during(comeBack)) ?? {
+      result: await comeBack(),
+      worstMs: Number.NaN,
+    };
     if (back === undefined) return { ...notBack, returnSeconds: returnSecondsMax, isReturnCutOff: true };
-    // A tab counts as back when it has the server's answer. The server handles the tab's own answer after that.
-    await pause(SETTLE_MS);
     const returnCpuMsEach = (1_000 * (processorSeconds(...pids) - cpu)) / options.tabs;
-    return { ...typed, returnSeconds: back.seconds, isReturnCutOff: false, returnCpuMsEach };
+    return {
+      ...typed,
+      returnSeconds: back.seconds,
+      isReturnCutOff: false,
+      returnCpuMsEach,
+      returnBystanderMs: worstMs,
+    };
   });
 }
 

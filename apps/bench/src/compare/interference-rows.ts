@@ -1,0 +1,233 @@
+/** The rows of the comparison in which one heavy workload runs next to a user of another document. */
+import { randomBytes } from "node:crypto";
+import * as Y from "yjs";
+import { type Contender, type Server, baseline, yarrow } from "../contenders.ts";
+import { startCrowd } from "../crowd.ts";
+import { KeystrokeWriter, clockMs } from "../keystrokes.ts";
+import { PeerProcess, freePort, rootsEqual } from "../processes.ts";
+import { processorSeconds } from "../processor-time.ts";
+import { openRawClient } from "../raw-client.ts";
+import { peakResidentMB } from "../resident-memory.ts";
+import { makeScratch } from "../scratch.ts";
+import { pause, within } from "../waiting.ts";
+import { type Bystander, openBystander } from "./bystander.ts";
+import type { CrowdAnswer, CrowdQuestion } from "./crowd-tabs.ts";
+import { type Line, atMost, byName } from "./lines.ts";
+import type { Row, Surroundings } from "./rows.ts";
+import { startSlowProxy } from "./slow-proxy.ts";
+import { writeLargeText } from "./typing.ts";
+
+const BYSTANDER = "worst delay in another document, ms";
+const LINK_BYTES_PER_SECOND = 128 * 1024;
+const MIB = 1024 * 1024;
+const UPLOAD_TIMEOUT_MS = 120_000;
+
+export const INTERFERENCE_ROWS: readonly Row[] = [
+  {
+    name: "crowd",
+    method: `**A crowded document.** Every tab moves its pointer and echoes the awareness states that it receives, as stock
+      providers do. One tab in ten types five keys per second. In this row and the next three, a user of another document
+      types 20 keys per second, and the worst delay of one of those is reported.`,
+    measure: async (surroundings) => {
+      const [cores, , bystander] = await measureCrowds(surroundings, 100, 5);
+      const [, keys, other] = await measureCrowds(surroundings, 500, 2);
+      return [{ ...cores, target: atMost(0.36) }, bystander, { ...keys, target: atMost(100) }, other];
+    },
+  },
+  {
+    name: "rush",
+    method: `**A rush on a large document.** All tabs open one rich-text document at once, while a user types in it. A dash
+      means that the server did not answer every tab within 30 s.`,
+    measure: measureRushes,
+  },
+  {
+    name: "slow-link",
+    method: `**A slow link.** Two peers are linked through a proxy that passes 128 KiB/s in each direction. No bandwidth limit
+      is configured. A file is stored on one peer, and the other user's keystrokes are read on the second. For the outage,
+      the proxy is closed while files are stored and the user types, and the delay counts from the reconnection. Only
+      Yarrow runs this row and the next.`,
+    measure: measureSlowLink,
+  },
+  {
+    name: "uploads",
+    method: `**Large uploads.** Several clients each send a file at the same time. The peer is told that its container has
+      512 MiB, but the limit is not enforced. Memory is the peak resident size. In the second test, one user begins 100
+      messages of 8 MiB and never finishes them.`,
+    measure: measureUploads,
+  },
+];
+
+async function measureCrowds(
+  { contenders, sizes }: Surroundings,
+  full: number,
+  movesPerSecond: number,
+): Promise<[Line, Line, Line]> {
+  const tabs = Math.ceil(full * sizes.share);
+  const runs = await inTurn(contenders, async ({ url, pids }, bystander) => {
+    await using crowd = startCrowd<CrowdQuestion, CrowdAnswer>("compare/crowd-tabs");
+    await crowd.ask({ kind: "open", url, tabs });
+    await crowd.ask({ kind: "work", seconds: sizes.seconds / 2, movesPerSecond });
+    const before = { cpu: processorSeconds(...pids), atMs: performance.now() };
+    const { result, worstMs } = await bystander.during(() =>
+      crowd.ask({ kind: "work", seconds: sizes.seconds, movesPerSecond }),
+    );
+    const cores = (1_000 * (processorSeconds(...pids) - before.cpu)) / (performance.now() - before.atMs);
+    return { cores, keys: result.keys!, worstMs };
+  });
+  const what = `${tabs} tabs in one document, ${movesPerSecond} moves/s`;
+  const cutOff = new Set(runs.filter(({ keys }) => keys.isCutOff).map(({ contender }) => contender));
+  return [
+    { what: `${what}: cores used`, found: byName(runs, ({ cores }) => cores) },
+    { what: `${what}: keystroke p99 ms`, found: byName(runs, ({ keys }) => keys.p99Ms), cutOff },
+    { what: `${what}: ${BYSTANDER}`, found: byName(runs, ({ worstMs }) => worstMs) },
+  ];
+}
+
+async function measureRushes({ contenders, sizes }: Surroundings): Promise<Line[]> {
+  const tabs = Math.ceil(150 * sizes.share);
+  const content = writeLargeText(Math.ceil(5_000 * sizes.share));
+  const runs = await inTurn(contenders, async ({ url }, bystander) => {
+    await using crowd = startCrowd<CrowdQuestion, CrowdAnswer>("compare/crowd-tabs");
+    await upload(url, "large", content);
+    const typist = await openRawClient(url, "large", () => {});
+    const keystrokes = new KeystrokeWriter(typist.clientId);
+    const typing = setInterval(() => typist.send([keystrokes.next(clockMs())]), 100);
+    try {
+      // Lets the server finish saving the upload.
+      await pause((1_000 * sizes.seconds) / 2);
+      return await bystander.during(() => crowd.ask({ kind: "rush", url, name: "large", tabs }));
+    } finally {
+      clearInterval(typing);
+    }
+  });
+  const what = `${tabs} tabs open ${(content.length / 1e6).toFixed(1)} MB at once`;
+  return [
+    { what: `${what}: seconds`, found: byName(runs, ({ result }) => result.seconds) },
+    { what: `${what}: ${BYSTANDER}`, found: byName(runs, ({ worstMs }) => worstMs), target: atMost(100) },
+  ];
+}
+
+async function measureSlowLink({ contenders, sizes: { share } }: Surroundings): Promise<Line[]> {
+  if (!contenders.includes(yarrow)) return [];
+  await using scratch = await makeScratch("slow-link");
+  await using near = await PeerProcess.start({
+    data: scratch.inside("near"),
+    port: await freePort(),
+    discovery: false,
+  });
+  await using link = await startSlowProxy(new URL(near.url), LINK_BYTES_PER_SECOND);
+  await using far = await PeerProcess.start({
+    data: scratch.inside("far"),
+    port: await freePort(),
+    discovery: false,
+    peers: [link.url],
+  });
+  await upload(near.url, "first", fileOf(16));
+  await rootsEqual([near, far]);
+  await using bystander = await openBystander(near.url, far.url);
+  const bytes = Math.ceil(2 * MIB * share);
+  const crossing = await bystander.during(async () => {
+    const startMs = performance.now();
+    await upload(near.url, "file", fileOf(bytes), far.url);
+    return (performance.now() - startMs) / 1_000;
+  });
+  const files = Math.ceil(100 * share);
+  const outage = await bystander.during(async () => {
+    const cutAt = clockMs();
+    link.cut();
+    for (let index = 0; index < files; index++) await upload(near.url, `file/${index}`, fileOf(1e6));
+    const linkedAt = await link.heal();
+    await pause(10_000 * share);
+    return linkedAt - cutAt;
+  });
+  const what = `${(bytes / MIB).toFixed(1)} MiB crosses a link of 128 KiB/s`;
+  return [
+    ours(`${what}: seconds`, crossing.result),
+    { ...ours(`${what}: ${BYSTANDER}`, crossing.worstMs), target: atMost(3_000) },
+    {
+      ...ours(`${files} MB waits after an outage: ${BYSTANDER}`, outage.worstMs - outage.result),
+      target: atMost(5_000),
+    },
+  ];
+}
+
+async function measureUploads({ contenders, sizes: { share } }: Surroundings): Promise<Line[]> {
+  if (!contenders.includes(yarrow)) return [];
+  const limited: Contender = {
+    name: yarrow.name,
+    start: (folder) =>
+      yarrow.start(folder, {
+        NODE_OPTIONS: `--import=data:text/javascript,process.constrainedMemory=()=>${512 * MIB}`,
+      }),
+  };
+  const measure = async (what: string, work: (url: string) => Promise<unknown>): Promise<Line[]> => {
+    const runs = await inTurn([limited], async ({ url, pids: [pid] }, bystander) => {
+      const { worstMs } = await bystander.during(() => work(url).then(() => pause(3_000 * share)));
+      return { worstMs, peakMB: peakResidentMB(pid!) };
+    });
+    return [
+      {
+        what: `${what}: memory MB`,
+        found: byName(runs, ({ peakMB }) => peakMB),
+        target: atMost(Math.floor((512 * MIB) / 1e6)),
+      },
+      { what: `${what}: ${BYSTANDER}`, found: byName(runs, ({ worstMs }) => worstMs) },
+    ];
+  };
+  const files = Array.from({ length: 4 }, () => fileOf(Math.ceil(30e6 * share)));
+  const unfinished = Buffer.alloc(Math.ceil(8 * MIB * share));
+  const begin = async (url: string, index: number): Promise<void> => {
+    const { socket } = await openRawClient(url, `unfinished/${index}`, () => {});
+    socket.send(unfinished, { fin: false });
+  };
+  return [
+    ...(await measure(`four uploads of ${30 * share} MB`, (url) =>
+      Promise.all(files.map((file, index) => upload(url, `file/${index}`, file))),
+    )),
+    ...(await measure("100 unfinished uploads", (url) =>
+      Promise.all(Array.from({ length: 100 }, (_, index) => begin(url, index))),
+    )),
+  ];
+}
+
+/** Runs a workload on one fresh server after the other. Another server that fails under it gets no figures. */
+async function inTurn<T>(
+  contenders: readonly Contender[],
+  measure: (server: Server, bystander: Bystander) => Promise<T>,
+): Promise<(T & { readonly contender: string })[]> {
+  const runs: (T & { readonly contender: string })[] = [];
+  for (const contender of contenders.filter((one) => one !== baseline)) {
+    await using scratch = await makeScratch("interference");
+    const server = await contender.start(scratch.inside("data"));
+    try {
+      await using bystander = await openBystander(server.url);
+      runs.push({ ...(await measure(server, bystander)), contender: contender.name });
+    } catch (error) {
+      if (contender.name === yarrow.name) throw error;
+    } finally {
+      await server.close();
+    }
+  }
+  return runs;
+}
+
+function ours(what: string, value: number): Line {
+  return { what, found: new Map([[yarrow.name, value]]) };
+}
+
+function fileOf(bytes: number): Uint8Array {
+  const doc = new Y.Doc();
+  doc.getMap("file").set("bytes", new Uint8Array(randomBytes(bytes)));
+  return Y.encodeStateAsUpdate(doc);
+}
+
+/** Sends an update to `url`, and resolves when a reader at `readUrl` has received it. */
+async function upload(url: string, name: string, update: Uint8Array, readUrl = url): Promise<void> {
+  let resolve = (): void => {};
+  const arrived = new Promise<void>((done) => (resolve = done));
+  const reader = await openRawClient(readUrl, name, ({ length }) => length > update.length / 2 && resolve());
+  const writer = await openRawClient(url, name, () => {});
+  writer.send([update]);
+  await within(arrived, UPLOAD_TIMEOUT_MS, `the upload of ${name}`);
+  await Promise.all([reader.close(), writer.close()]);
+}
