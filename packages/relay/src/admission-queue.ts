@@ -2,6 +2,9 @@
  * Admission queue for sessions that connect before the peer, or their document, is ready. Their frames are buffered and
  * processed on admission, or when they close. An immediate rejection would make providers reconnect ten times per
  * second. So a session is rejected only after a delay, and can then be routed to another peer.
+ *
+ * A ready peer admits a limited number of sessions per step, so that the edits of connected users pass in between. A
+ * session that only waits for its turn is never rejected.
  */
 import type { AwaitedDocuments } from "./awaited-documents.ts";
 import { CLOSE_OVERLOADED } from "./close-code.ts";
@@ -27,6 +30,11 @@ export class AdmissionQueue {
   readonly #sessions: SessionTable;
   readonly #awaited: AwaitedDocuments;
   readonly #waiting: LifetimeQueue<Session>;
+  /** Sessions that only wait for their turn, in order. */
+  readonly #queued: LifetimeQueue<Session>;
+  readonly #hadTurn = new WeakSet<Session>();
+  readonly #turnsPerStep: number;
+  #turnsLeft = 0;
   readonly #kept = new WeakMap<Session, Kept>();
   #now = 0;
 
@@ -35,19 +43,27 @@ export class AdmissionQueue {
     this.#replica = replica;
     this.#sessions = sessions;
     this.#waiting = sessions.createQueue(config.waitMs);
+    this.#queued = sessions.createQueue(Infinity);
+    this.#turnsPerStep = config.admissionsPerStepMax;
   }
 
   /** Buffers the frame and returns true if the session must wait. */
   keeps(session: Session, frame: Uint8Array): boolean {
     const reason = this.#reasonFor(session);
-    if (reason === undefined) return false;
+    if (reason === undefined && !this.#kept.has(session) && this.#takeTurn(session)) return false;
     const kept = this.#kept.get(session) ?? { frames: [], bytes: 0 };
     this.#kept.set(session, kept);
     kept.frames.push(frame);
     kept.bytes += frame.length;
-    if (!this.#waiting.has(session)) this.#waiting.start(session, this.#now);
-    if (kept.bytes > KEPT_BYTES_MAX) this.#turnAway(session, reason);
+    const queue = reason === undefined ? this.#queued : this.#waiting;
+    if (!this.#waiting.has(session) && !this.#queued.has(session)) queue.start(session, this.#now);
+    if (reason !== undefined && kept.bytes > KEPT_BYTES_MAX) this.#turnAway(session, reason);
     return true;
+  }
+
+  /** True if a session has sent too much to keep waiting for its turn. The caller must then `take` its frames. */
+  overflows(session: Session): boolean {
+    return (this.#kept.get(session)?.bytes ?? 0) > KEPT_BYTES_MAX;
   }
 
   /** Removes and returns a session's buffered frames. */
@@ -55,6 +71,8 @@ export class AdmissionQueue {
     const frames = this.#kept.get(session)?.frames ?? [];
     this.#kept.delete(session);
     this.#waiting.delete(session);
+    this.#queued.delete(session);
+    this.#hadTurn.add(session);
     return frames;
   }
 
@@ -64,17 +82,35 @@ export class AdmissionQueue {
    */
   takeAdmitted(now: number): Session[] {
     this.#now = now;
-    const admitted = this.#admitted();
-    for (const session of admitted) this.#waiting.delete(session);
+    this.#turnsLeft = this.#turnsPerStep;
+    for (const session of this.#ready()) {
+      this.#waiting.delete(session);
+      this.#queued.start(session, now);
+    }
+    const admitted: Session[] = [];
+    for (let next = this.#queued.oldest(); next !== undefined && this.#takeTurn(next); next = this.#queued.oldest()) {
+      this.#queued.delete(next);
+      // A bridge may have begun to serve its document while the session waited.
+      if (this.#reasonFor(next) === undefined) admitted.push(next);
+      else this.#waiting.start(next, now);
+    }
     for (const session of this.#waiting.takeDue(now)) this.#turnAway(session, this.#reasonFor(session) ?? "");
     return admitted;
   }
 
   nextDeadline(): number {
-    return this.#admitted().length > 0 ? this.#now : this.#waiting.nextDeadline();
+    return this.#queued.size > 0 || this.#ready().length > 0 ? this.#now : this.#waiting.nextDeadline();
   }
 
-  #admitted(): Session[] {
+  #takeTurn(session: Session): boolean {
+    if (session.state.kind !== "silent" || this.#hadTurn.has(session)) return true;
+    if (this.#turnsLeft <= 0) return false;
+    this.#turnsLeft--;
+    this.#hadTurn.add(session);
+    return true;
+  }
+
+  #ready(): Session[] {
     if (this.#waiting.size === 0 || this.#replica.notYet() !== undefined) return [];
     return this.#waiting.items().filter((session) => this.#reasonFor(session) === undefined);
   }

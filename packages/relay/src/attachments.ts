@@ -3,6 +3,7 @@
  * that are cited here by number are defined in `session.ts`.
  */
 import type { Answer, Deliver } from "@yarrow/replica";
+import { AnswerQueue } from "./answer-queue.ts";
 import { CLOSE_OVERLOADED } from "./close-code.ts";
 import type { LifetimeQueue } from "./lifetime-queue.ts";
 import type { Outbox } from "./outbox.ts";
@@ -25,6 +26,7 @@ export class Attachments {
   readonly #askedLately: LifetimeQueue<Session>;
   /** Cache of SyncStep2 frames, so that sessions that get the same answer share one frame. */
   readonly #answerFrames = new WeakMap<Uint8Array, Uint8Array>();
+  readonly #answers: AnswerQueue;
   #now = 0;
 
   constructor(
@@ -39,6 +41,7 @@ export class Attachments {
     this.#presence = presence;
     this.#sessions = sessions;
     this.#replica = replica;
+    this.#answers = new AnswerQueue(config.answerBytesPerStep, sessions.createQueue(Infinity));
     this.#congested = sessions.createQueue(config.congestedMs);
     this.#attachedLately = sessions.createQueue(config.askIntervalMs);
     this.#askedLately = sessions.createQueue(config.askIntervalMs);
@@ -50,6 +53,7 @@ export class Attachments {
 
   keepTime(now: number): void {
     this.#now = now;
+    for (const [session, update] of this.#answers.takeTurn()) this.#sendAnswer(session, update);
     for (const session of this.#congested.takeDue(now)) this.#closeIfStalled(session);
     for (const session of this.#askedLately.takeDue(now)) {
       if (session.gapStateVector !== undefined) this.gap(session, session.gapStateVector);
@@ -60,6 +64,7 @@ export class Attachments {
   }
 
   nextDeadline(): number {
+    if (this.#answers.size > 0) return this.#now;
     return Math.min(
       this.#congested.nextDeadline(),
       this.#askedLately.nextDeadline(),
@@ -104,8 +109,14 @@ export class Attachments {
     this.#outbox.sendAtOnce(session, syncStep1Frame(stateVector));
   }
 
-  /** Sends SyncStep2, the content that the session lacks, followed by everything that was held back for it. */
+  /** Takes the content that a session lacks. A joining session may have to wait for its turn to get it. */
   answer(session: Session, { update }: Answer): void {
+    if (session.state.kind === "joining" && this.#answers.keeps(session, update, this.#now)) return;
+    this.#sendAnswer(session, update);
+  }
+
+  /** Sends SyncStep2, followed by everything that was held back for the session. */
+  #sendAnswer(session: Session, update: Uint8Array): void {
     session.answerDue = false;
     const { state } = session;
     if (state.kind === "congested") return;
@@ -188,6 +199,8 @@ export class Attachments {
     const { state } = session;
     if (state.kind !== "live" && state.kind !== "joining") return;
     const since = this.#now;
+    // The updates that were held back behind a waiting answer are dropped, so that answer is no longer complete.
+    this.#answers.drop(session);
     if (state.kind === "joining") {
       session.state = { kind: "congested", since, known: state.known, ask: state.ask, again: state.again };
     } else {

@@ -43,6 +43,11 @@ export interface RelayConfig {
   /** Time that a client waits for a peer that is not ready before it is closed with 1013. */
   readonly waitMs: number;
 
+  /** Sessions that begin their first sync in one step. Higher: longer pauses when many connect at once. */
+  readonly admissionsPerStepMax: number;
+  /** After this many bytes of large SyncStep2 messages in one step, further ones wait. Higher: longer pauses. */
+  readonly answerBytesPerStep: number;
+
   /** Time that a rejection is remembered. A repeat for the same address and document within it is parked (delayed). */
   readonly denialMs: number;
   /** Rejections remembered. Beyond this, the oldest is forgotten. */
@@ -109,6 +114,8 @@ export const RELAY_DEFAULTS: RelayConfig = {
   congestionWindowMs: 60_000,
 
   waitMs: 5_000,
+  admissionsPerStepMax: 64,
+  answerBytesPerStep: 2 * MIB,
 
   denialMs: 60_000,
   denialsMax: 10_000,

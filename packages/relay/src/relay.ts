@@ -289,7 +289,9 @@ export class Relay {
   }
 
   #receive(session: Session, bytes: Uint8Array): void {
-    if (session.state.kind !== "parked" && !this.#admission.keeps(session, bytes)) this.#read(session, bytes);
+    if (session.state.kind === "parked") return;
+    if (!this.#admission.keeps(session, bytes)) this.#read(session, bytes);
+    else if (this.#admission.overflows(session)) this.#hearKept(session);
   }
 
   /** Processes the frames that were buffered while the session waited for admission. */

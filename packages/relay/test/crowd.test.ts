@@ -135,3 +135,78 @@ describe("edits", () => {
     expect(batchOf(desk)).toEqual(["edit 2", "edit 1"]);
   });
 });
+
+describe("a rush", () => {
+  const frame = (session: number, bytes: Uint8Array) => ({ type: "session-frame", session, bytes }) as const;
+  const answered = (effects, ids: number[]): number[] =>
+    ids.filter((id) => effects.to(id).some(({ says }) => says === "step2"));
+  const range = (from: number, count: number): number[] => Array.from({ length: count }, (_, index) => from + index);
+
+  function textOf(length: number): Uint8Array {
+    const doc = new Y.Doc();
+    doc.getText("t").insert(0, "x".repeat(length));
+    return Y.encodeStateAsUpdate(doc);
+  }
+
+  /** Session 1 is connected to another document, and `ids` have connected to "note" without a word. */
+  function rush(ids: number[]): Desk {
+    const desk = new Desk();
+    desk.join(1, "other");
+    for (const id of ids) desk.open(id);
+    return desk;
+  }
+
+  it("[FAIR8] is admitted 64 sessions per step, in order and behind the edits of connected users", () => {
+    const ids = range(2, 150);
+    const desk = rush(ids);
+    const first = desk.step(...ids.map((id) => frame(id, step1())), frame(1, update(textOf(1))));
+    expect(first.to(1)).toHaveLength(1);
+    expect(answered(first, ids)).toEqual(range(2, 64));
+    // Waiting for a turn has no time limit, and later frames keep their order.
+    desk.now += 10_000;
+    expect(answered(desk.frame(151, update(textOf(2))), ids)).toEqual(range(66, 64));
+    const rest = desk.pass(0);
+    expect([answered(rest, ids), rest.closes]).toEqual([range(130, 22), []]);
+    expect(desk.replica.document("note").getText("t").toString()).toBe("xx");
+  });
+
+  it("[FAIR8] keeps the edits of a waiting session that closes or sends a large update", () => {
+    const ids = range(2, 200);
+    const desk = rush(ids);
+    const effects = desk.step(
+      ...ids.map((id) => frame(id, step1())),
+      frame(200, update(textOf(1))),
+      { type: "session-closed", session: 200, abnormal: false },
+      frame(201, update(textOf(100_000))),
+    );
+    expect(effects.closes).toEqual([]);
+    expect(desk.replica.document("note").getText("t")).toHaveLength(100_001);
+  });
+
+  it("[FAIR8] gets a large document one session per step, each followed by the edits made meanwhile", () => {
+    const ids = range(2, 4);
+    const desk = rush(ids);
+    Y.applyUpdate(desk.replica.document("note"), textOf(3_000_000));
+    expect(answered(desk.step(...ids.map((id) => frame(id, step1()))), ids)).toEqual([2]);
+    desk.open(6, "small");
+    expect(answered(desk.step(frame(2, update(textOf(1))), frame(6, step1())), [...ids, 6])).toEqual([4, 6]);
+    expect(
+      desk
+        .pass(0)
+        .to(5)
+        .map(({ says }) => says),
+    ).toEqual(["step2", "update"]);
+  });
+
+  it("answers a waiting session anew if it falls behind, because the edits held for it are dropped", () => {
+    const ids = range(2, 4);
+    const desk = rush(ids);
+    Y.applyUpdate(desk.replica.document("note"), textOf(3_000_000));
+    desk.step(...ids.map((id) => frame(id, step1())));
+    desk.step({ type: "session-congested", session: 5 }, frame(2, update(textOf(1))));
+    const heard = [...desk.step({ type: "session-drained", session: 5 }).to(5), ...desk.pass(0).to(5)];
+    const doc = new Y.Doc();
+    Y.applyUpdate(doc, heard.find(({ says }) => says === "step2").bytes);
+    expect(doc.getText("t")).toHaveLength(3_000_001);
+  });
+});

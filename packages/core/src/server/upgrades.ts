@@ -21,6 +21,7 @@ import {
 } from "../base/http-messages.ts";
 import { LINK_SOCKETS_MAX, LINK_SOCKET_FRAME_BYTES_MAX, SESSION_FRAME_BYTES_MAX } from "../base/limits.ts";
 import type { AskingRequest } from "../api/auth.ts";
+import { inTurn } from "../base/turns.ts";
 import { readToken, SESSION_SUBPROTOCOL } from "../auth/authorize.ts";
 import type { Grant, Refused } from "../auth/authorize.ts";
 import {
@@ -184,6 +185,18 @@ export class Upgrades {
     if (targets === undefined) return refuseForNow(request, socket, "the peer is starting or stopping");
     const protocols = (request.headers["sec-websocket-protocol"] ?? "").split(",").map((protocol) => protocol.trim());
     if (protocols.includes(LINK_SUBPROTOCOL)) return void this.#openLink(request, socket, head, via, targets);
+    inTurn(() => this.#openClient(request, socket, head, via, protocols));
+  }
+
+  #openClient(
+    request: IncomingMessage,
+    socket: Socket,
+    head: Buffer,
+    via: Endpoint,
+    protocols: readonly string[],
+  ): void {
+    const targets = this.#targets;
+    if (targets === undefined) return refuseForNow(request, socket, "the peer is stopping");
     const error = via.clientRefusal ?? targets.clientRefusal(request, via.endpoint);
     if (error !== undefined)
       return answerPlainly(request, socket, (_asked, response) => answerJson(response, 403, { error }));

@@ -6,9 +6,12 @@ import { EventEmitter } from "node:events";
 import { payloadOf } from "@yarrow/relay";
 import { WebSocket } from "ws";
 import { SESSION_FRAME_BYTES_MAX } from "../base/limits.ts";
+import { UPLOAD_SMALL_BYTES, uploads } from "../base/upload-budget.ts";
+import type { Upload } from "../base/upload-budget.ts";
 import { truncateReason } from "../base/web-sockets.ts";
 import { MESSAGE } from "../client/multiplexer.ts";
 import type { Multiplexer } from "../client/multiplexer.ts";
+import { CLOSE_TRY_LATER } from "./rejections.ts";
 
 const CLOSE_ABNORMAL = 1006;
 
@@ -18,11 +21,14 @@ export class Channel extends EventEmitter {
   readyState: WebSocket["readyState"] = WebSocket.OPEN;
   /** Bytes that wait for the connection's window. */
   writableLength = 0;
+  /** The user whose share of the upload budget this channel uses. */
+  user = "";
   readonly #id: number;
   readonly #multiplexer: Multiplexer;
   /** The fragments of the message that is arriving. Undefined after a message has exceeded the size limit. */
   #parts: Buffer[] | undefined = [];
   #partsBytes = 0;
+  #upload: Upload | undefined;
 
   constructor(id: number, name: string, multiplexer: Multiplexer) {
     super();
@@ -40,12 +46,18 @@ export class Channel extends EventEmitter {
     if (this.#parts === undefined) return true;
     this.#partsBytes += fragment.length;
     if (this.#partsBytes > SESSION_FRAME_BYTES_MAX) {
-      this.#parts = undefined;
+      this.#discard();
       return false;
     }
     // Copied, because a view would keep the frames of other channels in memory.
     this.#parts.push(Buffer.from(fragment));
-    if (!isLast) return true;
+    if (!isLast) {
+      if (this.#partsBytes > UPLOAD_SMALL_BYTES) this.#charge();
+      return true;
+    }
+    this.#upload?.complete();
+    this.#upload?.release();
+    this.#upload = undefined;
     const parts = this.#parts.splice(0);
     this.#partsBytes = 0;
     this.emit("message", parts.length === 1 ? parts[0] : Buffer.concat(parts), true);
@@ -87,7 +99,24 @@ export class Channel extends EventEmitter {
   end(code: number): void {
     if (this.readyState === WebSocket.CLOSED) return;
     this.readyState = WebSocket.CLOSED;
+    this.#discard();
     this.emit("close", code);
+  }
+
+  /** A channel cannot wait for memory without stopping the others on its connection, so its client retries instead. */
+  #charge(): void {
+    const refuse = (): void => {
+      this.#discard();
+      this.close(CLOSE_TRY_LATER, "no memory for more large messages now; try again");
+      this.terminate();
+    };
+    this.#upload ??= uploads.begin(this.user, { resume: () => undefined, refuse });
+    if (!this.#upload.grow(this.#partsBytes)) refuse();
+  }
+
+  #discard(): void {
+    this.#parts = undefined;
+    this.#upload?.release();
   }
 }
 

@@ -153,6 +153,7 @@ export class SessionSockets {
   ): SubscriberId {
     const id = this.#options.nextSubscriber();
     const own = shared === undefined && webSocket instanceof SessionWebSocket ? webSocket : undefined;
+    if (webSocket instanceof SessionWebSocket || webSocket instanceof Channel) webSocket.user = grant?.user ?? "";
     own?.read("single");
     const isBridge = own?.isBridge ?? false;
     const { path, backsOff = false } = (webSocket instanceof Channel ? webSocket : own) ?? {};

@@ -3,9 +3,10 @@
  * shared by many documents. It accepts only small messages until {@link SessionWebSocket.read} says otherwise. A
  * large message counts against the upload budget while it arrives.
  */
-import type { Writable } from "node:stream";
+import type { Duplex, Writable } from "node:stream";
 import { WebSocket } from "ws";
 import { CLOSE_TIMEOUT_MS, SESSION_ANSWERS_UNREAD_MAX, SESSION_BUFFER_BYTES_MAX } from "../base/limits.ts";
+import { inTurn } from "../base/turns.ts";
 import { UPLOAD_SMALL_BYTES, uploads } from "../base/upload-budget.ts";
 import type { Upload, UploadRefusal } from "../base/upload-budget.ts";
 import { FrameGate } from "./frame-gate.ts";
@@ -32,7 +33,10 @@ export class SessionWebSocket extends WebSocket {
     super(...(given as ConstructorParameters<typeof WebSocket>));
     // An invalid frame can arrive before a session has taken over, and an unhandled error would crash the process.
     this.on("error", () => undefined);
-    this.once("open", () => this.#installGate());
+    this.once("open", () => {
+      this.#installGate();
+      this.#paceEnd();
+    });
     this.on("message", () => this.#endUpload());
     this.once("close", () => this.#upload?.release());
   }
@@ -81,6 +85,13 @@ export class SessionWebSocket extends WebSocket {
       this.#push(gate, chunk);
       return true;
     };
+  }
+
+  /** Tearing down a socket costs far more than noticing its end, so the listener of `ws` waits for its turn. */
+  #paceEnd(): void {
+    const socket = (this as unknown as { readonly _socket: Duplex })._socket;
+    const onEnd = socket.listeners("end").at(-1) as () => void;
+    socket.off("end", onEnd).on("end", () => inTurn(() => socket.destroyed || onEnd.call(socket)));
   }
 
   #push(gate: FrameGate, chunk?: Buffer): void {

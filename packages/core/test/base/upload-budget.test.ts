@@ -4,6 +4,8 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
 import { UPLOAD_STALL_MS, UPLOAD_WAIT_MS, UploadBudget, uploads } from "../../src/base/upload-budget.ts";
+import { Multiplexer } from "../../src/client/multiplexer.ts";
+import { Channel } from "../../src/sessions/channel.ts";
 import { startPeer, until } from "../peers.ts";
 
 const KIB = 1024;
@@ -167,6 +169,24 @@ describe("a peer whose upload budget is full", () => {
     timeOut();
     expect(await response).toMatchObject({ statusCode: 503, headers: { "retry-after": "5" } });
     expect([uploads.bytes, peer.documents()]).toEqual([1_024 * MIB, []]);
+  });
+
+  it("[FAIR5] closes a channel of a shared connection at once, and frees its fragments", async () => {
+    await fullPeer();
+    const written = [];
+    const channel = new Channel(
+      1,
+      "large",
+      new Multiplexer(
+        (bytes) => written.push(Buffer.from(bytes)),
+        () => undefined,
+      ),
+    );
+    const closed = once(channel, "close");
+    for (let part = 0; part < 3; part++) channel.receive(new Uint8Array(32 * KIB), false);
+    await closed;
+    expect(Buffer.concat(written).toString()).toContain("[1013,");
+    expect(uploads.bytes).toBe(1_024 * MIB);
   });
 
   it("[FAIR5] closes a WebSocket whose message waited too long with 1013", async () => {
