@@ -54,9 +54,10 @@ const checksAfterBuild = [
   { name: "house rules", command: "node", args: ["scripts/tidy.ts"] },
 ];
 const packages = { name: "packages", command: "node", args: ["scripts/packages.ts"] };
-/** Complete benchmark workloads and tests of the project's own tools: a sixth of the tests' CPU time. */
+/** Complete benchmark workloads, the rest of the playground, and tests of the project's own tools. */
 const longTests = [
-  "apps/bench/test/{folders,gossip,move,stand-in,trace}.test.ts",
+  "apps/bench/test/{folders,gossip,move,move-space,stand-in,trace}.test.ts",
+  "apps/peer/test/playground-tour.test.ts",
   "packages/simulator/test/{checkers*,planted,simulate-hour}.test.ts",
   "scripts/test/ci.test.ts",
 ];

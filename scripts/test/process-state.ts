@@ -100,20 +100,26 @@ function watchListeners([name, emitter]: [string, NodeJS.EventEmitter]): () => s
  */
 function watchIntervals(settleMs: number): () => Promise<string[]> {
   const original = globalThis.setInterval;
-  const callers = new Map<NodeJS.Timeout, string>();
+  const origins = new Map<NodeJS.Timeout, Error>();
   const isRunning = (timer: NodeJS.Timeout): boolean => Reflect.get(timer, "_destroyed") !== true;
+  const running = (): NodeJS.Timeout[] => [...origins.keys()].filter(isRunning);
+  // Formatting a stack is slow, so it is done only for the timers that are left.
+  const callerOf = (timer: NodeJS.Timeout): string => origins.get(timer)?.stack?.split("\n")[2]?.trim() ?? "";
+  let pruneAt = 0;
   globalThis.setInterval = ((...values: Parameters<typeof setInterval>) => {
-    // A stopped timer's callback would otherwise keep its peer in memory until the end of the file.
-    for (const timer of callers.keys()) if (!isRunning(timer)) callers.delete(timer);
+    // A stopped timer would otherwise keep its peer in memory until the end of the file.
+    if (origins.size > pruneAt) {
+      for (const timer of origins.keys()) if (!isRunning(timer)) origins.delete(timer);
+      pruneAt = 2 * origins.size;
+    }
     const timer = original(...values);
-    callers.set(timer, new Error().stack?.split("\n")[2]?.trim() ?? "");
+    origins.set(timer, new Error());
     return timer;
   }) as typeof setInterval;
   return async () => {
     globalThis.setInterval = original;
-    for (const [timer, caller] of callers) if (/node_modules|node:/.test(caller)) clearInterval(timer);
-    const running = (): NodeJS.Timeout[] => [...callers.keys()].filter(isRunning);
+    for (const timer of running()) if (/node_modules|node:/.test(callerOf(timer))) clearInterval(timer);
     for (let waitedMs = 0; waitedMs < settleMs && running().length > 0; waitedMs += 10) await delay(10);
-    return running().map((timer) => `an interval timer that was started ${callers.get(timer)}`);
+    return running().map((timer) => `an interval timer that was started ${callerOf(timer)}`);
   };
 }

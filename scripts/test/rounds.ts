@@ -9,3 +9,8 @@ export function rounds(inFullRun: number): number {
 export function seeds(inFullRun: number): number[] {
   return Array.from({ length: rounds(inFullRun) }, (_, index) => index + 1);
 }
+
+/** The cases of a sweep, of which a plain run takes the first quarter. Put the most representative ones first. */
+export function sweep<Case>(cases: readonly Case[]): readonly Case[] {
+  return cases.slice(0, rounds(cases.length));
+}

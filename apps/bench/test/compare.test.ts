@@ -2,6 +2,7 @@
 import { fileURLToPath } from "node:url";
 import Database from "better-sqlite3";
 import { expect, test } from "vitest";
+import { sweep } from "../../../scripts/test/rounds.ts";
 import { selectContenders, selectRows } from "../src/compare/compare.ts";
 import { measureCrash } from "../src/compare/crash.ts";
 import { type Line, atMost, judge, noMoreThanTheBest, rowOf, shareOfTheBest } from "../src/compare/lines.ts";
@@ -93,17 +94,15 @@ test("servers are selected by part of their name", () => {
   expect(() => selectContenders(["redis"])).toThrow("no server redis");
 });
 
-test.each([
-  ["one peer", yarrow],
-  ["three peers with tokens and TLS", secureCluster],
-  ["the baseline", baseline],
-])(
-  "a working day on %s delivers keystrokes and cursors, and all tabs return",
-  async (_, contender) => {
-    const { keys, cursors, isReturnCutOff } = await measureDay(contender, { tabs: 30, seconds: 1 });
-    expect([keys.isCutOff, isReturnCutOff]).toEqual([false, false]);
-    // The latency of no cursors at all is NaN.
-    expect(cursors.p50Ms).toBeGreaterThan(0);
-  },
-  60_000,
-);
+test.each(
+  sweep([
+    ["one peer", yarrow],
+    ["three peers with tokens and TLS", secureCluster],
+    ["the baseline", baseline],
+  ]),
+)("a working day on %s delivers keystrokes and cursors, and all tabs return", async (_, contender) => {
+  const { keys, cursors, isReturnCutOff } = await measureDay(contender, { tabs: 30, seconds: 1 });
+  expect([keys.isCutOff, isReturnCutOff]).toEqual([false, false]);
+  // The latency of no cursors at all is NaN.
+  expect(cursors.p50Ms).toBeGreaterThan(0);
+});

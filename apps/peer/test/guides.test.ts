@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
+import { sweep } from "../../../scripts/test/rounds.ts";
 import { followGuide } from "./guide.ts";
 
 const REPOSITORY = fileURLToPath(new URL("../../../", import.meta.url));
@@ -23,7 +24,7 @@ const WALKTHROUGHS = [
   "tls.md",
 ];
 
-test.each(WALKTHROUGHS)("[OPS5] %s does what it says", async (page) => {
+test.each(sweep(WALKTHROUGHS))("[OPS5] %s does what it says", async (page) => {
   expect(await followGuide(read(page))).toEqual([]);
 });
 

@@ -3,6 +3,7 @@ import { readdirSync } from "node:fs";
 import { DOCUMENT_BYTES_MAX } from "@yarrow/protocol";
 import { beforeAll, describe, expect, it } from "vitest";
 import * as Y from "yjs";
+import { seeds } from "../../../scripts/test/rounds.ts";
 import { SESSION_FRAME_BYTES_MAX } from "../src/base/limits.ts";
 import type { Peer } from "../src/api/peer.ts";
 import { createRandom } from "../../replica/test/document/random-edits.ts";
@@ -92,7 +93,7 @@ describe("frames of a browser", () => {
     expect(peer.status().documents.pending).toBe(0);
   });
 
-  it.each([1, 2, 3, 4, 5])("random bytes (seed %i) do no more than close their sessions", async (seed) => {
+  it.each(seeds(5))("random bytes (seed %i) do no more than close their sessions", async (seed) => {
     const random = createRandom(seed);
     const name = `noise ${seed}`;
     const codes = await attack(name, async () => {

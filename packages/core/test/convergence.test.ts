@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { sweep } from "../../../scripts/test/rounds.ts";
 import type { Peer } from "../src/api/peer.ts";
 import type { DocumentHandle } from "../src/api/documents.ts";
 import { rootsEqual, startLine, until } from "./peers.ts";
@@ -16,11 +17,13 @@ function createRandom(seed: number): (below: number) => number {
 }
 
 describe("peers on real sockets and disks", () => {
-  it.each([
-    { seed: 1, topology: "a line", discovery: false, links: 1 },
-    { seed: 2, topology: "a mesh", discovery: true, links: 2 },
-    { seed: 26, topology: "a mesh", discovery: true, links: 2 },
-  ])(
+  it.each(
+    sweep([
+      { seed: 2, topology: "a mesh", discovery: true, links: 2 },
+      { seed: 1, topology: "a line", discovery: false, links: 1 },
+      { seed: 26, topology: "a mesh", discovery: true, links: 2 },
+    ]),
+  )(
     "converge in $topology after cuts, deletes and concurrent edits (seed $seed)",
     async ({ seed, discovery, links }) => {
       const random = createRandom(seed);

@@ -2,9 +2,10 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
+import { rounds } from "../../../../scripts/test/rounds.ts";
 import { FULL, comment, fullSchema, mention, node, read, shown, text, typed, write, written } from "./editor.ts";
 
-const RUNS = { numRuns: 100 };
+const RUNS = { numRuns: rounds(100) };
 const PIECES = [
   ...String.raw`a b cat dog 1 1. 2) 漢字 😀 é * _ ** # - + > < <b> & &amp; [ ] ( ) ! | \ ~ = : . " ' [^1]:`.split(" "),
   "`",
@@ -82,7 +83,7 @@ const normal = (content) =>
     ),
   );
 
-describe("random documents", { timeout: 120_000 }, () => {
+describe("random documents", () => {
   it("[CNT1] are not edited when they are read and written back, even with the default schema", () => {
     const property = fc.property(blocks, (content) => {
       const doc = typed(...content);

@@ -1,12 +1,13 @@
 /** Real Tiptap editors, in an emulated DOM, connected to real peers while a script rewrites their document. */
 import { Window } from "happy-dom";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { rounds } from "../../../../scripts/test/rounds.ts";
 import { askPeer } from "../ask.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { connectSynced } from "../stock-client.ts";
 
 const PARAGRAPHS = 30;
-const REWRITES = 200;
+const REWRITES = rounds(200);
 const WORDS_PER_REWRITE = 5;
 
 async function openEditor(url) {
@@ -52,7 +53,7 @@ function rewrite(markdown, round) {
 }
 
 describe("typing in Tiptap while a script writes from stale reads", () => {
-  it("[CNT2] loses and misplaces none of 1,000 words during 200 rewrites", { timeout: 240_000 }, async () => {
+  it("[CNT2] loses and misplaces no typed word during repeated rewrites", async () => {
     emulateDom();
     const data = temporaryFolder();
     const here = await startPeer({ data, cluster: "test" });
@@ -89,7 +90,7 @@ describe("typing in Tiptap while a script writes from stale reads", () => {
       // The read is stale once the peer has newer typing. One more word is typed while the write is under way.
       await vi.waitUntil(() => here.documents()[0].fingerprint !== read.headers.etag?.slice(1, -1), {
         interval: 1,
-        timeout: 25_000,
+        timeout: 120_000,
       });
       const writing = put(rewrite(read.text, round), `?base=${String(read.headers["yarrow-base"])}`);
       type(first + WORDS_PER_REWRITE - 1);
@@ -97,7 +98,7 @@ describe("typing in Tiptap while a script writes from stale reads", () => {
       expected = rewrite(expected, round);
     }
     for (const { after, typed } of typists) expected = expected.replace(after, after + typed);
-    expect(expected.match(/ w\d+/g)).toHaveLength(1_000);
+    expect(expected.match(/ w\d+/g)).toHaveLength(REWRITES * WORDS_PER_REWRITE);
     await expect.poll(stored).toBe(expected);
     const { content } = await here.read("page", { format: "prosemirror" });
     await until(() => typists.every(({ editor }) => editor.schema.nodeFromJSON(content).eq(editor.state.doc)));

@@ -1,6 +1,7 @@
 /** Going back: exact, small, and kind to what others write meanwhile. */
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
+import { rounds } from "../../../../scripts/test/rounds.ts";
 import { loadDoc } from "../../src/document/load-doc.ts";
 import { describeDoc, isLive } from "../../src/history/content-text.ts";
 import { revertUpdate } from "../../src/history/revert.ts";
@@ -40,7 +41,7 @@ function revertSame(then: readonly Uint8Array[], parts: readonly Uint8Array[], c
 }
 
 describe("a revert of random documents", () => {
-  const seeds = Array.from({ length: 24 }, (_, i) => i + 1);
+  const seeds = Array.from({ length: rounds(24) }, (_, i) => i + 1);
 
   it.each(seeds)("[HIS8] brings every kind of content back exactly, seed %i", (seed) => {
     const random = createRandom(seed);
@@ -79,7 +80,7 @@ describe("a revert of random documents", () => {
     },
   );
 
-  it.each(seeds.slice(0, 12))(
+  it.each(seeds.slice(0, rounds(12)))(
     "[HIS9] writes a deleted document anew, over whatever is there by now, seed %i",
     (seed) => {
       const random = createRandom(seed);
