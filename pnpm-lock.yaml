@@ -219,6 +219,15 @@ importers:
       '@fastify/websocket':
         specifier: 11.3.8
         version: 11.3.8
+      '@tiptap/core':
+        specifier: 3.35.3
+        version: 3.35.3(@tiptap/pm@3.35.3)
+      '@tiptap/extension-collaboration':
+        specifier: 3.35.3
+        version: 3.35.3(@tiptap/core@3.35.3(@tiptap/pm@3.35.3))(@tiptap/pm@3.35.3)(@tiptap/y-tiptap@3.3.1(prosemirror-model@1.25.13)(prosemirror-state@1.4.4)(prosemirror-view@1.44.4)(y-protocols@1.0.7(yjs@13.6.33))(yjs@13.6.33))(yjs@13.6.33)
+      '@tiptap/starter-kit':
+        specifier: 3.35.3
+        version: 3.35.3
       '@yarrow/core':
         specifier: workspace:../../packages/core
         version: link:../../packages/core
@@ -240,6 +249,16 @@ importers:
       ws:
         specifier: 'catalog:'
         version: 8.23.4
+      y-websocket:
+        specifier: 'catalog:'
+        version: 3.1.0(yjs@13.6.33)
+      yjs:
+        specifier: 'catalog:'
+        version: 13.6.33
+    devDependencies:
+      esbuild:
+        specifier: 0.28.2
+        version: 0.28.2
 
   apps/notes:
     dependencies:

@@ -25,6 +25,7 @@ const CHAPTERS: readonly { readonly title: string; readonly about?: string; read
   { title: "Browser sessions", modules: /^packages\/relay\/src\/relay-limits\.ts$/ },
   { title: "Connections, timeouts and page sizes", modules: /^packages\/core\/src\/base\/limits\.ts$/ },
   { title: "Queries", modules: /^packages\/core\/src\/(?:\w+\/)*query-limits\.ts$/ },
+  { title: "Loading", modules: /^packages\/core\/src\/loading\/load-limits\.ts$/ },
 ];
 const TRADE_OFF = /\b(?:Higher|Lower|More|Fewer|Larger|Smaller): /;
 

@@ -60,7 +60,7 @@ export interface Workspace {
 
 const ROOTS = ["packages", "apps", "scripts", "docs", ".ci"];
 const IGNORED_FOLDERS = new Set(["node_modules", "dist", ".next", "coverage", "test-results"]);
-const TEXT = /\.(?:ts|tsx|js|mjs|cjs|json|yaml|yml|md|html|css|sh)$|^(?:run|LICENSE)$/;
+const TEXT = /\.(?:ts|tsx|js|mjs|cjs|json|yaml|yml|md|html|css|sh|py)$|^(?:run|LICENSE)$/;
 const MODULE = /\.(?:ts|tsx|js|mjs)$/;
 
 /** Reads the workspace below `root`. Accessing `modules` throws if a module has a syntax error. */

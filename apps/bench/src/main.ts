@@ -36,6 +36,7 @@ import { SPACES_ROWS, type SpacesOptions, runSpaces } from "./spaces/spaces.ts";
 import { stormResult } from "./storm/judge.ts";
 import { runStorm } from "./storm/storm.ts";
 import { readTrace } from "./trace-format.ts";
+import { type ReconnectOptions, runReconnect } from "./reconnect.ts";
 import { type StrangersOptions, runStrangers } from "./strangers.ts";
 import { runTrace, traceResult } from "./trace.ts";
 
@@ -203,6 +204,16 @@ program
   .option("--runs <n>", "number of rounds", count, 4)
   .action(async (chosen: StrangersOptions) => {
     await conclude("strangers", (progress) => runStrangers({ ...chosen, progress }));
+  });
+
+program
+  .command("reconnect")
+  .description("count the calls to an application's authorize and load URLs when all tabs connect at once")
+  .option("--tabs <n>", "tabs, two per user", count, 3_000)
+  .option("--documents <n>", "documents", count, 300)
+  .option("--delay-ms <ms>", "the application's response time", count, 20)
+  .action(async (chosen: ReconnectOptions) => {
+    await conclude("reconnect", () => runReconnect(chosen));
   });
 
 program

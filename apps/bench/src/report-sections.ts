@@ -251,6 +251,14 @@ export const SECTIONS: readonly Section[] = [
     tables: [["failed attempts", "p50 ms"]],
   },
   {
+    workload: "reconnect",
+    title: "Calls to the application when all tabs reconnect",
+    method: fill(`{tabs} tabs, two per user, open {documents} documents at once on a peer with \`--authorize-url\` and
+      \`--load-url\`. The application answers each call after {delayMs} ms.`),
+    flags: { tabs: "--tabs", documents: "--documents", delayMs: "--delay-ms" },
+    tables: [["after", "authorize calls", "authorize at once", "load calls", "load at once"]],
+  },
+  {
     workload: "gossip",
     title: "Update propagation in large clusters (simulated)",
     method: fill(`Up to 20 peers take turns writing an update every 20 ms, over links with 10 to 90 ms of latency. Up to

@@ -18,7 +18,13 @@ x-settings: &settings
   YARROW_PEER: ws://peer-a:4321 ws://peer-b:4321 ws://peer-c:4321
   YARROW_KEY: /keys/peer.key
   YARROW_CATCH_UP: "true"
-  YARROW_AUTH: ${YARROW_AUTH:-/keys/auth.yaml}
+  # Set YARROW_AUTH to an empty value to use YARROW_AUTHORIZE_URL. With neither, the peers refuse to start.
+  YARROW_AUTH: ${YARROW_AUTH-/keys/auth.yaml}
+  YARROW_AUTHORIZE_URL: ${YARROW_AUTHORIZE_URL:-}
+  YARROW_AUTH_GRACE: ${YARROW_AUTH_GRACE:-}
+  YARROW_LOAD_URL: ${YARROW_LOAD_URL:-}
+  YARROW_WEBHOOK: ${YARROW_WEBHOOK:-}
+  YARROW_WEBHOOK_SECRET: ${YARROW_WEBHOOK_SECRET:-}
   YARROW_ALLOW_ORIGIN: ${YARROW_ALLOW_ORIGIN:-}
   # Ports are published on loopback only. Remote clients come through your reverse proxy, which terminates TLS.
   YARROW_BEHIND_PROXY: uniquelocal

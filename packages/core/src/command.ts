@@ -46,6 +46,7 @@ export { recordKeysInUse, SIGN_IN_WITHDRAWN } from "./members/auth-keys.ts";
 export { defaultAuthorities, readAuthorities, setDefaultAuthorities } from "./base/trusted-authorities.ts";
 export { ensureKeyFile, publicKeyOfFile } from "./members/key-file.ts";
 export { Owner } from "./members/owner.ts";
+export { loadByUrl } from "./loading/load-by-url.ts";
 export { normalOrigin } from "./auth/origins.ts";
 export { checkImport, checkImportState, joinUpdates } from "./documents/prepare-import.ts";
 export { decodeSavedText, SavedTextDecoder } from "./base/text-decoding.ts";

@@ -1,6 +1,6 @@
 /**
- * Wires the features that are built on documents: history, authors, versions, content, seeds, copies, renames and
- * erasures. They share one task runner, which waits for queued edits, and one lock per document name.
+ * Wires the features that are built on documents: history, authors, versions, content, seeds, copies, renames,
+ * erasures, loading and revocations. They share one task runner, which waits for queued edits, and one lock per document name.
  */
 import { YarrowError } from "@yarrow/protocol";
 import type { Role } from "@yarrow/protocol";
@@ -21,6 +21,10 @@ import { encodeTokenText } from "./documents/fresh-reads.ts";
 import { OlderPeers } from "./documents/older-peers.ts";
 import { Seeds } from "./documents/seed-document.ts";
 import { Writes } from "./documents/writes.ts";
+import { Loader } from "./loading/loader.ts";
+import { Revocations } from "./revocations/revocations.ts";
+import type { RevocationsParts } from "./revocations/revocations.ts";
+import type { Counters } from "./base/counters.ts";
 import { TaskRunner } from "./engine/tasks.ts";
 import type { WorkerPool } from "./engine/worker-pool.ts";
 import type { ArrivalTimes } from "./history/arrival-times.ts";
@@ -35,7 +39,8 @@ import type { Queries } from "./query/queries.ts";
 import type { SqliteStore } from "./store/sqlite-store.ts";
 import { PeerVersions } from "./versions/peer-versions.ts";
 
-export interface FeatureParts {
+export interface FeatureParts extends Pick<RevocationsParts, "names" | "authentication"> {
+  readonly counters: Counters;
   readonly options: CheckedOptions;
   readonly store: SqliteStore;
   readonly replica: Replica;
@@ -64,6 +69,9 @@ export class Features {
   readonly erasures: Erasures;
   readonly reconciler: Reconciler;
   readonly kept: KeptEdits;
+  /** Undefined without the `load` option. */
+  readonly loader: Loader | undefined;
+  readonly revocations: Revocations;
   readonly #shared: RenameParts;
   readonly #tasks: TaskRunner;
   readonly #olderPeers: OlderPeers;
@@ -91,7 +99,9 @@ export class Features {
         return listDocuments(store, query);
       },
     });
-    this.writes = new Writes(shared, assertMayDelete);
+    this.loader = options.load && new Loader({ ...shared, hook: options.load, editorSchema: options.editorSchema });
+    this.revocations = new Revocations(parts);
+    this.writes = new Writes(shared, assertMayDelete, this.loader?.deleteUnloaded);
     this.copier = new DocumentCopier({
       ...shared,
       read: (name) => replica.read(name, clock()),
@@ -120,6 +130,7 @@ export class Features {
 
   /** Resumes work that the previous process left unfinished. */
   start(): void {
+    this.revocations.start();
     this.erasures.start();
     this.authors.start();
     this.reconciler.start();
@@ -127,6 +138,7 @@ export class Features {
 
   observe(fact: Fact): void {
     this.#olderPeers.observe(fact);
+    this.revocations.observe(fact);
     this.erasures.observe(fact);
     this.authors.observe(fact);
     this.reconciler.observe(fact);
@@ -155,6 +167,8 @@ export class Features {
 
   async close(reason: Error): Promise<void> {
     this.authors.stop();
+    this.loader?.close(reason);
+    this.revocations.close();
     await Promise.all([this.#tasks.close(), this.erasures.close(reason), this.reconciler.close()]);
   }
 }

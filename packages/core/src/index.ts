@@ -6,6 +6,8 @@ export type * from "./api/status.ts";
 export type * from "./api/documents.ts";
 export type * from "./api/content.ts";
 export type * from "./api/auth.ts";
+export type * from "./api/load.ts";
+export type * from "./api/revoke.ts";
 export type * from "./api/sessions.ts";
 export type * from "./api/query.ts";
 export type * from "./api/search.ts";

@@ -32,6 +32,9 @@ import { Proxies } from "./auth/proxies.ts";
 import type { DurabilityOptions, PeerOptions, YjsModule } from "./api/options.ts";
 import type { LogLine } from "./base/log.ts";
 import { serializeSchema } from "./content/schema-option.ts";
+import { Slots } from "./base/shared-slots.ts";
+import { LOADS_RUNNING_MAX, LOAD_TIMEOUT_MS } from "./loading/load-limits.ts";
+import type { LoadHook } from "./loading/loader.ts";
 import { chooseYjs } from "./documents/yjs-module.ts";
 
 export interface CheckedOptions {
@@ -63,6 +66,7 @@ export interface CheckedOptions {
   readonly insecureLinks: boolean;
   /** Undefined: authentication is off. */
   readonly authorize: Authorize | undefined;
+  readonly load: LoadHook | undefined;
   readonly durability: "full" | "normal";
   readonly copies: CopiesPolicy;
   /** Undefined: there is no list of trusted peer keys. */
@@ -121,6 +125,7 @@ const OPTIONS: { readonly [option in keyof Required<PeerOptions>]: true } = {
   hocuspocus: true,
   allowOrigins: true,
   authorize: true,
+  load: true,
   tls: true,
   userLimits: true,
   behindProxy: true,
@@ -162,6 +167,8 @@ const ELSEWHERE: ReadonlyMap<string, string> = new Map([
   ["authenticate", WHO],
   ["auth", WHO],
   ["verifyClient", WHO],
+  ["onLoadDocument", "use load to fetch a document from your own database"],
+  ["onStoreDocument", "use peer.consume or webhook to store changed documents"],
   ["server", WHERE],
   ["httpServer", WHERE],
   ["noServer", WHERE],
@@ -194,6 +201,7 @@ export function checkOptions(options: PeerOptions): CheckedOptions {
     insecure: options.insecure === true,
     insecureLinks: options.insecureLinks === true,
     authorize: checkFunction("authorize", options.authorize) ?? undefined,
+    load: checkLoad(options.load),
     durability: synchronous,
     copies,
     trust: options.trust === undefined ? undefined : new TrustedKeys(checkText("trust", options.trust)),
@@ -267,6 +275,11 @@ function checkDurability(given: PeerOptions["durability"] = {}): {
   } catch (error) {
     throw invalid(`durability: ${reasonOf(error)}`);
   }
+}
+
+function checkLoad(load: PeerOptions["load"]): LoadHook | undefined {
+  // A load ends after its timeout, so it never runs long enough to give up its slot early.
+  return checkFunction("load", load) && { load: load!, slots: new Slots(LOADS_RUNNING_MAX, 2 * LOAD_TIMEOUT_MS) };
 }
 
 function checkMaxSessions(maxSessions = SESSIONS_MAX): number {

@@ -5,6 +5,7 @@ import { CursorCipher } from "./http/prefix-cursors.ts";
 import type { Sources } from "./http/route.ts";
 import { addressesToDial } from "./members/inviter.ts";
 import type { EraseReport } from "./api/documents.ts";
+import type { Peer } from "./api/peer.ts";
 import type { LinkStatus } from "./api/status.ts";
 import { notReady } from "./http/open-routes.ts";
 import { createLinkTargets } from "./server/backend.ts";
@@ -14,12 +15,13 @@ import type { PeerContext } from "./peer-context.ts";
 /** The first protocol version with erasure. Older peers treat an erasure as a deletion. */
 const ERASING_PROTOCOL = 4;
 
-export function createBackend(running: PeerContext): PeerBackend {
+/** `forRoutes` does not load documents, because a request does that once, before its handler runs. */
+export function createBackend(running: PeerContext, forRoutes: Peer): PeerBackend {
   const { peer, parts, services } = running;
   const { options, credentials, store } = parts;
   const { guard, links, problems, authentication, sessions, isKnown } = services;
   const linkTargets = createLinkTargets({ ...parts, guard, links });
-  const sources = createSources(running);
+  const sources = createSources(running, forRoutes);
   return {
     peer,
     sources,
@@ -73,8 +75,9 @@ export async function finishErasure(
   };
 }
 
-function createSources(running: PeerContext): Sources {
-  const { peer, parts, services } = running;
+function createSources(running: PeerContext, peer: Peer): Sources {
+  const { parts, services } = running;
+  const { loader } = services.features;
   const { folder, metrics, log } = parts.options;
   const { names, feed, queries, members } = services;
   const { writes, copier, content } = services.features;
@@ -90,6 +93,7 @@ function createSources(running: PeerContext): Sources {
     members,
     metrics,
     log,
+    load: loader && ((name, signal) => loader.load(name, signal)),
     enter: (operation, name) => running.enter(operation, name),
     replicas: () => [{ peer, names }],
     synced: () => parts.store.syncs.synced(),

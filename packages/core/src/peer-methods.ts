@@ -12,6 +12,8 @@ import { importUpdate } from "./documents/import-update.ts";
 import { checkPrincipal } from "./documents/single-edit.ts";
 import { LinkAdmin } from "./engine/link-admin.ts";
 import { renamedTo } from "./lineage/renamed-to.ts";
+import type { Loader } from "./loading/loader.ts";
+import { revocationTokens } from "./revocations/tokens.ts";
 import type { PeerContext } from "./peer-context.ts";
 import { finishErasure } from "./peer-backend.ts";
 import { createStatusReader } from "./peer-status.ts";
@@ -20,14 +22,20 @@ import type { RoutedMethod } from "./scopes/operations.ts";
 
 type Methods = Pick<Peer, RoutedMethod>;
 
-export function createPeerMethods(running: PeerContext): Peer {
+/** With a `loader`, methods wait until the documents that they name are loaded. */
+export function createPeerMethods(running: PeerContext, loader?: Loader): Peer {
   const { parts, services } = running;
   const { store, listener, options, hosting } = parts;
   const methods: Methods = { ...documentMethods(running), ...replicaMethods(running) };
   return {
     ...createRoutedMethods((method, operation, args) => {
       running.enter(operation, args[0], args[1]);
-      return callMethod(methods, method, args);
+      const loading = loader?.loadFor(operation, args);
+      if (loading === undefined) return callMethod(methods, method, args);
+      return loading.then(() => {
+        running.enter(operation, args[0], args[1]);
+        return callMethod(methods, method, args);
+      });
     }),
     peerId: store.readPeerId(),
     processId: parts.processId,
@@ -41,7 +49,7 @@ export function createPeerMethods(running: PeerContext): Peer {
     get role() {
       return services.role;
     },
-    at: (instant) => pastOf(running, instant),
+    at: (instant) => pastOf(running, instant, loader),
     status: createStatusReader(running),
     counters: () => services.counters,
     handleUpgrade: (...request) => running.frontend.handleUpgrade(...request),
@@ -50,6 +58,10 @@ export function createPeerMethods(running: PeerContext): Peer {
     recheck: async (user) => {
       running.assertOpen();
       await services.authentication?.grants.recheck(user);
+    },
+    revoke: async (selected) => {
+      running.assertOpen();
+      return services.features.revocations.revoke(selected);
     },
     space: (name) => {
       throw new YarrowError("YARROW_SPACE_UNKNOWN", `this peer hosts no spaces, so it has none named ${name}`);
@@ -88,6 +100,7 @@ function documentMethods(running: PeerContext) {
     },
     delete: (name) => features.writes.delete(name),
     erase: async (name, options = {}) => {
+      if (features.loader !== undefined) await features.loader.deleteUnloaded(name, options.expects);
       const both = hosting && (await hosting.eraseWithOldCopy(name, options));
       if (both !== undefined) return both;
       const was = await features.erasures.erase(name, options.expects);
@@ -113,7 +126,8 @@ function documentMethods(running: PeerContext) {
     removeVersion: (...request) => versions.remove(...request),
     authors: (...request) => versions.authors(...request),
     broadcastStateless: (...request) => sessions.broadcastStateless(...request),
-    waitFor: (token, options) => waitForToken(requests, token, options),
+    waitFor: (token, options) =>
+      waitForToken(requests, revocationTokens(token).get(store.readClusterId()) ?? token, options),
     release: async (name) => {
       checkStoredName(name);
       const { outcome, detail } = await requests.ask<Released>((request) => ({ type: "release", request, name }));
@@ -157,13 +171,14 @@ function replicaMethods({ parts: { store, replica, clock }, services }: PeerCont
   } satisfies Partial<Methods>;
 }
 
-function pastOf(running: PeerContext, instant: Parameters<Peer["at"]>[0]): ReturnType<Peer["at"]> {
+function pastOf(running: PeerContext, instant: Parameters<Peer["at"]>[0], loader?: Loader): ReturnType<Peer["at"]> {
   const { features, names } = running.services;
   const past = features.history.at(instant);
   return {
     at: past.at,
     open: async (name, options) => {
       running.enter(OTHER_OPERATIONS.openPast, name);
+      await loader?.load(name);
       return past.open(name, options);
     },
     documents: async (options = {}) => {

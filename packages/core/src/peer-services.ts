@@ -27,6 +27,8 @@ import { Requests } from "./engine/requests.ts";
 import { Watchdog } from "./engine/watchdog.ts";
 import { WorkerPool } from "./engine/worker-pool.ts";
 import { shareReplicaBudgets } from "./base/memory-budget.ts";
+import { HeldSessions } from "./loading/held-sessions.ts";
+import type { SessionInput } from "./loading/held-sessions.ts";
 import { MemberAdmin } from "./members/member-admin.ts";
 import type { CheckedOptions } from "./options.ts";
 import type { ArrivalTimes } from "./history/arrival-times.ts";
@@ -127,7 +129,7 @@ export class PeerServices {
     this.pool = new WorkerPool(doJob, { early: options.earlyWorker, log: options.log });
     const submit = (event: Parameters<Loop["submit"]>[0]): void => this.loop.submit(event);
     const receive = (event: Parameters<Loop["submit"]>[0], bytes: number): void => this.loop.receive(event, bytes);
-    this.sessions = this.#createSessions({ submit, receive, counters });
+    this.sessions = this.#createSessions({ ...this.#holdWhileLoading({ submit, receive }), counters });
     this.bridge = new BridgeEndpoint({ ...options, names, sessions: this.sessions, submit, role: () => this.role });
     this.authentication =
       hosting?.authentication ??
@@ -155,6 +157,9 @@ export class PeerServices {
       ...parts,
       host: this.handleHost,
       pool: this.pool,
+      names,
+      counters,
+      authentication: this.authentication,
       queries: this.queries,
       problems: this.problems,
       assertOpen: () => owner.assertOpen(),
@@ -198,6 +203,12 @@ export class PeerServices {
     if (fact.kind === "role") this.role = fact.role;
     this.#factLog.observe(fact);
     this.listeners.emit("fact", fact);
+  }
+
+  #holdWhileLoading(engine: SessionInput): SessionInput {
+    if (this.#parts.options.load === undefined) return engine;
+    const close: SessionSockets["close"] = (...closing) => this.sessions.close(...closing);
+    return new HeldSessions({ ...engine, close, loader: () => this.features.loader! });
   }
 
   #createSessions(engine: Pick<SessionSocketsOptions, "submit" | "receive" | "counters">): SessionSockets {

@@ -40,8 +40,9 @@ export class RunningPeer implements PeerContext {
       assertOpen: () => this.assertOpen(),
       fail: (error) => void (this.#failing ??= this.#fail(error)),
     });
-    this.peer = createPeerMethods(this);
-    const backend = createBackend(this);
+    const { loader } = this.services.features;
+    this.peer = createPeerMethods(this, loader);
+    const backend = createBackend(this, loader === undefined ? this.peer : createPeerMethods(this));
     this.#handOvers = backend.sources.handOvers;
     this.frontend = parts.hosting?.createFrontend(backend) ?? new ProcessFrontend(parts, backend);
     this.#watches = this.services.watch();

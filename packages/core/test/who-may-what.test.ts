@@ -149,6 +149,8 @@ const WITHIN_PREFIX = {
     expect(await ask("DELETE", `/versions/${name}?version=${id}`)).toBe(status);
     return status;
   },
+  // An early time, so that the tokens of the other cells stay valid.
+  revokes: (ask) => ask("POST", "/revoke", { prefix: "notes/", before: 1 }),
 };
 
 /** Where is `{ port }` or `{ socketPath }`; resolves to the status. */

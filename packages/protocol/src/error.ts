@@ -93,6 +93,16 @@ export type YarrowErrorCode =
    */
   | "YARROW_VERSION_LIMIT"
   /**
+   * The document has never been written here, and could not be loaded from the application. Nothing was stored. HTTP
+   * returns 503, and sessions close with 1013. `yarrow status` shows the cause. On a follower, open it on a writer first.
+   */
+  | "YARROW_LOAD_FAILED"
+  /**
+   * This peer has accepted 10,000 revocations today (UTC). HTTP returns 429. Send further ones to another peer, or
+   * revoke a whole prefix at once.
+   */
+  | "YARROW_REVOCATION_LIMIT"
+  /**
    * The document cannot be deleted while `yarrow bridge` is running, because the other server would bring it back. Stop
    * the bridge, then delete the document on both servers.
    */

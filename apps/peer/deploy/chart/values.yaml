@@ -22,6 +22,7 @@ peerKey:
 owner: ""
 
 # Client authentication. If all three are empty, the chart generates a signing key at installation and keeps it.
+# To ask your application instead, set settings.authorize-url, and YARROW_WEBHOOK_SECRET in extraEnv.
 auth:
   # Public keys (es256:...) from `yarrow auth new`.
   keys: []

@@ -48,6 +48,8 @@ describe("wrong values", () => {
     [{ settings: { insecure: true } }, /insecure.* not allowed/],
     [{ settings: { copies: 3 } }, /has only 2 other peers/],
     [{ settings: { webhook: "https://app.example" } }, /YARROW_WEBHOOK_SECRET/],
+    [{ settings: { "load-url": "https://app.example" } }, /load-url needs the variable YARROW_WEBHOOK_SECRET/],
+    [{ settings: { "authorize-url": "https://app.example" }, auth: { existingSecret: "auth" } }, /replaces the values/],
     [{ settings: { "webhook-prefix": "notes/" } }, /webhook-prefix needs settings.webhook/],
     [{ settings: { "backup-every": "1h" } }, /backup-every needs settings.backup-dir/],
     [{ settings: { "backup-dir": "/database" } }, /backup-dir: \/database is not on a writable volume/],

@@ -121,6 +121,10 @@ export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, Ent
       summary: "Create or inspect an access token",
       load: async () => (await import("./token.ts")).defineToken,
     },
+    revoke: {
+      summary: "Revoke users' sessions and tokens on all peers",
+      load: async () => (await import("./revoke.ts")).defineRevoke,
+    },
   },
   "Cluster membership:": {
     invite: {
@@ -130,7 +134,7 @@ export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, Ent
     },
     expel: {
       summary: "Remove a peer from the cluster",
-      others: "kick ban revoke evict exclude block",
+      others: "kick ban evict exclude block",
       load: async () => (await import("./expel.ts")).defineExpel,
     },
   },

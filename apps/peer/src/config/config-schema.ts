@@ -135,6 +135,9 @@ export const configSchema = z.object({
   "restore-if-empty": flag
     .describe("Restore an empty data folder from the archive before serving")
     .meta({ more: "Starts empty if there is no archive yet, and fails if the archive is unreachable or incomplete." }),
+  "load-url": hookUrl
+    .describe("Fetch each document from the application at this URL when it is first used")
+    .meta({ more: "Signed with `YARROW_WEBHOOK_SECRET`. See [keep your own database](../guides/own-database.md)." }),
   webhook: hookUrl
     .describe("POST an event to this URL for each changed document, signed with YARROW_WEBHOOK_SECRET")
     .meta({ more: "The secret is read only from that variable. See [webhooks](../guides/webhooks.md)." }),

@@ -1,7 +1,7 @@
 /** The daemon's lifecycle: loads the configuration, starts a peer, prints the ready line and shuts down cleanly. */
 import { authorizeByUrl, createPeer, SIGN_IN_UNTOLD, YarrowError } from "@yarrow/core";
 import type { Peer, PeerOptions, Problem } from "@yarrow/core";
-import { collectWhenIdle, readAuthorities, setDefaultAuthorities } from "@yarrow/core/command";
+import { collectWhenIdle, loadByUrl, readAuthorities, setDefaultAuthorities } from "@yarrow/core/command";
 import type { Logger } from "pino";
 import type { ConfigKey, ServeConfig } from "../config/config-schema.ts";
 import { loadConfig } from "../config/load-config.ts";
@@ -136,6 +136,8 @@ function optionsFor(config: ServeConfig, { log, problems }: Around, metrics: Pee
     ...authFor(config),
     ...(metrics === undefined ? {} : { metrics: () => metrics.scrape() }),
     ...backupsFor(config),
+    load:
+      config["load-url"] === undefined ? undefined : loadByUrl({ url: config["load-url"], secret: signingSecret() }),
     webhook: webhookFor(config),
     ...(config.archive === undefined
       ? {}

@@ -38,6 +38,10 @@ const PARTS: Readonly<Record<string, readonly [title: string, remedy: string]>> 
     "Peers can link without a key",
     "Authenticate them with `yarrow invite` or `--trust`, and remove the insecure setting.",
   ],
+  load: [
+    "A document could not be loaded",
+    "Check the application behind `--load-url`, and the content that it returns.",
+  ],
   log: ["Log lines are being dropped", "Restart the log collector, or free space on its disk."],
   metrics: ["The metrics address is in use", "Stop the process that uses it, or change `--metrics`."],
   peers: ["This peer has no address to dial", "Start it with `--peer`."],

@@ -6,6 +6,7 @@ import type { ArchiveOptions } from "./archive.ts";
 import type { WebhookOptions } from "./consumers.ts";
 import type { BackupSchedule } from "./backup.ts";
 import type { Authorize, UserLimitOptions } from "./auth.ts";
+import type { Load } from "./load.ts";
 import type { SpaceList } from "./spaces.ts";
 import type { LogLine } from "../base/log.ts";
 import type { Problem } from "../base/problems.ts";
@@ -147,6 +148,11 @@ export interface PeerOptions<Doc = Y.Doc> {
    * `allowOrigins` lists them. If unset, any client that can reach the peer may write.
    */
   readonly authorize?: Authorize;
+  /**
+   * Fetches a document from [your own database](../guides/own-database.md) when a name that was never written is first
+   * used. Sessions, reads and writes wait for it, and fail with YARROW_LOAD_FAILED if it fails. Default: none.
+   */
+  readonly load?: Load | undefined;
   /**
    * Addresses or CIDR ranges of reverse proxies that terminate TLS, or "loopback" for a proxy on this machine. The
    * client address is then taken from `X-Forwarded-For`. Together with `authorize`, this allows listening on a

@@ -25,6 +25,7 @@ import type { Counters } from "../base/counters.ts";
 import type { QueryParams, QueryOptions, QueryResult } from "./query.ts";
 import type { CopyMethods } from "./copy.ts";
 import type { TransferMethods } from "./transfer.ts";
+import type { RevokeOptions } from "./revoke.ts";
 import type { SearchMethods } from "./search.ts";
 import type { AuthorMethods } from "./authors.ts";
 import type { KeptVersion, VersionMethods } from "./versions.ts";
@@ -222,6 +223,12 @@ export interface Peer<Doc = Y.Doc>
    * resolves.
    */
   recheck(user?: string): Promise<void>;
+  /**
+   * Revokes access on all peers: matching sessions are authorized again, and matching JWTs that were issued earlier
+   * expire. Resolves to a consistency token once this peer has applied it. Errors: YARROW_CONFIG_INVALID,
+   * YARROW_FOLLOWER, YARROW_REVOCATION_LIMIT.
+   */
+  revoke(options?: RevokeOptions): Promise<string>;
   /**
    * Returns one of the `spaces` as a peer of its own, which accepts only that space's names. It closes when the space
    * stops, and the `space` event announces its successor. Closing it yourself restarts the space.

@@ -43,6 +43,15 @@ export interface AuthService {
 
 const SERVICES = new WeakMap<Authorize, AuthService>();
 const HOSTS = new WeakMap<AskingRequest, AuthHost>();
+const REVOKING = new WeakSet<AskingRequest>();
+
+/**
+ * Marks a request that revokes access. It reads no document, so a revocation of a part of its scope does not stop it.
+ * Otherwise any tenant could take away the backend's ability to revoke.
+ */
+export function markRevoking(request: AskingRequest): void {
+  REVOKING.add(request);
+}
 
 export function registerService(authorize: Authorize, service: AuthService): void {
   SERVICES.set(authorize, service);
@@ -82,9 +91,14 @@ export class AuthHost {
   }
 
   /** The time before which the user's tokens are revoked for this subject, if that affects a token issued then. */
-  revokedAt(user: string, subject: Subject, issuedAtMs: number | undefined): number | undefined {
+  revokedAt(
+    request: AskingRequest,
+    user: string,
+    subject: Subject,
+    issuedAtMs: number | undefined,
+  ): number | undefined {
     for (const list of this.policy.revocations) {
-      const before = list.revokedAt(user, subject, issuedAtMs);
+      const before = list.revokedAt(user, subject, issuedAtMs, REVOKING.has(request));
       if (before !== undefined) return before;
     }
     return undefined;

@@ -39,23 +39,28 @@ export class RevocationList {
 
   /**
    * The `before` of a record that revokes a credential issued at that time, or undefined. Only later records are
-   * examined, so the check is quick for a recent token.
+   * examined, so the check is quick for a recent token. With `wholly`, the record must cover all of the subject.
    */
-  revokedAt(user: string, subject: Subject, issuedAtMs = Number.NEGATIVE_INFINITY): number | undefined {
+  revokedAt(user: string, subject: Subject, issuedAtMs = Number.NEGATIVE_INFINITY, wholly = false): number | undefined {
+    const affects = wholly ? covers : overlaps;
     for (const list of [this.#records.get(user) ?? [], this.#records.get(undefined) ?? []]) {
       if (this.#unsorted.delete(list)) list.sort((one, other) => one.before - other.before);
       for (let at = list.length - 1; at >= 0 && list[at]!.before > issuedAtMs; at--)
-        if (overlaps(list[at]!, subject)) return list[at]!.before;
+        if (affects(list[at]!, subject)) return list[at]!.before;
     }
     return undefined;
   }
 }
 
+function covers({ name, prefix = "" }: Revocation, subject: Subject): boolean {
+  if (name !== undefined) return subject === name;
+  return (typeof subject === "string" ? subject : (subject?.prefix ?? "")).startsWith(prefix);
+}
+
 /** A request about several documents is affected if any of them is, because its results are not checked one by one. */
-function overlaps({ name, prefix = "" }: Revocation, subject: Subject): boolean {
-  if (typeof subject === "string") return name === undefined ? subject.startsWith(prefix) : subject === name;
-  const asked = subject?.prefix ?? "";
-  return name === undefined ? prefix.startsWith(asked) || asked.startsWith(prefix) : name.startsWith(asked);
+function overlaps(record: Revocation, subject: Subject): boolean {
+  if (covers(record, subject)) return true;
+  return typeof subject !== "string" && (record.name ?? record.prefix ?? "").startsWith(subject?.prefix ?? "");
 }
 
 /** The subject of a question to `authorize`. */

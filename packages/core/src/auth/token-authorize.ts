@@ -56,7 +56,7 @@ export function authorizeByToken(options: TokenOptions): Authorize {
     if (/\p{Surrogate}/u.test(user) || Buffer.byteLength(user) > PRINCIPAL_BYTES_MAX)
       return { refusal: `the token's user must be valid Unicode of at most ${PRINCIPAL_BYTES_MAX} bytes` };
     const until = await endOf(verified, graceMs, clock());
-    const revokedAt = hostOf(request)?.revokedAt(user, subjectOf({ name, prefix }), issuedAtMs(claims));
+    const revokedAt = hostOf(request)?.revokedAt(request, user, subjectOf({ name, prefix }), issuedAtMs(claims));
     const access = issuer.policy.accessTo(name ?? (prefix === undefined ? undefined : anyNameUnder(prefix)), claims);
     if (access === undefined) return refuseName(verified, describeScope(name, prefix), until > clock());
     // A revoked token counts as expired, so that a user who still has the right returns with a new one.

@@ -19,6 +19,7 @@ const MESSAGES = {
   files: "too many open files; rejecting new connections",
   kept: "a deleted document had edits that the deletion had not seen; they were kept as a version",
   links: "peers can link without a key although authentication is on",
+  load: "a document could not be loaded from the application",
   metrics: "cannot listen on the metrics address; retrying",
   peers: "this invited peer has no address to dial",
   proxy: "a reverse proxy is blocking WebSocket connections",
@@ -87,6 +88,7 @@ export interface Problem {
    * - `files`: the open file limit.
    * - `kept`: edits that a deletion had not seen were recently kept as a version.
    * - `links`: authentication is on, but a setting lets peers link without a credential.
+   * - `load`: the `load` hook or URL is failing.
    * - `log`: the reader of the log output.
    * - `metrics`: the HTTP listener that serves only metrics.
    * - `peers`: an invited peer has no address to dial, and no other peer has dialled it.
@@ -111,6 +113,7 @@ export interface Problem {
     | "files"
     | "kept"
     | "links"
+    | "load"
     | "log"
     | "metrics"
     | "peers"

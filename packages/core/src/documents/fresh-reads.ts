@@ -4,6 +4,7 @@ import { decodeToken } from "@yarrow/replica";
 import type { Event, Waited } from "@yarrow/replica";
 import { WAIT_TIMEOUT_MS } from "../base/limits.ts";
 import type { WaitOptions } from "../api/documents.ts";
+import { REVOCATIONS_PREFIX } from "../companions/names.ts";
 import type { Requests } from "../engine/requests.ts";
 
 /** `token` is unpadded base64url. Errors: YARROW_TOKEN_INVALID, YARROW_CLUSTER_MISMATCH, YARROW_TIMEOUT. */
@@ -17,10 +18,11 @@ export async function waitForToken(requests: Requests, token: string, options: W
   await settle(requests, options, (request, timeoutMs) => ({ type: "await-token", request, token: bytes, timeoutMs }));
 }
 
-/** The document whose write a consistency token identifies; undefined if the token is malformed. */
+/** The document whose write a consistency token identifies; undefined for a revocation or a malformed token. */
 export function documentOfToken(token: string): string | undefined {
   try {
-    return decodeToken(new Uint8Array(Buffer.from(token, "base64url"))).name;
+    const { name } = decodeToken(new Uint8Array(Buffer.from(token, "base64url")));
+    return name.startsWith(REVOCATIONS_PREFIX) ? undefined : name;
   } catch {
     return undefined;
   }

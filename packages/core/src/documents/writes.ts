@@ -18,13 +18,18 @@ export interface TextTarget {
   readonly root: string;
 }
 
+/** See `Loader.deleteUnloaded`. */
+type DeleteUnloaded = (name: string, expects: string | undefined) => Promise<boolean>;
+
 /** Each write resolves to a consistency token. Errors: those of `Peer.importUpdate`, and YARROW_DOCUMENT_CHANGED. */
 export class Writes {
   readonly #host: ImportHost;
   readonly #assertMayDelete: (name: string) => void;
   readonly #own = new OwnWritesTable();
+  readonly #deleteUnloaded: DeleteUnloaded | undefined;
 
-  constructor(host: ImportHost, assertMayDelete: (name: string) => void) {
+  constructor(host: ImportHost, assertMayDelete: (name: string) => void, deleteUnloaded?: DeleteUnloaded) {
+    this.#deleteUnloaded = deleteUnloaded;
     this.#host = host;
     this.#assertMayDelete = assertMayDelete;
   }
@@ -57,6 +62,7 @@ export class Writes {
   async delete(name: string, { expects }: Pick<WriteOptions, "expects"> = {}): Promise<boolean> {
     checkName(name);
     this.#assertMayDelete(name);
+    if (this.#deleteUnloaded !== undefined && (await this.#deleteUnloaded(name, expects))) return true;
     const { requests } = this.#host.handles;
     const { existed, failure } = await requests.ask<Deleted>((request) => ({
       type: "delete",

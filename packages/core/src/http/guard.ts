@@ -3,7 +3,8 @@
  * identifies callers. {@link RequestAccess} applies it to one request.
  *
  * Invariants
- * 1. No body is read and no handler runs before `demand` has accepted the route's right.
+ * 1. No body is read and no handler runs before `demand` has accepted the route's right. The exception is a small body
+ *    that names the scope (`Route.scopeOfBody`).
  * 2. Once a credential has expired or been withdrawn, no write begins and no further content is produced.
  */
 import type { AskingRequest } from "../api/auth.ts";

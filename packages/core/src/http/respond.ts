@@ -4,8 +4,9 @@
  */
 import { YarrowError } from "@yarrow/protocol";
 import type { z } from "zod";
-import { operationOfRoute } from "../scopes/operations.ts";
+import { OPERATIONS, operationOfRoute } from "../scopes/operations.ts";
 import type { Operation } from "../scopes/operations.ts";
+import { markRevoking } from "../auth/auth-host.ts";
 import { readBody } from "./body.ts";
 import { conditionalRead, expectationOf } from "./conditions.ts";
 import { HttpError, errorBody, isInternal, jsonReply, errorReply } from "./error-reply.ts";
@@ -83,14 +84,24 @@ async function createContext(
 ): Promise<RouteContext<unknown, unknown>> {
   const known = Object.keys((route.query as unknown as z.ZodObject).shape);
   const request = known.includes("token") ? withoutUrlToken(received) : received;
-  const scope = route.scope?.(request.search) ?? { name };
-  const caller = await access.demand(request, route.right, scope, route.history?.(request.search));
+  const { signal } = access;
+  const early = route.scopeOfBody && readBody(request, route.body, signal, () => undefined, { user: "", handled });
+  // The error of an invalid body is reported after authentication, like that of any other request.
+  const ofBody = early && (await early.then((body) => route.scopeOfBody?.(body)).catch(() => undefined));
+  const scope = ofBody ?? route.scope?.(request.search) ?? { name };
   const operation = OPERATION_OF.get(route)!;
+  if (operation === OPERATIONS.revoke) markRevoking(request.source);
+  const caller = await access.demand(request, route.right, scope, route.history?.(request.search));
   const sources = "select" in api ? api.select(operation, scope, spaces) : withoutSpaces(api, spaces);
   const query = readQuery(route, known, request.search);
-  const { signal } = access;
+  // This comes before the body, so that a slow application does not keep uploads in memory.
+  if (name !== undefined && sources.load !== undefined && operation.scope === "name" && !operation.skipsLoad) {
+    sources.enter(operation, name);
+    if (!route.skipsLoad?.(request.search, caller, request.header("content-type") ?? ""))
+      await sources.load(name, signal);
+  }
   const countBytes = (bytes: number): void => guard.received?.(caller.user ?? "", bytes);
-  const body = await readBody(request, route.body, signal, countBytes, { user: caller.user ?? "", handled });
+  const body = await (early ?? readBody(request, route.body, signal, countBytes, { user: caller.user ?? "", handled }));
   // Status, health and metrics read nothing that is unsynced, and must answer while the disk hangs.
   if (route.right !== "observe") await sources.synced();
   // An upload can take longer than its credential lasts.

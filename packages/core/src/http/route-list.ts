@@ -14,6 +14,7 @@ import { historyRoutes } from "./routes/history.ts";
 import { copyRoutes } from "./routes/copy.ts";
 import { lineageRoutes } from "./routes/lineage.ts";
 import { importRoutes } from "./routes/import.ts";
+import { revokeRoutes } from "./routes/revoke.ts";
 import { searchRoutes } from "./routes/search.ts";
 import { listingRoutes } from "./routes/listing.ts";
 import { readingRoutes } from "./routes/reading.ts";
@@ -42,6 +43,7 @@ export const ROUTES = {
   ...historyRoutes,
   ...versionRoutes,
   ...authorRoutes,
+  ...revokeRoutes,
   ...maintenanceRoutes,
   ...memberRoutes,
   ...consoleRoutes,

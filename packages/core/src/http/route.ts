@@ -69,6 +69,8 @@ export interface Sources {
   readonly log: (line: LogLine) => void;
   /** Makes the checks that precede an operation; see `PeerContext.enter`. */
   readonly enter: (operation: Operation, name: string) => void;
+  /** Waits for the `load` hook, if the peer has one and the name was never written. Errors: YARROW_LOAD_FAILED. */
+  readonly load: ((name: string, signal: AbortSignal) => Promise<void>) | undefined;
   /** The replicas that the request covers: one, or all of a host. Errors: YARROW_SPACE_UNAVAILABLE. */
   readonly replicas: () => readonly Pick<Sources, "peer" | "names">[];
   /** Resolves when the store can be read without blocking on a disk sync. */
@@ -152,6 +154,10 @@ export interface Route<Query = unknown, Body = unknown, Result = unknown> {
    * document in the path, or all documents if the path names none.
    */
   readonly scope: ((search: URLSearchParams) => Scope) | undefined;
+  /** Derives the scope from the body instead. That body is read before authentication, so it must be small. */
+  scopeOfBody?(body: Body): Scope;
+  /** Whether this request runs without waiting for the `load` hook, although its operation usually waits. */
+  readonly skipsLoad?: (search: URLSearchParams, caller: Caller, contentType: string) => boolean;
   /** Whether the request can reveal deleted text, judged by its raw parameters. A grant can forbid that. */
   readonly history: ((search: URLSearchParams) => boolean) | undefined;
   /** Whether the route changes the document in its path and honours If-Match and If-None-Match. */
@@ -176,6 +182,8 @@ interface RouteSpec<Shape extends z.core.$ZodLooseShape, Body, Result, Kind exte
   readonly summary: string;
   readonly right: Right;
   readonly scope?: Route["scope"];
+  readonly scopeOfBody?: (body: Body) => Scope;
+  readonly skipsLoad?: NonNullable<Route["skipsLoad"]>;
   readonly history?: Route["history"];
   readonly conditional?: boolean;
   readonly query?: Shape;

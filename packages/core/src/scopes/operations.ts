@@ -26,6 +26,8 @@ export interface Operation {
   readonly hasTarget?: true;
   /** The method has no effect on a closed peer or an invalid name, and does not report either. */
   readonly isBestEffort?: true;
+  /** The operation does not wait for the `load` hook, as all others with the scope `name` do. */
+  readonly skipsLoad?: true;
   /** The position of the options that hold `prefix`. */
   readonly optionsAt?: number;
   /** Merges the results of all replicas into one. */
@@ -41,14 +43,14 @@ export const OPERATIONS = {
   show: { scope: "name", routes: ["GET /documents/{name}"] },
   read: { scope: "name" },
   write: { scope: "name", routes: ["PUT /documents/{name}", "PATCH /documents/{name}"] },
-  seed: { scope: "name" },
-  importUpdate: { scope: "name" },
-  importState: { scope: "name", routes: ["POST /import/{name}"] },
-  delete: { scope: "name", routes: ["DELETE /documents/{name}"] },
-  erase: { scope: "name", routes: ["POST /erase/{name}"] },
+  seed: { scope: "name", skipsLoad: true },
+  importUpdate: { scope: "name", skipsLoad: true },
+  importState: { scope: "name", skipsLoad: true, routes: ["POST /import/{name}"] },
+  delete: { scope: "name", skipsLoad: true, routes: ["DELETE /documents/{name}"] },
+  erase: { scope: "name", skipsLoad: true, routes: ["POST /erase/{name}"] },
   copy: { scope: "name", hasTarget: true, routes: ["POST /copy/{name}"] },
   rename: { scope: "name", hasTarget: true, routes: ["POST /rename/{name}"] },
-  renamedTo: { scope: "name", routes: ["GET /rename/{name}"] },
+  renamedTo: { scope: "name", skipsLoad: true, routes: ["GET /rename/{name}"] },
   history: { scope: "name", routes: ["GET /history/{name}"] },
   revert: { scope: "name", routes: ["POST /revert/{name}"] },
   saveVersion: { scope: "name", routes: ["POST /versions/{name}"] },
@@ -57,7 +59,7 @@ export const OPERATIONS = {
   restoreVersion: { scope: "name" },
   removeVersion: { scope: "name", routes: ["DELETE /versions/{name}"] },
   authors: { scope: "name", routes: ["GET /authors/{name}"] },
-  broadcastStateless: { scope: "name", isSync: true, isBestEffort: true },
+  broadcastStateless: { scope: "name", skipsLoad: true, isSync: true, isBestEffort: true },
   release: { scope: "stored-name", routes: ["POST /quarantine/{name}"] },
   waitFor: { scope: "token", routes: ["POST /wait"] },
 
@@ -92,6 +94,8 @@ export const OPERATIONS = {
   handleRequest: { scope: "process" },
   fetch: { scope: "process" },
   on: { scope: "process" },
+  // A host revokes in each affected replica; see `spaces/revoke.ts`.
+  revoke: { scope: "process", routes: ["POST /revoke"] },
   close: { scope: "process", routes: ["POST /stop"] },
 } as const satisfies Record<Method, Operation>;
 

@@ -7,6 +7,7 @@ import type { Instant } from "../api/history.ts";
 import type { Peer } from "../api/peer.ts";
 import type { SpaceList } from "../api/spaces.ts";
 import { documentOfToken } from "../documents/fresh-reads.ts";
+import { revocationTokens } from "../revocations/tokens.ts";
 import { listNames, requireAll } from "../scopes/combine.ts";
 import type { Outcome } from "../scopes/combine.ts";
 import { callMethod, createRoutedMethods } from "../scopes/operations.ts";
@@ -15,6 +16,7 @@ import { spaceOf } from "../scopes/space-name.ts";
 import type { Directory } from "./directory.ts";
 import type { Host } from "./host.ts";
 import { listAcrossSpaces, listPastAcrossSpaces } from "./list-documents.ts";
+import { revokeInSpaces, waitForRevocation } from "./revoke.ts";
 import type { Plans } from "./space-set.ts";
 
 /** `plan` validates a list. Errors: YARROW_CONFIG_INVALID. */
@@ -64,6 +66,9 @@ export function createHostPeer(host: Host, plan: (spaces: SpaceList) => Plans): 
     handleRequest: (request, response) => host.frontend.handleRequest(request, response),
     fetch: (request) => host.frontend.fetch(request),
     recheck: (user) => host.recheck(user),
+    revoke: (options) => revokeInSpaces(directory, "operator", options),
+    waitFor: (token, options) =>
+      revocationTokens(token).size > 0 ? waitForRevocation(directory, token, options) : routed.waitFor(token, options),
     space: (name) => directory.ofSpace(name, "operator").peer,
     setSpaces: async (spaces) => {
       directory.assertOpen();

@@ -12,6 +12,7 @@ import type { SourceRouter } from "../http/respond.ts";
 import type { Scope, Sources } from "../http/route.ts";
 import type { Audience, Directory } from "./directory.ts";
 import { listAcrossSpaces } from "./list-documents.ts";
+import { revokeInSpaces } from "./revoke.ts";
 
 /** All that a route uses if it covers the whole process. */
 type ProcessSources = Pick<Sources, "peer" | "metrics" | "log" | "probeLinks" | "consoleUrl" | "stop">;
@@ -30,7 +31,10 @@ export function createHttpRouter({ directory, process, audience, within }: HttpR
   const select = (operation: Operation, { name, prefix = "" }: Scope, spaces: readonly string[]): Sources => {
     const space = onlySpace(within, spaces);
     if (space === undefined) {
-      if (operation.scope === "process") return { ...process, synced: async () => undefined } as Sources;
+      if (operation === OPERATIONS.revoke) return revokingSources(directory, audience);
+      // The host finds the replicas of a revocation's token, and says what is wrong with a malformed one.
+      const isHostToken = operation.scope === "token" && name === undefined;
+      if (operation.scope === "process" || isHostToken) return { ...process, synced: async () => undefined } as Sources;
       if (operation.combine !== undefined)
         return { ...process, replicas, synced: () => allSynced(directory, audience) } as Sources;
       if (operation === OPERATIONS.documents && spaceOf(prefix) === undefined)
@@ -39,9 +43,8 @@ export function createHttpRouter({ directory, process, audience, within }: HttpR
     switch (operation.scope) {
       case "name":
       case "token":
-        // A malformed token has no name, and the handler says what is wrong with it.
-        if (name !== undefined) return directory.ofName(name, space, audience).sources;
-        return (space === undefined ? directory.ofRoot(audience) : directory.ofSpace(space, audience)).sources;
+        return (name === undefined ? directory.ofSpace(space!, audience) : directory.ofName(name, space, audience))
+          .sources;
       case "stored-name":
         // A replica may store names from outside its space.
         if (space !== undefined) return directory.ofSpace(space, audience).sources;
@@ -86,6 +89,12 @@ function listingSources(directory: Directory, audience: Audience): Sources {
     documents: (options) => listAcrossSpaces(directory, audience, options),
   };
   return { peer, synced: () => allSynced(directory, audience) } as Sources;
+}
+
+/** All that `POST /revoke` uses. */
+function revokingSources(directory: Directory, audience: Audience): Sources {
+  const peer: Pick<Peer, "revoke"> = { revoke: (options) => revokeInSpaces(directory, audience, options) };
+  return { peer, synced: async () => undefined } as Sources;
 }
 
 async function allSynced(directory: Directory, audience: Audience): Promise<void> {

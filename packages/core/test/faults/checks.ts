@@ -51,7 +51,7 @@ function misattributed({ name, id, runs }, ledger) {
     wordsIn(text).flatMap((word) => {
       const { authors } = ledger.words.get(word);
       // Two users who restore the same word write the same item, which then has no author.
-      const isRight = by === undefined ? ledger.words.get(word).rewrites > 1 : authors.has(by);
+      const isRight = by === undefined ? authors.has(by) || ledger.words.get(word).rewrites > 1 : authors.has(by);
       return isRight ? [] : `misattributed: ${word} in ${name} ${id ?? ""} is by ${by}, not by ${[...authors].join()}`;
     }),
   );

@@ -5,6 +5,7 @@
  * Erasures happen only in the group "secret", because they also discard concurrent edits. That keeps the check for
  * losses exact in the group "plain". `needsQuiet` says that the ledger must know exactly what the peer has.
  */
+import { APPLICATION_OPERATIONS } from "./application.ts";
 import { textAt, textOfVersion, wordsIn } from "./ledger.ts";
 
 const TEXT = { format: "text", root: "text" };
@@ -20,6 +21,7 @@ export const OPERATIONS = [
   { name: "rename", weight: 6, canRetry: true, prepare: rename },
   { name: "delete", weight: 2, group: "plain", needsQuiet: true, prepare: deleteDocument },
   { name: "erase", weight: 2, group: "secret", needsQuiet: true, prepare: erase },
+  ...APPLICATION_OPERATIONS,
 ];
 
 export function type({ name, user, group, random, ledger }) {

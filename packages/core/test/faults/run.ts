@@ -1,6 +1,7 @@
 /** The two ways to run the fault test: random steps from a seed, and a stop after every commit of one operation. */
 import { YarrowError } from "@yarrow/protocol";
 import { Random } from "../../../simulator/src/random.ts";
+import { Application } from "./application.ts";
 import { check } from "./checks.ts";
 import { Ledger } from "./ledger.ts";
 import { OPERATIONS, saveVersion, type } from "./operations.ts";
@@ -9,13 +10,14 @@ import { Sites } from "./sites.ts";
 const STEPS = 70;
 const USERS = ["ann", "bob", "cyd"];
 /** The refusals that users can meet without a fault of the product. */
-const EXPECTED = /^YARROW_(DOCUMENT_(NOT_FOUND|EXISTS|DELETED)|VERSION_NOT_FOUND|BASE_UNKNOWN|FOLLOWER)$/;
+const EXPECTED = /^YARROW_(DOCUMENT_(NOT_FOUND|EXISTS|DELETED)|VERSION_NOT_FOUND|BASE_UNKNOWN|FOLLOWER|LOAD_FAILED)$/;
 
 export class Run {
   readonly ledger = new Ledger();
   readonly names = new Set();
   readonly trace = [];
   readonly sites;
+  readonly application;
   readonly random;
   readonly #memory = new Map();
   readonly #seed;
@@ -25,7 +27,8 @@ export class Run {
     this.#seed = seed;
     this.#print = print;
     this.random = new Random(seed);
-    this.sites = new Sites(seed % 3 === 0);
+    this.application = seed % 2 === 0 ? new Application(this.ledger) : undefined;
+    this.sites = new Sites(seed % 3 === 0, this.application?.options);
   }
 
   /** Runs `steps`, heals the cluster and checks it. Throws an error that says how to replay the run. */
@@ -35,6 +38,7 @@ export class Run {
       await steps();
       await this.heal();
       const violations = await check(this.sites, this.ledger, this.names);
+      violations.push(...((await this.application?.check(this.sites)) ?? []));
       if (violations.length > 0) throw new Error(violations.join("\n"));
     } catch (cause) {
       throw new Error([cause.message, "Steps:", ...this.trace, `Replay: ${replay}`].join("\n"), { cause });
@@ -57,13 +61,14 @@ export class Run {
 
   /** Resolves to whether a peer was stopped. `stopAfter` is the number of commits that `site` may still make. */
   async perform(operation, site, place, { stopAfter = Number.POSITIVE_INFINITY, retryAt } = {}) {
-    const { sites, ledger } = this;
+    const { sites, ledger, application } = this;
+    if (operation.needsApplication && application === undefined) return false;
     // Each step has a stream of its own, so that the timing of one cannot change the choices of the next.
     const random = this.random.fork();
     const [name, other] = [place.name, place.other].map((one) => `${sites.prefix}${place.group}/${one}`);
     this.names.add(name).add(other);
     if (operation.needsQuiet) await sites.settle();
-    const step = { peer: site.peer, name, other, user: random.pick(USERS), group: place.group };
+    const step = { peer: site.peer, application, name, other, user: random.pick(USERS), group: place.group };
     const wordsBefore = ledger.words.size;
     const attempt = async (at, call) => {
       const outcome = await outcomeOf(at, call);
@@ -106,7 +111,7 @@ export function runSeed(seed, print?) {
 
 /** Stops the operation after its n-th commit for every n, and then the peer that was cut off meanwhile. */
 export function sweep(operation, seed) {
-  const run = new Run(seed);
+  const run = new Run(operation.needsApplication ? 2 * seed : seed);
   const [here, , there] = run.sites.all;
   const [typing, saving] = [
     { name: "type", prepare: type },

@@ -25,6 +25,7 @@ const PATHS: Readonly<Record<string, string>> = {
 const BODIES: Readonly<Record<string, object | string>> = {
   "POST /query": { sql: "SELECT name, length(name) AS long FROM documents", timeoutMs: 60_000 },
   "POST /backup": {},
+  "POST /revoke": { user: "ann" },
   "POST /import/{name}": { incarnation: 2 },
   "POST /versions/{name}": { label: "first" },
   "POST /members": { owner: `ed25519:${Buffer.alloc(32, 7).toString("base64url")}`, statements: [] },

@@ -75,7 +75,8 @@ describe("sockets", () => {
 
 describe("HTTP", () => {
   it("[SPC1] no space can have the name of a route", () => {
-    const segments = Object.keys(ROUTES).map((key) => key.split("/")[1]);
+    // Release 0.2.0 allows a space named revoke, and that route has no path below it.
+    const segments = Object.keys(ROUTES).flatMap((key) => (key === "POST /revoke" ? [] : key.split("/")[1]));
     for (const segment of [...segments, "healthz", "readyz", "writers", "console", "bridge"])
       expect(spaceNameProblem(segment), segment).toBeDefined();
   });

@@ -27,8 +27,13 @@
 {{- if and $values.sites.enabled (not $values.owner) }}
 - sites.enabled needs owner, because the pods reject all other peers without one. `yarrow key --file owner.key` creates the key and prints the value.
 {{- end }}
-{{- if and (hasKey $values.settings "webhook") (not (contains "\"YARROW_WEBHOOK_SECRET\"" (toJson $values.extraEnv))) }}
-- settings.webhook needs the variable YARROW_WEBHOOK_SECRET in extraEnv.
+{{- range list "authorize-url" "load-url" "webhook" }}
+{{- if and (hasKey $values.settings .) (not (contains "\"YARROW_WEBHOOK_SECRET\"" (toJson $values.extraEnv))) }}
+- settings.{{ . }} needs the variable YARROW_WEBHOOK_SECRET in extraEnv.
+{{- end }}
+{{- end }}
+{{- if and (hasKey $values.settings "authorize-url") (or $values.auth.keys $values.auth.issuers $values.auth.existingSecret) }}
+- settings.authorize-url replaces the values under auth. Set only one kind.
 {{- end }}
 {{- if and $values.spaces $values.settings.peer (not $values.keepUnlisted) }}
 - settings.peer has no effect on spaces. Use spaces.NAME.peer.

@@ -21,7 +21,7 @@
 
 {{/* Returns "true" if the values configure no client authentication, and otherwise nothing. */}}
 {{- define "yarrow.generatesAppKey" -}}
-{{- if not (or .Values.auth.keys .Values.auth.issuers .Values.auth.existingSecret) }}true{{ end -}}
+{{- if not (or .Values.auth.keys .Values.auth.issuers .Values.auth.existingSecret (hasKey .Values.settings "authorize-url")) }}true{{ end -}}
 {{- end }}
 
 {{- define "yarrow.authSecret" -}}

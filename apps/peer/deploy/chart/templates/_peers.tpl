@@ -84,6 +84,7 @@ the pods one by one, and a pod that restarts during an upgrade keeps the setting
   {{- $_ := set $settings "restore-if-empty" $values.archive.restoreIfEmpty -}}
 {{- end -}}
 {{- range $key, $value := omit $values.settings "peer" }}{{ $_ := set $settings $key $value }}{{ end -}}
+{{- if hasKey $settings "authorize-url" }}{{ $_ := unset $settings "auth" }}{{ end -}}
 {{- toJson $settings -}}
 {{- end }}
 

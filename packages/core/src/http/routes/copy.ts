@@ -48,5 +48,6 @@ async function authorizeTarget(
   // Otherwise a user could move a document to a name whose history they may read.
   if (movesHistory && caller.history === false && atTarget.history !== false) throw refuseHistory();
   names.checkTarget(query.to);
+  await context.load?.(query.to, signal);
   return { copies: query.copies, timeoutMs: query.timeoutMs, principal, expects, signal, onWrite: countBytes };
 }

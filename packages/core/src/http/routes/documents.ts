@@ -87,10 +87,15 @@ export const documentRoutes = {
     },
     result: shown,
     otherTypes: [TEXT, MARKDOWN, UPDATE],
+    // The write that the token names may be about to arrive, so the handler loads only after waiting for it.
+    skipsLoad: (search) => search.has("after"),
     handle: async (context) => {
       const { peer, name, query, headers } = context;
       const { format = "json", root, kind } = query;
-      if (query.after !== undefined) await waitForWrite(context, query.after, query.timeoutMs);
+      if (query.after !== undefined) {
+        await waitForWrite(context, query.after, query.timeoutMs);
+        await context.load?.(name, context.signal);
+      }
       if (isRichFormat(format)) return contentReply(await context.content.render(name, undefined, { root, format }));
       const base = currentBase(context);
       const detail = await peer.show(name, root !== undefined && kind !== undefined ? { as: { root, kind } } : {});
@@ -114,6 +119,8 @@ export const documentRoutes = {
     conditional: true,
     query: writing,
     body: rawBody([UPDATE, TEXT], DOCUMENT_BYTES_MAX),
+    // An update on the control socket is an import, as `yarrow import` sends it.
+    skipsLoad: (_search, { right }, type) => right === "own" && !type.toLowerCase().includes(TEXT),
     result: written,
     handle: async (context) => {
       const { body, writes, name, query, expects, signal, principal } = context;

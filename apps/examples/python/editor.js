@@ -1,0 +1,33 @@
+// The wiki's editor. It needs no token, because the browser sends the wiki's session cookie to the peer.
+import { Editor } from "@tiptap/core";
+import { Collaboration } from "@tiptap/extension-collaboration";
+import { StarterKit } from "@tiptap/starter-kit";
+import { WebsocketProvider } from "y-websocket";
+import * as Y from "yjs";
+
+const element = document.querySelector("#editor");
+const state = document.querySelector("#state");
+const { peer, page, role } = element.dataset;
+const doc = new Y.Doc();
+// Without `disableBc`, tabs of one browser would exchange edits directly, even after one has lost its access.
+const provider = new WebsocketProvider(peer, encodeURIComponent(page), doc, { disableBc: true });
+const editor = new Editor({
+  element,
+  editable: false,
+  extensions: [
+    StarterKit.configure({ undoRedo: false, trailingNode: false }),
+    Collaboration.configure({ document: doc }),
+  ],
+});
+
+provider.on("sync", (isSynced) => {
+  if (!isSynced) return;
+  state.textContent = "connected";
+  editor.setEditable(role !== "guest", false);
+});
+
+provider.on("connection-close", (event) => {
+  const isFinal = event?.code >= 4400 && event.code < 4500;
+  state.textContent = isFinal ? "you no longer have access to this page" : "reconnecting";
+  if (isFinal) editor.setEditable(false, false);
+});

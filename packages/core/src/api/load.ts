@@ -1,0 +1,23 @@
+/** Public types: the `load` hook. See docs/guides/own-database.md. */
+import type { ProseMirrorNode } from "./content.ts";
+
+export interface LoadQuestion {
+  readonly name: string;
+  /** Aborts after 30 seconds, when the document arrives from another peer, and when this peer closes. */
+  readonly signal: AbortSignal;
+}
+
+/**
+ * The stored content of a document. An `update` is a whole Yjs document. `root` is the root that receives rich text;
+ * the default is `default`.
+ */
+export type LoadedContent =
+  | { readonly format: "update"; readonly content: Uint8Array; readonly root?: string | undefined }
+  | { readonly format: "markdown"; readonly content: string; readonly root?: string | undefined }
+  | { readonly format: "prosemirror"; readonly content: ProseMirrorNode; readonly root?: string | undefined };
+
+/** `empty` means that the application has no content for this name. */
+export type LoadAnswer = LoadedContent | "empty";
+
+/** Fetches a document from the application's store. An error or any other result keeps the document unavailable. */
+export type Load = (question: LoadQuestion) => LoadAnswer | Promise<LoadAnswer>;

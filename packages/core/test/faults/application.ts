@@ -1,0 +1,101 @@
+/**
+ * An application with its own database and tokens, for the runs with an even seed. It never removes a row, so only the
+ * peers can keep a deleted or erased document from being loaded again.
+ */
+import * as Y from "yjs";
+import { createApplicationKey } from "../../src/auth/application-key.ts";
+import { signToken } from "../../src/auth/sign-token.ts";
+import { authorizeByToken } from "../../src/auth/token-authorize.ts";
+import { textAt } from "./ledger.ts";
+
+export class Application {
+  /** By name: the stored word and its Yjs document. */
+  readonly #rows = new Map();
+  /** The users whose revocation was acknowledged. */
+  readonly revoked = [];
+  readonly #key = createApplicationKey();
+  readonly #ledger;
+  #users = 0;
+
+  constructor(ledger) {
+    this.#ledger = ledger;
+  }
+
+  /** The options of every peer. Each group's document `b` has a row from the start. */
+  get options() {
+    const load = ({ name }) => {
+      const row = name.endsWith("/b") ? this.rowOf(name) : this.#rows.get(name);
+      return row === undefined ? "empty" : { format: "update", content: row.update };
+    };
+    return { load, authorize: authorizeByToken({ issuers: [{ keys: [this.#key.publicKey] }] }), insecureLinks: true };
+  }
+
+  has(name) {
+    return name.endsWith("/b") || this.#rows.has(name);
+  }
+
+  /** Creates the row if it is missing. Loaded text has no author. */
+  rowOf(name) {
+    if (!this.#rows.has(name)) {
+      const word = this.#ledger.newWord(undefined, name.split("/").at(-2));
+      const doc = new Y.Doc();
+      doc.getText("text").insert(0, `${word} `);
+      this.#rows.set(name, { word, update: Y.encodeStateAsUpdate(doc) });
+    }
+    return this.#rows.get(name);
+  }
+
+  async signIn() {
+    const user = `user${this.#users++}`;
+    return { user, token: await signToken({ ...this.#key, user, documents: { "*": "read" }, forMs: 86_400_000 }) };
+  }
+
+  /** Every peer must reject the revoked tokens, and accept another user's. */
+  async check(sites) {
+    const violations = [];
+    const other = await this.signIn();
+    for (const { label, host } of sites.all) {
+      for (const { user, token } of [...this.revoked, other]) {
+        const headers = { authorization: `Bearer ${token}` };
+        const { status } = await host.fetch(
+          new Request(`http://127.0.0.1/documents?prefix=${sites.prefix}`, { headers }),
+        );
+        if (status !== (user === other.user ? 200 : 401))
+          violations.push(`revocation: ${label} gives ${user} ${status}`);
+      }
+    }
+    return violations;
+  }
+}
+
+export const APPLICATION_OPERATIONS = [
+  { name: "load", weight: 2, canRetry: true, prepare: load },
+  { name: "erase without loading", weight: 1, group: "secret", needsQuiet: true, prepare: eraseUnloaded },
+  { name: "revoke", weight: 1, canRetry: true, prepare: revoke },
+].map((operation) => ({ ...operation, needsApplication: true }));
+
+function load({ other, ledger, application }) {
+  const { word } = application.rowOf(other);
+  return async (peer) => {
+    if ((await textAt(peer, other)).includes(word)) ledger.acknowledge(word);
+  };
+}
+
+/** The row is new, so any copy of its word comes from a load after the erasure, or concurrent with it. */
+function eraseUnloaded({ other, group, ledger, application }) {
+  if (application.has(other)) return undefined;
+  const { word } = application.rowOf(other);
+  ledger.erased.add(group);
+  return async (peer) => {
+    await peer.erase(other);
+    ledger.words.get(word).isErased = true;
+  };
+}
+
+async function revoke({ application }) {
+  const { user, token } = await application.signIn();
+  return async (peer) => {
+    await peer.revoke({ user, before: Date.now() + 1_000 });
+    application.revoked.push({ user, token });
+  };
+}
