@@ -224,6 +224,13 @@ describe("documents", () => {
     await expectText(page, "#content pre", "needle");
   });
 
+  test("[CON6] rich text is shown as readable text, in which markup stays text", async () => {
+    await send(shared, "PUT", { name: "rich" }, "# Plan\n\n- a **bold** `<img src=x>`", "text/markdown");
+    const page = await openDocument(shared, "rich");
+    await expectText(page, "#content pre", "Plan");
+    expect(await page.textContent("#content pre")).toBe("# Plan\n• a bold <img src=x>");
+  });
+
   test("a long root is cut short, and a missing document is named as such", async () => {
     const doc = new Y.Doc();
     doc.getMap("meta").set("long", "word ".repeat(100_000));

@@ -1,5 +1,4 @@
 /** The pieces of docs/guides/editors.md for the browser, run as they stand there, by pages that are loaded anew when they ask for it. */
-import "fake-indexeddb/auto";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import type { Server } from "node:http";
@@ -13,6 +12,9 @@ import type { Peer } from "../src/api/peer.ts";
 import { rootsEqual, startLine, startPeer, until } from "./peers.ts";
 import { RELEASES } from "./stock-client.ts";
 import type { Release } from "./stock-client.ts";
+import { useIndexedDb } from "./indexed-db.ts";
+
+useIndexedDb();
 
 const MANUAL = readFileSync(join(import.meta.dirname, "../../../docs/guides/editors.md"), "utf8");
 

@@ -1,5 +1,4 @@
 /** The client in Node.js, against real peers. `browser.test.ts` covers what needs a browser. */
-import "fake-indexeddb/auto";
 import { randomUUID } from "node:crypto";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
@@ -9,6 +8,9 @@ import type { Deletion } from "../../src/client/index.ts";
 import { Peers } from "../../src/client/peers.ts";
 import { startLine, startPeer, until } from "../peers.ts";
 import { TRANSPORTS, Wire, openConnected, startClient, storedText, textOf, useTransport } from "./clients.ts";
+import { useIndexedDb } from "../indexed-db.ts";
+
+useIndexedDb();
 
 const anyone: Authorize = () => ({ user: "ann", access: "manage" });
 const startTwo = async (options = {}) => (await startLine(2, options)) as [Peer, Peer];

@@ -1,5 +1,4 @@
 /** The client's shared connection, its fallback to HTTP, and its recovery from failures that pass. */
-import "fake-indexeddb/auto";
 import { execFile } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
@@ -15,6 +14,9 @@ import type { ClientDocument } from "../../src/client/index.ts";
 import { startLine, startPeer, until } from "../peers.ts";
 import { TRANSPORTS, Wire, openConnected, startClient, storedText, textOf } from "./clients.ts";
 import { startHttpProxy } from "./http-proxy.ts";
+import { useIndexedDb } from "../indexed-db.ts";
+
+useIndexedDb();
 
 const anyone: Authorize = () => ({ user: "ann", access: "manage" });
 const isConnected = ({ state }: ClientDocument) => state.connection === "connected";

@@ -2,7 +2,6 @@
  * Cuts the connection at 1,000 random bytes of its traffic, and compares every "saved" with the peer's database. The
  * seed fixes the edits and the cuts, but not how the network interleaves them. A plain `npm test` makes 300 cuts.
  */
-import "fake-indexeddb/auto";
 import { randomUUID } from "node:crypto";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import * as prng from "lib0/prng";
@@ -13,6 +12,9 @@ import { seeds } from "../../../../scripts/test/rounds.ts";
 import type { ClientDocument } from "../../src/client/index.ts";
 import { startPeer, until } from "../peers.ts";
 import { TRANSPORTS, Wire, startClient, storedText, textOf, useTransport } from "./clients.ts";
+import { useIndexedDb } from "../indexed-db.ts";
+
+useIndexedDb();
 
 const SEEDS = seeds(10);
 const CUTS_PER_SEED = 100;

@@ -1,10 +1,12 @@
-import "fake-indexeddb/auto";
 import { randomUUID } from "node:crypto";
 import { expect, it } from "vitest";
 import type { Authorize } from "../../src/api/auth.ts";
 import { createFetch, sendOfflineEdits } from "../../src/client/extras.ts";
 import { startPeer, until } from "../peers.ts";
 import { Wire, startClient, storedText, textOf } from "./clients.ts";
+import { useIndexedDb } from "../indexed-db.ts";
+
+useIndexedDb();
 
 const authorize: Authorize = () => ({ user: "ann", access: "manage" });
 const append = { method: "POST", headers: { "content-type": "text/plain" }, body: "line" };
