@@ -20,7 +20,8 @@ export function loadKey(data: string): { privateKey: KeyObject; publicKey: strin
 
 /** Resolves to the peers' URLs when both are listening. */
 export async function startPeers(data: string, publicKey: string, ports: [number, number]): Promise<string[]> {
-  const shared = ["--auth", publicKey, "--authors", "--log-level", "error"];
+  // `yarrow console` needs an admin address, and asks the peer for its port.
+  const shared = ["--auth", publicKey, "--authors", "--admin", "127.0.0.1:0", "--log-level", "error"];
   const a = await startPeer("A", ports[0], ["--data", join(data, "a"), ...shared]);
   const b = await startPeer("B", ports[1], ["--data", join(data, "b"), "--peer", a, ...shared]);
   return [a, b];

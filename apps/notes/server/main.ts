@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { createBackend } from "./backend.ts";
 import { loadKey, startPeers } from "./local-peers.ts";
@@ -33,4 +33,5 @@ if (isFirstRun) await writeSamples(peers, privateKey);
 console.log(`
 Yarrow Notes is running at http://127.0.0.1:${(server.address() as AddressInfo).port}
 Sign in with any name and ${password === "yarrow" ? 'the password "yarrow"' : "the password from NOTES_PASSWORD"}.
-Use a private window for a second user. To see failover, run \`kill -9 PID\` on a peer while you type.`);
+Use a private window for a second user. To see failover, run \`kill -9 PID\` on a peer while you type.
+To look inside a peer, run: npm run yarrow -- console --data ${resolve(options.data, "a")}`);

@@ -2,8 +2,10 @@
 import type { ClientError } from "@yarrow/core/client";
 import { NotebookPen } from "lucide-react";
 import { useState, useSyncExternalStore } from "react";
-import type { ReactNode } from "react";
+import type { MouseEvent, ReactNode } from "react";
 import { useDocument, useLive } from "./hooks.ts";
+import { useKeptVersions } from "./kept.tsx";
+import type { KeptVersion } from "./kept.tsx";
 import { Login } from "./login.tsx";
 import { nameInUrl, onUrlChange, titleOf } from "./names.ts";
 import { Note } from "./note.tsx";
@@ -15,6 +17,7 @@ export function App(): ReactNode {
   const name = useSyncExternalStore(onUrlChange, nameInUrl);
   const { user, list } = useSession();
   const { error } = useLive(list);
+  const kept = useKeptVersions();
   /** The error that the user has answered by logging in again. It stays in the state until the client retries. */
   const [answered, setAnswered] = useState<ClientError>();
   const hasExpired = error !== answered && error?.cause instanceof RequestError && error.cause.status === 401;
@@ -22,11 +25,14 @@ export function App(): ReactNode {
     <>
       <title>{name ? `${titleOf(name)} – Yarrow Notes` : "Yarrow Notes"}</title>
       <div className="app" data-screen={name ? "note" : "list"} inert={hasExpired}>
-        <Sidebar current={name} />
+        <a className="skip" href="#note" onClick={skipToNote}>
+          Skip to the note
+        </a>
+        <Sidebar current={name} kept={kept} />
         {name ? (
-          <OpenNote key={name} name={name} />
+          <OpenNote name={name} kept={kept} />
         ) : (
-          <main className="empty">
+          <main className="empty" tabIndex={-1}>
             <NotebookPen />
             <p>Choose a note, or start a new one.</p>
           </main>
@@ -41,7 +47,16 @@ export function App(): ReactNode {
   );
 }
 
-function OpenNote({ name }: { name: string }): ReactNode {
+/** The key is the document and not its name, so that a rename leaves the editor and its cursor alone. */
+function OpenNote({ name, kept }: { name: string; kept: readonly KeptVersion[] }): ReactNode {
   const note = useDocument(name);
-  return note ? <Note key={note.doc.guid} note={note} /> : <main />;
+  const own = kept.filter((version) => version.name === name);
+  return note ? <Note key={note.doc.guid} note={note} kept={own} /> : <main />;
+}
+
+function skipToNote(event: MouseEvent): void {
+  // The URL's fragment selects the note, so the link must not change it.
+  event.preventDefault();
+  const editor = document.querySelector<HTMLElement>('.page:not([hidden]) [contenteditable="true"]');
+  (editor ?? document.querySelector("main"))?.focus();
 }

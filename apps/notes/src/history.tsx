@@ -21,6 +21,8 @@ export interface Version {
   readonly label: string;
   readonly by: string | null;
   readonly at: string;
+  /** Whether it holds edits that a deletion had not seen. */
+  readonly kept: boolean;
 }
 
 type Runs = readonly AuthorRun[] | undefined;
@@ -121,7 +123,7 @@ export function VersionView({ note, version, authors, onClose }: VersionProps): 
   useEffect(() => {
     readVersion(api, note.name, version.id).then(setDoc, ({ message }: Error) => setLoadError(message));
   }, [api, note, version.id]);
-  const restore = (): void => run(() => restoreVersion(api, note, version.id).then(onClose));
+  const restore = (): void => run(() => restoreVersion(api, note, version).then(onClose));
   return (
     <>
       <div className="banner">

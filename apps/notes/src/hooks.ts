@@ -1,6 +1,7 @@
 /** React hooks for Yarrow's documents and for requests. */
 import type { ClientDocument, Subscribable } from "@yarrow/core/client";
-import { useEffect, useEffectEvent, useState, useSyncExternalStore } from "react";
+import { useCallback, useEffect, useEffectEvent, useState, useSyncExternalStore } from "react";
+import { linkTo } from "./names.ts";
 import { openNote, useSession } from "./session.ts";
 
 /** The current state of a document or a list. */
@@ -9,36 +10,62 @@ export function useLive<State>(source: Subscribable<State>): State {
 }
 
 /**
- * Keeps a document open while the component is mounted. A deleted document stays on screen until the name has new
- * content. That may already be so, if the deleted text came from an offline copy.
+ * Keeps a document open while the component is mounted, and moves the page's URL along when it is renamed. A deleted
+ * document stays on screen until the name has new content. That may already be so, if its text came from an offline copy.
  */
 export function useDocument(name: string): ClientDocument | undefined {
-  const { client } = useSession();
+  const { client, list } = useSession();
   const [note, setNote] = useState<ClientDocument>();
   useEffect(() => {
-    let isMounted = true;
-    const open = (): ClientDocument => {
+    let release: () => void;
+    const open = (isShown: boolean): void => {
       const opened = openNote(client, name);
-      opened.on("deleted", () => {
-        if (!isMounted) return;
-        const next = (latest = open());
-        next.doc.once("update", () => isMounted && setNote(next));
-      });
-      return opened;
+      const show = (): void => setNote(opened);
+      const reopen = (): void => {
+        release();
+        open(false);
+      };
+      let hasSynced = opened.state.connection === "connected";
+      const listeners = [
+        opened.subscribe(({ connection }) => (hasSynced ||= connection === "connected")),
+        opened.on("deleted", reopen),
+        opened.on("renamed", ({ to }) => {
+          // An old offline copy has followed its note, but the user has asked for the new note with this title.
+          if (!hasSynced && list.state.documents.some((listed) => listed.name === name && listed.changedAt)) reopen();
+          else location.replace(linkTo(to));
+        }),
+      ];
+      if (isShown) show();
+      else opened.doc.once("update", show);
+      release = () => {
+        for (const remove of listeners) remove();
+        opened.doc.off("update", show);
+        opened.close();
+      };
     };
-    let latest = open();
-    setNote(latest);
-    return () => {
-      isMounted = false;
-      latest.close();
-    };
-  }, [client, name]);
+    open(true);
+    return () => release();
+  }, [client, list, name]);
   return note;
+}
+
+/** Whether the document has never been edited, as far as this page knows. */
+export function useIsEmpty(note: ClientDocument): boolean {
+  const subscribe = useCallback(
+    (listener: () => void) => {
+      note.doc.on("update", listener);
+      return () => note.doc.off("update", listener);
+    },
+    [note],
+  );
+  return useSyncExternalStore(subscribe, () => note.doc.store.clients.size === 0);
 }
 
 interface Loaded<Value> {
   readonly value?: Value;
   readonly error?: string;
+  /** The key that this result is for. */
+  readonly key?: string;
 }
 
 /** Calls `load` now, whenever `key` changes, and `everyMs` after each result. The last result stays until the next. */
@@ -53,7 +80,7 @@ export function usePolling<Value>(key: string, load: () => Promise<Value>, every
         (error: Error) => ({ error: error.message }),
       );
       if (!isCurrent) return;
-      setLoaded(result);
+      setLoaded({ ...result, key });
       timer = setTimeout(poll, everyMs);
     };
     // The short delay skips the keys that a user types past.

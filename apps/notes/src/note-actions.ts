@@ -20,14 +20,11 @@ export function newNote({ client, list }: Session): Question {
       if (list.state.documents.some((listed) => listed.name === name)) throw new Error("That title is taken.");
       let note = openNote(client, name);
       try {
-        // This device may still have a deleted note with that title. An edit to it would be rejected, so wait until a
-        // peer has reported the deletion, which removes the offline copy.
-        await until(note, ({ storage, loaded }) => storage !== "loading" || loaded);
-        if (note.doc.store.clients.size > 0) {
-          await until(note, ({ connection }) => connection !== "connecting");
-          if (note.state.connection !== "deleted") throw new Error("That title is taken.");
+        while (await isOutdatedCopy(note, name)) {
+          note.close();
           note = openNote(client, name);
         }
+        if (note.doc.store.clients.size > 0) throw new Error("That title is taken.");
         // The first edit creates a document, also offline. "default" is the root that Tiptap edits.
         note.doc.getXmlFragment("default").push([new Y.XmlElement("paragraph")]);
       } finally {
@@ -58,10 +55,21 @@ export async function saveVersion(api: PeerFetch, note: ClientDocument, label: s
   await request(api, note, pathOf("versions", note.name), json({ label }));
 }
 
-/** Saves the current text first, so that the user can undo the restore. */
-export async function restoreVersion(api: PeerFetch, note: ClientDocument, version: string): Promise<void> {
-  await saveVersion(api, note, "Before restoring");
-  await request(api, note, pathOf("revert", note.name, { version }), { method: "POST" });
+/** Saves the current text first, if there is any, so that the user can undo the restore. */
+export async function restoreVersion(
+  api: PeerFetch,
+  note: ClientDocument,
+  { id, kept }: { readonly id: string; readonly kept: boolean },
+): Promise<void> {
+  const exists = note.state.connection !== "deleted" && note.doc.store.clients.size > 0;
+  if (exists) await saveVersion(api, note, "Before restoring");
+  await succeeded(api(pathOf("revert", note.name, { version: id }), { method: "POST" }));
+  // Kept edits need no more attention once they are back in the note.
+  if (kept) await discardVersion(api, note, id);
+}
+
+export async function discardVersion(api: PeerFetch, note: ClientDocument, version: string): Promise<void> {
+  await succeeded(api(pathOf("versions", note.name, { version }), { method: "DELETE" }));
 }
 
 export function copyOrRename(route: "copy" | "rename", api: PeerFetch, note: ClientDocument): Question {
@@ -76,7 +84,8 @@ export function copyOrRename(route: "copy" | "rename", api: PeerFetch, note: Cli
       await request(api, note, pathOf(route, note.name, { to }), { method: "POST" }).catch((error: unknown) => {
         throw error instanceof RequestError && error.status === 409 ? new Error("That title is taken.") : error;
       });
-      location.hash = linkTo(to);
+      // After a rename, the open note follows by itself.
+      if (route === "copy") location.hash = linkTo(to);
     },
   };
 }
@@ -96,6 +105,17 @@ export function deleteNote(api: PeerFetch, note: ClientDocument): Question {
 /** Sends a request after the peer has saved the user's edits, so that the result includes them. */
 function request(api: PeerFetch, note: ClientDocument, path: string, init?: RequestInit): Promise<Response> {
   return succeeded(note.saved({ timeoutMs: SAVE_TIMEOUT_MS }).then(() => api(path, init)));
+}
+
+/**
+ * This device may still have an offline copy of a deleted or renamed note with that name, and an edit would go to that
+ * note. Connecting the copy removes it.
+ */
+async function isOutdatedCopy(note: ClientDocument, name: string): Promise<boolean> {
+  await until(note, ({ storage, loaded }) => storage !== "loading" || loaded);
+  if (note.doc.store.clients.size === 0) return false;
+  await until(note, ({ connection }) => connection !== "connecting");
+  return note.state.connection === "deleted" || note.name !== name;
 }
 
 function until(note: ClientDocument, condition: (state: DocumentState) => boolean): Promise<void> {

@@ -1,22 +1,29 @@
 /** The open note: its header, its text or a saved version of it, and the history panel. */
 import type { ClientDocument, DocumentState } from "@yarrow/core/client";
 import { ChevronLeft, Copy, Download, Ellipsis, History, PenLine, SpellCheck, Trash2 } from "lucide-react";
-import { useState } from "react";
+import { useEffect, useRef, useState } from "react";
 import type { ReactNode } from "react";
 import { Dialog, IconButton, Problem } from "./controls.tsx";
 import type { Question } from "./controls.tsx";
 import { TextEditor } from "./editor.tsx";
 import { HistoryPanel, VersionView, useAuthors } from "./history.tsx";
 import type { Version } from "./history.tsx";
-import { useAction, useLive } from "./hooks.ts";
-import { titleOf } from "./names.ts";
+import { useAction, useIsEmpty, useLive } from "./hooks.ts";
+import { KeptBanner } from "./kept.tsx";
+import { linkTo, titleOf } from "./names.ts";
 import { copyOrRename, deleteNote, exportMarkdown, proofread } from "./note-actions.ts";
 import { People } from "./people.tsx";
+import { pathOf, resultOf } from "./requests.ts";
 import { useSession } from "./session.ts";
 import { Status } from "./status.tsx";
 
-export function Note({ note }: { note: ClientDocument }): ReactNode {
+export function Note({ note, kept }: { note: ClientDocument; kept: readonly Version[] }): ReactNode {
   const state = useLive(note);
+  const isEmpty = useIsEmpty(note);
+  const isMissing = state.loaded && isEmpty;
+  // A note that was created offline has content, although none has been loaded.
+  const hasText = state.loaded || !isEmpty;
+  useRedirect(note, isMissing);
   const [showsHistory, setShowsHistory] = useState(false);
   const [version, setVersion] = useState<Version>();
   const authors = useAuthors(showsHistory ? note.name : undefined, version);
@@ -26,17 +33,30 @@ export function Note({ note }: { note: ClientDocument }): ReactNode {
     setShowsHistory(!showsHistory);
     setVersion(undefined);
   };
+  const historyButton = useRef<HTMLButtonElement>(null);
+  useEffect(() => {
+    if (!showsHistory) return undefined;
+    const onKey = (event: KeyboardEvent): void => {
+      // Escape closes a dialog or menu first.
+      if (event.key !== "Escape" || document.querySelector("dialog[open], :popover-open")) return;
+      if (!document.activeElement?.closest(".tiptap, .sidebar")) historyButton.current?.focus();
+      setShowsHistory(false);
+      setVersion(undefined);
+    };
+    addEventListener("keydown", onKey);
+    return () => removeEventListener("keydown", onKey);
+  }, [showsHistory]);
   return (
-    <main className="note">
+    <main className="note" tabIndex={-1}>
       <header>
         <a className="icon back" href="#" aria-label="All notes">
           <ChevronLeft />
         </a>
-        <Status note={note} />
+        <Status note={note} isMissing={isMissing} />
         <People note={note} />
         {exists && (
           <>
-            <button className="quiet" aria-expanded={showsHistory} onClick={toggleHistory}>
+            <button ref={historyButton} className="quiet" aria-expanded={showsHistory} onClick={toggleHistory}>
               <History /> <span>History</span>
             </button>
             <Actions note={note} />
@@ -45,14 +65,17 @@ export function Note({ note }: { note: ClientDocument }): ReactNode {
       </header>
       <article>
         <Problem>{problemOf(state)}</Problem>
-        {exists && version && (
+        {!version &&
+          kept.map((one) => <KeptBanner key={one.id} note={note} version={one} onView={() => setVersion(one)} />)}
+        {version && (
           <VersionView key={version.id} {...{ note, version, authors }} onClose={() => setVersion(undefined)} />
         )}
         {/* The editor stays mounted behind a version, so that it keeps its selection and its undo history. */}
-        <div className="page" hidden={exists && version !== undefined}>
+        <div className="page" hidden={version !== undefined}>
           <h1>{titleOf(note.name)}</h1>
-          {state.loaded && <TextEditor doc={note.doc} provider={note.provider} editable={editable} authors={authors} />}
-          {!state.loaded && state.connection === "offline" && (
+          {isMissing && exists && <p className="hint">No note has this title. Start writing to create one.</p>}
+          {hasText && <TextEditor doc={note.doc} provider={note.provider} editable={editable} authors={authors} />}
+          {!hasText && state.connection === "offline" && (
             <p className="hint">This note is not on this device yet. It will load when you are online.</p>
           )}
         </div>
@@ -64,9 +87,24 @@ export function Note({ note }: { note: ClientDocument }): ReactNode {
   );
 }
 
+/** Sends an old link on to the note's new title. */
+function useRedirect(note: ClientDocument, isMissing: boolean): void {
+  const { api } = useSession();
+  useEffect(() => {
+    if (!isMissing) return undefined;
+    const abort = new AbortController();
+    resultOf<{ to: string | null }>(api(pathOf("rename", note.name), { signal: abort.signal })).then(
+      ({ to }) => to && location.replace(linkTo(to)),
+      // The page already says that the note is missing.
+      () => {},
+    );
+    return () => abort.abort();
+  }, [api, note, isMissing]);
+}
+
 function problemOf({ connection, saved, storage, error }: DocumentState): string | undefined {
   if (connection === "deleted")
-    return `This note was deleted or renamed.${saved ? "" : " Your unsaved edits are kept in a new note."}`;
+    return `This note was deleted.${saved ? "" : " Your unsaved edits are kept in a new note."}`;
   if (connection === "refused") return `The server refused this note: ${error?.message}`;
   if (storage === "failed") return "This browser cannot store notes. Keep this tab open until your edits are saved.";
   return undefined;

@@ -24,10 +24,11 @@ const TITLES_MAX = 20;
 export function SearchResults({ words, documents, current }: Props): ReactNode {
   const { api } = useSession();
   const path = `/search?${new URLSearchParams({ prefix: PREFIX, q: words })}`;
-  const { value, error } = usePolling(path, () => resultOf<{ results: Match[] }>(api(path)), REFRESH_MS);
+  const { value, error, key } = usePolling(path, () => resultOf<{ results: Match[] }>(api(path)), REFRESH_MS);
   const inText = new Map(value?.results.map((match) => [match.name, match]));
   const inTitle = documents.filter(({ name }) => titleOf(name).toLowerCase().includes(words.toLowerCase()));
   const names = [...new Set([...inTitle.slice(0, TITLES_MAX).map(({ name }) => name), ...inText.keys()])];
+  const outcome = error ? "Only titles can be searched right now." : names.length === 0 && "No note has these words.";
   return (
     <>
       {names.map((name) => (
@@ -37,7 +38,7 @@ export function SearchResults({ words, documents, current }: Props): ReactNode {
         </a>
       ))}
       <p className="hint" role="status">
-        {error ? "Only titles can be searched right now." : value && names.length === 0 && "No note has these words."}
+        {key === path ? outcome : "Searching…"}
       </p>
     </>
   );

@@ -42,7 +42,7 @@ export function resumeSession(): Session | undefined {
 /** Opens a note. The listener outlives `close()`, because a note with unsaved edits stays connected in the background. */
 export function openNote(client: Client, name: string): ClientDocument {
   const note = client.open(name);
-  note.on("deleted", (deletion) => recover(client, name, deletion));
+  note.on("deleted", (deletion) => recover(client, note.name, deletion));
   return note;
 }
 

@@ -3,9 +3,11 @@ import type { ListedDocument } from "@yarrow/core/client";
 import { LogOut, Search, SquarePen } from "lucide-react";
 import { useEffect, useRef, useState } from "react";
 import type { ReactNode } from "react";
-import { Dialog, IconButton, Time } from "./controls.tsx";
+import { Dialog, IconButton, Problem, Time } from "./controls.tsx";
 import type { Question } from "./controls.tsx";
 import { useLive } from "./hooks.ts";
+import { KeptNotes } from "./kept.tsx";
+import type { KeptVersion } from "./kept.tsx";
 import { linkTo, titleOf } from "./names.ts";
 import { newNote } from "./note-actions.ts";
 import { Avatar } from "./people.tsx";
@@ -16,9 +18,9 @@ import type { Session } from "./session.ts";
 /** Older notes are found by searching. */
 const LISTED_MAX = 200;
 
-export function Sidebar({ current }: { current: string | undefined }): ReactNode {
+export function Sidebar({ current, kept }: { current: string | undefined; kept: readonly KeptVersion[] }): ReactNode {
   const session = useSession();
-  const { documents, connection } = useLive(session.list);
+  const { documents, connection, error } = useLive(session.list);
   const [words, setWords] = useState("");
   const [question, setQuestion] = useState<Question>();
   const search = useRef<HTMLInputElement>(null);
@@ -53,11 +55,15 @@ export function Sidebar({ current }: { current: string | undefined }): ReactNode
       </label>
       <nav aria-label="Notes">
         {words.trim() === "" ? (
-          <Recent documents={documents} current={current} />
+          <>
+            <KeptNotes kept={kept} />
+            <Recent documents={documents} current={current} />
+          </>
         ) : (
           <SearchResults words={words.trim()} documents={documents} current={current} />
         )}
         {connection === "connected" && documents.length === 0 && <p className="hint">There are no notes yet.</p>}
+        {connection === "refused" && <Problem>{`The server refused the list of notes: ${error?.message}`}</Problem>}
       </nav>
       <footer>
         <Avatar user={session.user} />

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
 import type { Browser } from "playwright-core";
-import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { launchBrowser } from "../../../scripts/browser.ts";
 import { visit } from "./visitor.ts";
 import type { Visitor } from "./visitor.ts";
@@ -29,6 +29,9 @@ const titles = (user: Visitor) => user.page.locator("nav a strong").allTextConte
 const pids = (name = "[AB]") =>
   [...output.matchAll(new RegExp(`Peer ${name} .*PID (\\d+)`, "g"))].map(([, pid]) => +pid!);
 const count = (text: string, part: string) => text.split(part).length - 1;
+
+const yarrow = (peer: string, ...words: string[]) =>
+  promisify(execFile)(process.execPath, [join(APP, "../peer/bin/yarrow.js"), ...words, "--data", join(data, peer)]);
 
 async function signIn({ page }: Visitor, name: string, password = "yarrow") {
   await page.getByLabel("Name").fill(name);
@@ -119,11 +122,19 @@ test("a new note appears in other users' lists and searches, with its title and 
   await ben.page.getByRole("searchbox").clear();
 });
 
-test("a note can be duplicated, renamed and deleted, and other users keep its text on screen", async () => {
+test("a note can be duplicated, renamed and deleted, and its editors and old links follow the rename", async () => {
+  const oldLink = ben.page.url();
+  await ben.append("!");
   await choose(ann, "Rename");
   await answer(ann, "Zoo");
-  await soon(() => ben.page.getByRole("alert").textContent()).toBe("This note was deleted or renamed.");
-  expect(await ben.text()).toContain("zebra");
+  for (const { page } of [ann, ben]) await page.getByRole("heading", { name: "Zoo", exact: true }).waitFor();
+  // The editor has kept its focus and cursor.
+  await ben.page.keyboard.press("Backspace");
+  await soon(ann.text).toBe(`${MARKUP} zebra`);
+  await ben.page.goto(oldLink);
+  await ben.page.reload();
+  await soon(() => ben.page.url()).toMatch(/#note=Zoo$/);
+  await soon(ben.text).toContain("zebra");
   await choose(ann, "Duplicate");
   await answer(ann, "Zoo 2");
   await soon(() => titles(ben)).toEqual(["Zoo 2", "Zoo", "Welcome", "Harbour office", "Reading list"]);
@@ -141,7 +152,8 @@ test("creating a note under the title of a deleted note that is still open shows
   await soon(ben.text).toContain("old text");
   await choose(ann, "Delete");
   await press(ann, "Delete");
-  await soon(() => ben.page.getByRole("alert").textContent()).toBe("This note was deleted or renamed.");
+  await soon(() => ben.page.getByRole("alert").textContent()).toBe("This note was deleted.");
+  expect(await ben.text()).toContain("old text");
   await soon(() => titles(ben)).not.toContain("Phoenix");
   await press(ben, "New note");
   await answer(ben, "Phoenix");
@@ -218,6 +230,77 @@ test("the history shows authors, saves a version, and restores an older one for 
   await soon(ben.text).toBe(draft);
   const labels = () => ann.page.locator(".versions strong").allTextContents();
   await soon(labels).toEqual(["Current text", "Before restoring", MARKUP, "Ready for review", "First draft"]);
+});
+
+test("Escape closes the history, and a skip link leads to the text", async () => {
+  const { page, editor } = ann;
+  await page.locator(".history").waitFor();
+  await page.keyboard.press("Escape");
+  await page.locator(".history").waitFor({ state: "detached" });
+  await page.reload();
+  await editor.waitFor();
+  await page.keyboard.press("Tab");
+  expect(await page.locator(":focus").textContent()).toBe("Skip to the note");
+  await page.keyboard.press("Enter");
+  expect(await page.locator(":focus").getAttribute("aria-label")).toBe("Text of the note");
+});
+
+test("a note that does not exist is not shown as saved, and a search shows that it is waiting", async () => {
+  await ben.page.goto(`${url}/#note=Nothing`);
+  await soon(() => status(ben)).toBe("No such note");
+  const { promise, resolve } = Promise.withResolvers<void>();
+  await ben.page.route("**/search?*", (route) => promise.then(() => route.continue()), { times: 1 });
+  await ben.page.getByRole("searchbox").fill("quagga");
+  const hint = () => ben.page.locator("nav .hint").textContent();
+  await soon(hint).toBe("Searching…");
+  resolve();
+  await soon(hint).toBe("No note has these words.");
+  await ben.page.getByRole("searchbox").clear();
+  await open(ben, "Welcome");
+});
+
+test("`yarrow console` opens a peer's console", async () => {
+  const { stdout } = await yarrow("a", "console", "--json");
+  expect((await fetch(JSON.parse(stdout).url)).status).toBe(200);
+});
+
+test("edits that a deletion at another peer had not seen are listed, and can be restored", async () => {
+  await press(ben, "New note");
+  await answer(ben, "Doomed");
+  await ben.append("seen");
+  await soon(() => status(ben)).toBe("Saved on Peer A");
+  await soon(() => yarrow("b", "show", "notes/Doomed").then(({ stdout }) => stdout, String)).toContain("seen");
+  await yarrow("a", "link", "pause");
+  await ben.append(" unseen");
+  await soon(() => status(ben)).toBe("Saved on Peer A");
+  await yarrow("b", "delete", "notes/Doomed");
+  await yarrow("a", "link", "resume");
+  await ann.page.getByRole("link", { name: /^Doomed.*kept/ }).click();
+  await press(ann, "View");
+  await soon(ann.text).toBe("seen unseen");
+  await soon(() => status(ben)).toBe("Deleted");
+  await press(ann, "Restore");
+  await soon(() => status(ben)).toMatch(/^Saved/);
+  expect(await ben.text()).toBe("seen unseen");
+  await soon(() => ann.page.locator("nav .kept").count()).toBe(0);
+  await Promise.all([open(ann, "Welcome"), open(ben, "Welcome")]);
+});
+
+test("two users edit together with cursors behind a proxy that refuses WebSockets and buffers responses", async () => {
+  const users = await Promise.all([visit(browser, url, {}, "filtering"), visit(browser, url, {}, "filtering")]);
+  onTestFinished(async () => void (await Promise.all(users.map((user) => user.close()))));
+  const [cy, dee] = users;
+  await Promise.all([signIn(cy, "Cy"), signIn(dee, "Dee")]);
+  await Promise.all(users.map((user) => open(user, "Reading list")));
+  await cy.append(" [cy]");
+  await soon(dee.text).toContain("[cy]");
+  await dee.append(" [dee]");
+  await soon(cy.text).toContain("[cy] [dee]");
+  await soon(() => cy.page.locator(".collaboration-carets__label").allTextContents()).toEqual(["Dee"]);
+  await soon(() => status(dee)).toMatch(/^Saved on Peer . over HTTP$/);
+  const log = users.flatMap((user) => user.accessLog);
+  expect(log.filter((line) => line.includes("/changes?"))).not.toEqual([]);
+  expect(log.filter((line) => /token=|eyJ/.test(line))).toEqual([]);
 });
 
 test("a phone shows one screen at a time, and nothing is wider than it", async () => {

@@ -3,13 +3,22 @@ import { once } from "node:events";
 import { createServer, request as forward } from "node:http";
 import { connect } from "node:net";
 import type { AddressInfo, Socket } from "node:net";
+import { buffer } from "node:stream/consumers";
 import type { Editor } from "@tiptap/core";
 import type { Browser, BrowserContextOptions } from "playwright-core";
 
 export type Visitor = Awaited<ReturnType<typeof visit>>;
 
-export async function visit(browser: Browser, url: string, options: BrowserContextOptions = {}) {
-  const network = await startProxy();
+/** A `filtering` proxy refuses WebSockets, and passes a response on only when it is complete. */
+type ProxyKind = "open" | "filtering";
+
+export async function visit(
+  browser: Browser,
+  url: string,
+  options: BrowserContextOptions = {},
+  proxy: ProxyKind = "open",
+) {
+  const network = await startProxy(proxy);
   const context = await browser.newContext({ ...options, proxy: { server: network.url } });
   context.setDefaultTimeout(50_000);
   const page = await context.newPage();
@@ -21,6 +30,7 @@ export async function visit(browser: Browser, url: string, options: BrowserConte
     page,
     errors,
     editor,
+    accessLog: network.accessLog,
     /** The editor's text, without the labels of other users' cursors. */
     text: () =>
       editor.evaluate((element) => {
@@ -49,22 +59,31 @@ export async function visit(browser: Browser, url: string, options: BrowserConte
 }
 
 /** A proxy to loopback ports. The browser's own offline mode does not cover service workers or open WebSockets. */
-async function startProxy() {
+async function startProxy(kind: ProxyKind) {
+  const accessLog: string[] = [];
   const sockets = new Set<Socket>();
   let isCut = false;
   const server = createServer((request, response) => {
     const { hostname, port, pathname, search } = new URL(request.url!);
     if (hostname !== "127.0.0.1") return void response.destroy();
     const { method, headers } = request;
+    accessLog.push(request.url!);
     const onward = forward({ hostname, port, path: pathname + search, method, headers, agent: false }, (reply) => {
-      reply.on("error", () => response.destroy()).pipe(response.writeHead(reply.statusCode!, reply.headers));
+      reply.on("error", () => response.destroy());
+      response.writeHead(reply.statusCode!, reply.headers);
+      if (kind === "open") reply.pipe(response);
+      else
+        buffer(reply).then(
+          (body) => response.end(body),
+          () => response.destroy(),
+        );
     });
     response.on("close", () => onward.destroy());
     request.pipe(onward.on("error", () => response.destroy()));
   });
   server.on("connect", (request, socket: Socket) => {
     const [host, port] = request.url!.split(":");
-    if (host !== "127.0.0.1") return void socket.destroy();
+    if (host !== "127.0.0.1" || kind === "filtering") return void socket.destroy();
     const onward = connect(Number(port), host, () => {
       socket.write("HTTP/1.1 200 OK\r\n\r\n");
       socket.pipe(onward).pipe(socket);
@@ -84,6 +103,7 @@ async function startProxy() {
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     setCut,
+    accessLog,
     close() {
       setCut(true);
       server.close();

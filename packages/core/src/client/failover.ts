@@ -244,7 +244,7 @@ export class Failover {
       const init = { signal: AbortSignal.timeout(RESPONSE_MS) };
       if (writers.length > 0)
         answer = JSON.parse(
-          await request(`${serverUrl}/renamed/${roomname}`, await this.#token.get(), query, init),
+          await request(`${serverUrl}/rename/${roomname}`, await this.#token.get(), query, init),
         ) as typeof answer;
     } catch (failure) {
       // An earlier release has no such route. A page cannot tell that from a lost request if CORS hides the response.

@@ -110,7 +110,9 @@ export class Endpoints {
       respondToClient: (request, response) => {
         const { path, search } = targetOf(request);
         // A client that may open a document by name may also learn its new name.
-        const isAboutRename = (router === undefined ? path : splitSpacePath(path).path).startsWith("/renamed/");
+        const isRead = request.method === "GET" || request.method === "OPTIONS";
+        const isAboutRename =
+          isRead && (router === undefined ? path : splitSpacePath(path).path).startsWith("/rename/");
         const isOfClient = isAboutRename || isSessionRequest(request.method, search);
         if (isOfClient) this.#serve(own, request, response);
         return isOfClient;

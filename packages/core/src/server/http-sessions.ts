@@ -11,6 +11,7 @@
  */
 import { timingSafeEqual } from "node:crypto";
 import { WINDOW_BYTES } from "../client/multiplexer.ts";
+import { readWithinBudget } from "../http/body.ts";
 import { jsonReply } from "../http/error-reply.ts";
 import type { HttpRequest } from "../http/guard.ts";
 import { Reply } from "../http/route.ts";
@@ -46,11 +47,8 @@ export class HttpSessions {
     const number = search.get(direction);
     if (!ID.test(id)) return jsonReply(400, { error: "session must have 16 to 64 letters, digits or hyphens" });
     const isOpening = direction === "receive" && number === "0";
-    if (!isOpening && !this.#transports.has(id)) return misdirected();
-    const body = await readBody(
-      request,
-      (key) => direction === "send" && this.#transports.get(id)?.opens(key) === true,
-    );
+    // Even a misdirected body is read, or a proxy that is still sending it would report an error instead of 421.
+    const body = await readBody(request, id, done);
     const key = body.bytes.subarray(0, KEY_BYTES);
     if (key.length < KEY_BYTES)
       return jsonReply(400, { error: `the body must begin with a key of ${KEY_BYTES} bytes` });
@@ -142,25 +140,26 @@ class HttpTransport implements Transport {
   }
 }
 
-/** Reads a body, but no more than its key unless `mayContinue` accepts that. It is incomplete if it was cut short. */
+/** Reads a body within the upload budget. Of one that is too large or cut short, only the key is returned. */
 async function readBody(
-  { body }: HttpRequest,
-  mayContinue: (key: Buffer) => boolean,
+  request: HttpRequest,
+  id: string,
+  done: AbortSignal,
 ): Promise<{ readonly bytes: Buffer; readonly isComplete: boolean }> {
   const chunks: Uint8Array[] = [];
+  const { promise: handled, resolve } = Promise.withResolvers<void>();
   let size = 0;
-  let isAccepted = false;
   try {
-    for await (const chunk of body ?? []) {
+    await readWithinBudget(request, { user: id, handled }, done, (chunk) => {
       chunks.push(chunk);
       size += chunk.length;
-      if (size <= KEY_BYTES) continue;
-      isAccepted ||= mayContinue(Buffer.concat(chunks, KEY_BYTES));
-      if (!isAccepted || size > BODY_BYTES_MAX) return { bytes: Buffer.concat(chunks, KEY_BYTES), isComplete: false };
-    }
+      if (size > BODY_BYTES_MAX) throw new RangeError("the body is too large");
+    });
     return { bytes: Buffer.concat(chunks), isComplete: true };
   } catch {
-    return { bytes: Buffer.concat(chunks), isComplete: false };
+    return { bytes: Buffer.concat(chunks, Math.min(size, KEY_BYTES)), isComplete: false };
+  } finally {
+    resolve();
   }
 }
 

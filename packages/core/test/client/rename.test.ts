@@ -1,0 +1,76 @@
+/** The client follows a rename. */
+import "fake-indexeddb/auto";
+import { randomUUID } from "node:crypto";
+import { describe, expect, it } from "vitest";
+import type { Authorize } from "../../src/api/auth.ts";
+import type { ClientDocument, Rename } from "../../src/client/index.ts";
+import { startPeer, until } from "../peers.ts";
+import { TRANSPORTS, Wire, openConnected, startClient, storedText, textOf, useTransport } from "./clients.ts";
+
+async function type(note: ClientDocument, text: string) {
+  textOf(note).insert(textOf(note).length, text);
+  await note.saved();
+}
+
+describe.each(TRANSPORTS)("a renamed document, over %s", (transport) => {
+  useTransport(transport);
+
+  it("[WEB23] goes on under its new name, and frees the old one", async () => {
+    const peer = await startPeer();
+    const client = startClient({ peers: [peer.url!] });
+    const note = client.open("old/50%");
+    const renames: Rename[] = [];
+    note.on("renamed", (rename) => renames.push(rename));
+    await type(note, "before");
+    await peer.rename("old/50%", "new");
+    await type(note, " after");
+    expect([note.name, renames]).toEqual(["new", [{ from: "old/50%", to: "new" }]]);
+    expect(await storedText(peer, "new")).toBe("before after");
+    expect((await peer.show("old/50%"))?.state).toBe("deleted");
+    expect(client.open("new")).toBe(note);
+    await type(client.open("old/50%"), "other");
+    expect(await storedText(peer, "old/50%")).toBe("other");
+  });
+
+  it("[WEB23] takes the offline edits and copies of all tabs through two renames, past a reuse of the name", async () => {
+    const peer = await startPeer();
+    const wire = await Wire.to(peer);
+    const offline = randomUUID();
+    const note = startClient({ peers: [wire.url], offline }).open("a");
+    const tab = startClient({ peers: [], offline }).open("a");
+    await type(note, "online");
+    await until(() => textOf(tab).length > 0);
+    wire.cut();
+    textOf(note).insert(6, " offline");
+    await peer.rename("a", "b");
+    await peer.rename("b", "c");
+    await peer.write("a", "another", { root: "body", format: "text" });
+    wire.mode = "up";
+    await note.saved();
+    await until(() => tab.name === "c");
+    textOf(tab).insert(0, "tab ");
+    await expect.poll(() => storedText(peer, "c")).toBe("tab online offline");
+    expect(await storedText(peer, "a")).toBe("another");
+    const copies = async () => (await indexedDB.databases()).filter(({ name }) => name!.includes(offline));
+    await expect.poll(copies).toMatchObject([{ name: `yarrow/${offline}/c` }]);
+  });
+});
+
+it("[WEB23] a renamed document counts as deleted for a user who may not read the new name", async () => {
+  const authorize: Authorize = ({ name }) =>
+    name === "note" ? { user: "ann", access: "write" } : { refusal: "no", forbidden: true };
+  const peer = await startPeer({ authorize });
+  const note = await openConnected({ peers: [peer.url!] });
+  await type(note, "text");
+  await peer.rename("note", "secret");
+  await until(() => note.state.connection === "deleted");
+  expect(note.name).toBe("note");
+});
+
+it("[WEB23] a peer without authentication tells a new name, but renames nothing over HTTP", async () => {
+  const peer = await startPeer();
+  await peer.write("note", "text", { format: "text" });
+  const url = `http${peer.url!.slice(2)}/rename/note`;
+  expect((await fetch(`${url}?to=other`, { method: "POST" })).status).toBe(405);
+  expect(await (await fetch(url)).json()).toEqual({ to: null, pending: false });
+});
