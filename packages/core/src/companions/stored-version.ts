@@ -49,6 +49,11 @@ export function movedMark(incarnation: Incarnation): number {
   return incarnation;
 }
 
+/** The incarnation of the version's name that it was saved in or moved to. */
+export function holderOf({ holder, incarnation }: Description): Incarnation {
+  return holder ?? incarnation;
+}
+
 /** Selects the author records of a version; see `Claim.scope`. */
 export function scopeOf({ scope, incarnation }: Description): string {
   return scope ?? String(incarnation);

@@ -5,7 +5,7 @@ import { encodeCopy, pastRecord, readEnded } from "@yarrow/replica";
 import type { DocumentRow, Store } from "@yarrow/replica";
 import { readAlive } from "../companions/read-stored.ts";
 import { fenceOf, listAll } from "../companions/records.ts";
-import { REMOVED_MARK, decodeDescription, movedMark, versionNames } from "../companions/stored-version.ts";
+import { REMOVED_MARK, decodeDescription, holderOf, movedMark, versionNames } from "../companions/stored-version.ts";
 import type { Description } from "../companions/stored-version.ts";
 import type { Planning } from "./planning.ts";
 
@@ -31,7 +31,7 @@ export function readHeldVersions({ store, row, lineages }: Planning): HeldVersio
     const description = update && decodeDescription(update);
     if (description === undefined) return [];
     const id = about.name.slice(prefixes.description.length);
-    const holder = description.holder ?? description.incarnation;
+    const holder = holderOf(description);
     const fence = fenceOf(about);
     const isWanted =
       isAlive(about.incarnation) || (fence.has(movedMark(about.incarnation)) && !fence.has(REMOVED_MARK));

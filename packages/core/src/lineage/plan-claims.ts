@@ -29,7 +29,7 @@ export function planClaims(planning: Planning, versions: readonly HeldVersion[])
       const scopes = new Map([[String(incarnation), String(target.incarnation)]]);
       for (const version of versions) {
         if (version.carrier === incarnation && version.isWanted)
-          scopes.set(scopeOf(version.description), carriedScope(planning, version, target));
+          scopes.set(scopeOf(version.description), carriedScope(row.name, version, target));
       }
       if (!present.has(target.name)) present.set(target.name, index(readClaims(store, target.name)));
       const known = present.get(target.name)!;

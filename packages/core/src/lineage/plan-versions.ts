@@ -5,11 +5,15 @@
  * over the deletion with which it left that name, in whichever order peers learn of the two.
  */
 import { ERASURE_STEP, isAlive } from "@yarrow/protocol";
+import type { Incarnation } from "@yarrow/protocol";
+import { documentKey } from "@yarrow/replica";
 import type { Store } from "@yarrow/replica";
 import { incarnationOf } from "../companions/read-stored.ts";
 import { fenceOf, keptRecord } from "../companions/records.ts";
 import type { NamedIncarnation } from "../companions/records.ts";
-import { REMOVED_MARK, encodeValue, movedMark, scopeOf, versionNames } from "../companions/stored-version.ts";
+import { REMOVED_MARK, encodeValue, holderOf, movedMark, readDescription } from "../companions/stored-version.ts";
+import { scopeOf, versionNames } from "../companions/stored-version.ts";
+import type { StateWrite } from "../documents/merge-state.ts";
 import { removalOf } from "../versions/removal.ts";
 import { sourcesOf } from "./destinations.ts";
 import { readLast } from "./held-versions.ts";
@@ -31,11 +35,27 @@ export function planVersions(planning: Planning, versions: readonly HeldVersion[
   for (const { to } of lineages.values()) plan.next.push(...to.map(({ name }) => name));
 }
 
+/** The writes that give one version to the target of a rename before its source ends, so that it waits for `copies`. */
+export function planEarlyCopy(
+  store: Store,
+  name: string,
+  id: string,
+  carrier: Incarnation,
+  target: NamedIncarnation,
+): StateWrite[] {
+  const description = readDescription(store, name, id);
+  const state = store.readDocument(versionNames(name, carrier, id).state);
+  const update = state && isAlive(state.incarnation) ? readLast(store, state) : undefined;
+  if (description === undefined || update === undefined || holderOf(description) > carrier) return [];
+  return isStored(store, target, id) ? [] : copyOf(name, { id, description, carrier }, update, target);
+}
+
+type Carried = Pick<HeldVersion, "id" | "description" | "carrier">;
+
 /** The scope of a version's authors once its carrier has been renamed to `target`; see `Claim.scope`. */
-export function carriedScope({ row }: Planning, version: HeldVersion, target: NamedIncarnation): string {
-  const { description, carrier } = version;
+export function carriedScope(name: string, { description, carrier }: Carried, target: NamedIncarnation): string {
   if (description.incarnation === carrier) return String(target.incarnation);
-  return description.scope ?? `${row.key}.${scopeOf(description)}`;
+  return description.scope ?? `${documentKey(name)}.${scopeOf(description)}`;
 }
 
 type IsRemoved = (place: NamedIncarnation, id: string) => boolean;
@@ -52,13 +72,9 @@ function removalsUpstream(store: Store): IsRemoved {
 
 function move(planning: Planning, version: HeldVersion, carrier: number, isRemoved: IsRemoved): void {
   const { store, plan } = planning;
-  const { id, description, about, state } = version;
+  const { id, about, state } = version;
   const { found, isIncomplete, cycle } = planning.destinations(carrier);
-  const lacking = found.filter((target) => {
-    const names = versionNames(target.name, target.incarnation, id);
-    const stored = Math.min(incarnationOf(store, names.state), incarnationOf(store, names.description));
-    return stored < target.incarnation % ERASURE_STEP && !isRemoved(target, id);
-  });
+  const lacking = found.filter((target) => !isStored(store, target, id) && !isRemoved(target, id));
   if (isIncomplete || cycle !== undefined) plan.waits = true;
   else if (lacking.length === 0) {
     // A version that has returned to this name is already stored for its new holder, and no longer gets here.
@@ -71,23 +87,27 @@ function move(planning: Planning, version: HeldVersion, carrier: number, isRemov
   }
   const update = lacking.length === 0 || state === undefined ? undefined : readLast(store, state);
   if (update === undefined) return;
-  for (const target of lacking) {
-    const names = versionNames(target.name, target.incarnation, id);
-    const incarnation = target.incarnation % ERASURE_STEP;
-    // A version from before a deletion shares no items with the document, so it gets an incarnation before all others.
-    const carried =
-      description.incarnation === carrier
-        ? { ...description, incarnation: target.incarnation, holder: undefined }
-        : {
-            ...description,
-            incarnation: 0,
-            holder: target.incarnation,
-            scope: carriedScope(planning, version, target),
-          };
-    const records = description.kept ? [keptRecord(target.name, id)] : [];
-    plan.writes.push(
-      { name: names.state, incarnation, update },
-      { name: names.description, incarnation, update: encodeValue(carried), records },
-    );
-  }
+  for (const target of lacking) plan.writes.push(...copyOf(planning.row.name, version, update, target));
+}
+
+/** Also true if the version has since been removed there, or has moved on. */
+function isStored(store: Store, { name, incarnation }: NamedIncarnation, id: string): boolean {
+  const { state, description } = versionNames(name, incarnation, id);
+  return Math.min(incarnationOf(store, state), incarnationOf(store, description)) >= incarnation % ERASURE_STEP;
+}
+
+function copyOf(name: string, version: Carried, update: Uint8Array, target: NamedIncarnation): StateWrite[] {
+  const { id, description, carrier } = version;
+  const names = versionNames(target.name, target.incarnation, id);
+  const incarnation = target.incarnation % ERASURE_STEP;
+  // A version from before a deletion shares no items with the document, so it gets an incarnation before all others.
+  const carried =
+    description.incarnation === carrier
+      ? { ...description, incarnation: target.incarnation, holder: undefined }
+      : { ...description, incarnation: 0, holder: target.incarnation, scope: carriedScope(name, version, target) };
+  const records = description.kept ? [keptRecord(target.name, id)] : [];
+  return [
+    { name: names.state, incarnation, update },
+    { name: names.description, incarnation, update: encodeValue(carried), records },
+  ];
 }

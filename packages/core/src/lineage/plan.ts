@@ -1,26 +1,26 @@
 /**
  * Decides what remains to be done after the deletions, renames and erasures of one name. It reads one snapshot of the
- * store in the worker thread. `reconciler.ts` performs the plan and asks again, until the plan is empty.
+ * store, in the worker thread if it is large. `reconciler.ts` performs the plan and asks again, until the plan is empty.
  *
  * 1. Each write merges a state as replication would, so repeating it, or making it on several peers, changes nothing.
  * 2. A write that depends on another is planned only once that one is stored. The peer can therefore stop at any point.
  */
+import type { Store } from "@yarrow/replica";
 import { readLineage } from "../companions/records.ts";
 import { snapshotTask } from "../history/open-history.ts";
-import type { SqliteStore } from "../store/sqlite-store.ts";
 import { readHeldVersions } from "./held-versions.ts";
 import { planClaims } from "./plan-claims.ts";
 import { planEdits } from "./plan-edits.ts";
 import { planErasures } from "./plan-erasures.ts";
-import { planVersions } from "./plan-versions.ts";
+import { planEarlyCopy, planVersions } from "./plan-versions.ts";
 import type { Plan, Planning } from "./planning.ts";
 import { destinationsOf } from "./destinations.ts";
 import type { Destinations } from "./destinations.ts";
 
-export const TASKS = { plan: snapshotTask(plan) };
+export const TASKS = { plan: snapshotTask(plan), planEarlyCopy: snapshotTask(planEarlyCopy) };
 
 /** `isOverdue`: this peer has waited too long for the record of a rename, and keeps its edits under the old name. */
-function plan(store: SqliteStore, name: string, isOverdue: boolean): Plan {
+export function plan(store: Store, name: string, isOverdue: boolean): Plan {
   const result: Plan = { writes: [], claims: [], purges: [], next: [], waits: false, atRisk: undefined };
   const row = store.readDocument(name);
   if (row === undefined) return result;

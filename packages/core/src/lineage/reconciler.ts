@@ -19,11 +19,13 @@ import { mergeState } from "../documents/merge-state.ts";
 import type { MergeHost } from "../documents/merge-state.ts";
 import type { RunTask, TaskRunner } from "../engine/tasks.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
+import { readIfSmall } from "./bounded-store.ts";
+import { plan as planNow } from "./plan.ts";
 import type { TASKS } from "./plan.ts";
 import type { Plan } from "./planning.ts";
 
-/** The delay before background work. Usually the peer that made the change has then done all of it. */
-const DELAY_MS = 100;
+/** How often work that has to wait is looked at. New work starts at once. */
+const TICK_MS = 100;
 /** The first and the longest pause before work that could not finish is tried again. */
 const RETRY_MS = 250;
 const RETRY_MAX_MS = 10_000;
@@ -43,6 +45,7 @@ export interface ReconcilerParts extends MergeHost {
   readonly tasks: TaskRunner;
   readonly recorder: AuthorRecorder;
   readonly problems: Problems;
+  readonly assertOpen: () => void;
   /** Removes an incarnation from this peer's disk and archive. */
   readonly purge: (name: string, incarnation: Incarnation) => Promise<void>;
 }
@@ -63,6 +66,7 @@ export class Reconciler {
   /** Keys of records whose document has not arrived yet, with the time when they were first seen. */
   readonly #unknown = new Map<DocumentKey, number>();
   #hasRecords = false;
+  #hasNews = false;
   #isScanning = true;
   #markedAtMs = 0;
   #timer: NodeJS.Timeout | undefined;
@@ -159,19 +163,20 @@ export class Reconciler {
     due.atMs = Math.min(due.atMs, now);
     due.facts++;
     this.#due.set(name, due);
+    this.#hasNews = true;
     this.#schedule();
   }
 
   #schedule(): void {
-    if (this.#isClosed || this.#running !== undefined || this.#timer !== undefined) return;
-    if (this.#due.size === 0 && this.#unknown.size === 0) return this.#mark();
-    this.#timer = setTimeout(() => {
-      this.#timer = undefined;
-      this.#track(this.#run());
-    }, DELAY_MS).unref();
+    if (this.#isClosed || this.#running !== undefined) return;
+    clearTimeout(this.#timer);
+    if (this.#due.size === 0 && this.#unknown.size === 0) return;
+    if (this.#hasNews) this.#track(this.#run());
+    else this.#timer = setTimeout(() => this.#track(this.#run()), TICK_MS).unref();
   }
 
   #track(work: Promise<void>): void {
+    clearTimeout(this.#timer);
     // Only a store that has failed can throw here, and that stops the peer.
     this.#running = work
       .catch(() => undefined)
@@ -183,6 +188,10 @@ export class Reconciler {
 
   async #run(): Promise<void> {
     const { store, problems } = this.#parts;
+    // A fact arrives while the engine performs a step's effects.
+    await nextTurn();
+    if (this.#isClosed) return;
+    this.#hasNews = false;
     for (const [key, sinceMs] of this.#unknown) {
       const owner = store.syncs.peek(() => store.readDocumentByKey(key));
       if (owner !== undefined) this.#add(owner.name);
@@ -225,7 +234,7 @@ export class Reconciler {
     const { recorder, purge } = this.#parts;
     const next = new Set<string>();
     for (let round = 0; round < ROUNDS_MAX; round++) {
-      const plan = await this.#plan("plan", name, isOverdue);
+      const plan = await this.#planFor(name, isOverdue);
       planned?.(plan.atRisk);
       for (const other of plan.next) next.add(other);
       for (const incarnation of plan.purges) await purge(name, incarnation);
@@ -243,6 +252,18 @@ export class Reconciler {
     throw new YarrowError("YARROW_TIMEOUT", `${name} keeps changing; this peer continues in the background`);
   }
 
+  /** Small work is done in the next turn, so that peers hardly ever look equal while edits are still to be forwarded. */
+  async #planFor(name: string, isOverdue: boolean): Promise<Plan> {
+    const { store, handles, assertOpen } = this.#parts;
+    await nextTurn();
+    assertOpen();
+    await handles.settled();
+    await store.syncs.synced();
+    assertOpen();
+    return readIfSmall(store, (small) => planNow(small, name, isOverdue)) ?? this.#plan("plan", name, isOverdue);
+  }
+
+  /** Call it only on a `committed` fact. At any other time, the log may have rows whose facts are still to come. */
   #mark(): void {
     if (!this.isIdle || this.#unknown.size > 0) return;
     const { store } = this.#parts;

@@ -1,7 +1,7 @@
 /**
- * Renames a document in two commits. The first creates the target and a record of the attempt. The second ends the
- * source and records where it went. Everything else, on this peer as on the others, is the work of `reconciler.ts`:
- * edits that arrived in between or later, versions and authors.
+ * Renames a document. The first commit creates the target and a record of the attempt, and the versions follow. The last
+ * commit ends the source and records where it went. Everything else, on this peer as on the others, is the work of
+ * `reconciler.ts`: the authors, and whatever arrived in between or later.
  *
  * 1. The source ends only after the target is committed and has its required copies.
  * 2. The target gets the source's Yjs items with their ids, so any two states of the document merge under any name.
@@ -21,10 +21,13 @@ import { deletedMeanwhile, exists } from "../documents/copy.ts";
 import type { CopyOptions, DocumentCopier } from "../documents/copy.ts";
 import { mergeState } from "../documents/merge-state.ts";
 import type { MergeHost } from "../documents/merge-state.ts";
+import type { TaskRunner } from "../engine/tasks.ts";
+import type { TASKS } from "./plan.ts";
 import type { Reconciler } from "./reconciler.ts";
 
 export interface RenameParts extends MergeHost {
   readonly store: Store;
+  readonly tasks: TaskRunner;
   readonly locks: NameLocks;
   readonly copier: DocumentCopier;
   readonly recorder: AuthorRecorder;
@@ -88,6 +91,14 @@ async function createTarget(
     throw isRetry ? deletedMeanwhile(target.name) : exists(target.name);
   });
   assertOpen();
+  const run = parts.tasks.of<typeof TASKS>("lineage");
+  for (const id of outcome === "merged" ? versionSizes(store, source.name).keys() : []) {
+    const writes = await run("planEarlyCopy", source.name, id, source.incarnation, target);
+    await Promise.all(
+      writes.map((one) => mergeState(parts, one, { copies, timeoutMs, signal }, `a version of ${target.name}`)),
+    );
+    assertOpen();
+  }
   if (outcome === "superseded" || incarnationOf(store, target.name) !== target.incarnation)
     throw deletedMeanwhile(target.name);
 }
