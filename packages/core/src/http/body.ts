@@ -62,7 +62,7 @@ export async function readBody(
  * Passes a body's chunks to `take`, and stops reading while the upload budget is full. Rejects with the
  * signal's reason, or with an `HttpError` if the budget refuses it.
  */
-async function readWithinBudget(
+export async function readWithinBudget(
   { body }: Pick<HttpRequest, "body">,
   { user, handled }: Sender,
   signal: AbortSignal,
