@@ -107,20 +107,30 @@ export function indexedText(text: string): string {
 
 /** The phrases that a document must all contain. Each is a list of terms that must follow each other. */
 export function phrasesOf(search: string): SearchTerm[][] {
-  const phrases: SearchTerm[][] = [];
-  for (const passage of search.split(/[\s\0]+/)) {
-    let phrase: SearchTerm[] = [];
+  return search.split(/[\s\0]+/).flatMap((passage) => {
+    const phrases: SearchTerm[][] = [];
     let characters: string[] = [];
+    const add = (terms: SearchTerm[], continues: boolean): void => {
+      const last = phrases.at(-1);
+      if (last !== undefined && (continues || isCounter(last.at(-1)!, terms[0]!))) last.push(...terms);
+      else phrases.push(terms);
+    };
+    let followsWord = false;
     for (const { term, first } of wordsOf(passage)) {
-      if (first === undefined) phrase.push({ term, isPrefix: false });
+      if (first === undefined) add([{ term, isPrefix: false }], followsWord);
       else characters.push(first.term);
+      followsWord = first === undefined;
       if (first?.term !== term) continue;
-      phrases.push(phrase, ...splitCharacters(characters.join("")).map(pairsOf));
-      [phrase, characters] = [[], []];
+      for (const word of splitCharacters(characters.join(""))) add(pairsOf(word), false);
+      characters = [];
     }
-    phrases.push(phrase);
-  }
-  return phrases.filter((phrase) => phrase.length > 0);
+    return phrases;
+  });
+}
+
+/** Whether one term is a number and the other a single character, which belong together, as in 3月 or 第3章. */
+function isCounter(one: SearchTerm, other: SearchTerm): boolean {
+  return one.isPrefix !== other.isPrefix && /^\d+$/.test((one.isPrefix ? other : one).term);
 }
 
 /** Splits a run of rule 3 into words. Adjacent single characters stay together, because they are usually a name. */
