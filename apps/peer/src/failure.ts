@@ -2,7 +2,7 @@
  * Formats errors for stderr, with their code, message and hint, and maps them to exit codes. Stack traces are printed
  * only with `YARROW_DEBUG=1`.
  */
-import { YarrowError } from "@yarrow/core/command";
+import { YarrowError, messageOf } from "@yarrow/core/command";
 import { EXIT_CODES } from "./exit-code.ts";
 import type { ExitCode } from "./exit-code.ts";
 import { paint } from "./terminal/paint.ts";
@@ -14,7 +14,7 @@ export function describeFailure(error: unknown, debug: boolean): string {
     lines.push(`${paint("yarrow:", "bold")} ${paint(error.code, "red")} ${error.message}`);
     if (error.hint !== undefined) lines.push(`  ${paint("hint:", "cyan")} ${error.hint}`);
   } else {
-    const message = error instanceof Error ? error.message : String(error);
+    const message = messageOf(error);
     lines.push(`${paint("yarrow:", "bold")} ${paint("unexpected error:", "red")} ${message}`);
     if (!debug)
       lines.push(`  ${paint("hint:", "cyan")} Run the command again with YARROW_DEBUG=1 to see the stack trace.`);

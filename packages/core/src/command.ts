@@ -43,6 +43,7 @@ export { nearestName } from "./base/nearest-name.ts";
 export { formatKey, readPublicKey } from "./members/credentials.ts";
 export { parseInvitation, SIGN_IN_UNTOLD } from "./members/invitation.ts";
 export { recordKeysInUse, SIGN_IN_WITHDRAWN } from "./members/auth-keys.ts";
+export { messageOf } from "./base/error-message.ts";
 export { defaultAuthorities, readAuthorities, setDefaultAuthorities } from "./base/trusted-authorities.ts";
 export { ensureKeyFile, publicKeyOfFile } from "./members/key-file.ts";
 export { Owner } from "./members/owner.ts";

@@ -9,7 +9,7 @@
  *    pause, it is repeated anyway, and edits in transit count as delivered.
  */
 import { createHash } from "node:crypto";
-import { YarrowError } from "@yarrow/core/command";
+import { YarrowError, messageOf } from "@yarrow/core/command";
 import { WebSocket } from "ws";
 import {
   AGAIN_MS,
@@ -136,7 +136,7 @@ export class BridgedDocument {
       for (const frame of this.#early.splice(0)) this.#hear("there", frame);
     } catch (error) {
       if (error instanceof YarrowError && error.code === "YARROW_NAME_INVALID") return this.#fail(0, error.message);
-      this.#lost(there.webSocket, `the peer: ${error instanceof Error ? error.message : String(error)}`);
+      this.#lost(there.webSocket, `the peer: ${messageOf(error)}`);
     }
   }
 

@@ -1,6 +1,6 @@
 /** `yarrow auth`: creates and shows the key pair with which an application signs access tokens. */
 import { readFileSync, writeFileSync } from "node:fs";
-import { createApplicationKey, publicKeyOf, shellQuote, YarrowError } from "@yarrow/core/command";
+import { createApplicationKey, publicKeyOf, shellQuote, YarrowError, messageOf } from "@yarrow/core/command";
 import { Option } from "commander";
 import type { Command } from "commander";
 import { EXIT_CODES } from "../exit-code.ts";
@@ -79,6 +79,6 @@ export function readKeyFile(file: string): string {
   try {
     return readFileSync(file, "utf8");
   } catch (error) {
-    throw usageError(`cannot read ${file}: ${error instanceof Error ? error.message : String(error)}`);
+    throw usageError(`cannot read ${file}: ${messageOf(error)}`);
   }
 }

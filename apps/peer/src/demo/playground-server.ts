@@ -6,7 +6,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
-import { YarrowError } from "@yarrow/core/command";
+import { YarrowError, messageOf } from "@yarrow/core/command";
 import { withPeer } from "../control.ts";
 import type { DemoCluster } from "./demo-cluster.ts";
 import type { PeerProcess } from "./peer-process.ts";
@@ -81,7 +81,7 @@ export class PlaygroundServer {
       else await this.#sendFile(request, response, path);
     } catch (error) {
       if (response.headersSent) response.destroy();
-      else sendError(response, 503, error instanceof Error ? error.message : String(error));
+      else sendError(response, 503, messageOf(error));
     }
   }
 

@@ -6,7 +6,7 @@ import { createReadStream, existsSync } from "node:fs";
 import { readdir, readFile, stat } from "node:fs/promises";
 import { basename, join, relative, sep } from "node:path";
 import type { DocumentState } from "@yarrow/core";
-import { shellQuote, YarrowError } from "@yarrow/core/command";
+import { shellQuote, YarrowError, messageOf } from "@yarrow/core/command";
 import { readObjects } from "./read-objects.ts";
 import type { ReadObject } from "./read-objects.ts";
 import { DATABASE_FILE, LIST_FILE, UPDATE_SUFFIX } from "./write-export.ts";
@@ -149,7 +149,7 @@ async function readUpdate(file: string): Promise<Buffer> {
   try {
     return await readFile(file);
   } catch (cause) {
-    const detail = cause instanceof Error ? cause.message : String(cause);
+    const detail = messageOf(cause);
     throw new YarrowError("YARROW_UPDATE_INVALID", `${file} cannot be read: ${detail}`, { cause });
   }
 }

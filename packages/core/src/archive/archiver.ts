@@ -16,6 +16,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { YarrowError } from "@yarrow/protocol";
 import type { ClusterId, PeerId } from "@yarrow/protocol";
 import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
+import { messageOf } from "../base/error-message.ts";
 import { SharedBudget } from "../base/memory-budget.ts";
 import { onInterval } from "../base/shared-timer.ts";
 import { unlessAborted } from "../base/unless-aborted.ts";
@@ -536,8 +537,4 @@ export class Archiver {
     const waiting = { waitingRows: last - through, waitingSinceMs: next };
     this.#parts.report({ kind: "state", failure, isComplete, notRestored: this.#notRestored(), ...waiting });
   }
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

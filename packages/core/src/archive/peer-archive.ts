@@ -2,6 +2,7 @@
  * The main-thread side of archiving: joins the archive thread, joins again if the archiver fails, and turns its reports
  * into status, log lines and problems. The peer never waits for an upload.
  */
+import { messageOf } from "../base/error-message.ts";
 import type { Problems } from "../base/problems.ts";
 import { unlessAborted } from "../base/unless-aborted.ts";
 import type { LogLine } from "../base/log.ts";
@@ -131,7 +132,7 @@ export class PeerArchive {
       void this.#tenancy.ended.then(({ failure }) => this.#ended(failure));
     } catch (error) {
       // The system may be out of threads for the moment.
-      this.#ended(error instanceof Error ? error.message : String(error));
+      this.#ended(messageOf(error));
     }
   }
 

@@ -4,6 +4,7 @@ import path from "node:path";
 import { performance } from "node:perf_hooks";
 import type { Incarnation } from "@yarrow/protocol";
 import { YarrowError } from "@yarrow/protocol";
+import { messageOf } from "../base/error-message.ts";
 import { BACKUP_BYTES_PER_SECOND } from "../base/limits.ts";
 import { unlessAborted } from "../base/unless-aborted.ts";
 import type { LogLine } from "../base/log.ts";
@@ -155,7 +156,7 @@ export class Backups {
     } catch (error) {
       // A cancelled backup does not count as a failure.
       if (signal?.aborted === true && error === signal.reason) throw error;
-      const lastFailure = error instanceof Error ? error.message : String(error);
+      const lastFailure = messageOf(error);
       this.#status = { ...this.#status, failures: this.#status.failures + 1, lastFailure };
       throw error;
     } finally {

@@ -7,6 +7,7 @@ import fs from "node:fs";
 import { mkdir, open, rename, rm, stat } from "node:fs/promises";
 import path from "node:path";
 import { YarrowError } from "@yarrow/protocol";
+import { messageOf } from "../base/error-message.ts";
 import { assertNew } from "./assert-new.ts";
 import type { BackupProgress } from "../api/backup.ts";
 
@@ -149,6 +150,6 @@ export async function fetchBackup({ bytes, size, file, force, onProgress }: Fetc
 }
 
 function failed(where: string, cause: unknown): YarrowError {
-  const detail = cause instanceof Error ? cause.message : String(cause);
+  const detail = messageOf(cause);
   return new YarrowError("YARROW_BACKUP_FAILED", `the backup could not be written ${where}: ${detail}`, { cause });
 }

@@ -4,6 +4,7 @@
  */
 import { YarrowError } from "@yarrow/protocol";
 import type { YarrowErrorCode } from "@yarrow/protocol";
+import { messageOf } from "../base/error-message.ts";
 import { checkThreads } from "../base/check-threads.ts";
 import { BACKUP_LONG_MS, BACKUPS_AT_ONCE_MAX } from "../base/limits.ts";
 import { Slots } from "../base/shared-slots.ts";
@@ -88,7 +89,7 @@ export async function runInBackupThread<Result>(
 }
 
 export function describeFailure(error: unknown): ThreadFailure {
-  const message = error instanceof Error ? error.message : String(error);
+  const message = messageOf(error);
   const known = error instanceof YarrowError ? { name: error.name, code: error.code, hint: error.hint } : {};
   return { kind: "failed", message, ...known };
 }

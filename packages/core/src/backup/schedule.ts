@@ -17,6 +17,7 @@ import path from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { PeerId } from "@yarrow/protocol";
 import { YarrowError } from "@yarrow/protocol";
+import { messageOf } from "../base/error-message.ts";
 import { TIMER_MS_MAX } from "../engine/loop.ts";
 import type { Problems } from "../base/problems.ts";
 import { createPrivateFolder } from "../base/private-file.ts";
@@ -127,7 +128,7 @@ export class ScheduledBackups {
     } catch (error) {
       // `Backups` has counted the failure. A backup cancelled by shutdown is not worth reporting.
       if (!this.#stopped) {
-        const detail = error instanceof Error ? error.message : String(error);
+        const detail = messageOf(error);
         problems.report("backup", `${file}: ${detail}`);
       }
     }
@@ -196,7 +197,7 @@ export class ScheduledBackups {
       this.#prepared = true;
       return undefined;
     } catch (error) {
-      return error instanceof Error ? error.message : String(error);
+      return messageOf(error);
     }
   }
 

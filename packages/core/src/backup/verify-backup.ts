@@ -4,6 +4,7 @@
  */
 import fs from "node:fs";
 import { YarrowError } from "@yarrow/protocol";
+import { messageOf } from "../base/error-message.ts";
 import { SCHEMA_NEWEST, tablesVersion } from "../store/migrations.ts";
 import { descriptorOf } from "../store/open-files.ts";
 import { checkRows } from "./check-rows.ts";
@@ -54,7 +55,7 @@ export function openBackup(file: string): number {
     }
   } catch (error) {
     if (error instanceof YarrowError) throw error;
-    const detail = error instanceof Error ? error.message : String(error);
+    const detail = messageOf(error);
     throw new YarrowError("YARROW_BACKUP_FAILED", `the backup ${file} cannot be read: ${detail}`, { cause: error });
   }
   throw new YarrowError("YARROW_BACKUP_FAILED", `${file} is not a regular file, so it cannot be a backup`);

@@ -10,6 +10,7 @@ import path from "node:path";
 import tls from "node:tls";
 import type { SecureContext, SecureContextOptions } from "node:tls";
 import { YarrowError } from "@yarrow/protocol";
+import { messageOf } from "./error-message.ts";
 import { decodeSavedText } from "./text-decoding.ts";
 
 export interface CertificateFiles {
@@ -203,10 +204,6 @@ function rewrap(pem: string): string {
   const base64 = body.replaceAll(/\\[nr]|\s/g, "");
   // A legacy encrypted key has header lines before its base64 text and is left unchanged.
   return /^[A-Za-z0-9+/]+=*$/.test(base64) ? [begin, ...(base64.match(/.{1,64}/g) ?? []), end, ""].join("\n") : pem;
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }
 
 function invalid(message: string, hint?: string): YarrowError {

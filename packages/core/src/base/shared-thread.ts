@@ -9,6 +9,7 @@
 import { parentPort } from "node:worker_threads";
 import type { Worker } from "node:worker_threads";
 import { assert } from "@yarrow/protocol";
+import { messageOf } from "./error-message.ts";
 
 export interface TenantEnd {
   /** Undefined if the tenant finished or was asked to leave. */
@@ -164,8 +165,4 @@ class SharedThread {
     this.#worker.terminate().catch(() => undefined);
     return (this.#end = { failure });
   }
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

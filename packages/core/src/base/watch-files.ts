@@ -1,5 +1,6 @@
 /** A file watcher for files that an operator may change while the peer runs. */
 import fs from "node:fs";
+import { messageOf } from "./error-message.ts";
 
 /** The polling interval. Polling is used because mounted volumes often deliver no change events. */
 const POLL_MS = 2_000;
@@ -17,7 +18,7 @@ export function followFiles({ files, reload, failed }: Followed): () => void {
     try {
       reload();
     } catch (error) {
-      failed(error instanceof Error ? error.message : String(error));
+      failed(messageOf(error));
     }
   };
   const different = new Set(files);

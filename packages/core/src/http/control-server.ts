@@ -9,6 +9,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { createServer } from "node:net";
 import type { Server, Socket } from "node:net";
 import { YarrowError } from "@yarrow/protocol";
+import { messageOf } from "../base/error-message.ts";
 import { asksForWebSocket, declineUpgrade } from "../base/http-messages.ts";
 import { CONTROL_CONNECTIONS_MAX } from "../base/limits.ts";
 import type { Problems } from "../base/problems.ts";
@@ -44,7 +45,7 @@ export async function openControlSocket(folder: string, parts: ControlParts): Pr
   try {
     return await startControlServer(folder, parts);
   } catch (error) {
-    parts.problems.report("commands", error instanceof Error ? error.message : String(error));
+    parts.problems.report("commands", messageOf(error));
     return undefined;
   }
 }

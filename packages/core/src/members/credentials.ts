@@ -11,6 +11,7 @@ import { stripVTControlCharacters } from "node:util";
 import { equalBytes, NONCE_BYTES, YarrowError } from "@yarrow/protocol";
 import type { Role } from "@yarrow/protocol";
 import type { Credentials } from "@yarrow/replica";
+import { messageOf } from "../base/error-message.ts";
 import { EncryptedPeers } from "./encrypted-peers.ts";
 import { Members } from "./members.ts";
 import { formatKey, isSignedBy, KEY_START, parseKey, publicBytes, signBytes } from "./public-key.ts";
@@ -187,7 +188,7 @@ function readKey(folder: string): KeyObject {
     if (!fs.existsSync(file)) mintKey(folder, file);
     return createPrivateKey(fs.readFileSync(file));
   } catch (error) {
-    const detail = error instanceof Error ? error.message : String(error);
+    const detail = messageOf(error);
     throw new YarrowError("YARROW_STORE_FAILED", `cannot use the key of this peer, ${file}: ${detail}`, {
       cause: error,
       hint: "Restore the file, or delete it. The peer then creates a new key, which you must invite or add to the other peers' lists.",
@@ -213,7 +214,7 @@ function readText(file: string): string {
   try {
     return decodeSavedText(fs.readFileSync(file)).text;
   } catch (error) {
-    throw invalid(`cannot read the list of trusted keys: ${error instanceof Error ? error.message : String(error)}`);
+    throw invalid(`cannot read the list of trusted keys: ${messageOf(error)}`);
   }
 }
 

@@ -11,6 +11,7 @@
 import { performance } from "node:perf_hooks";
 import type { Worker } from "node:worker_threads";
 import type { ArrivalSequence, DocumentId } from "@yarrow/replica";
+import { messageOf } from "../base/error-message.ts";
 import type { LogLine } from "../base/log.ts";
 import type { ServedNames } from "../scopes/served-names.ts";
 import { joinThread } from "../base/shared-thread.ts";
@@ -183,7 +184,7 @@ export class Projection {
       this.#tenancy ??= this.#join();
     } catch (error) {
       // The system may be out of threads for the moment, so retry later.
-      return this.#failed(error instanceof Error ? error.message : String(error));
+      return this.#failed(messageOf(error));
     }
     this.#tenancy.send(command);
   }

@@ -5,6 +5,7 @@
  */
 import { performance } from "node:perf_hooks";
 import Database from "better-sqlite3";
+import { messageOf } from "../base/error-message.ts";
 import type { QueryParams } from "../api/query.ts";
 import { runSearch } from "./run-search.ts";
 import type { Search } from "./run-search.ts";
@@ -110,7 +111,7 @@ function fail(kind: "invalid" | "too large", detail: string): ReturnType<typeof 
 }
 
 function failure(error: unknown): QueryOutcome {
-  const detail = error instanceof Error ? error.message : String(error);
+  const detail = messageOf(error);
   const code = error instanceof Database.SqliteError ? error.code : "";
   if (code === "SQLITE_NOMEM" || code === "SQLITE_TOOBIG") return { kind: "too large", detail };
   // Errors about the file are not the caller's fault. All others concern the statement or its parameters.

@@ -1,5 +1,5 @@
 /** Reads another server's store one document at a time, for `yarrow import`. */
-import { YarrowError, joinUpdates } from "@yarrow/core/command";
+import { YarrowError, joinUpdates, messageOf } from "@yarrow/core/command";
 import type { ImportedDocument } from "../read-import.ts";
 import type { FoundStore } from "./formats.ts";
 import type { StoredDocument } from "./store-format.ts";
@@ -31,7 +31,7 @@ export async function* readStore(
         if (updates.length === 0) throw new YarrowError("YARROW_UPDATE_INVALID", "the store has no content for it");
         update = await joinUpdates(updates);
       } catch (error) {
-        leaveOut(name, error instanceof Error ? error.message : String(error));
+        leaveOut(name, messageOf(error));
         continue;
       }
       yield { name, update, done, total: documents.length };
