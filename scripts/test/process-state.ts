@@ -12,7 +12,7 @@ type Listener = (...values: unknown[]) => void;
 const EMITTERS: Record<string, NodeJS.EventEmitter> = { process, stdout: process.stdout, stderr: process.stderr };
 
 /** Libraries define globals such as `__ $YJS$ __` when they are first imported, which happens once per process. */
-const LIBRARY_GLOBAL = /^_/;
+const LIBRARY_GLOBAL = /^(_|awslambda$)/;
 
 /** How long a socket or a peer that was closed by the last test may take to stop its timers. */
 const SETTLE_MS = 10_000;
