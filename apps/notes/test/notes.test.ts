@@ -131,6 +131,7 @@ test("a note can be duplicated, renamed and deleted, and its editors and old lin
   // The editor has kept its focus and cursor.
   await ben.page.keyboard.press("Backspace");
   await soon(ann.text).toBe(`${MARKUP} zebra`);
+  expect(await ben.page.getByRole("alert").count()).toBe(0);
   await ben.page.goto(oldLink);
   await ben.page.reload();
   await soon(() => ben.page.url()).toMatch(/#note=Zoo$/);
@@ -248,6 +249,7 @@ test("Escape closes the history, and a skip link leads to the text", async () =>
 test("a note that does not exist is not shown as saved, and a search shows that it is waiting", async () => {
   await ben.page.goto(`${url}/#note=Nothing`);
   await soon(() => status(ben)).toBe("No such note");
+  expect(await ben.text()).toBe("");
   const { promise, resolve } = Promise.withResolvers<void>();
   await ben.page.route("**/search?*", (route) => promise.then(() => route.continue()), { times: 1 });
   await ben.page.getByRole("searchbox").fill("quagga");

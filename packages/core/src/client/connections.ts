@@ -35,7 +35,7 @@ export interface Channel {
   readyState: number;
   onopen?: (() => void) | null;
   onmessage?: ((event: { data: ArrayBuffer }) => void) | null;
-  onclose?: ((event: { code: number; reason: string }) => void) | null;
+  onclose?: ((event: { code: number; reason?: string }) => void) | null;
   send(message: Uint8Array): void;
   close(): void;
 }
@@ -53,10 +53,10 @@ export class Connections {
     const now = performance.now();
     if (now < this.#unsharedUntil.get(peer)!) return openWebSocket(`${peer}/${path}?client=yarrow`, token);
     let connection = this.#latest.get(`${peer} ${space}`);
-    if (!connection?.isUsable) {
+    if (!connection || connection.isRetired) {
       // The URL names the first document, by which a router finds its space. A bad name must not stop the others.
       const url = `${peer}/${/^[^.].{0,767}$/.test(path) ? path : "-"}?client=yarrow`;
-      connection = new Connection(url, Math.max((this.dialAt.get(peer) ?? 0) - now, 0), (code) => {
+      connection = new Connection(url, Math.max(this.dialAt.get(peer) ?? 0, now) - now, (code) => {
         if (code === CLOSE_REOPEN) this.#unsharedUntil.set(peer, performance.now() + UPGRADE_MS_MAX);
         else this.dialAt.set(peer, performance.now() + REDIAL_MS);
       });
@@ -70,7 +70,7 @@ export class Connection {
   transport: "websocket" | "http" | undefined;
   /** Counts received frames that show a transfer in progress. A document that waits behind it is not being ignored. */
   progress = 0;
-  /** Set when the connection has ended or may be dead. New channels then get a new one. */
+  /** Set when the connection has ended, is full or may be dead. New channels then get a new one. */
   isRetired = false;
   readonly #url: string;
   readonly #failed: (code: number) => void;
@@ -89,10 +89,6 @@ export class Connection {
     this.#after(delayMs, () => this.#dial());
   }
 
-  get isUsable(): boolean {
-    return !this.isRetired && this.#channels.size < CHANNELS_MAX;
-  }
-
   open(name: string, token: string | undefined): Channel {
     const id = ++this.#lastId;
     const request = new TextEncoder().encode(JSON.stringify([name, token ?? ""]));
@@ -108,7 +104,7 @@ export class Connection {
         if (this.#channels.size === 0) this.#end();
       },
     };
-    this.#channels.set(id, [channel, request]);
+    if (this.#channels.set(id, [channel, request]).size === CHANNELS_MAX) this.isRetired = true;
     this.#multiplexer?.send(id, OPEN, request);
     return channel;
   }
@@ -207,7 +203,7 @@ export class Connection {
     this.#channels.clear();
     for (const [channel] of entries) {
       channel.readyState = 3;
-      channel.onclose?.({ code, reason: "" });
+      channel.onclose?.({ code });
     }
   }
 

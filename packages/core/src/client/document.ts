@@ -60,8 +60,7 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
   constructor(name: string, { peers, token, sharedToken, offline: namespace }: Owner) {
     super({
       connection: "connecting",
-      peer: undefined,
-      transport: undefined,
+      ...DISCONNECTED,
       loaded: false,
       saved: !namespace,
       copies: 0,
@@ -147,8 +146,7 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
     this.name = to;
     this.provider.roomname = encodeURIComponent(to);
     this.#token.discard();
-    // The old copy may hold the only stored form of unsaved edits, so it stays until the new one is written.
-    if (this.#namespace) this.#openCopy(() => this.#deleteCopy(from));
+    if (this.#namespace) this.#moveCopy(from);
     this.#failover.connect();
     this.emit("renamed", { from, to });
   }
@@ -187,6 +185,20 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
         loaded: this.state.loaded || this.doc.store.clients.size > 0,
       });
       this.#start();
+    });
+  }
+
+  /** The new name may still have the copy of an earlier document, whose content must not get into this one. */
+  #moveCopy(from: string): void {
+    const found = new Y.Doc();
+    const acknowledgements = new Acknowledgements();
+    found.on("beforeObserverCalls", (transaction) => acknowledgements.track(transaction, false));
+    const probe = openCopy(this.#namespace + this.name, found, acknowledgements, () => {
+      probe.close();
+      const isRelated = [...found.store.clients.keys()].some((writer) => this.doc.store.clients.has(writer));
+      if (!isRelated && acknowledgements.queued && acknowledgements.isSaved) this.#deleteCopy(this.name);
+      // The old copy may hold the only stored form of unsaved edits, so it stays until the new one is written.
+      if (!this.#hasEnded) this.#openCopy(() => this.#deleteCopy(from));
     });
   }
 

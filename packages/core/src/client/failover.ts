@@ -194,11 +194,7 @@ export class Failover {
     if (attempt !== this.#attempt) return;
     provider.serverUrl = this.#peers.urls[this.#index]!;
     this.heard();
-    try {
-      provider.connect();
-    } catch (error) {
-      this.#closed(0, String(error));
-    }
+    provider.connect();
   }
 
   #open(index: number): Channel {
@@ -224,8 +220,9 @@ export class Failover {
     this.#misses = isMiss ? this.#misses + 1 : 0;
     if (!isRejected || code === "read-only" || (isMiss && this.#misses < length)) return this.retry(error);
     this.stop();
+    this.#refusals++;
     // Invariant 4. For example, the token may have been an error page.
-    if (isMiss || code === "denied") this.#refusedTicks = 1 + Math.random() * ++this.#refusals;
+    if (isMiss || code === "denied") this.#refusedTicks = 1;
     this.#owner.connectionChanged({ connection: "refused", error });
   }
 
@@ -236,15 +233,14 @@ export class Failover {
     this.stop();
     const attempt = this.#attempt;
     owner.connectionChanged({ connection: "connecting", error: undefined });
-    // The name may have had several documents. The writers with the most content identify this one.
-    const writers = [...doc.store.clients].sort((a, b) => b[1].length - a[1].length).map(([id]) => id);
+    // The name may have had several documents. Some of its writers identify this one.
+    const clients = [...doc.store.clients.keys()].slice(0, 16);
     let answer: { to?: string | null; pending?: boolean } = {};
     try {
-      const query = { clients: writers.slice(0, 16) };
       const init = { signal: AbortSignal.timeout(RESPONSE_MS) };
-      if (writers.length > 0)
+      if (clients.length > 0)
         answer = JSON.parse(
-          await request(`${serverUrl}/rename/${roomname}`, await this.#token.get(), query, init),
+          await request(`${serverUrl}/rename/${roomname}`, await this.#token.get(), { clients }, init),
         ) as typeof answer;
     } catch (failure) {
       // An earlier release has no such route. A page cannot tell that from a lost request if CORS hides the response.

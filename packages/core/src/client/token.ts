@@ -80,7 +80,7 @@ export class Token {
         new Promise<never>((_, reject) => (timer = setTimeout(reject, TOKEN_TIMEOUT_MS, "timeout"))),
       ]);
       // An error page can be too long for a request, and then no peer would get to reject it.
-      if (token?.[0] === "<") throw new Error("got HTML");
+      if (/^\s*<[!h]/i.test(token!)) throw new Error("got HTML");
       return token;
     } finally {
       clearTimeout(timer);

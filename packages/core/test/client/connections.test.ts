@@ -114,7 +114,7 @@ describe("a token function", () => {
     expect(urls.toSorted()).toEqual(["/a?client=yarrow", "/b?client=yarrow", "/c%2Fd?client=yarrow"]);
   });
 
-  it.each(["Bad Gateway", "<p>Überlastet €</p>\n".repeat(3_000)])(
+  it.each(["Bad Gateway", `<html>${"<p>Überlastet €</p>\n".repeat(3_000)}`])(
     "[WEB20] may return an error page for a while, after which documents and lists recover (%#)",
     async (page) => {
       const peer = await startPeer({ authorize: (asked) => (asked.token === "good" ? anyone(asked) : undefined) });

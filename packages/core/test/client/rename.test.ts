@@ -1,11 +1,13 @@
 /** The client follows a rename. */
-import "fake-indexeddb/auto";
 import { randomUUID } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import type { Authorize } from "../../src/api/auth.ts";
 import type { ClientDocument, Rename } from "../../src/client/index.ts";
+import { useIndexedDb } from "../indexed-db.ts";
 import { startPeer, until } from "../peers.ts";
 import { TRANSPORTS, Wire, openConnected, startClient, storedText, textOf, useTransport } from "./clients.ts";
+
+useIndexedDb();
 
 async function type(note: ClientDocument, text: string) {
   textOf(note).insert(textOf(note).length, text);
@@ -54,6 +56,22 @@ describe.each(TRANSPORTS)("a renamed document, over %s", (transport) => {
     const copies = async () => (await indexedDB.databases()).filter(({ name }) => name!.includes(offline));
     await expect.poll(copies).toMatchObject([{ name: `yarrow/${offline}/c` }]);
   });
+});
+
+it("[WEB23] a document that takes the name of a deleted one replaces that document's offline copy", async () => {
+  const peer = await startPeer();
+  const options = { peers: [peer.url!], offline: randomUUID() };
+  const earlier = startClient(options);
+  await type(earlier.open("final"), "deleted text");
+  earlier.close();
+  await peer.delete("final");
+  const note = startClient(options).open("draft");
+  await type(note, "draft");
+  await peer.rename("draft", "final");
+  const copies = async () => (await indexedDB.databases()).filter(({ name }) => name!.includes(options.offline));
+  await expect.poll(copies).toMatchObject([{ name: `yarrow/${options.offline}/final` }]);
+  await type(note, "!");
+  expect([textOf(note).toJSON(), await storedText(peer, "final")]).toEqual(["draft!", "draft!"]);
 });
 
 it("[WEB23] a renamed document counts as deleted for a user who may not read the new name", async () => {
