@@ -93,6 +93,15 @@ describe("the chart agrees with the peer", () => {
     expect(["POD_NAME", "YARROW_CONFIG", ...variables]).toEqual(expect.arrayContaining(Object.keys(env())));
   });
 
+  test("settings.authorize-url takes the place of the generated signing key", async () => {
+    const settings = { "authorize-url": "http://app/authorize", "load-url": "http://app/load" };
+    const extraEnv = [{ name: "YARROW_WEBHOOK_SECRET", valueFrom: { secretKeyRef: { name: "app", key: "secret" } } }];
+    const { env, one } = await render({ settings, extraEnv });
+    expect(env()).toMatchObject({ YARROW_AUTHORIZE_URL: "http://app/authorize", YARROW_LOAD_URL: "http://app/load" });
+    expect([env().YARROW_AUTH, one("Secret", "yarrow-app-key")]).toEqual([undefined, undefined]);
+    expect(one("Secret", "yarrow-auth")).toBeDefined();
+  });
+
   test("every space name that the peer reserves is refused", async () => {
     const reserved = [...firstSegments(Object.keys(ROUTES)), "healthz", "readyz", "writers"].filter(spaceNameProblem);
     const spaces = Object.fromEntries(reserved.map((name) => [name, {}]));

@@ -10,9 +10,8 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { YarrowError } from "@yarrow/protocol";
-import type { Incarnation } from "@yarrow/protocol";
-import { checkName, isReservedName } from "@yarrow/replica";
-import type { ArrivalSequence, Copies, Replica } from "@yarrow/replica";
+import { checkName, endingMarks, isReservedName } from "@yarrow/replica";
+import type { ArrivalSequence, Replica } from "@yarrow/replica";
 import type { Load } from "../api/load.ts";
 import type { Counters } from "../base/counters.ts";
 import { HookHealth } from "../base/hook-health.ts";
@@ -21,6 +20,8 @@ import type { Slots } from "../base/shared-slots.ts";
 import { unlessAborted } from "../base/unless-aborted.ts";
 import type { HandleHost } from "../documents/document-handle.ts";
 import type { Operation } from "../scopes/operations.ts";
+import { mergeState } from "../documents/merge-state.ts";
+import type { StateWrite } from "../documents/merge-state.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 import { LOADS_WAITING_MAX, LOAD_RETRY_MS, LOAD_TIMEOUT_MS } from "./load-limits.ts";
 import { updateOf } from "./loaded-update.ts";
@@ -36,7 +37,7 @@ export interface LoaderParts extends Converters {
   readonly hook: LoadHook;
   readonly store: SqliteStore;
   readonly replica: Pick<Replica, "notYet">;
-  readonly host: Pick<HandleHost, "requests" | "refusal" | "settled">;
+  readonly host: HandleHost;
   readonly assertMayDelete: (name: string) => void;
   readonly problems: Problems;
   readonly counters: Pick<Counters, "hookFailures">;
@@ -108,7 +109,9 @@ export class Loader {
     this.#parts.assertMayDelete(name);
     await this.#parts.host.settled();
     if (this.#closed !== undefined) throw this.#closed;
-    return this.isNeeded(name) && this.#import(name, 2, new Uint8Array());
+    // The marks say that this peer has seen nothing, so the edits of a site that has loaded the document are kept.
+    const fence = endingMarks(1, "deleted", new Map());
+    return this.isNeeded(name) && this.#import({ name, incarnation: 2, fence, update: new Uint8Array() });
   };
 
   close(reason: Error): void {
@@ -158,7 +161,7 @@ export class Loader {
         const update = await updateOf(this.#parts, name, answer);
         await host.settled();
         signal.throwIfAborted();
-        if (update !== undefined && this.isNeeded(name)) await this.#import(name, 1, update);
+        if (update !== undefined && this.isNeeded(name)) await this.#import({ name, incarnation: 1, update });
       }, signal);
       this.#health.answered();
     } catch (cause) {
@@ -178,17 +181,15 @@ export class Loader {
   }
 
   /** Merges a state as replication would. Resolves to false if the name has a later or an unrelated state. */
-  async #import(name: string, incarnation: Incarnation, update: Uint8Array): Promise<boolean> {
-    // The application has the content, so there is no need to wait for other peers.
-    const state = { name, incarnation, fence: [], update, force: false, copies: 0, timeoutMs: LOAD_TIMEOUT_MS };
-    const { failure: refused } = await this.#parts.host.requests.ask<Copies>((request) => ({
-      type: "import",
-      request,
-      ...state,
-    }));
-    if (refused === undefined) return true;
-    if (refused.code === "YARROW_DOCUMENT_DELETED" || refused.code === "YARROW_DOCUMENT_EXISTS") return false;
-    throw new YarrowError(refused.code, `${name}: ${refused.detail}`);
+  async #import(state: StateWrite): Promise<boolean> {
+    try {
+      // The application has the content, so there is no need to wait for other peers.
+      const merged = await mergeState({ handles: this.#parts.host, policy: {} }, state, { force: false, copies: 0 });
+      return merged.outcome === "merged";
+    } catch (error) {
+      if (error instanceof YarrowError && error.code === "YARROW_DOCUMENT_EXISTS") return false;
+      throw error;
+    }
   }
 
   #endArrived(): void {

@@ -23,6 +23,18 @@ it("[APP9] an erasure of an unloaded name reaches a site that has loaded, edited
   await expect(verified).resolves.toBeUndefined();
 });
 
+it("[APP9] a deletion of an unloaded name keeps the edits of a site that has loaded it", async () => {
+  const run = new Run(2);
+  const [here, , there] = run.sites.all;
+  const place = { group: "plain", name: "d", other: "d" };
+  const verified = run.verify(async () => {
+    await run.sites.cut(there);
+    await run.perform(named("delete without loading"), here, place);
+    await run.perform(named("type"), there, place);
+  });
+  await expect(verified).resolves.toBeUndefined();
+});
+
 it("[APP10] the check finds a revocation that peers do not apply", async () => {
   vi.spyOn(Revocations.prototype, "observe").mockImplementation(() => undefined);
   const run = new Run(2);

@@ -71,6 +71,7 @@ export class Application {
 export const APPLICATION_OPERATIONS = [
   { name: "load", weight: 2, canRetry: true, prepare: load },
   { name: "erase without loading", weight: 1, group: "secret", needsQuiet: true, prepare: eraseUnloaded },
+  { name: "delete without loading", weight: 1, group: "plain", needsQuiet: true, prepare: deleteUnloaded },
   { name: "revoke", weight: 1, canRetry: true, prepare: revoke },
 ].map((operation) => ({ ...operation, needsApplication: true }));
 
@@ -79,6 +80,13 @@ function load({ other, ledger, application }) {
   return async (peer) => {
     if ((await textAt(peer, other)).includes(word)) ledger.acknowledge(word);
   };
+}
+
+/** The peer has seen no word of the document, so every word that another site types into it must be kept. */
+function deleteUnloaded({ peer, other, application }) {
+  if (peer.documents({ prefix: other, deleted: true }).some(({ name }) => name === other)) return undefined;
+  application.rowOf(other);
+  return () => peer.delete(other);
 }
 
 /** The row is new, so any copy of its word comes from a load after the erasure, or concurrent with it. */

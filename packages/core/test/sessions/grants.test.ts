@@ -62,3 +62,13 @@ it("[AUT5] asks about whom it concerns, and not about those who have left", asyn
   await grants.recheck(undefined);
   expect([asked(), happened]).toEqual([3, [[3, "write"]]]);
 });
+
+it("[APP10] a revocation closes every matching session soon, although authorize never answers", async () => {
+  const { grants, happened, hold } = rig(() => new Promise(() => {}) as never);
+  for (let id = 0; id < 200; id++) hold(id, {});
+  hold(200, { user: "bob" });
+  void grants.revoke((user) => user === "ann");
+  await vi.advanceTimersByTimeAsync(20_000);
+  expect(happened).toEqual(expect.arrayContaining(Array.from({ length: 200 }, (_, id) => [id, 4501])));
+  expect(happened).toHaveLength(200);
+});
