@@ -20,6 +20,9 @@ const LEFT_OUT = process.env["TEST_LEFT_OUT"]?.match(/\S+/g) ?? [];
 const S3_SERVER =
   process.env["YARROW_TEST_S3"] === undefined ? ["packages/core/test/archive/object-store/s3-server.test.ts"] : [];
 
+/** The tests with a real Python client, likewise. */
+const PYTHON = process.env["YARROW_TEST_PYTHON"] === undefined ? ["packages/core/test/content/pycrdt.test.ts"] : [];
+
 /** The tests of the image, chart and packages. They need root and the programs that .ci/prepare.sh installs. */
 const DEPLOY: TestProjectInlineConfiguration = {
   extends: true,
@@ -81,7 +84,7 @@ export default defineConfig({
         test: {
           name: "tests",
           include: ["{packages,apps}/*/test/**/*.test.ts", "scripts/test/**/*.test.ts"],
-          exclude: [...FIRST, ...S3_SERVER, ...LEFT_OUT],
+          exclude: [...FIRST, ...S3_SERVER, ...PYTHON, ...LEFT_OUT],
           // These tests share modules, because reloading the engine for each file took a third of their CPU time.
           isolate: false,
           sequence: { groupOrder: 1 },

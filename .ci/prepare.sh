@@ -2,6 +2,7 @@
 # tests.
 
 SEAWEEDFS_VERSION=4.18
+PYCRDT_VERSION=0.12
 KUBERNETES_VERSION=1.34
 TOOLS=${XDG_CACHE_HOME:-$HOME/.cache}/yarrow-ci
 
@@ -31,12 +32,12 @@ unpack_debian() {
     (cd "$TOOLS/$1" && run_apt -o APT::Sandbox::User=root download "$2" && dpkg -x ./*.deb . && rm -f ./*.deb)
 }
 
-# Usage: install_conda PROGRAM PACKAGE. It takes precedence over the machine's own copy, which may be any version.
+# Usage: install_conda PROGRAM PACKAGE [PACKAGE]. It takes precedence over the machine's own copy, which may be any version.
 install_conda() {
   PATH=$TOOLS/$1/bin:$PATH
   [ -x "$TOOLS/$1/bin/$1" ] && return
   echo "… installing $2"
-  micromamba create -y -q -p "$TOOLS/$1" --override-channels -c conda-forge "$2" >/dev/null
+  micromamba create -y -q -p "$TOOLS/$1" --override-channels -c conda-forge "${@:2}" >/dev/null
 }
 
 # Prints the given number of free loopback ports.
@@ -116,5 +117,8 @@ prepare() {
   export CHROMIUM_PATH=${CHROMIUM_PATH:-/usr/bin/chromium}
   install_debian nginx nginx || install_conda nginx nginx
   install_debian openssl openssl
+  # This release cuts client ids to 32 bits. The subshell keeps the environment's other programs off the PATH.
+  (install_conda python "pycrdt=$PYCRDT_VERSION" websockets)
+  export YARROW_TEST_PYTHON=$TOOLS/python/bin/python
   install_debian curl curl && install_conda weed "seaweedfs=$SEAWEEDFS_VERSION" && start_s3
 }

@@ -8,6 +8,7 @@ import { chaosResult, runChaos } from "./chaos.ts";
 import { type CompareOptions, resultNameOf, runComparison, selectRows } from "./compare/compare.ts";
 import { ROWS } from "./compare/rows.ts";
 import { runContent } from "./content.ts";
+import { runPatches } from "./patches.ts";
 import { runDocuments } from "./documents.ts";
 import { failoverResult, runFailover } from "./failover.ts";
 import { type FanoutOptions, runFanout } from "./fanout.ts";
@@ -344,6 +345,14 @@ program
   .option("--runs <n>", "runs to take the median of", count, 5)
   .action(async ({ runs }: { runs: number }) => {
     await conclude("content", (progress) => runContent({ runs, progress }));
+  });
+
+program
+  .command("patches")
+  .description("compare the last of very many merge patches of one document with the first")
+  .option("--patches <n>", "patches of the document", count, 100_000)
+  .action(async ({ patches }: { patches: number }) => {
+    await conclude("patches", (progress) => runPatches({ patches, progress }));
   });
 
 program

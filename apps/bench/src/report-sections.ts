@@ -67,6 +67,15 @@ export const SECTIONS: readonly Section[] = [
     tables: [["request", "100 KB, ms", "1 MB, ms"]],
   },
   {
+    workload: "patches",
+    title: "Repeated patches",
+    method:
+      fill(`An embedding program patches three keys of one document {patches} times. The last {window} patches take
+      turns with the first {window} of a new document, and the table gives the medians.`),
+    flags: { patches: "--patches" },
+    tables: [["patches", "ms per patch", "document, bytes"]],
+  },
+  {
     workload: "authors",
     title: "The cost of recording authors",
     method:

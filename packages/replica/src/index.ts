@@ -31,7 +31,7 @@ export { decodeStateVector, encodeStateVector } from "./document/state-vector.ts
 export type { InspectedDocument } from "./verification/inspect.ts";
 export { Inspector } from "./verification/inspect.ts";
 export type { PastContent, PastDocument, PastListing, PastQuery, PastStore } from "./history/past.ts";
-export { findState, readSince } from "./history/find-state.ts";
+export { findState, readAfter, readSince } from "./history/find-state.ts";
 export { lastArrivalOf, listPast, readEnded, readPast } from "./history/past.ts";
 export type { HistoryEntry, HistoryPage, HistoryQuery, HistoryWriter, WritersOf } from "./history/changes.ts";
 export { readHistory } from "./history/changes.ts";

@@ -64,7 +64,7 @@ export function align<T>(
   const gone = freeOld.filter((from) => !inWanted.has(oldKeys[from] ?? ""));
   const added = freeWanted.filter((to) => !inOld.has(wantedKeys[to] ?? ""));
   const unchanged = old.filter((_, from) => inWanted.has(oldKeys[from] ?? "")).slice(0, SAMPLE_MAX);
-  const similarity = new Similarity(old, wanted, featuresOf, () => [gone, added, unchanged]);
+  const similarity = new Similarity(old, wanted, featuresOf, [gone, added, unchanged]);
   for (const [from, to] of similarity.anywhere(gone, added)) matching.add(from, to);
 
   const addEqual = (gap: Gap): void => {
@@ -92,36 +92,40 @@ function free(partners: Int32Array, start: number, end: number): number[] {
   return indexes;
 }
 
-/** Features whose weights are divided by the number of elements that have each word. */
-interface Weighted extends Features {
-  readonly total: number;
+/** Features in a compact form, because a write may change a hundred thousand elements. */
+interface Profile extends Omit<Features, "words"> {
+  /** The numbers of the words, in ascending order, and the weight of each. */
+  readonly words: readonly number[];
+  readonly weights: readonly number[];
 }
 
 /** The changed old indexes, the changed new indexes, and some unchanged elements. */
 type Population<T> = readonly [readonly number[], readonly number[], readonly T[]];
 
 class Similarity<T> {
-  readonly #old: (index: number) => Weighted;
-  readonly #wanted: (index: number) => Weighted;
+  readonly #old: (index: number) => Profile;
+  readonly #wanted: (index: number) => Profile;
+  readonly #numbers = new Map<string, number>();
+  /** For each word, how many elements on one side have it. A word that every row has says little about any of them. */
+  readonly #holders: () => readonly number[];
 
   /** Nothing is computed until two elements are compared. */
   constructor(
     old: readonly T[],
     wanted: readonly T[],
     featuresOf: (element: T) => Features,
-    population: () => Population<T>,
+    [gone, added, unchanged]: Population<T>,
   ) {
-    const [oldFeatures, wantedFeatures] = [old, wanted].map((side) => cached((index) => featuresOf(side[index] as T)));
+    const profileOf = (element: T): Profile => this.#profile(featuresOf(element));
+    this.#old = cached((index) => profileOf(old[index] as T));
+    this.#wanted = cached((index) => profileOf(wanted[index] as T));
     const holders = cached(() => {
-      const [gone, added, unchanged] = population();
-      const sample = unchanged.map(featuresOf);
-      return [
-        countWords([...gone.map(oldFeatures!), ...sample]),
-        countWords([...added.map(wantedFeatures!), ...sample]),
-      ];
+      const sample = unchanged.map(profileOf);
+      const sides = [gone.map((from) => this.#old(from)), added.map((to) => this.#wanted(to))];
+      const [left, right] = sides.map((side) => countWords([...side, ...sample], this.#numbers.size));
+      return left!.map((count, word) => Math.max(1, count, right![word]!));
     });
-    this.#old = cached((index) => weigh(oldFeatures!(index), holders(0)));
-    this.#wanted = cached((index) => weigh(wantedFeatures!(index), holders(0)));
+    this.#holders = () => holders(0);
   }
 
   /** Pairs that share most of their words, best first. An index may occur in several. */
@@ -131,8 +135,8 @@ class Similarity<T> {
     const found: { readonly pair: Pair; readonly score: number }[] = [];
     for (const from of old) {
       for (const to of candidates(from)) {
-        const [left, right] = [this.#old(from), this.#wanted(to)];
-        const score = (2 * commonWeight(left, right)) / (left.total + right.total);
+        const { common, totals } = this.#compare(from, to);
+        const score = (2 * common) / (totals[0] + totals[1]);
         if (score > MOVED_SHARE) found.push({ pair: [from, to], score });
       }
     }
@@ -158,18 +162,41 @@ class Similarity<T> {
     return left.kind === right.kind && !left.isRecord && !right.isRecord;
   }
 
+  #profile({ kind, isRecord, words }: Features): Profile {
+    const numbered = [...words].map(([word, weight]) => {
+      if (!this.#numbers.has(word)) this.#numbers.set(word, this.#numbers.size);
+      return [this.#numbers.get(word)!, weight] as const;
+    });
+    numbered.sort(([left], [right]) => left - right);
+    return { kind, isRecord, words: numbered.map(([word]) => word), weights: numbered.map(([, weight]) => weight) };
+  }
+
+  /** The weight that two elements have in common, and the weight of each. */
+  #compare(from: number, to: number): { readonly common: number; readonly totals: readonly [number, number] } {
+    const [left, right, holders] = [this.#old(from), this.#wanted(to), this.#holders()];
+    if (left.kind !== right.kind) return { common: 0, totals: [1, 1] };
+    const weightOf = ({ words, weights }: Profile, at: number): number => weights[at]! / (holders[words[at]!] ?? 1);
+    const totalOf = (profile: Profile): number => profile.words.reduce((sum, _, at) => sum + weightOf(profile, at), 0);
+    let [common, other] = [0, 0];
+    for (const [at, word] of left.words.entries()) {
+      while ((right.words[other] ?? Infinity) < word) other++;
+      if (right.words[other] === word) common += Math.min(weightOf(left, at), weightOf(right, other));
+    }
+    return { common, totals: [totalOf(left), totalOf(right)] };
+  }
+
   /** Finds the new elements that have one of the two rarest words of an old element. */
   #byRareWords(wanted: readonly number[]): (from: number) => Iterable<number> {
-    const holders = new Map<string, number[]>();
+    const holders = new Map<number, number[]>();
     for (const to of wanted) {
-      for (const word of this.#wanted(to).words.keys()) {
+      for (const word of this.#wanted(to).words) {
         const list = holders.get(word);
         if (list === undefined) holders.set(word, [to]);
         else list.push(to);
       }
     }
     return (from) => {
-      const lists = [...this.#old(from).words.keys()].map((word) => holders.get(word) ?? []);
+      const lists = this.#old(from).words.map((word) => holders.get(word) ?? []);
       const rare = lists.filter(({ length }) => length > 0 && length <= HOLDERS_MAX);
       rare.sort((left, right) => left.length - right.length);
       return new Set(rare.slice(0, 2).flat());
@@ -179,9 +206,8 @@ class Similarity<T> {
   /** The pairs with the highest total weight in common, by dynamic programming. */
   #bestPairs(old: readonly number[], wanted: readonly number[]): Pair[] {
     const score = (from: number, to: number): number => {
-      const [left, right] = [this.#old(old[from] ?? 0), this.#wanted(wanted[to] ?? 0)];
-      const common = commonWeight(left, right);
-      return common >= Math.min(left.total, right.total) * (left.isRecord ? RECORD_SHARE : PROSE_SHARE) ? common : 0;
+      const { common, totals: both } = this.#compare(old[from]!, wanted[to]!);
+      return common >= Math.min(...both) * (this.#old(old[from]!).isRecord ? RECORD_SHARE : PROSE_SHARE) ? common : 0;
     };
     const width = wanted.length + 1;
     const totals = new Float64Array((old.length + 1) * width);
@@ -211,28 +237,8 @@ function cached<Value>(compute: (index: number) => Value): (index: number) => Va
   };
 }
 
-function countWords(elements: readonly Features[]): Map<string, number> {
-  const counts = new Map<string, number>();
-  for (const { words } of elements) for (const word of words.keys()) counts.set(word, (counts.get(word) ?? 0) + 1);
+function countWords(profiles: readonly Profile[], size: number): number[] {
+  const counts = Array.from({ length: size }, () => 0);
+  for (const { words } of profiles) for (const word of words) counts[word]!++;
   return counts;
-}
-
-/** A word that every row has, such as a currency, says little about which row is which. */
-function weigh(features: Features, holders: readonly ReadonlyMap<string, number>[]): Weighted {
-  const words = new Map<string, number>();
-  let total = 0;
-  for (const [word, weight] of features.words) {
-    const share = weight / Math.max(holders[0]?.get(word) ?? 1, holders[1]?.get(word) ?? 1);
-    words.set(word, share);
-    total += share;
-  }
-  return { ...features, words, total };
-}
-
-function commonWeight(left: Features, right: Features): number {
-  if (left.kind !== right.kind) return 0;
-  const [fewer, more] = left.words.size < right.words.size ? [left.words, right.words] : [right.words, left.words];
-  let common = 0;
-  for (const [word, weight] of fewer) common += Math.min(weight, more.get(word) ?? 0);
-  return common;
 }

@@ -35,6 +35,8 @@ export class ConcurrentEdits {
   readonly deleted: IdRange[] = [];
   /** The types of `edited` whose own children or entries have changed, or that hold a new type that has. */
   readonly changed = new Set<SharedType>();
+  /** Everything that the current document has deleted, before the write is merged into it. */
+  readonly currentDeletions: DeleteSet;
   #listed: DeleteSet | undefined;
 
   constructor(states: States) {
@@ -50,6 +52,7 @@ export class ConcurrentEdits {
         if (ours !== undefined) this.changed.add(ours);
       }
     }
+    this.currentDeletions = Y.createDeleteSetFromStructStore(current.store);
     if (!isRepeat) this.#findDeletions();
   }
 
@@ -97,8 +100,8 @@ export class ConcurrentEdits {
   }
 
   #findDeletions(): void {
-    const { current, edited, base } = this.states;
-    for (const [client, ranges] of Y.createDeleteSetFromStructStore(current.store).clients) {
+    const { edited, base } = this.states;
+    for (const [client, ranges] of this.currentDeletions.clients) {
       const earlier = base.ds.clients.get(client) ?? [];
       let next = 0;
       for (const range of ranges) {

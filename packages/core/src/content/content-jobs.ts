@@ -7,7 +7,7 @@
 import { createHash } from "node:crypto";
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
-import { decodeFence, decodeStateVector, findState, mergeUpdates, readPast, readSince } from "@yarrow/replica";
+import { decodeFence, decodeStateVector, findState, mergeUpdates, readSince } from "@yarrow/replica";
 import { loadDoc } from "@yarrow/replica/content";
 import * as Y from "yjs";
 import { markerUpdate } from "../documents/rename-marker.ts";
@@ -24,6 +24,7 @@ import type { SqliteStore } from "../store/sqlite-store.ts";
 import { DELETED_SINCE, formatBase, parseBase, unknownBase } from "./base.ts";
 import type { Base } from "./base.ts";
 import { editRoot, renderRoot } from "./convert.ts";
+import { readParts } from "./recent-states.ts";
 import { recordEdit } from "./record-edit.ts";
 
 /** The current state of a document. It has no parts if the document is deleted or was never written. */
@@ -121,8 +122,8 @@ function readCurrent(store: SqliteStore, name: string): Current {
   const { incarnation, lastArrivalMs: changedMs } = row;
   const state = { incarnation, fingerprint: Buffer.from(row.fingerprint).toString("hex"), changedMs, fence: row.fence };
   if (!isAlive(incarnation)) return { ...state, parts: [] };
-  const past = readPast(store, name, Math.max(store.lastArrivalMs(), store.prunedThroughMs()));
-  if (past.state === "alive" && !past.damaged) return { ...state, parts: past.parts };
+  const parts = readParts(store, row);
+  if (parts !== undefined) return { ...state, parts };
   throw new YarrowError("YARROW_DOCUMENT_QUARANTINED", `${name} cannot be read: part of it is damaged on this peer`);
 }
 

@@ -6,10 +6,11 @@
  * 2. New blocks are created. One that equals a removed block anywhere in the document is a copy of it.
  * 3. The text of all changed blocks is aligned at once, so that comments follow a passage into another block.
  *
- * A copy has everything that the format leaves out, such as comments and ids.
+ * A copy has everything that the format leaves out, such as comments and ids. All other changes are made in the order of
+ * the document, as in release 0.2, so that both releases make the same edit for a write that moves nothing.
  */
 import * as Y from "yjs";
-import { alignBlocks, alignColumns, isRow, isTextblock } from "./align-blocks.ts";
+import { alignBlocks, alignColumns, isInRow, isRow, isTextblock } from "./align-blocks.ts";
 import type { Alignment } from "./align.ts";
 import type { Draft } from "./draft.ts";
 import { formatsOf } from "./edit-inline.ts";
@@ -50,10 +51,9 @@ export function editFragment({ fragment, stored, wanted, format, schema, check, 
     new FragmentEditor(views, schema, check, draft).editRoot(fragment, before, after);
 }
 
-/** Consecutive new blocks, and the child that they follow. */
+/** Consecutive new blocks. */
 interface Insertion {
   readonly parent: Y.XmlFragment;
-  readonly previous: Child | null;
   readonly views: View[];
 }
 
@@ -62,11 +62,14 @@ class FragmentEditor implements InlineHost {
   readonly #views: Views;
   readonly #check: boolean;
   readonly #draft: Draft;
-  readonly #texts = new TextEdits();
+  readonly #texts = new TextEdits(this);
   readonly #removedBlocks = new RemovedBlocks();
   /** They are deleted last, because copies are made from them. */
   readonly #removed = new Set<Y.XmlElement>();
   readonly #insertions: Insertion[] = [];
+  /** The removed blocks that new ones are copied from. */
+  readonly #sources = new Map<View, View>();
+  readonly #steps: (() => void)[] = [];
   readonly #unchecked: (readonly [Y.XmlFragment, View])[] = [];
 
   constructor(views: Views, schema: EditorSchema, check: boolean, draft: Draft) {
@@ -78,10 +81,11 @@ class FragmentEditor implements InlineHost {
 
   editRoot(fragment: Y.XmlFragment, old: View, wanted: View): void {
     if (this.#editChildren(fragment, old, wanted)) this.#unchecked.push([fragment, wanted]);
-    for (const { parent, previous, views } of this.#insertions)
-      views.reduce((last: Child | null, view) => this.create(parent, last, view), previous);
-    for (const view of this.#removedBlocks.uncopiedText()) this.#texts.remove(view);
-    this.#texts.apply(this, this.#draft);
+    for (const { parent, views } of this.#insertions)
+      for (const view of views) this.#findSources(view, isInRow(parent));
+    for (const view of this.#removedBlocks.uncopiedText()) this.#texts.willRemove(view);
+    for (const step of this.#steps) step();
+    this.#texts.finish(this.#draft, this.#removed);
     for (const element of this.#removed) element._item?.delete(this.#draft.transaction);
     for (const [shared, view] of this.#unchecked) this.#checkResult(shared, view);
   }
@@ -91,7 +95,7 @@ class FragmentEditor implements InlineHost {
   }
 
   create(parent: Y.XmlFragment, previous: Child | null, view: View): Y.XmlElement {
-    const source = this.#removedBlocks.take(view, parent);
+    const source = this.#sources.get(view);
     if (source?.key === view.key) return this.#copy(parent, previous, source).node.shared as Y.XmlElement;
     const { node } = view;
     if (this.#check) this.schema.checkNode(node, false);
@@ -106,8 +110,15 @@ class FragmentEditor implements InlineHost {
       return element;
     }
     this.#fill(element, view);
-    if (isTextblock(view)) this.#texts.add(element, view);
+    if (isTextblock(view)) this.#texts.created(view, element);
     return element;
+  }
+
+  #findSources(view: View, isInCell: boolean): void {
+    const source = this.#removedBlocks.take(view, isInCell);
+    if (source !== undefined) this.#sources.set(view, source);
+    else if (isTextblock(view)) this.#texts.willAdd(view, isInCell);
+    else for (const child of view.children) this.#findSources(child, isInCell || isRow(view.type));
   }
 
   /** `columns` aligns the cells of a row. */
@@ -119,11 +130,11 @@ class FragmentEditor implements InlineHost {
     for (const name of Object.keys({ ...old.attrs, ...wanted.attrs })) {
       if (canonicalJson(old.attrs[name]) === canonicalJson(wanted.attrs[name])) continue;
       const value = Object.hasOwn(wanted.attrs, name) ? wanted.attrs[name] : this.schema.defaults(old.type)[name];
-      if (value === undefined || value === null) shared.removeAttribute(name);
-      else shared.setAttribute(name, value as string);
+      const isUnset = value === undefined || value === null;
+      this.#steps.push(() => (isUnset ? shared.removeAttribute(name) : shared.setAttribute(name, value as string)));
     }
     if (old.contentKey !== wanted.contentKey || columns !== undefined) {
-      if (isTextblock(old) || isTextblock(wanted)) this.#texts.edit(shared, old, wanted);
+      if (isTextblock(old) || isTextblock(wanted)) this.#steps.push(this.#texts.willEdit(shared, old, wanted));
       else this.#editChildren(shared, old, wanted, columns);
     }
     this.#unchecked.push([shared, wanted]);
@@ -147,7 +158,7 @@ class FragmentEditor implements InlineHost {
       const from = sources[to] ?? -1;
       const source = old.children[from];
       if (source === undefined) {
-        if (insertion === undefined) this.#insertions.push((insertion = { parent, previous, views: [] }));
+        insertion ??= this.#insertAfter(parent, previous);
         insertion.views.push(child);
         continue;
       }
@@ -157,6 +168,13 @@ class FragmentEditor implements InlineHost {
       [previous, insertion] = [partner.node.shared as Child, undefined];
     }
     return staying.size < Math.max(old.children.length, wanted.children.length);
+  }
+
+  #insertAfter(parent: Y.XmlFragment, previous: Child | null): Insertion {
+    const views: View[] = [];
+    this.#steps.push(() => views.reduce((last: Child | null, view) => this.create(parent, last, view), previous));
+    this.#insertions.push({ parent, views });
+    return { parent, views };
   }
 
   /** A new row and a changed column cannot be merged, because the row would have the old columns. */

@@ -22,7 +22,7 @@ export function shapedLike(all: readonly unknown[], value: unknown, path: string
   }
   if (typeof value === "string") return new Y.Text(value);
   if (Array.isArray(value)) {
-    const elements = (examples as Y.Array<unknown>[]).flatMap((example) => example.slice(0, EXAMPLES_MAX));
+    const elements = elementsOf(examples);
     return Y.Array.from(value.map((element, index) => shapedLike(elements, element, `${path}[${index}]`)) as never[]);
   }
   const maps = examples as Y.Map<unknown>[];
@@ -31,25 +31,35 @@ export function shapedLike(all: readonly unknown[], value: unknown, path: string
     .sort()
     .map((key) => {
       const known = valuesAt(maps, key);
+      if ("id" in fields) checkKind(known, fields[key], `${path}.${key}`);
       const similar = known.length > 0 ? known : forUnknownField(maps, fields[key]);
       return [key, shapedLike(similar, fields[key], `${path}.${key}`)] as const;
     });
   return new Y.Map(entries);
 }
 
+/** The examples for the elements of an array, given those for the array itself. */
+export function elementsOf(examples: readonly unknown[]): unknown[] {
+  const arrays = examples.slice(0, EXAMPLES_MAX).filter((example) => example instanceof Y.Array) as Y.Array<unknown>[];
+  return arrays.flatMap((array) => array.slice(0, Math.min(array.length, EXAMPLES_MAX)));
+}
+
 /**
  * Finds the examples for a key of a map: the same key in neighbouring records, or else the map's other values if it is
  * a collection of like things. Call it before the map is changed.
  */
-export function similarEntries(map: Y.Map<unknown>, neighbours: Examples): (key: string, value: unknown) => unknown[] {
+export function similarEntries(
+  map: Y.Map<unknown>,
+  neighbours: Examples,
+  path: string,
+): (key: string, value: unknown) => unknown[] {
   const values = firstValues(map);
   const records = values.filter((value) => value instanceof Y.Map) as Y.Map<unknown>[];
   const isTexts = values.length > 1 && values.every((value) => value instanceof Y.Text);
   const isLists = values.length > 1 && values.every((value) => value instanceof Y.Array);
   return (key, value) => {
-    const known = valuesAt(neighbours().slice(0, EXAMPLES_MAX), key).filter(
-      (other) => other !== map.get(key) || !isObject(value),
-    );
+    const known = valuesAt(neighbours().slice(0, EXAMPLES_MAX), key);
+    if (map.has("id")) checkKind(known, value, `${path}.${key}`);
     if (known.length > 0) return known;
     if (!isObject(value)) return isTexts || isLists ? values : [];
     const keys = Object.keys(value);
@@ -57,6 +67,14 @@ export function similarEntries(map: Y.Map<unknown>, neighbours: Examples): (key:
       (record) => keys.filter((field) => record.has(field)).length * 2 > Math.min(keys.length, record.size),
     );
   };
+}
+
+/** Objects with ids are instances of one model. A field that is shared in all of them cannot hold another JSON type. */
+function checkKind(known: readonly unknown[], value: unknown, path: string): void {
+  const isOther = (example: unknown): boolean => example instanceof Y.AbstractType && kindOf(example) !== kindOf(value);
+  if (value === null || known.length === 0 || !known.every(isOther)) return;
+  const problem = `this field holds a shared ${kindOf(known[0])} in every similar object`;
+  throw invalidContent(path, `${problem}, so it cannot be of type ${kindOf(value)}`, "Keep its type, or remove it.");
 }
 
 /** In the order of their keys, which is the same on every peer. */

@@ -10,7 +10,7 @@ import { editText } from "../documents/edit-text.ts";
 import { ID_WEIGHT, align } from "./align.ts";
 import type { Features } from "./align.ts";
 import type { Draft } from "./draft.ts";
-import { shapedLike, similarEntries } from "./edit-json-shape.ts";
+import { elementsOf, shapedLike, similarEntries } from "./edit-json-shape.ts";
 import type { Examples } from "./edit-json-shape.ts";
 import { copyContent, itemsOf, typeIn } from "./items.ts";
 import type { SharedType } from "./items.ts";
@@ -64,7 +64,7 @@ function editShared(change: Change, draft: Draft): void {
 
 function editMap(parent: Change<Y.Map<unknown>, Record<string, unknown>>, draft: Draft): void {
   const { stored: map, old, wanted, path } = parent;
-  const examplesOf = similarEntries(map, parent.examples);
+  const examplesOf = similarEntries(map, parent.examples, path);
   for (const key of Object.keys(old)) if (!Object.hasOwn(wanted, key)) map.delete(key);
   // Sorted, so that the same content in another order gives the same edit.
   for (const key of Object.keys(wanted).sort()) {
@@ -80,9 +80,9 @@ function editMap(parent: Change<Y.Map<unknown>, Record<string, unknown>>, draft:
 function editArray(parent: Change<Y.Array<unknown>, unknown[]>, draft: Draft): void {
   const { stored: array, old, wanted, path } = parent;
   const elements = array.toArray();
-  const inherited = (): unknown[] =>
-    parent.examples().flatMap((one) => (one instanceof Y.Array ? (one.toArray() as unknown[]) : []));
-  const examples = (): readonly unknown[] => (elements.length > 0 ? elements : inherited());
+  let inherited: readonly unknown[] | undefined;
+  const examples = (): readonly unknown[] =>
+    elements.length > 0 ? elements : (inherited ??= elementsOf(parent.examples()));
   const changeAt = (from: number, to: number): Change => {
     return { stored: elements[from], old: old[from], wanted: wanted[to], path: `${path}[${to}]`, examples };
   };

@@ -21,7 +21,7 @@ export class RemovedBlocks {
   }
 
   /** Takes a block that equals `view`, or else a block of another type that has the same text. */
-  take(view: View, container: SharedType): View | undefined {
+  take(view: View, isInCell: boolean): View | undefined {
     if (this.#byContent.size === 0) return undefined;
     for (const key of keysOf(view)) {
       const queue = this.#byContent.get(key);
@@ -29,7 +29,7 @@ export class RemovedBlocks {
       let block = queue.blocks[queue.next];
       while (block !== undefined && !isAvailable(block)) block = queue.blocks[++queue.next];
       // Equal content in two cells is a coincidence.
-      if (block === undefined || (block.isInRow && isInRow(container))) continue;
+      if (block === undefined || (block.isInRow && isInCell)) continue;
       block.copied = "wholly";
       for (let above = block.parent; above !== undefined; above = above.parent) above.copied = "partly";
       return block.view;

@@ -1,6 +1,7 @@
 /** Edits the text of all blocks that a write changes, and links each passage that moves to its copy. */
 import * as Y from "yjs";
 import { isCode, isInRow } from "./align-blocks.ts";
+import type { Pair } from "./align-keys.ts";
 import { alignText, tokenize } from "./align-text.ts";
 import type { Passage, TextBlock } from "./align-text.ts";
 import type { Draft } from "./draft.ts";
@@ -12,9 +13,11 @@ import { isHiddenInMarkdown } from "./views.ts";
 import type { View } from "./views.ts";
 
 interface Block extends TextBlock, InlineContent {
-  readonly element: Y.XmlElement;
   readonly view: View;
 }
+
+/** A view of text, and whether it is in a table. */
+type Located = readonly [View, boolean];
 
 /** A range of character offsets in a block. */
 interface Span {
@@ -34,63 +37,104 @@ interface MarkSpan extends Span {
   readonly marks: readonly RichMark[];
 }
 
+/** Changed blocks whose words are in memory together. A passage is not followed from one batch into another. */
+const BATCH_BLOCKS_MAX = 10_000;
+
+/** First name all blocks that change, then edit or create each, and then finish. */
 export class TextEdits {
-  readonly #edited: (readonly [Y.XmlElement, View, View])[] = [];
-  readonly #removed: View[] = [];
-  readonly #added: (readonly [Y.XmlElement, View])[] = [];
+  readonly #host: InlineHost;
+  readonly #edited: (readonly [Located, Located])[] = [];
+  readonly #removed: Located[] = [];
+  readonly #added: Located[] = [];
+  /** The element of each block of the new content. */
+  readonly #elements = new Map<View, Y.XmlElement>();
+  /** The blocks that are aligned, but not yet edited. */
+  readonly #aligned = new Map<View, readonly [Block, Block, readonly Pair[]]>();
+  #batches = 0;
+  readonly #moved: Passage<Block>[] = [];
+  readonly #reinserted: Passage<Block>[] = [];
+  /** The items of the sources of passages, as they were before any edit. */
+  readonly #sources = new Map<Block, ItemSpan[]>();
 
-  edit(element: Y.XmlElement, old: View, wanted: View): void {
-    this.#edited.push([element, old, wanted]);
+  constructor(host: InlineHost) {
+    this.#host = host;
   }
 
-  remove(view: View): void {
-    this.#removed.push(view);
+  /** Returns the function that makes the edit. */
+  willEdit(element: Y.XmlElement, old: View, wanted: View): () => void {
+    this.#edited.push([
+      [old, isInRow(element)],
+      [wanted, isInRow(element)],
+    ]);
+    return () => this.#edit(element, wanted);
   }
 
-  /** The element already has its text. */
-  add(element: Y.XmlElement, view: View): void {
-    this.#added.push([element, view]);
+  willRemove(view: View): void {
+    this.#removed.push([view, isInRow(view.node.shared)]);
   }
 
-  apply(host: InlineHost, draft: Draft): void {
-    const edited = this.#edited;
-    if (edited.length === 0 && (this.#removed.length === 0 || this.#added.length === 0)) return;
-    const old = [
-      ...edited.map(([element, view]) => blockOf(element, view)),
-      ...this.#removed.map((view) => blockOf(view.node.shared as Y.XmlElement, view)),
-    ];
-    const wanted = [
-      ...edited.map(([element, , view]) => blockOf(element, view)),
-      ...this.#added.map(([element, view]) => blockOf(element, view)),
-    ];
-    const { kept, passages: moved } = alignText(old, wanted, edited.length);
-    const passages = [...moved];
-    const spans = new Map(old.map((block) => [block, itemSpans(block.element)]));
-    const removed = new Set<unknown>();
-    const recorder: InlineHost = {
-      schema: host.schema,
-      create: (parent, previous, view) => host.create(parent, previous, view),
-      remove: (element) => (removed.add(element), host.remove(element)),
-    };
-    for (const [at, pairs] of kept.entries()) {
-      const [source, target] = [old[at]!, wanted[at]!];
-      for (const range of editInline(source.element, source, target, pairs, recorder))
-        passages.push({ ...range, source, target });
+  willAdd(view: View, isInCell: boolean): void {
+    this.#added.push([view, isInCell]);
+  }
+
+  created(view: View, element: Y.XmlElement): void {
+    this.#elements.set(view, element);
+  }
+
+  /** `removed` are the elements that the write is about to delete. */
+  finish(draft: Draft, removed: ReadonlySet<unknown>): void {
+    while (this.#batches < this.#batchCount) this.#alignBatch();
+    const targets = new Map<Block, ItemSpan[]>();
+    for (const passage of [...this.#moved, ...this.#reinserted]) {
+      const { source, target } = passage;
+      if (!targets.has(target)) targets.set(target, itemSpans(this.#elements.get(target.view)!, removed));
+      link(passage, this.#sources.get(source)!, targets.get(target)!, draft);
     }
-    for (const { target } of passages) if (!spans.has(target)) spans.set(target, itemSpans(target.element, removed));
-    for (const passage of passages) link(passage, spans, draft);
     const marks = new Map<Block, MarkSpan[]>();
-    for (const passage of moved) {
+    for (const passage of this.#moved) {
       const { source, target } = passage;
       if (target.view.isExact || isCode(target.view)) continue;
       if (!marks.has(source)) marks.set(source, hiddenMarks(source));
-      copyMarks(passage, marks.get(source)!, spans.get(target)!, host);
+      copyMarks(passage, marks.get(source)!, targets.get(target)!, this.#host);
+    }
+  }
+
+  get #batchCount(): number {
+    if (this.#edited.length === 0 && (this.#removed.length === 0 || this.#added.length === 0)) return 0;
+    return Math.ceil((this.#edited.length + this.#removed.length + this.#added.length) / BATCH_BLOCKS_MAX);
+  }
+
+  #edit(element: Y.XmlElement, wanted: View): void {
+    while (!this.#aligned.has(wanted)) this.#alignBatch();
+    const [source, target, kept] = this.#aligned.get(wanted)!;
+    this.#aligned.delete(wanted);
+    this.#elements.set(wanted, element);
+    const spans = itemSpans(element);
+    for (const range of editInline(element, source, target, kept, this.#host)) {
+      this.#reinserted.push({ ...range, source, target });
+      this.#sources.set(source, spans);
+    }
+  }
+
+  #alignBatch(): void {
+    const [batch, count] = [this.#batches++, this.#batchCount];
+    const part = <T>(list: readonly T[]): T[] =>
+      list.slice(Math.floor((list.length * batch) / count), Math.floor((list.length * (batch + 1)) / count));
+    const edited = part(this.#edited);
+    const old = [...edited.map(([before]) => before), ...part(this.#removed)].map(blockOf);
+    const wanted = [...edited.map(([, after]) => after), ...part(this.#added)].map(blockOf);
+    const { kept, passages } = alignText(old, wanted, edited.length);
+    for (const [at, pairs] of kept.entries()) this.#aligned.set(wanted[at]!.view, [old[at]!, wanted[at]!, pairs]);
+    for (const passage of passages) {
+      const { source } = passage;
+      this.#moved.push(passage);
+      if (!this.#sources.has(source)) this.#sources.set(source, itemSpans(source.view.node.shared as Y.XmlElement));
     }
   }
 }
 
-function blockOf(element: Y.XmlElement, view: View): Block {
-  return { element, view, views: view.children, tokens: tokenize(view.children), isInCell: isInRow(element) };
+function blockOf([view, isInCell]: Located): Block {
+  return { view, views: view.children, tokens: tokenize(view.children), isInCell };
 }
 
 function itemSpans(element: Y.XmlElement, removed?: ReadonlySet<unknown>): ItemSpan[] {
@@ -132,9 +176,9 @@ function* overlaps<S extends Span>(spans: readonly S[], start: number, length: n
   }
 }
 
-function link({ source, from, target, to, length }: Passage<Block>, spans: Map<Block, ItemSpan[]>, draft: Draft): void {
-  for (const [original, start, count] of overlaps(spans.get(source)!, from, length)) {
-    for (const [copy, at, linked] of overlaps(spans.get(target)!, start - from + to, count))
+function link({ from, to, length }: Passage<Block>, sources: ItemSpan[], targets: ItemSpan[], draft: Draft): void {
+  for (const [original, start, count] of overlaps(sources, from, length)) {
+    for (const [copy, at, linked] of overlaps(targets, start - from + to, count))
       draft.link(offsetId(original.id, at - to + from - original.start), offsetId(copy.id, at - copy.start), linked);
   }
 }

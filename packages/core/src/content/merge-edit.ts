@@ -35,9 +35,10 @@ export function mergeEdit(draft: Draft, states: States, update: Uint8Array, writ
   const plan = planCarry(draft, edits, writer);
   if (plan.items.clients > CARRIED_RUNS_MAX) throw conflict("too much has been typed in the text that the write moves");
   const shared = states.isRepeat ? [] : [...draft.transaction.changed.keys()].filter((type) => edits.changed.has(type));
-  // The plan refers to the current document, which must then stay as it is.
-  const isNeeded = plan.received.length > 0 || plan.entries.length > 0 || shared.length > 0;
-  const merged = isNeeded ? loadDoc(states.currentParts, new Uint8Array(), { gc: false }) : states.current;
+  const checks = validityChecks(draft, states.current, plan, shared);
+  // Merging deletes the nested types that the plan copies, so it then needs a document of its own.
+  const copiesTypes = plan.entries.some(([entry]) => typeIn(entry) !== undefined);
+  const merged = copiesTypes ? loadDoc(states.currentParts, new Uint8Array(), { gc: false }) : states.current;
   const hasChanged = watchChanges(merged);
   const additions: Uint8Array[] = [];
   // The emitted update also lists the originals of what is carried as deleted, so they are not carried again.
@@ -60,7 +61,8 @@ export function mergeEdit(draft: Draft, states: States, update: Uint8Array, writ
     dropUnusedFormats(transaction, [...transaction.changed.keys(), ...texts]);
   });
   if (adjustment.isChange) additions.push(adjustment.encode(adjustment.derive(`adjustment ${writer}`)));
-  checkMerged(draft, states, merged, plan, shared);
+  if (!checks.every((holdsIn) => holdsIn(merged)))
+    throw conflict("the write and an edit made since do not fit together in the editor schema");
   const isPlain = plan.items.isEmpty && !adjustment.isChange;
   const carries = plan.items.clients >= plan.writers.size || plan.entries.length > 0;
   return { additions: isPlain ? [] : additions, carries, changed: hasChanged() };
@@ -124,39 +126,38 @@ function removeIfEmpty(transaction: Y.Transaction, type: SharedType | undefined,
 
 function originOf(id: Y.ID, item: Y.Item, draft: Draft, edits: ConcurrentEdits, plan: CarryPlan): Origin | undefined {
   if (!item.deleted) return plan.writers.has(id.client) ? "written" : edits.isNew(id) ? "typed" : "kept";
-  const isReplaced = edits.isInBase(id) && findItem(edits.states.current, id)?.deleted === false;
+  const isReplaced = edits.isInBase(id) && !Y.isDeleted(edits.currentDeletions, id);
   return isReplaced && draft.copyOf(id) === undefined ? "replaced" : undefined;
 }
 
 /** An editor deletes a node that violates its schema, so no merge may make a valid node invalid. */
-function checkMerged(
+function validityChecks(
   draft: Draft,
-  states: States,
-  merged: Y.Doc,
+  current: Y.Doc,
   plan: CarryPlan,
   shared: readonly SharedType[],
-): void {
-  const elementOf = (type: SharedType | undefined): SharedType | undefined =>
-    type instanceof Y.XmlText ? parentOf(type) : type;
-  const isValid = (type: SharedType | undefined): boolean => {
-    if (!(type instanceof Y.XmlElement) || type._item?.deleted === true) return true;
-    // Merged cells also make rows differ in length, but then they did so before the write.
-    if (isRowElement(type) && ((type.prevSibling ?? type.nextSibling)?.length ?? type.length) !== type.length)
-      return false;
-    try {
-      draft.validate(type as Y.XmlElement);
-      return true;
-    } catch (error) {
-      if (error instanceof YarrowError) return false;
-      throw error;
-    }
-  };
-  const pairs = [
-    ...plan.received.map(([source, id]) => [source, typeIn(findItem(merged, id))] as const),
-    ...shared.map((type) => [type, counterpart(type, merged)] as const),
+): ((merged: Y.Doc) => boolean)[] {
+  const wasValid = (source: SharedType): boolean => isValid(counterpart(source, current), draft);
+  return [
+    ...plan.received.flatMap(([source, id]) =>
+      wasValid(source) ? (merged: Y.Doc) => isValid(typeIn(findItem(merged, id)), draft) : [],
+    ),
+    ...shared.filter(wasValid).map((type) => (merged: Y.Doc) => isValid(counterpart(type, merged), draft)),
   ];
-  for (const [source, target] of pairs) {
-    if (!isValid(elementOf(target)) && isValid(elementOf(counterpart(source, states.current))))
-      throw conflict("the write and an edit made since do not fit together in the editor schema");
+}
+
+/** A text is judged by its element. */
+function isValid(type: SharedType | undefined, draft: Draft): boolean {
+  const element = type instanceof Y.XmlText ? parentOf(type) : type;
+  if (!(element instanceof Y.XmlElement) || element._item?.deleted === true) return true;
+  // Merged cells also make rows differ in length, but then they did so before the write.
+  const neighbour = isRowElement(element) ? (element.prevSibling ?? element.nextSibling) : null;
+  if (neighbour !== null && neighbour.length !== element.length) return false;
+  try {
+    draft.validate(element as Y.XmlElement);
+    return true;
+  } catch (error) {
+    if (error instanceof YarrowError) return false;
+    throw error;
   }
 }

@@ -45,10 +45,11 @@ export function repairWords(text: Y.XmlText, originOf: (id: Y.ID, item: Y.Item) 
 
 /** `stretch` lies between two characters that both sides keep. */
 function repairsIn(stretch: readonly Character[]): Repair[] {
+  if (!stretch.some(({ origin }) => origin === "typed")) return [];
   const theirs = stretch.filter(({ origin }) => origin !== "written");
   const written = stretch.filter(({ origin }) => origin === "written");
   const writtenWords = wordsOf(written);
-  const writtenAt = (index: number): Character | undefined => written.find((character) => character.index === index);
+  const writtenAt = new Map(written.map(({ index, value }) => [index, value]));
   return wordsOf(theirs).flatMap((word): Repair[] => {
     const typed = word.filter(({ origin }) => origin === "typed");
     const [first, last] = [typed[0], typed.at(-1)];
@@ -73,13 +74,13 @@ function repairsIn(stretch: readonly Character[]): Repair[] {
       return [...typed, ...(isRepeated ? [next] : [])].map(({ index }) => ({ index, length: 1 }));
     }
     const repairs: Repair[] = [];
-    let missing = isLetter(writtenAt(first.index - 1)?.value) ? " " : "";
+    let missing = isLetter(writtenAt.get(first.index - 1)) ? " " : "";
     for (const { origin, value, index } of word) {
       if (origin === "replaced") missing += value;
       else if (missing !== "") repairs.push({ index, text: missing });
       if (origin === "typed") missing = "";
     }
-    if (isLetter(writtenAt(last.index + 1)?.value)) missing += " ";
+    if (isLetter(writtenAt.get(last.index + 1))) missing += " ";
     return missing === "" ? repairs : [...repairs, { index: last.index + 1, text: missing }];
   });
 }

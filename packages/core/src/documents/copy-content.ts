@@ -1,5 +1,7 @@
 /** Builds the content of a copied or renamed document. Large documents are processed in the worker thread. */
-import { encodeCopy, prepareSeed } from "@yarrow/replica/content";
+import { encodeCopy, loadDoc, prepareSeed } from "@yarrow/replica/content";
+import * as Y from "yjs";
+import { dropUnusedFormats } from "./unused-formats.ts";
 
 export interface CopyWork {
   /** Yjs updates, encoding V1, oldest first. */
@@ -15,6 +17,19 @@ export const TASKS = { copyContent: (_folder: string, _name: string, work: CopyW
 
 /** Returns undefined if a copy has no content. */
 export function copyContent({ parts, deleteSet, purpose, keepDeleted }: CopyWork): Uint8Array | undefined {
-  if (purpose === "copy") return prepareSeed(encodeCopy(parts, deleteSet, false));
+  if (purpose === "copy") return prepareSeed(withoutUnusedFormats(encodeCopy(parts, deleteSet, false)));
   return encodeCopy(parts, deleteSet, keepDeleted);
+}
+
+/** Concurrent edits and earlier releases can leave the URL of a removed link in a text. */
+function withoutUnusedFormats(update: Uint8Array): Uint8Array {
+  const doc = loadDoc([update], new Uint8Array(), { gc: true });
+  const parents = new Set([...doc.store.clients.values()].flat().map((struct) => (struct as Partial<Y.Item>).parent));
+  parents.delete(undefined);
+  let hasDropped = false;
+  doc.transact((transaction) => {
+    dropUnusedFormats(transaction, parents);
+    hasDropped = transaction.deleteSet.clients.size > 0;
+  });
+  return hasDropped ? Y.encodeStateAsUpdate(doc) : update;
 }

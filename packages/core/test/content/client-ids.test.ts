@@ -114,9 +114,11 @@ describe("the client ids of a peer", () => {
         editRoot(doc, edit, draft),
       );
     const { client, update } = record({ isWide: true });
-    // Release 0.2.0 writes this content under this id.
+    // Release 0.2.0 writes this content, and the next, under these ids.
     expect(client).toBe(5929130377457455);
     expect(record({ current: [update] })).toMatchObject({ client, changed: false });
+    edit.source = "## Plan\n\nFirst.\n\nOne more **step**.\n\nLast.";
+    expect(record({ isWide: true, base: [update], current: [update] }).client).toBe(7821467591496932);
 
     let [links, now] = [[{ peerId: "old", state: "open", version: "0.2.0" }], 0];
     const older = new OlderPeers({ status: () => ({ links }) }, () => now);

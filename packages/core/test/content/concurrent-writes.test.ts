@@ -2,6 +2,7 @@
 import { updateYFragment } from "@tiptap/y-tiptap";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
+import { copyContent } from "../../src/documents/copy-content.ts";
 import { FULL, comment, copyOf, node, paragraph, read, text, type, typed, write, written } from "./editor.ts";
 import { tiptap } from "./editors.ts";
 
@@ -198,6 +199,16 @@ describe("the marks of a write", () => {
   );
 });
 
+it("[EDT4] a copy leaves out a link that covers no text", () => {
+  const doc = new Y.Doc();
+  const link = { link: { href: "/secret" } };
+  doc.getText("text").applyDelta([{ insert: "a" }, { insert: "b", attributes: link }, { insert: "c" }]);
+  doc.transact((transaction) => doc.getText("text")._start.right.right.delete(transaction));
+  const parts = [Y.encodeStateAsUpdate(doc)];
+  const copy = copyContent({ parts, deleteSet: Uint8Array.of(0), purpose: "copy", keepDeleted: false });
+  expect([parts[0], copy].map((bytes) => Buffer.from(bytes).includes("secret"))).toEqual([true, false]);
+});
+
 describe("a JSON write", () => {
   const json = { format: "json", root: "cells" };
   const cell = (id, source) =>
@@ -258,6 +269,12 @@ describe("a JSON write", () => {
     expect(() => write(doc, [first, { body: "new" }], json)).toThrow(
       "cells[1].body: the values in this place are nested XML",
     );
+  });
+
+  it("[EDT5] is refused if it gives a shared field of a cell another type", () => {
+    const { doc, content } = notebook();
+    for (const wanted of [content.with(0, { ...content[0], source: ["one"] }), [...content, { id: "d", source: [] }]])
+      expect(() => write(doc, wanted, json)).toThrow("source: this field holds a shared string");
   });
 
   it("[EDT5] leaves values that JSON cannot express as they are", () => {

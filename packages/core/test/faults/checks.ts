@@ -1,5 +1,6 @@
 /** What must hold once the cluster is healed. Each check returns its violations. */
 import { spawnSync } from "node:child_process";
+import { wrongRichText } from "./content.ts";
 import { textAt, textOfVersion, wordsIn } from "./ledger.ts";
 import { waitUntil } from "./sites.ts";
 
@@ -13,6 +14,7 @@ export async function check(sites, ledger, names) {
     ...lost(view, ledger),
     ...view.flatMap((shown) => [...doubled(shown, ledger), ...misattributed(shown, ledger)]),
     ...wrongVersions(view, ledger),
+    ...(await wrongRichText(sites, ledger)),
     ...(await notErased(view, ledger, sites)),
   ];
 }

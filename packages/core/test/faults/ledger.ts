@@ -10,6 +10,8 @@ export class Ledger {
   /** By word and by id. */
   readonly words = new Map();
   readonly versions = new Map();
+  /** By name, the contents that a document of `content.ts` may have. */
+  readonly richText = new Map();
   /** The groups of names in which one document may have come to exist under two. */
   readonly forked = new Set();
   /** The groups of names in which a document was erased, or may have been. */

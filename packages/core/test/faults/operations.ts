@@ -6,6 +6,7 @@
  * losses exact in the group "plain". `needsQuiet` says that the ledger must know exactly what the peer has.
  */
 import { APPLICATION_OPERATIONS } from "./application.ts";
+import { moveTyping, writeOften } from "./content.ts";
 import { textAt, textOfVersion, wordsIn } from "./ledger.ts";
 
 const TEXT = { format: "text", root: "text" };
@@ -14,6 +15,8 @@ export const OPERATIONS = [
   { name: "type", weight: 8, prepare: type },
   { name: "delete a word", weight: 1, prepare: deleteWord },
   { name: "write from a stale base", weight: 3, canRetry: true, prepare: write },
+  { name: "write often without a base", weight: 2, prepare: writeOften },
+  { name: "move text that is being typed", weight: 1, group: "plain", canRetry: true, prepare: moveTyping },
   { name: "save a version", weight: 3, prepare: saveVersion },
   { name: "remove a version", weight: 1, canRetry: true, prepare: removeVersion },
   { name: "restore", weight: 2, needsQuiet: true, prepare: restore },

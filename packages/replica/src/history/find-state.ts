@@ -6,7 +6,7 @@ import { createFingerprintKey, toBytes } from "../document/fingerprint.ts";
 import { Lattice } from "../document/lattice.ts";
 import { scanUpdate } from "../document/scan-update.ts";
 import { MERGED_LIMITS } from "../document/update-limits.ts";
-import type { Store } from "../store.ts";
+import type { ArrivalSequence, DocumentRow, Store } from "../store.ts";
 import { readLater, readPast } from "./past.ts";
 import type { PastStore } from "./past.ts";
 
@@ -55,6 +55,25 @@ export function readSince(
 ): { readonly earlier: readonly Uint8Array[]; readonly later: readonly Uint8Array[] } | undefined {
   const past = readPast(store, name, Math.max(timeMs, store.prunedThroughMs()));
   return past.state === "alive" && !past.damaged ? { earlier: past.parts, later: readLater(store, past) } : undefined;
+}
+
+/**
+ * An earlier state of a document, followed by the updates that arrived after it. Undefined unless they add up to the
+ * current state, for example because rows have been pruned.
+ */
+export function readAfter(
+  store: PastStore & Pick<Store, "readClusterId">,
+  row: DocumentRow,
+  state: Uint8Array,
+  through: ArrivalSequence,
+): Uint8Array[] | undefined {
+  const clusterId = store.readClusterId();
+  if (clusterId === undefined) return undefined;
+  const rows = [...readRows(store, row, row.incarnation, through)];
+  const parts = [state, ...rows.flatMap(({ segments = [] }) => segments.map(({ update }) => update))];
+  const lattice = new Lattice(createFingerprintKey(clusterId));
+  for (const part of parts) absorb(lattice, scanUpdate(part, MERGED_LIMITS));
+  return toBytes(lattice.fingerprint).every((byte, index) => byte === row.fingerprint[index]) ? parts : undefined;
 }
 
 function replay(
