@@ -21,7 +21,7 @@ export interface ExportSource {
   readonly spaces?: readonly string[];
   /** Whether the documents belong to a space, in which case the export is full by default. */
   readonly isSpace: boolean;
-  /** Says that a part of the folder is left out. */
+  /** Says which parts of a folder with spaces are read. */
   readonly note?: string | undefined;
 }
 
@@ -57,9 +57,11 @@ export async function findSource({ data, from, space, prefix }: SourceOptions): 
     return { path, prefix, isSpace: false };
   // The folder of a space that is no longer hosted is out of date.
   const hosted = status === undefined ? stored : hostedSpaces(status);
-  const hidden = hosted.filter((name) => name.startsWith(prefix ?? "") && hasOwn(`${name}/`));
-  const note = `the copies from before ${listNames(hidden)} became spaces are left out; --prefix NAME/ exports them`;
-  return { path, prefix, spaces: hosted, isSpace: false, note: hidden.length === 0 ? undefined : note };
+  const covered = hosted.filter((name) => name.startsWith(prefix ?? ""));
+  const hidden = covered.filter((name) => hasOwn(`${name}/`));
+  const old = `; the copies from before ${listNames(hidden)} became spaces are left out, and --prefix NAME/ exports them`;
+  const note = `the export includes the spaces ${listNames(covered)}${hidden.length === 0 ? "" : old}`;
+  return { path, prefix, spaces: hosted, isSpace: false, note: covered.length === 0 ? undefined : note };
 }
 
 /** Always has a prefix, because other peers may have replicated foreign names into the space. */
