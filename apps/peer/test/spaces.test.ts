@@ -254,7 +254,8 @@ test("[SPC15] webhooks, backups and the archive cover each space, and restore it
   const listed = await say(["archive", "list", archive, "--space", "a", "--json"]);
   expect(JSON.parse(listed.stdout).documents.map(({ name }) => name)).toEqual(["a/one"]);
   expect((await say(["archive", "verify", archive, "--space", "b"])).code).toBe(0);
-  expect((await say(["archive", "status", archive])).stderr).toContain("has archives of a, b.");
+  expect((await say(["archive", "status", archive])).stdout).toMatch(/^space a\n[^]*^space b\n/m);
+  expect((await say(["archive", "status", archive, "--space", "_unlisted"])).stderr).toContain("has archives of a, b.");
 
   const into = ["--data", join(bench.folder, "by-hand")];
   expect((await say(["restore", backup, "--space", "a", ...into])).stdout).toContain("list a in the spaces setting");

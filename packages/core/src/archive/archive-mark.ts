@@ -9,7 +9,7 @@ import path from "node:path";
 import type { DocumentKey } from "@yarrow/protocol";
 import type { ArrivalSequence, BootRow } from "@yarrow/replica";
 import type { ArchiveErasure } from "./archive-erasures.ts";
-import { giveToOwner } from "../base/private-file.ts";
+import { replaceFile } from "../base/private-file.ts";
 
 const FILE = "archive.json";
 
@@ -41,11 +41,8 @@ interface StoredMark extends ArchiveMark {
 }
 
 export function writeMark(folder: string, url: string, epoch: string, mark: ArchiveMark): void {
-  const file = path.join(folder, FILE);
-  const aside = `${file}.new`;
-  fs.writeFileSync(aside, JSON.stringify({ url, epoch, ...mark } satisfies StoredMark), { mode: 0o600 });
-  giveToOwner(aside);
-  fs.renameSync(aside, file);
+  const stored: StoredMark = { url, epoch, ...mark };
+  replaceFile(path.join(folder, FILE), JSON.stringify(stored), { isDurable: false });
 }
 
 /**

@@ -68,7 +68,9 @@ export function createDataFile(file: string): void {
  * folder are synced, so the new content survives a power failure.
  */
 export function replaceFile(file: string, content: string | Uint8Array, { isDurable = true } = {}): void {
-  const temporary = `${file}.${randomBytes(4).toString("hex")}`;
+  // Two processes may create a key at once. A file that is rewritten all the time must not pile up leftovers instead.
+  const temporary = `${file}.${isDurable ? randomBytes(4).toString("hex") : "new"}`;
+  if (!isDurable) fs.rmSync(temporary, { force: true });
   try {
     fs.writeFileSync(temporary, content, { mode: 0o600, flag: "wx", flush: isDurable });
     giveToOwner(temporary);

@@ -4,6 +4,7 @@
  */
 import fs from "node:fs";
 import path from "node:path";
+import { replaceFile } from "../base/private-file.ts";
 import { readInvitedKeys } from "./member-file.ts";
 
 const FILE = "sign-in";
@@ -27,8 +28,7 @@ export function recordKeysInUse(folder: string, keys: readonly string[]): void {
   const file = path.join(folder, WITHDRAWN_FILE);
   const withdrawn = readStoredKeys(folder).filter((key) => key.includes(":") && !keys.includes(key));
   if (withdrawn.join() === readLines(file).join()) return;
-  fs.writeFileSync(`${file}.new`, withdrawn.join("\n"), { mode: 0o600, flush: true });
-  fs.renameSync(`${file}.new`, file);
+  replaceFile(file, withdrawn.join("\n"));
 }
 
 function readStoredKeys(folder: string): readonly string[] {

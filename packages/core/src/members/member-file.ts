@@ -6,13 +6,12 @@
  * Statements are protected by their signatures. The first line has a checksum, so that damage to it stops the peer
  * instead of turning off its membership check.
  */
-import { randomBytes } from "node:crypto";
 import fs from "node:fs";
 import path from "node:path";
 import zlib from "node:zlib";
 import { normalPeerAddress, YarrowError } from "@yarrow/protocol";
 import type { ClusterId } from "@yarrow/protocol";
-import { giveToOwner, syncFolder } from "../base/private-file.ts";
+import { replaceFile } from "../base/private-file.ts";
 import { MemberList, MEMBERS_MAX } from "./member-list.ts";
 import type { Owned } from "./member-list.ts";
 import { formatKey, parseKey } from "./public-key.ts";
@@ -80,20 +79,14 @@ export function readInvitedKeys(folder: string): readonly string[] | undefined {
   return lines.filter((line) => line.startsWith(SIGN_IN)).map((line) => line.slice(SIGN_IN.length));
 }
 
-/** Replaces the file atomically, by writing a temporary file and renaming it. */
 export function writeMemberFile(folder: string, { list, used, application, signInKeys, inviter }: Kept): void {
-  const file = path.join(folder, MEMBER_FILE);
-  const aside = `${file}.${randomBytes(4).toString("hex")}`;
   const statements = list.statements.map((bytes) => Buffer.from(bytes).toString("base64url"));
   const invitations = [...used].map(([secretKey, { by, until }]) => `used ${secretKey} ${by} ${until}`);
   const own = application === undefined ? [] : [APPLIES + Buffer.from(application).toString("base64url")];
   const keys = signInKeys.map((key) => SIGN_IN + key);
   const address = inviter === undefined ? [] : [INVITER + inviter];
   const text = [firstLine(list.owned), ...statements, ...invitations, ...own, ...keys, ...address, ""].join("\n");
-  fs.writeFileSync(aside, text, { mode: 0o600, flag: "wx", flush: true });
-  giveToOwner(aside);
-  fs.renameSync(aside, file);
-  syncFolder(folder);
+  replaceFile(path.join(folder, MEMBER_FILE), text);
 }
 
 function firstLine({ cluster, owner }: Owned): string {

@@ -7,12 +7,12 @@
  * of 0.06 s, installs 19 packages instead of 2, and needs `reflect-metadata`, which modifies a global object of the
  * embedding program.
  */
-import { createPublicKey, randomBytes, sign, X509Certificate } from "node:crypto";
+import { createPublicKey, sign, X509Certificate } from "node:crypto";
 import type { KeyObject } from "node:crypto";
 import fs from "node:fs";
 import path from "node:path";
 import type { BaseBlock } from "asn1js";
-import { giveToOwner } from "../base/private-file.ts";
+import { replaceFile } from "../base/private-file.ts";
 
 const FILE = "identity.crt";
 /** Object identifiers: RFC 8410, X.520. */
@@ -26,10 +26,7 @@ export async function peerCertificate(folder: string, key: KeyObject): Promise<s
   if (kept !== undefined) return kept;
   const made = await makeCertificate(key);
   try {
-    const aside = `${file}.${randomBytes(4).toString("hex")}`;
-    fs.writeFileSync(aside, made, { mode: 0o600, flag: "wx" });
-    giveToOwner(aside);
-    fs.renameSync(aside, file);
+    replaceFile(file, made);
   } catch {
     // If the disk is full, each process creates the certificate again.
   }

@@ -5,7 +5,7 @@
 import fs from "node:fs";
 import path from "node:path";
 import type { LogLine } from "../base/log.ts";
-import { giveToOwner, syncFolder } from "../base/private-file.ts";
+import { replaceFile } from "../base/private-file.ts";
 import { KEY_FILE } from "../members/credentials.ts";
 
 const REPLACED =
@@ -21,9 +21,5 @@ export function shareKey(hostFolder: string, folder: string, log: (line: LogLine
     fs.renameSync(file, `${file}.replaced`);
     log({ level: "warn", message: REPLACED, fields: { folder } });
   }
-  const aside = `${file}.new`;
-  fs.writeFileSync(aside, key, { mode: 0o600, flush: true });
-  giveToOwner(aside);
-  fs.renameSync(aside, file);
-  syncFolder(folder);
+  replaceFile(file, key);
 }

@@ -1,7 +1,7 @@
 import fs from "node:fs";
 import path from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
-import { createPrivateFolder, syncFolder } from "../../src/base/private-file.ts";
+import { createPrivateFolder, replaceFile, syncFolder } from "../../src/base/private-file.ts";
 import { makeTemporaryFolder } from "../store/temporary-folder.ts";
 
 afterEach(() => void vi.restoreAllMocks());
@@ -23,4 +23,17 @@ test("a disk that fails is told, and no descriptor stays open", () => {
   failSync("EIO");
   expect(() => syncFolder(makeTemporaryFolder())).toThrow("EIO");
   expect(closed).toHaveBeenCalledTimes(1);
+});
+
+test("replacing a file syncs its folder, and a failure leaves the old content and no temporary file", () => {
+  const folder = makeTemporaryFolder();
+  const file = path.join(folder, "members");
+  const opened = vi.spyOn(fs, "openSync");
+  replaceFile(file, "old");
+  expect(opened).toHaveBeenLastCalledWith(folder, "r");
+  vi.spyOn(fs, "renameSync").mockImplementation(() => {
+    throw new Error("EIO");
+  });
+  expect(() => replaceFile(file, "new")).toThrow("EIO");
+  expect([fs.readdirSync(folder), fs.readFileSync(file, "utf8")]).toEqual([["members"], "old"]);
 });
