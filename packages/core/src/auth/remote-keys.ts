@@ -15,6 +15,7 @@ import fs from "node:fs";
 import path from "node:path";
 import { performance } from "node:perf_hooks";
 import type { JWK, JWTVerifyGetKey } from "jose";
+import { replaceFile } from "../base/private-file.ts";
 import type { Authorities } from "../base/trusted-authorities.ts";
 import { fetchKeySet, keysIn } from "./fetch-key-set.ts";
 import type { KeySetSource } from "./fetch-key-set.ts";
@@ -172,13 +173,11 @@ function readCache(file: string | undefined): readonly JWK[] | undefined {
 /** Replaces the cache atomically. If that fails, the old cache is removed, because it may hold a withdrawn key. */
 function writeCache(file: string | undefined, keys: readonly JWK[]): boolean {
   if (file === undefined) return true;
-  const temporary = `${file}.new`;
   try {
-    fs.writeFileSync(temporary, JSON.stringify({ keys }), { mode: 0o600, flush: true });
-    fs.renameSync(temporary, file);
+    replaceFile(file, JSON.stringify({ keys }));
     return true;
   } catch {
-    for (const leftover of [file, temporary]) fs.rm(leftover, () => undefined);
+    fs.rm(file, () => undefined);
     return false;
   }
 }

@@ -8,6 +8,7 @@ import { mkdir, open, rename, rm, stat } from "node:fs/promises";
 import path from "node:path";
 import { YarrowError } from "@yarrow/protocol";
 import { messageOf } from "../base/error-message.ts";
+import { syncFolder } from "../base/private-file.ts";
 import { assertNew } from "./assert-new.ts";
 import type { BackupProgress } from "../api/backup.ts";
 
@@ -142,6 +143,7 @@ export async function fetchBackup({ bytes, size, file, force, onProgress }: Fetc
     await target.sync();
     assertNew(file, force);
     await rename(partial, file);
+    syncFolder(path.dirname(file));
   } catch (error) {
     throw error instanceof YarrowError ? error : failed(`to ${file}`, error);
   } finally {

@@ -4,10 +4,9 @@
  * only the first write is synced.
  */
 import fs from "node:fs";
-import path from "node:path";
 import type { ArrivalSequence, BootRow } from "@yarrow/replica";
 import { z } from "zod";
-import { giveToOwner, syncFolder } from "../base/private-file.ts";
+import { replaceFile } from "../base/private-file.ts";
 
 /** Below every sequence, including that of a restored document without log rows. */
 export const BEFORE_ALL = -1;
@@ -49,12 +48,7 @@ const fileSchema = z.object({
 });
 
 export function writeCursor(file: string, epoch: string, saved: SavedCursor): void {
-  const isFirst = !fs.existsSync(file);
-  const temporary = `${file}.new`;
-  fs.writeFileSync(temporary, JSON.stringify({ epoch, ...saved }), { mode: 0o600, flush: isFirst });
-  giveToOwner(temporary);
-  fs.renameSync(temporary, file);
-  if (isFirst) syncFolder(path.dirname(file));
+  replaceFile(file, JSON.stringify({ epoch, ...saved }), { isDurable: !fs.existsSync(file) });
 }
 
 /** `lost` means that the file is damaged or belongs to another database. */

@@ -19,7 +19,7 @@ import type { LogLine } from "../base/log.ts";
 import { decodeSavedText } from "../base/text-decoding.ts";
 import { checkRights } from "../store/boot-check.ts";
 import { PeerTls } from "./peer-tls.ts";
-import { createPrivateFolder, giveToOwner, syncFolder } from "../base/private-file.ts";
+import { createPrivateFolder, replaceFile } from "../base/private-file.ts";
 
 export { formatKey };
 
@@ -185,7 +185,7 @@ function readKey(folder: string): KeyObject {
   const file = path.join(folder, KEY_FILE);
   checkRights(folder, [file], fs.constants.R_OK);
   try {
-    if (!fs.existsSync(file)) mintKey(folder, file);
+    if (!fs.existsSync(file)) mintKey(file);
     return createPrivateKey(fs.readFileSync(file));
   } catch (error) {
     const detail = messageOf(error);
@@ -196,18 +196,8 @@ function readKey(folder: string): KeyObject {
   }
 }
 
-/** Creates the key file atomically, by writing a temporary file and renaming it. */
-function mintKey(folder: string, file: string): void {
-  const { privateKey } = generateKeyPairSync("ed25519");
-  const aside = `${file}.${randomBytes(4).toString("hex")}`;
-  fs.writeFileSync(aside, privateKey.export({ type: "pkcs8", format: "pem" }), {
-    mode: 0o600,
-    flag: "wx",
-    flush: true,
-  });
-  giveToOwner(aside);
-  fs.renameSync(aside, file);
-  syncFolder(folder);
+function mintKey(file: string): void {
+  replaceFile(file, generateKeyPairSync("ed25519").privateKey.export({ type: "pkcs8", format: "pem" }));
 }
 
 function readText(file: string): string {

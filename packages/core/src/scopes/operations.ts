@@ -15,7 +15,7 @@ import type { Part } from "./combine.ts";
  * - `replica`: a whole replica. With `combine`, it runs in every one. Otherwise the caller must choose one.
  * - `process`: the process, whatever it hosts.
  */
-export type OperationScope = "name" | "stored-name" | "token" | "prefix" | "replica" | "process";
+type OperationScope = "name" | "stored-name" | "token" | "prefix" | "replica" | "process";
 
 export interface Operation {
   readonly scope: OperationScope;
