@@ -71,7 +71,10 @@ async function serve(config: ServeConfig, around: Around, reasons: readonly Prom
   });
   metrics?.follow(peer);
   around.settings.follow(peer);
-  const stopCollecting = collectWhenIdle(exposedGc(), { peer });
+  const collect = exposedGc();
+  // Start-up leaves the heap just short of its first full collection, which would otherwise delay the first client.
+  collect?.();
+  const stopCollecting = collectWhenIdle(collect, { peer });
   const failed = new Promise<Error>((resolve) => peer.on("failed", resolve));
   const closed = new Promise<string>((resolve) => peer.on("closed", (by) => resolve(`closed by ${by}`)));
   writeReadyLine(peer);

@@ -254,12 +254,15 @@ export class Plumtree {
     return true;
   }
 
-  /** True if a link that pushes this origin's broadcasts to us carries bulk traffic, which smaller messages overtake. */
+  /**
+   * True if the link that brings this origin's broadcasts carries bulk traffic, which smaller messages overtake. Until
+   * that link is known, any link that is not pruned may be it.
+   */
   #isBacklogged(origin: ProcessId, now: number): boolean {
-    const pruned = this.#trees.get(origin)?.pruned;
-    return this.#parts.links
-      .open()
-      .some((link) => link.feedsUs && link.isBacklogged(now) && pruned?.has(link.id) !== true);
+    const tree = this.#trees.get(origin);
+    const mayBring = ({ id }: Link): boolean =>
+      tree?.parent === undefined ? tree?.pruned.has(id) !== true : id === tree.parent;
+    return this.#parts.links.open().some((link) => link.feedsUs && link.isBacklogged(now) && mayBring(link));
   }
 
   #ask(due: readonly DueWant[], now: number): void {

@@ -222,6 +222,17 @@ describe("mending", () => {
     expect(second.heard()).toMatchObject([{ type: "graft" }]);
   });
 
+  it("grafts promptly around a silent parent, although another link carries bulk traffic", () => {
+    const { cluster, puppets } = stage(3);
+    const [parent, announcer, busy] = puppets;
+    const author = new Author();
+    parent.say(author.write());
+    announcer.say({ type: "have", origins: ranges(author.origin, [2, 2]) });
+    busy.say({ type: "fragment", transfer: 1, total: 1_000, bytes: new Uint8Array(100) });
+    cluster.run(250);
+    expect(announcer.heard().map(({ type }) => type)).toContain("graft");
+  });
+
   it("a large message that never ends holds nothing up for longer than a round may be silent", () => {
     const { cluster, puppets } = stage(1, { config: { roundTimeoutMs: 1_000 } });
     const [only] = puppets;
