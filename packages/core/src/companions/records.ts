@@ -12,7 +12,7 @@
  */
 import type { DocumentKey, Incarnation } from "@yarrow/protocol";
 import { RESERVED_PREFIX, decodeFence, documentKey } from "@yarrow/replica";
-import type { DocumentRow, Store } from "@yarrow/replica";
+import type { ArrivalSequence, DocumentRow, Store } from "@yarrow/replica";
 
 export const LINEAGE_PREFIX = `${RESERVED_PREFIX}r/`;
 export const KEPT_PREFIX = `${RESERVED_PREFIX}k/`;
@@ -33,11 +33,13 @@ export interface Lineage {
   readonly to: NamedIncarnation[];
   readonly from: NamedIncarnation[];
   erased?: ErasureReach;
+  /** When the last of these records arrived. */
+  sequence: ArrivalSequence;
   /** A record refers to a name that has not reached this peer yet. */
   isIncomplete?: true;
 }
 
-export const NO_LINEAGE: Readonly<Lineage> = { begun: [], to: [], from: [] };
+export const NO_LINEAGE: Readonly<Lineage> = { begun: [], to: [], from: [], sequence: 0 };
 
 export function begunRecord(source: NamedIncarnation, target: NamedIncarnation): string {
   return `${LINEAGE_PREFIX}${pathOf(source)}/begun/${pathOf(target)}`;
@@ -60,21 +62,20 @@ export function keptRecord(name: string, id: string): string {
 export function readLineage(store: RecordStore, name: string): Map<Incarnation, Lineage> {
   const prefix = `${LINEAGE_PREFIX}${documentKey(name)}/`;
   const found = new Map<Incarnation, Lineage>();
+  const others = new Map<string, DocumentRow | undefined>();
   for (const row of listAll(store, prefix)) {
     const [own, kind, key = "", incarnation] = row.name.slice(prefix.length).split("/");
-    const lineage = found.get(Number(own)) ?? { begun: [], to: [], from: [] };
+    const lineage = found.get(Number(own)) ?? { begun: [], to: [], from: [], sequence: 0 };
     found.set(Number(own), lineage);
+    lineage.sequence = Math.max(lineage.sequence, row.lastSequence);
     if (kind === "erased") lineage.erased = key === "all" ? "all" : (lineage.erased ?? "only");
     if (kind !== "begun" && kind !== "to" && kind !== "from") continue;
-    const other = store.readDocumentByKey(key as DocumentKey);
+    const other = others.get(key) ?? store.readDocumentByKey(key as DocumentKey);
+    others.set(key, other);
     if (other === undefined) lineage.isIncomplete = true;
     else lineage[kind].push({ name: other.name, incarnation: Number(incarnation) });
   }
   return new Map([...found].sort(([left], [right]) => left - right));
-}
-
-export function lineageOf(store: RecordStore, { name, incarnation }: NamedIncarnation): Readonly<Lineage> {
-  return readLineage(store, name).get(incarnation) ?? NO_LINEAGE;
 }
 
 /** The key of the document that a record or a companion is about. */
@@ -92,6 +93,6 @@ export function fenceOf(row: DocumentRow | undefined): Set<number> {
   return row?.fence === undefined ? new Set() : decodeFence(row.fence);
 }
 
-export function pathOf({ name, incarnation }: NamedIncarnation): string {
+function pathOf({ name, incarnation }: NamedIncarnation): string {
   return `${documentKey(name)}/${incarnation}`;
 }

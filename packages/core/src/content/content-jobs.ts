@@ -10,7 +10,7 @@ import type { Incarnation } from "@yarrow/protocol";
 import { decodeFence, decodeStateVector, findState, mergeUpdates, readSince } from "@yarrow/replica";
 import { loadDoc } from "@yarrow/replica/content";
 import * as Y from "yjs";
-import { markerUpdate } from "../documents/rename-marker.ts";
+import { emptyDocumentUpdate } from "../documents/empty-document.ts";
 import type {
   ContentEdit,
   ContentRead,
@@ -104,7 +104,7 @@ function prepare(name: string, request: ContentEdit, current: Current, parts: re
 
 /** Empty content makes no Yjs edit, but writing it must still create the document. */
 function emptyDocument(scope: string): Uint8Array {
-  return markerUpdate(createHash("sha256").update(scope).digest().readUint32BE());
+  return emptyDocumentUpdate(createHash("sha256").update(scope).digest().readUint32BE());
 }
 
 function load(parts: readonly Uint8Array[]): Y.Doc {

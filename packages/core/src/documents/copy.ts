@@ -13,7 +13,7 @@ import type { RunTask, TaskRunner } from "../engine/tasks.ts";
 import { copyContent } from "./copy-content.ts";
 import type { CopyWork, TASKS } from "./copy-content.ts";
 import type { HandleHost } from "./document-handle.ts";
-import { markerUpdate } from "./rename-marker.ts";
+import { emptyDocumentUpdate } from "./empty-document.ts";
 import { SingleEdit, checkWrite } from "./single-edit.ts";
 
 export interface CopyHost {
@@ -113,7 +113,7 @@ export class DocumentCopier {
 
 function emptyCopy(name: string, before: Incarnation): Uint8Array {
   const digest = createHash("sha256").update(JSON.stringify(["yarrow copy 1", name, before]));
-  return markerUpdate(digest.digest().readUint32BE());
+  return emptyDocumentUpdate(digest.digest().readUint32BE());
 }
 
 function fingerprintOf({ row }: ReplicaDocument): string {

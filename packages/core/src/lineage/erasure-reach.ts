@@ -1,10 +1,10 @@
 /** Decides which incarnations an erasure of a name covers, under that name and under the document's other names. */
 import { isAlive, lastErasure } from "@yarrow/protocol";
 import { endingOf } from "@yarrow/replica";
-import { NO_LINEAGE, erasedRecord, fenceOf, lineageOf, pathOf, readLineage } from "../companions/records.ts";
+import { NO_LINEAGE, erasedRecord, fenceOf } from "../companions/records.ts";
 import type { NamedIncarnation, RecordStore } from "../companions/records.ts";
 import type { Reach } from "../documents/erasures.ts";
-import { destinationsOf, sourcesOf } from "./destinations.ts";
+import { LineageReader, idOf } from "./destinations.ts";
 
 /** The latest incarnations of a name whose concurrent renames an erasure undoes. Each needs one record. */
 const INCARNATIONS_MAX = 100;
@@ -16,7 +16,8 @@ const INCARNATIONS_MAX = 100;
 export function reachOf(store: RecordStore, name: string): Reach {
   const row = store.readDocument(name);
   const current = row?.incarnation ?? 0;
-  const lineages = readLineage(store, name);
+  const reader = new LineageReader(store);
+  const lineages = reader.lineagesOf(name);
   const fence = fenceOf(row);
   const incarnations = new Set(lineages.keys());
   const first = Math.max(lastErasure(current), current - 2 * INCARNATIONS_MAX);
@@ -27,28 +28,35 @@ export function reachOf(store: RecordStore, name: string): Reach {
     const { to, erased } = lineages.get(incarnation) ?? NO_LINEAGE;
     return erased !== undefined || (to.length === 0 && endingOf(fence, incarnation) !== "renamed");
   });
-  const renamed = sourcesOf(store, ending);
-  const earlier = renamed.filter((place) => place.name !== name).flatMap((place) => carriedBy(store, place));
+  const renamed = reader.sourcesOf(ending);
+  const earlier = renamed.filter((place) => place.name !== name).flatMap((place) => carriedBy(store, reader, place));
   const erased = [...renamed, ...earlier];
-  const paths = new Set(erased.map(pathOf));
+  const ids = new Set(erased.map(idOf));
   const spared = (place: NamedIncarnation): NamedIncarnation[] => {
-    const { begun, to, erased: reach } = lineageOf(store, place);
-    return reach === "all" ? [] : [...begun, ...to].filter((target) => !paths.has(pathOf(target)));
+    const { begun, to, erased: reach } = reader.lineageOf(place);
+    return reach === "all" ? [] : [...begun, ...to].filter((target) => !ids.has(idOf(target)));
   };
-  const living = [...own, ...erased].flatMap(spared).flatMap((target) => destinationsOf(store, target).found);
+  const living = [...own, ...erased]
+    .sort((left, right) => right.incarnation - left.incarnation)
+    .flatMap(spared)
+    .flatMap((target) => reader.destinationsOf(target).found);
   return {
     records: [
       ...renamed.map((place) => erasedRecord(place, spared(place).length === 0 ? "all" : "only")),
       ...earlier.map((place) => erasedRecord(place, "only")),
     ],
     former: erased.filter((place) => place.name !== name),
-    renamedTo: [...new Set(living.filter((place) => !paths.has(pathOf(place))).map((place) => place.name))].sort(),
+    renamedTo: [...new Set(living.filter((place) => !ids.has(idOf(place))).map((place) => place.name))].sort(),
   };
 }
 
 /** The deleted incarnations just before a renamed one. The rename took their versions along, so they are its past too. */
-function carriedBy(store: RecordStore, { name, incarnation }: NamedIncarnation): NamedIncarnation[] {
-  const lineages = readLineage(store, name);
+function carriedBy(
+  store: RecordStore,
+  reader: LineageReader,
+  { name, incarnation }: NamedIncarnation,
+): NamedIncarnation[] {
+  const lineages = reader.lineagesOf(name);
   const fence = fenceOf(store.readDocument(name));
   const first = Math.max(lastErasure(incarnation), incarnation - 2 * INCARNATIONS_MAX);
   const carried: NamedIncarnation[] = [];
@@ -56,5 +64,5 @@ function carriedBy(store: RecordStore, { name, incarnation }: NamedIncarnation):
     if (lineages.get(before)?.to.length || endingOf(fence, before) === "renamed") break;
     carried.push({ name, incarnation: before });
   }
-  return sourcesOf(store, carried);
+  return reader.sourcesOf(carried);
 }

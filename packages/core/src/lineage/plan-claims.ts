@@ -22,7 +22,10 @@ export function planClaims(planning: Planning, versions: readonly HeldVersion[])
   if (claims.length === 0) return;
   const fence = fenceOf(row);
   const present = new Map<string, Map<string, Ranges>>();
-  for (const [incarnation] of renamed) {
+  const byScope = Map.groupBy(claims, ({ scope }) => scope);
+  const claimsOf = (scope: string): Claim[] =>
+    claimsIn([...(byScope.get(scope) ?? []), ...(byScope.get(undefined) ?? [])], scope, fence);
+  for (const [incarnation] of renamed.reverse()) {
     const { found, isIncomplete } = planning.destinations(incarnation);
     plan.waits ||= isIncomplete;
     for (const target of found) {
@@ -34,8 +37,9 @@ export function planClaims(planning: Planning, versions: readonly HeldVersion[])
       if (!present.has(target.name)) present.set(target.name, index(readClaims(store, target.name)));
       const known = present.get(target.name)!;
       const missing = [...scopes]
-        .flatMap(([from, scope]) => claimsIn(claims, from, fence).map((claim) => ({ ...claim, scope })))
+        .flatMap(([from, scope]) => claimsOf(from).map((claim) => ({ ...claim, scope })))
         .filter((claim) => known.get(keyOf(claim))?.contains(claim.from, claim.to) !== true);
+      for (const claim of missing) add(known, claim);
       if (missing.length > 0) plan.claims.push({ name: target.name, incarnation: target.incarnation, claims: missing });
     }
   }
@@ -43,12 +47,14 @@ export function planClaims(planning: Planning, versions: readonly HeldVersion[])
 
 function index(claims: readonly Claim[]): Map<string, Ranges> {
   const ranges = new Map<string, Ranges>();
-  for (const claim of claims) {
-    const key = keyOf(claim);
-    if (!ranges.has(key)) ranges.set(key, Ranges.empty());
-    ranges.get(key)!.add(claim.from, claim.to);
-  }
+  for (const claim of claims) add(ranges, claim);
   return ranges;
+}
+
+function add(ranges: Map<string, Ranges>, claim: Claim): void {
+  const key = keyOf(claim);
+  if (!ranges.has(key)) ranges.set(key, Ranges.empty());
+  ranges.get(key)!.add(claim.from, claim.to);
 }
 
 function keyOf({ scope, client, user }: Claim): string {

@@ -12,7 +12,7 @@ import { begunRecord, fenceOf, keptRecord, renamedRecords } from "../companions/
 import type { NamedIncarnation } from "../companions/records.ts";
 import { encodeValue, versionNames, versionSizes } from "../companions/stored-version.ts";
 import { isFull } from "./planning.ts";
-import type { Planning } from "./planning.ts";
+import type { Planning, Progress } from "./planning.ts";
 
 const KEPT_LABEL = "Edits that the deletion had not seen";
 
@@ -23,7 +23,7 @@ interface LastState extends NamedIncarnation {
   readonly fingerprint: string;
 }
 
-export function planEdits(planning: Planning, isOverdue: boolean): void {
+export function planEdits(planning: Planning, { doneThrough, isOverdue }: Progress): void {
   const { store, row, lineages, plan } = planning;
   const fence = fenceOf(row);
   let incarnation = store.incarnationBefore(row.id, row.incarnation);
@@ -32,6 +32,10 @@ export function planEdits(planning: Planning, isOverdue: boolean): void {
     if (!isAlive(incarnation) || lineage?.erased !== undefined) continue;
     // An earlier release does not say what it had seen.
     if (endingOf(fence, incarnation) === undefined && !lineage?.to.length) continue;
+    if (lineage?.to.length && lineage.sequence <= doneThrough) {
+      const [deletion] = store.readLog(row.id, incarnation + 1, 0, 1);
+      if (deletion !== undefined && deletion.sequence <= doneThrough) continue;
+    }
     const parts = readEnded(store, row, incarnation);
     if (parts.length === 0) continue;
     const { deleteSet, stateVector, fingerprint } = pastRecord({ parts }, store.readClusterId()!);

@@ -3,14 +3,14 @@
  * name instead would also destroy a different document that has the name now, or gets it at a disconnected site.
  */
 import { ERASURE_STEP, lastErasure } from "@yarrow/protocol";
-import { erasedRecord, lineageOf } from "../companions/records.ts";
+import { erasedRecord } from "../companions/records.ts";
 import type { ErasureReach, NamedIncarnation } from "../companions/records.ts";
 import type { HeldVersion } from "./held-versions.ts";
 import type { Planning } from "./planning.ts";
 
-export function planErasures({ store, row, lineages, plan }: Planning, versions: readonly HeldVersion[]): void {
+export function planErasures({ reader, row, lineages, plan }: Planning, versions: readonly HeldVersion[]): void {
   const spread = (other: NamedIncarnation, reach: ErasureReach): void => {
-    if (lineageOf(store, other).erased !== undefined) return;
+    if (reader.lineageOf(other).erased !== undefined) return;
     plan.writes.push({ name: erasedRecord(other, reach), incarnation: 2 });
     plan.next.push(other.name);
   };

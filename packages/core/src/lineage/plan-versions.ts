@@ -15,7 +15,7 @@ import { REMOVED_MARK, encodeValue, holderOf, movedMark, readDescription } from 
 import { scopeOf, versionNames } from "../companions/stored-version.ts";
 import type { StateWrite } from "../documents/merge-state.ts";
 import { removalOf } from "../versions/removal.ts";
-import { sourcesOf } from "./destinations.ts";
+import { idOf } from "./destinations.ts";
 import { readLast } from "./held-versions.ts";
 import type { HeldVersion } from "./held-versions.ts";
 import { isFull } from "./planning.ts";
@@ -23,7 +23,7 @@ import type { Planning } from "./planning.ts";
 
 export function planVersions(planning: Planning, versions: readonly HeldVersion[]): void {
   const { store, row, lineages, plan } = planning;
-  const isRemoved = removalsUpstream(store);
+  const isRemoved = removalsUpstream(planning);
   for (const version of versions) {
     if (!version.isWanted || isFull(plan)) continue;
     const { id, holder, carrier, about } = version;
@@ -60,13 +60,13 @@ export function carriedScope(name: string, { description, carrier }: Carried, ta
 
 type IsRemoved = (place: NamedIncarnation, id: string) => boolean;
 
-function removalsUpstream(store: Store): IsRemoved {
+function removalsUpstream({ store, reader }: Planning): IsRemoved {
   const sources = new Map<string, NamedIncarnation[]>();
   return (place, id) => {
-    const key = `${place.incarnation} ${place.name}`;
-    if (!sources.has(key)) sources.set(key, sourcesOf(store, [place]));
+    const key = idOf(place);
+    if (!sources.has(key)) sources.set(key, reader.sourcesOf([place]));
     const abouts = sources.get(key)!.map(({ name, incarnation }) => versionNames(name, incarnation, id).description);
-    return abouts.some((about) => fenceOf(store.readDocument(about)).has(REMOVED_MARK));
+    return [...new Set(abouts)].some((about) => fenceOf(store.readDocument(about)).has(REMOVED_MARK));
   };
 }
 

@@ -6,39 +6,34 @@
  * 2. A write that depends on another is planned only once that one is stored. The peer can therefore stop at any point.
  */
 import type { Store } from "@yarrow/replica";
-import { readLineage } from "../companions/records.ts";
 import { snapshotTask } from "../history/open-history.ts";
+import { LineageReader } from "./destinations.ts";
 import { readHeldVersions } from "./held-versions.ts";
 import { planClaims } from "./plan-claims.ts";
 import { planEdits } from "./plan-edits.ts";
 import { planErasures } from "./plan-erasures.ts";
 import { planEarlyCopy, planVersions } from "./plan-versions.ts";
-import type { Plan, Planning } from "./planning.ts";
-import { destinationsOf } from "./destinations.ts";
-import type { Destinations } from "./destinations.ts";
+import type { Plan, Planning, Progress } from "./planning.ts";
 
 export const TASKS = { plan: snapshotTask(plan), planEarlyCopy: snapshotTask(planEarlyCopy) };
 
-/** `isOverdue`: this peer has waited too long for the record of a rename, and keeps its edits under the old name. */
-export function plan(store: Store, name: string, isOverdue: boolean): Plan {
+export function plan(store: Store, name: string, progress: Progress): Plan {
   const result: Plan = { writes: [], claims: [], purges: [], next: [], waits: false, atRisk: undefined };
   const row = store.readDocument(name);
   if (row === undefined) return result;
-  const known = new Map<number, Destinations>();
+  const reader = new LineageReader(store);
   const planning: Planning = {
     store,
+    reader,
     row,
     plan: result,
-    lineages: readLineage(store, name),
-    destinations: (incarnation) => {
-      if (!known.has(incarnation)) known.set(incarnation, destinationsOf(store, { name, incarnation }));
-      return known.get(incarnation)!;
-    },
+    lineages: reader.lineagesOf(name),
+    destinations: (incarnation) => reader.destinationsOf({ name, incarnation }),
   };
   result.waits = [...planning.lineages.values()].some(({ isIncomplete }) => isIncomplete);
   const versions = planning.lineages.size === 0 ? [] : readHeldVersions(planning);
   planErasures(planning, versions);
-  planEdits(planning, isOverdue);
+  planEdits(planning, progress);
   planClaims(planning, versions);
   planVersions(planning, versions);
   return result;

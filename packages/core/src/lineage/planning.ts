@@ -1,10 +1,10 @@
 /** The plan for one name, and what its parts share while they fill it in; see `plan.ts`. */
 import type { Incarnation } from "@yarrow/protocol";
-import type { DocumentRow, Store } from "@yarrow/replica";
+import type { ArrivalSequence, DocumentRow, Store } from "@yarrow/replica";
 import type { Gathered } from "../authors/author-recorder.ts";
 import type { Lineage } from "../companions/records.ts";
 import type { StateWrite } from "../documents/merge-state.ts";
-import type { Destinations } from "./destinations.ts";
+import type { Destinations, LineageReader } from "./destinations.ts";
 
 export interface Plan {
   readonly writes: StateWrite[];
@@ -19,8 +19,17 @@ export interface Plan {
   atRisk: string | undefined;
 }
 
+/** What the reconciler knows about its earlier work on the name. */
+export interface Progress {
+  /** The renames that arrived up to here have been dealt with. */
+  readonly doneThrough: ArrivalSequence;
+  /** It has waited too long for the record of a rename, and keeps the edits under the old name. */
+  readonly isOverdue: boolean;
+}
+
 export interface Planning {
   readonly store: Store;
+  readonly reader: LineageReader;
   readonly row: DocumentRow;
   readonly lineages: ReadonlyMap<Incarnation, Lineage>;
   readonly destinations: (incarnation: Incarnation) => Destinations;

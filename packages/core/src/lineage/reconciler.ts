@@ -54,6 +54,8 @@ interface Due {
   /** Times are on the monotonic clock. */
   readonly sinceMs: number;
   atMs: number;
+  /** The log position before the first change that made it due. */
+  readonly after: ArrivalSequence;
   /** Counts the facts, so that one which arrives during the work is not forgotten. */
   facts: number;
   atRisk?: string | undefined;
@@ -68,6 +70,8 @@ export class Reconciler {
   #hasRecords = false;
   #hasNews = false;
   #isScanning = true;
+  /** The log position up to which facts have arrived. Later rows may be committed, but not yet synced and announced. */
+  #observed: ArrivalSequence = 0;
   #markedAtMs = 0;
   #timer: NodeJS.Timeout | undefined;
   #running: Promise<void> | undefined;
@@ -99,7 +103,7 @@ export class Reconciler {
   observe(fact: Fact): void {
     if (fact.kind === "ended" && (!fact.isSettled || this.#hasRecords)) this.#changed(fact.name, fact.isSettled);
     else if (fact.kind === "reserved-changed") this.#reservedChanged(fact.name);
-    else if (fact.kind === "committed" && performance.now() - this.#markedAtMs > MARK_INTERVAL_MS) this.#mark();
+    else if (fact.kind === "committed") this.#committed();
     else if (fact.kind === "role") for (const name of this.#due.keys()) this.#add(name);
   }
 
@@ -157,9 +161,9 @@ export class Reconciler {
     this.#add(name);
   }
 
-  #add(name: string): void {
+  #add(name: string, after = this.#isScanning ? 0 : this.#observed): void {
     const now = performance.now();
-    const due = this.#due.get(name) ?? { sinceMs: now, atMs: now, facts: 0 };
+    const due = this.#due.get(name) ?? { sinceMs: now, atMs: now, after, facts: 0 };
     due.atMs = Math.min(due.atMs, now);
     due.facts++;
     this.#due.set(name, due);
@@ -194,7 +198,7 @@ export class Reconciler {
     this.#hasNews = false;
     for (const [key, sinceMs] of this.#unknown) {
       const owner = store.syncs.peek(() => store.readDocumentByKey(key));
-      if (owner !== undefined) this.#add(owner.name);
+      if (owner !== undefined) this.#add(owner.name, 0);
       if (owner !== undefined || performance.now() - sinceMs > WAIT_MAX_MS) this.#unknown.delete(key);
     }
     for (const [name, due] of [...this.#due]) {
@@ -239,7 +243,7 @@ export class Reconciler {
       for (const other of plan.next) next.add(other);
       for (const incarnation of plan.purges) await purge(name, incarnation);
       if (plan.writes.length === 0 && plan.claims.length === 0) {
-        if (plan.waits && !this.#due.has(name)) this.#add(name);
+        if (plan.waits && !this.#due.has(name)) this.#add(name, 0);
         return { ...plan, next: [...next] };
       }
       const refusal = this.#parts.handles.refusal();
@@ -260,13 +264,14 @@ export class Reconciler {
     await handles.settled();
     await store.syncs.synced();
     assertOpen();
-    return readIfSmall(store, (small) => planNow(small, name, isOverdue)) ?? this.#plan("plan", name, isOverdue);
+    const progress = { isOverdue, doneThrough: this.#due.get(name)?.after ?? 0 };
+    return readIfSmall(store, (small) => planNow(small, name, progress)) ?? this.#plan("plan", name, progress);
   }
 
-  /** Call it only on a `committed` fact. At any other time, the log may have rows whose facts are still to come. */
-  #mark(): void {
-    if (!this.isIdle || this.#unknown.size > 0) return;
+  #committed(): void {
     const { store } = this.#parts;
+    if (this.#hasRecords) this.#observed = store.lastSequence();
+    if (performance.now() - this.#markedAtMs < MARK_INTERVAL_MS || !this.isIdle || this.#unknown.size > 0) return;
     this.#markedAtMs = performance.now();
     store.lineageMark.write(store.lastSequence());
   }

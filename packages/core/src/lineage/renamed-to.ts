@@ -4,21 +4,22 @@ import { compareNames, endingOf } from "@yarrow/replica";
 import type { Store } from "@yarrow/replica";
 import type { RenamedTo } from "../api/copy.ts";
 import { readAlive } from "../companions/read-stored.ts";
-import { fenceOf, readLineage } from "../companions/records.ts";
-import { destinationsOf } from "./destinations.ts";
+import { fenceOf } from "../companions/records.ts";
+import { LineageReader } from "./destinations.ts";
 
 /** See `Peer.renamedTo`. */
 export function renamedTo(store: Store, name: string, clients: readonly number[] = []): RenamedTo {
   const row = store.readDocument(name);
   const current = row?.incarnation ?? 0;
   const last = current - (isAlive(current) ? 2 : 1);
-  const renamed = [...readLineage(store, name)].filter(([one, { to }]) => one < last && to.length > 0);
+  const reader = new LineageReader(store);
+  const renamed = [...reader.lineagesOf(name)].filter(([one, { to }]) => one < last && to.length > 0);
   // Without client ids, nothing shows that the caller has an earlier document of this name.
   const candidates = [last, ...(clients.length === 0 ? [] : renamed.map(([one]) => one).reverse())];
   let pending = false;
   for (const incarnation of candidates) {
     if (incarnation === last && endingOf(fenceOf(row), last) !== "renamed") continue;
-    const { found, isIncomplete, cycle } = destinationsOf(store, { name, incarnation });
+    const { found, isIncomplete, cycle } = reader.destinationsOf({ name, incarnation });
     const names = found.filter((place) => place.isAlive).map((place) => place.name);
     const to = names.sort(compareNames).find((candidate) => {
       if (clients.length === 0) return true;
