@@ -6,6 +6,7 @@ import { COMMON_NAMES } from "./editor-names.ts";
 import { parentOf } from "./items.ts";
 import type { SharedType } from "./items.ts";
 import { NONE, canonicalJson, isText } from "./nodes.ts";
+import type { RichMark, RichNode } from "./nodes.ts";
 import type { View } from "./views.ts";
 
 /** Short words, such as articles, have weight 1. */
@@ -86,5 +87,28 @@ function isTask(view: View): boolean {
   const [first] = view.children;
   return (
     !isTextblock(view) && "checked" in { ...view.node.attrs, ...(first && isTextblock(first) && first.node.attrs) }
+  );
+}
+
+/** Whether a hidden mark says something about its text, as a comment does, rather than styling it. */
+export function isAnnotation({ type, attrs, format = type }: RichMark): boolean {
+  return (
+    format !== type ||
+    /comment|annotation|thread/i.test(type) ||
+    Object.keys(attrs).some((name) => /^id$|Id$/.test(name))
+  );
+}
+
+/**
+ * Whether a new row may be the unrelated-looking `old` one under another name. It then gets that row's looks, but not its
+ * concurrent edits. A row with comments must have an unchanged cell that no other row of the table has.
+ */
+export function mayBeRenamed(old: View, wanted: View, table: View): boolean {
+  if (!isRow(old.type) || old.type !== wanted.type || old.children.length !== wanted.children.length) return false;
+  const isAnnotated = ({ marks, content }: RichNode): boolean => marks.some(isAnnotation) || content.some(isAnnotated);
+  const isUnique = (at: number): boolean =>
+    table.children.every((row) => row === old || row.children[at]?.key !== old.children[at]?.key);
+  return old.children.some(
+    ({ key }, at) => key === wanted.children[at]?.key && (!isAnnotated(old.node) || isUnique(at)),
   );
 }

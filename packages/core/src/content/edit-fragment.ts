@@ -10,7 +10,7 @@
  * the document, as in release 0.2, so that both releases make the same edit for a write that moves nothing.
  */
 import * as Y from "yjs";
-import { alignBlocks, alignColumns, isInRow, isRow, isTextblock } from "./align-blocks.ts";
+import { alignBlocks, alignColumns, isInRow, isRow, isTextblock, mayBeRenamed } from "./align-blocks.ts";
 import type { Alignment } from "./align.ts";
 import type { Draft } from "./draft.ts";
 import { formatsOf } from "./edit-inline.ts";
@@ -146,23 +146,26 @@ class FragmentEditor implements InlineHost {
     const { sources, inOrder } = given ?? alignBlocks(old, wanted, columns);
     const staying = new Set(inOrder.map(([from]) => from));
     const paired = new Set(Array.from(sources));
-    for (const [from, child] of old.children.entries()) {
-      if (!staying.has(from)) this.remove(child.node.shared as Y.XmlElement);
-      if (!paired.has(from)) this.#removedBlocks.add(child, parent);
+    for (const [at, child] of old.children.entries()) {
+      if (!staying.has(at)) this.remove(child.node.shared as Y.XmlElement);
+      if (!paired.has(at)) this.#removedBlocks.add(child, parent);
     }
     this.#removeHidden(old);
     this.#guardTable(parent, old, columns !== undefined, paired.has(-1));
     let previous: Child | null = null;
     let insertion: Insertion | undefined;
+    let from = -1;
     for (const [to, child] of wanted.children.entries()) {
-      const from = sources[to] ?? -1;
-      const source = old.children[from];
-      if (source === undefined) {
+      const isNew = sources[to] === -1;
+      const source = old.children[isNew ? from + 1 : sources[to]!];
+      if (source === undefined || (isNew && (paired.has(from + 1) || !mayBeRenamed(source, child, old)))) {
         insertion ??= this.#insertAfter(parent, previous);
         insertion.views.push(child);
         continue;
       }
-      const partner: View = staying.has(from) ? source : this.#copy(parent, previous, source);
+      from = isNew ? from + 1 : sources[to]!;
+      paired.add(from);
+      const partner: View = staying.has(from) ? source : this.#copy(parent, previous, source, !isNew);
       const fits = (row: View, table: View): boolean => row.children.length === table.children[0]?.children.length;
       this.#edit(partner, child, fits(source, old) && fits(child, wanted) ? columns : undefined);
       [previous, insertion] = [partner.node.shared as Child, undefined];
@@ -194,14 +197,15 @@ class FragmentEditor implements InlineHost {
     }
   }
 
-  /** Inserts a copy of a stored block, and returns its view. */
-  #copy(parent: Y.XmlFragment, previous: Child | null, source: View): View {
+  /** Inserts a copy of a stored block, and returns its view. Concurrent edits follow it only if it `isSame`. */
+  #copy(parent: Y.XmlFragment, previous: Child | null, source: View, isSame = true): View {
     const original = source.node.shared as Y.XmlElement;
     const element = new Y.XmlElement(original.nodeName);
     parent.insertAfter(previous, [element]);
     const copies = new Map<unknown, unknown>();
     const onCopy: OnCopy = (item, copy) => {
-      this.#draft.onCopy(item, copy);
+      if (isSame) this.#draft.onCopy(item, copy);
+      else if (typeIn(copy) instanceof Y.Text) this.#draft.copiedTexts.push(typeIn(copy)!);
       if (typeIn(item) !== undefined) copies.set(typeIn(item), typeIn(copy));
     };
     onCopy(original._item!, element._item!);

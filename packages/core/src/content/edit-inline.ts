@@ -5,6 +5,7 @@
 import { createHash } from "node:crypto";
 import { encodeAny } from "lib0/buffer";
 import * as Y from "yjs";
+import { isAnnotation } from "./align-blocks.ts";
 import type { Pair } from "./align-keys.ts";
 import { MOVED_IN, MOVED_OUT, NODE, isWord } from "./align-text.ts";
 import type { Tokens } from "./align-text.ts";
@@ -66,13 +67,13 @@ export function editInline(
       const [leading, trailing] = sharedSpaces(removed, added);
       const [start, end] = [from + leading, fromEnd - trailing];
       const [gone, come] = [before.keys.slice(oldToken, left), after.keys.slice(wantedToken, right)];
-      const isCorrection = kept.length > 0 && Math.max(gone.length, come.length) <= CORRECTION_TOKENS_MAX;
+      const isCorrection = Math.max(gone.length, come.length) <= (kept.length > 0 ? CORRECTION_TOKENS_MAX : 1);
       const words = [oldToken - 1, left].filter((token) => isWord(before.keys[token]));
-      // A hidden mark, such as a comment, must cover what is replaced, and evidently be about the new words too.
+      // A hidden mark must cover what is replaced. A comment must evidently be about the new words too.
       const inherits = (mark: RichMark): boolean => {
         const isAt = (offset: number): boolean => marksAt(offset).some((other) => isSameMark(mark, other));
         if (gone.includes(MOVED_OUT) || come.includes(MOVED_IN) || !isAt(start < end ? end - 1 : end)) return false;
-        return isCorrection || words.some((token) => isAt(before.starts[token] ?? 0));
+        return !isAnnotation(mark) || isCorrection || words.some((token) => isAt(before.starts[token] ?? 0));
       };
       editor.keep(equal + leading);
       editor.replace(end - start, added.length - leading - trailing, inherits);

@@ -176,6 +176,20 @@ describe("the marks of a write", () => {
     );
   });
 
+  it("keep their looks in a replaced value and in a renamed row", () => {
+    const cell = (kind, ...content) => node(kind, [paragraph(...content)], { colwidth: [90] });
+    const row = (kind, name, value) => node("tableRow", [cell(kind, name), cell(kind, text(value, "underline"))]);
+    const rows = (name, value) =>
+      node("table", [
+        row("tableHeader", "Item", "Cost"),
+        row("tableCell", "Tent", value),
+        row("tableCell", name, "45"),
+      ]);
+    const doc = typed(rows("Stove", "120"));
+    write(doc, read(doc).replace("Stove", "Lamp").replace("120", "about 130"), { schema });
+    expect(tiptap.open(doc).toJSON()).toEqual(tiptap.open(typed(rows("Lamp", "about 130"))).toJSON());
+  });
+
   it("have the binding's names, so that concurrent comments overlap", () => {
     const base = typed(paragraph("word"));
     const doc = copyOf(base);
