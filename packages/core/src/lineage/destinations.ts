@@ -5,7 +5,7 @@ import { endingOf } from "@yarrow/replica";
 import { NO_LINEAGE, fenceOf, readLineage } from "../companions/records.ts";
 import type { Lineage, NamedIncarnation, RecordStore } from "../companions/records.ts";
 
-export interface Destination extends NamedIncarnation {
+interface Destination extends NamedIncarnation {
   readonly isAlive: boolean;
 }
 

@@ -41,7 +41,7 @@ export function type({ name, user, group, random, ledger }) {
 }
 
 async function deleteWord({ peer, name, random, ledger }) {
-  const word = random.pickOrNone(wordsIn(await textAt(peer, name)));
+  const word = random.pick(wordsIn(await textAt(peer, name)));
   if (word === undefined) return undefined;
   ledger.remove([word]);
   return async () => {
@@ -74,7 +74,7 @@ export function saveVersion({ name, user, group, ledger }) {
 }
 
 async function removeVersion({ peer, name, group, random, ledger }) {
-  const { id, kept } = random.pickOrNone(await peer.versions(name)) ?? {};
+  const { id, kept } = random.pick(await peer.versions(name)) ?? {};
   if (id === undefined) return undefined;
   if (kept) ledger.remove(wordsIn(await textOfVersion(peer, name, id)));
   const version = ledger.versions.get(id) ?? { group };
@@ -85,7 +85,7 @@ async function removeVersion({ peer, name, group, random, ledger }) {
 }
 
 async function restore({ peer, name, user, random, ledger }) {
-  const { id } = random.pickOrNone(await peer.versions(name)) ?? {};
+  const { id } = random.pick(await peer.versions(name)) ?? {};
   if (id === undefined) return undefined;
   const version = await peer.openVersion(name, id);
   const present = await peer.show(name);

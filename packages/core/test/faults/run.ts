@@ -1,10 +1,10 @@
 /** The two ways to run the fault test: random steps from a seed, and a stop after every commit of one operation. */
 import { YarrowError } from "@yarrow/protocol";
-import { Random } from "../../../simulator/src/random.ts";
 import { Application } from "./application.ts";
 import { check } from "./checks.ts";
 import { Ledger } from "./ledger.ts";
 import { OPERATIONS, saveVersion, type } from "./operations.ts";
+import { Random } from "./random.ts";
 import { Sites } from "./sites.ts";
 
 const STEPS = 70;

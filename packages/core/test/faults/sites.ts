@@ -9,7 +9,7 @@ import { createPeer } from "../../src/create-peer.ts";
 import { Features } from "../../src/features.ts";
 import { SqliteStore } from "../../src/store/sqlite-store.ts";
 
-export const SPACE = "shop";
+const SPACE = "shop";
 const WAIT_MS = 120_000;
 /** Short pauses, so that a healed link is used at once. */
 const LIMITS = {
@@ -29,7 +29,7 @@ export async function waitUntil(what, condition) {
   }
 }
 
-export class Site {
+class Site {
   readonly folder = mkdtempSync(join(tmpdir(), "yarrow-faults-"));
   readonly label;
   /** What `createPeer` returned, and the peer that holds the documents. They differ with spaces. */
