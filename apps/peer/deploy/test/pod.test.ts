@@ -101,6 +101,28 @@ describe("restoring a backup file", () => {
     expect(await current()).toEqual(["shop-8/a"]);
   });
 
+  test("[POD13] restores all spaces from a backup set, and keeps the invited members", async () => {
+    const pod = createVolume();
+    const settings = ["--spaces=shop-7", "--keep-unlisted", `--key=${pod.file("peer.key")}`];
+    await yarrow("key", `--file=${pod.file("peer.key")}`);
+    const peer = await pod.start(...settings);
+    const spaces = ["_unlisted", "shop-7"];
+    for (const space of spaces) await pod.exec("invite", `--space=${space}`, `--owner-key=${pod.file("owner.key")}`);
+    const ownerOf = async (space) => JSON.parse(await pod.exec("status", `--space=${space}`, "--json")).members.owner;
+    const owners = () => Promise.all(spaces.map(ownerOf));
+    const before = await owners();
+    expect(before).toEqual(spaces.map(() => expect.stringMatching(/^ed25519:/)));
+    await pod.exec("append", "shop-7/a", "older");
+    await pod.exec("backup", pod.file("all.backup"));
+    await pod.exec("append", "shop-7/a", "newer");
+
+    await pod.restore(pod.file("all.backup"));
+    await peer.end();
+    await pod.start(...settings);
+    expect(await pod.exec("show", "shop-7/a", "--format=text")).toBe("older");
+    expect(await owners()).toEqual(before);
+  });
+
   test("[POD13] ignores a restore that did not finish", async () => {
     const pod = createVolume();
     const peer = await pod.start();

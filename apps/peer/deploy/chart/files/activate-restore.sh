@@ -26,6 +26,10 @@ if [ -e restored/yarrow.db ]; then
       mv -T "$folder" "$kept"
     fi
   done
+  # No backup holds the lists of members, without which the pod would refuse invited sites.
+  for name in members space-members; do
+    if [ -e "peer/$name" ] && [ ! -e "restored/$name" ]; then mv -T "peer/$name" "restored/$name"; fi
+  done
   activate ""
 else
   for folder in restored/spaces/*; do
