@@ -1,0 +1,106 @@
+/** Every JavaScript example in the manual is type-checked against the built package, and some are also run. */
+import { execFile } from "node:child_process";
+import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { afterAll, expect, test } from "vitest";
+
+const root = join(import.meta.dirname, "../../..");
+const scratch = mkdtempSync(join(tmpdir(), "yarrow-examples-"));
+afterAll(() => rmSync(scratch, { recursive: true }));
+
+// Node and the compiler look for a package in every folder above a file, so the examples find those of both projects.
+symlinkSync(join(root, "apps/notes/node_modules"), join(scratch, "node_modules"));
+const folder = join(scratch, "core");
+mkdirSync(folder);
+symlinkSync(join(root, "packages/core/node_modules"), join(folder, "node_modules"));
+
+/** The names that an example may use without declaring them. Any other undeclared name is the reader's own code. */
+const GIVEN = `
+import type * as yjs from "yjs";
+import type * as core from "@yarrow/core";
+import type * as browser from "@yarrow/core/client";
+declare global {
+  const Y: typeof yjs;
+  const doc: yjs.Doc;
+  const WebsocketProvider: typeof import("y-websocket").WebsocketProvider;
+  const HocuspocusProvider: typeof import("@hocuspocus/provider").HocuspocusProvider;
+  const createPeer: typeof core.createPeer;
+  const connect: typeof browser.connect;
+  const peer: core.Peer;
+  const client: ReturnType<typeof connect>;
+  const note: ReturnType<typeof client.open>;
+}`;
+const UNDECLARED_NAME = /error TS(?:2304|2552|18004):/;
+/** A library that this repository does not install, or a file of the reader's application. */
+const OTHER_MODULE = /error TS(?:2307|2882): .*'(?!@yarrow\/)[^']+'/;
+
+function findExamples(page: string, markdown: string) {
+  return [...markdown.matchAll(/^```(js|jsx|ts|tsx)\b.*\n([^]*?)^```$/gm)].map(({ 1: language, 2: code, index }) => ({
+    where: `${page}:${markdown.slice(0, index).split("\n").length}`,
+    language,
+    code,
+  }));
+}
+
+/** Returns the compiler's errors, each with the page and line of its example. */
+async function typeCheck(examples: ReturnType<typeof findExamples>): Promise<string[]> {
+  const project = mkdtempSync(join(folder, "check-"));
+  for (const [index, { language, code }] of examples.entries()) {
+    // The DOM has a global `name` of another type, and in the browser `peer` is an address.
+    const strings = ["name", ...(code.includes("peer.") ? [] : ["peer"])]
+      .filter((variable) => !new RegExp(`^(?:const|let) [^=]*\\b${variable}\\b`, "m").test(code))
+      .map((variable) => `var ${variable} = "";`);
+    writeFileSync(join(project, `${index}.${language}`), [code, ...strings, "export {};"].join("\n"));
+  }
+  writeFileSync(join(project, "given.d.ts"), GIVEN);
+  // Its declarations reject Node's request headers, which it accepts at run time.
+  writeFileSync(join(project, "untyped.d.ts"), 'declare module "standardwebhooks";');
+  const compilerOptions = {
+    checkJs: true,
+    jsx: "preserve",
+    lib: ["esnext", "dom"],
+    module: "preserve",
+    noEmit: true,
+    skipLibCheck: true,
+    strict: false,
+    types: ["node"],
+  };
+  writeFileSync(join(project, "tsconfig.json"), JSON.stringify({ compilerOptions }));
+  const tsc = promisify(execFile)(join(root, "node_modules/.bin/tsc"), ["--pretty", "false"], { cwd: project });
+  const { stdout } = await tsc.catch((error) => (error.stdout ? error : Promise.reject(error)));
+  return stdout
+    .split(/\n(?! )/)
+    .filter((error) => error !== "" && !UNDECLARED_NAME.test(error) && !OTHER_MODULE.test(error))
+    .map((error) => error.replace(/^(\d+)\.\w+/, (_, index) => `${examples[index].where} `));
+}
+
+const examples = globSync(["*.md", "docs/*.md", "docs/guides/*.md", "{apps,packages}/*/README.md"], { cwd: root })
+  // Other tests run these two pages from top to bottom.
+  .filter((page) => !["docs/EMBEDDING.md", "docs/guides/tiptap.md"].includes(page))
+  .flatMap((page) => findExamples(page, readFileSync(join(root, page), "utf8")));
+
+test("[OPS20] the JavaScript examples of the manual have no type errors", async () => {
+  expect(examples.length).toBeGreaterThan(25);
+  expect(await typeCheck(examples)).toEqual([]);
+});
+
+test("the type check finds a wrong method, option and import, and accepts the reader's own names", async () => {
+  const codes = [
+    'await peer.raed("a");',
+    "connect({ peers: [], ofline: true });",
+    'import { connect } from "@yarrow/core/browser";',
+    'import pg from "not-installed"; render(client.open(name), { token });',
+  ];
+  const errors = await typeCheck(codes.flatMap((code) => findExamples(code, `\`\`\`js\n${code}\n\`\`\``)));
+  expect(errors).toEqual(codes.slice(0, 3).map((code) => expect.stringContaining(`${code}:1 `)));
+});
+
+const programs = examples.filter(({ code }) => code.startsWith("const peer = await createPeer({ data:"));
+
+test.for(programs)("[OPS20] the example at $where runs", async ({ code }) => {
+  const cwd = mkdtempSync(join(folder, "run-"));
+  writeFileSync(join(cwd, "example.mjs"), `import { createPeer } from "@yarrow/core";\n${code}await peer.close();\n`);
+  await expect(promisify(execFile)(process.execPath, ["example.mjs"], { cwd })).resolves.toMatchObject({ stderr: "" });
+});
