@@ -12,9 +12,10 @@ import type { Draft } from "./draft.ts";
 import { editFragment } from "./edit-fragment.ts";
 import { editJson, mergePatch } from "./edit-json.ts";
 import { EditorSchema } from "./editor-schema.ts";
+import { ITEMS_MAX } from "./limits.ts";
 import { applyMarkdown } from "./markdown-edit.ts";
 import { writeMarkdown } from "./markdown-writer.ts";
-import { invalidContent, isObject, quoted, toJson } from "./nodes.ts";
+import { invalidContent, isObject, isText, quoted, toJson, tooLarge } from "./nodes.ts";
 import type { RichNode } from "./nodes.ts";
 import { checkText, checkValue, documentFromJson, isProseMirrorDocument, parseJson } from "./parse-json.ts";
 import { readFragment } from "./read-fragment.ts";
@@ -67,8 +68,13 @@ export function editRoot(doc: Y.Doc, edit: RootEdit, draft: Draft): EditedRoot {
     const fragment = doc.getXmlFragment(root);
     const stored = readFragment(fragment);
     const schema = new EditorSchema(edit.schema, { document: stored, root, format });
-    const apply = (wanted: RichNode): void =>
+    const apply = (wanted: RichNode): void => {
+      // A document that is already larger than the limit can still be changed, but not enlarged.
+      const items = itemsOf(wanted, schema);
+      if (items > ITEMS_MAX && items > itemsOf(stored, schema))
+        throw tooLarge(`${ITEMS_MAX} nodes, attributes and marks`);
       editFragment({ fragment, stored, wanted, format, schema, check: edit.check, draft });
+    };
     if (format === "prosemirror") apply(documentFromJson(value));
     else {
       const isLossy = edit.lossy === true;
@@ -77,6 +83,13 @@ export function editRoot(doc: Y.Doc, edit: RootEdit, draft: Draft): EditedRoot {
     }
   }
   return { root, others };
+}
+
+/** How many Yjs items a node takes, with the attributes that the schema adds to it. */
+function itemsOf(node: RichNode, schema: EditorSchema): number {
+  if (isText(node)) return 2 + 2 * node.marks.length;
+  const attrs = Object.values({ ...schema.defaults(node.type), ...node.attrs }).filter((value) => value !== null);
+  return node.content.reduce((sum, child) => sum + itemsOf(child, schema), 1 + attrs.length);
 }
 
 /** Differs between writes, but not between attempts of one write, which must produce the same update. */
@@ -98,6 +111,7 @@ function editValue(doc: Y.Doc, { root, kind }: ChosenRoot, value: unknown, isPat
       undefined,
       isPatch ? "a merge patch must be an object" : "the JSON must be an object or array",
     );
+  if (isObject(value) && Object.keys(value).length > ITEMS_MAX) throw tooLarge(`${ITEMS_MAX} keys in its root`);
   if (kind !== undefined && kind !== wantedKind) throw wrongKind(root, kind);
   const shared = wantedKind === "map" ? doc.getMap(root) : doc.getArray(root);
   const old = rootValue(sharedRoot(doc, root), wantedKind);

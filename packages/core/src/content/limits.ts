@@ -6,6 +6,15 @@ export const CONTENT_BYTES_MAX = 8 * 1024 * 1024;
 /** Nodes in one write, including runs of text. Each takes about a kilobyte of memory while the edit is prepared. */
 export const NODES_MAX = 250_000;
 
+/**
+ * Yjs items that the content of one write takes: nodes, attributes, keys of a root map, and the two ends of each mark.
+ * Every thread that loads the document needs about half a kilobyte for each.
+ */
+export const ITEMS_MAX = 500_000;
+
+/** Keys and values in the JSON of one write. */
+export const JSON_VALUES_MAX = 2_000_000;
+
 /** Nesting of rich text nodes. A list takes two levels. */
 export const NODE_DEPTH_MAX = 100;
 

@@ -1,6 +1,6 @@
 /** Parses JSON and ProseMirror JSON from a request, and rejects values that Yjs would not store unchanged. */
-import { JSON_DEPTH_MAX, NODES_MAX, NODE_DEPTH_MAX } from "./limits.ts";
-import { NO_ATTRS, NONE, invalidContent, isObject, quoted, tooManyNodes } from "./nodes.ts";
+import { JSON_DEPTH_MAX, JSON_VALUES_MAX, NODES_MAX, NODE_DEPTH_MAX } from "./limits.ts";
+import { NO_ATTRS, NONE, invalidContent, isObject, quoted, tooLarge, tooManyNodes } from "./nodes.ts";
 import type { Attrs, RichMark, RichNode, Where } from "./nodes.ts";
 
 const NODE_FIELDS = new Set(["type", "attrs", "content", "marks"]);
@@ -11,6 +11,7 @@ export const MARKS_MAX = 100;
 
 /** Errors: YARROW_CONTENT_INVALID. */
 export function parseJson(source: string, where?: Where): unknown {
+  if (source.length > JSON_VALUES_MAX) checkValueCount(source);
   let value: unknown;
   try {
     value = JSON.parse(source.replace(/^\uFEFF/, ""));
@@ -124,6 +125,18 @@ function listOf(fields: Record<string, unknown>, field: string, where: Where): r
   const list = fields[field] ?? NONE;
   if (!Array.isArray(list)) throw invalidContent(where, `"${field}" must be an array`);
   return list;
+}
+
+/** Counts before parsing, because two bytes of JSON can make an object. One of these characters precedes each value. */
+function checkValueCount(source: string): void {
+  let [count, inString] = [0, false];
+  for (let at = 0; at < source.length; at++) {
+    const character = source.charAt(at);
+    if (character === "\\") at++;
+    else if (character === '"') inString = !inString;
+    else if (!inString && "[{,:".includes(character) && ++count > JSON_VALUES_MAX)
+      throw tooLarge(`${JSON_VALUES_MAX} keys and values`);
+  }
 }
 
 /** `JSON.parse` rounds integers beyond 2^53, which would silently change a 64-bit id. `source` must be valid JSON. */

@@ -9,6 +9,8 @@ import type * as Y from "yjs";
 const CHARACTERS_MAX = 1_000;
 /** The same limit for the line-based diff that is tried next. */
 const LINES_MAX = 1_000;
+/** Characters, or lines and line ends, in both texts. The diff makes a string of each. */
+const TOKENS_MAX = 4_000_000;
 
 interface Piece {
   readonly value: string;
@@ -34,8 +36,11 @@ function compare(before: string, after: string): readonly Piece[] {
   if (before === "" || after === "") return replaced(before, after);
   // The difference in length is a lower bound on the edit distance.
   const fewest = Math.abs(before.length - after.length);
-  const byCharacter = fewest > CHARACTERS_MAX ? undefined : diffChars(before, after, { maxEditLength: CHARACTERS_MAX });
-  return byCharacter ?? diffLines(before, after, { maxEditLength: LINES_MAX }) ?? replaced(before, after);
+  const isShort = fewest <= CHARACTERS_MAX && before.length + after.length <= TOKENS_MAX;
+  const byCharacter = isShort ? diffChars(before, after, { maxEditLength: CHARACTERS_MAX }) : undefined;
+  if (byCharacter !== undefined) return byCharacter;
+  const hasFewLines = [before, after].every((text) => text.split("\n", TOKENS_MAX / 4).length < TOKENS_MAX / 4);
+  return (hasFewLines ? diffLines(before, after, { maxEditLength: LINES_MAX }) : undefined) ?? replaced(before, after);
 }
 
 function replaced(before: string, after: string): readonly Piece[] {

@@ -11,14 +11,16 @@
  * 4. If no thread can be started (the system's thread limit is reached, an upgrade removed its file, or the machine is
  *    too busy), the document is not at fault. The job then runs on the main thread and blocks the loop. A job's timeout
  *    starts when its thread is ready.
+ * 5. A thread whose heap has grown large exits before its result is passed on, because the result often starts a large
+ *    job in another thread.
  */
 import type { Worker } from "node:worker_threads";
 import { WORK_LONG_MS, WORK_THREADS_MAX, WORK_YOUNG_HEAP_MIB } from "../base/limits.ts";
 import { startThread } from "../base/start-thread.ts";
 import type { JobResult, LimitExceeded } from "./jobs.ts";
 
-/** The thread sends `ready` once, then one result per job. */
-export type WorkThreadMessage = { readonly kind: "ready" } | JobResult;
+/** The thread sends `ready` once, then one result per job. `spent` precedes a result if its heap has grown large. */
+export type WorkThreadMessage = { readonly kind: "ready" } | { readonly kind: "spent" } | JobResult;
 
 /** A job that a peer has handed over. Exactly one of `done` and `runInline` is called, unless it is cancelled. */
 export interface Task {
@@ -34,12 +36,18 @@ interface Thread {
   readonly worker: Worker;
   /** The thread has loaded its modules. */
   isReady: boolean;
+  isSpent: boolean;
   task: Task | undefined;
   /** When the task began to run, on the performance clock. */
   sinceMs: number;
   /** The task's timeout, or the end of the idle period. */
   timer: NodeJS.Timeout | undefined;
+  heapTimer?: NodeJS.Timeout;
 }
+
+const HEAP_CHECK_MS = 25;
+/** V8's heap limit as a multiple of the one that is enforced here. */
+const BACKSTOP_FACTOR = 1.3;
 
 export class SharedWorkers {
   readonly #threads = new Set<Thread>();
@@ -110,12 +118,16 @@ export class SharedWorkers {
 
   #start(): Thread {
     const worker = startThread("work", {
-      resourceLimits: { maxYoungGenerationSizeMb: WORK_YOUNG_HEAP_MIB, maxOldGenerationSizeMb: this.#heapMib },
+      resourceLimits: {
+        maxYoungGenerationSizeMb: WORK_YOUNG_HEAP_MIB,
+        maxOldGenerationSizeMb: this.#heapMib && BACKSTOP_FACTOR * this.#heapMib,
+      },
     });
-    const thread: Thread = { worker, isReady: false, task: undefined, sinceMs: 0, timer: undefined };
+    const thread: Thread = { worker, isReady: false, isSpent: false, task: undefined, sinceMs: 0, timer: undefined };
     this.#threads.add(thread);
     worker.on("message", (message: WorkThreadMessage) => {
       if (!this.#threads.has(thread)) return;
+      if (message.kind === "spent") return void (thread.isSpent = true);
       if (message.kind !== "ready") return this.#finish(thread, message);
       thread.isReady = true;
       if (thread.task !== undefined) this.#watch(thread, thread.task);
@@ -130,6 +142,7 @@ export class SharedWorkers {
 
   #watch(thread: Thread, { timeoutMs }: Task): void {
     clearTimeout(thread.timer);
+    if (this.#heapMib !== undefined && thread.isReady) this.#watchHeap(thread, this.#heapMib);
     thread.sinceMs = performance.now();
     thread.timer = setTimeout(() => {
       const what = thread.isReady ? "no result" : "the worker was not ready";
@@ -141,25 +154,52 @@ export class SharedWorkers {
   #finish(thread: Thread, result: JobResult): void {
     const { task } = thread;
     if (task === undefined) return;
+    if (thread.isSpent) return void this.#retire(thread, task, result);
     thread.task = undefined;
     thread.worker.unref();
     clearTimeout(thread.timer);
+    clearInterval(thread.heapTimer);
     thread.timer = setTimeout(() => void this.#end(thread), task.idleMs).unref();
     task.done(result);
     this.#dispatch();
   }
 
+  async #retire(thread: Thread, task: Task, result: JobResult): Promise<void> {
+    await this.#end(thread);
+    task.done(result);
+    this.#dispatch();
+  }
+
+  /**
+   * Stops a job at the heap limit. V8's own limit is only a backstop, because it aborts the whole process if one large
+   * allocation crosses it. It lies close enough that V8 collects garbage before the heap reaches this limit.
+   */
+  #watchHeap(thread: Thread, heapMib: number): void {
+    const { task } = thread;
+    const check = async (): Promise<void> => {
+      // Node.js has this method from 22.16 on. It rejects if the thread has ended.
+      const heap = await thread.worker.getHeapStatistics?.().catch(() => undefined);
+      if (thread.task === task && (heap?.used_heap_size ?? 0) > heapMib * 2 ** 20)
+        this.#fail(thread, "out of memory", false, "memory");
+    };
+    clearInterval(thread.heapTimer);
+    thread.heapTimer = setInterval(() => void check(), HEAP_CHECK_MS).unref();
+  }
+
   #fail(thread: Thread, detail: string, couldNotStart: boolean, exceeded?: LimitExceeded["exceeded"]): void {
     if (!this.#threads.has(thread)) return;
+    const failed = { kind: "failed", detail, ...(exceeded && { exceeded }) } as const;
+    if (exceeded === "memory" && thread.task !== undefined) return void this.#retire(thread, thread.task, failed);
     void this.#end(thread);
     if (couldNotStart) thread.task?.runInline(detail);
-    else thread.task?.done({ kind: "failed", detail, ...(exceeded && { exceeded }) });
+    else thread.task?.done(failed);
     this.#dispatch();
   }
 
   async #end(thread: Thread): Promise<void> {
     this.#threads.delete(thread);
     clearTimeout(thread.timer);
+    clearInterval(thread.heapTimer);
     // The worker is abandoned in any case, so errors during termination do not matter.
     await thread.worker.terminate().catch(() => undefined);
   }

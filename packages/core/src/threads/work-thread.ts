@@ -2,9 +2,11 @@
  * The worker thread that `shared-workers.ts` starts. It lowers its priority before loading the job code, reports that it
  * is ready, and then runs jobs one at a time.
  */
+import { getHeapStatistics } from "node:v8";
 import { parentPort } from "node:worker_threads";
 import { assert } from "@yarrow/protocol";
 import { collectWhenIdle } from "../base/idle-gc.ts";
+import { WORK_SPENT_HEAP_MIB } from "../base/limits.ts";
 import { lowerThreadPriority } from "../base/lower-priority.ts";
 import type { WorkThreadMessage } from "../engine/shared-workers.ts";
 import type { Job } from "../engine/jobs.ts";
@@ -16,5 +18,9 @@ const port = parentPort;
 assert(port !== null, "work-thread runs in a worker only");
 const say = (message: WorkThreadMessage): void => port.postMessage(message);
 
-port.on("message", async (job: Job) => say(await doJob(job)));
+port.on("message", async (job: Job) => {
+  const result = await doJob(job);
+  if (getHeapStatistics().total_physical_size > WORK_SPENT_HEAP_MIB * 2 ** 20) say({ kind: "spent" });
+  say(result);
+});
 say({ kind: "ready" });

@@ -4,7 +4,7 @@ import { request } from "node:http";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { describe, expect, it } from "vitest";
-import { CONTENT_BYTES_MAX, LINES_MAX } from "../../src/content/limits.ts";
+import { CONTENT_BYTES_MAX, JSON_VALUES_MAX, LINES_MAX } from "../../src/content/limits.ts";
 import { SharedWorkers } from "../../src/engine/shared-workers.ts";
 import { TaskRunner } from "../../src/engine/tasks.ts";
 import { WorkerPool } from "../../src/engine/worker-pool.ts";
@@ -26,6 +26,24 @@ describe("Markdown that expands", () => {
     ["several embedded nodes", embedded.repeat(2), "250000 nodes"],
   ])("[CNT4] is refused for %s", (_, markdown, cause) => {
     expect(() => written(markdown, { schema: FULL, lossy: true })).toThrow(cause);
+  });
+});
+
+describe("content with too many parts", () => {
+  it.each([
+    ["JSON values", `[${"0,".repeat(JSON_VALUES_MAX)}0]`, { format: "json" }, "2000000 keys and values"],
+    [
+      "attributes that BlockNote adds",
+      "a\n\n".repeat(63_000),
+      { root: "document-store" },
+      "nodes, attributes and marks",
+    ],
+  ])("[CNT4] is refused for %s", (_, content, options, cause) => {
+    expect(() => written(content, options)).toThrow(cause);
+  });
+
+  it("does not count punctuation in JSON strings", () => {
+    expect(written([`"${",".repeat(JSON_VALUES_MAX)}`], { format: "json" }).getArray("data")).toHaveLength(1);
   });
 });
 
