@@ -55,6 +55,14 @@ test("write takes JSON, merge patches and text", async () => {
   });
 });
 
+test("write --lossy prints its warnings, and a Delta is written and shown", async () => {
+  const lossy = await yarrow("write", "import", file("import.md", "a\n\n# b"), "--lossy");
+  expect(lossy).toMatchObject({ code: 0, stderr: expect.stringMatching(/^line 3: .*heading/) });
+  const delta = { ops: [{ insert: "a", attributes: { bold: true } }] };
+  await yarrow("write", "quill", file("delta.json", JSON.stringify(delta)), "--format", "delta");
+  expect(JSON.parse((await yarrow("show", "quill", "--format", "delta")).stdout)).toEqual(delta);
+});
+
 test("write names what it cannot store or read", async () => {
   const heading = file("heading.md", "a\n\n# b");
   const failure = (cause) => ({ code: 1, stderr: expect.stringContaining(cause) });

@@ -133,7 +133,9 @@ export const WORK_THREADS_MAX = 3;
 /** Young-generation heap of a worker thread. More made no measured job faster, and is held until the worker exits. */
 export const WORK_YOUNG_HEAP_MIB = 16;
 /** Heap of a worker thread that converts content. It keeps the process below 1 GB whatever a caller sends. */
-export const CONTENT_HEAP_MIB = 640;
+export const CONTENT_HEAP_MIB = 600;
+/** A worker thread whose heap is larger than this after a job exits at once, to release its memory. */
+export const WORK_SPENT_HEAP_MIB = 200;
 
 /** An event loop turn longer than this is logged. */
 export const LOOP_BLOCKED_MS = 200;

@@ -27,7 +27,7 @@ export const QUEUED_CHARACTERS_MAX = 128 * 1024 * 1024;
 /** Lines of Markdown in one write. The tokenizer keeps five numbers for each. */
 export const LINES_MAX = 1_000_000;
 
-/** Blocks, runs of plain text and special characters that the Markdown tokenizer examines. Prose has 0.1 per byte. */
+/** Blocks, runs of plain text and special characters that the Markdown tokenizer examines. */
 export const MARKDOWN_STEPS_MAX = 3_000_000;
 
 /** Characters in the URLs and titles of one write, after link references have been expanded. */

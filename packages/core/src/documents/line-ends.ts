@@ -3,7 +3,7 @@
  * counts CRLF as two, so each would shift the user's later typing by one.
  */
 
-/** Text is converted in slices, because each line takes some fifty bytes until its slice is joined. */
+/** Text is converted in slices, because each line takes dozens of bytes until its slice is joined. */
 const SLICE_LENGTH = 65_536;
 
 /** If the stored text already has CRLF, its editor evidently uses that, and `written` is returned unchanged. */

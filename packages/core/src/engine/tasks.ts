@@ -44,6 +44,8 @@ export class TaskRunner {
       assertOpen();
       // A worker sees only what is committed, which must include the caller's earlier edits.
       await settled();
+      // A large write is compacted at once. Converting the document at the same time would double the memory in use.
+      if (module === "content") await this.#parts.pool.largeCompactionsEnded();
       const result = await this.#pools[module].run({ kind: "task", module, task, folder, name, args });
       assertOpen();
       if ("exceeded" in result) throw stopped(name, result);

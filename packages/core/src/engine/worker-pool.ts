@@ -37,6 +37,8 @@ interface Waiting {
   readonly done: (result: JobResult) => void;
 }
 
+/** A document of this size can take 100 MB as a Y.Doc. */
+const LARGE_BYTES = 2 * 1024 * 1024;
 const CLOSED: JobResult = { kind: "failed", detail: "the peer is closed" };
 
 export class WorkerPool {
@@ -49,6 +51,7 @@ export class WorkerPool {
   #task: Task | undefined;
   readonly #starting: NodeJS.Timeout | undefined;
   #closing: Promise<void> | undefined;
+  #largeCompaction = Promise.resolve();
 
   constructor(runInline: RunJob, options: PoolOptions = {}) {
     this.runInline = runInline;
@@ -70,10 +73,18 @@ export class WorkerPool {
    */
   run(job: Job): Promise<JobResult> {
     if (this.#closing !== undefined) return Promise.resolve(CLOSED);
-    return new Promise((done) => {
+    const result = new Promise<JobResult>((done) => {
       this.#queue.push({ job, done });
       if (this.#task === undefined) this.#next();
     });
+    if (job.kind === "compact" && piecesOf(job).reduce((bytes, { length }) => bytes + length, 0) > LARGE_BYTES)
+      this.#largeCompaction = result.then(() => undefined);
+    return result;
+  }
+
+  /** Resolves when the compactions of large documents that are now queued have ended and released their memory. */
+  largeCompactionsEnded(): Promise<void> {
+    return this.#largeCompaction;
   }
 
   close(): Promise<void> {

@@ -81,7 +81,7 @@ describe("a conversion that is stopped", () => {
       workers.submit({
         timeoutMs: 60_000,
         idleMs: 0,
-        post: (worker) => worker.postMessage(job),
+        post: (worker) => worker.postMessage(job, []),
         done,
         runInline: done,
       }),

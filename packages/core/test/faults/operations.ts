@@ -17,6 +17,8 @@ export const OPERATIONS = [
   { name: "write from a stale base", weight: 3, canRetry: true, prepare: write },
   { name: "write often without a base", weight: 2, prepare: writeOften },
   { name: "move text that is being typed", weight: 1, group: "plain", canRetry: true, prepare: moveTyping },
+  { name: "find and replace", weight: 2, canRetry: true, prepare: replace },
+  { name: "write a Delta", weight: 2, canRetry: true, prepare: writeDelta },
   { name: "save a version", weight: 3, prepare: saveVersion },
   { name: "remove a version", weight: 1, canRetry: true, prepare: removeVersion },
   { name: "restore", weight: 2, needsQuiet: true, prepare: restore },
@@ -60,6 +62,30 @@ async function write({ peer, name, user, group, random, ledger, memory }) {
   const word = ledger.newWord(user, group);
   return async (at) => {
     await at.write(name, `${read.content}${word} `, { ...TEXT, base: read.base, principal: user });
+    ledger.acknowledge(word);
+  };
+}
+
+/** Adds a word behind another, which must be the only one of its kind. */
+async function replace({ peer, name, user, group, random, ledger }) {
+  const { content, base } = await peer.read(name, TEXT);
+  const find = random.pickOrNone(wordsIn(content).filter((one) => content.split(`${one} `).length === 2));
+  if (find === undefined) return undefined;
+  const word = ledger.newWord(user, group);
+  const replacement = { find: `${find} `, replace: `${find} ${word} ` };
+  return async (at) => {
+    await at.write(name, replacement, { format: "replace", root: "text", base, principal: user });
+    ledger.acknowledge(word);
+  };
+}
+
+async function writeDelta({ peer, name, user, group, ledger }) {
+  const delta = { format: "delta", root: "text" };
+  const { content, base } = await peer.read(name, delta);
+  const word = ledger.newWord(user, group);
+  const ops = [...content.ops, { insert: word, attributes: { bold: true } }, { insert: " " }];
+  return async (at) => {
+    await at.write(name, ops, { ...delta, base, principal: user });
     ledger.acknowledge(word);
   };
 }
