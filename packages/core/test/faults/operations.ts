@@ -69,7 +69,7 @@ async function write({ peer, name, user, group, random, ledger, memory }) {
 /** Adds a word behind another, which must be the only one of its kind. */
 async function replace({ peer, name, user, group, random, ledger }) {
   const { content, base } = await peer.read(name, TEXT);
-  const find = random.pickOrNone(wordsIn(content).filter((one) => content.split(`${one} `).length === 2));
+  const find = random.pick(wordsIn(content).filter((one) => content.split(`${one} `).length === 2));
   if (find === undefined) return undefined;
   const word = ledger.newWord(user, group);
   const replacement = { find: `${find} `, replace: `${find} ${word} ` };
