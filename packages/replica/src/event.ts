@@ -134,7 +134,7 @@ export interface ImportState {
   /** Merge even if the documents are unrelated. */
   readonly force: boolean;
   readonly expects?: Expected;
-  /** As for a deletion. */
+  /** As for a deletion. Their fences are marked with the imported state vector. */
   readonly records?: readonly string[] | undefined;
   /** Other peers to wait for. Undefined applies the replica's policy. */
   readonly copies: number | undefined;

@@ -3,7 +3,7 @@
  * content, and is never changed or removed, so the records of all peers merge as a set. Like the names of documents,
  * they outlive an erasure.
  *
- *   r/<key>/<incarnation>/begun/<key>/<incarnation>   a rename of the first has created the second
+ *   r/<key>/<incarnation>/begun/<key>/<incarnation>   a rename of the first has created the second; its fence says with what
  *   r/<key>/<incarnation>/to/<key>/<incarnation>      that rename has also ended the first
  *   r/<key>/<incarnation>/from/<key>/<incarnation>    the same fact, stored under the target
  *   r/<key>/<incarnation>/erased/all                  erase this incarnation, and whatever it was renamed to

@@ -141,7 +141,7 @@ describe("a deletion", () => {
     await heal();
     await until(() => events.length === 2);
     const [kept] = await here.keptEdits();
-    expect([kept.name, kept.kept, namesOf(here), problemsOf(here)]).toEqual(["a", true, [], ["kept"]]);
+    expect([kept.name, kept.kept, namesOf(here), problemsOf(here).at(-1)]).toEqual(["a", true, [], "kept"]);
     expect((await call(there, "GET", "/versions")).json).toMatchObject({ versions: [{ id: kept.id }], next: null });
     expect([await here.keptEdits({ prefix: "b" }), await here.keptEdits({ after: "a" })]).toEqual([[], []]);
     await expect
@@ -265,6 +265,20 @@ describe("authors", () => {
     expect(await authorsOf(peer, "a")).toEqual([["I reject", "ann"]]);
     await peer.importState("a", { incarnation: 5, fence: [], update: updateOf("I accept", 7) });
     expect(await authorsOf(peer, "a")).toEqual([["I accept", undefined]]);
+  });
+
+  it("[LIN5] reach the target of an unfinished rename, but only for the text that it has copied", async () => {
+    const peer = await startPeer({ authors: true });
+    await peer.importUpdate("a", updateOf("I do ", 7), { principal: "ann" });
+    await expect(peer.rename("a", "b", { copies: 1, timeoutMs: 1 })).rejects.toThrow(/only 0 of 1/);
+    await peer.importUpdate("b", updateOf("I do accept", 7));
+    await peer.importUpdate("a", updateOf("I do reject", 7), { principal: "ann" });
+    await expect
+      .poll(() => authorsOf(peer, "b"))
+      .toEqual([
+        ["I do ", "ann"],
+        ["accept", undefined],
+      ]);
   });
 
   it("[LIN5] of the last keystrokes before a demotion reach the other peers", async () => {

@@ -49,14 +49,24 @@ export function wasSeen(
   incarnation: Incarnation,
   clocks: ReadonlyMap<number, number>,
 ): boolean {
-  const missing = seenMarks(incarnation, clocks).filter((mark) => !fence.has(mark));
-  if (missing.length === 0) return true;
-  const largest = new Map<number, number>();
+  if (seenMarks(incarnation, clocks).every((mark) => fence.has(mark))) return true;
+  const seenClock = readSeen(fence, incarnation);
+  return [...clocks].every(([client, clock]) => seenClock(client) >= clock);
+}
+
+/** Returns a function that gives the marked clock of a client, or 0. */
+export function readSeen(fence: ReadonlySet<number>, incarnation: Incarnation): (client: number) => number {
+  const counts = new Map<number, number>();
   for (const id of fence) {
-    const subject = Math.floor(id / VALUES);
-    if (id >= FIRST_MARK) largest.set(subject, Math.max(id, largest.get(subject) ?? 0));
+    const subject = id - (id % VALUES);
+    if (id >= FIRST_MARK) counts.set(subject, Math.max(id - subject + 1, counts.get(subject) ?? 0));
   }
-  return missing.every((mark) => (largest.get(Math.floor(mark / VALUES)) ?? 0) >= mark);
+  return (client) => {
+    for (let from = 0; ; from += VALUES) {
+      const count = counts.get(markOf(SUBJECTS.seen, incarnation, client, from)) ?? 0;
+      if (count < VALUES) return from + count;
+    }
+  };
 }
 
 /** The hash is part of the stored format. It mixes with the finalizer of MurmurHash3. */

@@ -14,7 +14,7 @@ export function stageDeletion(catalog: Catalog, event: DeleteDocument, now: numb
   const entry = catalog.entry(name, now);
   const changed = entry.refusalOf(expects);
   if (changed !== undefined) return { type: "deleted", request, existed: entry.alive, failure: changed };
-  stageRecords(catalog, event.records, now);
+  stageRecords(catalog, event.records ?? [], [], now);
   const { incarnation, alive } = entry;
   const isLeft = forGood === true ? incarnation > lastErasure(incarnation) : alive;
   if (!isLeft || (event.incarnation ?? incarnation) !== incarnation)
@@ -27,13 +27,12 @@ export function stageDeletion(catalog: Catalog, event: DeleteDocument, now: numb
   return undefined;
 }
 
-/** Creates the records that do not exist yet; see `DeleteDocument.records`. */
-export function stageRecords(catalog: Catalog, names: readonly string[] | undefined, now: number): void {
-  for (const name of names ?? []) {
-    const entry = catalog.entry(name, now);
-    if (entry.incarnation > 0) continue;
-    const staged = catalog.staged(entry);
-    catalog.move(staged, RECORD_INCARNATION, []);
-    staged.announce = true;
+/** Creates the records that do not exist yet, and adds the marks to their fences; see `DeleteDocument.records`. */
+export function stageRecords(catalog: Catalog, names: readonly string[], marks: readonly number[], now: number): void {
+  for (const name of names) {
+    const staged = catalog.staged(catalog.entry(name, now));
+    if (staged.entry.incarnation === 0) catalog.move(staged, RECORD_INCARNATION, marks);
+    else catalog.joinFence(staged, marks);
+    if (staged.dirty) staged.imported = staged.announce = true;
   }
 }

@@ -15,7 +15,7 @@ import type { CopiesPolicy } from "../copies/copies-policy.ts";
 import type { CopyRequests } from "../copies/copies.ts";
 import { absorb } from "../document/absorb.ts";
 import { Contribution } from "../document/contribution.ts";
-import { reusedMark } from "../document/fence-marks.ts";
+import { reusedMark, seenMarks } from "../document/fence-marks.ts";
 import { Lattice } from "../document/lattice.ts";
 import { isReservedName } from "../document/reserved-names.ts";
 import type { ScannedUpdate } from "../document/scan-update.ts";
@@ -88,7 +88,8 @@ export class Importer {
     const contribution = content?.contribution ?? new Contribution();
     const refused = entry.refusalOf(event.expects) ?? refusalOf(event, entry, contribution);
     if (refused !== undefined) return this.#fail(event, refused);
-    stageRecords(catalog, event.records, now);
+    if (event.records !== undefined)
+      stageRecords(catalog, event.records, seenMarks(event.incarnation, contribution.clocks), now);
     const staged = catalog.staged(entry);
     let changed = replication.meet(staged, event);
     catalog.joinFence(staged, reusedMarks(entry, contribution));

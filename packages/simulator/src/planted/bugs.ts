@@ -146,7 +146,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     name: "follower-takes-writes",
     breaks: "P7: a follower takes what its clients write",
     file: "replica/src/roles.ts",
-    from: 'if (this.#role === "writer") return undefined;',
+    from: 'if (this.#role === "writer" && !isClosing) return undefined;',
     to: "if (this.#role !== undefined) return undefined;",
     checkers: ["origins", "refusals", "assert", "isolation"],
   },
