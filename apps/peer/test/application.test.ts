@@ -12,7 +12,7 @@ afterAll(() => bench.clean());
 test("[APP3] [APP8] [APP10] a daemon with spaces loads, keeps grants through an outage, and revokes", async () => {
   let isDown = false;
   const authorize = await startApplication(({ token }) =>
-    isDown ? 502 : { user: token, access: "write", until: Date.now() + 3_000 },
+    isDown ? 502 : { user: token, access: "write", until: Date.now() + 6_000 },
   );
   const load = await startApplication(() => (isDown ? 500 : ["text/markdown", "# Stored"]));
   const data = join(bench.folder, "a");

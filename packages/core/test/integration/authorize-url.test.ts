@@ -1,6 +1,9 @@
 import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { Authorizer } from "../../src/auth/authorize.ts";
 import { mayUseCookies } from "../../src/auth/origins.ts";
 import { authorizeByUrl } from "../../src/auth/url-authorize.ts";
+import { Problems } from "../../src/base/problems.ts";
+import { defaultAuthorities } from "../../src/base/trusted-authorities.ts";
 import { startPeer, until } from "../peers.ts";
 import { caller, openTab, startApplication, statusOf, syncedTab } from "./application.ts";
 
@@ -116,16 +119,28 @@ test("[APP3] the grace period extends cached grants during an outage, and nothin
 });
 
 test("[APP3] a silent application gets at most 100 requests at once, and delays no cached grant", async () => {
-  const { application, read } = await start();
-  await read("ann");
-  const release = Promise.withResolvers();
-  application.answer = (data) => release.promise.then(() => grant(data));
-  const waiting = Array.from({ length: 130 }, (_, index) => read(`user${index}`));
-  await until(() => application.requests.length >= 101);
-  expect(await read("ann")).toBe(200);
-  expect(application.requests).toHaveLength(101);
+  const application = await startApplication(grant);
+  const authorize = authorizeByUrl({ url: application.url, secret: application.secret });
+  const authorizer = new Authorizer({ authorize, log: () => undefined });
+  const problems = new Problems(() => undefined);
+  onTestFinished(authorizer.attach({ authorities: defaultAuthorities(), problems }));
+  // No timeout may fire, however slow the machine is.
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => vi.useRealTimers());
+  vi.spyOn(AbortSignal, "timeout").mockImplementation(() => new AbortController().signal);
+  const ask = async (token) => (await authorizer.ask({ headers: {}, url: `/?token=${token}` }, "plan")).granted;
+  await ask("ann");
+  const [full, release] = [Promise.withResolvers(), Promise.withResolvers()];
+  application.answer = (data) => {
+    if (application.requests.length === 101) full.resolve();
+    return release.promise.then(() => grant(data));
+  };
+  const sent = vi.spyOn(defaultAuthorities(), "fetch");
+  const waiting = Array.from({ length: 130 }, (_, index) => ask(`user${index}`));
+  await full.promise;
+  expect([await ask("ann"), sent.mock.calls.length]).toEqual([true, 100]);
   release.resolve();
-  expect(new Set(await Promise.all(waiting))).toEqual(new Set([200]));
+  expect(new Set(await Promise.all(waiting))).toEqual(new Set([true]));
 });
 
 describe("[APP4] cookies", () => {
