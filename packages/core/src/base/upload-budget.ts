@@ -20,7 +20,7 @@ import { budgetOf } from "./memory-budget.ts";
  * Memory for the HTTP bodies and WebSocket messages that a process is receiving. It shrinks with the container's memory
  * limit, down to twice the size of a document. One more upload may exceed it. Lower: more uploads wait.
  */
-export const UPLOADS_BYTES_MAX = 128 * 1024 * 1024;
+const UPLOADS_BYTES_MAX = 128 * 1024 * 1024;
 /** An upload up to this size is not counted. A larger one has stalled if it grows by less in {@link UPLOAD_STALL_MS}. */
 export const UPLOAD_SMALL_BYTES = 64 * 1024;
 /** How long a stalled upload keeps its memory while another one waits for it. Lower: brief outages end uploads. */

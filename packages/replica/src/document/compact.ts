@@ -9,6 +9,7 @@
  */
 import * as decoding from "lib0/decoding";
 import * as Y from "yjs";
+import { equalBytes } from "@yarrow/protocol";
 import { joinTyping } from "./join-typing.ts";
 import { loadDoc } from "./load-doc.ts";
 import { decodeDeletes, mergeUpdates, mergeWaiting } from "./merge.ts";
@@ -42,15 +43,22 @@ export function compactText(parts: readonly Uint8Array[], deleteSet: Uint8Array)
 }
 
 /**
- * Returns the only part if compaction could not shrink it, as with an uploaded file: one client, a few large structs
- * and no deletions. Decoding it would take several times its size in memory.
+ * Returns the only part if compaction could not shrink it, as with an uploaded file: one client, a few large structs,
+ * and no deleted content. Decoding it would take several times its size in memory.
  */
 export function alreadyCompact(parts: readonly Uint8Array[], deleteSet: Uint8Array): Uint8Array | undefined {
   const [part] = parts;
-  if (part === undefined || parts.length > 1 || deleteSet[0] !== 0) return undefined;
+  if (part === undefined || parts.length > 1) return undefined;
   const header = decoding.createDecoder(part);
   const isOneClient = decoding.readVarUint(header) === 1;
-  return isOneClient && decoding.readVarUint(header) * LARGE_STRUCT_BYTES <= part.length ? part : undefined;
+  if (!isOneClient || decoding.readVarUint(header) * LARGE_STRUCT_BYTES > part.length) return undefined;
+  const { implied, deleteSetOffset } = scanUpdate(part, MERGED_LIMITS);
+  // A Y.Doc drops deleted content before it encodes itself, so its structs already show every deletion.
+  const stripped = new Map(implied.map(({ client, ranges }) => [client, Ranges.from(ranges)]));
+  const isStripped = [...decodeDeletes(deleteSet)].every(([client, ranges]) =>
+    stripped.get(client)?.containsAll(ranges),
+  );
+  return isStripped && equalBytes(part.subarray(deleteSetOffset), deleteSet) ? part : undefined;
 }
 
 /** Merges updates into one, and drops the content that they themselves delete. */

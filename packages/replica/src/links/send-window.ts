@@ -13,7 +13,7 @@ import { FRAGMENTS_IN_FLIGHT_MAX, LINK_FRAME_BYTES } from "@yarrow/protocol";
  */
 const QUEUE_DELAY_MS = 500;
 /** Unacknowledged bulk bytes on a link that is new or was idle. The window can double with each round trip. */
-export const WINDOW_BYTES_INITIAL = 64 * 1024;
+const WINDOW_BYTES_INITIAL = 64 * 1024;
 const WINDOW_BYTES_MIN = 8 * 1024;
 const WINDOW_BYTES_MAX = FRAGMENTS_IN_FLIGHT_MAX * LINK_FRAME_BYTES;
 /** After this time without bulk traffic, the path is measured again, because it may have become slower. */

@@ -115,6 +115,21 @@ describe("compaction", () => {
     expect(textOf(peer, "n", cluster.now)).toBe(writer.text);
   });
 
+  it.each([
+    ["has dropped its deleted text", true, 0],
+    ["still has its deleted text", false, 1],
+  ])("stores no deleted content for an upload that %s", (_, gc, jobs) => {
+    const { cluster, peer, writer } = written(0);
+    const doc = new Y.Doc({ gc });
+    doc.getText("t").insert(0, `secret${"f".repeat(1024 * 1024)}`);
+    doc.getText("t").delete(0, 6);
+    peer.inbox.push({ type: "edit", subscriber: writer.subscriber, update: Y.encodeStateAsUpdate(doc), principal: "" });
+    cluster.run(10);
+    expect(peer.of("work").filter(({ job }) => job.kind === "compact")).toHaveLength(jobs);
+    expect(Buffer.from(peer.store.readSnapshot(rowOf(peer).id, 1, "head")!.update!).includes("secret")).toBe(false);
+    expect(textOf(peer, "n", cluster.now)).toBe(doc.getText("t").toString());
+  });
+
   it("compacts very large documents one after the other", () => {
     const { cluster, peer } = written(0);
     for (const name of ["a", "b"]) new Editor(cluster, peer, name).type("f".repeat(17 * 1024 * 1024)).type("!", 0);
