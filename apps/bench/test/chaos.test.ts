@@ -8,7 +8,7 @@ const KILLS = rounds(12);
 
 afterAll(endAllProcesses);
 
-test("kills under eight writing clients lose nothing that anyone was shown", async () => {
+test("killing peers while eight clients write loses no edit that a client has seen", async () => {
   const report = await runChaos({ kills: KILLS, seed: 3 });
   expect(report.missing).toEqual([]);
   expect(report.invented).toEqual([]);

@@ -103,7 +103,7 @@ test("stall: nothing arrives in that direction until it ends, and then all of it
   await waitUntil(() => far.text === "held");
 });
 
-test("blackhole: the connection is dead for good and nobody is told; a new one works when it has ended", async () => {
+test("blackhole: the connection dies silently and permanently; a new one works after the fault", async () => {
   const { near, far } = await joined();
   const undo = [proxy.faults.begin(DIALLER, TARGET, { holes: 1 }), proxy.faults.begin(TARGET, DIALLER, { holes: 1 })];
   near.socket.write("lost");
@@ -134,7 +134,7 @@ test("one-way blackhole: one direction is dead, the other goes on", async () => 
   expect(proxy.faults.felt.oneWayConnections).toBe(1);
 });
 
-test("half-close: the reader is told of an end that nobody meant, and may still write", async () => {
+test("half-close: the reader gets an unexpected end of stream, and can still write", async () => {
   const { near, far } = await joined();
   proxy.halfClose(DIALLER, TARGET);
   await waitUntil(() => far.ended);
@@ -152,7 +152,7 @@ test("mid-frame reset: a part of one write arrives, then both ends are reset", a
   await waitUntil(() => proxy.size === 0);
 });
 
-test("outage: what is open is reset, what is dialled is refused, until it ends", async () => {
+test("outage: open connections are reset and new ones are refused until it ends", async () => {
   const { near, far } = await joined();
   const undo = proxy.faults.begin(DIALLER, TARGET, { refusals: 1 });
   proxy.reset(DIALLER, TARGET);

@@ -5,7 +5,7 @@ import { endAllProcesses } from "../src/processes.ts";
 
 afterAll(endAllProcesses);
 
-test("a copied folder joins beside the first, and a folder put back takes back what it had sent", async () => {
+test("a copied folder joins next to the original, and a rolled-back folder recovers the edits it had sent", async () => {
   const result = await runFolders({ documents: 8 });
   expect(result.checks.filter((check) => !check.good)).toEqual([]);
 });

@@ -44,7 +44,7 @@ describe("keystrokes", () => {
 });
 
 describe("wire", () => {
-  test("what is encoded is decoded", () => {
+  test("encoded messages decode to the original", () => {
     const bytes = Uint8Array.of(1, 2, 3);
     expect(decodeSyncFrame(encodeStep1(bytes))).toEqual({ kind: "step1", stateVector: bytes });
     expect(decodeSyncFrame(encodeStep2(bytes))).toEqual({ kind: "step2", update: bytes });
@@ -132,7 +132,7 @@ describe("system calls", () => {
     expect(order(append, echo, sync).inOrder).toBe(false);
   });
 
-  test("a sync of what was there before the write proves nothing", () => {
+  test("a sync that precedes the write does not count", () => {
     expect(order(sync, append, echo)).toEqual({ appended: true, synced: false, echoed: true, inOrder: false });
   });
 
@@ -149,7 +149,7 @@ describe("system calls", () => {
   });
 });
 
-test("stolen time is a share of what has passed since, in which guests count once", async () => {
+test("steal time is a share of the elapsed processor time, in which guest time counts once", async () => {
   await using scratch = await makeScratch("stolen");
   const path = scratch.inside("stat");
   writeFileSync(path, "cpu  100 0 50 800 0 0 0 50 0 0\ncpu0 1 2 3\n");

@@ -28,7 +28,7 @@ test("chaos finds what is missing where updates are shown before they are stored
   expect(report.missing.length).toBeGreaterThan(0);
 });
 
-test("a trace that ends otherwise than recorded is found out", async () => {
+test("a trace whose result differs from the recorded one is detected", async () => {
   const trace = {
     agents: 2,
     transactions: [

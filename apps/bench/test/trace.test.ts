@@ -51,7 +51,7 @@ describe("typing a trace", () => {
     expect(doc.getText(TRACE_ROOT).toString()).toBe(trace.endContent);
   });
 
-  test("what an update needs is what its editor had, no more", () => {
+  test("an update depends only on the state that its editor had", () => {
     const trace: Trace = {
       agents: 2,
       transactions: [

@@ -22,7 +22,7 @@ afterAll(async () => {
   await bench.clean();
 });
 
-test("[CLI32, LAG14] append writes a line where it may, and says where it is kept", async () => {
+test("[CLI32, LAG14] append writes a line on a writable peer, and reports where it is stored", async () => {
   const words = ["append", "n", "one", "--data", folders.near];
   expect(await run([...words, "--copies", "1"])).toEqual({
     code: 0,
@@ -86,7 +86,7 @@ test("[CLI32] append refuses a root that is no text, and a line that is too long
   expect(tooLong.stderr).toContain("16385 bytes long; the limit is 16384");
 });
 
-test("[CLI33] wait ends when a peer is ready, linked, or equal, and says what is missing when it gives up", async () => {
+test("[CLI33] wait returns when a peer is ready, linked or in sync, and reports the unmet condition on timeout", async () => {
   const words = (folder: string, ...more: string[]): string[] => [
     "wait",
     "--data",

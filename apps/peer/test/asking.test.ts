@@ -30,7 +30,7 @@ function askAsSomebodyElse(): { readonly code: number | null; readonly stderr: s
   return { code: status, stderr };
 }
 
-test("[API30] who may not look into the folder is told whose it is", () => {
+test("[API30] a user without access to the data folder gets an error that names its owner", () => {
   const { code, stderr } = askAsSomebodyElse();
   expect(code).toBe(1);
   expect(stderr).toMatch(
@@ -38,7 +38,7 @@ test("[API30] who may not look into the folder is told whose it is", () => {
   );
 });
 
-test("[API30] a folder that is none, is missing or is a file is told as that, and data folders in it are named", async () => {
+test("[API30] a path that is not a data folder, is missing or is a file is reported, with any data folders in it", async () => {
   mkdirSync(join(bench.folder, "empty"));
   writeFileSync(join(bench.folder, "file"), "");
   const ask = (folder: string): [number | null, string] => {

@@ -17,7 +17,7 @@ async function token(...words: readonly string[]): Promise<string> {
   return (await run(["token", ...words, "--key", keyFile])).stdout.trim();
 }
 
-test("[CLI50] a key is made once, and its public half told again", async () => {
+test("[CLI50] a key is generated once, and its public key can be printed again", async () => {
   expect(publicKey).toMatch(/^es256:[\w-]{44}$/);
   expect(statSync(keyFile).mode & 0o777).toBe(0o600);
   expect((await run(["auth", "show", keyFile])).stdout.trim()).toBe(publicKey);
@@ -29,7 +29,7 @@ test("[CLI50] a key is made once, and its public half told again", async () => {
   expect((await say(["auth", "show", wrong])).stderr).toContain("does not contain an application key");
 });
 
-test("[CLI51] what a token says is told, and what in it would not hold", async () => {
+test("[CLI51] inspecting a token shows its claims and why it would be rejected", async () => {
   const signed = await token("notes/*", "--write", "--user", "ann");
   const good = await run(["token", "--inspect", signed, "--json"]);
   expect(good.code).toBe(0);
@@ -43,7 +43,7 @@ test("[CLI51] what a token says is told, and what in it would not hold", async (
   expect((await say(["token", "--key", keyFile])).stderr).toContain("no documents given");
 });
 
-test("[CLI52] a peer with --auth lets in who shows a token, in what it allows, and nobody else", async () => {
+test("[CLI52] a peer with --auth admits only clients with a token, and only with the token's rights", async () => {
   const data = join(bench.folder, "a");
   const peer = await bench.start(["serve", "--data", data, "--listen", "127.0.0.1:0", "--auth", publicKey]);
   const [ready = ""] = await peer.lines(1);
@@ -71,7 +71,7 @@ test("[CLI52] a peer with --auth lets in who shows a token, in what it allows, a
   expect(existsSync(keyFile) && readFileSync(keyFile, "utf8")).toContain("PRIVATE KEY");
 });
 
-test("a secret in the wrong place is not repeated", async () => {
+test("a secret passed in the wrong argument is not printed", async () => {
   const signed = await token("notes/*");
   const typed = `yarrow-${"x".repeat(300)}`;
   for (const words of [
@@ -84,7 +84,7 @@ test("a secret in the wrong place is not repeated", async () => {
   }
 });
 
-test("[CLI52] a wrong list of issuers ends the start, with its place", async () => {
+test("[CLI52] an invalid issuer list stops the start, and the error gives its location", async () => {
   const file = join(bench.folder, "auth.yaml");
   const start = async (text: string): Promise<string> => {
     writeFileSync(file, text);

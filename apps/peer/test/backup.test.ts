@@ -30,7 +30,7 @@ async function json(words: readonly string[]): Promise<Printed> {
   return JSON.parse(stdout) as Printed;
 }
 
-test("[OPS4] serve takes backups at fixed times, keeps the newest, and tells their age in status and metrics", async () => {
+test("[OPS4] serve takes scheduled backups, keeps the newest, and reports their age in status and metrics", async () => {
   const schedule = ["--backup-dir", backups, "--backup-every", "1s", "--backup-keep", "2"];
   const peer = await bench.start(["serve", ...LOOPBACK, "--admin", "127.0.0.1:0", ...schedule]);
   const read = async (path: string): Promise<string> => (await fetch(`${peer.announced["admin"]}${path}`)).text();
@@ -86,7 +86,7 @@ test("[CLI29] backup writes, refuses to overwrite, and verifies; restore makes a
   expect(existsSync(join(bench.folder, "never"))).toBe(false);
 });
 
-test("[CLI29] restore and status say that a folder stands apart, and how to end it; one with a place of its own does not", async () => {
+test("[CLI29] restore and status report isolated mode and how to leave it, except for a folder with its own cluster", async () => {
   const copied = join(bench.folder, "copied");
   const live = await bench.start(["serve", "--data", copied, "--listen", "127.0.0.1:0"]);
   const file = join(bench.folder, "copied.backup");
@@ -148,7 +148,7 @@ test("[CLI4] the settings of backups are checked as all others are", () => {
   }
 });
 
-test("[CLI44] what needs no running peer looks for no configuration", async () => {
+test("[CLI44] commands that need no running peer do not read the configuration", async () => {
   vi.stubEnv("YARROW_CONFIG", join(bench.folder, "none.yaml"));
   const verified = await say(["backup", "--verify", join(bench.folder, "none.backup")]);
   expect(verified.stderr).not.toContain("none.yaml");

@@ -130,7 +130,7 @@ test("[BRI4] a template is filled in once, however slowly the old server loads",
   await until(() => bridge.report().equal === 2);
 });
 
-test("[BRI3, BRI4] a peer that starts again waits for its bridge, and takes in what was written meanwhile", async () => {
+test("[BRI3, BRI4] a restarted peer waits for its bridge, and receives the edits made while it was down", async () => {
   const there = open(old.url, "restarted");
   there.text.insert(0, "one ");
   const bridge = await start({ rooms: ["restarted"] });
@@ -167,7 +167,7 @@ test("[BRI5] a document that is two there stops, and no other; none is deleted w
   expect(await peer.delete("alone")).toBe(false);
 });
 
-test("[BRI8] what a name means in an address leads to no other document", async () => {
+test("[BRI8] URL syntax in a name does not lead to another document", async () => {
   open(old.url, "secret").text.insert(0, "not for all");
   const bridge = await start();
   for (const path of [
@@ -190,7 +190,7 @@ test("[BRI8] what a name means in an address leads to no other document", async 
   );
 });
 
-test("[BRI8] a frame of the other server that is cut off is told as its trouble", async () => {
+test("[BRI8] a truncated frame from the other server is reported as its error", async () => {
   const other = new WebSocketServer({ host: "127.0.0.1", port: 0 });
   toEnd.push(() => other.close());
   other.on("connection", (socket) => socket.send(Buffer.from("\x03cut\0")));
@@ -202,7 +202,7 @@ test("[BRI8] a frame of the other server that is cut off is told as its trouble"
   await expect.poll(() => bridge.report().trouble).toContain("invalid Yjs message");
 });
 
-test("[BRI5] what was deleted here is not brought back", async () => {
+test("[BRI5] a document deleted on this side is not brought back", async () => {
   const there = open(old.url, "deleted");
   there.text.insert(0, "gone");
   const first = await start({ rooms: ["deleted"] });
@@ -227,7 +227,7 @@ test("[BRI6] more documents than may be connected at once take turns, and those 
   expect(bridge.report()).toMatchObject({ documents: 4, came: 3, went: 1 });
 });
 
-test("[BRI1, BRI7] what the other server has stored is kept equal, also where somebody never pauses", async () => {
+test("[BRI1, BRI7] the other server's stored documents stay in sync, even if a user never stops typing", async () => {
   const busy = open(old.url, "busy here");
   const typing = setInterval(() => busy.text.insert(0, "x"), 100);
   toEnd.push(() => clearInterval(typing));
@@ -280,7 +280,7 @@ test("[BRI1, BRI2, BRI4] the same with Hocuspocus, which wants a token and has n
   expect(bridge.report()).toMatchObject({ documents: 1, came: 2, went: 1, failed: [] });
 });
 
-test("[BRI1, BRI7] the command says how far it is, and ends with Ctrl-C", async () => {
+test("[BRI1, BRI7] the command reports its progress, and exits on Ctrl-C", async () => {
   open(old.url, "told").text.insert(0, "text");
   const said = say(["bridge", old.url, "told", "--data", data, "--json"]);
   await until(() => peer.documents({ prefix: "told" }).length === 1);

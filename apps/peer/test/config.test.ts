@@ -61,7 +61,7 @@ describe("precedence", () => {
     });
   });
 
-  test("[CLI4] defaults hold where nothing is said", () => {
+  test("[CLI4] defaults apply to settings that are not given", () => {
     expect(load({}).config).toEqual({
       data: "./yarrow-data",
       listen: "127.0.0.1:4321",
@@ -120,7 +120,7 @@ describe("precedence", () => {
     ]);
   });
 
-  test("an invitation in the place of an address is told as one, and not repeated", () => {
+  test("an invitation given as an address is recognized, and not printed", () => {
     const owner = Owner.create(join(folder, "owner.key"));
     const clusterId = "ab".repeat(16) as Parameters<Owner["invite"]>[0]["clusterId"];
     const invitation = owner.invite({
@@ -144,7 +144,7 @@ describe("precedence", () => {
 });
 
 describe("problems", () => {
-  test("[CLI5] every problem of every source is told at once, each with its place", () => {
+  test("[CLI5] all errors from all sources are reported together, each with its location", () => {
     const message = problemOf({
       flags: { listen: "localhost" },
       environment: { YARROW_HISTORY: "soon" },
@@ -211,7 +211,7 @@ describe("problems", () => {
     expect(problemOf(sources)).toContain(expected);
   });
 
-  test("[CLI5] a missing file is told by its name", () => {
+  test("[CLI5] a missing file is reported by name", () => {
     const missing = { flags: new Map(), environment: {}, file: join(folder, "none.yaml") } as const;
     expect(() => loadConfig(missing)).toThrow(/configuration file .*none\.yaml does not exist/);
   });
@@ -246,7 +246,7 @@ describe("values", () => {
   ])("[CLI6] the duration %s is %d ms", (text, ms) => expect(parseDuration(text)).toEqual({ value: ms }));
 
   test.each(["", "d", "1", "-1s", "1 month", "1e3s", "10001d", "1M", "1,500s", "1h 5", "1:30"])(
-    "[CLI6] %j is no duration",
+    "[CLI6] %j is not a valid duration",
     (text) => {
       expect(parseDuration(text)).toHaveProperty("problem");
     },
@@ -294,7 +294,7 @@ describe("values", () => {
     ["host:65536", "the highest port is 65535"],
     ["http://host:1", "is a URL"],
     ["host:port", "for example"],
-  ])("[CLI6] %s is no place to listen, and is told why", (text, why) => {
+  ])("[CLI6] %s is rejected as a listen address, with the reason", (text, why) => {
     expect(parseHostPort(text)).toEqual({ problem: expect.stringContaining(why) });
   });
 
@@ -317,7 +317,7 @@ describe("values", () => {
     ]);
   });
 
-  test("[CLI5] the nearest name forgives a slip or two, and no more", () => {
+  test("[CLI5] name suggestions tolerate at most two typos", () => {
     const known = ["listen", "peer", "discovery", "log-level"];
     expect(
       ["lsiten", "pear", "discoverry", "LOG_LEVEL", "loglevel", "colour", "x"].map((name) => nearestName(name, known)),

@@ -149,7 +149,7 @@ describe("status", () => {
 });
 
 describe("documents", () => {
-  test("--json lists the living in the order of their names", async () => {
+  test("--json lists live documents in order of name", async () => {
     const { documents } = await json(["documents", "--data", b]);
     expect(documents.map((document) => document.name)).toEqual(["board", "na\u001b[31mme", "notes/today"]);
     expect(documents[0]).toEqual({
@@ -223,7 +223,7 @@ describe("show", () => {
     expect(doc.getText("body").toString()).toBe("hello\nworld");
   });
 
-  test("[LAG14] --after waits for a token, and refuses what is none", async () => {
+  test("[LAG14] --after waits for a consistency token, and rejects a malformed one", async () => {
     const refused = refusal(await say(["show", "notes/today", "--after", "none", "--data", a]));
     expect(refused[0]).toBe(1);
     expect(refused[1]).toContain("YARROW_TOKEN_INVALID");
@@ -233,7 +233,7 @@ describe("show", () => {
   });
 
   test.each(["/notes/today", "notes%2Ftoday", "ws://127.0.0.1:4321/notes/today", " notes/today "])(
-    "[CLI19] a name that was copied as %j is told as it is",
+    "[CLI19] a name that was pasted as %j is reported exactly",
     async (name) => {
       for (const command of ["show", "history", "delete"]) {
         const { code, stderr } = await say([command, name, "--data", a]);
@@ -243,14 +243,14 @@ describe("show", () => {
     },
   );
 
-  test("[CLI19] a name whose accents are other characters is told from the one that looks like it", async () => {
+  test("[CLI19] a name with differently encoded accents is distinguished from its lookalike", async () => {
     await say(["append", "caf\u00e9", "x", "--data", a]);
     const { stderr } = await say(["show", "cafe\u0301", "--data", a]);
     expect(stderr).toContain("hint: Did you mean caf\u00e9? The name looks the same but encodes its accents");
     await say(["delete", "caf\u00e9", "--data", a]);
   });
 
-  test("[CLI19] what does not exist ends with 1; what was deleted is shown as such", async () => {
+  test("[CLI19] a missing document exits with 1, and a deleted one is shown as deleted", async () => {
     expect(refusal(await say(["show", "nobody", "--data", a, "--json"]))).toEqual([
       1,
       'yarrow: YARROW_DOCUMENT_NOT_FOUND document "nobody" has never existed on this peer',
@@ -297,7 +297,7 @@ describe("verify", () => {
 });
 
 describe("compact", () => {
-  test("tells how many documents and how much", async () => {
+  test("reports the number of documents and bytes", async () => {
     expect(await json(["compact", "--data", b])).toEqual({
       documents: expect.any(Number),
       bytesBefore: expect.any(Number),
@@ -328,7 +328,7 @@ describe("delete", () => {
 });
 
 describe("erase", () => {
-  test("[ERA4] takes away what lives and what was deleted; a name that was never used ends with 1", async () => {
+  test("[ERA4] erases live and deleted documents, and exits with 1 for a name that was never used", async () => {
     await write("private", (doc) => doc.getText("t").insert(0, "x"));
     const erased = await json(["erase", "private", "--data", b]);
     expect(erased).toMatchObject({
@@ -367,7 +367,7 @@ describe("link", () => {
     expect(healed.paused).toBe(false);
   });
 
-  test("[CLI40] limit says how fast a link may go, and list shows it; what is no rate is refused", async () => {
+  test("[CLI40] limit sets a link's rate, list shows it, and an invalid rate is rejected", async () => {
     const [other] = (await json(["link", "list", "--data", a])).links.map(({ peerId }) => peerId ?? "");
     const limit = ["link", "limit", other!.slice(0, 12)];
     expect(await json([...limit, "256k", "--data", a])).toEqual({ peer: other, limit: 262_144 });
@@ -386,7 +386,7 @@ describe("link", () => {
     expect((await say(["link", "list", "--data", a])).stdout).not.toContain("LIMIT");
   });
 
-  test("[CLI23] one link is named by the beginning of its peer id; one that does not exist is told", async () => {
+  test("[CLI23] a link is selected by a prefix of its peer id, and an unknown one is reported", async () => {
     const other = writer.peerId;
     const open = async (): Promise<unknown[]> =>
       (await json(["link", "list", "--data", a])).links

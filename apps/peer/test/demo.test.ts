@@ -99,7 +99,7 @@ describe("the demo", () => {
     expect(existsSync(ready.data)).toBe(false);
   });
 
-  test("[CLI25] the overview tells the addresses and what to try; a given folder is kept and used again", async () => {
+  test("[CLI25] the overview shows the addresses and what to try; a given folder is kept and reused", async () => {
     const data = join(bench.folder, "kept");
     mkdirSync(data);
     const demo = await bench.start(["demo", "--peers", "1", "--port", "0", "--data", data]);

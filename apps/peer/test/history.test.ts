@@ -55,8 +55,8 @@ async function json(...words: string[]): Promise<Printed> {
   return JSON.parse(stdout) as Printed;
 }
 
-describe("the past on the command line", () => {
-  test("[CLI34] show --at shows a document as it was, and says where nothing was", async () => {
+describe("history on the command line", () => {
+  test("[CLI34] show --at shows a document's earlier state, and reports when it did not exist", async () => {
     const past = await json("show", "note", "--at", one.toISOString());
     expect(past).toMatchObject({ at: one.toISOString(), changedAt: one.toISOString(), whole: true, pending: 0 });
     expect(past.roots.body.value).toBe("one");
@@ -88,7 +88,7 @@ describe("the past on the command line", () => {
     expect([code, stderr.includes("--to")]).toEqual([2, true]);
   });
 
-  test("history tells what happened, a minute on a line or every batch, in pages", async () => {
+  test("history lists changes by minute or by batch, in pages", async () => {
     const told = await json("history", "note");
     expect(told).toMatchObject({ name: "note", since: null, next: null, entries: [{ kind: "created", batches: 2 }] });
     const first = await json("history", "note", "--all", "--limit", "1");
@@ -103,7 +103,7 @@ describe("the past on the command line", () => {
     expect(await say(["history", "never", "--data", data])).toMatchObject({ code: 1 });
   });
 
-  test("[CLI36] revert brings back what was, once, and what was deleted", async () => {
+  test("[CLI36] revert restores an earlier state once, and restores a deleted document", async () => {
     const to = ["--to", one.toISOString()];
     expect(await json("revert", "note", ...to)).toMatchObject({ changed: true, recreated: false });
     expect((await json("show", "note")).roots.body.value).toBe("one");
@@ -206,7 +206,7 @@ describe("instants", () => {
     "31 Feb 2026",
     "last week",
     "Friday 13",
-  ])("[CLI34] %j is no instant", async (text) => {
+  ])("[CLI34] %j is not a valid time", async (text) => {
     expect(await parseInstant(text, now)).toEqual({ problem: expect.stringContaining("is not a valid time; write") });
   });
 
@@ -218,7 +218,7 @@ describe("instants", () => {
     ["Mon 20 Nov 2026", "does not match its date"],
     ["yesterday evening", "has no exact time"],
     ["tomorrow", "is in the future"],
-  ])("[CLI34] %s could mean several things, or cannot be meant, and is told so", async (text, why) => {
+  ])("[CLI34] %s is rejected as ambiguous or impossible, with the reason", async (text, why) => {
     expect(await parseInstant(text, now)).toEqual({ problem: expect.stringContaining(why) });
   });
 

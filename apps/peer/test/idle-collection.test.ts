@@ -44,7 +44,7 @@ it("gives memory back once nothing is written any more", async () => {
   stop();
 });
 
-it("gives back what was held for sessions that have left, though the heap has not grown since", async () => {
+it("releases the memory of closed sessions, although the heap has not grown since", async () => {
   const { told, peer } = makePeer();
   let held: unknown[] | undefined = makeGarbage();
   const stop = collectWhenIdle(exposedGc(), { peer, intervalMs: 10 });
@@ -109,7 +109,7 @@ it("goes on when the process can open no more files", async () => {
   expect(await runAsDaemon(script)).toBe("EMFILE");
 });
 
-it("gives the memory of a busy time back though somebody goes on typing", async () => {
+it("releases memory after a busy period, although a user is still typing", async () => {
   const script = `
     let tell;
     const status = () => (tell({ kind: "committed" }), { sessions: 1 });

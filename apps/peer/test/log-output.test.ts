@@ -26,8 +26,8 @@ function createPipe(): { room: number; read: string; readonly output: LogOutput 
   return pipe;
 }
 
-describe("a log that nobody reads", () => {
-  test("[OPS11] keeps what waits, in order and whole, also where a line was written in part", () => {
+describe("a log that is not being read", () => {
+  test("[OPS11] buffers lines whole and in order, also after a partial write", () => {
     const pipe = createPipe();
     pipe.room = 3;
     pipe.output.write("first\n");
@@ -38,7 +38,7 @@ describe("a log that nobody reads", () => {
     expect(pipe.read).toBe("first\nsecond\n");
   });
 
-  test("[OPS11] drops the oldest beyond its bound, and tells how many in their place, once", () => {
+  test("[OPS11] drops the oldest lines beyond its limit, and logs their number once instead", () => {
     const pipe = createPipe();
     const line = `${"x".repeat(1_023)}\n`;
     const lines = LOG_WAITING_BYTES_MAX / line.length;

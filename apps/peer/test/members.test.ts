@@ -37,7 +37,7 @@ afterAll(async () => {
 });
 
 describe("[CLI55] the owner of a cluster", () => {
-  test("is made with the first invitation, and the peers that are linked then are members", async () => {
+  test("is created with the first invitation, and the peers linked at that time become members", async () => {
     const linked = await start("b", { peers: [host.url!] });
     await expect.poll(() => isLinked(host, linked)).toBe(true);
     const first = await command("invite");
@@ -57,7 +57,7 @@ describe("[CLI55] the owner of a cluster", () => {
     await expect.poll(() => joined.status().members.known).toHaveLength(3);
   });
 
-  test("lets a follower of his write when it is promoted, and nobody else does", async () => {
+  test("can authorize a promoted follower to write, which needs the owner key", async () => {
     const [, , joined] = peers as [Peer, Peer, Peer];
     const promote = ["promote", "--data", join(bench.folder, "c"), "--owner-key"];
     expect((await say([...promote, join(bench.folder, "none.key")])).stderr).toContain("none.key does not exist");
@@ -68,7 +68,7 @@ describe("[CLI55] the owner of a cluster", () => {
       .toMatchObject({ state: "open", role: "writer" });
   });
 
-  test("takes a peer out by the beginning of its id, and alone", async () => {
+  test("expels a peer by a prefix of its id, which needs the owner key", async () => {
     const [, , gone] = peers as [Peer, Peer, Peer];
     const other = join(bench.folder, "other.key");
     expect(await say(["expel", gone.peerId, "--data", data, "--owner-key", other])).toMatchObject({
@@ -90,11 +90,11 @@ describe("[CLI55] the owner of a cluster", () => {
   test.each([
     [["invite", "--for", "40d"], "between 1 second and 30 days"],
     [["invite", "--address", "site-a"], "--address: "],
-  ])("is told what is wrong: %j", async (words, reason) => {
+  ])("gets an error for invalid input: %j", async (words, reason) => {
     expect(await command(...words)).toMatchObject({ code: 2, stdout: "", stderr: expect.stringContaining(reason) });
   });
 
-  test("is another one where the list of members was deleted", async () => {
+  test("is created again if the member list was deleted", async () => {
     await host.close();
     rmSync(join(data, "members"));
     await start("a", {});
@@ -102,7 +102,7 @@ describe("[CLI55] the owner of a cluster", () => {
     expect(said).toMatchObject({ code: 0, stderr: expect.stringContaining("created the cluster owner's key") });
   });
 
-  test("lets nobody in by mistake where people sign in by what no invitation can tell", async () => {
+  test("must give an invited peer the same --auth if an invitation cannot carry the authentication settings", async () => {
     await start("e", { authorize: () => undefined });
     const own = ["--data", join(bench.folder, "e"), "--owner-key", join(bench.folder, "e.key")];
     const { stdout, stderr } = await say(["invite", ...own]);
@@ -111,7 +111,7 @@ describe("[CLI55] the owner of a cluster", () => {
     expect(await run(serve)).toMatchObject({ code: 1, stderr: expect.stringContaining("with the same --auth") });
   });
 
-  test("has nothing to say where a list decides", async () => {
+  test("cannot invite peers if a list of trusted keys is in use", async () => {
     const trust = join(bench.folder, "trusted");
     writeFileSync(trust, "# nobody\n");
     await start("d", { trust });

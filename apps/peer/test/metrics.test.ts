@@ -68,7 +68,7 @@ test("[OPS70] every problem in the status is counted, and named by its part for 
   expect(await scrape()).toEqual(["yarrow_problems 0"]);
 });
 
-test("what is scraped keeps the rules of the format, and the delay of the loop is a summary", async () => {
+test("scraped metrics follow the exposition format, and event loop delay is a summary", async () => {
   const folder = mkdtempSync(join(tmpdir(), "yarrow-metrics-"));
   const metrics = createMetrics("1.2.3");
   const peer = await createPeer({ data: folder, listen: "127.0.0.1:0" });

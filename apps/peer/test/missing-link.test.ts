@@ -47,7 +47,7 @@ test("[LNK20] the list says why there is no link, and what to do", async () => {
   });
 });
 
-test("[MEM28] forget takes off the list who is gone, and says what it keeps", async () => {
+test("[MEM28] forget removes a departed peer from the list, and reports the peers that it keeps", async () => {
   const forget = (name: string) => run(["link", "forget", name, "--data", data]);
   const kept = await forget(`${AWAY}/`);
   expect([kept.code, kept.stderr]).toEqual([1, expect.stringContaining("YARROW_LINK_KEPT")]);

@@ -71,7 +71,7 @@ test.each([
   },
 );
 
-test("[CLI60] names of a y-websocket server are what stood in addresses, and a peer finds them there", async () => {
+test("[CLI60] y-websocket names are decoded as in URLs, so that clients find their documents at the same address", async () => {
   const before = lookAt("y-leveldb");
   const { documents, leftOut, said } = await read("y-leveldb");
   expect(lookAt("y-leveldb")).toBe(before);
@@ -81,7 +81,7 @@ test("[CLI60] names of a y-websocket server are what stood in addresses, and a p
   expect(said).toEqual([expect.stringMatching(/^reading a copy of \S+y-leveldb in /)]);
 });
 
-test("[CLI61] a store is read while its server writes, with what stands in its log alone", async () => {
+test("[CLI61] a store is read while its server writes, including data that is only in its log", async () => {
   const server = new Database(place("live.sqlite"));
   server.pragma("journal_mode = WAL");
   server.exec(`CREATE TABLE "documents" ("name" varchar(255) NOT NULL, "data" blob NOT NULL, UNIQUE(name))`);
@@ -171,7 +171,7 @@ test("[CLI61] a LevelDB that cannot be opened is repaired in the copy, and left 
   expect(lookAt("damaged")).toBe(files);
 });
 
-test("[CLI62] two names that would be one here end an import before it begins, unless one is not asked for", async () => {
+test("[CLI62] two names that would collide stop an import before it begins, unless one is excluded", async () => {
   for (const name of ["Z\u00FCrich", "Zu\u0308rich", "Bern"]) {
     mkdirSync(place(`twins/${name}`), { recursive: true });
     cpSync(place("y-sweet/first/data.ysweet"), place(`twins/${name}/data.ysweet`));
@@ -185,7 +185,7 @@ test("[CLI62] two names that would be one here end an import before it begins, u
   });
 });
 
-test("[CLI60] what is not of the kind that was named is refused", async () => {
+test("[CLI60] a store that is not of the given kind is rejected", async () => {
   writeFileSync(place("text"), "no store of anybody");
   for (const kind of KINDS) {
     for (const from of ["text", "missing"]) {

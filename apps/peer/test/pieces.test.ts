@@ -15,7 +15,7 @@ import { Registry } from "prom-client";
 afterEach(() => vi.restoreAllMocks());
 
 describe("signals", () => {
-  test("[CLI10] the first signal asks for a clean end, one right behind it is the same wish, a later one ends at once", async () => {
+  test("[CLI10] the first signal starts a graceful shutdown, an immediate repeat is ignored, and a later one exits at once", async () => {
     const exit = vi.spyOn(process, "exit").mockImplementation(() => undefined as never);
     const clock = vi.spyOn(performance, "now").mockReturnValue(1_000);
     const atOnce = vi.fn<() => void>();

@@ -33,7 +33,7 @@ afterAll(async () => {
   await bench.clean();
 });
 
-test("[CLI41] lists what is damaged, with since when and why; releases what survives; says what it cannot", async () => {
+test("[CLI41] lists damaged documents with time and cause, releases their surviving content, and reports failures", async () => {
   const words = (...command: string[]): string[] => ["quarantine", ...command, "--data", data];
   expect((await run(words("list"))).stdout).toBe("no document is in quarantine\n");
   expect((await peer.verify()).local.bad).toHaveLength(1);

@@ -45,7 +45,7 @@ test("[QRY17, CLI1] yarrow query prints a table, JSON or CSV, and refuses what d
   expect(await peer.end()).toBe(0);
 });
 
-test("[QRY20] yarrow query says of a follower that is cut off how far it is behind, beside the age of what was read", async () => {
+test("[QRY20] yarrow query reports a disconnected follower's lag next to the age of the projection", async () => {
   const data = join(bench.folder, "cut-off");
   await using writer = await createPeer({ data: join(bench.folder, "writer"), listen: "127.0.0.1:0" });
   await using follower = await createPeer({ data, role: "follower", peers: [writer.url ?? ""] });

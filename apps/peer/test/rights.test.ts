@@ -12,7 +12,7 @@ afterAll(() => bench.clean());
 const NOBODY = 65_534;
 const isRoot = process.getuid?.() === 0;
 
-test("[STO37] a file that the peer's user may not open is told with its owner and how to give it away", async () => {
+test("[STO37] a file that the peer's user cannot open is reported with its owner and how to change it", async () => {
   const data = join(bench.folder, "a");
   await run(["key", "--data", data]);
   // Root may open everything, and becomes somebody who may not.
@@ -28,7 +28,7 @@ test("[STO37] a file that the peer's user may not open is told with its owner an
   expect(stderr).toContain(`chown -R`);
 });
 
-test("[STO37] what is made in a folder belongs to the folder's owner, also when root makes it", async () => {
+test("[STO37] new files belong to the folder's owner, even if root creates them", async () => {
   const data = join(bench.folder, "theirs");
   mkdirSync(data);
   // Others than root have only their own.

@@ -66,7 +66,7 @@ test("[ROL5, CLI31] deleting at a follower fails, and says where one may write",
   expect(stderr).toContain(primary.url ?? "");
 });
 
-test("[ROL17, CLI31] promote and demote change a running peer, and nobody is disconnected", async () => {
+test("[ROL17, CLI31] promote and demote change a running peer without disconnecting clients", async () => {
   const socket = new WebSocket(`${near.announced["url"] ?? ""}/n`);
   await new Promise((resolve) => socket.addEventListener("open", resolve, { once: true }));
 

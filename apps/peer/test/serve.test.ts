@@ -13,7 +13,7 @@ const folder = (name: string): string => join(bench.folder, name);
 const LOOPBACK = ["--listen", "127.0.0.1:0"];
 
 describe("ready", () => {
-  test("[CLI9] one JSON line on stdout tells the addresses; logs go to stderr as JSON", async () => {
+  test("[CLI9] one JSON line on stdout gives the addresses; logs go to stderr as JSON", async () => {
     const peer = await bench.start(["serve", "--data", folder("ready"), ...LOOPBACK, "--admin", "127.0.0.1:0"]);
     const line = peer.announced;
     expect(Object.keys(line)).toEqual(["event", "url", "admin", "peerId", "clusterId"]);
@@ -133,7 +133,7 @@ describe("metrics", () => {
     }
   });
 
-  test("the admin address tells the status too, and refuses a Host that is not loopback", async () => {
+  test("the admin address also serves the status, and rejects a Host that is not loopback", async () => {
     const peer = await bench.start(["serve", "--data", folder("admin"), ...LOOPBACK, "--admin", "127.0.0.1:0"]);
     const admin = peer.announced["admin"] ?? "";
     expect(await (await fetch(`${admin}/status`)).json()).toMatchObject({

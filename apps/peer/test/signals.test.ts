@@ -24,7 +24,7 @@ describe("a hang-up", () => {
     },
   );
 
-  test("[OPS10] takes over the log level, and tells which settings wait for a start, or have mistakes", async () => {
+  test("[OPS10] applies the new log level, and reports settings that are invalid or need a restart", async () => {
     const file = join(bench.folder, "yarrow.yaml");
     const settings = `data: ${join(bench.folder, "reload")}\nlisten: 127.0.0.1:0\n`;
     writeFileSync(file, settings);

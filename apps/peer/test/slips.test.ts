@@ -53,7 +53,7 @@ test("a word in an old code page is refused, and U+FFFD itself is not", () => {
   expect(inShell("append note \uFFFD --data data").stderr).toContain("YARROW_PEER_NOT_RUNNING");
 });
 
-test("[CLI3] a stdout that takes no more is told once", () => {
+test("[CLI3] a write error on stdout is reported once", () => {
   const { status, stderr } = inShell("export - --from notes.backup >/dev/full");
   expect([status, stderr.match(/ENOSPC/g)]).toEqual([1, ["ENOSPC"]]);
 });

@@ -30,7 +30,7 @@ const LINK: StatusReport["links"][number] = {
   unansweredMs: 0,
 };
 
-it("[AE20] a bar shows how far a peer is that is being filled", () => {
+it("[AE20] a progress bar shows a peer's initial sync", () => {
   const show = (catchUp: StatusReport["links"][number]["catchUp"]) =>
     stripVTControlCharacters(formatLinks({ links: [{ ...LINK, catchUp }], paused: false, apart: false }));
   expect(show(null)).not.toContain("catching up");

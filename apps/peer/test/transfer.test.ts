@@ -95,7 +95,7 @@ test("[CLI38] an export that the disk refuses says so, fails, and leaves nothing
   });
 });
 
-test("[CLI36, CLI38] an import and a revert that wait for copies in vain end in time, and say what is done", async () => {
+test("[CLI36, CLI38] an import and a revert that wait for missing copies time out, and report what was done", async () => {
   const data = place("lonely");
   await using peer = await createPeer({ data, durability: { copies: 1 } });
   const handle = await peer.open("n");
@@ -204,7 +204,7 @@ test("[CLI45] an update is base64, or the numbers that JSON makes of bytes", asy
   expect(await read(saved(text))).toHaveLength(forms.length);
 });
 
-test("[CLI45] a folder is read as people copy it: folders within are parts of names, strays are left out, the rest is told", async () => {
+test("[CLI45] a folder import treats subfolders as name prefixes, skips stray files, and reports other files", async () => {
   const folder = place("copied");
   mkdirSync(join(folder, "notes"), { recursive: true });
   const write = (file: string, content: string | Uint8Array = ""): void => writeFileSync(join(folder, file), content);
@@ -226,7 +226,7 @@ test("[CLI45] a folder is read as people copy it: folders within are parts of na
   await expect(read(place("other"))).rejects.toMatchObject({ hint: expect.stringContaining("yarrow export - --data") });
 });
 
-test("[CLI39] files are named after their documents, and no two fall together", () => {
+test("[CLI39] files are named after their documents, without collisions", () => {
   expect(fileNameOf("notes/today")).toBe("notes%2Ftoday.yupdate");
   const names = ["a", "A", "..", ".", "*", "x".repeat(255), "x".repeat(256), "ü".repeat(128), "a/b", "a%2fb"];
   const files = names.map(fileNameOf);
@@ -237,7 +237,7 @@ test("[CLI39] files are named after their documents, and no two fall together", 
   }
 });
 
-test("[CLI39] an import of nothing says so, for the command that was to make it may have failed", async () => {
+test("[CLI39] an empty import is reported, because the command that produced the input may have failed", async () => {
   writeFileSync(place("nothing.jsonl"), "");
   const { code, stderr } = await run(["import", place("nothing.jsonl"), "--dry-run"]);
   expect([code, stderr]).toEqual([0, `${place("nothing.jsonl")} contains no documents\n`]);

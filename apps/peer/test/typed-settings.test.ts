@@ -60,7 +60,7 @@ describe("a configuration file", () => {
     expect(config).toMatchObject({ data: "/a", "log-level": "warn", "backup-dir": "/b", "when-missing": "degrade" });
   });
 
-  test("[CLI4] counts a key with nothing behind it as not set, and says so where that lets everybody in", () => {
+  test("[CLI4] treats a key without a value as unset, and warns if that disables authentication", () => {
     expect(ofFile('peer:\nadmin: ""\nlisten: ~\ncluster: a').config).toMatchObject({
       listen: "127.0.0.1:4321",
       peer: [],

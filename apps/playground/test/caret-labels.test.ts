@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { placeLabels } from "../src/caret-labels.ts";
 
-test("a name stands at its caret where there is room", () => {
+test("a label is placed at its caret if it fits", () => {
   expect(
     placeLabels(
       [

@@ -15,6 +15,6 @@ it.each([
   expect(readPass(tokenOf(claims), "team/notes")).toEqual({ name, access, token: tokenOf(claims) });
 });
 
-it("what is no token allows nothing", () => {
+it("a malformed token grants nothing", () => {
   expect(readPass("hello", "team/notes")).toEqual({ name: "unknown user", access: "none", token: "hello" });
 });

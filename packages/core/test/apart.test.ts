@@ -32,7 +32,7 @@ async function scene() {
   return { neighbour, file, above, listen };
 }
 
-it("[BAK15] a restored folder stands apart, whoever dials it, until it is started with peers or a cluster", async () => {
+it("[BAK15] a restored folder stays isolated, even if dialled, until it is started with peers or a cluster", async () => {
   const { neighbour, file, above, listen } = await scene();
   const data = join(above, "restored");
   expect(await restoreBackup(file, data)).toMatchObject({ apart: true, clusterId: neighbour.status().clusterId });
@@ -61,7 +61,7 @@ it("[BAK15] a restored folder stands apart, whoever dials it, until it is starte
   await until(() => isLinked(again));
 });
 
-it("[BAK15] a set of an instant stands apart too, and an address of a peer ends it as well", async () => {
+it("[BAK15] a point-in-time restore is isolated too, and a peer address ends that as well", async () => {
   const { neighbour, file, above } = await scene();
   const { takenMs } = await verifyBackup(file);
   const data = join(above, "past");
@@ -101,7 +101,7 @@ it("[BAK16] a restored folder is given another cluster, keeps its history, and n
   await until(() => isLinked(joined) && rootsEqual([joined, neighbour]));
 });
 
-it("[BAK17] a folder that was copied by hand is started apart on request, whatever else it is told, and stays so", async () => {
+it("[BAK17] a manually copied folder starts isolated on request, regardless of other options, and stays isolated", async () => {
   const { neighbour, above } = await scene();
   const peers = [neighbour.url!];
   const data = join(above, "stopped");

@@ -34,7 +34,7 @@ const ANN: AuthorizeAnswer = { user: "ann", access: "write" };
 const RITA: AuthorizeAnswer = { user: "rita", access: "read" };
 
 describe.each(releases)("y-websocket %s", (release) => {
-  it("[REL54] a reader reads on and is seen, whatever he types; nothing of it is kept anywhere", async () => {
+  it("[REL54] a read-only client keeps reading and stays visible if it types, and its edits are not stored", async () => {
     const peer = await startAuthorized({ ann: ANN, rita: RITA }, { cluster: "readers" });
     const other = await startPeer({ cluster: "readers", peers: [peer.url] });
     const ann = await joinSynced(peer, "ann", release);
@@ -52,7 +52,7 @@ describe.each(releases)("y-websocket %s", (release) => {
     expect([rita.closes, ann.closes]).toEqual([[], []]);
   });
 
-  it("[AUT2] whoever is refused is told by 4401", async () => {
+  it("[AUT2] a rejected client gets close code 4401", async () => {
     const peer = await startAuthorized({});
     const client = join(peer, "nobody", release);
     await until(() => client.closes.length > 0);
@@ -61,7 +61,7 @@ describe.each(releases)("y-websocket %s", (release) => {
     expect(peer.status().sessions).toBe(0);
   });
 
-  it("[AUT4] one whose permission has expired comes back by himself, with a new token", async () => {
+  it("[AUT4] a client whose grant has expired reconnects by itself with a new token", async () => {
     const users: Record<string, AuthorizeAnswer> = { old: { ...ANN, until: Date.now() + 600 }, new: ANN };
     const peer = await startAuthorized(users);
     const client = await joinSynced(peer, "old", release);
@@ -77,7 +77,7 @@ describe.each(releases)("y-websocket %s", (release) => {
   });
 });
 
-it("[AUT26] who has sent as much as he may reads on, and what he typed is kept", async () => {
+it("[AUT26] a rate-limited client keeps reading, and its edits are stored", async () => {
   const peer = await startAuthorized(
     { ann: ANN, reads: { user: "ann", access: "read" } },
     { userLimits: { bytes: 1_500 } },
@@ -94,7 +94,7 @@ it("[AUT26] who has sent as much as he may reads on, and what he typed is kept",
   expect([reader.closes, again.closes]).toEqual([[], []]);
 });
 
-it("[AUT1] asks before anything is made, with what the request carries", async () => {
+it("[AUT1] calls authorize with the request's data before anything is created", async () => {
   const questions: unknown[] = [];
   const authorize: Authorize = ({ request, name, token }) => {
     questions.push([request.headers.cookie, name, token, peer.status().sessions]);
@@ -108,7 +108,7 @@ it("[AUT1] asks before anything is made, with what the request carries", async (
   expect(peer.counters().sessionsOpened).toBe(0);
 });
 
-it("[AUT5] recheck asks about those who are in, and what has changed holds from then on", async () => {
+it("[AUT5] recheck authorizes open sessions again, and applies changed rights", async () => {
   const users: Record<string, AuthorizeAnswer | undefined> = { ann: ANN, rita: RITA };
   const peer = await startAuthorized(users);
   const ann = await joinSynced(peer, "ann");
@@ -125,7 +125,7 @@ it("[AUT5] recheck asks about those who are in, and what has changed holds from 
   expect(rita.closes).toEqual([]);
 });
 
-it("[AUT5] recheck also holds for those who are just being asked about", async () => {
+it("[AUT5] recheck also applies to sessions whose authorization is in progress", async () => {
   let answers: AuthorizeAnswer | undefined = ANN;
   const waiting: (() => void)[] = [];
   const authorize: Authorize = async () => {
@@ -146,7 +146,7 @@ it("[AUT5] recheck also holds for those who are just being asked about", async (
   expect(peer.counters().sessionsOpened).toBe(0);
 });
 
-it("[AUT6] who wrote stands in the history, in the changes and at other peers", async () => {
+it("[AUT6] the author appears in the history, in the change feed and on other peers", async () => {
   const peer = await startAuthorized({ ann: ANN }, { cluster: "writers" });
   const other = await startPeer({ cluster: "writers", peers: [peer.url] });
   await until(() => other.status().links.some(({ state }) => state === "open"));
@@ -163,7 +163,7 @@ it("[AUT6] who wrote stands in the history, in the changes and at other peers", 
   }
 });
 
-it("[AUT7] tells who comes and goes", async () => {
+it("[AUT7] reports when users connect and disconnect", async () => {
   const peer = await startAuthorized({ rita: RITA });
   const told: [string, SessionInfo][] = [];
   peer.on("session-opened", (session) => told.push(["opened", session]));
@@ -179,7 +179,7 @@ it("[AUT7] tells who comes and goes", async () => {
   ]);
 });
 
-it("[AUT3] an authorize that throws refuses for now, and its log has no secrets", async () => {
+it("[AUT3] an authorize that throws rejects the client temporarily, and the log has no secrets", async () => {
   const lines: unknown[] = [];
   const peer = await startPeer({
     data: temporaryFolder(),

@@ -89,7 +89,7 @@ describe("stock browsers", () => {
     ["a name of 300 bytes", "x".repeat(300)],
     ["no name", ""],
     ["a NUL in the name", "%00"],
-  ])("[LNK3] sends a stock client with %s away for good", async (_what, room) => {
+  ])("[LNK3] permanently rejects a stock client with %s", async (_what, room) => {
     const peer = await startPeer();
     const client = connectClient(urlOf(peer), room);
     await until(() => client.closes.length > 0);
@@ -117,7 +117,7 @@ describe("stock browsers", () => {
     expect(peer.documents()[0]?.name).toBe(name);
   });
 
-  it("closes who sends garbage, and leaves honest clients undisturbed", async () => {
+  it("closes a client that sends garbage, and leaves other clients undisturbed", async () => {
     const peer = await startPeer();
     const honest = await connectSynced(urlOf(peer), "n");
     for (const garbage of ["000201", "0002ff", "000005", "0000ffffffffffffffff"]) {

@@ -77,7 +77,7 @@ it("[COP1, COP9] browsers are echoed and handles saved when another peer has the
   expect(copies.peers.map(({ peerId }) => peerId)).toEqual([second.peerId]);
 });
 
-it("[COP6] a peer that is alone degrades, says so once, and waits again when the other is back", async () => {
+it("[COP6] a peer without links degrades, reports it once, and waits for copies again when the other returns", async () => {
   const lines: string[] = [];
   const primary = await startPeer({
     cluster: "copies",
@@ -100,7 +100,7 @@ it("[COP6] a peer that is alone degrades, says so once, and waits again when the
   expect((await second.show("n"))?.roots["body"]?.value).toBe("abcd");
 });
 
-it("[COP12, HIS14] a revert and an import that wait for copies end in time, or with who asked, and leave nothing behind", async () => {
+it("[COP12, HIS14] a revert and an import that wait for copies end on timeout or cancellation, and leave nothing behind", async () => {
   const data = temporaryFolder();
   const alone = await startPeer({ data, durability: { copies: 1 } });
   const handle = await alone.open("n");

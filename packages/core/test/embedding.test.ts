@@ -40,7 +40,7 @@ test("[OPS20] a piece that names an example is a part of it, as it stands", () =
   for (const [, example = "", piece = ""] of pieces) expect(read(example)).toContain(piece);
 });
 
-test("[OPS20] every page that tells how to install tells the same", () => {
+test("[OPS20] every page gives the same installation instructions", () => {
   const pages = globSync(["*.md", "{docs,apps,packages}/**/*.md"], {
     cwd: repository,
     exclude: (path) => path.endsWith("node_modules"),

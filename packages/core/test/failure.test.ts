@@ -33,7 +33,7 @@ describe("a store that fails", () => {
     expect((await again.show("n"))?.roots["body"]?.value).toBe("safe");
   });
 
-  it("[API11] refuses writes while it is full, keeps reading, and takes writes again when there is room", async () => {
+  it("[API11] refuses writes while it is full, keeps reading, and accepts writes again when there is space", async () => {
     const { peer, store } = await startOnStore(temporaryFolder());
     const handle = await peer.open("n");
     append(handle, "before");

@@ -50,7 +50,7 @@ function join(where, name, token, Provider = Provider4, doc = new Y.Doc()) {
 describe.each(Object.keys(PROVIDERS))("@hocuspocus/provider %s", (release) => {
   const Provider = PROVIDERS[release];
 
-  it("[HOC6] the program hears a page's message, answers it, and tells all pages of that document", async () => {
+  it("[HOC6] the program receives a page's message, answers it, and broadcasts to all pages of that document", async () => {
     const peer = await startPeer({ authorize });
     peer.on("stateless", ({ name, user, payload, reply }) => {
       reply("thanks");
@@ -93,7 +93,7 @@ describe.each(Object.keys(PROVIDERS))("@hocuspocus/provider %s", (release) => {
     expect((await peer.show("team/notes")).roots.body.value).toBe("and there, from here");
   });
 
-  it("[HOC2] shows its token in its own way; a reader's edits stay with him, and he knows it", async () => {
+  it("[HOC2] sends its token in its own protocol; a reader's edits stay local and are reported as unsaved", async () => {
     const peer = await startPeer({ authorize });
     const ann = join({ url: peer.url }, "notes", "ann", Provider);
     const rita = join({ url: peer.url }, "notes", "rita", Provider);
@@ -111,7 +111,7 @@ describe.each(Object.keys(PROVIDERS))("@hocuspocus/provider %s", (release) => {
     expect(entries.flatMap(({ writers }) => writers.map(({ principal }) => principal))).toEqual(["ann"]);
   });
 
-  it("[HOC1, REL52] is seen again after its line broke, and sees the others", async () => {
+  it("[HOC1, REL52] is visible again after a reconnect, and sees the other users", async () => {
     const peer = await startPeer();
     const pages = ["Ann", "Bob", "Cid"].map((user) => {
       const { provider } = join({ url: peer.url, delay: 10, minDelay: 10 }, "notes", undefined, Provider);
@@ -156,7 +156,7 @@ it("[HOC3] one connection carries many documents, each for itself", async () => 
   await until(() => peer.status().sessions === 0);
 });
 
-it("[HOC4] whose permission has ended comes back with a new token, and has lost nothing", async () => {
+it("[HOC4] reconnects with a new token when its grant expires, and loses nothing", async () => {
   const users = { old: { ...USERS.ann, until: Date.now() + 500 }, new: USERS.ann };
   const peer = await startPeer({ authorize: ({ token }) => users[token] });
   let token = "old";
@@ -170,7 +170,7 @@ it("[HOC4] whose permission has ended comes back with a new token, and has lost 
   expect((await peer.show("notes")).roots.body.value).toBe("typed meanwhile");
 });
 
-it("[HOC2] who is refused can show another token on the same connection, whatever he sends first", async () => {
+it("[HOC2] can send another token on the same connection after a rejection, whatever it sends first", async () => {
   const peer = await startPeer({ authorize });
   const shown = ["nobody", "ann"];
   const asked = [];
@@ -188,7 +188,7 @@ it("[HOC2] who is refused can show another token on the same connection, whateve
   expect((await peer.show("notes")).roots.body.value).toBe("typed meanwhile");
 });
 
-it("[HOC2] a reader who has changed nothing has nothing unsaved", async () => {
+it("[HOC2] a reader without edits has no unsaved changes", async () => {
   const peer = await startPeer({ authorize });
   const ann = join({ url: peer.url }, "notes", "ann");
   ann.text.insert(0, "Ann");
@@ -208,7 +208,7 @@ it("[HOC2] a reader who has changed nothing has nothing unsaved", async () => {
   expect(other.provider.hasUnsyncedChanges).toBe(true);
 });
 
-it("[HOC1] a page's messages to its application reach nobody else, and cost nothing", async () => {
+it("[HOC1] a page's stateless messages reach no other page, and store nothing", async () => {
   const peer = await startPeer();
   const [ann, bob] = [join({ url: peer.url }, "notes"), join({ url: peer.url }, "notes")];
   const heard = [];
@@ -220,7 +220,7 @@ it("[HOC1] a page's messages to its application reach nobody else, and cost noth
   expect(heard).toEqual([]);
 });
 
-it("[HOC6] a listener that rejects is told of, and ends nothing", async () => {
+it("[HOC6] a listener that rejects is reported, and closes nothing", async () => {
   const told = [];
   const peer = await startPeer({ log: ({ message }) => told.push(message) });
   peer.on("stateless", async ({ payload }) => JSON.parse(payload));
@@ -263,7 +263,7 @@ it("[HOC7] where the program has chosen the document, a page gets no other", asy
   expect(peer.status().sessions).toBe(1);
 });
 
-describe("who has not signed in", () => {
+describe("an unauthenticated client", () => {
   async function knock(authorize) {
     const client = new WebSocket((await startPeer({ authorize })).url);
     onTestFinished(() => client.terminate());
@@ -294,7 +294,7 @@ describe("who has not signed in", () => {
     await expect.poll(() => asked).toEqual(["notes", "behind"]);
   });
 
-  it("[HOC8] is disconnected for a large frame that is not an edit, and heard no more", async () => {
+  it("[HOC8] is disconnected for a large frame that is not an edit, and its later frames are ignored", async () => {
     const asked = [];
     const client = await knock(({ name }) => asked.push(name) && false);
     client.send(tokenFrame("notes", "eve"));
@@ -354,7 +354,7 @@ describe("who has not signed in", () => {
   });
 });
 
-it("[AUT27] who shares an address with a crowd that is refused waits for a while, and keeps what he has", async () => {
+it("[AUT27] is delayed if many rejected clients share its address, and keeps its open documents", async () => {
   let refuse;
   const refusing = new Promise((resolve) => (refuse = resolve));
   const peer = await startPeer({
@@ -382,7 +382,7 @@ it("[AUT27] who shares an address with a crowd that is refused waits for a while
   crowd.close();
 });
 
-describe("what a first frame is", () => {
+describe("protocol detection from the first frame", () => {
   it.each([
     [frame(5, "notes", 2, 0, 3, "ann"), true, "a token"],
     [frame(5, "notes", 0, 0, 1, 0), true, "a state vector"],
@@ -401,7 +401,7 @@ describe("what a first frame is", () => {
     expect(speaksHocuspocus(bytes)).toBe(expected);
   });
 
-  it("[HOC5] who says it in the way of y-websocket, without a token where one is needed, is refused as ever", async () => {
+  it("[HOC5] a y-websocket client without a required token is still rejected", async () => {
     const peer = await startPeer({ authorize: () => undefined });
     const client = new WebSocket(`${peer.url}/notes`);
     await once(client, "open");

@@ -79,7 +79,7 @@ describe("handleUpgrade", () => {
     response.resume();
   });
 
-  it("[AUT9] without authorize lets in this machine alone, and says what would let in others", async () => {
+  it("[AUT9] without authorize admits only local clients, and names the options that admit others", async () => {
     const peer = await createInner({ cluster: "x" });
     const host = await serveAll(peer);
     await connectSynced(`ws://${host}`, "n");

@@ -34,7 +34,7 @@ describe("a page that leaves as soon as it is in sync", () => {
 });
 
 describe("a client of a peer that stops", () => {
-  it("[API21] is heard until it has been told, and then has left", async () => {
+  it("[API21] is read from until it receives the close frame, and then disconnects", async () => {
     const { sessions, client, events } = await connectOne();
     client.pause();
     const closed = sessions.closeAll();

@@ -17,7 +17,7 @@ async function readiness(peer: Peer): Promise<readonly [number, unknown]> {
   return [answer.status, await answer.json()];
 }
 
-it("[FIL5] browsers and health checks wait for what the others hold, handles do not; every stock provider is then let in", async () => {
+it("[FIL5] browsers and health checks wait for the initial sync, handles do not; every stock provider is then admitted", async () => {
   const full = await startPeer({ cluster: "c" });
   await write(full, "handbook", "Chapter 1");
   await full.pauseLinks(true);
@@ -47,7 +47,7 @@ it("[FIL5] browsers and health checks wait for what the others hold, handles do 
   expect(await readiness(peer)).toEqual([200, { status: "ready" }]);
 });
 
-it("[FIL5] a peer that was told of nobody, and a folder that held something before, never wait", async () => {
+it("[FIL5] a peer without peer addresses, and a folder with earlier data, never wait", async () => {
   const data = temporaryFolder();
   const alone = await startPeer({ data });
   expect(alone.status().state).toBe("ready");
@@ -56,7 +56,7 @@ it("[FIL5] a peer that was told of nobody, and a folder that held something befo
   expect(told.status()).toMatchObject({ state: "ready", filling: undefined });
 });
 
-it("[FIL4] who finds nobody serves what is here after a while, says so, and does not wait again", async () => {
+it("[FIL4] a peer that reaches no other serves its own data after a timeout, reports it, and does not wait again", async () => {
   const data = temporaryFolder();
   const lines: LogLine[] = [];
   const options = { data, cluster: "c", peers: ["ws://127.0.0.1:9"] };

@@ -115,7 +115,7 @@ describe("checkOptions", () => {
     expect(() => checkOptions({ data: "x", discovery: "false" } as never)).toThrow(/true or false/);
   });
 
-  it("[AUT25] listens for other machines where people sign in and a proxy encrypts", () => {
+  it("[AUT25] listens on a public address with authentication and a TLS proxy", () => {
     const authorize = () => undefined;
     const options = { data: "x", listen: "0.0.0.0:1", authorize };
     expect(() => checkOptions(options)).toThrow(/tokens and documents/);

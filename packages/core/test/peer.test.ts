@@ -57,7 +57,7 @@ describe("createPeer", () => {
     expect(again.processId).not.toBe(first.processId);
   });
 
-  it("[API5] founds a cluster when it knows nobody, and joins one when it knows somebody", async () => {
+  it("[API5] founds a cluster if it has no peer addresses, and joins one otherwise", async () => {
     const founder = await startPeer();
     expect(founder.status()).toMatchObject({ state: "ready", clusterId: expect.stringMatching(/^[0-9a-f]{32}$/) });
     await write(founder, "n");
@@ -67,7 +67,7 @@ describe("createPeer", () => {
     expect(rootsEqual([founder, joiner])).toBe(true);
   });
 
-  it("[API5] waits while nobody can be reached: not ready, and browsers told to come back", async () => {
+  it("[API5] is not ready while no peer is reachable, and asks browsers to retry", async () => {
     const joiner = await startPeer({ peers: ["ws://127.0.0.1:1"] });
     expect(joiner.status()).toMatchObject({ state: "joining", clusterId: undefined });
     const ready = await fetch(`${joiner.url?.replace("ws:", "http:")}/readyz`);
@@ -290,7 +290,7 @@ describe("Peer", () => {
     expect(far.provider.wsconnected).toBe(true);
   });
 
-  it("shows a newcomer at once who is at a document on another peer, and tells nobody else", async () => {
+  it("shows a new session the document's users on another peer at once, and notifies no other session", async () => {
     const [first, second, third] = (await startLine(3)) as [Peer, Peer, Peer];
     const near = await connectSynced(first.url ?? "", "n");
     near.provider.awareness.setLocalState({ user: "ada" });
@@ -300,7 +300,7 @@ describe("Peer", () => {
     expect(second.status().sessions).toBe(0);
   });
 
-  it("pauses so many peers by name, and no more", async () => {
+  it("limits the number of peers that are paused by name", async () => {
     const peer = await startPeer();
     for (let index = 0; index < 1_024; index++) await peer.pauseLinks(true, `ws://127.0.0.1:${index}`);
     await peer.pauseLinks(true, "ws://127.0.0.1:0");
@@ -310,7 +310,7 @@ describe("Peer", () => {
     await expect(peer.pauseLinks(true, "x".repeat(513))).rejects.toMatchObject({ code: "YARROW_LINK_NOT_FOUND" });
   });
 
-  it("[MEM28, LNK20] tells why there is no link, and forgets only who is neither linked nor configured", async () => {
+  it("[MEM28, LNK20] reports why there is no link, and forgets only peers that are neither linked nor configured", async () => {
     const away = "ws://127.0.0.1:1";
     const peer = await startPeer({ cluster: "test", peers: [away] });
     await until(() => peer.status().links.some(({ trouble }) => trouble !== undefined));

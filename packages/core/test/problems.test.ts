@@ -12,7 +12,7 @@ import { startPeer, until } from "./peers.ts";
 /** Time is the test's, sockets are not. */
 const holdTimers = (): void => void vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "setInterval"] });
 
-it("[OPS13] what is missing is logged when it begins and ends, not each time it is told", () => {
+it("[OPS13] a problem is logged when it begins and ends, not each time it is reported", () => {
   holdTimers();
   const lines: LogLine[] = [];
   const problems = new Problems((line) => void lines.push(line));
@@ -61,7 +61,7 @@ it("[OPS13] a peer that serves regardless takes its admin address when it is fre
   expect(problems.all).toEqual([]);
 });
 
-it("[OPS13] a disk that was full at the start is told, and tried until there is room", () => {
+it("[OPS13] a disk that was full at the start is reported, and retried until there is space", () => {
   holdTimers();
   const lines: string[] = [];
   const store = { full: true, probeSpace: vi.fn<() => void>() };

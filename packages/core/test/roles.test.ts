@@ -29,7 +29,7 @@ async function writersAt(peer: Peer): Promise<{ readonly headers: Headers; reado
   return { headers: response.headers, body: await response.json() };
 }
 
-it("[ROL4, ROL5, ROL14, ROL15] all are equal, and no door of a follower takes a write", async () => {
+it("[ROL4, ROL5, ROL14, ROL15] all peers converge, and no endpoint of a follower accepts a write", async () => {
   const peers = await startTree();
   const [primary, ...followers] = peers;
   const author = await connectSynced(urlOf(primary), "n");

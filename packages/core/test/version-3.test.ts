@@ -32,7 +32,7 @@ function typesIn(frames: readonly Buffer[]): number[] {
   });
 }
 
-it("[HND25] is greeted, heard and fed, and is told nothing that it does not know", async () => {
+it("[HND25] completes the handshake, syncs both ways, and is sent no message that it does not know", async () => {
   const peer = await startPeer({ cluster: "old and new" });
   const old = await RawClient.link(peer.url ?? "");
   const { clusterId = "" } = peer.status();
@@ -65,7 +65,7 @@ it("[HND25] is greeted, heard and fed, and is told nothing that it does not know
   expect(peer.status().links[0]?.state).toBe("open");
 });
 
-it("whose versions are too old is refused with who is to be upgraded", async () => {
+it("a peer with an outdated protocol version is rejected, and the error names the side to upgrade", async () => {
   const peer = await startPeer({ cluster: "old and new" });
   const old = await RawClient.link(peer.url ?? "");
   old.send(frame(`010000010001${peer.status().clusterId}${PEER}${PROCESS}00000000000003`));

@@ -56,7 +56,7 @@ function silent(storage: MemoryStore): ObjectStore {
   });
 }
 
-it("[ARC12] what clients write goes while the comparison of the whole set waits for an answer", async () => {
+it("[ARC12] client edits are uploaded while the comparison of the whole set waits for a response", async () => {
   const { peer, open } = await start();
   const storage = new MemoryStore();
   const stop = new AbortController();
@@ -70,7 +70,7 @@ it("[ARC12] what clients write goes while the comparison of the whole set waits 
   expect(await holds(storage, "first")).toBe(false);
 });
 
-it("[ARC12] what the last start left goes in the first turn, also where nobody says whether others have brought it", async () => {
+it("[ARC12] edits left from the last run are uploaded in the first pass, even if other peers' uploads are unknown", async () => {
   const { peer, open, bringAll } = await start();
   const storage = new MemoryStore();
   await bringAll(storage);
@@ -82,7 +82,7 @@ it("[ARC12] what the last start left goes in the first turn, also where nobody s
   expect([await holds(storage, "own"), await holds(storage, "of another")]).toEqual([true, true]);
 });
 
-it("[ARC13] a place that was emptied is filled again", async () => {
+it("[ARC13] an emptied archive location is filled again", async () => {
   const { bringAll } = await start();
   const storage = new MemoryStore();
   await bringAll(storage);
@@ -91,7 +91,7 @@ it("[ARC13] a place that was emptied is filled again", async () => {
   expect(await holds(storage, "first")).toBe(true);
 });
 
-it("[ARC13] also under a peer that runs", async () => {
+it("[ARC13] an emptied archive location is also filled again by a running peer", async () => {
   const storage = new MemoryStore();
   const archiver = await (await start()).bringAll(storage);
   storage.objects.clear();
@@ -100,7 +100,7 @@ it("[ARC13] also under a peer that runs", async () => {
   expect(await holds(storage, "first")).toBe(true);
 });
 
-it("[ARC13] without its mark a peer brings what an object held that was taken away", async () => {
+it("[ARC13] a peer that lost its archive cursor uploads the content of a removed object again", async () => {
   const { bringAll, loseMark } = await start();
   const storage = new MemoryStore();
   await bringAll(storage);
@@ -111,7 +111,7 @@ it("[ARC13] without its mark a peer brings what an object held that was taken aw
 });
 
 it.each([false, true])(
-  "[ARC11] an erasure is followed, and takes no later life with it (mark lost: %s)",
+  "[ARC11] an erasure reaches the archive, and spares later incarnations (cursor lost: %s)",
   async (isLost) => {
     const { peer, bringAll, loseMark } = await start();
     const storage = new MemoryStore();
@@ -127,7 +127,7 @@ it.each([false, true])(
   },
 );
 
-it("[ARC11] an erasure is followed by a peer that was away until the name was written anew", async () => {
+it("[ARC11] an erasure is applied by a peer that was offline until the name was reused", async () => {
   const { peer, folder, bringAll } = await start();
   const storage = new MemoryStore();
   await write(peer, "private", "the secret");
@@ -171,7 +171,7 @@ it("[ARC9] a peer that ends leaves nothing in the archive of another cluster", a
   expect(await holds(storage, "of the second")).toBe(false);
 });
 
-it("[ARC9] a running peer stops writing to a place that another cluster has taken over", async () => {
+it("[ARC9] a running peer stops writing to an archive location that another cluster has taken over", async () => {
   const storage = new MemoryStore();
   const { peer, bringAll } = await start("first");
   const archiver = await bringAll(storage);

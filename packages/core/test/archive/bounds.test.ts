@@ -13,7 +13,7 @@ import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { archived, turn, write } from "./archived.ts";
 import { MemoryStore } from "./memory-store.ts";
 
-it("[ARC8] changes that left the history before they were archived are told as a gap, and no document is missing", async () => {
+it("[ARC8] changes that left the history before they were archived are reported as a gap, and no document is missing", async () => {
   const folder = temporaryFolder();
   const peer = await startPeer({ data: folder, cluster: "test", historyMs: 1, limits: { sweepIntervalMs: 20 } });
   const storage = new MemoryStore();
@@ -37,14 +37,14 @@ it("[ARC8] changes that left the history before they were archived are told as a
   }
 });
 
-it("[ARC8] what is not archived stays in the log for a day longer, and no longer", () => {
+it("[ARC8] unarchived changes stay in the log for exactly one more day", () => {
   const archive = new PeerArchive({ options: { url: "file:///nowhere" }, folder: "", log: () => undefined });
   const day = 24 * 3_600_000;
   // Nothing is known of the archive yet.
   expect(archive.holdBack(10 * day)).toBe(9 * day);
 });
 
-it("[ARC9] the archive of one cluster is not written by another, and a copy that stands apart writes none", async () => {
+it("[ARC9] a cluster does not write to another cluster's archive, and an isolated copy writes to none", async () => {
   const above = temporaryFolder();
   const url = pathToFileURL(join(above, "archive")).href;
   const first = await startPeer({ cluster: "first", archive: { url } });
@@ -59,7 +59,7 @@ it("[ARC9] the archive of one cluster is not written by another, and a copy that
   expect(second.status()).toMatchObject({ state: "ready", archive: { written: { objects: 0 } } });
 });
 
-it("[ARC9] an archive that cannot be is refused before anything is opened", async () => {
+it("[ARC9] an invalid archive setting is rejected before anything is opened", async () => {
   const day = 24 * 3_600_000;
   const url = "file:///nowhere";
   for (const options of [

@@ -7,7 +7,7 @@ import { DeduplicationIndex } from "../../src/archive/deduplication-index.ts";
 import { KeyMaker } from "../../src/archive/keys.ts";
 import { MemoryStore } from "./memory-store.ts";
 
-it("[ARC7] a look reads a part of it, and after a failure the next one goes on", async () => {
+it("[ARC7] a scan reads part of the archive, and the next one resumes after a failure", async () => {
   const storage = new MemoryStore();
   const keys = new KeyMaker("bbbbbbbbbbbb", "01");
   const arrivedMs = Date.now();

@@ -117,7 +117,7 @@ it.each([
   }
 });
 
-it("[ARC10] all who wrote it stay fenced when its objects are merged", async () => {
+it("[ARC10] all clients of an erased document stay fenced when its objects are merged", async () => {
   const storage = new MemoryStore();
   const keys = new KeyMaker("aaaaaaaaaaaa", "01");
   const writers = [new Y.Doc(), new Y.Doc()];

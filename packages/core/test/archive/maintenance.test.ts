@@ -59,7 +59,7 @@ class History {
   }
 }
 
-it.each(seeds(3))("[ARC3] seed %i: every second is told as it was", async (seed) => {
+it.each(seeds(3))("[ARC3] seed %i: the state at every second is preserved", async (seed) => {
   const random = createRandom(seed);
   const storage = new MemoryStore();
   const flaky = failing(storage, random, 0.01);

@@ -25,7 +25,7 @@ it("[ARC14] of a set that was brought in the order of its keys, a small part of 
   }
 });
 
-it("[ARC14] an object whose name tells no keys may hold any", async () => {
+it("[ARC14] an object whose name has no key range may hold any key", async () => {
   const storage = new MemoryStore();
   await storage.put(keys.log(rows).replace(/-\w+-\w+$/, ""), encodeObject(rows));
   for (const { name } of [rows[0]!, rows.at(-1)!]) {

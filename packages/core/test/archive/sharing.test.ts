@@ -12,7 +12,7 @@ import { archived, turn, write } from "./archived.ts";
 import { MemoryStore } from "./memory-store.ts";
 
 // Turn by turn: left to themselves on a busy machine, peers rightly bring what another is seconds late with.
-it("[ARC4] what peers share is stored once, and what a peer cannot bring the others bring", async () => {
+it("[ARC4] shared changes are stored once, and other peers upload those that one peer cannot", async () => {
   const { signal } = new AbortController();
   const storage = new MemoryStore();
   const peers = [];
@@ -59,7 +59,7 @@ it("[ARC4] running peers fill one archive, also with what one wrote that has non
   expect(documents.alive).toBe(31);
 });
 
-it("[ARC5] while the place is away the peer goes on and says so, and then it catches up", async () => {
+it("[ARC5] during an object store outage the peer keeps working, reports it, and catches up afterwards", async () => {
   const above = temporaryFolder();
   const folder = join(above, "archive");
   const url = pathToFileURL(folder).href;

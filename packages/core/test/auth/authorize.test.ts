@@ -11,7 +11,7 @@ function authorizer(authorize: (question: AuthorizeQuestion) => unknown, timeout
   return { made, lines, ask: () => made.ask({ headers: {}, url: "/notes/today" }, "notes/today") };
 }
 
-describe("where a token is found", () => {
+describe("token lookup", () => {
   it.each([
     ["in the address", { url: "/notes/today?token=a%2Eb&x=1", headers: {} }, "a.b"],
     ["in a whole address", { url: "https://notes.example/documents/x?token=a.b", headers: {} }, "a.b"],
@@ -23,8 +23,8 @@ describe("where a token is found", () => {
   });
 });
 
-describe("what an answer grants", () => {
-  it("what it says, to whom it says, until then", async () => {
+describe("the result of authorize", () => {
+  it("grants the given access to the given user until the given time", async () => {
     const questions: AuthorizeQuestion[] = [];
     const until = Date.now() + 60_000;
     const { made } = authorizer((question) => {
@@ -36,18 +36,18 @@ describe("what an answer grants", () => {
     expect(questions).toEqual([{ request, name: undefined, token: "t" }]);
   });
 
-  it("without an end where none is given", async () => {
+  it("does not expire unless it has an expiry time", async () => {
     const { ask } = authorizer(async () => ({ user: "", access: "read" }));
     expect(await ask()).toEqual({ granted: true, user: "", access: "read", until: Infinity });
   });
 
-  it.each([undefined, null, false])("nothing for %s, for good", async (answer) => {
+  it.each([undefined, null, false])("is a permanent denial for %s", async (answer) => {
     const { ask, lines } = authorizer(() => answer);
     expect(await ask()).toMatchObject({ granted: false, because: "denied" });
     expect(lines).toEqual([]);
   });
 
-  it("nothing when it has ended already", async () => {
+  it("grants nothing if it has already expired", async () => {
     // Seconds in the place of milliseconds: the reason shows it.
     const { ask } = authorizer(() => ({ user: "ann", access: "read", until: Date.now() / 1_000 + 3_600 }));
     const reason = expect.stringContaining("valid until 1970");
@@ -64,7 +64,7 @@ describe("what an answer grants", () => {
     [{ user: "ann", access: "read", until: "tomorrow" }, "until"],
     [{ refusal: 42 }, "refusal must be a string"],
     [{ refusal: null }, "user"],
-  ])("nothing for %j, and the log says why", async (answer, mistake) => {
+  ])("grants nothing for %j, and the log says why", async (answer, mistake) => {
     const { ask, lines } = authorizer(() => answer);
     expect(await ask()).toMatchObject({ granted: false, because: "failed" });
     expect(lines).toMatchObject([{ level: "error", fields: { error: expect.stringContaining(mistake) } }]);
@@ -72,7 +72,7 @@ describe("what an answer grants", () => {
 });
 
 describe("an authorize that fails", () => {
-  it("refuses when it throws; the log tells it once, without secrets", async () => {
+  it("rejects the client when it throws, and logs that once without secrets", async () => {
     const { made, lines } = authorizer(({ request, token }) => {
       throw new Error(`no session for ${request.headers.cookie}, ${request.url}, ${token}`);
     });
@@ -85,7 +85,7 @@ describe("an authorize that fails", () => {
     expect(JSON.stringify(lines)).not.toContain("secret");
   });
 
-  it("refuses when it rejects with what is no error", async () => {
+  it("rejects the client when it rejects with a value that is not an Error", async () => {
     const unprintable = Object.assign(new Error("x"), { message: Symbol("x") });
     for (const thrown of [Object.create(null), unprintable]) {
       const { ask, lines } = authorizer(() => Promise.reject(thrown));
@@ -94,7 +94,7 @@ describe("an authorize that fails", () => {
     }
   });
 
-  it("refuses when it is silent, and others have their turn", async () => {
+  it("rejects the client when it times out, and other requests proceed", async () => {
     let isHanging = true;
     const { ask, lines } = authorizer(
       () => (isHanging ? new Promise(() => undefined) : { user: "ann", access: "read" }),
@@ -110,7 +110,7 @@ describe("an authorize that fails", () => {
   });
 });
 
-it("a crowd is asked about in turns, in the order in which it came", async () => {
+it("a burst of requests is authorized in batches, in order of arrival", async () => {
   const started: (() => void)[] = [];
   let most = 0;
   let running = 0;

@@ -30,12 +30,12 @@ describe("a page of another site", () => {
     expect((await asked("http://localhost:3000")).headers.get("access-control-allow-origin")).toBe("*");
   });
 
-  it("[LNK23] is let in where it is listed, and where the peer is insecure", async () => {
+  it("[LNK23] is admitted if its origin is listed, or if the peer is insecure", async () => {
     expect(await openAs(await startPeer({ allowOrigins: [FOREIGN] }), FOREIGN)).toBe("open");
     expect(await openAs(await startPeer({ insecure: true }), FOREIGN)).toBe("open");
   });
 
-  it("[LNK23] uses a folder of the release before as it always did, and the log tells of it", async () => {
+  it("[LNK23] is still admitted with a folder from the previous release, and the log reports it", async () => {
     const data = temporaryFolder();
     await (await startPeer({ data })).close();
     const database = new Database(join(data, "yarrow.db"));

@@ -26,7 +26,7 @@ describe("a peer on loopback with a new folder", () => {
     ["app://obsidian.md", "an installed app"],
     ["capacitor://localhost", "an installed app"],
     ["chrome-extension://abcdefgh", "an extension"],
-  ])("[LNK23] lets in %s: %s", (origin) => {
+  ])("[LNK23] admits %s: %s", (origin) => {
     expect(door().isLetIn(origin)).toBe(true);
   });
 
@@ -67,8 +67,8 @@ describe("a peer behind a proxy", () => {
   });
 });
 
-describe("what an operator says", () => {
-  it("[LNK23] a list lets in its origins, however written, and no others but those of this machine", () => {
+describe("the configured origins", () => {
+  it("[LNK23] a list admits its origins in any spelling, and otherwise only local ones", () => {
     const { isLetIn } = door({ allowOrigins: ["https://notes.example"], insecure: true });
     expect(isLetIn("https://notes.example")).toBe(true);
     expect(isLetIn("http://localhost:1")).toBe(true);
@@ -77,12 +77,12 @@ describe("what an operator says", () => {
     expect(isLetIn("http://notes.example")).toBe(false);
   });
 
-  it("[LNK23] insecure, or a star, lets in any", () => {
+  it("[LNK23] insecure, or a wildcard, admits any origin", () => {
     for (const changes of [{ insecure: true }, { allowOrigins: ["*"] }])
       expect(door(changes).isLetIn("http://other-site.example")).toBe(true);
   });
 
-  it("[LNK23] a folder of the release before lets in all, and the log tells once whom a new one would refuse", () => {
+  it("[LNK23] a folder from the previous release admits all origins, and logs once which a new folder would reject", () => {
     const { isLetIn, lines } = door({ isOpen: true });
     for (let i = 0; i < 3; i++) expect(isLetIn("http://other-site.example")).toBe(true);
     expect(lines).toMatchObject([{ level: "warn", message: expect.stringContaining("would reject") }]);
@@ -104,7 +104,7 @@ describe("what an operator says", () => {
   });
 });
 
-describe("a peer whose program says who may come in", () => {
+describe("a peer with an authorize function", () => {
   const proxied = { "x-forwarded-for": "192.0.2.1", host: "notes.example" };
 
   it.each([
@@ -117,7 +117,7 @@ describe("a peer whose program says who may come in", () => {
     ],
     ["http://localhost:5173", proxied, "a page of this machine"],
     ["app://obsidian.md", proxied, "an installed app"],
-  ])("[AUT10] lets in %s, %j: %s", (origin, headers) => {
+  ])("[AUT10] admits %s, %j: %s", (origin, headers) => {
     expect(door({ authorizes: true }).isLetIn(origin, headers)).toBe(true);
   });
 

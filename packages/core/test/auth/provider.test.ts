@@ -70,7 +70,7 @@ it.each(["", "<html>Installing</html>", "{}", '{"keys":null}', '{"keys":["one"]}
   },
 );
 
-it("[AUT23] a provider that was not ready is asked again in a moment, and the log says that nobody can sign in", async () => {
+it("[AUT23] a provider that was not ready is retried shortly, and the log says that authentication is unavailable", async () => {
   const provider = await startProvider();
   let now = Date.now();
   const lines: string[] = [];
@@ -88,7 +88,7 @@ it("[AUT23] a provider that was not ready is asked again in a moment, and the lo
   expect(await ask(await sign(old!))).toMatchObject({ user: "ann" });
 });
 
-it("grace is for a provider that is away, and not for a peer that has just been started", async () => {
+it("the grace period applies to a provider outage, not to a peer that has just started", async () => {
   const provider = await startProvider();
   const folder = temporaryFolder();
   await provider.tell(old!.publicKey);

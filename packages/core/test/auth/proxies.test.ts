@@ -27,7 +27,7 @@ it.each([
   expect(client(known, remoteAddress, forwarded)).toBe(expected);
 });
 
-it("[AUT24] what is no address is refused by name", () => {
+it("[AUT24] an invalid address is rejected by name", () => {
   expect(() => new Proxies(["proxy.example"])).toThrow(
     /behind-proxy .*must name addresses of proxies: .*proxy\.example/,
   );

@@ -64,7 +64,7 @@ describe("a token of the application", () => {
     });
   });
 
-  it("is of somebody with a number, too", async () => {
+  it("may have a numeric subject", async () => {
     const token = (sub: unknown): Promise<string> =>
       new SignJWT({ sub: sub as string, docs: { "*": "read" } })
         .setProtectedHeader({ alg: "ES256" })
@@ -77,7 +77,7 @@ describe("a token of the application", () => {
       });
   });
 
-  it("that has expired ends in the past, unless there is grace", async () => {
+  it("that has expired gives an expired grant, unless there is a grace period", async () => {
     const token = await tokenFor({ "*": "read" });
     const clock = (): number => Date.now() + 10 * DAY_MS;
     const expired = (await ask({ ...ONE_KEY, clock }, token)) as { until: number };
@@ -90,13 +90,13 @@ describe("a token of the application", () => {
   });
 });
 
-describe("what is refused", () => {
+describe("rejections", () => {
   async function signed(claims: JWTPayload, header: { alg: string } = { alg: "ES256" }): Promise<string> {
     const { privateKey } = await generateKeyPair(header.alg);
     return new SignJWT(claims).setProtectedHeader(header).setExpirationTime("1h").sign(privateKey);
   }
 
-  it("[AUT22] says what is wrong, and never what the token was", async () => {
+  it("[AUT22] give the reason, and never the token", async () => {
     const soon = Math.floor(Date.now() / 1_000) + 600;
     const [head = "", body = ""] = (await tokenFor({ "*": "write" })).split(".");
     const none = Buffer.from('{"alg":"none"}').toString("base64url");
@@ -137,7 +137,7 @@ describe("what is refused", () => {
     expect(answer).toEqual({ refusal: `the token's issuer is not configured: "https://id.test/"` });
   });
 
-  it("with several keys the reason is that of the right one, and a clock that is behind refuses nobody for good", async () => {
+  it("with several keys the reason comes from the matching key, and a slow clock causes no permanent rejection", async () => {
     const later = Math.floor(Date.now() / 1_000) + 300;
     const token = await new SignJWT({ sub: "ann", docs: { "*": "read" }, exp: later + 900, nbf: later })
       .setProtectedHeader({ alg: "ES256" })
@@ -161,7 +161,7 @@ describe("what is refused", () => {
     [{ keys: [key.publicKey], documents: { "org/*": "wirte" } }, "the level must be one of read, write, manage"],
     [{ secret: "short", issuer: "i", audience: "a" }, "32 bytes"],
     [{ secret: "x".repeat(32), issuer: "i", audience: "a", algorithms: ["RS256"] }, "HS256"],
-  ])("settings like %o, in words", (issuer, reason) => {
+  ])("of settings like %o have a readable message", (issuer, reason) => {
     expect(() => authorizeByToken({ issuers: [issuer] })).toThrow(reason);
   });
 });
@@ -245,7 +245,7 @@ describe("a token of an identity provider", () => {
     expect(answer).toEqual({ refusal: 'the token is for another audience: "notes"' });
   });
 
-  it("[AUT23] is known after the provider has taken new keys, and with those of before while it is away, also after a start", async () => {
+  it("[AUT23] is accepted after a key rotation, and with cached keys during a provider outage, also after a restart", async () => {
     const provider = await startProvider();
     const folder = temporaryFolder();
     let now = Date.now();

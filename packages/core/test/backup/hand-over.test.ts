@@ -9,7 +9,7 @@ import { startPeer, temporaryFolder, until } from "../peers.ts";
 /** What a command of another unit or container says: a folder of that path, and another one. */
 const WRONG_REGION = { device: "1", number: "1" };
 
-it("[BAK18] a backup where the peer sees other folders than the command is taken in the data folder, and is gone from there when it was fetched", async () => {
+it("[BAK18] if the peer and the command see different folders, a backup is staged in the data folder and removed after download", async () => {
   const data = temporaryFolder();
   const peer = await startPeer({ data });
   const wanted = join(temporaryFolder(), "notes.backup");
@@ -28,7 +28,7 @@ it("[BAK18] a backup where the peer sees other folders than the command is taken
   expect((await askPeer(data, "GET", `/backup/${offered}`)).status).toBe(404);
 });
 
-it("[BAK18] who does not say what folder he sees gets his backup where he asked for it", async () => {
+it("[BAK18] a caller that does not identify its folder gets the backup at the requested path", async () => {
   const data = temporaryFolder();
   const peer = await startPeer({ data });
   const wanted = join(temporaryFolder(), "notes.backup");

@@ -53,7 +53,7 @@ it("[BAK8] an empty folder is taken, and two restores of one backup are two peer
   expect(restore(file, makeTemporaryFolder()).peerId).not.toBe(peerId);
 });
 
-it("[BAK21] people sign in at it with the keys that an invitation told the peer that was backed up", async () => {
+it("[BAK21] a restored peer authenticates users with the keys that the original received in an invitation", async () => {
   const invited = makeTemporaryFolder();
   openFilled(invited).close();
   const list = new MemberList({ cluster: CLUSTER, owner: new Uint8Array(32).fill(7) });
@@ -149,7 +149,7 @@ describe("[BAK9] a restore that is refused or fails leaves nothing where it was 
   });
 });
 
-it("[BAK10] a backup of a newer schema or form is refused with `YARROW_STORE_NEWER`, and says who can read it", async () => {
+it("[BAK10] a backup of a newer schema or format is refused with `YARROW_STORE_NEWER`, naming the release that can read it", async () => {
   const folder = makeTemporaryFolder();
   openFilled(folder).close();
   const database = new Database(databaseOf(folder));

@@ -36,7 +36,7 @@ async function tell(peer: Peer) {
   return { told, root: peer.status().root };
 }
 
-it("[HIS15] the folder is a sound peer with the set as it was; linked again it takes back what is newer", async () => {
+it("[HIS15] the restored folder is a valid peer with the earlier state, and receives newer edits once it is linked", async () => {
   const live = await startPeer({ cluster: "live" });
   await write(live, "kept", "as it was");
   await write(live, "gone later", "still here");
@@ -90,7 +90,7 @@ it("[HIS15] the folder is a sound peer with the set as it was; linked again it t
   expect((await tell(linked)).told).toEqual((await tell(live)).told);
 });
 
-it("[HIS15] an instant that the backup does not tell, or a folder that is taken, is refused and leaves nothing", async () => {
+it("[HIS15] a time that the backup does not cover, or an occupied folder, is rejected and leaves no files", async () => {
   const live = await startPeer({ historyMs: 1, limits: { sweepIntervalMs: 20 } });
   const early = await instant();
   await write(live, "note", "x");

@@ -45,7 +45,7 @@ it("[BAK19] no peer begins an empty replica where a restore is under way, or was
   open(killed);
 });
 
-it("[BAK19] whenever a restore is killed while it takes its place, the folder holds the whole replica or takes the next restore", () => {
+it("[BAK19] a restore killed at any point of its final move leaves a whole replica or a folder that accepts the next restore", () => {
   const folder = makeTemporaryFolder();
   const killed: string[] = [];
   const keep = (): void => {

@@ -140,7 +140,7 @@ describe("[BAK13] backups at fixed times", () => {
     scheduled.stop();
   });
 
-  it("one that fails is told, removes nothing, and the next is taken in its time", async () => {
+  it("a failed backup is reported and removes nothing, and the next runs on schedule", async () => {
     const folder = makeTemporaryFolder();
     let full = false;
     const { scheduled, lines, problems } = schedule(folder, 1, async (file) => {

@@ -51,7 +51,7 @@ it("[AUT28] a pair is the same in whatever way it was saved", () => {
   }
 });
 
-it("[AUT28] what cannot be used is refused with its cause, and never with what stands in a key", () => {
+it("[AUT28] an unusable pair is rejected with the cause, without revealing the key", () => {
   const { folder, ca, sign } = makeAuthority();
   const { cert, key } = sign("site");
   const other = sign("other");
@@ -77,7 +77,7 @@ it("[AUT28] what cannot be used is refused with its cause, and never with what s
   }
 });
 
-it("[AUT28] tells of a certificate that has ended, will soon, or does not hold yet", () => {
+it("[AUT28] reports a certificate that has expired, expires soon, or is not valid yet", () => {
   const certificate = new Certificate(makeAuthority().sign("site", 30));
   const now = Date.now();
   expect(certificate.troubleAt(now)).toBeUndefined();

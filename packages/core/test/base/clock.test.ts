@@ -61,7 +61,7 @@ test("[HIS1] changes after a restart are not older than those before it, and the
   fs.rmSync(folder, { recursive: true });
 });
 
-test("[HIS16] of a peer whose clock was ahead, a moment ago is told, and what may mean two moments is refused", async () => {
+test("[HIS16] after a clock that ran ahead, a recent time resolves and an ambiguous time is rejected", async () => {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), "yarrow-clock-"));
   onTestFinished(() => fs.rmSync(folder, { recursive: true }));
   const write = async (peer: Peer, text: string): Promise<void> => {

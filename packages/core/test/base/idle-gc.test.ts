@@ -2,7 +2,7 @@ import { performance } from "node:perf_hooks";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { collectWhenCalm } from "../../src/base/idle-gc.ts";
 
-it("collects when the thread has grown and was calm for 40 s on end, once in ten minutes at most", () => {
+it("collects once the heap has grown and the thread has been idle for 40 s, at most once in ten minutes", () => {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
   const loop = vi.spyOn(performance, "eventLoopUtilization");
   const collect = vi.fn<() => void>();

@@ -4,7 +4,7 @@ import { RateLimiter } from "../../src/base/rate-limiter.ts";
 import { SIGN_IN_FAILURES_MAX } from "../../src/base/limits.ts";
 import { FailedAttempts } from "../../src/auth/failed-attempts.ts";
 
-it("[AUT26] is used up, and comes back evenly; what was too much is missing for longer", () => {
+it("[AUT26] a bucket empties and refills at a steady rate, and an overdraft takes longer to refill", () => {
   let now = 0;
   const allowance = new RateLimiter(10, 1_000, () => now);
   allowance.take("ann", 9);
@@ -17,7 +17,7 @@ it("[AUT26] is used up, and comes back evenly; what was too much is missing for 
   expect(allowance.has("ann")).toBe(true);
 });
 
-it("[AUT26] what many have used is not remembered without bound", () => {
+it("[AUT26] the number of tracked keys is bounded", () => {
   const allowance = new RateLimiter(1, 1_000, () => 0);
   for (let user = 0; user <= 10_000; user++) allowance.take(String(user));
   expect([allowance.has("0"), allowance.has("1"), allowance.has("10000")]).toEqual([true, false, false]);
@@ -30,7 +30,7 @@ it.each([
   ["2001:db8::1", "2001:db8::7:0:0:1", false],
   ["2001:db8:1:2::1", "2001:db8:1:3::1", true],
   ["::1", "2001:db8::1", true],
-])("[AUT27] after refusals of %s, %s is heard: %s", (one, other, isHeard) => {
+])("[AUT27] after rejections of %s, %s is allowed: %s", (one, other, isHeard) => {
   // A refusal is forgiven after a tenth of a second, which a busy machine may take for the loop below.
   const clock = vi.spyOn(performance, "now").mockReturnValue(0);
   onTestFinished(() => clock.mockRestore());

@@ -29,7 +29,7 @@ describe("saved text", () => {
     expect(decoder.isGarbled).toBe(false);
   });
 
-  it("of an old code page is told, and a replacement character that was saved is none", () => {
+  it("in a legacy code page is detected, and a saved replacement character is not mistaken for one", () => {
     expect(decodeSavedText(Buffer.from("Zürich", "latin1"))).toEqual({ text: "Z\uFFFDrich", isGarbled: true });
     expect(decodeSavedText(Buffer.from("Z\uFFFDrich"))).toEqual({ text: "Z\uFFFDrich", isGarbled: false });
     expect(decodeSavedText(new Uint8Array())).toEqual({ text: "", isGarbled: false });

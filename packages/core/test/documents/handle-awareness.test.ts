@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { startLine, startPeer, until } from "../peers.ts";
 import { connectSynced } from "../stock-client.ts";
 
-it("[REL57] sees whom browsers see here and elsewhere, and is seen when it says who it is", async () => {
+it("[REL57] sees the users of local and remote browsers, and is visible once it sets its state", async () => {
   const [near, far] = await startLine(2);
   const browser = await connectSynced(near!.url ?? "", "n");
   const other = await connectSynced(far!.url ?? "", "n");
@@ -44,7 +44,7 @@ it("[REL57] goes on for the fresh Y.Doc of a handle whose document was deleted",
   await until(() => again.provider.awareness.getStates().get(handle.doc.clientID)?.["user"] === "robot");
 });
 
-it("[REL57] a listener that throws is told of, and hurts nobody", async () => {
+it("[REL57] a listener that throws is reported, and affects nothing else", async () => {
   const lines: unknown[] = [];
   const peer = await startPeer({ log: (line) => lines.push(line) });
   const handle = await peer.open("n");

@@ -17,7 +17,7 @@ const rootsOf = async (peer: Peer): Promise<unknown> => {
 };
 const CONTENT = ["Agenda:\n", { blocks: ["first", { done: false }] }];
 
-it("[API38] peers that begin a document alike while they are cut off from each other have it once", async () => {
+it("[API38] disconnected peers that seed a document with the same content have it once", async () => {
   const peers = (await startLine(2)) as [Peer, Peer];
   const [a, b] = peers;
   const begin = async (): Promise<void> => {
@@ -39,7 +39,7 @@ it("[API38] peers that begin a document alike while they are cut off from each o
   await begin();
 });
 
-it("[API38] of several that begin a document on one peer, one does, and nothing else is touched", async () => {
+it("[API38] of several concurrent seeds on one peer, exactly one applies, and nothing else changes", async () => {
   const peer = await startPeer();
   const begun = await Promise.all(
     [template(), template(), template("Other"), template()].map((doc) => peer.seed("n", doc)),
@@ -51,7 +51,7 @@ it("[API38] of several that begin a document on one peer, one does, and nothing 
   expect(peer.documents().map(({ name }) => name)).toEqual(["n", "n/longer"]);
 });
 
-it("[API38] a document of any size is begun, and what is no document is refused", async () => {
+it("[API38] a document of any size can be seeded, and invalid content is rejected", async () => {
   const peer = await startPeer();
   const large = template("x".repeat(100_000));
   expect(await peer.seed("large", large)).toBe(true);

@@ -35,7 +35,7 @@ it("bytes and dates of another realm, as test runners make them, are bytes and d
   expect((await peer.at(now).open("n")).name).toBe("n");
 });
 
-it.each([undefined, null, 5])("[BAD4] %s is no name of a document", async (name) => {
+it.each([undefined, null, 5])("[BAD4] %s is not a valid document name", async (name) => {
   const peer = await startPeer();
   await expect(peer.open(name as never)).rejects.toMatchObject({ code: "YARROW_NAME_INVALID" });
 });
@@ -43,7 +43,7 @@ it.each([undefined, null, 5])("[BAD4] %s is no name of a document", async (name)
 const updateIn = (documents: readonly ExportedDocument[], name: string): Uint8Array =>
   documents.find((document) => document.name === name)?.update ?? new Uint8Array();
 
-it("[API33] living documents are exported beside their peer or from its backup, and imported elsewhere as writes that merge", async () => {
+it("[API33] live documents are exported from a peer's folder or backup, and imported elsewhere as writes that merge", async () => {
   const data = temporaryFolder();
   const peer = await startPeer({ data });
   for (let index = 0; index < 120; index++)
@@ -78,7 +78,7 @@ it("[API33] living documents are exported beside their peer or from its backup, 
   expect(other.status().root).not.toBe(root);
 });
 
-it("[API37] an update of encoding V2 is imported as what it says, and refused where it says too much", async () => {
+it("[API37] a V2-encoded update is imported with its content, and rejected if it expands beyond the limit", async () => {
   const peer = await startPeer();
   const doc = new Y.Doc();
   doc.getText("body").insert(0, "from another server");
@@ -93,7 +93,7 @@ it("[API37] an update of encoding V2 is imported as what it says, and refused wh
   await expect(peer.importUpdate("n", cut)).rejects.toMatchObject({ code: invalid });
 });
 
-it("a browser session that speaks encoding V2 is told so at its close", async () => {
+it("a session that uses encoding V2 gets that as its close reason", async () => {
   const peer = await startPeer();
   const client = await RawClient.attached(peer.url ?? "", "n");
   const doc = new Y.Doc();
@@ -117,7 +117,7 @@ it("[API33] an import keeps what the bytes said when it was called", async () =>
 });
 
 describe("[API34] an import is refused", () => {
-  it("where it is no update, has no good name, or the peer is a follower or closed", async () => {
+  it("if the update or name is invalid, or the peer is a follower or closed", async () => {
     const data = temporaryFolder();
     const peer = await startPeer({ data });
     const good = Y.encodeStateAsUpdate(new Y.Doc());
@@ -145,7 +145,7 @@ describe("[API34] an import is refused", () => {
     await expect(peer.importUpdate("n", good)).rejects.toMatchObject({ code: "YARROW_PEER_CLOSED" });
   });
 
-  it("where it is of a life of the document that has ended, but not under another name", async () => {
+  it("if it belongs to a deleted incarnation, but not under another name", async () => {
     const data = temporaryFolder();
     const peer = await startPeer({ data });
     await write(peer, "n", "text");
@@ -158,7 +158,7 @@ describe("[API34] an import is refused", () => {
     expect(await textOf(peer, "again")).toBe("text");
   });
 
-  it("where it is larger than a document may be, and what comes after is taken", async () => {
+  it("if it exceeds the document size limit, and later imports succeed", async () => {
     const data = temporaryFolder();
     await startPeer({ data });
     await using control = await connectControl(data);
@@ -168,7 +168,7 @@ describe("[API34] an import is refused", () => {
   });
 });
 
-it("[API33] what is no data folder and no backup is refused in words", () => {
+it("[API33] a path that is neither a data folder nor a backup is rejected with a clear message", () => {
   const folder = temporaryFolder();
   const file = join(folder, "a.backup");
   const refusal = (source: string): unknown => {

@@ -88,7 +88,7 @@ async function startPeerWith<Doc>(yjs: YjsModule<Doc>): Promise<Peer<Doc>> {
   return peer;
 }
 
-describe("[API36] what is no copy of Yjs, or not that of a document, is refused in words", () => {
+describe("[API36] a value that is not a Yjs module, or not the document's, is rejected with a clear message", () => {
   it("as an option", async () => {
     const data = temporaryFolder();
     const broken = { ...Own, applyUpdate: () => undefined };
@@ -163,7 +163,7 @@ it("[API35] a CommonJS program is given documents of the copy that it has requir
   expect(stderr).not.toContain("YarrowYjsWarning");
 });
 
-it("[API35, API36] a program that imports another copy is told of `yjs`, and works with it", async () => {
+it("[API35, API36] a program that imports another copy gets a hint about `yjs`, and works with that option", async () => {
   const program = ["import * as Y from IMPORTED;", "import { createPeer } from CORE;", ...USE];
   const failed: unknown = await runProgram("service.mjs", program).catch((error: unknown) => error);
   expect(failed).toMatchObject({

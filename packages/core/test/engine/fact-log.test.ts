@@ -31,7 +31,7 @@ function createLog(): (fact: Fact, now?: number) => LogLine | undefined {
 }
 
 describe("lines about links", () => {
-  it("[LNK20] who is refused again and again is told of once an hour, each for itself", () => {
+  it("[LNK20] repeated rejections are logged once an hour for each peer", () => {
     const lineOf = createLog();
     const levels = [0, 1, 59, 61].map((minutes) => lineOf(refused(), minutes * MINUTE)?.level);
     expect(levels).toEqual(["warn", "debug", "debug", "warn"]);
@@ -39,7 +39,7 @@ describe("lines about links", () => {
     expect(lineOf(refused({ code: "YARROW_LINK_PAUSED" }))?.level).toBe("debug");
   });
 
-  it("[LNK20] why an address has no link is told with what to do, loud for one that was configured", () => {
+  it("[LNK20] the reason for a missing link is logged with a remedy, at a higher level for a configured address", () => {
     const lineOf = createLog();
     expect(lineOf(noLink())).toMatchObject({
       level: "warn",

@@ -85,7 +85,7 @@ describe("Loop", () => {
     loop.stop();
   });
 
-  it("wakes the engine at its deadline, with nothing to tell", async () => {
+  it("wakes the engine at its deadline, without events", async () => {
     const woken = new EventTarget();
     const start = performance.now();
     let deadline = start + 20;
@@ -123,7 +123,7 @@ describe("Loop", () => {
     loop.stop();
   });
 
-  it("stops for good when a step throws, and tells once", async () => {
+  it("stops permanently when a step throws, and reports it once", async () => {
     const error = new Error("bug");
     const { loop, batches, failures } = createRig({
       step: () => {
@@ -138,7 +138,7 @@ describe("Loop", () => {
     expect(failures).toEqual([error]);
   });
 
-  it("stops for good when performing an effect throws", async () => {
+  it("stops permanently when performing an effect throws", async () => {
     const { loop, failures, performed } = createRig({
       step: () => [dial("a"), dial("b")],
       perform: () => {

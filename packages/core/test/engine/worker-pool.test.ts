@@ -112,7 +112,7 @@ describe("WorkerPool", () => {
     expect(await second).not.toBe(await first);
   });
 
-  it("starts with a peer that was told to, and with no other", async () => {
+  it("starts with a peer only if that is configured", async () => {
     const threads = vi.fn<(thread: Worker) => void>();
     process.on("worker", threads);
     onTestFinished(() => void process.off("worker", threads));
@@ -134,7 +134,7 @@ describe("WorkerPool", () => {
     expect(threads).not.toHaveBeenCalled();
   });
 
-  it("of a peer may lose its thread: whoever waited is told, and everything goes on", async () => {
+  it("of a peer survives the loss of its thread, and waiting callers get an error", async () => {
     const peer = await startPeer();
     const handle = await peer.open("n");
     const text = "x".repeat(1_000);

@@ -93,7 +93,7 @@ describe("[HIS16] an instant", () => {
   });
 });
 
-describe("what arrived a minute ago", () => {
+describe("a change from a minute ago", () => {
   it("is not a day old because the clock leaps ahead, until that has held for a day", () => {
     const { machine, pass, write, olderThan } = setUp();
     const arrived = write();
@@ -105,7 +105,7 @@ describe("what arrived a minute ago", () => {
     expect(olderThan(DAY)).toBeGreaterThan(arrived);
   });
 
-  it.each([false, true])("nor ever because it once did; started anew: %s", (anew) => {
+  it.each([false, true])("is never aged by an earlier clock jump (restarted: %s)", (anew) => {
     const { machine, pass, write, restart, olderThan } = setUp();
     const arrived = write();
     pass(MINUTE);

@@ -30,8 +30,8 @@ async function textAt(peer: Peer, name: string, atMs: number): Promise<unknown> 
   return past.state === "alive" ? past.roots["body"]?.value : past.state;
 }
 
-describe("the past of a peer", () => {
-  it("[ERA3] is opened, listed and told as it was, in copies of one's own, until it is erased", async () => {
+describe("the history of a peer", () => {
+  it("[ERA3] can be opened, listed and read as private copies of earlier states, until it is erased", async () => {
     const peer = await startPeer();
     const handle = await peer.open("note");
     const one = await write(peer, handle, "one");
@@ -82,7 +82,7 @@ describe("the past of a peer", () => {
     expect((await peer.history("note"))!.entries).toMatchObject([{ kind: "deleted" }]);
   });
 
-  it("is of instants that have come, told in pages of a size that is allowed", async () => {
+  it("rejects future times and invalid page sizes", async () => {
     const peer = await startPeer();
     const invalid = expect.objectContaining({ code: "YARROW_CONFIG_INVALID" });
     for (const instant of [
@@ -211,7 +211,7 @@ describe("a single edit", () => {
     await expect(full.outcome).rejects.toMatchObject({ code: "YARROW_STORE_FULL" });
   });
 
-  it("[HIS14] that is not kept in time is given up, and tells how far it came", async () => {
+  it("[HIS14] that is not stored in time fails, and reports how far it got", async () => {
     const aside = start(1, { timeoutMs: 5 });
     await expect(aside.outcome).rejects.toMatchObject({
       code: "YARROW_TIMEOUT",

@@ -15,7 +15,7 @@ async function startWithAdmin(): Promise<{ peer: Peer; get: (path: string) => Pr
   return { peer, get: (path) => fetch(`${peer.adminUrl}${path}`) };
 }
 
-it("tells a command without the token what it lacks", async () => {
+it("a command without the admin token gets an error that names it", async () => {
   const { peer } = await startWithAdmin();
   await using client = connectUrl(peer.adminUrl ?? "");
   const refusal = { code: "YARROW_PEER_UNREACHABLE", hint: expect.stringContaining("--admin-token") };
@@ -103,7 +103,7 @@ describe("documents over HTTP", () => {
     }
   });
 
-  it("[QRY14] two roots need to be told apart, and only GET reads", async () => {
+  it("[QRY14] a document with two roots needs one to be selected, and only GET reads", async () => {
     const { peer, get } = await startWithAdmin();
     await write(peer, "two", "x");
     await write(peer, "two", "y", "other");
@@ -114,7 +114,7 @@ describe("documents over HTTP", () => {
 });
 
 describe("changes over HTTP", () => {
-  it("[QRY15] tells what arrived after a cursor, waits for what comes, and is resumed from its last line", async () => {
+  it("[QRY15] returns changes after a cursor, waits for new ones, and resumes from its last line", async () => {
     const { peer, get } = await startWithAdmin();
     const start = peer.cursor();
     await write(peer, "a", "1");

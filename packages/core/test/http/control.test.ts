@@ -53,7 +53,7 @@ describe("control socket", () => {
     expect((await control.links())[0]).toMatchObject({ peerId: first.peerId, url: first.url });
   });
 
-  it("[API29] stands in the folder however long its path is, and is found through any other path", async () => {
+  it("[API29] is created in the data folder however long its path is, and is found through any other path", async () => {
     const data = join(temporaryFolder(), "x".repeat(100));
     mkdirSync(data);
     const peer = await startPeer({ data });
@@ -68,7 +68,7 @@ describe("control socket", () => {
     expect(existsSync(join(data, "control.sock"))).toBe(false);
   });
 
-  it("[API29] stands elsewhere where the folder cannot hold it, and is found and cleared away", async () => {
+  it("[API29] is created elsewhere if the folder cannot hold it, and is found and removed", async () => {
     const data = temporaryFolder();
     mkdirSync(join(data, "control.sock", "full"), { recursive: true });
     const peer = await startPeer({ data });
@@ -91,7 +91,7 @@ describe("control socket", () => {
     await expect(control.status()).rejects.toMatchObject({ code: "YARROW_PEER_NOT_RUNNING" });
   });
 
-  it("[API30] is nobody's when no peer runs, and replaces what a dead process left", async () => {
+  it("[API30] has no listener when no peer runs, and replaces a dead process's socket", async () => {
     const data = temporaryFolder();
     await expect(connectControl(data)).rejects.toMatchObject({ code: "YARROW_PEER_NOT_RUNNING" });
     // A socket file whose process is gone: bound, then renamed away from the server that would remove it.
@@ -116,7 +116,7 @@ describe("control socket", () => {
       (socket) => socket.end('HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\n{"peer'),
     ],
     ["answers with what is none", (socket) => socket.write("no answer\n")],
-  ])("[API30] a peer that %s is YARROW_PEER_NOT_RUNNING for who waits, and for who asks then", async (_, answer) => {
+  ])("[API30] a peer that %s gives YARROW_PEER_NOT_RUNNING to pending and later requests", async (_, answer) => {
     const data = temporaryFolder();
     // What was asked stays unread, so that the end of the peer is a reset.
     const server = createServer({ pauseOnConnect: true });
@@ -150,7 +150,7 @@ describe("control socket", () => {
     lock.release();
   });
 
-  it("[API30] tells a command that comes when too many are there already", async () => {
+  it("[API30] returns an error to a command when there are too many connections", async () => {
     const data = temporaryFolder();
     await startPeer({ data });
     const others = await Promise.all(Array.from({ length: CONTROL_CONNECTIONS_MAX }, () => connectControl(data)));
@@ -183,7 +183,7 @@ describe("control socket", () => {
     expect((answer.json() as { error: string }).error).toContain(reason);
   });
 
-  it("[API29] tells a command of 0.1.0 in its own language that it is too old", async () => {
+  it("[API29] tells a 0.1.0 command, in its own protocol, that it is too old", async () => {
     const data = temporaryFolder();
     await startPeer({ data });
     const socket = createConnection(join(data, "control.sock"));
@@ -196,7 +196,7 @@ describe("control socket", () => {
     });
   });
 
-  it("[API29] tells who asks a peer of 0.1.0 that the peer is too old", async () => {
+  it("[API29] reports that a 0.1.0 peer is too old", async () => {
     const data = temporaryFolder();
     const server = createServer((socket) => socket.once("data", () => socket.write('{"ok":false,"message":"?"}\n')));
     onTestFinished(() => void server.close());

@@ -41,7 +41,7 @@ describe("a document over HTTP", () => {
     expect((await ask("GET", `/documents/team/7/notes?after=${token}`)).status).toBe(200);
   });
 
-  it("takes bytes that nobody named, and refuses what is no update", async () => {
+  it("accepts bytes without a content type, and rejects an invalid update", async () => {
     const { ask } = await start();
     expect((await ask("POST", "/documents/a", updateOf("x"))).status).toBe(200);
     const bad = await ask("POST", "/documents/a", new Uint8Array([1, 2, 3]), BYTES);
@@ -71,7 +71,7 @@ describe("a document over HTTP", () => {
     expect(peer.documents()).toHaveLength(names.length - 1);
   });
 
-  it("a text is made so by an edit that merges with what others type", async () => {
+  it("text is replaced by an edit that merges with concurrent typing", async () => {
     const { peer, ask } = await start();
     await ask("PUT", "/documents/a?root=body", "one\ntwo\nthree\n", TEXT);
     await using handle = await peer.open("a");
@@ -84,7 +84,7 @@ describe("a document over HTTP", () => {
     expect(Y.createAbsolutePositionFromRelativePosition(place, handle.doc)?.index).toBe("ONE\ntw".length);
   });
 
-  it("a line is added at the end, and not to what is no text", async () => {
+  it("a line is appended to text, and not to other types", async () => {
     const { peer, ask } = await start();
     await ask("POST", "/documents/log?root=lines", "first", TEXT);
     await ask("POST", "/documents/log", "second", TEXT);
@@ -115,7 +115,7 @@ describe("a document over HTTP", () => {
 });
 
 describe("a condition over HTTP", () => {
-  it("a write happens only to the document that its author has seen", async () => {
+  it("a write applies only if the document matches If-Match", async () => {
     const { ask } = await start();
     expect((await ask("PUT", "/documents/a", "x", { ...TEXT, "if-match": "*" })).status).toBe(412);
     expect((await ask("PUT", "/documents/a", "x", { ...TEXT, "if-none-match": "*" })).status).toBe(200);
@@ -141,7 +141,7 @@ describe("a condition over HTTP", () => {
     expect((await ask("PUT", "/documents/a", "z", { ...TEXT, "if-match": weak })).status).toBe(200);
   });
 
-  it.each(["erase", "revert"])("so does %s", async (verb) => {
+  it.each(["erase", "revert"])("%s also honours If-Match", async (verb) => {
     const { peer, ask } = await start();
     const etag = async () => (await ask("GET", "/documents/a")).headers.etag;
     await ask("PUT", "/documents/a", "x", TEXT);
@@ -213,7 +213,7 @@ describe("a condition over HTTP", () => {
     expect(await status(etag)).toBe(412);
   });
 
-  it("of writers who saw the same, one wins, whoever comes at the same moment", async () => {
+  it("exactly one of several concurrent writes with the same ETag succeeds", async () => {
     const { ask } = await start();
     await ask("PUT", "/documents/a", "0", TEXT);
     const etag = (await ask("GET", "/documents/a")).headers.etag ?? "";
@@ -226,7 +226,7 @@ describe("a condition over HTTP", () => {
     expect([written.length, answers.filter(({ status }) => status === 412).length]).toEqual([1, 7]);
   });
 
-  it("what a reader holds already is not sent again", async () => {
+  it("an unchanged document is not sent again", async () => {
     const { ask } = await start();
     await ask("PUT", "/documents/a", "x", TEXT);
     const etag = (await ask("GET", "/documents/a")).headers.etag ?? "";

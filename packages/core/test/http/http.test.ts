@@ -82,14 +82,14 @@ describe("a health check", () => {
   });
 });
 
-describe("what is refused", () => {
+describe("a rejected request", () => {
   it("[LNK21] says which protocol is wanted, and names it in Connection", async () => {
     const { port } = await startBoth();
     const { status, headers } = await ask(port, ["GET /notes HTTP/1.1", HOST]);
     expect([status, headers.get("upgrade"), headers.get("connection")]).toEqual([426, "websocket", "Upgrade"]);
   });
 
-  it("[LNK21] a WebSocket that came through a proxy without its upgrade, and the status tells it", async () => {
+  it("[LNK21] a WebSocket request whose upgrade a proxy dropped, which the status reports", async () => {
     const { port, peer } = await startBoth();
     const { status, body } = await ask(port, [
       "GET /notes HTTP/1.0",
@@ -100,7 +100,7 @@ describe("what is refused", () => {
     expect(peer.status().problems).toMatchObject([{ part: "proxy" }]);
   });
 
-  it("[LNK21] headers that are too large, requests of HTTP/2, and what is none, on both ports", async () => {
+  it("[LNK21] oversized headers, HTTP/2 requests and malformed requests, on both ports", async () => {
     const { port, admin } = await startBoth();
     for (const url of [port, admin]) {
       const large = await ask(url, ["GET /healthz HTTP/1.1", HOST, `Cookie: a=${"a".repeat(20_000)}`]);

@@ -45,7 +45,7 @@ describe.each(Object.keys(DOORS))("over HTTP, by %s,", (door) => {
     return { peer, ask };
   }
 
-  it("[AUT20] everybody may do what he was granted", async () => {
+  it("[AUT20] each user has exactly the granted rights", async () => {
     const { peer, ask } = await start();
     const statuses = async (method: string, path: string, body?: string): Promise<number[]> => {
       const all: number[] = [];
@@ -62,7 +62,7 @@ describe.each(Object.keys(DOORS))("over HTTP, by %s,", (door) => {
     expect((await ask("ann", "DELETE", "/documents/team/a")).status).toBe(200);
   });
 
-  it("[AUT20] nobody operates the peer", async () => {
+  it("[AUT20] no user can operate the peer", async () => {
     const { ask } = await start({ authorize: () => ({ user: "root", access: "manage" }) });
     for (const [method, path] of [
       ["POST", "/stop"],
@@ -89,7 +89,7 @@ describe.each(Object.keys(DOORS))("over HTTP, by %s,", (door) => {
   });
 });
 
-it("[AUT20] without sign-in, the port of browsers tells nobody which documents there are, and a web request needs to be let in", async () => {
+it("[AUT20] without authentication, the client port does not list documents, and a web request must be authorized", async () => {
   const peer = await startPeer({});
   expect((await fetch(`${String(peer.url).replace("ws:", "http:")}/documents`)).status).toBe(426);
   const refused = await peer.fetch(new Request("http://127.0.0.1/documents"));
@@ -101,7 +101,7 @@ it("[AUT20] without sign-in, the port of browsers tells nobody which documents t
   expect((await open.fetch(new Request("http://127.0.0.1/documents"))).status).toBe(200);
 });
 
-it("[API28] with sign-in, the admin address tells how the peer is, and documents only to who shows its token", async () => {
+it("[API28] with authentication, the admin address serves the status, and documents only with its token", async () => {
   const peer = await startPeer({ authorize, admin: "127.0.0.1:0" });
   const statusOf = async (path: string): Promise<number> => (await fetch(`${peer.adminUrl}${path}`)).status;
   expect([await statusOf("/status"), await statusOf("/documents"), await statusOf("/changes?waitMs=0")]).toEqual([

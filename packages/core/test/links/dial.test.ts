@@ -60,8 +60,8 @@ function selfSigned(): { readonly key: Buffer; readonly cert: Buffer } {
   return { key: readFileSync(key), cert: readFileSync(cert) };
 }
 
-describe("a dial that comes to nothing", () => {
-  it("[LNK18] nobody listens there, by number and by name", async () => {
+describe("a failed dial", () => {
+  it("[LNK18] nothing listens at the address, by IP address and by name", async () => {
     const port = await closedPort();
     for (const host of ["127.0.0.1", "localhost"])
       expect(await failureOf(`ws://${host}:${port}`)).toMatchObject({
@@ -82,7 +82,7 @@ describe("a dial that comes to nothing", () => {
     });
   });
 
-  it("[LNK18] a WebSocket server that is no peer", async () => {
+  it("[LNK18] a WebSocket server that is not a peer", async () => {
     const server = createWebServer();
     const sockets = new WebSocketServer({ server, handleProtocols: () => false });
     onTestFinished(() => sockets.close());
@@ -108,7 +108,7 @@ describe("a dial that comes to nothing", () => {
     expect((await failureOf(`wss://localhost:${await answering(200)}`)).reason).toContain("does not use TLS");
   });
 
-  it("one that hears nothing, or only drops, is given up in time", async () => {
+  it("a silent or trickling server times out", async () => {
     const silent = await listen(createServer((socket) => void socket.on("error", () => {})));
     const dripping = createServer((socket) => {
       const timer = setInterval(() => socket.write("HTTP/1.1 101 Switching"[0]!), 500);

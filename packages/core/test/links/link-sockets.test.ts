@@ -101,7 +101,7 @@ describe("LinkSockets", () => {
     expect([near.sockets.size, far.sockets.size]).toEqual([0, 0]);
   });
 
-  it("tells why a dial failed: nobody listens", async () => {
+  it("reports why a dial failed: nothing listens", async () => {
     const end = new End();
     const server = createServer().listen(0, "127.0.0.1");
     await once(server, "listening");
@@ -113,7 +113,7 @@ describe("LinkSockets", () => {
     expect(end.events).toHaveLength(1);
   });
 
-  it("tells why a dial failed: not an address, not a peer", async () => {
+  it("reports why a dial failed: invalid address, not a peer", async () => {
     const end = new End();
     end.sockets.dial("nonsense");
     expect((await end.next("dial-failed")).url).toBe("nonsense");

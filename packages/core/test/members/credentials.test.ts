@@ -23,7 +23,7 @@ describe("the key of a folder", () => {
     expect(statSync(folder).mode & 0o777).toBe(0o700);
   });
 
-  it("that is spoiled is told, not replaced", () => {
+  it("is reported and not replaced if it is corrupt", () => {
     const folder = temporaryFolder();
     readPublicKey(folder);
     writeFileSync(join(folder, "identity.key"), "nonsense");
@@ -50,7 +50,7 @@ describe("a list of trusted keys", () => {
     );
   });
 
-  it("[HND23] that was good and is wrong now holds as it was", () => {
+  it("[HND23] stays in force if its file becomes invalid", () => {
     const file = join(temporaryFolder(), "trusted");
     writeFileSync(file, `follower ${KEY}`);
     const trust = new TrustedKeys(file);
@@ -67,7 +67,7 @@ describe("a list of trusted keys", () => {
 });
 
 describe("peers with a list", () => {
-  it("[HND22, HND23] let in whom it names, refuse others, and follow its changes", async () => {
+  it("[HND22, HND23] admit listed keys, reject others, and follow changes to the list", async () => {
     const [folderA, folderB, folderC] = [temporaryFolder(), temporaryFolder(), temporaryFolder()];
     const [keyA, keyB] = [formatKey(readPublicKey(folderA)), formatKey(readPublicKey(folderB))];
     const trust = join(folderA, "trusted");

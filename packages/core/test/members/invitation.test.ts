@@ -95,7 +95,7 @@ describe("the token of an invitation", () => {
 });
 
 describe("an invitation", () => {
-  it("[HND30] lets in one peer, once, and any member can check it without the owner", () => {
+  it("[HND30] admits one peer once, and any member can verify it without the owner", () => {
     const { owner, host } = arrange();
     const token = invite(owner, host, "follower");
     const one = join(token);
@@ -136,7 +136,7 @@ describe("an invitation", () => {
     expect(host.members.whyNot(astray.publicKey)).toContain("created on another peer");
   });
 
-  it("brings back whom the owner expelled before it, and nobody who was expelled after", () => {
+  it("readmits a peer expelled before it was issued, but not one expelled afterwards", () => {
     const { owner, host } = arrange();
     const site = join(invite(owner, host));
     host.members.take([owner.say(site.publicKey, "expelled", NOW + 5)]);
@@ -146,7 +146,7 @@ describe("an invitation", () => {
     expect(host.meets(site)).toBe("writer");
   });
 
-  it("of another owner is refused by who joins and by who is shown it", () => {
+  it("from another owner is rejected by the joining peer and by the member", () => {
     const [{ owner, host }, other] = [arrange(), arrange()];
     const site = join(invite(owner, host));
     expect(() => site.members.join(read(invite(other.owner, other.host)), PEER)).toThrow(
@@ -174,7 +174,7 @@ describe("an invitation", () => {
 });
 
 describe("a stolen peer", () => {
-  it("admits nobody: neither by its own word, nor once it was expelled by an invitation", () => {
+  it("cannot admit other peers, neither by its own signature nor, once expelled, by an invitation", () => {
     const { owner, host } = arrange();
     const thief = new TestOwner();
     const friend = new Site();

@@ -20,7 +20,7 @@ describe("a list of members", () => {
     at: fc.integer({ min: 1, max: 4 }),
   });
 
-  it("tells the newest thing that was said of each key, and of two that are equally old the stricter", () => {
+  it("keeps the newest statement about each key, and the stricter one in a tie", () => {
     fc.assert(
       fc.property(fc.array(said, { maxLength: 12 }), (all) => {
         const list = owner.list(...all.map(({ publicKey, standing, at }) => owner.say(publicKey, standing, at)));
@@ -37,7 +37,7 @@ describe("a list of members", () => {
     );
   });
 
-  it("is the same in whatever order and however often it was told", () => {
+  it("is the same for any order and repetition of statements", () => {
     const some = fc
       .array(said, { minLength: 1, maxLength: 10 })
       .chain((all) => fc.tuple(fc.constant(all), fc.shuffledSubarray([...all, ...all], { minLength: all.length * 2 })));
@@ -53,7 +53,7 @@ describe("a list of members", () => {
     );
   });
 
-  it("[HND26] takes in nothing that its owner did not sign, or that was changed on its way", () => {
+  it("[HND26] rejects statements that the owner did not sign, or that were altered", () => {
     const list = owner.list();
     const sound = owner.say(key(1), "writer");
     fc.assert(
@@ -69,7 +69,7 @@ describe("a list of members", () => {
     expect(list.statements).toEqual([]);
   });
 
-  it("is bounded; what is said of a key that it knows is taken in all the same", () => {
+  it("is bounded, but still accepts statements about known keys", () => {
     const list = new MemberList({ cluster: owner.cluster, owner: owner.publicKey }, 2);
     for (const first of [1, 2]) list.take(owner.say(key(first), "follower"));
     expect(list.take(owner.say(key(3), "follower"))).toBe("full");
@@ -89,7 +89,7 @@ describe("the list of members in a data folder", () => {
     expect(readMemberFile(folder)!.list.statements).toEqual(statements);
   });
 
-  it("without its first line is told, and lets nobody in", () => {
+  it("is reported and admits no peer if its first line is missing", () => {
     const folder = temporaryFolder();
     owner.tell(folder, owner.say(key(1), "writer"));
     const file = join(folder, "members");

@@ -119,7 +119,7 @@ describe("a peer that comes to a member", () => {
     expect(linkTo(cluster.host, peer)).toMatchObject({ role: outcome, protection: "peers" });
   });
 
-  it("[HND26] by a card is let in by members that never heard of it, while the owner is away", async () => {
+  it("[HND26] with a membership card is admitted by members that do not know it, while the owner is offline", async () => {
     const cluster = await startCluster();
     const first = await startPeer({ join: cluster.invite() });
     await until(() => linkTo(first, cluster.host) !== undefined);
@@ -173,7 +173,7 @@ describe("an invitation is refused at the start", () => {
 });
 
 describe("a peer that is expelled", () => {
-  it("[HND27] has no link any more, also with members that were away, and admits nobody", async () => {
+  it("[HND27] loses all links, also to members that were offline, and admits no peer", async () => {
     const cluster = await startCluster();
     const { host } = cluster;
     const [other, stolen] = [await startPeer({ join: cluster.invite() }), await startPeer({ join: cluster.invite() })];
@@ -194,7 +194,7 @@ describe("a peer that is expelled", () => {
   });
 });
 
-it("[HND27] the log of an expelled peer says so, be it that it was away", async () => {
+it("[HND27] logs its expulsion, even if it was offline at the time", async () => {
   const cluster = await startCluster();
   const lines: string[] = [];
   const log: PeerOptions["log"] = ({ level, message, fields }) => {
@@ -217,7 +217,7 @@ it("[HND27] the log of an expelled peer says so, be it that it was away", async 
   expect(linkTo(cluster.host, again)).toBeUndefined();
 });
 
-it("[HND26] a list of trusted keys decides in the place of the owner", async () => {
+it("[HND26] a list of trusted keys takes precedence over the owner", async () => {
   const cluster = await startCluster();
   const data = temporaryFolder();
   const trust = join(data, "trusted");

@@ -86,7 +86,7 @@ function trouble(peer: Peer): string {
     .join();
 }
 
-describe("what travels between two peers", () => {
+describe("traffic between two peers", () => {
   it.each([
     ["each other by a list", false],
     ["each other by cards", false],
@@ -104,7 +104,7 @@ describe("what travels between two peers", () => {
   });
 });
 
-describe("somebody who stands between two peers that trust each other", () => {
+describe("a man in the middle between two peers that trust each other", () => {
   it("[HND29] and speaks TLS with both is refused", async () => {
     const [first, second] = twoPeers("each other by a list");
     const a = await startPeer(first);
@@ -133,7 +133,7 @@ describe("somebody who stands between two peers that trust each other", () => {
   });
 });
 
-it("[HND28] a peer that knows of no owner speaks TLS with members, who demand it", async () => {
+it("[HND28] a peer without an owner uses TLS with members, which require it", async () => {
   const owner = new TestOwner();
   const [a, b] = [temporaryFolder(), temporaryFolder()];
   owner.tell(a, owner.say(readPublicKey(a), "writer"), owner.say(readPublicKey(b), "writer"));
@@ -143,7 +143,7 @@ it("[HND28] a peer that knows of no owner speaks TLS with members, who demand it
   expect(isLinked(member)).toBe(true);
 });
 
-it("the certificate of a key is kept, and made anew where it is damaged or of another key", async () => {
+it("a key's certificate is kept, and regenerated if it is damaged or belongs to another key", async () => {
   const folder = temporaryFolder();
   const file = join(folder, "identity.crt");
   const [one, other] = [generateKeyPairSync("ed25519").privateKey, generateKeyPairSync("ed25519").privateKey];

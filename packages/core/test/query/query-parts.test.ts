@@ -45,7 +45,7 @@ function passes(projector: Projector): number {
   return count;
 }
 
-it("[ERA1] what was removed from the projection is wiped where it stands, without room for another", () => {
+it("[ERA1] data removed from the projection is scrubbed in place, without space for a second copy", () => {
   const folder = temporaryFolder();
   const table = new ProjectionTable(folder);
   const file = join(folder, "query.db");
@@ -150,7 +150,7 @@ describe("the projector", () => {
     expect(rows().map(({ body }) => body)).toEqual(handles.map(({ doc }) => `{"t":"${doc.getText("t").toString()}"}`));
   });
 
-  it("[QRY2] what is kept open reads as what is read anew", async () => {
+  it("[QRY2] a cached document reads the same as a freshly loaded one", async () => {
     const data = temporaryFolder();
     const peer = await startPeer({ data });
     const handle = await peer.open("n");
@@ -196,7 +196,7 @@ describe("the age of a projection", () => {
     expect([16, 17].map((sequence) => marks.lagMs(sequence, 99_300))).toEqual([300, 0]);
   });
 
-  it("is never told as less than it is, however many commits it lacks", () => {
+  it("is never underestimated, however many commits it lacks", () => {
     const marks = new CommitMarks(0, 0, 0);
     for (let sequence = 1; sequence <= 3 * COMMIT_MARKS_MAX; sequence++) marks.committed(sequence, sequence * 20);
     const now = 60 * COMMIT_MARKS_MAX;
@@ -209,13 +209,13 @@ describe("the age of a projection", () => {
   });
 });
 
-describe("equal questions", () => {
+describe("identical queries", () => {
   const reply: QueryReply = {
     outcome: { kind: "rows", columns: [], rows: 0, truncated: false, sequence: 1, building: false, ms: 1 },
     rows: Buffer.from("[]"),
   };
 
-  it("[QRY18] that come close together are asked once, and a failure is nobody's answer but its own", async () => {
+  it("[QRY18] that arrive close together run once, and a failure is not reused", async () => {
     const shared = new SharedReplies();
     let asked = 0;
     const ask = async (): Promise<QueryReply> => {
@@ -232,7 +232,7 @@ describe("equal questions", () => {
     expect((await shared.reply("c", signal, ask)).shared).toBe(false);
   });
 
-  it("[QRY18] are ended when nobody waits for them any more, and not before", async () => {
+  it("[QRY18] are cancelled only when no caller waits for them any more", async () => {
     const shared = new SharedReplies();
     let ended = 0;
     const ask = (nobodyWaits: AbortSignal): Promise<QueryReply> =>
@@ -255,7 +255,7 @@ describe("equal questions", () => {
   });
 });
 
-describe("what can go wrong", () => {
+describe("failures", () => {
   it("a process that ends fails its query, not the peer", async () => {
     let ends = 0;
     const child = new QueryChild(() => ends++);
@@ -280,7 +280,7 @@ describe("what can go wrong", () => {
     expect([child.isFree, ends]).toEqual([false, 1]);
   });
 
-  it("a projection that is not whole in time is told as such", async () => {
+  it("a projection that is not complete in time is reported", async () => {
     const peer = await startPeer();
     await expect(peer.query("SELECT 1", [], { timeoutMs: 1 })).rejects.toMatchObject({
       code: "YARROW_QUERY_NOT_READY",

@@ -63,7 +63,7 @@ describe("the projection", () => {
     expect(await rowsOf(peer, joined)).toEqual([["recipes/soup"]]);
   });
 
-  it("[QRY2] is the same on every peer, and after it was built anew from the bytes", async () => {
+  it("[QRY2] is the same on every peer, and after a rebuild", async () => {
     const data = temporaryFolder();
     const one = await startPeer({ data, cluster: "test" });
     const two = await startPeer({ cluster: "test", peers: [one.url ?? ""] });
@@ -83,7 +83,7 @@ describe("the projection", () => {
     expect(await rowsOf(one, "SELECT name FROM documents_fts WHERE documents_fts MATCH 'title'")).toHaveLength(7);
   });
 
-  it("[QRY6] is remembered in the folder, and built anew when it is damaged or of another history", async () => {
+  it("[QRY6] is stored in the folder, and rebuilt if it is damaged or from another history", async () => {
     const data = temporaryFolder();
     const first = await startPeer({ data });
     await write(first, "n", "before");
@@ -130,7 +130,7 @@ describe("tokens", () => {
   });
 });
 
-describe("the door", () => {
+describe("the query guard", () => {
   let peer: Peer;
   const data = mkdtempSync(join(tmpdir(), "yarrow-test-"));
   beforeAll(async () => {
@@ -143,7 +143,7 @@ describe("the door", () => {
     rmSync(data, { recursive: true, force: true });
   });
 
-  it("[QRY7] lets nothing in that writes, attaches, sets or loads, and only one statement", async () => {
+  it("[QRY7] allows only one statement, and none that writes, attaches, sets or loads", async () => {
     const before = await rowsOf(peer, TITLES);
     const aside = join(temporaryFolder(), "aside.db");
     for (const sql of [
@@ -191,7 +191,7 @@ describe("the door", () => {
     expect(await rowsOf(peer, "VALUES (1) UNION ALL SELECT count(*) FROM documents")).toEqual([[1], [1]]);
   });
 
-  it("takes what comes as a parameter for a value, whatever it says", async () => {
+  it("treats a parameter as a value, whatever it contains", async () => {
     const hostile = "x'; DROP TABLE documents; --";
     expect(await rowsOf(peer, "SELECT ? FROM documents", [hostile])).toEqual([[hostile]]);
     const named = await peer.query("SELECT :a, $b, @c, typeof(:d)", { a: 1.5, b: null, c: true, d: "pragma_x" });

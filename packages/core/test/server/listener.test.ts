@@ -112,7 +112,7 @@ function signInBy(
 }
 
 describe("a listener whose program authorizes", () => {
-  it("[AUT1] lets in whom it grants something, and tells what", async () => {
+  it("[AUT1] admits a client that is granted access, and passes on the grant", async () => {
     const authorize: Authorize = async ({ name, token }) => ({ user: `${name} ${token}`, access: "read" });
     const grants: unknown[] = [];
     const { port } = await startListener({
@@ -137,7 +137,7 @@ describe("a listener whose program authorizes", () => {
       },
     ],
   ])(
-    "[AUT2] closes with %i where it says: %s; the same again is held, another is not",
+    "[AUT2] closes with %i and the reason %s; delays a repeat with the same token, but not another token",
     async (code, reason, authorize) => {
       const { port, opened } = await startListener({ ...signInBy(authorize) });
       const refused = async (token: string): Promise<void> => {
@@ -154,7 +154,7 @@ describe("a listener whose program authorizes", () => {
     },
   );
 
-  it("[AUT26] one user has so many sessions at once, and begins so many documents; others are not concerned", async () => {
+  it("[AUT26] limits each user's concurrent sessions and new documents, without affecting other users", async () => {
     const authorize: Authorize = ({ token = "" }) => ({ user: token, access: token === "rita" ? "read" : "write" });
     const by = signInBy(authorize, { sessions: 2, documents: 1 });
     let next = 1;
@@ -185,7 +185,7 @@ describe("a listener whose program authorizes", () => {
     await open("/new?token=ann");
   });
 
-  it("[AUT27] who was refused too often is not heard, and who comes from elsewhere is", async () => {
+  it("[AUT27] blocks an address after too many rejections, but not other addresses", async () => {
     const asked: unknown[] = [];
     const by = signInBy(({ token }) => void asked.push(token));
     const clientOf = ({ url = "" }: IncomingMessage): string => new URL(url, "http://x").searchParams.get("from") ?? "";
@@ -199,7 +199,7 @@ describe("a listener whose program authorizes", () => {
     expect(asked).toEqual(["two", "three"]);
   });
 
-  it("[LNK10] counts those about whom it is asked as sessions", async () => {
+  it("[LNK10] counts pending authorizations as sessions", async () => {
     const { promise: asked, resolve } = Promise.withResolvers<void>();
     const authorize: Authorize = () => {
       resolve();
@@ -213,7 +213,7 @@ describe("a listener whose program authorizes", () => {
   });
 });
 
-it("the log tells why somebody was not let in, and does not repeat it for each who comes", () => {
+it("logs why authentication failed, without repeating it for every client", () => {
   const lines: unknown[] = [];
   const attempts = new FailedAttempts(createCounters(), (line) => lines.push(line));
   for (const reason of ["the clock is wrong", "and still"])
@@ -222,7 +222,7 @@ it("the log tells why somebody was not let in, and does not repeat it for each w
 });
 
 describe("Listener", () => {
-  it("[LNK1] tells links from browser sessions by the subprotocol", async () => {
+  it("[LNK1] distinguishes links from browser sessions by the subprotocol", async () => {
     const { port, opened } = await startListener();
     const link = dial(`ws://127.0.0.1:${port}`, LINK_SUBPROTOCOL);
     await once(link, "open");

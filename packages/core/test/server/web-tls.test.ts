@@ -12,7 +12,7 @@ import { serveWebTls } from "../../src/server/web-tls.ts";
 import { startPeer, until } from "../peers.ts";
 import { makeAuthority } from "../certificates.ts";
 
-it("[AUT29] serves browsers and peers by TLS, and without it tells only whether it is ready", async () => {
+it("[AUT29] serves browsers and peers over TLS, and only readiness without it", async () => {
   const { ca, sign } = makeAuthority();
   const files = sign("site");
   const peer = await startPeer({ tls: files, cluster: "tls", listen: "127.0.0.1:0" });
@@ -57,7 +57,7 @@ it("[AUT29] a new certificate is taken over while sessions go on", async () => {
   session.close();
 });
 
-it("[AUT28] a renewal that failed is told of until one succeeds", async () => {
+it("[AUT28] a failed renewal is reported until one succeeds", async () => {
   vi.useFakeTimers({ toFake: ["setInterval"] });
   const { sign } = makeAuthority();
   const [files, next] = [sign("site"), sign("next")];

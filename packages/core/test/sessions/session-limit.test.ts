@@ -16,7 +16,7 @@ describe("the limit of browser sessions", () => {
     expect(max).toBeLessThan(1_024);
   });
 
-  it("[LNK10] is told when it is reached, once a minute, with what raises it", () => {
+  it("[LNK10] is logged once a minute while it is reached, with the setting that raises it", () => {
     const lines: LogLine[] = [];
     let now = 0;
     const log = (line: LogLine): void => void lines.push(line);
@@ -31,7 +31,7 @@ describe("the limit of browser sessions", () => {
     expect(lines.at(-1)?.message).toContain("ulimit -n");
   });
 
-  it("[LNK10] can be set, and who comes when it is reached is let in when somebody has left", async () => {
+  it("[LNK10] is configurable, and a client beyond it is admitted after another disconnects", async () => {
     const lines: LogLine[] = [];
     const peer = await startPeer({ maxSessions: 2, log: (line) => lines.push(line) });
     const url = peer.url ?? "";

@@ -82,7 +82,7 @@ async function createRig(heartbeatMs = 60_000): Promise<Rig> {
 }
 
 describe("SessionSockets", () => {
-  it("writes what one turn has to say in order, whole, to each session", async () => {
+  it("writes each turn's frames to each session whole and in order", async () => {
     const { sessions, connect } = await createRig();
     const [a, b] = [await connect(), await connect()];
     const large = new Uint8Array(70_000).fill(7);
@@ -107,7 +107,7 @@ describe("SessionSockets", () => {
     expect(received.map((message) => [...message])).toEqual([[1]]);
   });
 
-  it("tells a clean close from a broken connection", async () => {
+  it("distinguishes a clean close from a broken connection", async () => {
     const { events, connect } = await createRig();
     const [a, b] = [await connect(), await connect()];
     a.client.close(1000);

@@ -39,7 +39,7 @@ it.each([
     },
     20,
   ],
-])("[BAD13] who sends %s and never reads is cut off", async (_, frame, together) => {
+])("[BAD13] a client that sends %s and never reads is disconnected", async (_, frame, together) => {
   const peer = await startPeer();
   const client = await connect(peer.url);
   client.send(tokenFrame("notes", ""));

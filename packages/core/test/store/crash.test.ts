@@ -113,7 +113,7 @@ test("a bit that flips in the database file is found", () => {
   again.close();
 });
 
-test("what was quarantined is kept aside, and the oldest of it gives way", () => {
+test("quarantined data is kept aside, and the oldest is evicted", () => {
   const folder = makeTemporaryFolder();
   const store = open(folder);
   const rows = 1_003;

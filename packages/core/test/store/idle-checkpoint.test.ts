@@ -38,7 +38,7 @@ describe("IdleCheckpoint", () => {
     expect(checkpoint).toHaveBeenCalledTimes(1);
   });
 
-  it("takes a full disk as it is, and tells of one that fails", () => {
+  it("tolerates a full disk, and reports a failing one", () => {
     const full = createIdle(() => {
       throw new StoreFullError("no room");
     });

@@ -23,7 +23,7 @@ function create({ autoVacuum = "NONE", pageBytes = 4096 } = {}) {
   return { folder, file, database };
 }
 
-it("leaves a file alone whose pages cannot be told apart", () => {
+it("leaves a file unchanged if its pages cannot be classified", () => {
   const { folder, file, database } = create({ autoVacuum: "FULL" });
   const connection = new Connection(database, folder);
   const wiping = new ScrubSchedule(connection);
@@ -43,7 +43,7 @@ const FILES = [
   [512, 30],
 ] as const;
 it.each(FILES)(
-  "[ERA1] finds what was deleted in free pages, in gaps between rows and behind the end of long ones: pages of %i bytes, seed %i",
+  "[ERA1] finds deleted data in free pages, in gaps between rows and after the end of long rows: pages of %i bytes, seed %i",
   (pageBytes, seed) => {
     const { folder, file, database } = create({ pageBytes });
     database.exec("CREATE TABLE blob (id INTEGER PRIMARY KEY, content BLOB NOT NULL)");

@@ -85,14 +85,14 @@ describe("a file that an open store uses is refused as a backup, and its locks s
     expectInUse();
   });
 
-  it("and a backup never takes its place", async () => {
+  it("and a backup never overwrites it", async () => {
     const file = path.join(makeTemporaryFolder(), "elsewhere.db");
     fs.linkSync(path.join(folder, "yarrow.db"), file);
     await expect(backUp(folder, file, undefined, true)).rejects.toThrow("this process is using it");
   });
 });
 
-test("a backup may be read while somebody else reads it", async () => {
+test("a backup can have concurrent readers", async () => {
   const folder = makeTemporaryFolder();
   const file = path.join(makeTemporaryFolder(), "a.backup");
   open(folder).close();

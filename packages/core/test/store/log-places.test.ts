@@ -72,7 +72,7 @@ function readLogs(store: Store): unknown {
   });
 }
 
-test("the log is read the same whether its places are in the table or still in memory", () => {
+test("the log reads the same whether its index entries are in the table or still in memory", () => {
   const folder = makeTemporaryFolder();
   let store = open(folder);
   const model = new MemoryStore({ peerId: store.readPeerId() });
@@ -104,7 +104,7 @@ test("the log is read the same whether its places are in the table or still in m
   database.close();
 });
 
-test("a transaction that would have written the places leaves them as they were when it fails", () => {
+test("a failed transaction that would have written the log index leaves it unchanged", () => {
   const store = open(makeTemporaryFolder());
   const fill = (rows: number): void => {
     for (let i = 0; i < rows; i++) append(store, `document ${i % 3}`, 1, i, "x");
@@ -120,7 +120,7 @@ test("a transaction that would have written the places leaves them as they were 
   store.close();
 });
 
-test("damaged totals are counted anew, and the sequence goes on", () => {
+test("damaged totals are recomputed, and the sequence continues", () => {
   const folder = makeTemporaryFolder();
   const store = open(folder);
   store.transaction(() => {
@@ -165,7 +165,7 @@ test("rows that were appended since the totals were written count all the same, 
   for (const each of [store, again, third]) each.close();
 });
 
-test("a row that stands in another row's place is damage", () => {
+test("a row at another row's position counts as damage", () => {
   const folder = makeTemporaryFolder();
   const store = open(folder);
   store.transaction(() => {

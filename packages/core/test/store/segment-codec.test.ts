@@ -26,7 +26,7 @@ test("the bytes of a row are pinned: a change of them is a change of the schema"
   expect(encodeSegments(segments).toString("hex")).toBe(`000002000002036164618201${"ee".repeat(130)}`);
 });
 
-test("bytes that end too early or name no source are no segments", () => {
+test("truncated bytes, and bytes without a source, are rejected", () => {
   const bytes = encodeSegments(SEGMENTS.slice(1, 3));
   const whole = [0, 1 + 1 + 8 + 1 + 127, bytes.length];
   for (let length = 0; length <= bytes.length; length++) {

@@ -14,7 +14,7 @@ function leave(bytes: number): void {
   vi.spyOn(fs, "statfsSync").mockReturnValue({ bavail: bytes / 4_096, bsize: 4_096 } as fs.StatsFs);
 }
 
-describe("[STO36] room for a start on a full disk", () => {
+describe("[STO36] reserved space for starting on a full disk", () => {
   it("is given up while the database is opened, and taken again", () => {
     const folder = makeTemporaryFolder();
     const file = path.join(folder, "spare-room");
@@ -37,7 +37,7 @@ describe("[STO36] room for a start on a full disk", () => {
     expect(open).not.toHaveBeenCalled();
   });
 
-  it("is not enough to write: the start is recorded with the first write that finds room", () => {
+  it("does not suffice for writing: the start is recorded with the first write that succeeds", () => {
     const folder = makeTemporaryFolder();
     const store = openSqliteStore({ folder, durability: "full", now: Date.now });
     const write = vi.spyOn(store, "writeBoot").mockImplementation(() => {
@@ -55,7 +55,7 @@ describe("[STO36] room for a start on a full disk", () => {
     store.close();
   });
 
-  it("is needed by what is there: a nearly full disk begins no new replica, and opens an old one", () => {
+  it("is kept for existing data: a nearly full disk creates no new replica, but opens an existing one", () => {
     const folder = makeTemporaryFolder();
     const open = (): void => openSqliteStore({ folder, durability: "full", now: Date.now }).close();
     leave(FREE_BYTES_MIN - 1);

@@ -15,7 +15,7 @@ describe("a folder", () => {
   describeObjectStore(() => openIn(path.join(makeTemporaryFolder(), "made", "when it is needed")));
 });
 
-test("kill -9 during a put leaves a whole object or none, and all that were told to be there", async () => {
+test("kill -9 during a put leaves a whole object or none, and keeps all acknowledged objects", async () => {
   const folder = makeTemporaryFolder();
   const storage = await openIn(folder);
   const told = [];
@@ -55,7 +55,7 @@ test("an object that could not be written leaves nothing, and what a killed proc
   expect(fs.readdirSync(partials)).toEqual(["new"]);
 });
 
-test("files that are no objects are passed over", async () => {
+test("files that are not objects are skipped", async () => {
   const folder = makeTemporaryFolder();
   const storage = await openIn(folder);
   await storage.put("a", bytes);
@@ -67,7 +67,7 @@ test("files that are no objects are passed over", async () => {
   expect(await storage.get("b")).toBeUndefined();
 });
 
-test("an address that is none says how one is written", async () => {
+test("an invalid address gets an error that shows the format", async () => {
   const addresses = [
     "file:archive",
     "file://archive",
@@ -85,7 +85,7 @@ test("an address that is none says how one is written", async () => {
   }
 });
 
-test("a failure that is not known to last counts as one that passes", async () => {
+test("a failure that is not known to be permanent counts as transient", async () => {
   const folder = path.join(makeTemporaryFolder(), "circle");
   fs.symlinkSync(folder, folder);
   const storage = await openIn(folder);

@@ -150,7 +150,7 @@ test("roles, web identity and SSO get temporary credentials from their service",
   });
 });
 
-test("who has no credentials is told what is missing, and no secret", async () => {
+test("missing credentials are reported without revealing a secret", async () => {
   const secret = "not-for-anybody";
   const role = "[default]\nrole_arn = arn:aws:iam::000000000000:role/archive\n";
   const failing = `credential_process = "${process.execPath}" -e "process.exit(3)" ${secret}`;

@@ -49,7 +49,7 @@ describe("a bucket of a store that knows only the second kind of listing", () =>
   describeObjectStore(async () => openAt(await startS3Double({ listings: [2] }), { url: "s3://bucket" }));
 });
 
-test("what passes is waited for: a full server, half a body, a connection that ends, bytes that changed", async () => {
+test("transient failures are retried: an overloaded server, a truncated body, a closed connection, corrupt bytes", async () => {
   const double = await startS3Double();
   const storage = await openAt(double);
   await storage.put("a", bytes);
@@ -79,7 +79,7 @@ test("what passes is waited for: a full server, half a body, a connection that e
   }
 });
 
-test("a store that is silent, or wants to be left alone for long, is given up for now", async () => {
+test("a request fails for now if the store is silent or asks for a long delay", async () => {
   const double = await startS3Double();
   const storage = await openAt(double, { retryPolicy: { ...HURRY, answerMs: 100 } });
   double.isLasting = true;
@@ -94,7 +94,7 @@ test("a store that is silent, or wants to be left alone for long, is given up fo
   expect(double.requests).toHaveLength(1);
 });
 
-test("a store that takes longer than it is given is given longer the next time", async () => {
+test("a store that times out gets a longer timeout on the next attempt", async () => {
   const double = await startS3Double();
   const storage = await openAt(double, { retryPolicy: { ...HURRY, answerMs: 50 } });
   double.isLasting = true;
@@ -130,7 +130,7 @@ test("the end of an object is read also from a store that sends its beginning fo
   expect(Buffer.from(await storage.get("a", { from: -3 })).toString()).toBe("789");
 });
 
-test("who waits for a store may stop waiting", async () => {
+test("a caller can abort its wait for a store", async () => {
   const double = await startS3Double();
   const storage = await openAt(double, { retryPolicy: { ...HURRY, pauseMs: 3_600_000 } });
   const given = new AbortController();
@@ -143,7 +143,7 @@ test("who waits for a store may stop waiting", async () => {
   await expect(storage.get("a", undefined, given.signal)).rejects.toThrow("enough");
 });
 
-test("what somebody must put right is told at once, with what to do", async () => {
+test("errors that need an operator are reported at once, with a remedy", async () => {
   const double = await startS3Double();
   const storage = await openAt(double);
   const refusals = [
@@ -166,7 +166,7 @@ test("what somebody must put right is told at once, with what to do", async () =
   }
 });
 
-test("a clock that is off is that of the store from then on", async () => {
+test("clock skew is corrected from the store's clock", async () => {
   const double = await startS3Double();
   const storage = await openAt(double);
   const storeMs = Date.now() + 10 * 3_600_000;
@@ -252,7 +252,7 @@ test.for([
   expect(double.objects.size).toBe(3);
 });
 
-test("what answers a listing without being one is no empty archive", async () => {
+test("a response that is not a listing is not taken for an empty archive", async () => {
   const double = await startS3Double();
   const storage = await openAt(double);
   double.isLasting = true;

@@ -57,7 +57,7 @@ export function describeObjectStore(open) {
     for await (const { key, bytes } of storage.list("")) expect(bytes).toBe(key.length);
   });
 
-  test("what is removed is gone, and may be removed again", async () => {
+  test("a removed object is gone, and removing it again succeeds", async () => {
     const storage = await open();
     for (const key of ["a/1", "a/2", "a/3"]) await storage.put(key, bytesOf(key));
     await storage.remove(["a/1", "a/3", "a/none"]);
@@ -77,7 +77,7 @@ export function describeObjectStore(open) {
     expect(await storage.get("a")).toBeUndefined();
   });
 
-  test("a key that leads elsewhere is a mistake of the program", async () => {
+  test("a key that escapes the store is a programming error", async () => {
     const storage = await open();
     for (const key of ["", "/a", "a/", "a//b", "../a", "a/../../b", ".partial/a", "a b", "ä"]) {
       await expect(storage.put(key, bytesOf("a"))).rejects.toThrow("assertion failed");
