@@ -190,7 +190,7 @@ describe("error codes", () => {
     ]);
   });
 
-  test("a list of codes that is empty is not taken for good", () => {
+  test("an empty list of codes does not pass", () => {
     expectBroken("error codes", { "packages/protocol/src/error.ts": "export class YarrowError {}" }, [
       "packages/protocol/src/error.ts declares no error code",
     ]);
@@ -228,7 +228,7 @@ describe("spec", () => {
     ]);
   });
 
-  test("a missing specification is not taken for good", () => {
+  test("a missing specification does not pass", () => {
     const { "docs/SPEC.md": _spec, ...rest } = TIDY;
     expect(judgeOf("spec", plantWhole(rest))).toContain("docs/SPEC.md is missing");
   });

@@ -27,7 +27,7 @@ function line(target: Line["target"], ...[ours, relay, other, another]: number[]
   return { what: "cost", found: new Map(found.flatMap(([name, value]) => (value ? [[name, value]] : []))), target };
 }
 
-test("what is wanted is a ratio to the others of the run, and a missing figure judges nothing", () => {
+test("targets are ratios to the other servers in the run, and a missing figure gives no verdict", () => {
   expect(judge(line(noMoreThanTheBest, 11, 1, 11, 20))).toMatchObject([{ good: true, found: "11, limit 11" }]);
   expect(judge(line(noMoreThanTheBest, 12, 1, 20, 11))).toMatchObject([{ good: false, found: "12, limit 11" }]);
   expect(judge(line(shareOfTheBest("half", 0.5), 2, 0, 8, 4))).toMatchObject([{ good: true }]);
@@ -85,7 +85,7 @@ test("two relays pass on what they have kept", async () => {
   }
 });
 
-test("a row that is not there is refused before anything is started", () => {
+test("an unknown row is rejected before anything starts", () => {
   expect(() => selectRows(["fanout", "speed"])).toThrow("no row speed");
 });
 

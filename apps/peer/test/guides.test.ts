@@ -33,7 +33,7 @@ test("[OPS5] the walkthrough in peer-authentication.md adds a site", async () =>
   expect(await followGuide(walkthrough)).toEqual([]);
 });
 
-test("[OPS5] the way to have the command leads there", async () => {
+test("[OPS5] the documented installation steps make the command available", async () => {
   const checkout = [
     'npm() { [ "$*" = "run setup" ] || [ "$*" = "run build" ]; }',
     "mkdir -p node_modules/.bin",

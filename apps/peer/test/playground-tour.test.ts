@@ -52,7 +52,7 @@ test("a killed process is shown offline, the others go on, and what was typed th
   await tab.picture("6-started-again");
 });
 
-test("where peers ask who somebody is, the page signs in, and shows who may do what", async () => {
+test("with authentication on, the page logs in and shows each user's rights", async () => {
   const ready = await startDemo("signed-in", "--auth", "--peers", "2");
   const tab = await openTab(`${ready.playground}/?document=passes`);
   await tab.signIn("B", "Rita, who may read");

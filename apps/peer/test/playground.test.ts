@@ -32,7 +32,7 @@ describe("two tabs on two peers", () => {
 });
 
 describe("one tab with three editors", () => {
-  test("a cut peer and the others take edits, are told apart, and merge when it is healed", async () => {
+  test("a partitioned peer and the others accept edits, are shown as different, and merge after healing", async () => {
     const tab = await openTab(`${demo.playground}/?document=cut-and-heal`);
     expect(await tab.editors()).toEqual(PEERS);
     await tab.picture("1-empty");

@@ -30,7 +30,7 @@ describe("help and version", () => {
     for (const word of [...COMMANDS, "WebsocketProvider", "Exit codes"]) expect(stdout).toContain(word);
   });
 
-  test.each(COMMANDS)("[CLI1] %s --help teaches with an example", async (command) => {
+  test.each(COMMANDS)("[CLI1] %s --help includes an example", async (command) => {
     const { code, stdout } = await say([command, "--help"]);
     expect(code).toBe(0);
     expect(stdout).toMatch(new RegExp(`Examples?:\\n[^]* yarrow ${command}\\b`));
@@ -62,13 +62,13 @@ describe("help and version", () => {
     [["help", "link"], "Usage: yarrow link"],
     [["link", "help"], "Usage: yarrow link"],
     [["link", "help", "pause"], "Usage: yarrow link pause"],
-  ])("[CLI1] %s teaches too, and is no failure", async (words, start) => {
+  ])("[CLI1] %s also prints help, and succeeds", async (words, start) => {
     const { code, stdout, stderr } = await run(words);
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
     expect(stdout).toContain(start);
   });
 
-  test.each([[["help", "nope"]], [["link", "help", "nope"]]])("[CLI1] %s is told what is wrong", async (words) => {
+  test.each([[["help", "nope"]], [["link", "help", "nope"]]])("[CLI1] %s reports the mistake", async (words) => {
     const { code, stderr } = await run(words);
     expect(code).toBe(2);
     expect(stderr).toContain("unknown command 'nope'");
@@ -227,13 +227,13 @@ describe("wrong usage", () => {
     ["link add ws://b:1", "yarrow serve --peer URL"],
     ["show", "See `yarrow show --help`"],
     ["stop", "Ctrl-C, SIGTERM or its service manager"],
-  ])("[CLI2] %s is told: %s", async (line, hint) => {
+  ])("[CLI2] %s reports: %s", async (line, hint) => {
     const { code, stderr } = await say(line.split(" "));
     expect(code).toBe(2);
     expect(stderr).toContain(hint);
   });
 
-  test("[CLI5] flags, variables and file are checked together, and the file's line is told", async () => {
+  test("[CLI5] flags, variables and file are validated together, and errors give the file's line", async () => {
     const file = join(bench.folder, "yarrow.yaml");
     writeFileSync(file, "histroy: 1d\n");
     const { code, stderr } = await run(["serve", "--listen", "x", "--config", file], { YARROW_DURABILITY: "none" });
@@ -286,7 +286,7 @@ describe("no peer", () => {
   });
 });
 
-test("a Node that is too old is told so before anything is imported", async () => {
+test("an outdated Node.js is reported before anything is imported", async () => {
   const pretend = `Object.defineProperty(process.versions, "node", { value: "20.19.0" }); import(${JSON.stringify(COMMAND)});`;
   const { code, stderr } = await new Promise<{ code: number; stderr: string }>((resolve) => {
     execFile(process.execPath, ["--input-type=commonjs", "-e", pretend], (error, _stdout, stderr) => {
@@ -297,7 +297,7 @@ test("a Node that is too old is told so before anything is imported", async () =
   expect(code).toBe(1);
 });
 
-test("[CLI3] a stdout that takes no more is a failure in words", async () => {
+test("[CLI3] a write error on stdout fails with a readable message", async () => {
   const full = openSync("/dev/full", "w");
   const child = spawn(process.execPath, [COMMAND, "--help"], { stdio: ["ignore", full, "pipe"] });
   closeSync(full);

@@ -61,7 +61,7 @@ describe("frames of a browser", () => {
     return result;
   }
 
-  it("[REL17] what is not of the protocol is ignored, and what comes behind it is taken", async () => {
+  it("[REL17] unknown messages are ignored, and the messages after them are accepted", async () => {
     const peer = await startPeer();
     const client = await RawClient.attached(peer.url ?? "", "n");
     for (const frame of FOREIGN) client.send(frame);
@@ -71,7 +71,7 @@ describe("frames of a browser", () => {
     expect(peer.documents()).toMatchObject([{ name: "n" }]);
   });
 
-  it.each(FRAMES)("%s closes its session, and disturbs nobody", async (what, frame, code) => {
+  it.each(FRAMES)("%s closes its own session and no other", async (what, frame, code) => {
     const closed = await attack(what, async () => {
       const attacker = await RawClient.attached(attacked.url ?? "", what);
       attacker.send(frame);
@@ -80,7 +80,7 @@ describe("frames of a browser", () => {
     expect(closed).toMatchObject({ code });
   });
 
-  it("what is built alike, but sound, is taken", async () => {
+  it("similar but valid frames are accepted", async () => {
     const peer = await startPeer();
     for (const [document, bytes] of [
       ["text", sampleUpdate()],
@@ -139,7 +139,7 @@ describe("frames of a browser", () => {
     await until(() => namesOf(attacked).has("sound"));
   });
 
-  it("[BAD2] clocks of a client that nobody has heard of are asked for what comes before, not kept, and take nothing from those who are there", async () => {
+  it("[BAD2] an update with a gap from an unknown client triggers a sync request, is not stored, and harms no other client", async () => {
     const peer = await startPeer();
     const honest = await HonestClients.connect(peer, "attacked");
     const doc = new Y.Doc();
@@ -165,7 +165,7 @@ describe("frames of a browser", () => {
     expect(victim.text.toString()).toBe("1234");
   });
 
-  it("[BAD3] an update that costs Yjs seconds costs the peer none, and whoever reads it a worker's time", async () => {
+  it("[BAD3] an update that takes Yjs seconds does not block the peer, and is read in a worker", async () => {
     const peer = await startPeer();
     const honest = await HonestClients.connect(peer);
     const reader = await RawClient.attached(peer.url ?? "", "attacked");

@@ -170,7 +170,7 @@ describe("links", () => {
     expect((await peer.verify({ deep: true })).equal).toBe(true);
   });
 
-  it("[BAD11] a crafted update in a broadcast is refused by name, and passed on to nobody", async () => {
+  it("[BAD11] a crafted update in a broadcast is rejected by name, and not forwarded", async () => {
     const { peers, peer, honest } = await startPair();
     const refused = peers.map(refusedUpdatesOf);
     await honest.during(async () => {

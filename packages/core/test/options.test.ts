@@ -108,7 +108,7 @@ describe("checkOptions", () => {
     expect(checkOptions({ data: "x", listen, insecure: true }).listen?.port).toBe(1);
   });
 
-  it("[API42] takes 0 and 1 for no and yes, as 0.1.0 did; it takes more to open a port to everybody", () => {
+  it("[API42] accepts 0 and 1 as booleans, as 0.1.0 did, but not to open a port without authentication", () => {
     const numbers: object = { data: "x", discovery: 0, query: 1, insecure: 1 };
     expect(checkOptions(numbers as never)).toMatchObject({ discovery: 0, query: 1, insecure: false });
     expect(() => checkOptions({ ...numbers, listen: "0.0.0.0:1" } as never)).toThrow(/can be reached by others/);

@@ -110,7 +110,7 @@ async function startTemplates(peer: Peer): Promise<string> {
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-it("[API38] the service that begins documents answers whoever asks for none, and lives on", async () => {
+it("[API38] the seeding service answers requests with invalid names, and keeps running", async () => {
   const peer = await startPeer();
   const service = await startTemplates(peer);
   const ask = async (path: string, method: string): Promise<number> =>

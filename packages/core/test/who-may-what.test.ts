@@ -197,7 +197,7 @@ async function checkMetricsAddress(peer, token, cells) {
   expect([await ask("GET", "/metrics"), cells]).toEqual([200, ["metrics only", "no", "no", "no", "no", "no"]]);
 }
 
-describe("[AUT30] who may do what", () => {
+describe("[AUT30] the access table", () => {
   const peers = {};
   beforeAll(async () => {
     const authorize = authorizeByToken({ issuers: [{ keys: [key.publicKey] }] });
@@ -211,7 +211,7 @@ describe("[AUT30] who may do what", () => {
   });
 
   it.each(["", "/notes"].flatMap((base) => visitors.map(({ row }, index) => [base, row[0], index])))(
-    "on the port of browsers at host%s, with %s",
+    "on the client port at host%s, with %s",
     async (base, words, index) => {
       const { row } = visitors[index];
       const { peer, data } = base === "" ? peers.signsIn : peers.host;

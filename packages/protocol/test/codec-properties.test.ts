@@ -132,7 +132,7 @@ const anyMessage = fc.oneof(
   ...Object.entries(FIELDS).map(([type, fields]) => fc.record({ type: fc.constant(type), ...fields })),
 ) as fc.Arbitrary<Message>;
 
-it("whatever can be said is understood as it was said", () => {
+it("every message survives encoding and decoding", () => {
   fc.assert(
     fc.property(fc.array(anyMessage, { minLength: 1, maxLength: 5 }), (messages) => {
       expect(decodeFrame(encodeFrame(messages.map(encodeMessage)))).toEqual(messages);
@@ -151,7 +151,7 @@ it("one message has one encoding", () => {
   );
 });
 
-it("spoiled bytes are refused or say something else, and never do worse", () => {
+it("corrupt bytes are rejected or decode to another message, and never crash the decoder", () => {
   const spoiled = fc.tuple(anyMessage, fc.nat(), fc.integer({ min: 1, max: 255 })).map(([message, at, by]) => {
     const bytes = encodeMessage(message);
     bytes[at % bytes.length]! ^= by;

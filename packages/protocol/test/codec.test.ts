@@ -7,7 +7,7 @@ import { HELLO, SAMPLES } from "./samples.ts";
 const TYPES = Object.keys(SAMPLES) as Message["type"][];
 
 describe("messages as bytes", () => {
-  it.each(TYPES)("%s has its bytes, and they give it back", (type) => {
+  it.each(TYPES)("%s encodes to its expected bytes and decodes from them", (type) => {
     expect(toHex(encodeMessage(SAMPLES[type]))).toBe(GOLDEN[type]);
     expect(decodeMessage(fromHex(GOLDEN[type]))).toEqual(SAMPLES[type]);
   });
@@ -40,7 +40,7 @@ describe("messages as bytes", () => {
     expect(decodeMessage(encodeMessage(hello))).toEqual(hello);
   });
 
-  it("a wish that nobody knows is refused", () => {
+  it("a hello with an unknown `wish` value is rejected", () => {
     const whole = encodeMessage(HELLO);
     whole[whole.length - 1] = 4;
     expect(() => decodeMessage(whole)).toThrow(/wish of value 4/);

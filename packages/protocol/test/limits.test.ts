@@ -162,7 +162,7 @@ describe("each limit at its edge", () => {
   });
 });
 
-describe("what no field may say", () => {
+describe("invalid field values", () => {
   it.each<[string, Message]>([
     ["an empty name", { ...broadcast, name: "" }],
     ["a name with NUL", { ...broadcast, name: "a\0b" }],

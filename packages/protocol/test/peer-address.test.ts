@@ -40,7 +40,7 @@ describe("the address of a peer", () => {
     ["ws://site-b/#x", "fragment"],
     [`ws://${"x".repeat(ADDRESS_BYTES_MAX)}`, `${ADDRESS_BYTES_MAX} bytes`],
     [`ws://x/${"ü".repeat(ADDRESS_BYTES_MAX / 2)}`, `${ADDRESS_BYTES_MAX} bytes`],
-  ])("[MEM26] %j is none, and is told why", (typed, why) => {
+  ])("[MEM26] %j is rejected with the reason", (typed, why) => {
     expect(readPeerAddress(typed)).toEqual({ problem: expect.stringContaining(why) });
     expect(normalPeerAddress(typed)).toBeUndefined();
   });
@@ -51,7 +51,7 @@ describe("the address of a peer", () => {
     "ws://ann:secret@site-b:1 ws://c",
     "ann:secret@site-b:1",
     "ws://site-b?token=secret",
-  ])("[MEM26] what is secret in %s is not repeated", (typed) => {
+  ])("[MEM26] the secret in %s is not printed", (typed) => {
     expect(readPeerAddress(typed)).toEqual({ problem: expect.not.stringContaining("secret") });
   });
 });

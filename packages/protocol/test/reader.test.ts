@@ -49,13 +49,13 @@ describe("lengths", () => {
     expect(() => read(length + hex, (reader) => reader.text(8))).toThrow(INVALID);
   });
 
-  it("what is left over is refused where nothing may be", () => {
+  it("trailing bytes are rejected where none are allowed", () => {
     expect(() => read("00", (reader) => reader.finish())).toThrow(INVALID);
     read("", (reader) => reader.finish());
   });
 });
 
-it("hex goes there and back", () => {
+it("hex encoding round-trips", () => {
   fc.assert(
     fc.property(fc.uint8Array(), (bytes) => {
       expect(fromHex(toHex(bytes))).toEqual(bytes);

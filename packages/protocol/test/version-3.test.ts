@@ -10,15 +10,15 @@ const UNSAID = { addresses: 5 };
 const codeOf = (type: string): number => ({ ...TYPE_CODES, ...UNSAID })[type as keyof typeof TYPE_CODES];
 const TYPES = Object.keys(GOLDEN_3).sort((a, b) => codeOf(a) - codeOf(b));
 
-describe("the release before", () => {
-  it("said what its hash pins, and nothing of it has another number now", () => {
+describe("the previous protocol version", () => {
+  it("matches its pinned hash, and none of its numbers have changed", () => {
     const golden = TYPES.map((type) => GOLDEN_3[type]).join("\n");
     expect(toHex(sha256(encodeUtf8(golden)).subarray(0, 8))).toBe("e8b00543e30b6b4c");
     expect(TYPES.map(codeOf)).toEqual(TYPES.map((_, i) => i + 1));
   });
 
   it.each(TYPES.filter((type) => !(type in UNSAID)))(
-    "%s is understood as it was said, and begins with the same bytes today",
+    "%s decodes unchanged, and its encoding still begins with the same bytes",
     (type) => {
       const golden = GOLDEN_3[type]!;
       const message = decodeMessage(fromHex(golden));

@@ -35,7 +35,7 @@ it("[HOC1] an answer without anything in it is saved at once", () => {
   expect(told(desk.frame(1, step2(EMPTY)))).toMatchObject([{ edits: 1, areKept: true }]);
 });
 
-it("[HOC2] a reader is told of each edit that it is not kept", () => {
+it("[HOC2] a reader is notified of each edit that is not stored", () => {
   const { desk, told } = open("read");
   for (let edit = 0; edit < 2; edit++)
     expect(told(desk.frame(1, update(typed())))).toMatchObject([{ edits: 1, areKept: false }]);
@@ -51,7 +51,7 @@ it("[HOC1] no edit is acknowledged before the content, because the provider woul
   expect(told(effects)).toMatchObject([{ edits: 1, areKept: true }]);
 });
 
-it("others are told by the echo alone", () => {
+it("other clients get only the echo as an acknowledgement", () => {
   const { desk, told } = open("write", false);
   desk.replica.script({ type: "saved", subscriber: 1, edits: 1 });
   expect(told(desk.frame(1, step2(EMPTY)))).toEqual([]);

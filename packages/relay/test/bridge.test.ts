@@ -10,7 +10,7 @@ function bridged(desk: Desk, name = "note"): void {
   desk.frame(9, step1());
 }
 
-test("[BRI4] who opens a document that is empty here waits until something has come over the bridge", () => {
+test("[BRI4] a session on a locally empty document waits until content arrives over the bridge", () => {
   const desk = new Desk();
   desk.replica.document("full").getText("t").insert(0, "x");
   desk.step({ type: "documents-awaited", reason: REASON });
@@ -32,7 +32,7 @@ test("[BRI4] who opens a document that is empty here waits until something has c
   expect(desk.pass(5_000).closes).toEqual([{ session: 3, code: 1013, reason: REASON }]);
 });
 
-test("[BRI4] nobody waits for what is empty on both sides, nor once the bridge has ended", () => {
+test("[BRI4] no session waits if the document is empty on both sides, or once the bridge has ended", () => {
   const desk = new Desk();
   desk.step({ type: "documents-awaited", reason: REASON });
   bridged(desk);
@@ -53,7 +53,7 @@ test("[BRI4] nobody waits for what is empty on both sides, nor once the bridge h
   ).toContain("step2");
 });
 
-test("[BRI2] one session of a bridge shows everybody who is at the other server", () => {
+test("[BRI2] one bridge session carries the awareness of all users of the other server", () => {
   const desk = new Desk({ presencePerSessionMax: 2 });
   desk.join(1);
   bridged(desk);

@@ -198,7 +198,7 @@ describe("a rush", () => {
     ).toEqual(["step2", "update"]);
   });
 
-  it("answers a waiting session anew if it falls behind, because the edits held for it are dropped", () => {
+  it("syncs a waiting session again if it falls behind, because the edits held for it are dropped", () => {
     const ids = range(2, 4);
     const desk = rush(ids);
     Y.applyUpdate(desk.replica.document("note"), textOf(3_000_000));

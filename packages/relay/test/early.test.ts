@@ -16,7 +16,7 @@ function textOf(desk: Desk): string {
 }
 
 describe("a session that writes before its SyncStep1", () => {
-  it("[REL3] is heard when that comes, in order, and answered for what it has", () => {
+  it("[REL3] has its edits applied in order when that arrives, and is answered for its state", () => {
     const desk = new Desk();
     desk.open(1);
     const mine = new Y.Doc();
@@ -38,7 +38,7 @@ describe("a session that writes before its SyncStep1", () => {
     expect(heard.map(({ says }) => says)).toEqual(["step1", "step2", "update"]);
   });
 
-  it("[REL3] is heard after a second without one, and shown the document like everybody else", () => {
+  it("[REL3] has its edits applied after a second without one, and receives the document as usual", () => {
     const desk = new Desk();
     desk.join(2);
     desk.frame(2, update(written("there", 8)));
@@ -73,7 +73,7 @@ describe("a session that writes before its SyncStep1", () => {
     }
   });
 
-  it("[REL3] and then sends what cannot be read has written all the same", () => {
+  it("[REL3] and then sends an invalid frame still has its edits stored", () => {
     const desk = new Desk();
     desk.open(1);
     desk.frame(1, update(written("sound")));
@@ -81,7 +81,7 @@ describe("a session that writes before its SyncStep1", () => {
     expect(textOf(desk)).toBe("sound");
   });
 
-  it("[REL3] is not waited for when there is more than may be kept of all", () => {
+  it("[REL3] is not waited for when the shared buffer is full", () => {
     const desk = new Desk({ earlyBytesMax: 10_000 });
     desk.open(1);
     desk.open(2, "other");
@@ -95,7 +95,7 @@ describe("a session that writes before its SyncStep1", () => {
     expect(desk.replica.lastBatch).toEqual([]);
   });
 
-  it("[REL3] is seen, and told who is there, though it never says what it has", () => {
+  it("[REL3] exchanges awareness although it never sends its state vector", () => {
     const desk = new Desk();
     desk.join(2);
     desk.frame(2, awareness([8, 1, '{"name":"Bob"}']));
@@ -118,7 +118,7 @@ describe("a session that writes before its SyncStep1", () => {
   });
 });
 
-describe("sessions that never say what they have", () => {
+describe("sessions that never send a state vector", () => {
   it.each([
     ["one", () => 1],
     ["several", (index: number) => index + 1],
@@ -140,7 +140,7 @@ describe("sessions that never say what they have", () => {
   });
 });
 
-describe("a session of a deleted document that never says what it has", () => {
+describe("a session of a deleted document that never sends a state vector", () => {
   let now = 1_000_000;
 
   function deletedNote(): { site: Site; old: Uint8Array } {
@@ -161,7 +161,7 @@ describe("a session of a deleted document that never says what it has", () => {
   it.each([
     ["when it stays", []],
     ["when it leaves", [{ type: "session-closed", session: 91, abnormal: false }]],
-  ] as const)("[REL3, INC3] is turned away with what died, %s, and brings nothing back", (_when, after) => {
+  ] as const)("[REL3, INC3] is rejected with deleted content, %s, and restores nothing", (_when, after) => {
     const { site, old } = deletedNote();
     site.inbox.push(
       { type: "session-opened", session: 91, name: "note", address: "b" },
@@ -176,7 +176,7 @@ describe("a session of a deleted document that never says what it has", () => {
   it.each([
     ["an update", update],
     ["a SyncStep2", step2],
-  ])("[INC3] is turned away when %s builds on what died", (_what, frameOf) => {
+  ])("[INC3] is rejected when %s builds on the deleted incarnation", (_what, frameOf) => {
     const { site, old } = deletedNote();
     const reader = new Y.Doc();
     Y.applyUpdate(reader, old);

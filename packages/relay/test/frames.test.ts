@@ -59,7 +59,7 @@ describe("hostile frames", () => {
     expect(desk.replica.lastBatch).toEqual([{ type: "detach", subscriber: 1 }]);
   });
 
-  it("several messages in one frame are heard in order", () => {
+  it("several messages in one frame are processed in order", () => {
     const desk = new Desk();
     desk.open(1);
     desk.frame(1, join(step1(), update(hex("00 00")), awareness([7, 1, "{}"])));
@@ -104,7 +104,7 @@ describe("hostile frames", () => {
     expect(desk.frame(1, awareness([7, 1, "{}"])).presence(1)).toEqual([[7, 1, "{}"]]);
   });
 
-  it("[REL17] no bytes are a state vector that names nobody, and an update that brings nothing", () => {
+  it("[REL17] an empty payload counts as an empty state vector or an empty update", () => {
     const desk = new Desk();
     desk.open(1);
     expect(
@@ -122,7 +122,7 @@ describe("hostile frames", () => {
     ["an application's own", hex("65 01 02 03")],
     ["zeros of a buffer that was too long", new Uint8Array(100)],
     ["a message cut short", hex("00 02 05 00")],
-  ])("[REL17] what follows a sound message and is none, %s, is ignored", (_what, tail) => {
+  ])("[REL17] trailing bytes after a valid message, %s, are ignored", (_what, tail) => {
     const desk = new Desk();
     desk.join(1);
     expect(desk.frame(1, join(update(hex("00 00")), tail)).to(1)).toEqual([{ says: "update", bytes: hex("00 00") }]);

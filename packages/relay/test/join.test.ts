@@ -18,7 +18,7 @@ describe("a browser that joins", () => {
     expect(desk.replica.lastBatch).toEqual([]);
   });
 
-  it("[REL2] is asked what it has, then hears what it lacks, then who is there", () => {
+  it("[REL2] is asked for its state, then receives the missing updates, then awareness", () => {
     const desk = new Desk();
     desk.join(1);
     desk.frame(1, update(Y.encodeStateAsUpdate(written("hello"))));
@@ -45,7 +45,7 @@ describe("a browser that joins", () => {
     expect(answer).toEqual({ says: "step2", bytes: new Uint8Array([0, 0]) });
   });
 
-  it("[REL2] is asked at once, however long its answer takes, and what it says then counts", () => {
+  it("[REL2] is asked for its state at once, however long its answer takes, and its reply is applied", () => {
     const desk = new Desk();
     desk.open(1);
     desk.replica.holdAnswers();
@@ -113,7 +113,7 @@ describe("a browser that joins", () => {
     expect(desk.replica.lastBatch).toEqual([{ type: "detach", subscriber: 2 }]);
   });
 
-  it("shares the bytes of an answer with those who join at once", () => {
+  it("shares an encoded answer with sessions that join at the same time", () => {
     const desk = new Desk();
     const shared = new Uint8Array([0, 0]);
     const answer = { type: "answer", name: "note", incarnation: 1, update: shared } as const;
@@ -132,7 +132,7 @@ describe("a browser that joins", () => {
 });
 
 describe("a browser that writes", () => {
-  it("hears its own update back, in the one frame that all others get", () => {
+  it("gets its own update echoed, in the same frame as all other sessions", () => {
     const desk = new Desk();
     for (const session of [1, 2, 3]) desk.join(session);
     desk.join(4, "other");
@@ -145,7 +145,7 @@ describe("a browser that writes", () => {
     expect(effects.to(2)).toEqual([{ says: "update", bytes }]);
   });
 
-  it("shares one frame and one update with those who write in the same batch", () => {
+  it("shares one frame and one update with other writers in the same batch", () => {
     const desk = new Desk();
     for (const session of [1, 2]) desk.join(session);
     const effects = desk.step(
@@ -155,7 +155,7 @@ describe("a browser that writes", () => {
     expect(effects.types).toEqual(["session-send", "deliver"]);
   });
 
-  it("hears an update back that brought nothing new, alone", () => {
+  it("is the only one to get the echo of an update that brought nothing new", () => {
     const desk = new Desk();
     for (const session of [1, 2]) desk.join(session);
     const bytes = Y.encodeStateAsUpdate(written("hello"));
@@ -218,7 +218,7 @@ describe("a browser that asks again", () => {
     expect(desk.replica.batches.flat().filter(({ type }) => type === "attach")).toHaveLength(2);
   });
 
-  it("is told who is there when it queries, at most once a second", () => {
+  it("gets awareness when it queries, at most once a second", () => {
     const desk = new Desk();
     desk.join(1);
     desk.frame(1, awareness([7, 1, "{}"]));
@@ -230,8 +230,8 @@ describe("a browser that asks again", () => {
   });
 });
 
-describe("what is not for sessions", () => {
-  it("passes through in its place, both ways", () => {
+describe("traffic that does not concern sessions", () => {
+  it("passes through in order, in both directions", () => {
     const desk = new Desk();
     desk.join(1);
     desk.replica.script(
@@ -268,7 +268,7 @@ describe("what is not for sessions", () => {
 });
 
 describe("a browser that leaves", () => {
-  it("is detached and hears nothing more", () => {
+  it("is detached and receives nothing more", () => {
     const desk = new Desk();
     for (const session of [1, 2]) desk.join(session);
     desk.close(1);

@@ -38,7 +38,7 @@ describe("a large state between peers", () => {
     ["of characters of three bytes", "字".repeat(20_000)],
     ["of characters of two units", `a${"😀".repeat(15_000)}`],
     ["that is an array", undefined],
-  ])("%s arrives whole, and is what fitted last to earlier releases", (_what, text) => {
+  ])("%s arrives whole, and earlier releases get the last state that fitted", (_what, text) => {
     const state = text === undefined ? "[1,2]" : JSON.stringify({ text });
     const before = { clientId: 1, clock: 9, state: '{"name":"Ada"}', brief: '{"name":"Ada"}' };
     const large = { clientId: 2, clock: 5, state, brief: '{"name":"Bob"}' };
@@ -63,7 +63,7 @@ describe("a large state between peers", () => {
     expect(messages.flatMap((message) => fromMessage(overTheWire(message)))).toEqual(states);
   });
 
-  it("pieces that belong to nothing are left out, and too many of them leave what is brief", () => {
+  it("drops orphaned fragments, and falls back to the short state if there are too many", () => {
     const desk = deskWithAda();
     const piece = `+${"x".repeat(PRESENCE_STATE_BYTES_MAX - 1)}`;
     desk.replica.script(
@@ -78,7 +78,7 @@ describe("a large state between peers", () => {
     ]);
   });
 
-  it("is told with the last state that was brief", () => {
+  it("is sent together with the last short state", () => {
     const desk = deskWithAda();
     const large = JSON.stringify({ selected: "x".repeat(10_000) });
     desk.frame(1, awareness([ADA, 6, large]));

@@ -4,7 +4,7 @@ import { Desk, awareness } from "./desk.ts";
 import { thereAre } from "./presence-scene.ts";
 
 describe("the table's bounds", () => {
-  it("a session owns so many clients, and no more by renaming them", () => {
+  it("the clients per session are limited, also if their ids change", () => {
     const desk = new Desk({ presencePerSessionMax: 2 });
     desk.join(1);
     desk.frame(1, awareness([1, 1, "{}"], [2, 1, "{}"], [3, 1, "{}"]));
@@ -16,7 +16,7 @@ describe("the table's bounds", () => {
     expect(thereAre(desk).map(([clientId]) => clientId)).toEqual([4, 5]);
   });
 
-  it("a document holds so many states; clocks of those who left make room for those who come", () => {
+  it("the states per document are limited, and clocks of departed clients are evicted for new ones", () => {
     const desk = new Desk({ presenceStatesMax: 3 });
     desk.join(1);
     desk.join(2);
@@ -30,7 +30,7 @@ describe("the table's bounds", () => {
     expect(desk.relay.counts()).toMatchObject({ presence: 3, presenceRemoved: 0 });
   });
 
-  it("all states together hold so many bytes, and give them back", () => {
+  it("the total size of all states is limited, and removed states free their share", () => {
     const desk = new Desk({ presenceBytesMax: 1_100 });
     desk.join(1);
     desk.join(2, "other");
@@ -55,7 +55,7 @@ describe("the table's bounds", () => {
     expect(desk.relay.nextDeadline()).toBe(Infinity);
   });
 
-  it("one document holds so many bytes, however much room there is beside it", () => {
+  it("the bytes per document are limited, regardless of the total capacity", () => {
     const desk = new Desk({ presenceDocumentBytesMax: 1_000 });
     desk.join(1);
     desk.join(2, "other");
@@ -66,7 +66,7 @@ describe("the table's bounds", () => {
     expect(thereAre(desk, "other")).toEqual([[1, 1, large]]);
   });
 
-  it("somebody who comes back finds the room that his own clock took", () => {
+  it("a returning client reuses the slot of its own clock", () => {
     const desk = new Desk({ presenceBytesMax: 500 });
     desk.join(1);
     const large = JSON.stringify({ text: "x".repeat(100) });
@@ -89,7 +89,7 @@ describe("a state that is too large", () => {
     expect(desk.frame(1, awareness([7, 1, state])).presence(1)).toEqual([[7, 1, state]]);
   });
 
-  it("[REL18] leaves its user there with what fitted last, for as long as it is renewed, and the log says so now and then", () => {
+  it("[REL18] keeps the user's last state that fitted while it is renewed, and is logged periodically", () => {
     const desk = new Desk();
     desk.join(1);
     desk.join(2);
@@ -106,7 +106,7 @@ describe("a state that is too large", () => {
     expect(desk.frame(1, awareness([7, 21, board(20)])).presence(2)).toEqual([[7, 21, board(20)]]);
   });
 
-  it("[REL18] of somebody new shows him with an empty one", () => {
+  it("[REL18] shows a new user with an empty state", () => {
     const desk = new Desk();
     desk.join(1);
     const effects = desk.frame(1, awareness([7, 1, board(6_000)]));

@@ -4,7 +4,7 @@ import { awareness } from "./desk.ts";
 import { ADA, BOB, CAROL, HERE, MOVED, OTHER_PEER, announced, deskWithAda, told } from "./presence-scene.ts";
 
 describe("awareness between peers", () => {
-  it("is told again when somebody elsewhere begins to look: of our own sessions, and of those that are there", () => {
+  it("is announced again for current local sessions when another peer subscribes", () => {
     const desk = deskWithAda();
     desk.replica.script(told(OTHER_PEER, [BOB, 3, HERE]));
     desk.step();
@@ -18,7 +18,7 @@ describe("awareness between peers", () => {
     expect(desk.relay.nextDeadline()).toBeGreaterThan(desk.now);
   });
 
-  it("is forgotten when nobody looks any more, for it is not told meanwhile; clocks of who has gone are not", () => {
+  it("is forgotten when the last subscriber leaves, except for the clocks of departed clients", () => {
     const desk = deskWithAda();
     desk.replica.script(told(OTHER_PEER, [BOB, 3, HERE], [CAROL, 7, HERE]));
     desk.step();

@@ -41,7 +41,7 @@ describe("awareness among sessions", () => {
     expect(announced(desk)).toEqual([[BOB, 1, "{}"]]);
   });
 
-  it("goes to everybody at the document, the sender included, in one frame per batch with the latest of each", () => {
+  it("goes to all sessions of the document, including the sender, in one frame per batch with each latest state", () => {
     const desk = deskWithAda();
     desk.join(3, "other");
     const effects = desk.step(
@@ -61,7 +61,7 @@ describe("awareness among sessions", () => {
     ]);
   });
 
-  it("is believed from anybody at a higher clock, who owns the client from then on", () => {
+  it("is accepted from any session with a higher clock, which then owns the client", () => {
     const desk = deskWithAda();
     expect(desk.frame(2, awareness([ADA, 6, MOVED])).presence(1)).toEqual([[ADA, 6, MOVED]]);
     desk.close(1);
@@ -104,7 +104,7 @@ describe("awareness among sessions", () => {
     expect(desk.close(1).presence(2)).toEqual([]);
   });
 
-  it("of somebody unknown, said to be gone, is not kept", () => {
+  it("of an unknown client is not stored if it is a removal", () => {
     const desk = deskWithAda();
     desk.frame(2, awareness([99, 3, "null"]));
     expect(desk.relay.counts().presenceRemoved).toBe(0);
@@ -135,7 +135,7 @@ describe("awareness of a session that ends", () => {
     expect(announced(desk)).toEqual([[ADA, 5, "null"]]);
   });
 
-  it("[REL37] stays 5 s after a close that the client is told to retry", () => {
+  it("[REL37] stays 5 s after a retryable close", () => {
     const desk = deskWithAda();
     desk.replica.script(evict(1, "overloaded"));
     expect(desk.step().presence(2)).toEqual([]);
@@ -153,7 +153,7 @@ describe("awareness of a session that ends", () => {
     expect(desk.close(3).presence(2)).toEqual([[ADA, 5, "null"]]);
   });
 
-  it("is not taken over by the echo of another, who has spoken before", () => {
+  it("is not taken over by an echo from another session that has already sent awareness", () => {
     const desk = deskWithAda();
     desk.frame(2, awareness([BOB, 1, "{}"]));
     desk.close(1, true);
@@ -195,7 +195,7 @@ describe("awareness of a session that ends", () => {
 });
 
 describe("awareness between peers", () => {
-  it("is told to the other peers when it changes, and again every 10 s, so that it does not end there", () => {
+  it("is sent to other peers when it changes, and every 10 s so that it does not expire there", () => {
     const desk = deskWithAda();
     expect(announced(desk)).toEqual([[ADA, 5, HERE]]);
     desk.pass(9_999);
@@ -207,7 +207,7 @@ describe("awareness between peers", () => {
     expect(announced(desk)).toEqual([[ADA, 6, MOVED]]);
   });
 
-  it("is not told again once it has ended", () => {
+  it("is not sent again once it has expired", () => {
     const desk = deskWithAda();
     desk.close(1);
     const batches = desk.replica.batches.length;
@@ -216,7 +216,7 @@ describe("awareness between peers", () => {
     expect(later.filter(({ type }) => type === "announce-presence")).toEqual([]);
   });
 
-  it("told by another peer goes to the sessions of the document, and to the shell, but to no other peer", () => {
+  it("from another peer goes to the document's sessions and to the shell, but to no other peer", () => {
     const desk = deskWithAda();
     desk.join(3, "other");
     desk.replica.script(told(OTHER_PEER, [BOB, 3, "{}"]));
@@ -237,7 +237,7 @@ describe("awareness between peers", () => {
     expect(desk.join(1).presence(1)).toEqual([[BOB, 3, "{}"]]);
   });
 
-  it("goes when the peer that told it is lost, and comes back with its next word", () => {
+  it("is removed when the peer that sent it is lost, and returns with its next announcement", () => {
     const desk = deskWithAda();
     desk.replica.script(told(OTHER_PEER, [BOB, 3, "{}"]));
     desk.step();
@@ -281,7 +281,7 @@ describe("awareness between peers", () => {
     expect(desk.step().presence(1)).toEqual([[BOB, 3, "null"]]);
   });
 
-  it("withdrawn before it was heard of stays gone when the state comes late", () => {
+  it("stays removed if the removal arrives before the state", () => {
     const desk = deskWithAda();
     desk.replica.script(told(OTHER_PEER, [BOB, 3, "null"]), told(OTHER_PEER, [BOB, 3, "{}"]));
     desk.step();
@@ -315,7 +315,7 @@ describe("awareness between peers", () => {
     expect(thereAre(desk)).toEqual([[ADA, 6, MOVED]]);
   });
 
-  it("moves here from another peer at a higher clock, and is told by us from then on", () => {
+  it("moves here from another peer at a higher clock, and is then announced by this peer", () => {
     const desk = deskWithAda();
     desk.replica.script(told(OTHER_PEER, [BOB, 3, "{}"]));
     desk.step();

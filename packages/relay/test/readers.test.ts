@@ -28,7 +28,7 @@ function settle(...sites: readonly Site[]): void {
 }
 
 describe("a reader", () => {
-  it("[REL54] sees everything and is seen; his edits are kept nowhere, and he is told so once", () => {
+  it("[REL54] sees everything and is visible; its edits are not stored, and it is notified once", () => {
     const [site, other] = [new Site(1, now), new Site(2, now)];
     site.linkTo(other);
     const [ada, rita, eve] = [client("Ada"), client("Rita"), client("Eve")];
@@ -51,7 +51,7 @@ describe("a reader", () => {
     expect([site.closes, ada.denials]).toEqual([[], []]);
   });
 
-  it("[REL54] stays when he comes with edits that he made while he was away", () => {
+  it("[REL54] stays connected when it arrives with offline edits", () => {
     const site = new Site(1, now);
     const [ada, rita] = [client("Ada"), client("Rita")];
     rita.type("offline ");
@@ -70,7 +70,7 @@ describe("a reader", () => {
     expect(site.closes).toEqual([]);
   });
 
-  it("[REL54] is not told that he may not write when he only says what he was shown", () => {
+  it("[REL54] gets no read-only notice when it only repeats what it received", () => {
     const site = new Site(1, now);
     const [ada, rita] = [client("Ada"), client("Rita")];
     site.connect(ada);
@@ -85,7 +85,7 @@ describe("a reader", () => {
     expect(rita.denials).toEqual([]);
   });
 
-  it("[REL55] who may write from now on is asked for what he wrote before; and the other way round", () => {
+  it("[REL55] is asked for its earlier edits when it gains write access, and can lose that access again", () => {
     const site = new Site(1, now);
     const [ada, rita] = [client("Ada"), client("Rita")];
     site.connect(ada);
@@ -105,7 +105,7 @@ describe("a reader", () => {
   });
 });
 
-it("[AUT6] edits carry who made them", () => {
+it("[AUT6] edits carry their author", () => {
   const desk = new Desk();
   desk.join(1, "note", undefined, WRITER);
   desk.join(2);
@@ -120,7 +120,7 @@ it("[AUT6] edits carry who made them", () => {
   expect(desk.replica.lastBatch).toMatchObject([{ type: "edit", principal: "" }]);
 });
 
-it("[REL54] what a reader says before he has said what he has is no edit either", () => {
+it("[REL54] has its edits ignored before its SyncStep1 too", () => {
   const desk = new Desk();
   desk.open(1, "note", undefined, READER);
   const doc = new Y.Doc();

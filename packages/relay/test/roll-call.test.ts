@@ -8,7 +8,7 @@ import { ADA, BOB, CAROL, HERE, MOVED, OTHER_PEER, announced, deskWithAda, there
 const SOMETHING = Y.encodeStateVector(new Map([[99, 3]]));
 
 describe("a tab that comes back", () => {
-  it("with a clock that is known to be gone is sent its next clock, and nobody else", () => {
+  it("with a clock that is known to be removed is the only one to be sent its next clock", () => {
     const desk = deskWithAda();
     desk.close(1);
     desk.join(3);
@@ -19,7 +19,7 @@ describe("a tab that comes back", () => {
     expect(desk.frame(3, awareness([ADA, 6, HERE])).presence(2)).toEqual([[ADA, 6, HERE]]);
   });
 
-  it("with a new provider, whose clock begins anew, is told the one that is known", () => {
+  it("with a new provider, whose clock restarts, is sent the known clock", () => {
     const desk = deskWithAda();
     desk.close(1, true);
     desk.join(3);
@@ -54,7 +54,7 @@ describe("a tab that comes back", () => {
     expect(desk.frame(2, step1(SOMETHING)).presence(1)).toEqual([[ADA, 6, "null"]]);
   });
 
-  it("with a higher clock, or a new one with nothing, needs no word", () => {
+  it("with a higher clock, or a new tab without content, needs no correction", () => {
     const desk = deskWithAda();
     desk.close(1);
     desk.join(3);
@@ -63,7 +63,7 @@ describe("a tab that comes back", () => {
     expect(desk.frame(4, awareness([CAROL, 1, HERE])).presence(4)).toEqual([[CAROL, 1, HERE]]);
   });
 
-  it("right after a start, when no clocks can be remembered, may be anybody", () => {
+  it("may be any tab right after a start, when no clocks are remembered", () => {
     const desk = new Desk({}, { young: true });
     desk.join(1);
     expect(desk.frame(1, awareness([ADA, 5, HERE])).presence(1)).toContainEqual([ADA, 6, HERE]);
@@ -73,7 +73,7 @@ describe("a tab that comes back", () => {
   });
 });
 
-describe("those who are there when somebody comes back", () => {
+describe("the other clients of a document, when a tab reconnects,", () => {
   it("[REL52] are each sent their next clock, each alone, at most once a second", () => {
     const desk = deskWithAda();
     desk.frame(2, awareness([BOB, 1, HERE]));
@@ -100,7 +100,7 @@ describe("those who are there when somebody comes back", () => {
     expect(desk.pass(5_000).presence(2)).toEqual([]);
   });
 
-  it("[REL52] are told so many at a time", () => {
+  it("[REL52] are refreshed in limited batches", () => {
     const desk = new Desk();
     for (let session = 1; session <= 120; session++) {
       desk.join(session);
@@ -119,7 +119,7 @@ describe("those who are there when somebody comes back", () => {
     ]).toEqual([50, 50, 20, 0]);
   });
 
-  it("[REL52] are asked through their own tab, whoever has spoken for them last", () => {
+  it("[REL52] are refreshed through their own tab, whichever session last relayed their state", () => {
     const desk = deskWithAda();
     desk.frame(2, awareness([BOB, 1, HERE]));
     // Two tabs of one browser hear each other, and both tell the server.
@@ -130,7 +130,7 @@ describe("those who are there when somebody comes back", () => {
     expect(effects.presence(2)).toEqual([[BOB, 2, HERE]]);
   });
 
-  it("[REL52] at another peer are told by that one", () => {
+  it("[REL52] are refreshed by their own peer if they are remote", () => {
     const desk = deskWithAda();
     desk.replica.script(told(OTHER_PEER, [BOB, 3, HERE]));
     desk.step();
@@ -142,7 +142,7 @@ describe("those who are there when somebody comes back", () => {
     expect(thereAre(desk)).toContainEqual([BOB, 3, HERE]);
   });
 
-  it("[REL52] at another peer that tells of them only now are told then", () => {
+  it("[REL52] are refreshed later if their peer announces them late", () => {
     const desk = new Desk();
     desk.open(1);
     desk.frame(1, step1(SOMETHING));
@@ -152,7 +152,7 @@ describe("those who are there when somebody comes back", () => {
     expect(announced(desk)).toEqual([[BOB, 3, "null"]]);
   });
 
-  it("[REL52] of which another peer has lost sight are told here", () => {
+  it("[REL52] are refreshed locally if another peer has lost their state", () => {
     const desk = deskWithAda();
     desk.replica.script(told(OTHER_PEER, [ADA, 5, "null"], [BOB, 5, "null"]));
     const effects = desk.step();
@@ -165,7 +165,7 @@ describe("those who are there when somebody comes back", () => {
     expect(desk.step().presence(1)).toEqual([]);
   });
 
-  it("[REL52] are asked for anew when a link to their peer was away for a moment", () => {
+  it("[REL52] are requested again after a brief loss of the link to their peer", () => {
     const desk = deskWithAda();
     desk.replica.script(told(OTHER_PEER, [BOB, 3, HERE]));
     desk.step();

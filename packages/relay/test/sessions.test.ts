@@ -37,7 +37,7 @@ describe("a session that the replica evicts", () => {
     expect(desk.frame(1, step1()).types).toEqual(["session-close"]);
   });
 
-  it("is spoken of no more, even when the replica repeats itself", () => {
+  it("is not addressed again, even if the replica repeats the eviction", () => {
     const desk = new Desk();
     desk.join(1);
     desk.replica.script(evict(1, "deleted"), evict(1, "invalid"), { type: "saved", subscriber: 1, edits: 1 });
@@ -57,7 +57,7 @@ describe("a client that comes back after a denial", () => {
     return desk.frame(session, step1());
   }
 
-  it("[REL22] is told at once the first time, and left waiting 25 s the next time", () => {
+  it("[REL22] is rejected at once the first time, and after 25 s the next time", () => {
     const desk = new Desk();
     desk.replica.deny("note", "stale");
     expect(denied(desk, 1, "a").closes).toHaveLength(1);
@@ -69,7 +69,7 @@ describe("a client that comes back after a denial", () => {
     expect(desk.relay.sessions()).toBe(0);
   });
 
-  it("[REL22] when the document is deleted, all who look at it are told at once, also from one address", () => {
+  it("[REL22] when the document is deleted, all its sessions are closed at once, even from one address", () => {
     const desk = new Desk();
     for (const session of [1, 2, 3]) desk.join(session, "note", "a");
     desk.replica.script(...[1, 2, 3].map((session) => evict(session, "deleted")));
@@ -139,7 +139,7 @@ describe("a client that comes back after a denial", () => {
     expect(desk.relay.counts().parked).toBe(1);
   });
 
-  it("is closed at once again after a reason that may pass", () => {
+  it("is closed at once again after a temporary denial", () => {
     const desk = new Desk();
     desk.replica.deny("note", "joining");
     denied(desk, 1, "a");
@@ -177,7 +177,7 @@ describe("keep-alive", () => {
     return longest;
   }
 
-  it("no session hears nothing for 20 s, whether or not it has spoken", () => {
+  it("every session receives a frame within 20 s, whether or not it has sent any", () => {
     const desk = new Desk();
     desk.join(1);
     desk.open(2);
@@ -196,7 +196,7 @@ describe("keep-alive", () => {
     expect(longestSilence(desk, [1], 40_000)).toBeLessThan(20_000);
   });
 
-  it("is an awareness message about nobody, the same bytes for all", () => {
+  it("is an empty awareness message, with the same bytes for all sessions", () => {
     const desk = new Desk();
     desk.join(1);
     desk.join(2);
@@ -208,7 +208,7 @@ describe("keep-alive", () => {
     }
   });
 
-  it("is not sent to a session that hears enough", () => {
+  it("is not sent to a session that receives other frames", () => {
     const desk = new Desk();
     desk.join(1);
     desk.join(2);
@@ -241,7 +241,7 @@ describe("configuration", () => {
   });
 });
 
-describe("a session that comes while the peer lets nobody in yet", () => {
+describe("a session that arrives before the peer admits clients", () => {
   function early(): Desk {
     const desk = new Desk();
     desk.replica.closed = "not yet";
@@ -252,7 +252,7 @@ describe("a session that comes while the peer lets nobody in yet", () => {
     return desk;
   }
 
-  it("[REL53] is let in at once when the peer does, with all it said before", () => {
+  it("[REL53] is admitted as soon as the peer is ready, with all its buffered frames", () => {
     const desk = early();
     expect(desk.pass(4_000).closes).toEqual([]);
     desk.replica.closed = undefined;
@@ -266,14 +266,14 @@ describe("a session that comes while the peer lets nobody in yet", () => {
     expect(desk.pass(10_000).closes).toEqual([]);
   });
 
-  it("[REL53] is told after five seconds, so that it comes again, here or elsewhere", () => {
+  it("[REL53] is closed after five seconds, so that it retries here or at another peer", () => {
     const desk = early();
     expect(desk.pass(4_999).closes).toEqual([]);
     expect(desk.pass(1).closes).toEqual([{ session: 1, code: 1013, reason: "not yet" }]);
     expect(desk.relay.sessions()).toBe(0);
   });
 
-  it("[REL53] is heard when it leaves before, and is not kept with much to say", () => {
+  it("[REL53] has its edits stored if it leaves earlier, and is closed if it sends too much", () => {
     const desk = early();
     const document = new Y.Doc();
     document.getText("body").insert(0, "typed meanwhile");

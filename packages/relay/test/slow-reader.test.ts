@@ -151,7 +151,7 @@ describe("a slow reader", () => {
     ).toEqual(["step1", "step2"]);
   });
 
-  it("may say itself what it has", () => {
+  it("may send its state vector by itself", () => {
     const desk = new Desk();
     const { writer, copy } = typedAt(desk);
     desk.step(congested);
@@ -166,7 +166,7 @@ describe("a slow reader", () => {
     }
   });
 
-  it("[REL27] is not even told that the server is alive, for it has bytes under way", () => {
+  it("[REL27] gets no keep-alive, because it has unsent bytes", () => {
     const desk = new Desk();
     typedAt(desk);
     desk.step(congested);
@@ -175,7 +175,7 @@ describe("a slow reader", () => {
     expect(effects.to(2)).toEqual([]);
   });
 
-  it("misses no awareness either: it hears who is there, and who has gone", () => {
+  it("misses no awareness either: it receives current states and removals", () => {
     const desk = new Desk();
     for (const session of [1, 2, 3]) desk.join(session);
     desk.frame(1, awareness([7, 1, "{}"]));

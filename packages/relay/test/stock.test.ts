@@ -24,7 +24,7 @@ function settle(...sites: readonly Site[]): void {
 }
 
 describe("stock clients at one site", () => {
-  it("[REL2] three that were apart have the same text, and see each other", () => {
+  it("[REL2] three clients with offline edits converge, and see each other", () => {
     const site = new Site(1, now);
     const [ada, bob, eve] = [client("Ada"), client("Bob"), client("Eve")];
     ada.type("one ");
@@ -110,7 +110,7 @@ describe("stock clients at one site", () => {
     expect(site.closes).toEqual([]);
   });
 
-  it("[REL20] a deleted document closes its sessions with 4404, a stale tab too, and a fresh one may write it anew", () => {
+  it("[REL20] a deleted document closes its sessions and stale tabs with 4404, and a fresh tab can re-create it", () => {
     const site = new Site(1, now);
     const [ada, eve] = [client("Ada"), client("Eve")];
     const first = site.connect(ada);
@@ -160,7 +160,7 @@ describe("stock clients at two sites", () => {
     expect(bob.names).toEqual(["Bob"]);
   });
 
-  it("see those who were there before the link came up", () => {
+  it("see users who connected before the link came up", () => {
     const [west, east] = [new Site(1, now), new Site(2, now)];
     const [ada, bob] = [client("Ada"), client("Bob")];
     west.connect(ada);

@@ -16,8 +16,8 @@ function echo(subscriber: number): Effect {
   return { type: "echo", subscriber, update: OWN };
 }
 
-describe("an echo that waits", () => {
-  test("leaves the writer what others wrote, and everybody else everything", () => {
+describe("a withheld echo", () => {
+  test("still lets the writer receive others' edits, and other sessions all edits", () => {
     const desk = new Desk();
     for (const session of [1, 2, 3]) desk.join(session);
     desk.replica.script(
@@ -36,7 +36,7 @@ describe("an echo that waits", () => {
     expect(told.types).toEqual(["session-send"]);
   });
 
-  test("does not leave its writer in silence while others are spoken to", () => {
+  test("does not deprive its writer of frames while other sessions receive some", () => {
     const desk = new Desk({ keepAliveMs: 1_000 });
     for (const session of [1, 2]) desk.join(session);
     let heard = 0;

@@ -160,7 +160,7 @@ export function log(current: Current): void {
     expect(store.readLog(document, 1, 0, 10).map((row) => row.sequence)).toEqual([5]);
   });
 
-  test("the last row that was removed for good is remembered, with its transaction", () => {
+  test("the last permanently removed row is remembered, with its transaction", () => {
     const { store } = current();
     store.transaction(() => {
       for (const name of ["a", "b", "a", "b", "a"]) append(store, name, 1, 5, "x");
@@ -247,7 +247,7 @@ export function ended(current: Current): void {
     expect(store.readChanges(0, 10).map((row) => row.incarnation)).toEqual([3, 3]);
   });
 
-  test("a sweep touches no more documents than told, the longest dead first", () => {
+  test("a sweep touches no more documents than its limit, the oldest deletions first", () => {
     const { store } = current();
     store.transaction(() => {
       for (const [name, at] of [

@@ -33,7 +33,7 @@ export function storeContract(name: string, open: () => StoreFixture): void {
     describe("transactions", () => {
       transactions(current);
     });
-    describe("room", () => {
+    describe("disk space", () => {
       room(current);
     });
     describe("documents", () => {
@@ -45,7 +45,7 @@ export function storeContract(name: string, open: () => StoreFixture): void {
     describe("the log", () => {
       log(current);
     });
-    describe("the past", () => {
+    describe("history", () => {
       past(current);
     });
     describe("ended incarnations", () => {
@@ -152,7 +152,7 @@ function transactions(current: Current): void {
 function room(current: Current): void {
   const KIB_64 = 64 * 1024;
 
-  test("a full disk refuses the whole transaction, and takes it once there is room", () => {
+  test("a full disk rejects the whole transaction, and accepts it once there is space", () => {
     const { store, limitRoom } = current();
     store.transaction(() => writeEverything(store, "x"));
     const before = readEverything(store);
@@ -342,7 +342,7 @@ function damage(current: Current): void {
     expect(store.readLogRow(999)).toBeUndefined();
   });
 
-  test("writing a damaged row anew makes it sound", () => {
+  test("rewriting a damaged row repairs it", () => {
     const fixture = current();
     const { store } = fixture;
     store.transaction(() => writeEverything(store, "x"));

@@ -6,7 +6,7 @@ import { simulateBackups } from "../src/simulate-backups.ts";
 const CYCLES = 5;
 
 test.each(seeds(2))(
-  "what backups of random moments are restored to joins and becomes equal, and nothing is lost but what no disk holds: seed %i",
+  "peers restored from random backups join and converge, and only data on no disk is lost: seed %i",
   (seed) => {
     const { counters } = simulateBackups({ seed, cycles: CYCLES });
     expect(counters).toMatchObject({ backups: CYCLES, backupsRestored: CYCLES, rollbacksTold: 0 });

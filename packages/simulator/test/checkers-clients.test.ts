@@ -7,7 +7,7 @@ import { Traffic } from "../src/checkers/traffic.ts";
 import { Scene } from "./scene.ts";
 
 describe("awareness", () => {
-  test("is content when the tabs of two peers see each other, and nobody else", () => {
+  test("passes when the tabs of two peers see each other and no other client", () => {
     const scene = new Scene();
     const left = scene.tab(scene.a);
     const right = scene.tab(scene.b);

@@ -68,7 +68,7 @@ describe("origins", () => {
     );
   });
 
-  test("sees a life and a death that no writer knows of", () => {
+  test("sees a creation and a deletion that no writer knows of", () => {
     const { cluster, near } = chain();
     const { store } = near.disk;
     const record = recordOf(near);
@@ -117,7 +117,7 @@ describe("convergence along the rules", () => {
     cluster.ledger.check();
   });
 
-  test("a primary that crashed with a tail merges it when it comes back beside the follower that took its place", () => {
+  test("a primary that crashed with unsent edits merges them when it returns next to the promoted follower", () => {
     const { cluster, primary, near, far, tab } = chain();
     part(cluster, primary, near);
     tab.editor.text.insert(0, "tail ");

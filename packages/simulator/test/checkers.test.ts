@@ -127,7 +127,7 @@ describe("authorship", () => {
     );
   });
 
-  test("sees a client that nobody is, and a clock that nobody reached", () => {
+  test("sees an unknown client, and a clock that no client reached", () => {
     const { scene } = withContent();
     const { authorship } = scene.cluster;
     const document = scene.b.disk.inspector.document(NAME)!;
@@ -197,7 +197,7 @@ describe("deletions", () => {
     );
   });
 
-  test("see a dead client in a later life of its document", () => {
+  test("see a fenced client in a later incarnation of its document", () => {
     const { scene } = withContent();
     const update = Y.mergeUpdates(scene.b.disk.inspector.document(NAME)!.parts());
     scene.delete(scene.a);
@@ -208,7 +208,7 @@ describe("deletions", () => {
     );
   });
 
-  test("see a peer that does not fence whom it has shown", () => {
+  test("see a peer that does not fence the clients whose edits it has served", () => {
     const { scene, store } = withContent();
     const good = row(scene.b);
     scene.b.disk.store.transaction(() => store.writeDocument({ ...good, incarnation: 2 }));
@@ -285,7 +285,7 @@ describe("views", () => {
     expect(() => checkViews(cluster)).toThrow(/^views: peer-0 has no link to peer-1/);
   });
 
-  test("see a peer that nobody reaches, where links are listed and not learnt", () => {
+  test("see an unreachable peer, where links are configured and not discovered", () => {
     const cluster = new Cluster({ seed: 1, adversarial: false, replicaConfig: {} });
     const a = cluster.addPeer({ discovery: false });
     const b = cluster.addPeer({ discovery: false, peers: [a.settings.url] });
@@ -311,8 +311,8 @@ describe("timeliness", () => {
   });
 });
 
-describe("fillings", () => {
-  test("see a new peer that lets browsers in, and lacks what everybody else held when it started", () => {
+describe("initial sync", () => {
+  test("see a new peer that admits browsers while it lacks data that all others held when it started", () => {
     const { scene } = withContent();
     const fillings = new Fillings(() => scene.cluster.peers);
     fillings.created(scene.b);

@@ -3,12 +3,12 @@ import { describe, expect, test } from "vitest";
 import { createCounters, shortfalls, shortfallsOfRun } from "../src/counters.ts";
 
 describe("an hour", () => {
-  test("that was too kind is no proof", () => {
+  test("with too few faults proves nothing", () => {
     expect(shortfalls(createCounters())).toContain("writes: 0, expected at least 3600");
     expect(shortfalls(createCounters()).join()).toContain("deletions and recreations: 0, expected at least 10");
   });
 
-  test("may lack what luck brings, and sixty may not", () => {
+  test("may lack rare random events, but sixty hours may not", () => {
     const total = createCounters();
     expect(shortfallsOfRun(total, 29)).toEqual([]);
     expect(shortfallsOfRun(total, 30)).toContain("failovers: 0 in 30 hours, expected at least 1");

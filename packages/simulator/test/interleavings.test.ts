@@ -60,7 +60,7 @@ describe("together", () => {
     expect(scene.agreed()).toEqual(["new"]);
   });
 
-  test("5. delete; the stale tab is turned away and, its page loaded anew, re-creates", () => {
+  test("5. delete; the stale tab is turned away, reloads, and re-creates the document", () => {
     const { scene, stale } = withStaleTab();
     scene.delete(scene.a).comeBack(stale, scene.b).type(stale, "new").while();
     expect(stale.turnedAway).toBe(1);

@@ -7,7 +7,7 @@ import { runPlanted } from "../src/planted/run-planted.ts";
 const QUICK = ["fence-without-writers", "follower-takes-writes", "echo-before-sync"];
 
 describe("a planted bug", () => {
-  test("is found by a checker that answers for it", async () => {
+  test("is found by the checker that is responsible for it", async () => {
     const bugs = PLANTED_BUGS.filter(({ name }) => QUICK.includes(name));
     const outcomes = await runPlanted({ bugs, seed: 1, seeds: 3, workers: 2 });
     expect(outcomes.map(({ bug, ok }) => [bug.name, ok])).toEqual(QUICK.map((name) => [name, true]));
@@ -21,7 +21,7 @@ describe("a planted bug", () => {
     expect(outcome!.message).toContain("cannot be planted");
   });
 
-  test.each(PLANTED_BUGS.map((bug) => [bug.name, bug] as const))("has its place in the code: %s", (_, bug) => {
+  test.each(PLANTED_BUGS.map((bug) => [bug.name, bug] as const))("still matches the source: %s", (_, bug) => {
     const text = readFileSync(new URL(`../../${bug.file}`, import.meta.url), "utf8");
     expect(text.split(bug.from)).toHaveLength(2);
     expect(bug.to).not.toBe(bug.from);

@@ -121,7 +121,7 @@ describe("the Compose file", () => {
     expect(await use("peer-a", token)).toBe("hello");
   });
 
-  test("serves the console while its service runs, and shows documents only after the sign-in", async () => {
+  test("serves the console while its service runs, and shows documents only after authentication", async () => {
     const project = await createProject();
     await project.up();
     const { published, target } = services["peer-a"].ports[1];

@@ -166,7 +166,7 @@ it("a backup keeps to its rate", async () => {
   store.close();
 });
 
-it("any changed, missing or added byte of a backup is found, and told by the pages it is on", async () => {
+it("any changed, missing or added byte of a backup is detected, and its pages are reported", async () => {
   const folder = makeTemporaryFolder();
   const file = join(makeTemporaryFolder(), "a.backup");
   const store = openFilled(folder, 600);
@@ -216,7 +216,7 @@ it("rows that were damaged on the peer's disk already are counted and named in t
   expect(existsSync(`${file}-wal`)).toBe(false);
 });
 
-it("[BAK20] a backup to another disk is whole although the peer's own has no room to take over its log", async () => {
+it("[BAK20] a backup to another disk is complete although the peer's disk has no space for a checkpoint", async () => {
   const folder = makeTemporaryFolder();
   const file = join(makeTemporaryFolder(), "a.backup");
   const store = openFilled(folder);

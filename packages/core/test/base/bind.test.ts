@@ -66,7 +66,7 @@ describe("binding a name", () => {
     }
   });
 
-  it("a port that is kept for root is refused with the way to have it", async () => {
+  it("a privileged port is refused with a hint on how to use it", async () => {
     const server = createAnswering();
     // As it is for everybody but root, who may be who runs this.
     server.listen = () => {

@@ -18,7 +18,7 @@ test("a file system that cannot sync folders is used all the same, as that of a 
   expect(fs.existsSync(path.join(folder, "made", "here"))).toBe(true);
 });
 
-test("a disk that fails is told, and no descriptor stays open", () => {
+test("a disk failure is reported, and no descriptor stays open", () => {
   const closed = vi.spyOn(fs, "closeSync");
   failSync("EIO");
   expect(() => syncFolder(makeTemporaryFolder())).toThrow("EIO");

@@ -132,7 +132,7 @@ describe("document handles", () => {
     await expect(peer.open("n", { signal: abort.signal })).rejects.toThrow("enough");
   });
 
-  it("[API11] are replaced when the document is deleted, and may create it anew", async () => {
+  it("[API11] are replaced when the document is deleted, and may re-create it", async () => {
     const peer = await startPeer();
     const handle = await peer.open("n");
     append(handle, "old");

@@ -68,7 +68,7 @@ describe("the watchdog", () => {
     expect(counters).toMatchObject({ loopBlocked: 2, heldMs: { step: 500, elsewhere: 400 } });
   });
 
-  it("[OPS6] is told by the loop how long step and effects took", () => {
+  it("[OPS6] receives the durations of the step and its effects from the loop", () => {
     const batches: Batch[] = [];
     const loop = new Loop({
       engine: { step: () => (block(12), [deliver]), nextDeadline: () => Infinity },

@@ -110,7 +110,7 @@ it("[TEN4] replaced and removed text affects neither results nor scores", () => 
   for (const words of ["天", "天气", "rain", "old"]) expect(used.search(words)).toEqual(fresh.search(words));
 });
 
-it("[ERA1] the terms of a removed document are wiped, also from an index that was already merged", () => {
+it("[ERA1] the terms of a removed document are scrubbed, also from an index that was already merged", () => {
   const { folder, table } = openIndex("Żółwiątko", "other");
   table.mergeIndex();
   table.transaction(() => table.remove(1));

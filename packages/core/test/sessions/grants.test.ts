@@ -29,7 +29,7 @@ function rig(answer: () => AuthorizeAnswer | undefined) {
   return { grants, happened, hold, asked: () => asked };
 }
 
-it("[AUT4] asks anew when a grant ends, and not before, however far away that is", async () => {
+it("[AUT4] authorizes again exactly when a grant expires, however far in the future", async () => {
   const until = Date.now() + 60 * DAY_MS;
   const { happened, hold, asked } = rig(() => ({ user: "ann", access: "read", until: until + DAY_MS }));
   hold(1, { until });
@@ -39,7 +39,7 @@ it("[AUT4] asks anew when a grant ends, and not before, however far away that is
   expect([asked(), happened]).toEqual([1, [[1, "read"]]]);
 });
 
-it("[AUT4] a grant that has ended sends nobody away for good, one that is taken back does", async () => {
+it("[AUT4] an expired grant closes a session temporarily, and a withdrawn one permanently", async () => {
   const { grants, happened, hold } = rig(() => undefined);
   hold(1, { until: Date.now() + 1_000 });
   hold(2, {});
@@ -51,7 +51,7 @@ it("[AUT4] a grant that has ended sends nobody away for good, one that is taken 
   ]);
 });
 
-it("[AUT5] asks about whom it concerns, and not about those who have left", async () => {
+it("[AUT5] rechecks only the matching sessions, and none that have closed", async () => {
   const { grants, happened, hold, asked } = rig(() => ({ user: "ann", access: "write" }));
   hold(1, {});
   hold(2, {});

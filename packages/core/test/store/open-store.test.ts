@@ -27,7 +27,7 @@ function refusal(folder: string): YarrowError {
   throw new Error("the folder was opened");
 }
 
-test("a folder on a disk of the network is known by it, and a local one is none", () => {
+test("a folder on a network file system is detected, and a local one is not", () => {
   const folder = makeTemporaryFolder();
   expect(networkDiskUnder(folder)).toBeUndefined();
   expect(networkDiskUnder(folder, () => 0x6969)).toBe("NFS");
@@ -263,7 +263,7 @@ test("[STO19] an old SQLite and a full disk are refused, with what was found and
   checkFreeSpace(makeTemporaryFolder());
 });
 
-test("[STO19] a file that is no database is told from a failing disk, and the folder is not left locked", () => {
+test("[STO19] a file that is not a database is distinguished from a failing disk, and the folder is not left locked", () => {
   const folder = makeTemporaryFolder();
   const file = path.join(folder, "yarrow.db");
   fs.writeFileSync(file, "this is not a database, though it is longer than a header would be: ".repeat(20));

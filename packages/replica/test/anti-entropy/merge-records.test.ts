@@ -13,8 +13,8 @@ function linkTo(number: number): Link {
   return link;
 }
 
-describe("what repairs brought", () => {
-  it("[ROL12] what comes without a pause is one record; after a pause, or after being equal, another begins", () => {
+describe("merge records", () => {
+  it("[ROL12] consecutive repairs form one record, and a pause or convergence starts another", () => {
     const records = new MergeRecords();
     const link = linkTo(1);
     records.received(link, 2, 10, 1_000);
@@ -41,7 +41,7 @@ describe("what repairs brought", () => {
 });
 
 describe("a surplus", () => {
-  it("[ROL11] counts what is ahead in five rounds in a row, of at most 1,000 documents, and tells once", () => {
+  it("[ROL11] counts documents that are ahead for five rounds in a row, up to 1,000, and reports once", () => {
     const effects: Effect[] = [];
     const surplus = new Surplus({ roundsAlarm: 5, emit: (effect) => effects.push(effect) });
     const link = linkTo(1);

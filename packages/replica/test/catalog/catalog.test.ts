@@ -139,8 +139,8 @@ describe("the cache of documents", () => {
   });
 });
 
-describe("updates that wait", () => {
-  it("are taken in when what they lack comes, and nothing waits any more", () => {
+describe("pending updates", () => {
+  it("are applied when their dependencies arrive, and none stays pending", () => {
     const bench = new Bench();
     const [one, two, three] = typed("abc", 1);
     expect(bench.offer("n", three!)).toBe("pending");
@@ -238,7 +238,7 @@ describe("updates that wait", () => {
 });
 
 describe("bounds of a document", () => {
-  it("[MEM6] a local write beyond the size is refused; what another peer has accepted is not", () => {
+  it("[MEM6] a local write beyond the size limit is rejected, but one that another peer has accepted is not", () => {
     const bench = new Bench();
     bench.offer("n", typed("x", 1)[0]!);
     bench.commit();

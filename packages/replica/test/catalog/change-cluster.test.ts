@@ -28,7 +28,7 @@ function scene(): { cluster: Cluster; peer: Peer; midway: number } {
   return { cluster, peer, midway };
 }
 
-it("[BAK16] documents, deletions and the past stay; the set is a sound one of the other cluster, and knows nobody of the first", () => {
+it("[BAK16] documents, deletions and history are kept; the set is valid for the new cluster and knows no peer of the old one", () => {
   const { cluster, peer, midway } = scene();
   const copy = peer.store.clone(peerIdOf(99));
   const pages: number[] = [];

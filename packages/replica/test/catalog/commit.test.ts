@@ -26,7 +26,7 @@ function expectMemoryIsDisk(cluster: Cluster, peer: ReturnType<Cluster["add"]>):
   }
 }
 
-describe("a disk without room", () => {
+describe("a full disk", () => {
   it("[INC10] refuses only the documents that fail alone, and shows nothing of them", () => {
     const { cluster, peer, editors } = writers();
     for (const editor of editors) editor.type(" after");
@@ -52,7 +52,7 @@ describe("a disk without room", () => {
     expect(editors[0]!.take().evicted).toBeUndefined();
   });
 
-  it("[INC10] is told when it begins and when it ends", () => {
+  it("[INC10] is reported when it fills and when it recovers", () => {
     const { cluster, peer, editors } = writers();
     editors[0]!.type("!");
     peer.store.failNext("full", 1);
@@ -65,7 +65,7 @@ describe("a disk without room", () => {
     expect(facts.filter((kind) => kind.startsWith("store-"))).toEqual(["store-full", "store-recovered"]);
   });
 
-  it("[INC10] refuses by size: a small write goes in beside one that has no room", () => {
+  it("[INC10] rejects by size: a small write succeeds next to one that does not fit", () => {
     const { cluster, peer, editors } = writers();
     peer.store.setCapacityBytes(peer.store.counts().bytes + 2_000);
     editors[0]!.type("x".repeat(5_000));
@@ -76,7 +76,7 @@ describe("a disk without room", () => {
     expectMemoryIsDisk(cluster, peer);
   });
 
-  it("[INC10] a deletion without room leaves everything as it was", () => {
+  it("[INC10] a deletion that does not fit changes nothing", () => {
     const { cluster, peer, editors } = writers();
     peer.store.failNext("full", 1);
     cluster.step(peer, { type: "delete", request: 1, name: "one" });
@@ -88,7 +88,7 @@ describe("a disk without room", () => {
     expectMemoryIsDisk(cluster, peer);
   });
 
-  it("[INC10] an edit that came behind a deletion without room is refused, not forgotten", () => {
+  it("[INC10] an edit after a deletion that does not fit is rejected, not dropped silently", () => {
     const { cluster, peer, editors } = writers();
     peer.store.failNext("full", 1);
     peer.inbox.push({ type: "delete", request: 1, name: "one" });
@@ -106,7 +106,7 @@ it("a disk that fails ends the step: the peer must stop", () => {
   expect(() => cluster.run(0)).toThrow(StoreFailedError);
 });
 
-it("[INC10] what links brought and had no room is fetched again when there is some", () => {
+it("[INC10] replicated updates that did not fit are fetched again when there is space", () => {
   const cluster = new Cluster();
   const a = cluster.add();
   const b = cluster.add({ peers: [a.url], store: new MemoryStore({ peerId: peerIdOf(2) }) });

@@ -154,7 +154,7 @@ test("clients that need each other by turns are accepted whole, in whatever orde
   expect(take(new Lattice(KEY), whole)).toMatchObject({ accepted: whole, remainder: undefined });
 });
 
-test("two structs that each need the other wait for good, and hold up only what follows them", () => {
+test("two structs that depend on each other stay pending, and block only their successors", () => {
   // Client 2: GC of 1, then "x" behind client 1's clock 1. Client 1: GC of 1, then "y" behind client 2's clock 1.
   const update = Uint8Array.of(2, 2, 2, 0, 0, 1, 0x84, 1, 1, 1, 0x78, 2, 1, 0, 0, 1, 0x84, 2, 1, 1, 0x79, 0);
   const lattice = new Lattice(KEY);
@@ -171,7 +171,7 @@ test("two structs that each need the other wait for good, and hold up only what 
   ]);
 });
 
-test("deletes of what is not there yet wait", () => {
+test("deletions of content that has not arrived stay pending", () => {
   const { doc, updates } = typed(1, "abcdef");
   doc.getText("t").delete(2, 3);
   const lattice = new Lattice(KEY);
@@ -295,7 +295,7 @@ test("20,000 clients that wait for each other in a chain are resolved in linear 
   expect(reads).toBeLessThan(50 * clients);
 });
 
-test("what is there already is not accepted again, however much of it an update repeats", () => {
+test("known content is not accepted again, however much of it an update repeats", () => {
   const { doc, updates } = typed(1, "a", "b", "c");
   const other = new Y.Doc();
   other.clientID = 2;

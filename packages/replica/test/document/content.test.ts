@@ -67,11 +67,11 @@ test.each<[string, (doc: Y.Doc) => void, (doc: Y.Doc) => void]>([
     (doc) => doc.getText("t").insert(0, "a", { b: 2 }),
   ],
   ["an embed", (doc) => doc.getText("t").insertEmbed(0, { a: 1 }), (doc) => doc.getText("t").insertEmbed(0, { a: 2 })],
-])("the digest tells documents apart by %s", (_, one, other) => {
+])("the digest distinguishes documents by %s", (_, one, other) => {
   expect(digestOf(written(one))).not.toBe(digestOf(written(other)));
 });
 
-test("the digest tells apart what two clients wrote under one id", () => {
+test("the digest distinguishes different content that two clients wrote under one id", () => {
   expect(digestOf(written((doc) => doc.getText("t").insert(0, "AAAA")))).not.toBe(
     digestOf(written((doc) => doc.getText("t").insert(0, "BBBB"))),
   );

@@ -15,7 +15,7 @@ class KeysOnce extends Y.UpdateEncoderV2 {
   }
 }
 
-test("updates of encoding V2 are told from those of V1, and become V1 with the same content", () => {
+test("V2 updates are distinguished from V1, and converted to V1 with the same content", () => {
   for (const seed of seeds(25)) {
     for (const doc of randomSession(createRandom(seed), 3, 40).docs) {
       const [v1, v2] = [Y.encodeStateAsUpdate(doc), Y.encodeStateAsUpdateV2(doc)];
@@ -36,7 +36,7 @@ test("bytes that only begin like encoding V2 are not said to be", () => {
 });
 
 // The other way to say much, by millions of structs, is refused in the test of imports (API37).
-test("a few bytes that say more than a document may hold, by repeating a key, are refused", () => {
+test("a few bytes that expand beyond the document limit by repeating a key are rejected", () => {
   const doc = new Y.Doc();
   const key = "k".repeat(1024 * 1024);
   for (let index = 0; index < 40; index++) doc.getText("t").insert(index, "x", { [key]: index });

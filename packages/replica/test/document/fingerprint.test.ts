@@ -40,7 +40,7 @@ test("clocks advance in any number of steps", () => {
   expect(steps).toBe(print((fp) => addState(fp, KEY, 7, 0, 9)));
 });
 
-test("all 53 bits of a client id count, and clocks, deletes and clusters are told apart", () => {
+test("all 53 bits of a client id count, and clocks, deletes and clusters are distinguished", () => {
   const prints = [1, 2 ** 31, 2 ** 32 + 1, 2 ** 52 + 1, Number.MAX_SAFE_INTEGER].flatMap((client) => [
     print((fp) => addState(fp, KEY, client, 0, 5)),
     print((fp) => addDeletes(fp, KEY, client, 0, 5)),

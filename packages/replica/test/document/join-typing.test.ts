@@ -42,7 +42,7 @@ function stateAfter(updates: readonly Uint8Array[]): Uint8Array {
 }
 
 describe("merging plain typing by its bytes", () => {
-  it("says what Yjs's merge says, in fewer bytes", () => {
+  it("gives the same content as Yjs's merge, in fewer bytes", () => {
     let joined = 0;
     for (let seed = 1; seed <= 150; seed++) {
       const { base, updates } = typing(seed, 1 + (seed % 4), 1 + (seed % 30));
@@ -68,7 +68,7 @@ describe("merging plain typing by its bytes", () => {
     }
   });
 
-  it("leaves a text that is cut short to whoever names the damage", () => {
+  it("leaves truncated text to the code that reports damage", () => {
     expect(joinTyping([Uint8Array.of(1, 1, 1, 0, 4, 1, 1, 116, 200, 1, 97, 0)])).toBeUndefined();
   });
 

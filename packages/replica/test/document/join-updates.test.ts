@@ -15,7 +15,7 @@ function docOf(updates: readonly Uint8Array[]): Y.Doc {
 }
 
 describe("merging updates that follow each other", () => {
-  it("says what all of them say, whatever they hold", () => {
+  it("preserves the content of all updates, whatever they hold", () => {
     for (const seed of seeds(100)) {
       const { updates } = randomSession(createRandom(seed), 3, 25);
       const joined = joinUpdates(updates)!;
@@ -26,7 +26,7 @@ describe("merging updates that follow each other", () => {
     }
   });
 
-  it("puts the given deletions in the place of theirs", () => {
+  it("replaces their deletions with the given ones", () => {
     const { updates } = randomSession(createRandom(1), 2, 20);
     const deletes = new Map([[7, Ranges.from([1, 4])]]);
     expect(scanUpdate(joinUpdates(updates, encodeDeleteSet(deletes))!).deletes).toEqual([
@@ -34,7 +34,7 @@ describe("merging updates that follow each other", () => {
     ]);
   });
 
-  it("leaves to Yjs what repeats, overlaps, comes too early or leaves a gap", () => {
+  it("leaves repeated, overlapping, early and gapped updates to Yjs", () => {
     const doc = new Y.Doc();
     const updates: Uint8Array[] = [];
     doc.on("update", (update: Uint8Array) => updates.push(update));

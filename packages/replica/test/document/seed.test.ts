@@ -18,7 +18,7 @@ function seedOf(update: Uint8Array, name = "n", incarnation = 1): Uint8Array {
 
 const writerOf = (update: Uint8Array): number | undefined => scanUpdate(update).sections[0]?.client;
 
-it("[API38] any content is begun with exactly, as what Yjs itself writes under that id", () => {
+it("[API38] a seed has exactly its content, as Yjs itself would write it under that id", () => {
   for (let round = 1; round <= 25; round++) {
     const { docs, updates } = randomSession(createRandom(round), 3, 40);
     const whole = Y.encodeStateAsUpdate(load(...updates));
@@ -36,7 +36,7 @@ it("[API38] any content is begun with exactly, as what Yjs itself writes under t
   }
 });
 
-it("[API38] the same content is the same seed, whoever wrote it, in whatever order, and whatever was deleted", () => {
+it("[API38] the same content gives the same seed, regardless of author, order and deletions", () => {
   const one = new Y.Doc();
   one.getText("body").insert(0, "Agenda:\n");
   one.getMap("meta").set("a", 1);
@@ -56,7 +56,7 @@ it("[API38] the same content is the same seed, whoever wrote it, in whatever ord
   expect(Buffer.from(right).includes("secret")).toBe(false);
 });
 
-it("[API38] each life of each document, and each content, has a writer of its own", () => {
+it("[API38] each incarnation of each document, and each content, gets its own client id", () => {
   const update = (text: string): Uint8Array => {
     const doc = new Y.Doc();
     doc.getText("body").insert(0, text);
@@ -71,7 +71,7 @@ it("[API38] each life of each document, and each content, has a writer of its ow
   expect(writerOf(seedUpdate(prepareSeed(update("a")), "n", 1, true))).toBe(5099881648808058);
 });
 
-it("[API38] what says nothing is no seed, and a part of a document is refused", () => {
+it("[API38] empty content gives no seed, and a partial document is rejected", () => {
   expect(prepareSeed(Y.encodeStateAsUpdate(new Y.Doc()))).toBeUndefined();
   const doc = new Y.Doc();
   doc.getText("body").insert(0, "one");

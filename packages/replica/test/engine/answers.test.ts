@@ -52,7 +52,7 @@ describe("a tab that holds what a follower does not", () => {
     expect(heard(follower)).toEqual(["admitted", "answer"]);
   });
 
-  it("is let go without an answer when it wrote that itself", () => {
+  it("is disconnected without an answer if it wrote that content itself", () => {
     const { cluster, follower, tab } = pair();
     attach(cluster, follower, tab);
     tell(cluster, follower, tab);
@@ -61,7 +61,7 @@ describe("a tab that holds what a follower does not", () => {
     expect(follower.of("evict")).toMatchObject([{ reason: "read-only" }]);
   });
 
-  it("is answered after 5 s when it does not say what that is", () => {
+  it("is answered after 5 s if it does not send that content", () => {
     const { cluster, follower, tab } = pair();
     attach(cluster, follower, tab);
     cluster.run(4_900);
@@ -84,7 +84,7 @@ describe("a tab that holds what a follower does not", () => {
     cluster.until(() => textOf(writer, "n", cluster.now) === "xy", 2_000);
   });
 
-  it("of whom it knows nothing new is answered at once, and so is a handle", () => {
+  it("with no unknown content is answered at once, and so is a handle", () => {
     const { cluster, follower, author, tab } = pair();
     attach(cluster, follower, author.doc);
     expect(heard(follower)).toEqual(["admitted", "answer"]);
@@ -96,7 +96,7 @@ describe("a tab that holds what a follower does not", () => {
 });
 
 describe("a session that attaches again before it is answered", () => {
-  it("is answered once, for what it said last", () => {
+  it("is answered once, for its latest state vector", () => {
     const cluster = new Cluster();
     const peer = cluster.add({ copies: { copies: 1 } });
     const other = cluster.add({ peers: [peer.url] });

@@ -175,7 +175,7 @@ describe("a round", () => {
     expect(cluster.equal).toBe(true);
   });
 
-  it("one that hears nothing is given up, and tried again", () => {
+  it("one that gets no response times out and is retried", () => {
     const { cluster, a, b } = apart(["n"], { linkSilentMs: 1e9, pingIntervalMs: 1e8, roundTimeoutMs: 2_000 });
     new Editor(cluster, a, "n").type("more");
     cluster.run(0);
@@ -328,7 +328,7 @@ it("a repair is passed on along a chain, without waiting for the next interval",
   expect(cluster.equal).toBe(true);
 });
 
-it("the lower process asks, the other only tells", () => {
+it("the process with the lower id asks, and the other only announces", () => {
   const { cluster, a, b } = apart(["n"]);
   new Editor(cluster, b, "n").type("more");
   cluster.run(0);

@@ -19,8 +19,8 @@ function scene(): { cluster: Cluster; first: Peer; copy: MemoryStore } {
 const openLinks = (cluster: Cluster, peer: Peer): number =>
   peer.replica.status(cluster.now).links.filter(({ state }) => state === "open").length;
 
-describe("[BAK15] a folder that stands apart", () => {
-  it("dials nobody of those it knows, and greets nobody who dials it", () => {
+describe("[BAK15] an isolated folder", () => {
+  it("dials no known peer, and completes no incoming handshake", () => {
     const { cluster, first, copy } = scene();
     // Where the peer that was copied lived, the others look for it.
     cluster.remove(first);
@@ -40,7 +40,7 @@ describe("[BAK15] a folder that stands apart", () => {
     expect(apart.replica.status(cluster.now)).toMatchObject({ apart: true, paused: true });
   });
 
-  it("does so again after a restart, also when a single link was resumed, until all are: that is for good", () => {
+  it("stays isolated after a restart and after one link is resumed, until resuming all links ends it permanently", () => {
     const { cluster, first, copy } = scene();
     const start = (): Peer => cluster.add({ store: copy, url: "ws://copy:1" });
     let apart = start();
@@ -58,7 +58,7 @@ describe("[BAK15] a folder that stands apart", () => {
     expect(apart.replica.status(cluster.now)).toMatchObject({ apart: false, paused: false });
   });
 
-  it("is not kept apart by an operator who pauses it, nor by a disk that is full when it is resumed", () => {
+  it("is not kept isolated by an operator's pause, or by a disk that is full when it is resumed", () => {
     const { cluster, copy } = scene();
     const peer = cluster.add({ store: copy, url: "ws://copy:1" });
     copy.failNext("full", 1);

@@ -165,7 +165,7 @@ describe("compaction", () => {
     expect(peer.store.readSnapshot(rowOf(peer).id, 1, "head")).toBeUndefined();
   });
 
-  it("without room nothing is lost, and it is done later", () => {
+  it("on a full disk loses nothing, and runs later", () => {
     const { cluster, peer, writer } = written(10);
     peer.store.failNext("full", 1);
     cluster.step(peer, { type: "compact", request: 1 });
@@ -418,7 +418,7 @@ describe("joins of a large document", () => {
     expect(new Set(answers).size).toBe(1);
   });
 
-  it("a new version is encoded anew, and unused answers are let go", () => {
+  it("a new version is encoded again, and unused answers are released", () => {
     const { cluster, peer, writer } = written(400, { inlineJoinBytes: 0 });
     new Editor(cluster, peer, "n");
     cluster.run(10);

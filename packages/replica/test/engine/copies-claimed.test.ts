@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import * as Y from "yjs";
 import { Cluster, Editor } from "./cluster.ts";
 
-it("what a tab has written elsewhere is kept from it, also where another one sends it with news in one update", () => {
+it("a tab's own edit is withheld from it, even if another tab sends it in one update with new edits", () => {
   const cluster = new Cluster();
   const a = cluster.add({ copies: { copies: 1 } });
   const writer = new Y.Doc();

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import * as Y from "yjs";
 import { Cluster, Editor } from "./cluster.ts";
 
-it("what another tab repeats of it beside an edit of its own is no acknowledgement", () => {
+it("another tab's repetition of an edit, next to its own edit, is not an acknowledgement", () => {
   const cluster = new Cluster();
   const a = cluster.add({ copies: { copies: 1 } });
   cluster.add({ peers: [a.url] });
@@ -47,13 +47,13 @@ function diesWhereItIsWritten(again: boolean) {
   return { cluster, a, before: before.take(), after: after?.take() };
 }
 
-it("what is written to the next life of a document does not wait for what died in the same batch", () => {
+it("an edit to the next incarnation does not wait for edits that were deleted in the same batch", () => {
   const { a, before, after, cluster } = diesWhereItIsWritten(true);
   expect([before.evicted, after?.evicted, after?.echoed]).toEqual(["deleted", undefined, "after".length]);
   expect(a.replica.status(cluster.now).copies.waiting).toMatchObject({ edits: 0, documents: 0 });
 });
 
-it("nobody is asked for copies of what died in the batch in which it was written", () => {
+it("no copies are requested for edits that were deleted in the batch that wrote them", () => {
   const { a, before, cluster } = diesWhereItIsWritten(false);
   expect(before.evicted).toBe("deleted");
   expect(a.replica.status(cluster.now).copies.waiting.documents).toBe(0);

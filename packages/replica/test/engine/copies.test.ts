@@ -56,7 +56,7 @@ describe("an author", () => {
     expect(a.facts("copies-confirmed")).toMatchObject([{ edits: 1 }]);
   });
 
-  it("[COP1] that is an embedded handle is told of both, the commit here and the copies", () => {
+  it("[COP1] that is an embedded handle is notified of both the local commit and the copies", () => {
     const { cluster, a } = primary(1, { copies: 1 });
     const writer = new Editor(cluster, a, "n").type("x").type("y");
     cluster.run(0);
@@ -67,7 +67,7 @@ describe("an author", () => {
     expect(a.of("echo")).toEqual([]);
   });
 
-  it("[COP1] hears at once where no copies are wanted", () => {
+  it("[COP1] is acknowledged at once if no copies are required", () => {
     const { cluster, a, session } = primary(0, { copies: 0 });
     const writer = session().type("x");
     cluster.run(0);
@@ -90,7 +90,7 @@ describe("an author", () => {
   });
 });
 
-describe("questions", () => {
+describe("acknowledgement requests", () => {
   it("are one for each batch and document, whatever the number of edits", () => {
     const { cluster, a, session } = primary(1, { copies: 1 });
     const [one, two, other] = [session(), session(), session("m")];
@@ -379,7 +379,7 @@ describe("without enough peers", () => {
   });
 });
 
-describe("who counts", () => {
+describe("counted copies", () => {
   it("[COP7] peers at any depth, each identity once", () => {
     const cluster = new Cluster();
     const a = cluster.add({ copies: { copies: 2 }, discovery: false });
@@ -415,8 +415,8 @@ describe("who counts", () => {
   });
 });
 
-describe("a document that dies", () => {
-  it("[COP1] takes with it what waited there", () => {
+describe("a deleted document", () => {
+  it("[COP1] drops its edits that were waiting for copies", () => {
     const { cluster, a, session } = primary(0, { copies: 1 });
     const writer = session().type("x");
     cluster.run(10);

@@ -42,7 +42,7 @@ describe("damage after compaction", () => {
     expect(total).toBe(`${whole}more `.length);
   });
 
-  it("[INC16] found while there is no room: no head is made of less than there is", () => {
+  it("[INC16] found on a full disk: no incomplete head is written", () => {
     const { cluster, peer, writer, id } = compacted();
     const whole = writer.text;
     peer.store.damage.snapshot(id, 1, "head");
@@ -58,7 +58,7 @@ describe("damage after compaction", () => {
     expect(complaints.filter((complaint) => !complaint.includes("not yet repaired"))).toEqual([]);
   });
 
-  it("[INC16] found while there is no room: is not told as repaired before the disk is", () => {
+  it("[INC16] found on a full disk: is not reported as repaired before the repair is stored", () => {
     const { cluster, peer, id } = compacted();
     const other = cluster.add({ peers: [peer.url], config: CONFIG });
     cluster.run(20_000);
@@ -73,7 +73,7 @@ describe("damage after compaction", () => {
     expect(new Inspector(peer.store, CLUSTER).complaints()).toEqual([]);
   });
 
-  it("[INC16] a damaged checkpoint is found by verification, before anybody needs it", () => {
+  it("[INC16] a damaged checkpoint is found by verification before it is needed", () => {
     const { cluster, peer, id } = compacted();
     peer.store.damage.checkpoint(id);
     cluster.step(peer, { type: "verify", request: 2, deep: false, timeoutMs: 1_000 });
@@ -82,7 +82,7 @@ describe("damage after compaction", () => {
     expect(new Inspector(peer.store, CLUSTER).document("n")?.damage).toBeUndefined();
   });
 
-  it("[INC16] a base made where a row of the past is damaged is whole, and can take the place of the head", () => {
+  it("[INC16] a base built despite a damaged history row is complete, and can replace the head", () => {
     const { cluster, peer, writer, id } = compacted(({ store }) => {
       const [first] = store.readLog(store.readDocument("n")!.id, 1, 0, 1);
       store.damage.log(first!.sequence);

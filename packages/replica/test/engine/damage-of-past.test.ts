@@ -44,8 +44,8 @@ function verify(cluster: Cluster, peer: Peer) {
   return peer.of("verified").at(-1)!.report;
 }
 
-describe("damage to the past", () => {
-  it("a log row below the head: told once, the past is marked from there on, and today is whole", () => {
+describe("damage to the history", () => {
+  it("a log row below the head: reported once, the history is marked from there, and the current state is intact", () => {
     const { cluster, a, b, times } = written();
     const damaged = rows(a.store)[1]!;
     a.store.damage.log(damaged);
@@ -65,7 +65,7 @@ describe("damage to the past", () => {
     expect(history.entries.map((entry) => entry.damaged)).toEqual([0, 0, 1, 0]);
   });
 
-  it("is found by the daily check, without anybody asking", () => {
+  it("is found by the daily check, without a request", () => {
     const { cluster, a } = written();
     a.store.damage.log(rows(a.store)[0]!);
     cluster.run(130_000);
@@ -88,7 +88,7 @@ describe("damage to the past", () => {
     expect({ equal, bad: local.bad }).toEqual({ equal: true, bad: [] });
   });
 
-  it("a base: the past begins with the head, and the document of today is whole", () => {
+  it("a base: the history begins at the head, and the current document is intact", () => {
     const cluster = new Cluster();
     const peer = cluster.add({ config: { historyMs: 60_000, sweepIntervalMs: 1_000, scrubIntervalMs: DAY_MS } });
     const editor = new Editor(cluster, peer, "n").type("one");

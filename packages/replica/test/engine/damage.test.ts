@@ -80,7 +80,7 @@ describe("a damaged row", () => {
     expect(textOf(again, "other", cluster.now)).toBe("untouched");
   });
 
-  it("[INC16] is not waited for for ever where the peer stops before it is whole, and nobody reads the document again", () => {
+  it("[INC16] is not awaited forever if the peer stops before the repair and the document is never read again", () => {
     const { cluster, a, b } = peers(false);
     cluster.step(a, { type: "pause-links", peer: undefined, paused: true });
     a.store.damage.fence(a.store.readDocument("n")!.id);
@@ -131,7 +131,7 @@ describe("a damaged row", () => {
     expect(textOf(third, "n", cluster.now)).toBe(WHOLE);
   });
 
-  it("[INC16] the head snapshot: the base and the rows after it take its place", () => {
+  it("[INC16] the head snapshot: the base and the later rows replace it", () => {
     const { cluster, a } = peers(true);
     cluster.run(400_000);
     expect(rowsOf(a.store)).toEqual([]);
@@ -194,7 +194,7 @@ describe("a damaged row", () => {
     expect(textOf(b!, "n", cluster.now)).toBe(WHOLE);
   });
 
-  it("[INC16] with a full disk it is served as far as it survives, and repaired when there is room", () => {
+  it("[INC16] on a full disk the surviving content is served, and repaired when there is space", () => {
     const { cluster, a, b } = peers(false);
     a.store.damage.log(rowsOf(a.store)[3]!);
     a.store.damage.checkpoint(a.store.readDocument("n")!.id);
@@ -218,7 +218,7 @@ function restartedText(cluster: Cluster, peer: Peer): string | undefined {
   return textOf(restart(cluster, peer), "n", cluster.now);
 }
 
-it("[INC20] damage to a document that nobody opens is found within a day, and healed", () => {
+it("[INC20] damage to a document that is never opened is found within a day, and repaired", () => {
   const { cluster, a, b } = peers(false);
   const { id } = a.store.readDocument("n")!;
   const again = restart(cluster, a, b);

@@ -45,7 +45,7 @@ describe("an erasure", () => {
     expect(peers.map((peer) => peer.facts("erased").length)).toEqual([1, 1, 1]);
   });
 
-  it("[ERA2] of what was deleted before reaches who was away, and beats what he wrote meanwhile", () => {
+  it("[ERA2] of a deleted document reaches a peer that was offline, and overrides its concurrent edits", () => {
     const { cluster, peers } = line();
     new Editor(cluster, peers[0], "n").type("secret");
     cluster.run(1_000);
@@ -76,7 +76,7 @@ describe("an erasure", () => {
     expect(peers[0].replica.status(cluster.now).root).toBe(root);
   });
 
-  it("[ERA3] leaves the past of all others as it was, and tells that its own is gone", () => {
+  it("[ERA3] keeps the history of other documents, and reports that its own is gone", () => {
     const { cluster, peers } = line();
     const [{ store }] = peers;
     const editors = ["kept", "n"].map((name) => new Editor(cluster, peers[0], name).type("then"));

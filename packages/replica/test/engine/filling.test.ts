@@ -61,7 +61,7 @@ function repairs(sent: readonly Sent[]): number {
   return sent.filter(({ message }) => message.type === "documents-ask").length;
 }
 
-describe("a replica that is filled", () => {
+describe("a replica in initial sync", () => {
   it("goes on after a cut where it was, and fetches little of what it has", () => {
     const cluster = new Cluster();
     const a = cluster.add({ config });
@@ -82,7 +82,7 @@ describe("a replica that is filled", () => {
     expect(repairs(cluster.sent)).toBeLessThan(4);
   });
 
-  it("also when the process begins anew, whichever of the two has the lower id", () => {
+  it("also resumes after a restart, whichever peer has the lower id", () => {
     const cluster = new Cluster();
     const b = cluster.add({ config });
     fill(cluster, b, numbered(150));
@@ -161,7 +161,7 @@ describe("a replica that is filled", () => {
     expect(c.replica.status(cluster.now).counts.alive).toBe(a.replica.status(cluster.now).counts.alive);
   });
 
-  it("[AE20] tells how far it is", () => {
+  it("[AE20] reports its progress", () => {
     const cluster = new Cluster();
     const a = cluster.add({ config });
     fill(cluster, a, numbered(1_000));
@@ -275,7 +275,7 @@ describe("a replica that is filled", () => {
     expect(b.facts("round-ended").map(({ result }) => result)).not.toContain("aborted");
   });
 
-  it("keeps in memory no more than what somebody uses", () => {
+  it("keeps only documents that are in use in memory", () => {
     const cluster = new Cluster();
     const a = cluster.add({ config });
     fill(cluster, a, numbered(400));

@@ -66,7 +66,7 @@ describe("a limited link", () => {
     }
   });
 
-  it("[LNK16] keeps its limit when it is made anew, until the limit is lifted", () => {
+  it("[LNK16] keeps its limit after a reconnect, until the limit is lifted", () => {
     const { cluster, a, b } = linked();
     cluster.step(a, { type: "limit-link", peer: b.url, bytesPerSecond: 8 * KIB });
     cluster.cut(a, b);

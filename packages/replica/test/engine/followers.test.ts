@@ -133,7 +133,7 @@ describe("readers of a follower", () => {
 });
 
 describe("a change of role", () => {
-  it("[ROL6] is remembered, and wins over what the next start is told", () => {
+  it("[ROL6] is stored, and overrides the role configured at the next start", () => {
     const { cluster, follower } = pair();
     expect(follower.replica.status(cluster.now)).toMatchObject({ role: "follower", rememberedRole: undefined });
     setRole(cluster, follower, "writer");
@@ -142,7 +142,7 @@ describe("a change of role", () => {
     expect(again.replica.status(cluster.now)).toMatchObject({ role: "writer", rememberedRole: "writer" });
   });
 
-  it("[ROL6] without room to remember it nothing changes", () => {
+  it("[ROL6] has no effect if the disk is too full to store it", () => {
     const { cluster, follower } = pair();
     follower.store.transaction = () => {
       throw new StoreFullError("no room");
@@ -175,7 +175,7 @@ describe("a change of role", () => {
     expect(follower.replica.status(cluster.now).links).toMatchObject([{ state: "open", role: "follower" }]);
   });
 
-  it("[ROL9] the last words of a writer are fetched before its links end", () => {
+  it("[ROL9] a writer's last edits are fetched before its links close", () => {
     const { cluster, writer, follower, author } = pair({ latencyMs: 50 });
     cluster.loses = ({ from, messages }) => from === writer && messages().some(({ type }) => type === "broadcast");
     author.take().type(" lost on the way");
@@ -188,7 +188,7 @@ describe("a change of role", () => {
     expect(textOf(follower, "n", cluster.now)).toBe("x lost on the way");
   });
 
-  it("[ROL9] nobody waits longer than 2 s for that", () => {
+  it("[ROL9] waits at most 2 s for those edits", () => {
     const { cluster, writer, author } = pair();
     cluster.loses = ({ from }) => from === writer;
     author.take().type(" unheard");
@@ -202,7 +202,7 @@ describe("a change of role", () => {
 });
 
 describe("followers that feed each other", () => {
-  it("[ROL10] of two that were told to follow each other both do, whichever link stays", () => {
+  it("[ROL10] two that are configured to follow each other both do, whichever link stays", () => {
     const cluster = new Cluster();
     const writer = cluster.add();
     const a = cluster.add({ role: "follower", url: "ws://a:1", peers: ["ws://b:1", writer.url], discovery: false });
@@ -222,7 +222,7 @@ describe("followers that feed each other", () => {
     cluster.until(() => textOf(b, "n", cluster.now) === "by way of a", 5_000);
   });
 
-  it("[ROL10] who is dialled by the one it was told to follow follows it on that link", () => {
+  it("[ROL10] a follower that is dialled by its configured upstream follows it on that link", () => {
     const cluster = new Cluster();
     const writer = cluster.add({ peers: ["ws://up:1"], discovery: false });
     // Nobody answers at the address of the downstream's dial before the upstream has dialled it.
@@ -239,7 +239,7 @@ describe("followers that feed each other", () => {
 });
 
 describe("a follower that holds more than its writer", () => {
-  it("[ROL11] the writer says so, nobody cries stuck, and promotion gives it back", () => {
+  it("[ROL11] the writer reports it, no stuck alarm is raised, and promotion replicates the surplus", () => {
     const { cluster, writer, follower, author } = pair();
     const before = writer.store.clone();
     author.take().type("lost by the writer");
@@ -266,7 +266,7 @@ describe("a follower that holds more than its writer", () => {
     expect(restored.replica.status(cluster.now).links).toMatchObject([{ theyHoldMore: 0, equal: true }]);
   });
 
-  it("[ROL11] a follower ahead of one of two busy writers is nothing to tell", () => {
+  it("[ROL11] a follower that is ahead of one of two busy writers is not reported", () => {
     const cluster = new Cluster();
     const a = cluster.add();
     const b = cluster.add({ peers: [a.url] });
@@ -285,7 +285,7 @@ describe("a follower that holds more than its writer", () => {
 });
 
 describe("the return of an old primary", () => {
-  it("[ROL12] its tail is merged, and what it was is told", () => {
+  it("[ROL12] its unsent edits are merged and reported", () => {
     const { cluster, writer, follower, author } = pair();
     cluster.loses = ({ from, to }) => from === writer || to === writer;
     const equalUntil = cluster.now;

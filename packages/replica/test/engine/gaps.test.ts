@@ -30,7 +30,7 @@ function edit(peer: Peer, tab: Editor, update: Uint8Array, answersGaps: boolean)
 }
 
 describe("an edit that leaves a gap", () => {
-  it("is not kept where its sender can be asked: it is asked, and nobody is told that it was taken", () => {
+  it("is neither stored nor acknowledged if its sender can be asked for the missing part", () => {
     const { cluster, a, b, tab, updates } = away();
     edit(a, tab, updates[2], true);
     cluster.run(1_000);

@@ -28,7 +28,7 @@ function broadcasts(cluster: Cluster) {
 }
 
 describe("live push", () => {
-  it("reaches every peer of a mesh, with duplicates told apart by their id", () => {
+  it("reaches every peer of a mesh, and duplicates are recognized by their id", () => {
     const { cluster, peers } = mesh(4);
     new Editor(cluster, peers[0], "n").type("x");
     cluster.run(50);
@@ -127,7 +127,7 @@ describe("live push", () => {
     expect(c!.store.counts().pending).toBe(0);
   });
 
-  it("awareness reaches every peer where somebody looks once, and is stored nowhere", () => {
+  it("awareness reaches every peer with a subscriber once, and is never stored", () => {
     const { cluster, peers } = mesh(3);
     const states = [{ clientId: 7, clock: 1, state: "{}" }];
     for (const peer of peers) new Editor(cluster, peer, "n", { session: true });
@@ -175,7 +175,7 @@ describe("copies", () => {
     expect(a.replica.status(cluster.now)).toMatchObject({ duplicateIdentity: false });
   });
 
-  it("at the deadline it is told how many were reached", () => {
+  it("report the number reached at the deadline", () => {
     const { cluster, peers } = mesh(2);
     const writer = new Editor(cluster, peers[0], "n").type("x");
     ask(peers[0], writer, 3, 1_000);
@@ -207,7 +207,7 @@ describe("copies", () => {
     expect(textOf(b, "n", cluster.now)).toBe("xy");
   });
 
-  it("a peer that joins while somebody waits is counted when it has the document", () => {
+  it("a peer that joins during a wait is counted once it has the document", () => {
     const cluster = new Cluster();
     const a = cluster.add();
     const writer = new Editor(cluster, a, "n").type("x");

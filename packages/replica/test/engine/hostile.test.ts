@@ -35,7 +35,7 @@ const push = {
 } as const;
 
 describe("a hostile peer", () => {
-  it("an update that is none is refused, and those beside it are taken", () => {
+  it("an invalid update is rejected, and the others in its batch are accepted", () => {
     const { cluster, a, b, say } = linked();
     const good = new Editor(cluster, b, "x").type("good").everything();
     const segments = [Uint8Array.of(255, 255, 255), new Uint8Array(0), good, good.slice(0, -3)];
@@ -164,7 +164,7 @@ describe("a hostile peer of the tree", () => {
     expect(a.replica.status(cluster.now).gossip.wanted).toBe(65_536);
   });
 
-  it("what it says that it has of an origin makes nothing old that comes of it", () => {
+  it("its claims about an origin do not make that origin's later broadcasts count as duplicates", () => {
     const { cluster, a, b, say } = linked();
     for (const { processId } of [a.replica, { processId: STRANGER }]) {
       say({ type: "have", origins: [{ origin: processId, ranges: [{ from: 2 ** 40, to: 2 ** 40 }] }] });
@@ -176,7 +176,7 @@ describe("a hostile peer of the tree", () => {
     expect(a.facts("broadcast-received").map(({ duplicate }) => duplicate)).toEqual([false, true]);
   });
 
-  it("who asks for the same thing a thousand times is sent no more than a link may hold", () => {
+  it("that repeats a request a thousand times is sent no more than a link's budget", () => {
     const { cluster, a, say } = linked();
     new Editor(cluster, a, "large").type("x".repeat(100_000));
     cluster.run(0);

@@ -53,7 +53,7 @@ describe("on one peer", () => {
     expect(incarnation(cluster, peer, "never")).toBeUndefined();
   });
 
-  it("[INC3] everyone who looks is let go, and a stale copy is refused before it is shown anything", () => {
+  it("[INC3] all subscribers are evicted, and a stale copy is rejected before it receives anything", () => {
     const cluster = new Cluster();
     const peer = cluster.add();
     const writer = new Editor(cluster, peer, "n").type("x");
@@ -122,7 +122,7 @@ describe("on one peer", () => {
     expect(incarnation(cluster, peer)).toBe(3);
   });
 
-  it("what died does not come in behind a clean state vector", () => {
+  it("deleted content is not accepted after a clean state vector", () => {
     const cluster = new Cluster();
     const peer = cluster.add();
     const stale = new Editor(cluster, peer, "n").type("dead");

@@ -41,7 +41,7 @@ function verdictsOf(peer: Peer): string[] {
 const OOPS = new TypeError("oops");
 
 describe("something that throws over one document", () => {
-  it("[INC23] while it is committed: those who wrote to it must come again, and everybody else goes on", () => {
+  it("[INC23] during its commit: its writers must reconnect, and other sessions continue", () => {
     const { cluster, a, b } = linked();
     const bad = new Editor(cluster, a, "bad");
     const reader = new Editor(cluster, a, "bad");
@@ -102,7 +102,7 @@ describe("something that throws over one document", () => {
     expect(() => cluster.run(10)).toThrow(OOPS);
   });
 
-  it("a disk that fails is none's fault", () => {
+  it("a disk failure is not blamed on a document", () => {
     const { cluster, a } = linked();
     const error = new StoreFailedError("the disk failed");
     poison(a, "appendLog", "bad", error);
@@ -175,7 +175,7 @@ describe("the quarantine", () => {
     expect(textOf(a, "bad", cluster.now)).toContain("kept");
   });
 
-  it("[INC25] remembers over a restart what is damaged, not since when, and keeps what there is no room to mend", () => {
+  it("[INC25] remembers damaged documents across a restart, but not since when, and keeps those that a full disk cannot repair", () => {
     const { cluster, a, b } = linked();
     cluster.remove(b);
     a.store.damage.log(a.store.readLog(a.store.readDocument("bad")!.id, 1, 0, 10)[0]!.sequence);

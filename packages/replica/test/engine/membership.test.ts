@@ -42,7 +42,7 @@ describe("a mesh", () => {
     expect(linked(cluster, again)).toEqual([c.replica.peerId]);
   });
 
-  it("a peer that moves every time fills nobody's memory, and breaks no message", () => {
+  it("a peer that keeps changing its address exhausts no memory, and breaks no message", () => {
     const cluster = new Cluster();
     const a = cluster.add();
     const b = cluster.add({ peers: [a.url] });
@@ -64,7 +64,7 @@ describe("a mesh", () => {
     expect(row.urls.at(-1)).toBe("ws://moved-99:1");
   });
 
-  it("[MEM27] a peer given its own address recognises itself, and tries again with patience", () => {
+  it("[MEM27] a peer given its own address recognises itself, and retries with backoff", () => {
     const cluster = new Cluster();
     const a = cluster.add({ url: "ws://self:1", peers: ["ws://self:1"] });
     cluster.run(60 * 60_000);
@@ -165,7 +165,7 @@ describe("clusters", () => {
     expect(waiting.take().evicted).toBeUndefined();
   });
 
-  it("a blank peer without room does not join, and lives", () => {
+  it("a blank peer with a full disk does not join, and keeps running", () => {
     const cluster = new Cluster();
     const a = cluster.add();
     const b = cluster.add({ peers: [a.url], clusterId: undefined });
@@ -197,7 +197,7 @@ describe("links", () => {
     },
   );
 
-  it.each(["all", "one by its id"])("[HND19] who dials a paused peer asks about once a second (paused: %s)", (what) => {
+  it.each(["all", "one by its id"])("[HND19] a paused peer is dialled about once a second (paused: %s)", (what) => {
     const cluster = new Cluster();
     const a = cluster.add({ discovery: false });
     const b = cluster.add({ peers: [a.url], discovery: false });
@@ -211,7 +211,7 @@ describe("links", () => {
     if (what === "all") expect(b.facts("link-up")).toEqual([]);
   });
 
-  it.each(["peer id", "address"])("[HND12] one peer is paused by its %s, whoever dialled, and no other", (by) => {
+  it.each(["peer id", "address"])("[HND12] only one peer is paused by its %s, whichever dialled", (by) => {
     const cluster = new Cluster();
     const a = cluster.add();
     const b = cluster.add({ peers: [a.url] });
@@ -224,7 +224,7 @@ describe("links", () => {
     cluster.until(() => linked(cluster, a).length === 2, 2_000);
   });
 
-  it("one that says nothing is given up: before its hello, and after", () => {
+  it("a silent one times out, before and after its hello", () => {
     const cluster = new Cluster();
     const a = cluster.add();
     cluster.step(a, { type: "link-opened", link: 900, dialled: undefined });
@@ -302,7 +302,7 @@ describe("links", () => {
   });
 });
 
-it("the loss of a process is told once its last link is gone, and not before", () => {
+it("the loss of a process is reported only when its last link is gone", () => {
   const cluster = new Cluster();
   const a = cluster.add();
   const b = cluster.add({ peers: [a.url] });

@@ -72,7 +72,7 @@ describe("a peer of version 3 between two of version 4", () => {
     expect(peers[2]!.replica.status(cluster.now).counts.alive).toBe(740);
   });
 
-  it("[HND25] counts as filled for one that is new, and is told nothing of that", () => {
+  it("[HND25] counts as synced for a new peer, and is sent no initial sync state", () => {
     const cluster = new Cluster();
     const old = cluster.add();
     cluster.isOfVersion3 = (peer) => peer === old;

@@ -37,8 +37,8 @@ function filled(cluster: Cluster, names = ["n"], options: Parameters<Cluster["ad
   return peer;
 }
 
-describe("[FIL1] a new peer that was told of others", () => {
-  it("is filled as soon as it holds what a filled one holds, says so, and stays so", () => {
+describe("[FIL1] a new peer with peer addresses", () => {
+  it("finishes its initial sync once it has a synced peer's data, reports it, and stays synced", () => {
     const cluster = new Cluster();
     const full = filled(cluster);
     const peer = startNew(cluster, { peers: [full.url] });
@@ -51,7 +51,7 @@ describe("[FIL1] a new peer that was told of others", () => {
     expect(waits(cluster, startNew(cluster, { peers: [full.url], store: peer.store }))).toBe(false);
   });
 
-  it("is filled by a set that is never at rest, where the two are equal at no time", () => {
+  it("finishes its initial sync under constant writes, although the two peers are never equal", () => {
     const cluster = new Cluster();
     cluster.latencyMs = 40;
     const full = filled(cluster, ["busy"]);
@@ -82,7 +82,7 @@ describe("[FIL1] a new peer that was told of others", () => {
     expect(textOf(again, "n", cluster.now)).toBe("n");
   });
 
-  it.each(["writer", "follower"] as const)("lets no browser in, whatever its role: it is a %s", (role) => {
+  it.each(["writer", "follower"] as const)("admits no browser, whatever its role: it is a %s", (role) => {
     const cluster = new Cluster();
     const peer = startNew(cluster, { peers: ["ws://nobody:1"], role });
     const handle = new Editor(cluster, peer, "n");
@@ -95,7 +95,7 @@ describe("[FIL1] a new peer that was told of others", () => {
 });
 
 describe("equality with a peer that is new itself proves nothing", () => {
-  it("while the filled one is away", () => {
+  it("while the synced peer is offline", () => {
     const cluster = new Cluster();
     const full = filled(cluster);
     cluster.remove(full);
@@ -114,7 +114,7 @@ describe("equality with a peer that is new itself proves nothing", () => {
     expect(waits(cluster, back)).toBe(false);
   });
 
-  it("nor when only the other one was told of the filled one", () => {
+  it("nor when only the other one has the synced peer's address", () => {
     const cluster = new Cluster();
     const between = startNew(cluster, { url: "ws://between:1", peers: ["ws://full:1"], discovery: false });
     const last = startNew(cluster, { peers: [between.url], discovery: false });
@@ -141,7 +141,7 @@ it("nor when one name leads to all of them, and to each other first", () => {
   expect(fresh.map((peer) => textOf(peer, "n", cluster.now))).toEqual(["n", "n"]);
 });
 
-describe("[FIL3] new peers of which nobody else was told are filled without delay", () => {
+describe("[FIL3] new peers that know only each other finish their initial sync without delay", () => {
   const shapes: Record<string, (urls: readonly string[], index: number) => readonly string[]> = {
     "each with the others": (urls, index) => urls.filter((_, other) => other !== index),
     "each with one list of all": (urls) => urls,
@@ -160,7 +160,7 @@ describe("[FIL3] new peers of which nobody else was told are filled without dela
     expect(cluster.until(() => peers.every((peer) => !waits(cluster, peer)), 1_000)).toBeLessThan(200);
   });
 
-  it("also where nobody knows the names by which they were given to each other", () => {
+  it("also if they do not know the names under which they were configured", () => {
     const cluster = new Cluster();
     cluster.latencyMs = 5;
     const names = ["ws://a:1", "ws://b:1", "ws://c:1"];
@@ -170,7 +170,7 @@ describe("[FIL3] new peers of which nobody else was told are filled without dela
     expect(cluster.until(() => peers.every((peer) => !waits(cluster, peer)), 5_000)).toBeLessThan(600);
   });
 
-  it("also where somebody writes from the first moment on, and where one of them follows", () => {
+  it("also if a client writes from the start, and if one of them is a follower", () => {
     const cluster = new Cluster();
     const one = startNew(cluster, { url: "ws://one:1", peers: ["ws://two:1"] });
     new Editor(cluster, one, "n").type("first");
@@ -180,8 +180,8 @@ describe("[FIL3] new peers of which nobody else was told are filled without dela
   });
 });
 
-describe("[FIL4] nobody waits for ever", () => {
-  it("without a filled peer within reach, for ten seconds, and what was served once is served from then on", () => {
+describe("[FIL4] the wait for the initial sync is bounded", () => {
+  it("ten seconds without a reachable synced peer, and a peer that has served keeps serving", () => {
     const cluster = new Cluster();
     const peer = startNew(cluster, { peers: ["ws://nobody:1"] });
     const waited = cluster.until(() => !waits(cluster, peer), 11_000);
@@ -190,7 +190,7 @@ describe("[FIL4] nobody waits for ever", () => {
     expect(peer.store.readPhase()).toBeUndefined();
   });
 
-  it("but whoever has no cluster yet begins to wait when it has one, and lets nobody in to half of a set", () => {
+  it("but a peer without a cluster starts waiting when it joins one, and never serves a partial set", () => {
     const cluster = new Cluster();
     const full = filled(cluster);
     cluster.remove(full);
@@ -206,7 +206,7 @@ describe("[FIL4] nobody waits for ever", () => {
     expect(all.map((peer) => textOf(peer, "n", cluster.now))).toEqual(["n", "n", "n"]);
   });
 
-  it("with one that is linked and brings nothing, for a minute", () => {
+  it("a minute with a linked peer that sends nothing", () => {
     const cluster = new Cluster();
     const full = filled(cluster);
     // Its beats and pings come, and no answer.
@@ -218,7 +218,7 @@ describe("[FIL4] nobody waits for ever", () => {
     expect(endOf(peer)).toBe("stuck");
   });
 
-  it("while what comes takes longer than that, it waits, and tells how far it is", () => {
+  it("it continues while data keeps arriving, and progress is reported", () => {
     const cluster = new Cluster();
     const names = Array.from({ length: 400 }, (_, i) => `n${i}`);
     const config = { sliceDocumentsMin: 16, sliceDocumentsMax: 32, leafDocumentsMax: 4 };

@@ -15,7 +15,7 @@ function listed(cluster: Cluster, peer: Peer): string[] {
 }
 
 describe("why there is no link", () => {
-  it("[LNK20] is told of each configured address, once for each reason and not for each dial", () => {
+  it("[LNK20] is reported for each configured address, once per reason and not per dial", () => {
     const cluster = new Cluster();
     const a = cluster.add({ peers: ["ws://away:1"] });
     cluster.run(10 * MINUTE);
@@ -40,7 +40,7 @@ describe("why there is no link", () => {
     expect(listed(cluster, a)).toEqual(["ws://away:1 open"]);
   });
 
-  it("[LNK20] a pause of the other side is one, our own is none", () => {
+  it("[LNK20] a pause by the other side counts as a reason, but a local pause does not", () => {
     const cluster = new Cluster();
     const b = cluster.add({ discovery: false });
     const a = cluster.add({ peers: [b.url], discovery: false });
@@ -69,7 +69,7 @@ describe("why there is no link", () => {
   });
 });
 
-describe("a peer that is gone for good", () => {
+describe("a peer that has left permanently", () => {
   /** Three that are linked, of which the last has died. */
   function withDead(config: Partial<ReplicaConfig> = {}) {
     const cluster = new Cluster();
@@ -83,7 +83,7 @@ describe("a peer that is gone for good", () => {
   }
 
   it.each(["address", "peer id"])(
-    "[MEM28] is forgotten by its %s, also where others tell of it, and after a restart",
+    "[MEM28] is forgotten by its %s, even if other peers announce it, and after a restart",
     (by) => {
       const { cluster, a, b, dead } = withDead();
       expect(listed(cluster, a)).toContain(`${dead.url} waiting ECONNREFUSED`);
@@ -122,7 +122,7 @@ describe("a peer that is gone for good", () => {
     expect(listed(cluster, b)).toContain(`${a.url} waiting ECONNREFUSED`);
   });
 
-  it("[MEM28] disappears after three days by itself, from each that hears of others, and from the list of one that does not", () => {
+  it("[MEM28] is forgotten after three days by peers that hear from others, and unlisted by a peer that does not", () => {
     // Days pass quicker where peers say little.
     const rare = { pingIntervalMs: 10 * MINUTE, linkSilentMs: 30 * MINUTE, digestIntervalMs: 10 * MINUTE };
     const { cluster, a, b, dead } = withDead({ ...rare, redialMaxMs: 10 * MINUTE, addressExchangeMs: 10 * MINUTE });
@@ -140,7 +140,7 @@ describe("a peer that is gone for good", () => {
     expect(listed(cluster, a)).toEqual([`${b.url} open`]);
   });
 
-  it("[MEM28] where a peer lived before it moved is no link that is missing", () => {
+  it("[MEM28] a peer's former address is not a missing link", () => {
     const cluster = new Cluster();
     const a = cluster.add();
     const b = cluster.add({ peers: [a.url] });

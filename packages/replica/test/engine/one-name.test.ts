@@ -35,7 +35,7 @@ describe("one name for all peers", () => {
     },
   );
 
-  it("[MEM27] looking again costs no link, and who comes later is found", () => {
+  it("[MEM27] resolving the name again drops no link, and finds peers that start later", () => {
     const { cluster, peers, add } = scene({ count: 3, announces: false });
     cluster.until(() => isMesh(cluster, peers), 60_000);
     for (const peer of peers) peer.mark();

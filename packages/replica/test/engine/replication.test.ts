@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { Cluster, Editor, textOf } from "./cluster.ts";
 
 describe("one peer", () => {
-  it("[DOC1] commits an edit, shows it, and answers who comes later", () => {
+  it("[DOC1] commits an edit, broadcasts it, and serves it to later clients", () => {
     const cluster = new Cluster();
     const peer = cluster.add();
     const writer = new Editor(cluster, peer, "notes").type("hello");

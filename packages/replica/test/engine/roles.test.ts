@@ -19,7 +19,7 @@ function recorded(): Cluster {
   return cluster;
 }
 
-describe("who takes changes from whom", () => {
+describe("replication between roles", () => {
   it("[ROL1] a follower takes from a writer, live and by repair, and gives nothing back", () => {
     const cluster = recorded();
     const writer = cluster.add();
@@ -43,7 +43,7 @@ describe("who takes changes from whom", () => {
     expect(flows(cluster)).toEqual([`${writer.url} > ${follower.url}`]);
   });
 
-  it("[ROL1] a follower takes from a follower it was told to follow, and to any depth", () => {
+  it("[ROL1] a follower receives changes from a configured upstream follower, to any depth", () => {
     const cluster = recorded();
     const chain = [cluster.add()];
     for (let i = 0; i < 3; i++) chain.push(cluster.add({ role: "follower", peers: [chain[i]!.url], discovery: false }));
@@ -106,7 +106,7 @@ describe("a side that may not send changes", () => {
     });
   }
 
-  it("everything else it says is listened to", () => {
+  it("its other messages are still processed", () => {
     const { a, say } = linked("writer", "follower");
     say({
       type: "presence",

@@ -29,7 +29,7 @@ function scene(): { cluster: Cluster; steady: Peer; other: Peer; old: MemoryStor
 const alarms = (peer: Peer, cluster: Cluster) => peer.replica.status(cluster.now).rolledBack;
 
 describe("[MEM9] a peer that comes back older than it was", () => {
-  it("is told by both sides, with how much was seen of it, and the alarm ends when both are equal", () => {
+  it("is reported by both sides, with how much of it was seen, and the alarm ends when they converge", () => {
     const { cluster, steady, other, old } = scene();
     cluster.remove(other);
     cluster.run(1_000);
@@ -45,7 +45,7 @@ describe("[MEM9] a peer that comes back older than it was", () => {
     expect(back.facts("rollback-over")).toMatchObject([{ peerId: steady.replica.peerId, here: true }]);
   });
 
-  it("is noticed by a neighbour that was itself started anew, from what its disk remembers", () => {
+  it("is detected by a restarted neighbour from its stored state", () => {
     const { cluster, steady, other, old } = scene();
     cluster.remove(other);
     cluster.remove(steady);
@@ -55,7 +55,7 @@ describe("[MEM9] a peer that comes back older than it was", () => {
     expect(again.facts("rolled-back")).toMatchObject([{ peerId: other.replica.peerId, behind: EDITS }]);
   });
 
-  it("stays told while it is not equal, whoever links again, and once only", () => {
+  it("is reported once, and stays reported until convergence, whichever side reconnects", () => {
     const { cluster, steady, other, old } = scene();
     cluster.remove(other);
     // Differences are lost: the two cannot become equal.
@@ -86,7 +86,7 @@ describe("no alarm", () => {
     }
   });
 
-  it("for a copied disk: two live processes with one id are told as that", () => {
+  it("for a copied disk: two live processes with one id are reported as such", () => {
     const { cluster, steady, old } = scene();
     const twin = cluster.add({ peers: [steady.url], store: old });
     cluster.until(() => steady.facts("duplicate-identity").length > 0, 20_000);
@@ -116,7 +116,7 @@ describe("no alarm", () => {
   });
 });
 
-it("the high-water mark of at most so many peers is remembered; who was silent for longest goes first", () => {
+it("high-water marks are kept for a bounded number of peers, and the longest silent is evicted first", () => {
   const cluster = new Cluster();
   const store = new (cluster.add().store.constructor as typeof MemoryStore)({ peerId: peerIdOf(999) });
   const rows = Array.from({ length: HIGH_WATER_MAX }, (_, i) => ({

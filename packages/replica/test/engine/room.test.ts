@@ -27,7 +27,7 @@ const storedOf = (peer: Peer, name = "n"): number => {
 const holds = (cluster: Cluster, peer: Peer, editor: Editor): boolean => textOf(peer, "n", cluster.now) === editor.text;
 
 describe("[MEM30] an edit that does not fit beside what is stored waits until it is known what the document holds", () => {
-  it("so that one of a third of the limit can be replaced as often as anybody likes", () => {
+  it("so that a value of a third of the limit can be replaced any number of times", () => {
     const { cluster, peer, editor, replace } = open();
     for (let round = 0; round < 5; round++) replace(10, "abcde"[round]);
     cluster.run(5_000);
@@ -37,7 +37,7 @@ describe("[MEM30] an edit that does not fit beside what is stored waits until it
     expect(storedOf(peer)).toBeLessThan(11 * MIB);
   });
 
-  it("and that room which was made by deleting is there", () => {
+  it("and space that a deletion freed is available", () => {
     const { cluster, peer, editor } = open();
     editor.type("x".repeat(30 * MIB));
     cluster.run(5_000);

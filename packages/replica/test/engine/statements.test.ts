@@ -68,8 +68,8 @@ function openLinks(peer: Peer): number {
   return peer.replica.status(0).links.filter(({ state }) => state === "open").length;
 }
 
-describe("statements of who belongs to a cluster", () => {
-  it("[HND26] let in a peer that shows its own, and become known to both", () => {
+describe("membership statements", () => {
+  it("[HND26] admit a peer that presents its own, and become known to both", () => {
     const cluster = new Cluster();
     const [one, two] = [new Member(1, "1:writer:1"), new Member(2, "1:writer:1", "2:writer:1")];
     const a = cluster.add({ credentials: one.credentials });
@@ -94,7 +94,7 @@ describe("statements of who belongs to a cluster", () => {
     expect(textOf(a, "n", cluster.now)).toBeUndefined();
   });
 
-  it("[HND27] an expulsion that one peer hears ends the links of whoever is expelled, however far it is", () => {
+  it("[HND27] an expulsion that reaches one peer closes the expelled peer's links, however distant", () => {
     const cluster = new Cluster();
     const known = ["1:writer:1", "2:writer:1", "3:writer:1", "4:writer:1"];
     const members = [1, 2, 3, 4].map((key) => new Member(key, ...known));
@@ -111,7 +111,7 @@ describe("statements of who belongs to a cluster", () => {
     expect(c.facts("link-refused").map(({ code }) => code)).toEqual(["YARROW_CREDENTIAL_REFUSED"]);
   });
 
-  it("[HND27] what a peer missed it hears with its next link, and each thing once", () => {
+  it("[HND27] a peer receives missed statements on its next link, each once", () => {
     const cluster = new Cluster();
     const known = ["1:writer:1", "2:writer:1"];
     const [one, two] = [new Member(1, ...known, "9:expelled:5"), new Member(2, ...known, "8:follower:3")];
@@ -126,7 +126,7 @@ describe("statements of who belongs to a cluster", () => {
     expect(said.map(({ statements }) => statements.length).toSorted((a, b) => a - b)).toEqual([0, 0, 1, 1, 3, 3]);
   });
 
-  it("are not said to a peer of an earlier version, which is let in when it is known", () => {
+  it("are not sent to a peer of an earlier version, which is admitted if it is known", () => {
     const cluster = new Cluster();
     const [one, two, three] = [new Member(1, "1:writer:1", "2:writer:1"), new Member(2), new Member(3)];
     const a = cluster.add({ credentials: one.credentials });

@@ -59,7 +59,7 @@ describe("mesh or views", () => {
     expect(mode()).toBe("mesh");
   });
 
-  it("[MEM12] fewer than twelve for a moment only are a view that misses somebody, and no mesh", () => {
+  it("[MEM12] a brief drop below twelve does not switch back to a mesh", () => {
     const cluster = new Cluster();
     const peer = cluster.add({ config: QUICK });
     const add = (number: number): Stranger => new Stranger(cluster, peer, number, { wish: "keep" });
@@ -72,7 +72,7 @@ describe("mesh or views", () => {
     expect(membership(cluster, peer)).toMatchObject({ mode: "views", peers: 12 });
   });
 
-  it("[MEM12] who learns that a mesh has become too large tells everybody at once", () => {
+  it("[MEM12] a peer that learns that the mesh is too large notifies all others at once", () => {
     const cluster = joined(12);
     cluster.run(10_000);
     cluster.add({ config: QUICK, peers: [cluster.peers[3]!.url] });
@@ -80,7 +80,7 @@ describe("mesh or views", () => {
     expect(cluster.peers.map((peer) => membership(cluster, peer).mode)).toEqual(cluster.peers.map(() => "views"));
   });
 
-  it("[MEM12] one that comes and goes beyond the twelfth moves nobody", () => {
+  it("[MEM12] a peer beyond the twelfth that joins and leaves changes no other peer's mode", () => {
     const cluster = joined(14);
     cluster.run(20_000);
     const settled = cluster.peers.slice(0, 12);
@@ -95,7 +95,7 @@ describe("mesh or views", () => {
   });
 });
 
-it("the status lists links and configured addresses, and counts whom else it could dial", () => {
+it("the status lists links and configured addresses, and counts the other peers that it could dial", () => {
   const { cluster, peer } = inViews(6, { peers: [NOWHERE] });
   const { links, membership: told } = peer.replica.status(cluster.now);
   expect(links.filter(({ state }) => state === "open").length).toBe(6);
@@ -103,8 +103,8 @@ it("the status lists links and configured addresses, and counts whom else it cou
   expect(told).toMatchObject({ mode: "views", active: 6, passive: 36 });
 });
 
-describe("who is taken in", () => {
-  it("who dials is nobody's neighbour before it is told so", () => {
+describe("accepting neighbours", () => {
+  it("a dialling peer is not a neighbour until it is accepted", () => {
     const cluster = new Cluster();
     const peer = cluster.add({ peers: [NOWHERE] });
     cluster.step(peer, { type: "link-opened", link: 900, dialled: NOWHERE });
@@ -123,7 +123,7 @@ describe("who is taken in", () => {
     expect(linked(cluster, peer)).toEqual([peerIdOf(77)]);
   });
 
-  it("a link that nobody answers for is given up", () => {
+  it("a link whose neighbour request is never answered times out", () => {
     const cluster = new Cluster();
     const a = cluster.add();
     cluster.loses = ({ from, messages }) => from === a && messages().some(({ type }) => type === "neighbour");
@@ -143,7 +143,7 @@ describe("who is taken in", () => {
     ["join", 31, true],
     ["join", 32, false],
     ["keep", 32, true],
-  ] as const)("%s is taken in beside %i links: %s", (wish, links, good) => {
+  ] as const)("%s is accepted next to %i links: %s", (wish, links, good) => {
     const { cluster, peer } = inViews(links);
     const stranger = new Stranger(cluster, peer, 200, { wish });
     expect(stranger.open).toBe(good);
@@ -151,7 +151,7 @@ describe("who is taken in", () => {
     expect(stranger.code).toBe(good ? undefined : "YARROW_VIEW_FULL");
   });
 
-  it("who is declined is told of others, and does not ask again for a while", () => {
+  it("a declined peer is given other addresses, and does not ask again for a while", () => {
     const { cluster, peer } = inViews(6);
     const told = new Stranger(cluster, peer, 200).heard("shuffle-reply");
     expect(told.length).toBe(1);
@@ -169,7 +169,7 @@ describe("who is taken in", () => {
     expect(other.of("dial")[0]).toEqual({ type: "dial", url: NOWHERE });
   });
 
-  it("who is declined where all join tries those it was told of at once", () => {
+  it("a peer that is declined at a common join address tries the suggested peers at once", () => {
     const { cluster, peer } = inViews(0);
     for (let i = 0; i < 32; i++)
       new Stranger(cluster, peer, 200 + i, { wish: "join", addresses: [`ws://told-${i}:1`] });
@@ -183,7 +183,7 @@ describe("who is taken in", () => {
 });
 
 describe("shedding", () => {
-  it("who has too many asks, one at a time, and ends nothing by itself", () => {
+  it("a peer with too many links asks one neighbour at a time, and closes none by itself", () => {
     const { cluster, peer, strangers } = inViews(9);
     peer.effects.length = 0;
     peer.mark();
@@ -195,7 +195,7 @@ describe("shedding", () => {
     expect(asked[0]!.neighbours.length).toBe(8);
   });
 
-  it("a view of the right size asks nobody", () => {
+  it("a view of the right size asks no neighbour", () => {
     const { cluster, peer, strangers } = inViews(6);
     peer.effects.length = 0;
     peer.mark();

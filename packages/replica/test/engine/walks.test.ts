@@ -9,7 +9,7 @@ describe("walks", () => {
   const URL = "ws://joined:1";
   const joiner = { peerId: peerIdOf(700), role: "writer", ageMs: 0, urls: [URL] } as const;
 
-  it("who joins is made known on every link of the view but its own", () => {
+  it("a joining peer is announced on every link of the view except its own", () => {
     const { cluster, peer, strangers } = inViews(4);
     const stranger = new Stranger(cluster, peer, 700, { wish: "join", addresses: [URL] });
     for (const one of strangers)
@@ -50,7 +50,7 @@ describe("walks", () => {
     expect(hello).toMatchObject({ type: "hello", wish: "high" });
   });
 
-  it("who is a neighbour already is not dialled", () => {
+  it("a peer that is already a neighbour is not dialled", () => {
     const { cluster, peer, strangers } = inViews(4);
     strangers[0]!.say({ type: "forward-join", peer: { ...joiner, peerId: peerIdOf(101) }, walk: 0 });
     cluster.run(1_000);
@@ -112,7 +112,7 @@ describe("walks", () => {
 describe("peers that cannot be dialled, and parts of a cluster", () => {
   const SMALL = { ...QUICK, meshPeersMax: 4, activeViewMax: 3, passiveViewMax: 8, probeMs: 2_000, refreshMs: 10_000 };
 
-  it("[MEM19] they join through one address, and are in nobody's view of peers to dial", () => {
+  it("[MEM19] they join through one address, and are in no peer's list of peers to dial", () => {
     const cluster = new Cluster(3);
     const first = cluster.add({ config: SMALL });
     for (let i = 0; i < 7; i++) cluster.add({ config: SMALL, peers: [first.url] });

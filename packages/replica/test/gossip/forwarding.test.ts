@@ -3,8 +3,8 @@ import { describe, expect, it } from "vitest";
 import { Editor, textOf } from "../engine/cluster.ts";
 import { Author, Puppet, ranges, stage } from "./puppet.ts";
 
-describe("what goes on", () => {
-  it("a broadcast of a tree goes on even where it is known, dead, or in part unusable", () => {
+describe("forwarding", () => {
+  it("a tree broadcast is forwarded even if it is known, of a deleted incarnation, or partly unusable", () => {
     const { cluster, peer, puppets } = stage(2);
     const [first, second] = puppets;
     const author = new Author();
@@ -23,7 +23,7 @@ describe("what goes on", () => {
     expect(textOf(peer, "n", cluster.now)).toBeUndefined();
   });
 
-  it("one outside of a tree goes on only where it is news", () => {
+  it("a broadcast outside a tree is forwarded only if it is new", () => {
     const { puppets } = stage(2);
     const [first, second] = puppets;
     const author = new Author();
@@ -36,7 +36,7 @@ describe("what goes on", () => {
     expect(second.heard()).toEqual([]);
   });
 
-  it("what does not commit goes nowhere, and is not promised to others", () => {
+  it("a broadcast that does not commit is neither forwarded nor announced", () => {
     const { cluster, peer, puppets } = stage(2);
     const [first, second] = puppets;
     const author = new Author();
@@ -134,7 +134,7 @@ describe("bounds", () => {
     expect(wanted()).toBe(0);
   });
 
-  it("status tells how many links are eager and lazy", () => {
+  it("status reports how many links are eager and lazy", () => {
     const { peer, cluster, puppets } = stage(3);
     const author = new Author();
     puppets[0].say(author.write());

@@ -3,8 +3,8 @@ import { describe, expect, it } from "vitest";
 import { Editor } from "../engine/cluster.ts";
 import { Author, Puppet, ranges, stage } from "./puppet.ts";
 
-describe("cutting", () => {
-  it("what comes a second time prunes the link that brought it, and only of that origin", () => {
+describe("pruning", () => {
+  it("a duplicate prunes the link that delivered it, only for that origin", () => {
     const { puppets } = stage(3);
     const [first, second, third] = puppets;
     const author = new Author();
@@ -37,7 +37,7 @@ describe("cutting", () => {
     expect(second.heard()).toMatchObject([{ type: "broadcast", origin: peer.replica.processId, ordinal: 1 }]);
   });
 
-  it("whoever sends us what is our own is pruned", () => {
+  it("a link that returns our own broadcast is pruned", () => {
     const { cluster, peer, puppets } = stage(2);
     const [first, second] = puppets;
     new Editor(cluster, peer, "n").type("y");
@@ -128,8 +128,8 @@ describe("cutting", () => {
   });
 });
 
-describe("telling", () => {
-  it("a pruned link is told after 100 ms of what has come, as ranges", () => {
+describe("lazy announcements", () => {
+  it("a pruned link is sent the ranges of new broadcasts after 100 ms", () => {
     const { cluster, puppets } = stage(2);
     const [first, second] = puppets;
     const author = new Author();
@@ -149,7 +149,7 @@ describe("telling", () => {
     expect(first.heard().filter(({ type }) => type === "have")).toEqual([]);
   });
 
-  it("where changes are not taken nothing is told", () => {
+  it("nothing is announced to a peer that does not accept changes", () => {
     const { cluster, peer, puppets } = stage(1, { role: "follower", peers: [] });
     const author = new Author();
     const [writer] = puppets;
@@ -162,8 +162,8 @@ describe("telling", () => {
   });
 });
 
-describe("mending", () => {
-  it("what was told of and does not come is asked for after 250 ms, then of the next after half of that", () => {
+describe("grafting", () => {
+  it("a missing announced broadcast is requested after 250 ms, then from the next link after half that time", () => {
     const { cluster, puppets } = stage(3);
     const [first, second, third] = puppets;
     const author = new Author();
@@ -205,7 +205,7 @@ describe("mending", () => {
     expect(far.heard()).toMatchObject([{ type: "graft" }]);
   });
 
-  it("while a large message comes in, which may be what was told of, nothing is asked for", () => {
+  it("nothing is requested while a large message, which may be the announced one, is arriving", () => {
     const { cluster, puppets } = stage(2);
     const [first, second] = puppets;
     const piece = { type: "fragment", transfer: 1, total: 1_000, bytes: new Uint8Array(100) } as const;
@@ -274,7 +274,7 @@ describe("mending", () => {
     expect(second.heard()).toMatchObject([{ type: "broadcast", ordinal: 4 }]);
   });
 
-  it("what was asked for and is still on its way is not answered, and comes", () => {
+  it("a requested broadcast that is still in transit gets no answer, and arrives", () => {
     const { puppets } = stage(2);
     const [first, second] = puppets;
     const author = new Author();
@@ -288,7 +288,7 @@ describe("mending", () => {
     expect(second.heard()).toMatchObject([{ type: "broadcast", ordinal: 2 }]);
   });
 
-  it("what is not kept any more is answered as gone", () => {
+  it("a broadcast that is no longer cached is reported as gone", () => {
     const { cluster, puppets } = stage(2, { config: { payloadsMs: 1_000 } });
     const [first, second] = puppets;
     const author = new Author();
@@ -302,7 +302,7 @@ describe("mending", () => {
     expect(second.heard()).toEqual([{ type: "gone", origins: ranges(author.origin, [1, 1]) }]);
   });
 
-  it("told that it is gone by the last who had it, a round begins with that link", () => {
+  it("a round starts with the last link that had a broadcast when it reports it as gone", () => {
     const { cluster, puppets } = stage(2);
     const [first, second] = puppets;
     const { origin } = new Author();
@@ -321,7 +321,7 @@ describe("mending", () => {
     expect(first.types()).not.toContain("stream-ask");
   });
 
-  it("what the link of the tree passed over is missed at once, and asked for", () => {
+  it("a broadcast that the tree link skipped is detected and requested at once", () => {
     const { cluster, puppets } = stage(2);
     const [first, second] = puppets;
     const author = new Author();
@@ -333,7 +333,7 @@ describe("mending", () => {
     expect(second.heard().filter(({ type }) => type === "graft")).toEqual([]);
   });
 
-  it("what another link than before is ahead of may still come by the one before", () => {
+  it("a broadcast that a new link skipped may still arrive on the previous one", () => {
     const { cluster, puppets } = stage(2);
     const [first, second] = puppets;
     const author = new Author();
@@ -344,7 +344,7 @@ describe("mending", () => {
     expect(puppets.flatMap((puppet) => puppet.heard()).filter(({ type }) => type === "graft")).toEqual([]);
   });
 
-  it("what is passed over by the first link that brings an origin after the one before has ended is missed", () => {
+  it("a broadcast counts as missing if an origin's new link skips it after the previous link has closed", () => {
     const { cluster, puppets } = stage(2);
     const [first, second] = puppets;
     const author = new Author();
@@ -357,7 +357,7 @@ describe("mending", () => {
     expect(second.heard()).toEqual([{ type: "graft", origins: ranges(author.origin, [2, 2]) }]);
   });
 
-  it("what a link missed that opened later is left to the round with which it opens", () => {
+  it("broadcasts from before a link opened are left to its first round", () => {
     const { cluster, peer, puppets } = stage(2);
     const [first] = puppets;
     const author = new Author();
@@ -372,7 +372,7 @@ describe("mending", () => {
     expect(third.heard().filter(({ type }) => type === "graft")).toEqual([]);
   });
 
-  it("who asks to be pushed to is sent what has come since it was last told", () => {
+  it("a grafting peer is sent the broadcasts since the last announcement to it", () => {
     const { cluster, puppets } = stage(2);
     const [first, second] = puppets;
     const author = new Author();

@@ -41,9 +41,9 @@ function describeContent(
   return `${incarnation} ${Buffer.from(fingerprint).toString("hex")} ${contentDigest(parts, deleteSet)} ${roots}`;
 }
 
-describe("the past", () => {
+describe("earlier states", () => {
   it.each(seeds(2))(
-    "[HIS2, HIS3] is what was served then, whatever was compacted and retired since, run %i",
+    "[HIS2, HIS3] match what was served then, whatever was compacted and retired since, run %i",
     (seed) => {
       const random = createRandom(seed);
       const cluster = new Cluster();
@@ -115,7 +115,7 @@ describe("the past", () => {
     return past.state === "alive" ? readRoots(past.parts, NO_DELETES)["t"]?.value : past.state;
   }
 
-  it("[HIS2] counts what arrived in the very millisecond, and nothing later", () => {
+  it("[HIS2] include changes from the same millisecond, and nothing later", () => {
     const { peer, times } = written();
     expect(times.flatMap((time) => [time - 1, time].map((at) => textAt(peer, at)))).toEqual([
       "absent",
@@ -129,7 +129,7 @@ describe("the past", () => {
     expect(readPast(peer.store, "never", times[0])).toEqual({ state: "absent", firstMs: undefined });
   });
 
-  it("[HIS4] what was deleted is deleted then, and alive before", () => {
+  it("[HIS4] show a document as deleted from its deletion on, and as live before", () => {
     const { cluster, peer, times } = written();
     cluster.run(500);
     cluster.step(peer, { type: "delete", request: 1, name: "n" });
@@ -149,7 +149,7 @@ describe("the past", () => {
     expect(textAt(peer, deletedMs)).toBe("deleted");
   });
 
-  it("a base that cannot be read takes the past before the head with it, and no more", () => {
+  it("an unreadable base loses only the history before the head", () => {
     const { cluster, peer, editor } = written();
     cluster.run(590_000);
     editor.type(" four");
@@ -204,7 +204,7 @@ describe("the past", () => {
 describe("the history of a document", () => {
   const each = { limit: 100, togetherMs: 0 };
 
-  it("[HIS7] is told newest first, row by row or a minute together, page by page", () => {
+  it("[HIS7] is listed newest first, by row or by minute, in pages", () => {
     const cluster = new Cluster();
     const peer = cluster.add();
     const editor = new Editor(cluster, peer, "n");
@@ -271,7 +271,7 @@ describe("the history of a document", () => {
     expect(Math.max(...held)).toBeLessThanOrEqual(16);
   });
 
-  it("[HIS7] tells deletions, returns, and from whom changes came", () => {
+  it("[HIS7] lists deletions, re-creations, and the source of each change", () => {
     const cluster = new Cluster();
     const one = cluster.add();
     const two = cluster.add({ peers: [one.url] });

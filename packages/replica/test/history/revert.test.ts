@@ -81,7 +81,7 @@ describe("a revert of random documents", () => {
   );
 
   it.each(seeds.slice(0, rounds(12)))(
-    "[HIS9] writes a deleted document anew, over whatever is there by now, seed %i",
+    "[HIS9] re-creates a deleted document, replacing any current content, seed %i",
     (seed) => {
       const random = createRandom(seed);
       const then = randomSession(random, 2, 30).updates;
@@ -155,7 +155,7 @@ describe("a revert beside other edits", () => {
     expect(text([...updates, update])).toBe("a long text that stays");
   });
 
-  it("[HIS8] brings a character back of which somebody deleted one half, and Yjs destroyed the other", () => {
+  it("[HIS8] restores a surrogate pair of which a user deleted one half and Yjs destroyed the other", () => {
     const { doc, updates } = writer(1);
     doc.getMap("meta").set("note", new Y.Text("nested 😀"));
     doc.getText("t").insert(0, "so 😀 it is");

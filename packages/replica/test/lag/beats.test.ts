@@ -11,8 +11,8 @@ function beats(cluster: Cluster, from: Peer, to: Peer): number {
   return cluster.sent.filter((sent) => sent.from === from && sent.to === to && sent.message.type === "beat").length;
 }
 
-describe("beats", () => {
-  it("are said to followers only, write nothing, and go down the chain as soon as they come", () => {
+describe("heartbeats", () => {
+  it("are sent only to followers, write nothing, and are forwarded down the chain at once", () => {
     const { cluster, writer, followers } = new Chain(2, 0);
     const [first, second] = followers as [Peer, Peer];
     const other = cluster.add({ peers: [writer.url], discovery: false });
@@ -27,7 +27,7 @@ describe("beats", () => {
     for (const peer of cluster.peers) expect(peer.facts("committed")).toEqual([]);
   });
 
-  it("are silent where nobody follows", () => {
+  it("are not sent if there are no followers", () => {
     const cluster = new Cluster();
     const a = cluster.add();
     cluster.add({ peers: [a.url] });
@@ -53,7 +53,7 @@ describe("beats", () => {
     expect(chain.worst.errorMs).toBeLessThanOrEqual(50);
   });
 
-  it("what could not be committed is lacking, however much of it was heard", () => {
+  it("updates that could not be committed count as missing, although they were received", () => {
     const chain = new Chain(1, 2);
     const { cluster, followers } = chain;
     const [first] = followers as [Peer];
@@ -71,7 +71,7 @@ describe("beats", () => {
     expect(cluster.equal).toBe(true);
   });
 
-  it("what a repair brought and is too much to pass on is lacking below until it was asked for", () => {
+  it("a repair that is too large to forward counts as missing downstream until it is requested", () => {
     const chain = new Chain(3, 2, { config: { repairPushBytesMax: 10 } });
     const { cluster, writer, followers } = chain;
     chain.run(400, 10, false);
@@ -84,7 +84,7 @@ describe("beats", () => {
     expect(chain.worst.errorMs).toBeLessThanOrEqual(50);
   });
 
-  it("[LAG5] of several ways to a writer the quickest counts, and a ring of followers deceives nobody", () => {
+  it("[LAG5] the fastest path to a writer counts, and a ring of followers does not hide lag", () => {
     const cluster = new Cluster();
     cluster.latencyMs = 2;
     const writer = cluster.add({ discovery: false });
@@ -163,7 +163,7 @@ describe("beats", () => {
     }
   });
 
-  it("a follower tells those it follows how far it is behind, about once a second", () => {
+  it("a follower reports its lag upstream about once a second", () => {
     const { cluster, writer, followers } = new Chain(2, 2);
     const [first, second] = followers as [Peer, Peer];
     cluster.run(3_000);

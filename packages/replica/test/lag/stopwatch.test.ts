@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { Stopwatch } from "../../src/lag/stopwatch.ts";
 
-it("how long ago something was said is known within half the quickest round trip, whatever the clocks say", () => {
+it("a message's age is known within half the fastest round trip, regardless of clock skew", () => {
   const stopwatch = new Stopwatch();
   expect(stopwatch.ageMs(0, 1_000)).toBeUndefined();
   // The other's stopwatch stood at 0 when our clock said 5,000; there takes 3 ms, back 1 ms.

@@ -25,7 +25,7 @@ function wait(cluster: Cluster, peer: Peer, token: Uint8Array, timeoutMs = 1_000
   return () => peer.of("waited").find((effect) => effect.request === request);
 }
 
-describe("a token", () => {
+describe("a consistency token", () => {
   it("[LAG11] comes back as it was made, and is refused when it is changed anywhere or cut short", () => {
     const token = {
       clusterId,
@@ -98,7 +98,7 @@ describe("a token", () => {
     expect(cancelled()).toBeUndefined();
   });
 
-  it("[LAG10] of a document that was deleted since is behind us", () => {
+  it("[LAG10] of a document that has since been deleted is satisfied", () => {
     const cluster = new Cluster();
     const writer = cluster.add();
     const other = cluster.add({ peers: [writer.url] });

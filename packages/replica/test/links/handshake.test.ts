@@ -55,11 +55,11 @@ describe("judging a hello", () => {
   it.each([
     ["older", { protocolMin: 0, protocolMax: 0 }, /^peer cccc.* 0 to 0, .*; upgrade the former$/],
     ["newer", { protocolMin: PROTOCOL_VERSION + 1, protocolMax: PROTOCOL_VERSION + 1 }, /; upgrade the latter$/],
-  ])("says who is to be upgraded: the other is %s", (_, versions, detail) => {
+  ])("names the side to upgrade: the other is %s", (_, versions, detail) => {
     expect(judgeHello(me, { ...hello, ...versions })).toMatchObject({ detail: expect.stringMatching(detail) });
   });
 
-  it("tells both cluster ids to whoever must find the mistake", () => {
+  it("reports both cluster ids on a mismatch", () => {
     expect(judgeHello(me, { ...hello, clusterId: BLUE })).toMatchObject({
       detail: expect.stringMatching(`${RED}.*${BLUE}`),
     });

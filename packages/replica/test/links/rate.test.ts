@@ -75,7 +75,7 @@ describe("a limited link", () => {
     expect(outgoing.nextDeadline()).toBe(Number.POSITIVE_INFINITY);
   });
 
-  it("[LNK13] what keeps the link alive does not wait", () => {
+  it("[LNK13] does not delay keep-alive messages", () => {
     const outgoing = new Outgoing();
     outgoing.limit(LINK_RATE_MIN, 0);
     for (let i = 0; i < 40; i++) outgoing.push(message(KIB));
@@ -141,7 +141,7 @@ describe("a link whose other end does not read", () => {
 const NO_WRITERS = { peers: [], names: [] };
 
 describe("limits by name", () => {
-  it("[LNK16] the last word about a peer holds, whatever it was called", () => {
+  it("[LNK16] the latest limit for a peer applies, whichever name was used for it", () => {
     const limits = new RateLimits();
     limits.set("ws://a", 10_000, NO_WRITERS);
     limits.set("id", 20_000, { peers: ["id"], names: ["id", "ws://a"] });

@@ -68,7 +68,7 @@ describe("dials with views", () => {
     expect(scene({ links }).dialler.take(0, () => "yes").length).toBe(dials);
   });
 
-  it("while nobody can be reached, one in 5 s at last, whatever is known", () => {
+  it("back off to one in 5 s while no peer is reachable, however many are known", () => {
     const { run } = scene();
     const dialled = run(600_000);
     expect(dialled.filter(({ at }) => at < 10_000).length).toBeLessThan(20);
@@ -88,7 +88,7 @@ describe("dials with views", () => {
     expect(dialler.take(1_000_500, () => "yes")).toEqual([]);
   });
 
-  it("who was declined tries others within half a second, but nobody twice in 15 s", () => {
+  it("a declined peer tries others within half a second, but none twice in 15 s", () => {
     const { dialler, directory, run } = scene();
     run(60_000);
     const dialled: { readonly url: string; readonly at: number }[] = [];
@@ -124,7 +124,7 @@ describe("dials with views", () => {
     expect(dialled.length).toBeLessThan(40);
   });
 
-  it("a full view dials who seems gone, and who was configured and is not spoken of", () => {
+  it("a full view dials peers that seem gone, and configured peers that no neighbour mentions", () => {
     const { roster, run } = scene({ links: 6 });
     roster.fail(idOf(3));
     const dialled = run(300_000, 50).map(({ url }) => url);
@@ -133,14 +133,14 @@ describe("dials with views", () => {
     expect(dialled.length).toBeLessThan(30);
   });
 
-  it("now and then a full view takes somebody else in, whom it wants", () => {
+  it("a full view occasionally requests a new neighbour with high priority", () => {
     const { dialler, run } = scene({ links: 6 });
     const wishes = run(900_000).map(({ url }) => dialler.wish(url));
     expect(wishes.length).toBeGreaterThan(1);
     expect(new Set(wishes)).toContain("high");
   });
 
-  it("[MEM23] what is said of a link depends on how much it is needed", () => {
+  it("[MEM23] the priority of a neighbour request depends on how much the link is needed", () => {
     expect(scene({ links: 0 }).dialler.wish("ws://known-1:1")).toBe("join");
     expect(scene({ links: 3 }).dialler.wish("ws://known-1:1")).toBe("high");
     expect(scene({ links: 4 }).dialler.wish("ws://known-1:1")).toBe("low");

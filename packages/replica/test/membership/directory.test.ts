@@ -85,7 +85,7 @@ describe("when an address is dialled", () => {
     expect(waits.at(-1)).toBe(config.refreshMs);
   });
 
-  it("[MEM27] one that led to somebody who is linked is looked at again, soon when somebody new was met there", () => {
+  it("[MEM27] one that led to a linked peer is dialled again, sooner if it led to a new peer", () => {
     const one = directory();
     one.linked(A, PEER, PROCESS, 0);
     const first = one.nextDeadline();
@@ -99,7 +99,7 @@ describe("when an address is dialled", () => {
     expect(one.nextDeadline()).toBe(first);
   });
 
-  it("[MEM27] a learned one that led to ourselves, or to somebody who is linked, is left alone", () => {
+  it("[MEM27] a learned one that led to this peer, or to a linked peer, is not dialled again", () => {
     for (const met of [
       (one: Directory) => one.lost("ws://learned:1", 0, "self"),
       (one: Directory) => one.linked("ws://learned:1", PEER, PROCESS, 0),
@@ -157,7 +157,7 @@ describe("what is remembered", () => {
     expect(one.targets().length).toBe(7);
   });
 
-  it("[MEM26] one address is remembered once, however it is written, and what is none is not", () => {
+  it("[MEM26] an address is stored once in any spelling, and an invalid one is not stored", () => {
     const one = directory();
     for (const url of ["ws://B:1", "WS://b:1/", "ws://b:01", "ws://user@b", "ws://b?x", "nonsense", ""])
       one.add(url, { configured: false, now: 0 });

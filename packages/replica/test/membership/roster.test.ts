@@ -32,8 +32,8 @@ function roster(linked: readonly number[] = [], configured: readonly string[] = 
   return { made, forgotten };
 }
 
-describe("who counts as gone", () => {
-  it("whoever was not heard of within the horizon", () => {
+describe("peers that count as gone", () => {
+  it("include every peer that was not heard of within the horizon", () => {
     const { made } = roster();
     made.learn(hearsay(1), 0);
     expect(made.unlinked(memberHorizonMs).length).toBe(1);
@@ -46,7 +46,7 @@ describe("who counts as gone", () => {
     expect(made.unlinked(memberHorizonMs + 5).length).toBe(1);
   });
 
-  it("nobody grows old while this peer has no link", () => {
+  it("no entry ages while this peer has no link", () => {
     const { made } = roster();
     made.learn(hearsay(1), 0);
     made.setAlone(true, 1_000);
@@ -68,8 +68,8 @@ describe("who counts as gone", () => {
   });
 });
 
-describe("what is passed on", () => {
-  it("addresses that nobody reached are told in a mesh only", () => {
+describe("shared entries", () => {
+  it("addresses that no peer has reached are shared only in a mesh", () => {
     const { made } = roster();
     made.learn(hearsay(1, { reached: false }), 0);
     made.learn(hearsay(2), 0);
@@ -84,7 +84,7 @@ describe("what is passed on", () => {
     expect(made.entry(made.get(idOf(2))!, 10, false).urls).toEqual(["ws://2"]);
   });
 
-  it("neither who seems gone, nor who was merely stored, but who is linked", () => {
+  it("include linked peers, but not those that seem gone or were only loaded from disk", () => {
     const { made } = roster([3]);
     made.restore({ peerId: idOf(1), urls: ["ws://1"], seenMs: 0 }, 0);
     made.learn(hearsay(2), 0);
@@ -123,7 +123,7 @@ describe("what is remembered", () => {
     expect(forgotten.length).toBe(180 - 60);
   });
 
-  it("who lives at a configured address is not forgotten", () => {
+  it("a peer at a configured address is not forgotten", () => {
     const { made } = roster([], ["ws://1"]);
     made.learn(hearsay(1, { heardAt: 0 }), 0);
     for (let i = 2; i < 300; i++) made.learn(hearsay(i, { heardAt: 10 }), 0);
@@ -133,7 +133,7 @@ describe("what is remembered", () => {
     expect(made.get(idOf(1))).toBeDefined();
   });
 
-  it("followers leave room for writers", () => {
+  it("followers leave capacity for writers", () => {
     const { made } = roster();
     for (let i = 0; i < 100; i++) made.learn(hearsay(i, { role: i < 80 ? "follower" : "writer" }), 0);
     made.trim(false, 0);
@@ -142,7 +142,7 @@ describe("what is remembered", () => {
   });
 });
 
-describe("who is gone for good", () => {
+describe("a peer that has left permanently", () => {
   it("[MEM28] is missed for three days, and forgotten where this peer hears from others", () => {
     const { made, forgotten } = roster();
     made.setAlone(true, 0);
@@ -159,14 +159,14 @@ describe("who is gone for good", () => {
     expect(forgotten).toEqual([member]);
   });
 
-  it("[MEM28] but not who is linked, or lives at an address that was configured", () => {
+  it("[MEM28] is kept if it is linked, or has a configured address", () => {
     const { made, forgotten } = roster([1], ["ws://2"]);
     for (const number of [1, 2, 3]) made.learn(hearsay(number), 0);
     made.expire(10 * MEMBER_FORGOTTEN_MS);
     expect(forgotten.map(({ peerId }) => peerId)).toEqual([idOf(3)]);
   });
 
-  it("[MEM28] comes back only when somebody has had a link with it since it was forgotten", () => {
+  it("[MEM28] returns only if some peer has linked to it since it was forgotten", () => {
     const { made, forgotten } = roster();
     made.learn(hearsay(1), 0);
     made.forget(idOf(1), 100);

@@ -52,7 +52,7 @@ test("a copy goes its own way", () => {
   expect(store.clone("ff".repeat(16) as PeerId).readPeerId()).toBe("ff".repeat(16));
 });
 
-test("a store told to fail does so as often as told, after the body ran, and leaves no trace", () => {
+test("a store configured to fail does so the given number of times, after the body ran, and leaves no trace", () => {
   const store = new MemoryStore({ peerId: PEER });
   store.failNext("full", 2);
   expect(() => appendOne(store, "one")).toThrow(StoreFullError);

@@ -57,7 +57,7 @@ function shownAt(peers: readonly Peer[]): number[] {
 }
 
 describe("awareness", () => {
-  it("of five peers in a full mesh goes only to the one other peer where somebody looks", () => {
+  it("of five peers in a full mesh goes only to the one other peer with a subscriber", () => {
     const { cluster, peers } = mesh(5);
     const [a, b] = peers;
     for (const peer of [a!, b!]) look(cluster, peer, "x");
@@ -72,7 +72,7 @@ describe("awareness", () => {
     expect(receivedBy(cluster, peers)).toEqual([1, 0, 0, 0, 0]);
   });
 
-  it("follows sessions as they come and go; embedded handles do not look", () => {
+  it("follows sessions as they open and close; embedded handles do not subscribe", () => {
     const { cluster, peers } = mesh(3);
     const [a, b, c] = peers;
     look(cluster, a!, "x");
@@ -92,7 +92,7 @@ describe("awareness", () => {
     expect(receivedBy(cluster, peers)).toEqual([0, 0, 0]);
   });
 
-  it("passes through peers where nobody looks, and not beyond those who do", () => {
+  it("passes through peers without subscribers, and not beyond those with subscribers", () => {
     const { cluster, peers } = arrange(5, [
       [1, 0],
       [2, 1],
@@ -108,7 +108,7 @@ describe("awareness", () => {
     expect(receivedBy(cluster, peers)).toEqual([1, 1, 0, 0, 0]);
   });
 
-  it("reaches everybody who looks once, in a graph with circles", () => {
+  it("reaches every subscriber once, in a graph with cycles", () => {
     const pairs = [
       [1, 0],
       [2, 1],
@@ -131,7 +131,7 @@ describe("awareness", () => {
     }
   });
 
-  it("is asked for again at once where there is some, when somebody else begins to look", () => {
+  it("is requested again at once from peers that have some, when another peer subscribes", () => {
     const { cluster, peers } = arrange(3, [
       [1, 0],
       [2, 1],
@@ -145,7 +145,7 @@ describe("awareness", () => {
     expect(shownAt(peers)).toEqual([0, 1, 1]);
   });
 
-  it("many who begin to look are answered together", () => {
+  it("many new subscribers are answered together", () => {
     const { cluster, peers } = mesh(4, { interestMs: 250 });
     look(cluster, peers[0]!, "x");
     cluster.run(1_000);
@@ -221,7 +221,7 @@ describe("awareness", () => {
 });
 
 describe("limits", () => {
-  it("who looks at more documents than can be listed gets everything", () => {
+  it("a peer that subscribes to more documents than can be listed gets everything", () => {
     const { cluster, peers } = arrange(2, [[1, 0]]);
     for (let i = 0; i <= INTEREST_KEYS_MAX; i++) {
       const stateVector = Uint8Array.of(0);
@@ -241,7 +241,7 @@ describe("limits", () => {
     expect(receivedBy(cluster, peers)).toEqual([0, 0]);
   });
 
-  it("more processes than can be told apart are sent everything, and so is who passes it on", () => {
+  it("processes beyond the tracking limit are sent everything, as are the peers that forward to them", () => {
     const { cluster, peers } = mesh(4, { interestOriginsMax: 2 });
     announce(cluster, peers[0]!, "y");
     expect(receivedBy(cluster, peers)).toEqual([0, 0, 0, 0]);
@@ -255,7 +255,7 @@ describe("limits", () => {
     ).toBe(true);
   });
 
-  it("what all look at together is bounded; the rest look at everything", () => {
+  it("the total number of subscriptions is bounded, and the remaining peers get everything", () => {
     const lookers = new InterestTable(createConfig({ interestKeysMax: 3 }));
     const said = (
       origin: string,
@@ -289,7 +289,7 @@ describe("limits", () => {
 });
 
 describe("a link that ends", () => {
-  it("takes away who was behind it, but not where both sides have links enough", () => {
+  it("removes the awareness of the peer behind it, unless the link was shed", () => {
     const { peer, puppets } = stage(3);
     const [shed, refusing, cut] = puppets;
     shed.say({ type: "refuse", code: "YARROW_LINK_SHED", detail: "" });

@@ -147,7 +147,7 @@ describe("a damaged leaf", () => {
     });
   }
 
-  it("is made anew from the records of its documents, at start and while running", () => {
+  it("is rebuilt from the records of its documents, at start and while running", () => {
     const store = newStore();
     const tree = new SetTree(store, KEY, 4);
     const documents = new Map<DocumentKey, number>();
@@ -180,7 +180,7 @@ function newRound(): Round {
 }
 
 describe("comparing two trees", () => {
-  it("remembers a bounded number of nodes of an answerer who says of each that all below it differ", () => {
+  it("remembers a bounded number of nodes if the other peer claims that all children differ", () => {
     const mine = new SetTree(newStore(), KEY, 4);
     const round = newRound();
     const sums = Array.from({ length: 16 }, () => new Uint8Array(16).fill(1));
