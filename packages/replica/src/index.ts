@@ -43,7 +43,15 @@ export { SetWriter } from "./history/set-writer.ts";
 export { wholeDocument } from "./catalog/whole-document.ts";
 export { decodeFence, encodeFence } from "./document/fence.ts";
 export type { Ending } from "./document/fence-marks.ts";
-export { endingMarks, endingOf, readSeen, reusedMark, seenMarks, wasSeen } from "./document/fence-marks.ts";
+export {
+  endingMarks,
+  endingOf,
+  readSeen,
+  reusedMark,
+  seenMarks,
+  wasSeen,
+  withoutRenames,
+} from "./document/fence-marks.ts";
 export { DIFFERENCE_LIMITS, MERGED_LIMITS } from "./document/update-limits.ts";
 export type { PastRecord } from "./history/past-record.ts";
 export { pastRecord } from "./history/past-record.ts";

@@ -1,8 +1,11 @@
 /** Imports one state of a full export. The merge itself is the replica's `step/importer.ts`. */
 import { isAlive } from "@yarrow/protocol";
+import { scanUpdate, withoutRenames } from "@yarrow/replica";
 import type { DocumentState, ImportStateOptions, ImportStateResult } from "../api/transfer.ts";
 import { eraOf, familyOf } from "../companions/names.ts";
 import { incarnationOf } from "../companions/read-stored.ts";
+import { keptRecord } from "../companions/records.ts";
+import { decodeDescription } from "../companions/stored-version.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 import { checkState } from "./checked-updates.ts";
 import { mergeState } from "./merge-state.ts";
@@ -13,6 +16,9 @@ export interface ImportStateHost extends MergeHost {
   readonly store: SqliteStore;
   readonly assertMayDelete: (name: string) => void;
 }
+
+/** A description is a label and a few numbers. */
+const DESCRIPTION_BYTES_MAX = 8_192;
 
 /** See `Peer.importState`. */
 export async function importState(
@@ -28,7 +34,7 @@ export async function importState(
   // Copied, because the replica keeps them and the caller may reuse its buffers.
   const content = {
     incarnation,
-    fence: [...state.fence],
+    fence: withoutRenames(state.fence, incarnation),
     update: new Uint8Array(isAlive(incarnation) ? state.update : []),
   };
   if (companion === undefined && incarnation > 1) host.assertMayDelete(name);
@@ -40,5 +46,13 @@ export async function importState(
   // Versions have random ids and the authors are never deleted, so companions cannot be unrelated.
   const force = options.force === true || companion !== undefined;
   const stored = companion === undefined ? name : familyOf(name) + companion;
-  return mergeState(host, { name: stored, ...content }, { ...options, force }, name);
+  return mergeState(host, { name: stored, ...content, records: recordsOf(name, state) }, { ...options, force }, name);
+}
+
+/** An export has no records, so the one that lists a kept version is derived from its description. */
+function recordsOf(name: string, { companion = "", incarnation, update }: DocumentState): string[] {
+  const id = /\/about\/(v[0-9a-f]{24})$/.exec(companion)?.[1];
+  if (id === undefined || !isAlive(incarnation) || update.length > DESCRIPTION_BYTES_MAX) return [];
+  scanUpdate(update);
+  return decodeDescription(update)?.kept === true ? [keptRecord(name, id)] : [];
 }

@@ -306,6 +306,20 @@ it("[LIN7] no user can take a document to an incarnation that an operator cannot
   expect(await textOf(other, "a")).toBe("again");
 });
 
+it("[LIN3] a full export carries kept edits, and leaves no rename pending", async () => {
+  const { here, there, heal, folders } = await startApart();
+  await append(there, "a", " late");
+  await here.delete("a");
+  await append(here, "old", "text");
+  await here.rename("old", "new");
+  await heal();
+  await until(async () => (await here.keptEdits()).length === 1);
+  const other = await startPeer();
+  for (const { name, state } of exportStates(folders[0])) await other.importState(name, state);
+  expect(await other.keptEdits()).toEqual(await here.keptEdits());
+  expect(await other.renamedTo("old")).toEqual({ to: undefined, pending: false });
+});
+
 describe("a restore", () => {
   const markdown = { format: "markdown" };
 

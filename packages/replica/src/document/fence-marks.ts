@@ -43,6 +43,14 @@ export function endingOf(fence: ReadonlySet<number>, incarnation: Incarnation): 
   return fence.has(markOf(SUBJECTS.deleted, incarnation)) ? "deleted" : undefined;
 }
 
+/** The same fence with the latest renames marked as deletions, for a cluster that does not get their records. */
+export function withoutRenames(fence: readonly number[], incarnation: Incarnation): number[] {
+  const deletions = new Map<number, number>();
+  for (let ended = incarnation; ended > Math.max(0, incarnation - 2 * fence.length); ended--)
+    deletions.set(markOf(SUBJECTS.renamed, ended), markOf(SUBJECTS.deleted, ended));
+  return [...new Set(fence.map((id) => deletions.get(id) ?? id))];
+}
+
 /** Whether the marks of an incarnation cover a state vector. */
 export function wasSeen(
   fence: ReadonlySet<number>,
