@@ -155,7 +155,10 @@ describe("[SPC23] without --space", () => {
   test("a command fails if a space is not running, and a promotion spares a configured follower", async () => {
     const folder = place("partial");
     await using other = await createPeer({ data: join(folder, "spaces/locked") });
-    await using peer = await createPeer({ data: folder, spaces: { mirror: { role: "follower" }, locked: {}, own: {} } });
+    await using peer = await createPeer({
+      data: folder,
+      spaces: { mirror: { role: "follower" }, locked: {}, own: {} },
+    });
     const run = (...words) => say([...words, "--data", folder]);
     for (const words of [["verify"], ["demote"], ["backup", place("partial.backup")]])
       expect(await run(...words)).toMatchObject({
