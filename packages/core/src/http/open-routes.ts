@@ -59,7 +59,10 @@ export function respondOpen(
   if (targets?.respond !== undefined && !OWN.includes(route)) return targets.respond(request, response);
   const toPages = route === "/writers" && targets?.refusal(request.headers) === undefined ? TO_PAGES : {};
   if (request.method === "OPTIONS") return answerOptions(response, READ_METHODS, toPages);
-  const why = targets === undefined || OWN.includes(route) ? undefined : API_OFF;
+  // The API may be about to start, so the caller must retry rather than conclude that this port lacks it.
+  if (targets === undefined && !OWN.includes(route))
+    return answerJson(response, 503, { error: "the peer is starting or stopping; try again" }, { "retry-after": "1" });
+  const why = OWN.includes(route) ? undefined : API_OFF;
   if (request.method !== "GET" && request.method !== "HEAD")
     return answerJson(response, 405, why ?? { error: "method not allowed" }, { allow: READ_METHODS });
   if (route === "/healthz") return answerJson(response, 200, { status: "ok" });

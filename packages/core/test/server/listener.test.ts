@@ -268,6 +268,8 @@ describe("Listener", () => {
     const port = listener.bound?.port ?? 0;
     expect((await get(port, "/healthz")).status).toBe(200);
     expect((await get(port, "/readyz")).status).toBe(503);
+    expect((await get(port, "/documents/notes")).status).toBe(503);
+    expect((await fetch(`http://127.0.0.1:${port}/documents/notes`, { method: "PUT" })).status).toBe(503);
     expect(await sendRaw(port, upgradeRequest("/notes"))).toMatch(/^HTTP\/1.1 503 /);
   });
 
