@@ -60,6 +60,10 @@ const PASSAGE_WORDS = 4;
 const CHANGED_TOKENS_MAX = 3;
 /** A block that keeps a smaller share of its characters is rewritten, and keeps none. */
 const KEPT_SHARE = 0.15;
+/** Unrelated sentences share words of up to this length, such as articles. */
+const SHORT_WORD_MAX = 3;
+/** A block is also rewritten if it has this many longer words before and after, and keeps none of them. */
+const REWRITTEN_WORDS = 4;
 
 /** The pattern that finds the tokens of a text. */
 export function wordPattern(text: string): RegExp {
@@ -243,6 +247,9 @@ function passagesOf<Block extends TextBlock>(run: Run, source: Block, target: Bl
 
 function keptTokens(old: Tokens, wanted: Tokens, anchors: readonly Pair[]): Pair[] {
   const pairs = matchEqual(old.keys, wanted.keys, anchors);
+  const isLong = (key: string | undefined): boolean => isWord(key) && key!.length > SHORT_WORD_MAX;
+  const isProse = ({ keys }: Tokens): boolean => keys.filter(isLong).length >= REWRITTEN_WORDS;
+  if (!pairs.some(([from]) => isLong(old.keys[from])) && isProse(old) && isProse(wanted)) return [];
   const kept = pairs.reduce((sum, [from]) => sum + (old.lengths[from] ?? 0), 0);
   const rest = ({ keys, lengths }: Tokens): number =>
     lengths.reduce((sum, length, at) => (keys[at] === MOVED_OUT || keys[at] === MOVED_IN ? sum : sum + length), 0);

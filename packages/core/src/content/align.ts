@@ -177,11 +177,16 @@ class Similarity<T> {
     if (left.kind !== right.kind) return { common: 0, totals: [1, 1] };
     const weightOf = ({ words, weights }: Profile, at: number): number => weights[at]! / (holders[words[at]!] ?? 1);
     const totalOf = (profile: Profile): number => profile.words.reduce((sum, _, at) => sum + weightOf(profile, at), 0);
-    let [common, other] = [0, 0];
+    const isOwn = (word: number): boolean => (holders[word] ?? 1) === 1;
+    let [common, other, sharesOwn] = [0, 0, false];
     for (const [at, word] of left.words.entries()) {
       while ((right.words[other] ?? Infinity) < word) other++;
-      if (right.words[other] === word) common += Math.min(weightOf(left, at), weightOf(right, other));
+      if (right.words[other] !== word) continue;
+      common += Math.min(weightOf(left, at), weightOf(right, other));
+      sharesOwn ||= isOwn(word);
     }
+    // Two records that share only what their neighbours have too are about different subjects.
+    if (left.isRecord && !sharesOwn && left.words.some(isOwn) && right.words.some(isOwn)) common = 0;
     return { common, totals: [totalOf(left), totalOf(right)] };
   }
 

@@ -168,6 +168,21 @@ describe("the marks of a write", () => {
     expect(outline(doc)).toBe('paragraph("Bleach is toxic.")');
   });
 
+  it("[EDT1] do not pass a tick to a task that shares only the words of its neighbours", () => {
+    const tasks = (...names) =>
+      names
+        .map((name) => `- [${name.endsWith("!") ? "x" : " "}] Call ${name.replace("!", "")} about the invoice\n`)
+        .join("");
+    const doc = race(tasks("Ann", "Bob"), tasks("Ann!", "Bob"), tasks("Bob", "Dan"));
+    expect(read(doc)).toContain(tasks("Bob", "Dan"));
+  });
+
+  it("[EDT1] do not pass a comment to a paragraph that shares only short words", () => {
+    const doc = typed(paragraph("Lunch is at the ", text("harbour inn", comment("c")), ". We booked twelve seats."));
+    write(doc, "Parking is at the north gate. We paid for two cars.", { schema });
+    expect(outline(doc)).toBe('paragraph("Parking is at the north gate. We paid for two cars.")');
+  });
+
   it("[EDT1] keep a comment on a corrected word, also in a passage that moves", () => {
     const doc = typed(paragraph("This one stays where it is now. ", text("That is teh one to go.", comment("1"))));
     write(doc, "This one stays where it is now.\n\nThat is the one to go.");
