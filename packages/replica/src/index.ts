@@ -46,6 +46,7 @@ export type { Ending } from "./document/fence-marks.ts";
 export {
   endingMarks,
   endingOf,
+  isMark,
   readSeen,
   reusedMark,
   seenMarks,

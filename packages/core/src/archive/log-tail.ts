@@ -1,5 +1,7 @@
 /** Reads the unarchived tail of a replica's log and converts it to archive rows. */
+import { encodeFence, isMark, isReservedName } from "@yarrow/replica";
 import type { ArrivalSequence, ChangeRow, Store } from "@yarrow/replica";
+import { fenceOf } from "../companions/records.ts";
 import { sizeOf } from "./archive-object.ts";
 import { createRow } from "./archive-row.ts";
 import type { ArchiveRow } from "./archive-row.ts";
@@ -20,7 +22,7 @@ export interface Tail {
  * clients, plus deletions, which are so small that every peer uploads them. `others` selects the rest.
  */
 export function readTail(
-  store: Pick<Store, "readChanges">,
+  store: Pick<Store, "readChanges" | "readDocument">,
   whose: "own" | "others",
   range: { readonly after: ArrivalSequence; readonly through: ArrivalSequence; readonly bytesMax: number },
 ): Tail {
@@ -32,7 +34,7 @@ export function readTail(
     const changes = store.readChanges(after, PAGE_ROWS);
     for (const change of changes) {
       if (change.sequence > range.through || bytes >= range.bytesMax) return { rows, through: after, isAll };
-      const wanted = rowsOf(change, whose);
+      const wanted = rowsOf(change, marksOf(store, change), whose);
       isAll &&= wanted.length === Math.max(1, change.segments?.length ?? 0);
       for (const row of wanted) {
         rows.push(row);
@@ -46,9 +48,20 @@ export function readTail(
   return { rows, through: after, isAll };
 }
 
+/** A restore derives the fenced clients from the archived content, but not the marks that deletions and imports leave. */
+function marksOf(store: Pick<Store, "readDocument">, { name, incarnation, segments = [] }: ChangeRow): Uint8Array {
+  const isEdit = segments.length > 0 && segments.every(({ source }) => source !== "repair");
+  const fence = incarnation === 1 || isEdit ? [] : [...fenceOf(store.readDocument(name))];
+  return encodeFence(new Set(isReservedName(name) ? fence : fence.filter(isMark)));
+}
+
 /** A damaged log row yields nothing. Other peers resend its content, which arrives as a new row. */
-function rowsOf({ name, incarnation, arrivedMs, segments = [] }: ChangeRow, whose: "own" | "others"): ArchiveRow[] {
-  const header = { name, incarnation, arrivedMs };
+function rowsOf(
+  { name, incarnation, arrivedMs, segments = [] }: ChangeRow,
+  fence: Uint8Array,
+  whose: "own" | "others",
+): ArchiveRow[] {
+  const header = { name, incarnation, arrivedMs, fence };
   if (segments.length === 0) return whose === "own" ? [createRow(header)] : [];
   return segments
     .filter(({ source }) => (source === "local") === (whose === "own"))

@@ -37,6 +37,11 @@ export function reusedMark(incarnation: Incarnation, client: number): number {
   return markOf(SUBJECTS.reused, incarnation, client);
 }
 
+/** Also true for the 53-bit client ids of earlier releases. */
+export function isMark(id: number): boolean {
+  return id >= FIRST_MARK;
+}
+
 /** Undefined if an earlier release ended the incarnation. A rename takes precedence over a concurrent deletion. */
 export function endingOf(fence: ReadonlySet<number>, incarnation: Incarnation): Ending | undefined {
   if (fence.has(markOf(SUBJECTS.renamed, incarnation))) return "renamed";
@@ -67,7 +72,7 @@ export function readSeen(fence: ReadonlySet<number>, incarnation: Incarnation): 
   const counts = new Map<number, number>();
   for (const id of fence) {
     const subject = id - (id % VALUES);
-    if (id >= FIRST_MARK) counts.set(subject, Math.max(id - subject + 1, counts.get(subject) ?? 0));
+    if (isMark(id)) counts.set(subject, Math.max(id - subject + 1, counts.get(subject) ?? 0));
   }
   return (client) => {
     for (let from = 0; ; from += VALUES) {

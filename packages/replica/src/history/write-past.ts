@@ -9,6 +9,8 @@
 import type { ClusterId } from "@yarrow/protocol";
 import { lastErasure, YarrowError } from "@yarrow/protocol";
 import { decodeFence } from "../document/fence.ts";
+import { endingMarks } from "../document/fence-marks.ts";
+import { isReservedName } from "../document/reserved-names.ts";
 import { encodeDifference } from "../document/merge.ts";
 import type { DocumentRow, Store } from "../store.ts";
 import { readPast } from "./past.ts";
@@ -82,6 +84,11 @@ function readWhole(
   const { parts, incarnation } = past;
   const { deleteSet, clients } = pastRecord(past, clusterId);
   for (const client of clients) fence?.delete(client);
+  // The fence must not say that this incarnation or a later one has ended, or that a version has been removed.
+  if (isReservedName(name) && incarnation !== row.incarnation) fence?.clear();
+  const last = Math.min(row.incarnation, incarnation + 2 * (fence?.size ?? 0));
+  for (let later = incarnation; later < last; later++)
+    for (const ending of ["deleted", "renamed"] as const) fence?.delete(endingMarks(later, ending, new Map())[0]!);
   const isAlive = past.state === "alive";
   if (isAlive) written.alive++;
   else written.deleted++;
