@@ -14,6 +14,9 @@ const EMITTERS: Record<string, NodeJS.EventEmitter> = { process, stdout: process
 /** Libraries define globals such as `__ $YJS$ __` when they are first imported, which happens once per process. */
 const LIBRARY_GLOBAL = /^(_|awslambda$)/;
 
+/** Node pipes the output of each worker thread to these streams, and removes the listeners when the thread has exited. */
+const PIPE_LISTENER = /^on(close|error|finish|unpipe)$/;
+
 /** How long a socket or a peer that was closed by the last test may take to stop its timers. */
 const SETTLE_MS = 10_000;
 
@@ -84,7 +87,8 @@ function watchListeners([name, emitter]: [string, NodeJS.EventEmitter]): () => s
     emitter
       .eventNames()
       .filter((event) => event !== "exit")
-      .flatMap((event) => emitter.listeners(event).map((one): [string | symbol, Listener] => [event, one as Listener]));
+      .flatMap((event) => emitter.listeners(event).map((one): [string | symbol, Listener] => [event, one as Listener]))
+      .filter(([, listener]) => !PIPE_LISTENER.test(listener.name));
   const before = list();
   return () => {
     const added = list().filter(([event, listener]) => !before.some((old) => old[0] === event && old[1] === listener));

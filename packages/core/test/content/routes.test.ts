@@ -217,7 +217,7 @@ describe("peer.write", () => {
     const base = { incarnation: 1, update: Y.encodeStateAsUpdate(type(doc, [paragraph("one"), paragraph("two")])) };
     const request = { format: "markdown", source: "one\n\ntwo three", base, check: true };
     const { update, ownClient } = TASKS.edit(data, "a", request);
-    expect([...Y.parseUpdateMeta(update).to.keys()]).toEqual([ownClient, doc.clientID]);
+    expect(new Set(Y.parseUpdateMeta(update).to.keys())).toEqual(new Set([ownClient, doc.clientID]));
     await peer.importUpdate("a", update);
     expect(await markdownOf(peer, "a")).toBe("one\n\ntwo three\n");
   });

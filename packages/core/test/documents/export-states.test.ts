@@ -87,6 +87,10 @@ it("[MOV1] a repeated copy keeps later work on both sides, and reaches the targe
     "3",
     "3",
   ]);
+  // The old cluster's deletions had not seen the edits made here.
+  await expect
+    .poll(async () => (await fresh.keptEdits()).map(({ name }) => name))
+    .toEqual(["deleted there", "recreated there"]);
   const cursor = fresh.cursor();
   await copy(old, fresh);
   expect(fresh.cursor()).toBe(cursor);

@@ -78,13 +78,13 @@ describe("document handles", () => {
     await handle.close();
   });
 
-  it("have a fresh random client id of more than 32 bits in every Y.Doc", async () => {
+  it("have a fresh random client id of 32 bits, which Yrs can read, in every Y.Doc", async () => {
     const peer = await startPeer();
     const handles = await Promise.all(Array.from({ length: 20 }, () => peer.open("n")));
     const ids = handles.map((handle) => handle.doc.clientID);
     expect(new Set(ids).size).toBe(20);
     expect(ids.every((id) => Number.isSafeInteger(id) && id >= 0)).toBe(true);
-    expect(ids.some((id) => id > 2 ** 32)).toBe(true);
+    expect([ids.some((id) => id > 2 ** 30), ids.every((id) => id < 2 ** 32)]).toEqual([true, true]);
   });
 
   it("[API9] are saved with copies once other peers have committed them", async () => {

@@ -211,6 +211,8 @@ describe("a user limited to one prefix", () => {
     await peer.backup(join(temporaryFolder(), "backup.db"));
     expect(await (await ask("ann", "POST", "/erase/team/a")).json()).toEqual({
       was: "alive",
+      formerNames: [],
+      renamedTo: [],
       archive: null,
       backups: ["(hidden)"],
       peers: [{ peerId: null, url: null, state: "away" }],
