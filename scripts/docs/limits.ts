@@ -24,6 +24,11 @@ const CHAPTERS: readonly { readonly title: string; readonly about?: string; read
   },
   { title: "Browser sessions", modules: /^packages\/relay\/src\/relay-limits\.ts$/ },
   { title: "Connections, timeouts and page sizes", modules: /^packages\/core\/src\/base\/limits\.ts$/ },
+  {
+    title: "Shared connections and sync over HTTP",
+    about: "Limits of the connections of `@yarrow/core/client`. Each open document also counts as a session.",
+    modules: /^packages\/core\/src\/sessions\/connection-limits\.ts$/,
+  },
   { title: "Queries", modules: /^packages\/core\/src\/(?:\w+\/)*query-limits\.ts$/ },
   { title: "Loading", modules: /^packages\/core\/src\/loading\/load-limits\.ts$/ },
 ];

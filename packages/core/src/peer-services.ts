@@ -208,7 +208,11 @@ export class PeerServices {
   #holdWhileLoading(engine: SessionInput): SessionInput {
     if (this.#parts.options.load === undefined) return engine;
     const close: SessionSockets["close"] = (...closing) => this.sessions.close(...closing);
-    return new HeldSessions({ ...engine, close, loader: () => this.features.loader! });
+    const send = (session: SubscriberId, frame: Uint8Array): void => {
+      this.sessions.send([session], frame);
+      this.sessions.flush();
+    };
+    return new HeldSessions({ ...engine, close, send, loader: () => this.features.loader! });
   }
 
   #createSessions(engine: Pick<SessionSocketsOptions, "submit" | "receive" | "counters">): SessionSockets {

@@ -14,8 +14,9 @@ import {
   WINDOW_BYTES,
   encodeFrames,
 } from "../src/client/multiplexer.ts";
-import { ABANDONED_MS } from "../src/server/http-sessions.ts";
-import { IDLE_CONNECTIONS_MAX } from "../src/sessions/shared-connections.ts";
+import { ABANDONED_MS, IDLE_CONNECTIONS_MAX, UNREAD_REFUSALS_MAX } from "../src/sessions/connection-limits.ts";
+import { FileLimit } from "../src/base/file-limit.ts";
+import { uploads } from "../src/base/upload-budget.ts";
 import { startPeer, until } from "./peers.ts";
 
 const opening = (id: number, name: string, token = "") =>
@@ -93,6 +94,41 @@ describe("a connection over HTTP", () => {
     await idle.post("receive=0");
     for (let count = 0; count < IDLE_CONNECTIONS_MAX; count++) await httpSession(peer).post("receive=0");
     expect([await used.status("send=1"), await idle.status("send=0")]).toEqual([204, 421]);
+  });
+
+  it("[WEB19] is closed when it leaves too many refusals unread, but not when it reads them", async () => {
+    const session = httpSession(await startPeer({ authorize }));
+    const requests = (count: number) =>
+      encodeFrames(Array.from({ length: count }, (_, id) => [id, OPEN, new Uint8Array()]));
+    await session.post("receive=0");
+    for (const turn of [0, 1]) {
+      await session.post(`send=${turn}`, requests(UNREAD_REFUSALS_MAX));
+      expect(answersIn(await (await session.post(`receive=${turn + 1}`)).bytes())).toHaveLength(UNREAD_REFUSALS_MAX);
+    }
+    await session.post("send=2", requests(UNREAD_REFUSALS_MAX + 1));
+    expect(await session.status("receive=3")).toBe(421);
+  });
+
+  it("[WEB19] shares the upload budget with the other connections from its address", async () => {
+    const peer = await startPeer({ authorize });
+    const begin = vi.spyOn(uploads, "begin");
+    onTestFinished(() => begin.mockRestore());
+    for (const session of [httpSession(peer), httpSession(peer)]) await session.post("receive=0");
+    const [first, second] = begin.mock.calls.map(([user]) => user);
+    expect([begin.mock.calls.length, second]).toEqual([2, first]);
+  });
+
+  it("[WEB19] is not opened while file descriptors are scarce, but goes on if it is open", async () => {
+    const peer = await startPeer({ authorize });
+    const session = httpSession(peer);
+    await session.post("receive=0");
+    const admits = vi.spyOn(FileLimit.prototype, "admits").mockReturnValue("peers");
+    onTestFinished(() => admits.mockRestore());
+    const url = `http${peer.url!.slice(2)}/note?session=${randomUUID()}&receive=0`;
+    const { status } = await fetch(url, { method: "POST", body: randomBytes(16) });
+    expect([status, await httpSession(peer).status("receive=0"), await session.status("send=0")]).toEqual([
+      503, 503, 204,
+    ]);
   });
 
   it("[WEB19] is closed with its sessions when it is abandoned", async () => {

@@ -25,7 +25,7 @@ export interface CopyMethods {
 export interface RenamedTo {
   /** Undefined if the document was not renamed, or has since been deleted. */
   readonly to: string | undefined;
-  /** True if the document was renamed, but its new name has not reached this peer yet. */
+  /** True if the new name has not reached this peer yet, or if it has not seen the end of the document with `clients`. */
   readonly pending: boolean;
 }
 

@@ -101,7 +101,7 @@ export class Connection {
         channel.readyState = 3;
         if (!this.#channels.delete(id)) return;
         this.#multiplexer?.close(id);
-        if (this.#channels.size === 0) this.#end();
+        if (!this.#channels.size) this.#end();
       },
     };
     if (this.#channels.set(id, [channel, request]).size === CHANNELS_MAX) this.isRetired = true;

@@ -4,7 +4,8 @@ import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
 import { Acknowledgements } from "./acknowledgements.ts";
 import type { ClientDocument, ClientError, ClientOptions, DocumentState, SavedOptions } from "./api.ts";
-import { Failover, MESSAGE_SYNC, SYNC_STEP_1 } from "./failover.ts";
+import { AUTH_DENIED, MESSAGE_AUTH, MESSAGE_SYNC, SYNC_STEP_1 } from "./codes.ts";
+import { Failover } from "./failover.ts";
 import type { ConnectionState } from "./failover.ts";
 import { COPIES_TIMEOUT_MS, FORWARD_TICKS, STORAGE_RETRY_TICKS, STORAGE_TICKS, TICK_MS } from "./limits.ts";
 import { deleteCopy, openCopy } from "./offline-copy.ts";
@@ -25,8 +26,6 @@ interface Owner {
   readonly offline: string | undefined;
 }
 
-const MESSAGE_AUTH = 2;
-const AUTH_DENIED = 0;
 const DISCONNECTED = { peer: undefined, transport: undefined };
 
 export class OpenDocument extends Store<DocumentState> implements ClientDocument {
@@ -82,8 +81,11 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
       sharedToken,
     );
     // The provider neither connects nor retries by itself, and `tabs.ts` replaces its channel, which it never closes.
-    const options = { connect: false, disableBc: true, maxBackoffTime: 0 };
-    this.provider = new WebsocketProvider("", encodeURIComponent(name), this.doc, options);
+    this.provider = new WebsocketProvider("", encodeURIComponent(name), this.doc, {
+      connect: false,
+      disableBc: true,
+      maxBackoffTime: 0,
+    });
     // Node.js warns of more than ten such listeners. The peer clears the awareness of a closed connection anyway.
     (globalThis as { process?: Partial<NodeJS.EventEmitter> }).process?.off?.("exit", this.provider._exitHandler);
     this.#failover = new Failover(this, peers, this.#token);

@@ -12,14 +12,15 @@
  */
 import type { WebsocketProvider } from "y-websocket";
 import type { ClientError, DocumentState } from "./api.ts";
+import { CLOSE_TOKEN_EXPIRED, CLOSE_WRONG_SPACE, MESSAGE_QUERY_AWARENESS, MESSAGE_SYNC, SYNC_STEP_1 } from "./codes.ts";
 import { CLOSE_REOPEN } from "./connections.ts";
-import type { Channel } from "./connections.ts";
+import type { Channel, Connection } from "./connections.ts";
 import {
   BUSY_TICKS,
   IDLE_TICKS,
   REFUSED_TICKS_MAX,
+  RENAME_MS,
   RENAME_TRIES,
-  RESPONSE_MS,
   RETURN_TICKS,
   RETURN_TICKS_MAX,
   TIMEOUT_TICKS,
@@ -30,10 +31,6 @@ import type { Peers } from "./peers.ts";
 import { clientError } from "./store.ts";
 import type { Token } from "./token.ts";
 
-export const MESSAGE_SYNC = 0;
-export const SYNC_STEP_1 = 0;
-const MESSAGE_QUERY_AWARENESS = 3;
-
 /** The close codes from 4400 to 4499 that have their own error. The others are `invalid`. */
 const REJECTIONS: Readonly<Record<number, ClientError["code"]>> = {
   4401: "denied",
@@ -41,8 +38,6 @@ const REJECTIONS: Readonly<Record<number, ClientError["code"]>> = {
   4404: "deleted",
   4413: "too-large",
 };
-const CLOSE_WRONG_SPACE = 4421;
-const CLOSE_TOKEN_EXPIRED = 4501;
 
 export type ConnectionState = Pick<DocumentState, "connection" | "error"> &
   Partial<Pick<DocumentState, "peer" | "transport">>;
@@ -83,6 +78,8 @@ export class Failover {
   /** The channel that is checking a more preferred peer. */
   #check: Channel | undefined;
   #lastToken: string | undefined;
+  /** The shared connection of the last attempt. It outlasts the channel. */
+  #connection: Connection | undefined;
 
   constructor(owner: Owner, peers: Peers, token: Token) {
     const { provider } = owner;
@@ -90,7 +87,11 @@ export class Failover {
     this.#peers = peers;
     this.#token = token;
     this.#index = peers.current;
-    const open = (): Channel => this.#open(this.#index);
+    const open = (): Channel => {
+      const channel = this.#open(this.#index);
+      this.#connection = channel.connection;
+      return channel;
+    };
     // The provider calls this with `new`, which an arrow function does not allow.
     provider._WS = function () {
       return open();
@@ -114,8 +115,12 @@ export class Failover {
       this.#scheduleCheck();
       // Other clients ignore an awareness state with a clock that they have already seen.
       provider.awareness.setLocalState(provider.awareness.getLocalState());
-      const transport = this.#channel?.connection?.transport ?? "websocket";
-      owner.connectionChanged({ connection: "connected", peer: provider.serverUrl, transport, error: undefined });
+      owner.connectionChanged({
+        connection: "connected",
+        peer: provider.serverUrl,
+        transport: this.#connection?.transport ?? "websocket",
+        error: undefined,
+      });
     });
   }
 
@@ -128,8 +133,10 @@ export class Failover {
     this.stop();
     const { urls, error: invalid } = this.#peers;
     if (!invalid) this.#timer = setTimeout(() => void this.#dial(), delayMs);
-    const connection = invalid ? "refused" : this.#failures < urls.length ? "connecting" : "offline";
-    this.#owner.connectionChanged({ connection, error });
+    this.#owner.connectionChanged({
+      connection: invalid ? "refused" : this.#failures < urls.length ? "connecting" : "offline",
+      error,
+    });
   }
 
   /** Connects again after a backoff delay. */
@@ -165,15 +172,15 @@ export class Failover {
     const refusedTicksMax = Math.min(BUSY_TICKS * 2 ** this.#refusals, isWaiting ? IDLE_TICKS : REFUSED_TICKS_MAX);
     if (this.#refusedTicks && this.#refusedTicks++ > refusedTicksMax) void this.#dial();
     const channel = this.#channel;
+    const connection = this.#connection;
     const { synced } = this.#owner.provider;
     if (!channel) return;
-    if (synced && !isWaiting && this.#index > 0 && --this.#ticksToCheck < 0) this.#checkPreferred();
-    const { connection } = channel;
+    if (synced && !isWaiting && this.#index && --this.#ticksToCheck < 0) this.#checkPreferred();
     if (this.#progress !== connection?.progress) this.heard();
     this.#progress = connection?.progress;
     if (++this.#silentTicks <= (isWaiting || !synced ? BUSY_TICKS : IDLE_TICKS)) return;
     // Browsers cannot send WebSocket pings, but a peer always answers this query.
-    if (this.#probedTicks++ === 0 && synced) channel.send(Uint8Array.of(MESSAGE_QUERY_AWARENESS));
+    if (!this.#probedTicks++ && synced) channel.send(Uint8Array.of(MESSAGE_QUERY_AWARENESS));
     if (this.#probedTicks <= TIMEOUT_TICKS * 2 ** Math.floor(this.#timeouts / this.#peers.urls.length)) return;
     this.#timeouts++;
     // The fault may lie with this document alone, so the other documents keep their channels.
@@ -214,8 +221,12 @@ export class Failover {
     const code = isRejected ? (REJECTIONS[closeCode] ?? "invalid") : isExpired ? "token" : "unavailable";
     const error = clientError(code, `${this.#owner.provider.serverUrl}: ${reason || code}`);
     if (code === "deleted") return void this.#findNewName(error);
-    // An old token may simply be out of date. If a new one fails too, this peer may be unable to check it.
-    if ((isExpired || code === "denied") && this.#token.discard()) return this.retry(error);
+    if (isExpired || code === "denied") {
+      // Without a token, the peer judges by the cookies that opened the connection, and the page may have newer ones.
+      if (!this.#lastToken && this.#connection) this.#connection.isRetired = true;
+      // An old token may simply be out of date. If a new one fails too, this peer may be unable to check it.
+      if (this.#token.discard()) return this.retry(error);
+    }
     this.#index = (this.#index + 1) % length;
     this.#misses = isMiss ? this.#misses + 1 : 0;
     if (!isRejected || code === "read-only" || (isMiss && this.#misses < length)) return this.retry(error);
@@ -233,23 +244,37 @@ export class Failover {
     this.stop();
     const attempt = this.#attempt;
     owner.connectionChanged({ connection: "connecting", error: undefined });
-    // The name may have had several documents. Some of its writers identify this one.
-    const clients = [...doc.store.clients.keys()].slice(0, 16);
+    // The name may have had several documents. Some of its writers identify this one. Each attempt takes another
+    // sample, because a document that was imported again may lack only a few of them.
+    const clients = [...doc.store.clients.keys()].sort(() => Math.random() - 0.5).slice(0, 16);
     let answer: { to?: string | null; pending?: boolean } = {};
     try {
-      const init = { signal: AbortSignal.timeout(RESPONSE_MS) };
-      if (clients.length > 0)
+      if (clients.length)
         answer = JSON.parse(
-          await request(`${serverUrl}/rename/${roomname}`, await this.#token.get(), { clients }, init),
+          await request(
+            `${serverUrl}/rename/${roomname}`,
+            await this.#token.get(),
+            { clients },
+            {
+              // Without a token, a cookie may identify the user, as it does on the connection.
+              ...(!this.#lastToken && { credentials: "include" }),
+              signal: AbortSignal.timeout(RENAME_MS),
+            },
+          ),
         ) as typeof answer;
     } catch (failure) {
-      // An earlier release has no such route. A page cannot tell that from a lost request if CORS hides the response.
-      answer.pending = (failure as ClientError).code !== "invalid" && ++this.#renameTries < RENAME_TRIES;
-      if ((failure as ClientError).code === "denied") this.#token.discard();
+      const { code, cause } = failure as ClientError;
+      // An earlier release has no such route, and shares no connection. If CORS hides its response, a page gets the same
+      // error as for a lost request.
+      const mayBeHidden =
+        !this.#connection && (globalThis as { location?: URL }).location && cause instanceof TypeError;
+      const isPassing = code === "token" || (code === "unavailable" && !mayBeHidden);
+      answer.pending = isPassing || ++this.#renameTries < RENAME_TRIES;
+      if (code === "denied") this.#token.discard();
     }
     if (attempt !== this.#attempt) return;
     if (answer.to) owner.follow(answer.to);
-    else if (answer.pending) this.retry(clientError("unavailable", error.message));
+    else if (answer.pending) this.#closed(0, "rename unknown");
     else owner.connectionChanged({ connection: "deleted", error });
   }
 
@@ -267,8 +292,10 @@ export class Failover {
     const check = (this.#check = this.#open(index));
     // The last two bytes are the empty state vector.
     check.onopen = () => check.send(Uint8Array.of(MESSAGE_SYNC, SYNC_STEP_1, 1, 0));
-    // A peer that is still joining its cluster accepts the session, but sends nothing.
-    check.onmessage = () => {
+    // A peer that is still joining its cluster accepts the session, but sends nothing. One that is loading the
+    // document sends only awareness messages.
+    check.onmessage = ({ data }) => {
+      if (new Uint8Array(data)[0] !== MESSAGE_SYNC) return;
       this.#returns++;
       this.#index = index;
       this.connect();

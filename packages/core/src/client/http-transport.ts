@@ -2,9 +2,8 @@
  * Carries a connection over plain HTTP, for networks that block WebSockets. One request at a time sends, and one long
  * poll receives. Both are numbered, and any failure ends the connection, so nothing is lost or reordered unnoticed.
  */
+import { STATUS_MISDIRECTED } from "./codes.ts";
 import { CLOSE_MS, MISDIRECTED_MAX } from "./limits.ts";
-
-const STATUS_MISDIRECTED = 421;
 
 export interface Transport {
   send(bytes: Uint8Array): void;
@@ -54,7 +53,7 @@ export function openHttp(url: string, received: (data: ArrayBuffer) => void, fai
     isSending = true;
     // Wait for the other batches of this turn, because each request costs a round trip.
     await Promise.resolve();
-    while (queue.length > 0) await post(`send=${sends++}`, queue.splice(0));
+    while (queue.length) await post(`send=${sends++}`, queue.splice(0));
     isSending = false;
     if (isClosed) fail();
   };

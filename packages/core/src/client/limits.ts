@@ -1,4 +1,4 @@
-/** The client's time limits. A bundler inlines imported constants, which keeps the client within its size limit. */
+/** The client's limits. A bundler inlines imported constants, which keeps the client within its size limit. */
 
 // Failover
 
@@ -31,6 +31,8 @@ export const REDIAL_MS = 500;
 export const CLOSE_MS = 1_000;
 /** Repeats of an HTTP request that reaches the wrong peer. Among 12 peers, one request in 6,000 needs more. */
 export const MISDIRECTED_MAX = 100;
+/** A batch of frames is written once it has this size. It then stays below the peer's limit for unauthenticated data. */
+export const BATCH_BYTES = 24_576;
 
 // Retries and tokens
 
@@ -41,7 +43,9 @@ export const BACKOFF_MS = 1_000;
 export const BACKOFF_MAX_MS = 10_000;
 /** Longest time between the attempts of a refused document that has no unsaved edits. */
 export const REFUSED_TICKS_MAX = 240;
-/** Requests for the new name of a document that may fail before it counts as deleted. */
+/** How long a request for the new name of a document may take. */
+export const RENAME_MS = 10_000;
+/** Such requests that may be rejected before the document counts as deleted. Outages do not count. */
 export const RENAME_TRIES = 3;
 /** How long the application's token function may take. */
 export const TOKEN_TIMEOUT_MS = 10_000;

@@ -43,7 +43,10 @@ export class LiveList extends Store<ListState> implements DocumentList {
     // If a peer answers first, its list replaces this map.
     const documents = this.#documents;
     void listCopies(namespace + prefix).then((keys) => {
-      for (const name of keys.map((key) => key.slice(namespace.length))) documents.set(name, { name });
+      for (const key of keys) {
+        const name = key.slice(namespace.length);
+        documents.set(name, { name });
+      }
       this.#publish();
     });
   }
@@ -124,8 +127,12 @@ export class LiveList extends Store<ListState> implements DocumentList {
     const { urls } = this.#peers;
     const token = await this.#token.get();
     const timeout = AbortSignal.timeout(waitMs + RESPONSE_MS * (1 + Math.floor(this.#failures / urls.length)));
-    const signal = AbortSignal.any([this.#abort.signal, timeout]);
-    const text = await request(`${urls[this.#index]}/${route}`, token, { ...query, prefix: this.#prefix }, { signal });
+    const text = await request(
+      `${urls[this.#index]}/${route}`,
+      token,
+      { ...query, prefix: this.#prefix },
+      { signal: AbortSignal.any([this.#abort.signal, timeout]) },
+    );
     return text.match(/[^\n]+/g)!.map((line) => JSON.parse(line) as Result);
   }
 }

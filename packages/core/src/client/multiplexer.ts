@@ -9,6 +9,7 @@
  * 2. Channels take turns, one frame each, so a large message delays no other channel by more than the window.
  * 3. At most a window of data is in transit. Without that limit, the buffers of the network would undo invariant 2.
  */
+import { BATCH_BYTES } from "./limits.ts";
 
 /** The WebSocket subprotocol that a peer selects if it accepts channels. */
 export const CHANNELS_SUBPROTOCOL = "yarrow.channels.v1";
@@ -30,8 +31,6 @@ export const HEADER_BYTES = 7;
 export const FRAGMENT_BYTES = 32_768;
 /** Unacknowledged bytes at which a sender waits. Higher: more throughput on a long path, and longer delays on a slow one. */
 export const WINDOW_BYTES = 262_144;
-/** A batch of frames is written once it has this size. It then stays below the peer's limit for unauthenticated data. */
-const BATCH_BYTES = 24_576;
 
 type Frame = readonly [channel: number, kind: number, payload: Uint8Array];
 
@@ -53,7 +52,7 @@ export class Multiplexer {
 
   /** Queues a message. All messages of one turn of the event loop are written together. */
   send(channel: number, kind: number, payload: Uint8Array): void {
-    if (this.#queues.size === 0) queueMicrotask(() => this.#flush());
+    if (!this.#queues.size) queueMicrotask(() => this.#flush());
     const queue = this.#queues.get(channel) ?? [];
     this.#queues.set(channel, queue);
     let at = 0;
@@ -97,7 +96,7 @@ export class Multiplexer {
   }
 
   #flush(): void {
-    while (this.#queues.size > 0 && this.#bytesInTransit < WINDOW_BYTES) {
+    while (this.#queues.size && this.#bytesInTransit < WINDOW_BYTES) {
       const batch: Frame[] = [];
       const limit = this.#bytesInTransit + BATCH_BYTES;
       // A channel that is inserted again is visited again, after all the others.
@@ -107,7 +106,7 @@ export class Multiplexer {
         batch.push(frame);
         this.#bytesInTransit += HEADER_BYTES + frame[2].length;
         this.#queues.delete(channel);
-        if (queue.length > 0) this.#queues.set(channel, queue);
+        if (queue.length) this.#queues.set(channel, queue);
       }
       this.#write(encodeFrames(batch));
       for (const frame of batch) this.#sent?.(...frame);

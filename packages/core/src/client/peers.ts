@@ -25,8 +25,10 @@ export class Peers {
   /** Exponential backoff with full jitter. The long delays come between rounds, so that failover stays fast. */
   delayMs(failures: number): number {
     const round = failures / this.urls.length;
-    const isNewRound = round > 0 && round % 1 === 0;
-    return Math.random() * (isNewRound ? Math.min(BACKOFF_MS * 2 ** (round - 1), BACKOFF_MAX_MS) : FAILOVER_MS);
+    return (
+      Math.random() *
+      (round > 0 && round % 1 === 0 ? Math.min(BACKOFF_MS * 2 ** (round - 1), BACKOFF_MAX_MS) : FAILOVER_MS)
+    );
   }
 }
 
@@ -53,9 +55,11 @@ export async function request(
     status = response.status;
     throw new Error(`${status} ${text}`);
   } catch (cause) {
-    const isInvalid = [400, 404, 405, 421, 426].includes(status);
-    const code = status === 401 || status === 403 ? "denied" : isInvalid ? "invalid" : "unavailable";
-    throw clientError(code, `${url}: ${String(cause)}`, cause);
+    throw clientError(
+      [401, 403].includes(status) ? "denied" : [400, 404, 405, 421, 426].includes(status) ? "invalid" : "unavailable",
+      `${url}: ${String(cause)}`,
+      cause,
+    );
   }
 }
 

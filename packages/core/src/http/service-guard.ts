@@ -7,6 +7,7 @@ import { TOO_MANY_ATTEMPTS } from "../auth/failed-attempts.ts";
 import type { Visitor } from "../auth/admission.ts";
 import { readToken } from "../auth/authorize.ts";
 import type { Grant, Refused } from "../auth/authorize.ts";
+import { mayUseCookies } from "../auth/origins.ts";
 import { subjectOf } from "../auth/revocation-list.ts";
 import type { AskingRequest } from "../api/auth.ts";
 import { HttpError } from "./error-reply.ts";
@@ -14,10 +15,13 @@ import { refuseHistory } from "./guard.ts";
 import type { Admitted, Demand, Guard, HttpRequest } from "./guard.ts";
 import { includes } from "./route.ts";
 import type { Right } from "./route.ts";
+import { splitSpacePath } from "./space-path.ts";
 
 export interface ServiceGuardParts {
   /** Undefined if authentication is off. Every caller that passes `refusal` may then manage documents. */
   readonly authentication: Authentication | undefined;
+  /** The origins that the operator has listed, if any. */
+  readonly allowOrigins: readonly string[] | undefined;
   /** The client's IP address. */
   readonly clientOf: (request: Visitor) => string | undefined;
   /** Address and origin checks that run before authentication. Returns the reason if they fail. */
@@ -36,7 +40,9 @@ export class ServiceGuard implements Guard {
     this.#parts = parts;
   }
 
-  async admit({ source, method }: HttpRequest, demand: Demand): Promise<Admitted> {
+  async admit(request: HttpRequest, demand: Demand): Promise<Admitted> {
+    const { method } = request;
+    const source = this.#sourceOf(request);
     const { authentication, refusal, clientOf } = this.#parts;
     const reason = refusal(source);
     if (reason !== undefined) throw new HttpError(403, reason);
@@ -61,12 +67,14 @@ export class ServiceGuard implements Guard {
     return { right: grant.access, user: grant.user, history: grant.history, renew };
   }
 
-  /** Allowed origins may read responses and send bearer tokens. Cross-origin cookies are not allowed. */
-  corsHeaders({ source }: HttpRequest): Readonly<Record<string, string>> {
+  /** Allowed origins may read responses and send bearer tokens. Only the lookup of a new name may carry cookies. */
+  corsHeaders(request: HttpRequest): Readonly<Record<string, string>> {
+    const { source } = request;
     const { origin } = source.headers;
     if (origin === undefined || this.#parts.refusal(source) !== undefined) return {};
     return {
       "access-control-allow-origin": origin,
+      ...(isRenameLookup(request) && { "access-control-allow-credentials": "true" }),
       "access-control-allow-headers": "authorization, content-type, if-match, if-none-match",
       "access-control-allow-methods": "GET, POST, PUT, PATCH, DELETE",
       "access-control-expose-headers": "etag, retry-after, www-authenticate, yarrow-base",
@@ -83,6 +91,18 @@ export class ServiceGuard implements Guard {
       ? "this request is for operators: send it to the admin address or the control socket"
       : `not allowed: this request needs the right to ${needed}`;
     return new HttpError(403, message, INSUFFICIENT_SCOPE);
+  }
+
+  /**
+   * A client cannot know whether its origin may use cookies, so it sends them with a lookup anyway. They are removed if
+   * it may not, because a response that the browser hides would look like an outage.
+   */
+  #sourceOf(request: HttpRequest): AskingRequest {
+    const { source } = request;
+    const { cookie: _cookie, ...headers } = source.headers;
+    if (headers.origin === undefined || !isRenameLookup(request)) return source;
+    if (mayUseCookies(source, this.#parts.allowOrigins)) return source;
+    return Object.create(source, { headers: { value: headers } }) as AskingRequest;
   }
 
   /**
@@ -107,6 +127,10 @@ export class ServiceGuard implements Guard {
       if (until <= Date.now()) await grants.ask(source, subjectOf(scope), answered);
     };
   }
+}
+
+function isRenameLookup({ method, path }: HttpRequest): boolean {
+  return method === "GET" && [path, splitSpacePath(path).path].some((one) => one.startsWith("/rename/"));
 }
 
 function errorFor(refused: Refused, source: AskingRequest): HttpError {

@@ -10,6 +10,7 @@ import { LineageReader } from "./destinations.ts";
 /** See `Peer.renamedTo`. */
 export function renamedTo(store: Store, name: string, clients: readonly number[] = []): RenamedTo {
   const row = store.readDocument(name);
+  const fence = fenceOf(row);
   const current = row?.incarnation ?? 0;
   const last = current - (isAlive(current) ? 2 : 1);
   const reader = new LineageReader(store);
@@ -18,7 +19,7 @@ export function renamedTo(store: Store, name: string, clients: readonly number[]
   const candidates = [last, ...(clients.length === 0 ? [] : renamed.map(([one]) => one).reverse())];
   let pending = false;
   for (const incarnation of candidates) {
-    if (incarnation === last && endingOf(fenceOf(row), last) !== "renamed") continue;
+    if (incarnation === last && endingOf(fence, last) !== "renamed") continue;
     const { found, isIncomplete, cycle } = reader.destinationsOf({ name, incarnation });
     const names = found.filter((place) => place.isAlive).map((place) => place.name);
     const to = names.sort(compareNames).find((candidate) => {
@@ -29,5 +30,16 @@ export function renamedTo(store: Store, name: string, clients: readonly number[]
     if (to !== undefined) return { to, pending: false };
     pending ||= isIncomplete || cycle !== undefined;
   }
-  return { to: undefined, pending };
+  return { to: undefined, pending: pending || (clients.length > 0 && !hasEnded(store, name, fence, clients)) };
+}
+
+/**
+ * Whether this peer has seen the end of the caller's document. A peer that lags behind still has it, or has never had
+ * it. The test is the one by which a session is rejected, so a peer that rejects these clients gives a final answer.
+ */
+function hasEnded(store: Store, name: string, fence: ReadonlySet<number>, clients: readonly number[]): boolean {
+  const fenced = clients.filter((client) => fence.has(client));
+  if (fenced.length === 0) return false;
+  const alive = readAlive(store, name);
+  return fenced.some((client) => alive?.clocks.has(client) !== true);
 }

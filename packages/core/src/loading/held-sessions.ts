@@ -9,10 +9,11 @@
  *    them again when it reconnects.
  * 3. The load starts with the first frame. Until then, the connection may turn out to carry other documents.
  */
+import { buildBinaryFrame } from "@yarrow/relay";
 import type { SessionEvent } from "@yarrow/relay";
 import type { SubscriberId } from "@yarrow/replica";
 import { CLOSE_TRY_LATER } from "../sessions/rejections.ts";
-import { LOAD_BUFFER_BYTES_MAX, LOAD_SESSION_BYTES_MAX } from "./load-limits.ts";
+import { LOAD_BUFFER_BYTES_MAX, LOAD_KEEPALIVE_MS, LOAD_SESSION_BYTES_MAX } from "./load-limits.ts";
 import type { Loader } from "./loader.ts";
 
 /** The engine's inputs for sessions. */
@@ -22,7 +23,9 @@ export interface SessionInput {
 }
 
 export interface HeldSessionsParts extends SessionInput {
-  readonly loader: () => Pick<Loader, "isNeeded" | "load">;
+  readonly loader: () => Pick<Loader, "isNeeded" | "isJoining" | "load">;
+  /** Writes a WebSocket frame at once. */
+  readonly send: (session: SubscriberId, frame: Uint8Array) => void;
   readonly close: (session: SubscriberId, code: number, reason: string) => void;
 }
 
@@ -31,10 +34,15 @@ interface Held {
   readonly events: SessionEvent[];
   bytes: number;
   isLoading: boolean;
+  /** The client is `@yarrow/core/client`, which leaves a peer that is silent for a few seconds. */
+  readonly needsKeepalive: boolean;
+  keepalive?: NodeJS.Timeout;
 }
 
 /** Estimated memory per buffered frame, in addition to its bytes. */
 const FRAME_OVERHEAD_BYTES = 256;
+/** An awareness message without states, which changes nothing. */
+const KEEPALIVE = buildBinaryFrame(Uint8Array.of(1, 1, 0));
 
 export class HeldSessions implements SessionInput {
   readonly #parts: HeldSessionsParts;
@@ -57,7 +65,8 @@ export class HeldSessions implements SessionInput {
     if (event.type === "session-opened") {
       // A bridge imports another server's documents.
       if (event.isBridge === true || !this.#parts.loader().isNeeded(event.name)) return false;
-      this.#held.set(event.session, { name: event.name, events: [event], bytes: 0, isLoading: false });
+      const needsKeepalive = event.backsOff === true && event.acknowledges !== true;
+      this.#held.set(event.session, { name: event.name, events: [event], bytes: 0, isLoading: false, needsKeepalive });
       return true;
     }
     if (!("session" in event)) return false;
@@ -71,7 +80,7 @@ export class HeldSessions implements SessionInput {
 
   #buffer(session: SubscriberId, held: Held, frame: Uint8Array): void {
     const bytes = frame.length + FRAME_OVERHEAD_BYTES;
-    if (!held.isLoading) void this.#load(session, held.name);
+    if (!held.isLoading) void this.#load(session, held);
     held.isLoading = true;
     if (held.bytes + bytes > LOAD_SESSION_BYTES_MAX || this.#bytes + bytes > LOAD_BUFFER_BYTES_MAX)
       return this.#turnAway(session, "too much data was sent while the document was loading; try again");
@@ -81,9 +90,14 @@ export class HeldSessions implements SessionInput {
     this.#bytes += bytes;
   }
 
-  async #load(session: SubscriberId, name: string): Promise<void> {
+  async #load(session: SubscriberId, held: Held): Promise<void> {
+    const loader = this.#parts.loader();
+    const keepAlive = (): void => {
+      if (!loader.isJoining) this.#parts.send(session, KEEPALIVE);
+    };
+    if (held.needsKeepalive) held.keepalive = setInterval(keepAlive, LOAD_KEEPALIVE_MS).unref();
     try {
-      await this.#parts.loader().load(name);
+      await loader.load(held.name);
     } catch {
       return this.#turnAway(session, "the document could not be loaded; try again later");
     }
@@ -98,6 +112,7 @@ export class HeldSessions implements SessionInput {
   #take(session: SubscriberId): Held | undefined {
     const held = this.#held.get(session);
     this.#held.delete(session);
+    clearInterval(held?.keepalive);
     this.#bytes -= held?.bytes ?? 0;
     return held;
   }

@@ -73,6 +73,11 @@ export class Loader {
     return !isReservedName(name) && !store.syncs.peek(() => store.readDocument(name))?.incarnation;
   }
 
+  /** Whether loads wait for the initial sync, in which case a client is better served by another peer. */
+  get isJoining(): boolean {
+    return this.#parts.replica.notYet() !== undefined;
+  }
+
   /**
    * Resolves when the name is written, or the application has no content for it. `signal` ends only this caller's wait.
    * Errors: YARROW_LOAD_FAILED.

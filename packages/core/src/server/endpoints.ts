@@ -153,6 +153,7 @@ export class Endpoints {
     const clients = new ClientGuard({ endpoint, settings: () => settings, origins, proxies, log });
     const http = new ServiceGuard({
       authentication,
+      allowOrigins: options.allowOrigins,
       clientOf: (request) => proxies.clientOf(request),
       refusal: (request) => clients.refusal(request),
     });
@@ -195,9 +196,12 @@ export class Endpoints {
     const { source } = request;
     const error = options.hocuspocus ? clients.refusal(source) : HTTP_SYNC_DISABLED;
     if (error !== undefined) return jsonReply(403, { error });
-    const { status, headers, body } = await this.#httpSessions.respond(request, gone, (transport) =>
-      listener.share(source, options.proxies.clientOf(source) ?? "", { endpoint, space }, transport),
-    );
+    const address = options.proxies.clientOf(source) ?? "";
+    const { status, headers, body } = await this.#httpSessions.respond(request, gone, {
+      address,
+      isCrowded: () => listener.isCrowded(endpoint === "listener" ? (source as IncomingMessage).socket : undefined),
+      open: (transport) => listener.share(source, address, { endpoint, space }, transport),
+    });
     // An allowed origin may use cookies here, as it may with a WebSocket.
     const { origin } = source.headers;
     const cors = origin && { "access-control-allow-origin": origin, "access-control-allow-credentials": "true" };

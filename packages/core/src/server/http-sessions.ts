@@ -10,20 +10,17 @@
  *    find their peer behind a load balancer without session affinity.
  */
 import { timingSafeEqual } from "node:crypto";
-import { WINDOW_BYTES } from "../client/multiplexer.ts";
+import { concat } from "../client/multiplexer.ts";
 import { readWithinBudget } from "../http/body.ts";
 import { jsonReply } from "../http/error-reply.ts";
 import type { HttpRequest } from "../http/guard.ts";
 import { Reply } from "../http/route.ts";
+import { ABANDONED_MS, HTTP_BODY_BYTES_MAX, HTTP_POLL_MS } from "../sessions/connection-limits.ts";
 import type { SharedConnection, Transport } from "../sessions/shared-connection.ts";
 
-/** How long a poll is held when there is nothing to send. It is below the idle timeouts of common proxies. */
-const POLL_MS = 8_000;
-/** A connection without any request for this long has been abandoned. */
-export const ABANDONED_MS = 30_000;
 const KEY_BYTES = 16;
-/** A full window, with room for the frames that do not wait for it. */
-const BODY_BYTES_MAX = 2 * WINDOW_BYTES;
+/** Unread frames are joined up to this size, because a buffer takes hundreds of bytes beyond its content. */
+const JOINED_BYTES = 4_096;
 const ID = /^[\w-]{16,64}$/;
 const BINARY = { "content-type": "application/octet-stream" };
 
@@ -32,23 +29,29 @@ export function isSessionRequest(method: string | undefined, search: URLSearchPa
   return method === "POST" && search.has("session") && (search.has("send") || search.has("receive"));
 }
 
+/** What the endpoint knows about a request's sender. */
+export interface HttpClient {
+  readonly address: string;
+  /** Whether too few file descriptors are left to accept a client. */
+  readonly isCrowded: () => boolean;
+  /** Starts a connection on a new transport, or returns undefined if the peer has stopped. */
+  readonly open: (transport: Transport) => SharedConnection | undefined;
+}
+
 export class HttpSessions {
   readonly #transports = new Map<string, HttpTransport>();
 
-  /** `open` starts a connection on a new transport, or returns undefined if the peer has stopped. */
-  async respond(
-    request: HttpRequest,
-    done: AbortSignal,
-    open: (transport: Transport) => SharedConnection | undefined,
-  ): Promise<Reply> {
+  async respond(request: HttpRequest, done: AbortSignal, { address, isCrowded, open }: HttpClient): Promise<Reply> {
     const { search } = request;
     const id = search.get("session") ?? "";
     const direction = search.has("send") ? "send" : "receive";
     const number = search.get(direction);
     if (!ID.test(id)) return jsonReply(400, { error: "session must have 16 to 64 letters, digits or hyphens" });
     const isOpening = direction === "receive" && number === "0";
+    if (isOpening && isCrowded())
+      return jsonReply(503, { error: "too many files are open" }, { "retry-after": "1", connection: "close" });
     // Even a misdirected body is read, or a proxy that is still sending it would report an error instead of 421.
-    const body = await readBody(request, id, done);
+    const body = await readBody(request, address, done);
     const key = body.bytes.subarray(0, KEY_BYTES);
     if (key.length < KEY_BYTES)
       return jsonReply(400, { error: `the body must begin with a key of ${KEY_BYTES} bytes` });
@@ -68,11 +71,7 @@ export class HttpSessions {
     for (const { connection } of this.#transports.values()) connection?.close();
   }
 
-  #open(
-    id: string,
-    key: Buffer,
-    open: (transport: Transport) => SharedConnection | undefined,
-  ): HttpTransport | undefined {
+  #open(id: string, key: Buffer, open: HttpClient["open"]): HttpTransport | undefined {
     const transport = new HttpTransport(Buffer.from(key), () => this.#transports.delete(id));
     this.#transports.set(id, transport);
     transport.connection = open(transport);
@@ -113,7 +112,7 @@ class HttpTransport implements Transport {
     if (this.#outgoing.length === 0 && !done.aborted) {
       const { promise, resolve } = Promise.withResolvers<void>();
       const wake = (this.#wake = () => resolve());
-      const timer = setTimeout(wake, POLL_MS);
+      const timer = setTimeout(wake, HTTP_POLL_MS);
       done.addEventListener("abort", wake);
       await promise;
       clearTimeout(timer);
@@ -127,7 +126,9 @@ class HttpTransport implements Transport {
   }
 
   send(bytes: Uint8Array): void {
-    this.#outgoing.push(bytes);
+    const last = this.#outgoing.at(-1);
+    const isSmall = last !== undefined && last.length + bytes.length <= JOINED_BYTES;
+    this.#outgoing.push(isSmall ? concat([this.#outgoing.pop()!, bytes]) : bytes);
     this.bufferedAmount += bytes.length;
     this.#wake?.();
   }
@@ -140,20 +141,23 @@ class HttpTransport implements Transport {
   }
 }
 
-/** Reads a body within the upload budget. Of one that is too large or cut short, only the key is returned. */
+/**
+ * Reads a body within its address's share of the upload budget, because the user is not known before the key has been
+ * read. Of a body that is too large or cut short, only the key is returned.
+ */
 async function readBody(
   request: HttpRequest,
-  id: string,
+  address: string,
   done: AbortSignal,
 ): Promise<{ readonly bytes: Buffer; readonly isComplete: boolean }> {
   const chunks: Uint8Array[] = [];
   const { promise: handled, resolve } = Promise.withResolvers<void>();
   let size = 0;
   try {
-    await readWithinBudget(request, { user: id, handled }, done, (chunk) => {
+    await readWithinBudget(request, { user: `address ${address}`, handled }, done, (chunk) => {
       chunks.push(chunk);
       size += chunk.length;
-      if (size > BODY_BYTES_MAX) throw new RangeError("the body is too large");
+      if (size > HTTP_BODY_BYTES_MAX) throw new RangeError("the body is too large");
     });
     return { bytes: Buffer.concat(chunks), isComplete: true };
   } catch {

@@ -121,14 +121,18 @@ export class Listener {
       throw new YarrowError("YARROW_CONFIG_INVALID", "name of handleUpgrade must be a string");
     this.#upgrades.handle(request, socket, head, {
       endpoint: name === undefined ? "embedded" : "single-document",
-      isCrowded: () => {
-        const isCrowded = this.#files.admits() !== "everybody";
-        if (isCrowded) this.#targets?.crowded?.(this.#files.description);
-        return isCrowded;
-      },
+      isCrowded: () => this.isCrowded(),
       name,
       space,
     });
+  }
+
+  /** Whether too few file descriptors are left to accept a client. Pass the socket if it arrived at this port. */
+  isCrowded(socket?: Socket): boolean {
+    if (socket !== undefined) return this.#late.has(socket);
+    const isCrowded = this.#files.admits() !== "everybody";
+    if (isCrowded) this.#targets?.crowded?.(this.#files.description);
+    return isCrowded;
   }
 
   /** Starts a shared connection whose transport is not a WebSocket. Returns undefined if the peer has stopped. */
@@ -173,7 +177,7 @@ export class Listener {
     this.#upgrades.handle(request, socket, head, {
       endpoint: "listener",
       clientRefusal: this.#lacksTls(request) ? TLS_REQUIRED : undefined,
-      isCrowded: (tcp) => this.#late.has(tcp),
+      isCrowded: (tcp) => this.isCrowded(tcp),
     });
   }
 }

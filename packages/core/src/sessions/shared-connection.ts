@@ -5,7 +5,7 @@
  * Invariants
  * 1. A client sends nothing on a channel before it is accepted, so only the requests to open one are buffered. They are
  *    acknowledged when they are answered, which limits them to the window.
- * 2. A document's problem closes only its channel. Only a violation of the framing closes the connection.
+ * 2. A document's problem closes only its channel. Only a violation of the framing or of a limit closes the connection.
  */
 import type { SubscriberId } from "@yarrow/replica";
 import type { AskingRequest } from "../api/auth.ts";
@@ -15,7 +15,6 @@ import { nameProblem } from "../base/document-name.ts";
 import { spaceOf } from "../scopes/space-name.ts";
 import {
   ACK,
-  CHANNELS_MAX,
   CLOSE,
   CLOSE_OTHER_SPACE,
   encodeFrames,
@@ -25,10 +24,16 @@ import {
   Multiplexer,
   OPEN,
   PART,
-  WINDOW_BYTES,
 } from "../client/multiplexer.ts";
 import type { Authentication } from "./authentication.ts";
 import { Channel, closePayload } from "./channel.ts";
+import {
+  AUTHORIZATIONS_MAX,
+  CONNECTION_DOCUMENTS_MAX,
+  OPENING_BYTES_MAX,
+  UNREAD_BYTES_MAX,
+  UNREAD_REFUSALS_MAX,
+} from "./connection-limits.ts";
 import { CLOSE_DENIED, CLOSE_EXPIRED, CLOSE_GOING_AWAY, CLOSE_NAME_INVALID, CLOSE_TRY_LATER } from "./rejections.ts";
 import type { Refusal } from "./rejections.ts";
 import type { SessionSockets } from "./session-sockets.ts";
@@ -67,11 +72,6 @@ interface Opening {
   readonly bytes: number;
 }
 
-/** Concurrent `authorize` calls for one connection, so that a page with many documents leaves room for other pages. */
-const AUTHORIZATIONS_MAX = 32;
-/** Bytes that a client may leave unread. The window keeps an honest client far below this. */
-const UNREAD_BYTES_MAX = 8 * WINDOW_BYTES;
-
 const CLOSE_NORMAL = 1000;
 const EMPTY = new Uint8Array();
 
@@ -86,6 +86,8 @@ export class SharedConnection {
   readonly #waiting = new Set<number>();
   #openingBytes = 0;
   #authorizations = 0;
+  /** Refusals since the client had last taken everything. */
+  #unreadRefusals = 0;
   #hasReportedName = false;
   #isStopping = false;
   #isClosed = false;
@@ -149,7 +151,7 @@ export class SharedConnection {
 
   #request(id: number, payload: Uint8Array): void {
     const isInUse = this.#openings.has(id) || this.#channels.has(id);
-    const isFull = this.#openingBytes > 2 * WINDOW_BYTES;
+    const isFull = this.#openingBytes > OPENING_BYTES_MAX;
     if (isInUse || isFull) return this.close();
     const [given, token] = readRequest(payload) ?? [];
     const bytes = HEADER_BYTES + payload.length;
@@ -161,8 +163,12 @@ export class SharedConnection {
     // The client splits a request that exceeds a frame. The usual cause is an error page in place of a token.
     if (token === undefined) return this.#refuse(id, CLOSE_DENIED, "the name or token is malformed or too long");
     if (this.#isStopping) return this.#refuse(id, CLOSE_GOING_AWAY, "the peer is stopping");
-    if (this.#openings.size + this.#channels.size > CHANNELS_MAX)
-      return this.#refuse(id, CLOSE_TRY_LATER, `one connection can carry at most ${CHANNELS_MAX} documents`);
+    if (this.#openings.size + this.#channels.size > CONNECTION_DOCUMENTS_MAX)
+      return this.#refuse(
+        id,
+        CLOSE_TRY_LATER,
+        `one connection can carry at most ${CONNECTION_DOCUMENTS_MAX} documents`,
+      );
     const problem = nameProblem(name);
     if (problem !== undefined) {
       if (!this.#hasReportedName) this.#parts.nameRefused(problem);
@@ -226,6 +232,9 @@ export class SharedConnection {
   }
 
   #refuse(id: number, code: number, reason: string): void {
+    // Refusals do not wait for the window, and each takes far more memory than its bytes.
+    if (this.#transport.bufferedAmount === 0) this.#unreadRefusals = 0;
+    if (++this.#unreadRefusals > UNREAD_REFUSALS_MAX) return this.close();
     this.#settle(id);
     this.#multiplexer.close(id, closePayload(code, reason));
   }

@@ -1,13 +1,9 @@
 /** All shared connections of a process. It bounds those without a session, and runs the heartbeat of WebSockets. */
 import { CLOSE_TIMEOUT_MS, SESSION_HEARTBEAT_MS } from "../base/limits.ts";
+import { IDLE_CONNECTIONS_MAX, IDLE_CONNECTION_MS } from "./connection-limits.ts";
 import type { SessionWebSocket } from "./session-web-socket.ts";
 import { SharedConnection } from "./shared-connection.ts";
 import type { SharedConnectionParts, Transport } from "./shared-connection.ts";
-
-/** Connections without a session, which may belong to anyone. Beyond this, the oldest is closed. */
-export const IDLE_CONNECTIONS_MAX = 1_000;
-/** A connection without a session is closed after this time. */
-const IDLE_MS = 30_000;
 
 export class SharedConnections {
   readonly #all = new Set<SharedConnection>();
@@ -63,7 +59,7 @@ export class SharedConnections {
   }
 
   #markIdle(connection: SharedConnection): void {
-    this.#idle.set(connection, setTimeout(() => connection.close(), IDLE_MS).unref());
+    this.#idle.set(connection, setTimeout(() => connection.close(), IDLE_CONNECTION_MS).unref());
     if (this.#idle.size > IDLE_CONNECTIONS_MAX) this.#idle.keys().next().value?.close();
   }
 }

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import type { Browser, BrowserContext, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { launchBrowser } from "../../../../scripts/browser.ts";
+import type { Authorize } from "../../src/api/auth.ts";
 import type { Client, ClientDocument, ClientOptions } from "../../src/client/index.ts";
 import { startPeer, temporaryFolder } from "../peers.ts";
 import { bundleClient } from "./bundle.ts";
@@ -162,3 +163,31 @@ it("[WEB9] keeps a burst of offline edits that a reload follows immediately", as
   await stateOf(page).toMatchObject({ storage: "ready", saved: false });
   expect(await textIn(page)).toBe("x".repeat(30));
 });
+
+it.each(TRANSPORTS)(
+  "[WEB20] [WEB23] a cookie from a listed origin follows a rename, and can be replaced (%s)",
+  async (transport) => {
+    let valid = "session=first";
+    const authorize: Authorize = ({ request }) =>
+      request.headers.cookie === valid ? { user: "ann", access: "write" } : undefined;
+    const peer = await startPeer({ authorize, allowOrigins: [origin()] });
+    const wire = await Wire.to(peer);
+    wire.refusesUpgrades = transport === "http";
+    const profile = await newProfile();
+    await profile.addCookies([{ name: "session", value: "first", url: origin() }]);
+    const page = await openTab(profile, { peers: [wire.url] });
+    await type(page, "text");
+    await page.evaluate(() => note.saved());
+    // This document keeps the connection open.
+    await page.evaluate(() => client.open("other").saved());
+    await peer.rename("note", "new");
+    await type(page, "!");
+    await page.evaluate(() => note.saved());
+    expect(await storedText(peer, "new")).toBe("text!");
+
+    valid = "session=second";
+    await profile.addCookies([{ name: "session", value: "second", url: origin() }]);
+    const later = await page.evaluateHandle(() => client.open("later"));
+    await expect.poll(() => later.evaluate(({ state }) => state.connection)).toBe("connected");
+  },
+);

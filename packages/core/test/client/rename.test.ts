@@ -1,8 +1,13 @@
 /** The client follows a rename. */
 import { randomUUID } from "node:crypto";
-import { describe, expect, it } from "vitest";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import * as Y from "yjs";
 import type { Authorize } from "../../src/api/auth.ts";
 import type { ClientDocument, Rename } from "../../src/client/index.ts";
+import { RENAME_TRIES } from "../../src/client/limits.ts";
 import { useIndexedDb } from "../indexed-db.ts";
 import { startPeer, until } from "../peers.ts";
 import { TRANSPORTS, Wire, openConnected, startClient, storedText, textOf, useTransport } from "./clients.ts";
@@ -91,4 +96,84 @@ it("[WEB23] a peer without authentication tells a new name, but renames nothing 
   const url = `http${peer.url!.slice(2)}/rename/note`;
   expect((await fetch(`${url}?to=other`, { method: "POST" })).status).toBe(405);
   expect(await (await fetch(url)).json()).toEqual({ to: null, pending: false });
+});
+
+describe("the lookup of a new name", () => {
+  /** Sends the first lookups to another address, as a load balancer may. */
+  function divertLookups(url: string, count: number) {
+    const { fetch } = globalThis;
+    const diverted = { count: 0 };
+    const spy = vi.spyOn(globalThis, "fetch").mockImplementation((target, init) => {
+      const path = typeof target === "string" ? /\/rename\/.*/.exec(target)?.[0] : undefined;
+      if (path === undefined || diverted.count === count) return fetch(target, init);
+      diverted.count++;
+      return fetch(url.replace(/^ws/, "http") + path, init);
+    });
+    onTestFinished(() => spy.mockRestore());
+    return diverted;
+  }
+
+  /** Answers with a status, or drops the connection. */
+  async function startFailing(status: number | "drop") {
+    const server = createServer((_, response) =>
+      status === "drop" ? response.destroy() : response.writeHead(status).end(),
+    );
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    onTestFinished(() => server.close().closeAllConnections());
+    return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  }
+
+  it.each([502, "drop", "a peer without the document", "a peer with the old document"] as const)(
+    "[WEB23] is repeated for as long as it fails or lags (%s)",
+    async (fault) => {
+      const [peer, lagging] = await Promise.all([startPeer(), startPeer()]);
+      const note = startClient({ peers: [peer.url!], offline: randomUUID() }).open("old");
+      await type(note, "before");
+      if (fault === "a peer with the old document") await lagging.importUpdate("old", Y.encodeStateAsUpdate(note.doc));
+      const url = fault === 502 || fault === "drop" ? await startFailing(fault) : lagging.url!;
+      const diverted = divertLookups(url, RENAME_TRIES);
+      await peer.rename("old", "new");
+      await type(note, " after");
+      expect([diverted.count, await storedText(peer, "new")]).toEqual([RENAME_TRIES, "before after"]);
+    },
+  );
+
+  it("[WEB10] ends in a deletion if the server has no such route", async () => {
+    const peer = await startPeer();
+    const note = startClient({ peers: [peer.url!] }).open("note");
+    await type(note, "text");
+    divertLookups(await startFailing(404), Infinity);
+    await peer.delete("note");
+    await expect.poll(note.getState).toMatchObject({ connection: "deleted" });
+  });
+
+  it("[WEB10] ends in a deletion if the name now has an older state with most of the same writers", async () => {
+    const peer = await startPeer();
+    const wire = await Wire.to(peer);
+    const note = startClient({ peers: [wire.url] }).open("note");
+    for (let writer = 0; writer < 20; writer++) {
+      const doc = new Y.Doc();
+      doc.getText("body").insert(0, "x");
+      Y.applyUpdate(note.doc, Y.encodeStateAsUpdate(doc));
+    }
+    await peer.importUpdate("older", Y.encodeStateAsUpdate(note.doc));
+    await type(note, "newer");
+    wire.cut();
+    await peer.delete("note");
+    await peer.rename("older", "note");
+    wire.mode = "up";
+    await expect.poll(note.getState).toMatchObject({ connection: "deleted" });
+  });
+});
+
+it("[APP4] the lookup of a new name ignores the cookies of an origin that is not listed by name", async () => {
+  const authorize: Authorize = ({ request }) => (request.headers.cookie ? { user: "ann", access: "read" } : undefined);
+  const peer = await startPeer({ authorize, allowOrigins: ["*", "https://listed.example"] });
+  const ask = async (path: string, origin: string) => {
+    const { status, headers } = await fetch(`http${peer.url!.slice(2)}${path}`, { headers: { origin, cookie: "s=1" } });
+    return [status, headers.get("access-control-allow-credentials")];
+  };
+  expect(await ask("/rename/note", "https://listed.example")).toEqual([200, "true"]);
+  expect(await ask("/rename/note", "https://other.example")).toEqual([401, "true"]);
+  expect(await ask("/documents", "https://listed.example")).toEqual([200, null]);
 });

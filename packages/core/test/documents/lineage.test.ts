@@ -119,6 +119,18 @@ describe("a rename", () => {
     expect((await ask("GET", "/rename/a?clients=x", { a: "read" })).status).toBe(400);
   });
 
+  it("[LIN6] is pending for a copy until the peer has seen the end of its document", async () => {
+    const peer = await startPeer();
+    const isPending = async (...clients) => (await peer.renamedTo("a", { clients })).pending;
+    expect([await isPending(), await isPending(1)]).toEqual([false, true]);
+    await peer.importUpdate("a", updateOf("first", 1));
+    expect(await isPending(1)).toBe(true);
+    await peer.delete("a");
+    expect([await isPending(1), await isPending(9, 1), await isPending(2)]).toEqual([false, false, true]);
+    await peer.importUpdate("a", updateOf("second", 2));
+    expect([await isPending(1), await isPending(2)]).toEqual([false, true]);
+  });
+
   it("[LIN7] does not take the versions of a name past their limit", async () => {
     const peer = await startPeer();
     for (const name of ["a", "b"]) {

@@ -1,11 +1,33 @@
 /** Loading and revocation for the client's shared connection, over a WebSocket and over HTTP. */
 import { describe, expect, test } from "vitest";
 import * as Y from "yjs";
+import { BUSY_TICKS, TICK_MS, TIMEOUT_TICKS } from "../../src/client/limits.ts";
+import { LOAD_KEEPALIVE_MS } from "../../src/loading/load-limits.ts";
 import { TRANSPORTS, startClient, textOf, useTransport } from "../client/clients.ts";
 import { startPeer, until } from "../peers.ts";
 
 describe.each(TRANSPORTS)("over %s", (transport) => {
   useTransport(transport);
+
+  test("[APP8] a document stays connecting during a load that outlasts the client's timeout", async () => {
+    const { promise: answer, resolve } = Promise.withResolvers();
+    const peer = await startPeer({ load: () => answer });
+    const note = startClient({ peers: [peer.url] }).open("slow");
+    const states = new Set();
+    note.subscribe(({ connection, error }) => states.add(error?.message ?? connection));
+    let keepalives = 0;
+    // Messages of type 1 carry awareness.
+    const handle = note.provider.messageHandlers[1];
+    note.provider.messageHandlers[1] = (...message) => (keepalives++, handle(...message));
+    await until(
+      () =>
+        keepalives * LOAD_KEEPALIVE_MS > (BUSY_TICKS + TIMEOUT_TICKS + 2) * TICK_MS || note.state.error !== undefined,
+    );
+    resolve("empty");
+    await until(() => note.state.loaded);
+    states.delete("connecting");
+    expect([...states]).toEqual(["connected"]);
+  });
 
   test("[APP8] [APP10] a failing load and a revocation affect only their own document", async () => {
     const stored = new Y.Doc();

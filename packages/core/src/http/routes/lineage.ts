@@ -22,7 +22,7 @@ export const lineageRoutes = {
         .string()
         .nullable()
         .describe("Null if it was not renamed, no longer exists, or the caller may not read it."),
-      pending: z.boolean().describe("The new name has not reached this peer yet. Ask again."),
+      pending: z.boolean().describe("The rename or deletion has not fully reached this peer yet. Ask again."),
     }),
     handle: async (context) => {
       const clients = context.query.clients?.split(",").map(Number);

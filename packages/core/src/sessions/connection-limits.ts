@@ -1,0 +1,23 @@
+/** The peer's limits for shared connections, over a WebSocket or over HTTP. */
+import { CHANNELS_MAX, WINDOW_BYTES } from "../client/multiplexer.ts";
+
+/** Documents on one connection. A client with more documents opens another. */
+export const CONNECTION_DOCUMENTS_MAX: number = CHANNELS_MAX;
+/** Concurrent `authorize` calls for one connection, so that a page with many documents leaves room for other pages. */
+export const AUTHORIZATIONS_MAX = 32;
+/** Size of the unanswered requests to open a document. A connection with more is closed. */
+export const OPENING_BYTES_MAX: number = 2 * WINDOW_BYTES;
+/** Bytes that a client may leave unread before its connection is closed. Flow control keeps it far below this. */
+export const UNREAD_BYTES_MAX: number = 8 * WINDOW_BYTES;
+/** Refusals that a client may leave unread before its connection is closed. It needs no token to cause them. */
+export const UNREAD_REFUSALS_MAX: number = CHANNELS_MAX;
+/** Connections without an open document, which may belong to anyone. Beyond this, the oldest is closed. */
+export const IDLE_CONNECTIONS_MAX = 1_000;
+/** A connection without an open document is closed after this time. */
+export const IDLE_CONNECTION_MS = 30_000;
+/** How long an HTTP poll is held when there is nothing to send. It is below the idle timeouts of common proxies. */
+export const HTTP_POLL_MS = 8_000;
+/** A connection over HTTP is closed after this time without a request. */
+export const ABANDONED_MS = 30_000;
+/** Size of one HTTP request's body: a full flow-control window, and the frames that do not wait for it. */
+export const HTTP_BODY_BYTES_MAX: number = 2 * WINDOW_BYTES;
