@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { countDocuments, createPeer, exportDocuments, restoreArchive, summarizeArchive } from "@yarrow/core";
 import { verifyArchive } from "@yarrow/core";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { Workbench } from "./command.ts";
 import { say } from "./say.ts";
 
@@ -37,6 +37,8 @@ beforeAll(async () => {
   for (const name of ["notes/a", "other", "two/hidden"]) await put(before, name);
   await before.close();
   host = await createPeer({ ...OPTIONS, data, archive: { url: archive } });
+  // A host does not wait long for a space that is slow to open its archive.
+  await vi.waitFor(() => SPACES.map((space) => host.space(space)), { timeout: 120_000 });
   for (const name of ["one/a", "two/a"]) await put(host, name);
   for (const space of SPACES) roots[space] = host.space(space).status().root;
 });
