@@ -7,7 +7,7 @@
  * 2. The id covers the base's state vector, so the same change to a later state is a new edit.
  * 3. It covers the name and the incarnation only if the base is empty. A write is therefore recognized after a rename.
  *
- * A document keeps every id for good. So frequent writes without a base, which have no identity that a retry could
+ * A document keeps every id forever. So frequent writes without a base, which have no identity that a retry could
  * repeat, use this process's own ids instead (see `own-clients.ts`).
  */
 import { markSeed, mergeUpdates, seedId, wideId } from "@yarrow/replica";
