@@ -218,7 +218,7 @@ describe("[FIL4] the wait for the initial sync is bounded", () => {
     expect(endOf(peer)).toBe("stuck");
   });
 
-  it("it continues while data keeps arriving, and progress is reported", () => {
+  it("continues while data keeps arriving, and progress is reported", () => {
     const cluster = new Cluster();
     const names = Array.from({ length: 400 }, (_, i) => `n${i}`);
     const config = { sliceDocumentsMin: 16, sliceDocumentsMax: 32, leafDocumentsMax: 4 };
