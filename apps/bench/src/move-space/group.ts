@@ -20,7 +20,13 @@ export class Group implements AsyncDisposable {
   }
 
   /** The data folders are `NAME-0`, `NAME-1` and so on. Each peer dials the others. */
-  static async start(scratch: Scratch, name: string, size: number, spaces: SpaceList): Promise<Group> {
+  static async start(
+    scratch: Scratch,
+    name: string,
+    size: number,
+    spaces: SpaceList,
+    flags: readonly string[] = [],
+  ): Promise<Group> {
     const group = new Group(scratch.inside(`${name}.yaml`));
     group.write(spaces);
     const ports: number[] = [];
@@ -28,7 +34,7 @@ export class Group implements AsyncDisposable {
     const started = ports.map((port, at) => {
       const peers = ports.filter((other) => other !== port).map((other) => `ws://127.0.0.1:${other}`);
       const data = scratch.inside(`${name}-${at}`);
-      return PeerProcess.start({ data, port, peers, cluster: CLUSTER, words: ["--config", group.config] });
+      return PeerProcess.start({ data, port, peers, cluster: CLUSTER, words: ["--config", group.config, ...flags] });
     });
     group.peers.push(...(await Promise.all(started)));
     return group;

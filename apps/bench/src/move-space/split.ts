@@ -43,10 +43,8 @@ export async function runSplit(
   await using scratch = await makeScratch("split");
   progress.say("creating the documents");
   const deleted = await fill(scratch.inside("set-0"), documents);
-  // An empty folder with `spaces` holds no set of its own.
-  for (let at = 1; at < peers; at++)
-    await (await createPeer({ data: scratch.inside(`set-${at}`), cluster: CLUSTER })).close();
-  await using group = await Group.start(scratch, "set", peers, {});
+  // The other peers start empty, and would otherwise hold no unlisted documents.
+  await using group = await Group.start(scratch, "set", peers, {}, ["--keep-unlisted"]);
   if (peers > 1) await group.run("wait", "--equal", "--links", String(peers - 1));
   const typedInto = Math.ceil(tabs / 2);
   using typists = new Typists(group.urls, tabs, typedInto);
