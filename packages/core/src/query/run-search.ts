@@ -32,7 +32,7 @@ const K1 = 1.2;
 const B = 0.75;
 /** Every string sorts before a blob, so this ends a range that has no upper bound. */
 const NO_END = Buffer.alloc(0);
-const LAST_CHARACTER = "\u{10ffff}";
+const LAST_CHARACTER = String.fromCodePoint(0x10ffff);
 const IN_PREFIX = "name >= :prefix AND name < :end";
 
 /** The connection must be able to create temporary tables. */
