@@ -80,7 +80,7 @@ export class Reconciler {
   constructor(parts: ReconcilerParts) {
     this.#parts = parts;
     this.#plan = parts.tasks.of("lineage");
-    parts.store.heldHistory = () => (this.#isScanning ? "all" : this.#due.keys());
+    parts.store.heldHistory = () => this.#held();
   }
 
   /** Whether no work is due. */
@@ -97,7 +97,8 @@ export class Reconciler {
   start(): void {
     const { store } = this.#parts;
     this.#hasRecords = store.listDocuments({ prefix: LINEAGE_PREFIX, limit: 1, include: "all" }).length > 0;
-    this.#track(this.#scan(store.lineageMark.read() ?? 0, store.lastSequence()));
+    this.#observed = store.lastSequence();
+    this.#track(this.#scan(store.lineageMark.read() ?? 0, this.#observed));
   }
 
   observe(fact: Fact): void {
@@ -118,6 +119,13 @@ export class Reconciler {
     this.#isClosed = true;
     clearTimeout(this.#timer);
     await this.#running;
+  }
+
+  /** A step can commit a deletion and prune the history before its facts arrive here. */
+  #held(): string[] | "all" {
+    if (this.#isScanning) return "all";
+    const unannounced = this.#parts.store.listArrivals(this.#observed, Number.MAX_SAFE_INTEGER);
+    return [...this.#due.keys(), ...unannounced.filter((row) => row.incarnation > 1).map((row) => row.name)];
   }
 
   /** Finds the work that the previous process may have left. */
@@ -270,10 +278,10 @@ export class Reconciler {
 
   #committed(): void {
     const { store } = this.#parts;
-    if (this.#hasRecords) this.#observed = store.lastSequence();
+    this.#observed = store.lastSequence();
     if (performance.now() - this.#markedAtMs < MARK_INTERVAL_MS || !this.isIdle || this.#unknown.size > 0) return;
     this.#markedAtMs = performance.now();
-    store.lineageMark.write(store.lastSequence());
+    store.lineageMark.write(this.#observed);
   }
 }
 

@@ -1,8 +1,9 @@
 /** Renames, deletions and erasures that meet edits, versions and authors from another site. */
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import * as Y from "yjs";
 import { exportStates } from "../../src/backup/export-documents.ts";
 import { showArchived } from "../../src/archive/show-archived.ts";
+import { ArrivalTimes } from "../../src/history/arrival-times.ts";
 import { startTenants, write } from "../http/prefix-tenants.ts";
 import { startLine, startPeer, temporaryFolder, until } from "../peers.ts";
 import { append, byName, call, cut, edit, filesWith, synced, tab, textOf } from "../versions/helpers.ts";
@@ -26,7 +27,8 @@ async function startApart(options = {}, prepare?) {
   const there = await startPeer({ cluster: "test", authors: true, peers: [here.url], ...options, data: folders[1] });
   await append(here, "a", "base", "ann");
   const prepared = await prepare?.(here);
-  await until(async () => (await textOf(there, "a")) !== "" && (await authorsOf(there, "a"))[0][1] !== undefined);
+  await until(async () => (await textOf(there, "a")) !== "");
+  if (options.authors !== false) await until(async () => (await authorsOf(there, "a"))[0][1] !== undefined);
   await synced(here, there);
   await cut(there);
   const heal = async () => {
@@ -181,7 +183,7 @@ describe("a deletion", () => {
   });
 
   it("[LIN3] holds edits past the history window, and says so, while the versions are at their limit", async () => {
-    const options = { historyMs: 1, limits: { sweepIntervalMs: 10 } };
+    const options = { authors: false, historyMs: 1, limits: { sweepIntervalMs: 10 } };
     const { here, there, heal, prepared } = await startApart(options, (peer) =>
       Promise.all(Array.from({ length: 100 }, () => peer.saveVersion("a", { label: "full" }))),
     );
@@ -192,6 +194,16 @@ describe("a deletion", () => {
     await here.removeVersion("a", prepared[0].id);
     await until(async () => (await here.keptEdits()).length === 1 && !problemsOf(there).includes("unsaved"));
     expect((await here.openVersion("a", (await here.keptEdits())[0].id)).roots.body.value).toBe("base late");
+  });
+
+  it("[LIN3] keeps edits even if the history is pruned in the step that commits the deletion", async () => {
+    const { here, there, heal } = await startApart({ authors: false, historyMs: 1, limits: { sweepIntervalMs: 1 } });
+    await append(there, "a", " late");
+    await here.delete("a");
+    // The step is so slow that everything in it is already past the window.
+    vi.spyOn(ArrivalTimes.prototype, "olderThan").mockImplementation(() => Date.now() + 60_000);
+    await heal();
+    await until(async () => (await here.keptEdits()).length === 1);
   });
 
   it("[LIN3] is not undone by a stale tab's next keystroke or deletion", async () => {
