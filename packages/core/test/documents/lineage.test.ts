@@ -204,6 +204,7 @@ describe("a deletion", () => {
     vi.spyOn(ArrivalTimes.prototype, "olderThan").mockImplementation(() => Date.now() + 60_000);
     await heal();
     await until(async () => (await here.keptEdits()).length === 1);
+    expect((await here.openVersion("a", (await here.keptEdits())[0].id)).roots.body.value).toBe("base late");
   });
 
   it("[LIN3] is not undone by a stale tab's next keystroke or deletion", async () => {
