@@ -67,7 +67,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: "failed-commit-is-shown",
-    breaks: "P2: an edit is delivered and acknowledged although the disk was full",
+    breaks: "an edit is delivered and acknowledged although the disk was full",
     file: "replica/src/catalog/commit.ts",
     from: "return error instanceof YarrowError ? error : asRefusal(changes[0]!.entry.name, error);",
     to: "return undefined;",
@@ -144,7 +144,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: "follower-takes-writes",
-    breaks: "P7: a follower takes what its clients write",
+    breaks: "a follower takes what its clients write",
     file: "replica/src/roles.ts",
     from: 'if (this.#role === "writer" && !isClosing) return undefined;',
     to: "if (this.#role !== undefined) return undefined;",
