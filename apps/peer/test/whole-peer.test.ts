@@ -80,12 +80,16 @@ describe("[SPC23] without --space", () => {
     }
   });
 
-  test.each([["query", "SELECT 1"], ["search", "a"], ["invite"], ["expel", "abc"], ["link", "forget", "abc"]])(
-    "%s lists the choices",
-    async (...words) => {
-      expect(await yarrow(...words)).toMatchObject({ code: 2, stderr: expect.stringContaining("_unlisted, one, two") });
-    },
-  );
+  test.each([
+    ["query", "SELECT 1"],
+    ["search", "a"],
+    ["invite"],
+    ["expel", "abc"],
+    ["link", "forget", "abc"],
+    ["bridge", "ws://127.0.0.1:1"],
+  ])("%s lists the choices", async (...words) => {
+    expect(await yarrow(...words)).toMatchObject({ code: 2, stderr: expect.stringContaining("_unlisted, one, two") });
+  });
 
   test("query --all-spaces includes the unlisted documents, which _unlisted selects alone", async () => {
     const query = async (...words) =>

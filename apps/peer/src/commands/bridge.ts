@@ -7,6 +7,7 @@ import { Bridge, checkServer } from "../bridge/bridge.ts";
 import type { BridgeReport } from "../bridge/bridge.ts";
 import { KINDS } from "../bridge/other-server.ts";
 import type { OtherServer } from "../bridge/other-server.ts";
+import { replicaStatus, withPeer } from "../control.ts";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { usageError } from "../failure.ts";
@@ -75,8 +76,11 @@ async function bridge(
   const server = { kind, url: checkServer(url) };
   const rooms = [...names, ...(documents === undefined ? [] : await readNames(documents))];
   const stored = store === undefined ? [] : await readStored(store);
+  const folder = spaceFolder({ data, space });
+  // A bridge for the unlisted documents alone would report that all are equal, while those of the spaces are not synced.
+  if (space === undefined) await withPeer({ data }, (peer) => replicaStatus(peer, space));
   let wake = (): void => {};
-  const running = new Bridge({ folder: spaceFolder({ data, space }), server, rooms, stored, changed: () => wake() });
+  const running = new Bridge({ folder, server, rooms, stored, changed: () => wake() });
   const reporter = new Reporter(json === true);
   const ended = new AbortController();
   const stop = onStopSignal();

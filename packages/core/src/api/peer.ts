@@ -121,7 +121,10 @@ export interface Peer<Doc = Y.Doc>
    * Errors: YARROW_CONFIG_INVALID.
    */
   consume(group: string, handler: ConsumeHandler, options?: ConsumeOptions): Promise<Consumer>;
-  /** Returns the current position in the change feed. `changes({ since: cursor() })` yields every later change. */
+  /**
+   * Returns the current position in the change feed. `changes({ since: cursor() })` yields every later change. A space
+   * has a feed of its own, which accepts only `space(name).cursor()`.
+   */
   cursor(): string;
   /**
    * Follows the change feed from a cursor, or from now, until aborted. Changes come in the order in which they arrived
@@ -226,7 +229,8 @@ export interface Peer<Doc = Y.Doc>
   /**
    * Revokes access on all peers: matching sessions are authorized again, and matching JWTs that were issued earlier
    * expire. Resolves to a consistency token once this peer has applied it. Errors: YARROW_CONFIG_INVALID,
-   * YARROW_FOLLOWER, YARROW_REVOCATION_LIMIT.
+   * YARROW_FOLLOWER, YARROW_REVOCATION_LIMIT; YARROW_SPACE_AWAY or YARROW_SPACE_UNAVAILABLE, after it has revoked in
+   * the other spaces.
    */
   revoke(options?: RevokeOptions): Promise<string>;
   /**

@@ -1,7 +1,7 @@
 /**
  * A base identifies the state of a document that a caller has read. Its form is `incarnation.fingerprint.time`. The
  * first two parts identify the state on every peer. The time of the last change tells a peer where in its history to
- * look for it.
+ * look for it. The HTTP API may append a signature, which it checks itself.
  */
 import { YarrowError } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
@@ -19,7 +19,8 @@ export function formatBase({ incarnation, fingerprint, changedMs }: Base): strin
 
 /** Returns undefined for any other text, such as the id of a version. */
 export function parseBase(text: string): Base | undefined {
-  const [, incarnation, fingerprint, changedMs] = /^(\d{1,15})\.([0-9a-f]{32})\.(\d{1,15})$/.exec(text) ?? [];
+  const [, incarnation, fingerprint, changedMs] =
+    /^(\d{1,15})\.([0-9a-f]{32})\.(\d{1,15})(?:\.[\w-]{22})?$/.exec(text) ?? [];
   if (fingerprint === undefined) return undefined;
   return { incarnation: Number(incarnation), fingerprint, changedMs: Number(changedMs) };
 }

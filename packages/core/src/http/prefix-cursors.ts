@@ -5,7 +5,7 @@
  * Every encryption has a random nonce and the same length, so cursors cannot even be compared for equality. The key is
  * derived from the peer's identity key, so cursors survive a restart.
  */
-import { createCipheriv, createDecipheriv, createHash, randomBytes } from "node:crypto";
+import { createCipheriv, createDecipheriv, createHash, hkdfSync, randomBytes } from "node:crypto";
 import { YarrowError } from "@yarrow/protocol";
 
 const MARK = "p_";
@@ -49,6 +49,11 @@ export class CursorCipher {
     } catch (cause) {
       throw new YarrowError("YARROW_CURSOR_LOST", "the cursor was not issued by this peer", { cause });
     }
+  }
+
+  /** A key for another purpose, which also survives a restart. */
+  deriveKey(purpose: string): Uint8Array {
+    return new Uint8Array(hkdfSync("sha256", this.#secret(), "", purpose, 32));
   }
 
   #secret(): Buffer {

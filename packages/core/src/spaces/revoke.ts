@@ -4,12 +4,15 @@ import type { WaitOptions } from "../api/documents.ts";
 import type { RevokeOptions } from "../api/revoke.ts";
 import { checkRevocation } from "../revocations/records.ts";
 import { joinTokens, revocationTokens } from "../revocations/tokens.ts";
-import { requireAll } from "../scopes/combine.ts";
+import { listNames, requireAll } from "../scopes/combine.ts";
 import type { Outcome } from "../scopes/combine.ts";
 import { UNLISTED, spaceOf } from "../scopes/space-name.ts";
 import type { Audience, Directory } from "./directory.ts";
 
-/** It also reaches closed spaces, whose other peers may be open. `audience` only decides what an error reveals. */
+/**
+ * It also reaches closed spaces, whose other peers may be open. If an affected space is away or not running, it revokes
+ * in the others and then fails. `audience` only decides what an error reveals.
+ */
 export async function revokeInSpaces(
   directory: Directory,
   audience: Audience,
@@ -19,7 +22,10 @@ export async function revokeInSpaces(
   const record = checkRevocation(options, Date.now());
   const text = record.name ?? record.prefix ?? "";
   const spaces = directory.choices.filter((space) => space === UNLISTED || space.startsWith(text));
-  if (record.name !== undefined || spaceOf(text) !== undefined || spaces.length === 0)
+  const away = [...directory.listed.keys()].filter(
+    (space) => directory.listed.get(space) === "away" && space.startsWith(text),
+  );
+  if (record.name !== undefined || spaceOf(text) !== undefined || spaces.length + away.length === 0)
     return (directory.find(text) ?? directory.ofStoredName(text, undefined, audience)).peer.revoke(record);
   const revokeIn = async (space: string): Promise<Outcome<string>> => {
     try {
@@ -29,15 +35,29 @@ export async function revokeInSpaces(
       return { space, error };
     }
   };
-  return joinTokens(requireAll(await Promise.all(spaces.map(revokeIn))).map(({ value }) => value));
+  const outcomes = await Promise.all(spaces.map(revokeIn));
+  if (away.length > 0) outcomes.push({ space: listNames(away), error: hostedElsewhere(away) });
+  return joinTokens(requireAll(outcomes).map(({ value }) => value));
 }
 
-/** Waits in each running replica that the revocation covers. Errors: YARROW_CLUSTER_MISMATCH if there is none. */
+/**
+ * Waits in each replica that the revocation covers. Errors: YARROW_CLUSTER_MISMATCH if there is none;
+ * YARROW_SPACE_UNAVAILABLE if it may cover a space that is not running.
+ */
 export async function waitForRevocation(directory: Directory, token: string, options?: WaitOptions): Promise<void> {
   directory.assertOpen();
   const tokens = revocationTokens(token);
   const covered = directory.running().filter(({ peer }) => tokens.has(peer.status().clusterId));
+  // Only a running space can say which cluster it belongs to.
+  if (covered.length < tokens.size) for (const { name } of directory.hosted) directory.ofSpace(name, "operator");
   if (covered.length === 0)
     throw new YarrowError("YARROW_CLUSTER_MISMATCH", "the revocation covers no space that is running on this peer");
   await Promise.all(covered.map(({ peer }) => peer.waitFor(token, options)));
+}
+
+function hostedElsewhere(spaces: readonly string[]): YarrowError {
+  const first = spaces[0]!;
+  return new YarrowError("YARROW_SPACE_AWAY", `only other peers host ${listNames(spaces)}`, {
+    hint: `Revoke in each of these spaces at a peer that hosts it, for example with the prefix ${first}/.`,
+  });
 }

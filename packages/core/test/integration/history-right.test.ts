@@ -77,6 +77,36 @@ test("[APP6] requests about history get 403, and all others still work", async (
     expect([request, await statusOf(ask(...request))]).toEqual([request, status]);
 });
 
+test("[APP6] a write cannot test what an earlier state contained, unless the user has read that state", async () => {
+  const peer = await startPeer({ authorize: ({ token }) => ({ user: token, access: "write", history: false }) });
+  const [ann, bob] = [caller(peer, "ann"), caller(peer, "bob")];
+  const baseOf = async (ask, search) => {
+    const response = await ask("GET", `/documents/memo?${search}`);
+    await response.arrayBuffer();
+    return response.headers.get("yarrow-base");
+  };
+  const replace = async (ask, base, find) => {
+    const response = await ask("PATCH", `/documents/memo?format=replace&base=${base}`, { find, replace: `${find}!` });
+    return (await response.json()).code ?? response.status;
+  };
+  await peer.write("memo", `Public\n\n${WORD}`, { format: "markdown" });
+  const { base: ofBackend } = await peer.read("memo", { format: "markdown" });
+  const ofBob = await Promise.all(["format=markdown", "format=json"].map((search) => baseOf(bob, search)));
+  await peer.write("memo", "Public", { format: "markdown" });
+  const signature = (await baseOf(ann, "")).split(".").at(-1);
+
+  for (const base of [ofBackend, ...ofBob, `${ofBackend}.${signature}`]) {
+    for (const guess of [WORD, "OTHERWORD"]) {
+      expect(await replace(ann, base, guess)).toBe("YARROW_BASE_UNKNOWN");
+      const put = await ann("PUT", `/documents/memo?base=${base}`, `Public\n\n${guess}`, "text/markdown");
+      expect((await put.json()).code).toBe("YARROW_BASE_UNKNOWN");
+    }
+  }
+  for (const base of ofBob) expect(await replace(bob, base, "Public")).toBe(200);
+  expect((await peer.read("memo", { format: "markdown" })).content).toBe("Public!\n");
+  expect(await replace(ann, await baseOf(bob, ""), "Public")).toBe(200);
+});
+
 test("[APP6] a user cannot reach the history through a name for which they have the right", async () => {
   const peer = await startPeer({
     authorize: ({ name }) => ({ user: "ann", access: "manage", history: name.startsWith("own/") }),

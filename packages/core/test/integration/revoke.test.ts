@@ -1,4 +1,6 @@
 import { createPrivateKey } from "node:crypto";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { SignJWT } from "jose";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { createApplicationKey } from "../../src/auth/application-key.ts";
@@ -105,7 +107,7 @@ describe("[APP10] revocation", () => {
   });
 
   test("with spaces it reaches each affected space, and a space's records apply only to its names", async () => {
-    const hq = await start({ spaces: { a: {}, b: {}, c: "away" } });
+    const hq = await start({ spaces: { a: {}, b: {} } });
     const shop = await start({ spaces: { b: { peer: hq.url } } });
     const [ann, bob] = await Promise.all([sign("ann"), sign("bob")]);
     const tab = await syncedTab(shop, "b/plan", { token: ann });
@@ -120,8 +122,30 @@ describe("[APP10] revocation", () => {
     await until(() => tab.closes[0] === 4501);
     await shop.waitFor(await hq.revoke({ user: "bob", prefix: "b" }));
     expect([await probe(hq, bob, "/documents/a/x"), await probe(shop, bob, "/documents/b/x")]).toEqual([404, 401]);
-    await expect(hq.revoke({ prefix: "c/" })).rejects.toMatchObject({ code: "YARROW_SPACE_AWAY" });
     await expect(hq.space("a").revoke({ name: "b/x" })).rejects.toMatchObject({ code: "YARROW_SPACE_MISMATCH" });
+  });
+
+  test("it fails if an affected space is away, after it has revoked in the others", async () => {
+    const host = await start({ spaces: { a: {}, c1: "away", c2: "away" } });
+    const away = (message) => ({ code: "YARROW_SPACE_AWAY", message: expect.stringMatching(message) });
+    await expect(host.revoke({ user: "ann" })).rejects.toMatchObject(away(/^not done in c1, c2 .*; done in a$/));
+    expect(await probe(host, sign("ann"), "/documents/a/x")).toBe(401);
+    await expect(host.revoke({ prefix: "c" })).rejects.toMatchObject(away(/c1, c2/));
+    await expect(host.revoke({ prefix: "c1/" })).rejects.toMatchObject(away(/c1/));
+    await host.waitFor(await host.revoke({ prefix: "a" }));
+  });
+
+  test("revoking and waiting fail while an affected space is not running", async () => {
+    const [data, spaces] = [temporaryFolder(), { a: {}, b: {} }];
+    const before = await start({ data, spaces });
+    const token = await before.revoke({ user: "ann" });
+    await before.close();
+    writeFileSync(join(data, "spaces", "b", "yarrow.db"), "not a database".repeat(100));
+    const host = await start({ data, spaces });
+    const unavailable = { code: "YARROW_SPACE_UNAVAILABLE", message: expect.stringContaining("space b") };
+    await expect(host.waitFor(token)).rejects.toMatchObject(unavailable);
+    await expect(host.revoke({ user: "bob" })).rejects.toMatchObject(unavailable);
+    expect(await probe(host, sign("bob"), "/documents/a/x")).toBe(401);
   });
 
   test("a space may be named revoke", async () => {

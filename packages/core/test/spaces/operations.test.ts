@@ -219,7 +219,11 @@ describe("[SPC23] a host with spaces and unlisted documents", () => {
     expect(await BY_PREFIX.search(host, "no")).toEqual(["notes/a"]);
     const past = await host.at(new Date()).documents({ limit: 2 });
     expect(past.map(({ name }) => name)).toEqual(["notes/a", "one/a"]);
-    expect(host.cursor()).toBe(host.space("_unlisted").cursor());
+    const since = host.cursor();
+    expect(since).toBe(host.space("_unlisted").cursor());
+    const follow = async (prefix) => host.changes({ since, prefix })[Symbol.asyncIterator]().next();
+    await expect(follow(undefined)).rejects.toMatchObject(REQUIRED);
+    await expect(follow("one/")).rejects.toMatchObject({ code: "YARROW_CURSOR_LOST" });
   });
 
   it.each(Object.keys(EVERYWHERE))("runs %s in every replica", async (method) => {

@@ -3,13 +3,14 @@ import { DOCUMENT_BYTES_MAX } from "@yarrow/protocol";
 import { z } from "zod";
 import type { WriteResult } from "../../api/content.ts";
 import { decodeSavedText } from "../../base/text-decoding.ts";
-import { formatBase, parseBase } from "../../content/base.ts";
+import { formatBase, parseBase, unknownBase } from "../../content/base.ts";
 import { CONTENT_BYTES_MAX } from "../../content/limits.ts";
 import type { SourceOptions } from "../../content/peer-content.ts";
 import type { RenderedContent } from "../../content/content-work.ts";
 import { HttpError } from "../error-reply.ts";
 import { Reply, choice, flag, list, rawBody, route, text, waiting, whole } from "../route.ts";
 import type { BodySpec, RawBody, RouteContext } from "../route.ts";
+import { wasIssued } from "../signed-base.ts";
 
 export const MARKDOWN = "text/markdown";
 const TEXT = "text/plain";
@@ -131,11 +132,20 @@ function write(
   format: SourceOptions["format"],
 ): Promise<WriteResult> {
   const { content, name, body, query, expects, signal, principal } = context;
+  if (query.base !== undefined && !mayUseBase(context, query.base))
+    throw unknownBase(name, "without the right to history, an earlier base must come from your own read at this peer");
   const source = decodeBody(body);
   // UTF-16 without a byte-order mark is also valid UTF-8, with a NUL next to each ASCII character.
   if (format !== "text" && source.includes("\0"))
     throw new HttpError(400, 'the body contains NUL characters; if it is UTF-16, add "; charset=utf-16le" to its type');
   return content.writeSource(name, source, { ...query, format, expects, signal, principal });
+}
+
+/** The current state hides nothing, so its base may also come from another peer or user. */
+function mayUseBase(context: RouteContext<unknown, unknown>, base: string): boolean {
+  if (context.caller.history !== false || wasIssued(context, base)) return true;
+  const [given, current] = [parseBase(base), parseBase(currentBase(context) ?? "")];
+  return given !== undefined && given.incarnation === current?.incarnation && given.fingerprint === current.fingerprint;
 }
 
 /** A UTF-16 byte-order mark overrides the declared charset, as it does in browsers. */

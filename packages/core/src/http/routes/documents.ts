@@ -10,6 +10,7 @@ import { HttpError } from "../error-reply.ts";
 import { Reply, choice, flag, list, rawBody, route, text, waiting, whole } from "../route.ts";
 import { readableNames } from "./lineage.ts";
 import type { RouteContext } from "../route.ts";
+import { issueBase } from "../signed-base.ts";
 import {
   BASE_HEADER,
   MARKDOWN,
@@ -96,12 +97,15 @@ export const documentRoutes = {
         await waitForWrite(context, query.after, query.timeoutMs);
         await context.load?.(name, context.signal);
       }
-      if (isRichFormat(format)) return contentReply(await context.content.render(name, undefined, { root, format }));
+      if (isRichFormat(format)) {
+        const rendered = await context.content.render(name, undefined, { root, format });
+        return contentReply({ ...rendered, base: issueBase(context, rendered.base) });
+      }
       const base = currentBase(context);
       const detail = await peer.show(name, root !== undefined && kind !== undefined ? { as: { root, kind } } : {});
       if (detail === undefined || (detail.state === "deleted" && format !== "json")) throw notFound(name);
       headers["etag"] = etagOf(detail);
-      if (base !== undefined) headers[BASE_HEADER] = base;
+      if (base !== undefined) headers[BASE_HEADER] = issueBase(context, base);
       if (format === "update") return new Reply(200, { "content-type": UPDATE }, detail.update);
       if (format === "text") return new Reply(200, { "content-type": `${TEXT}; charset=utf-8` }, textOf(detail, root));
       const { update, ...rest } = detail;
