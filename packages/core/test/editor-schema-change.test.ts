@@ -53,7 +53,7 @@ it.each([
 });
 
 it.each([QUOTE, BOLD])("with enableContentCheck, it keeps %s and becomes read-only", async (content) => {
-  const onContentError = vi.fn();
+  const onContentError = vi.fn<() => void>();
   const { oldPage, oldDoc, newPage } = await openPages(content, { enableContentCheck: true, onContentError });
   await until(() => onContentError.mock.calls.length > 0);
   expect(oldPage.isEditable).toBe(false);
