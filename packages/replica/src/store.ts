@@ -129,6 +129,8 @@ export interface SnapshotRow {
   readonly update: Uint8Array | undefined;
 }
 
+export type SnapshotHeader = Pick<SnapshotRow, "sequence" | "stateVector">;
+
 export interface PendingRow {
   readonly id: number;
   /** Undefined when damaged. */
@@ -270,6 +272,8 @@ export interface Store {
   sweepDead(arrivedMs: number, limit: number): number;
 
   readSnapshot(document: DocumentId, incarnation: Incarnation, kind: SnapshotKind): SnapshotRow | undefined;
+  /** Reads a snapshot without its content, at a cost that does not depend on the content's size. */
+  readSnapshotHeader(document: DocumentId, incarnation: Incarnation, kind: SnapshotKind): SnapshotHeader | undefined;
   writeSnapshot(row: SnapshotRow & { readonly update: Uint8Array; readonly stateVector: Uint8Array }): void;
   deleteSnapshot(document: DocumentId, incarnation: Incarnation, kind: SnapshotKind): void;
 

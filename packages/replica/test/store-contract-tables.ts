@@ -293,6 +293,8 @@ export function otherTables(current: Current): void {
     expect(plain(store.readSnapshot(1, 1, "head"))).toEqual(plain(head));
     expect(plain(store.readSnapshot(1, 1, "base"))).toEqual(plain({ ...row, kind: "base", update: bytes(3) }));
     expect(store.readSnapshot(1, 3, "head")).toBeUndefined();
+    expect(plain(store.readSnapshotHeader(1, 1, "head"))).toEqual(plain({ sequence: 5, stateVector: bytes() }));
+    expect(store.readSnapshotHeader(1, 3, "head")).toBeUndefined();
     expect(plain(store.readCheckpoint(1))).toEqual({ sequence: 2, lattice: "bytes 2" });
     store.transaction(() => {
       store.deleteSnapshot(1, 1, "head");

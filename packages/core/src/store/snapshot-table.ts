@@ -3,7 +3,14 @@
  * applied.
  */
 import type { Incarnation } from "@yarrow/protocol";
-import type { ArrivalSequence, Checkpoint, DocumentId, SnapshotKind, SnapshotRow } from "@yarrow/replica";
+import type {
+  ArrivalSequence,
+  Checkpoint,
+  DocumentId,
+  SnapshotHeader,
+  SnapshotKind,
+  SnapshotRow,
+} from "@yarrow/replica";
 import { checked, checksumOf, mixSeed } from "./checksum.ts";
 import type { Command, Connection, Query } from "./connection.ts";
 import type { DamagedTable } from "./damaged-table.ts";
@@ -19,6 +26,7 @@ type StoredSnapshot = [
 export class SnapshotTable {
   readonly #damaged: DamagedTable;
   readonly #read: Query<StoredSnapshot>;
+  readonly #readHeader: Query<[sequence: number, checksum: number, stateVector: Buffer]>;
   readonly #write: Command;
   readonly #delete: Command;
   readonly #readCheckpoint: Query<[sequence: number, lattice: Buffer, checksum: number]>;
@@ -31,6 +39,8 @@ export class SnapshotTable {
     this.#read = connection.query(
       `SELECT sequence, state_vector_checksum, state_vector, content_checksum, content FROM snapshot ${where}`,
     );
+    // These columns precede the content in the row, so SQLite does not read the content's pages.
+    this.#readHeader = connection.query(`SELECT sequence, state_vector_checksum, state_vector FROM snapshot ${where}`);
     this.#write = connection.command(
       `INSERT OR REPLACE INTO snapshot
          (document, incarnation, kind, sequence, state_vector_checksum, state_vector, content_checksum, content)
@@ -57,6 +67,13 @@ export class SnapshotTable {
       stateVector: checked(stateVector, stateVectorChecksum, seed),
       update: checked(content, contentChecksum, seed),
     };
+  }
+
+  readHeader(document: DocumentId, incarnation: Incarnation, kind: SnapshotKind): SnapshotHeader | undefined {
+    const stored = this.#readHeader.get(document, incarnation, kind);
+    if (stored === undefined) return undefined;
+    const [sequence, checksum, stateVector] = stored;
+    return { sequence, stateVector: checked(stateVector, checksum, snapshotSeed(document, incarnation, sequence)) };
   }
 
   write(row: SnapshotRow & { readonly update: Uint8Array; readonly stateVector: Uint8Array }): void {

@@ -20,6 +20,7 @@ import type {
   LogSegment,
   PendingRow,
   Phase,
+  SnapshotHeader,
   SnapshotKind,
   SnapshotRow,
   HighWaterRow,
@@ -373,6 +374,10 @@ export class SqliteStore implements Store {
 
   readSnapshot(document: DocumentId, incarnation: Incarnation, kind: SnapshotKind): SnapshotRow | undefined {
     return this.#snapshots.read(document, incarnation, kind);
+  }
+
+  readSnapshotHeader(document: DocumentId, incarnation: Incarnation, kind: SnapshotKind): SnapshotHeader | undefined {
+    return this.#snapshots.readHeader(document, incarnation, kind);
   }
 
   writeSnapshot(row: SnapshotRow & { readonly update: Uint8Array; readonly stateVector: Uint8Array }): void {

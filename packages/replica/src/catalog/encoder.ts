@@ -6,6 +6,7 @@
  * Call only when nothing is staged, because the encoded content must be committed.
  */
 import { equalBytes, toHex } from "@yarrow/protocol";
+import type { Incarnation } from "@yarrow/protocol";
 import type { ReplicaConfig } from "../config.ts";
 import { joinUpdates } from "../document/join-updates.ts";
 import { decodeStateVector } from "../document/state-vector.ts";
@@ -14,7 +15,7 @@ import { scanUpdate } from "../document/scan-update.ts";
 import { SPARSE_ABOVE_BYTES } from "../document/stored-structs.ts";
 import { joinWithoutDeleted } from "../document/strip-deleted.ts";
 import { MERGED_LIMITS } from "../document/update-limits.ts";
-import type { Store } from "../store.ts";
+import type { DocumentId, SnapshotHeader, Store } from "../store.ts";
 import type { EncodeWork, WorkResult } from "../work/work.ts";
 import type { WorkQueue } from "../work/work-queue.ts";
 import type { Entry } from "./entry.ts";
@@ -132,11 +133,12 @@ export class Encoder {
     if (row === undefined || !entry.alive) return [];
     const parts: Uint8Array[] = [];
     let damage: string | undefined;
-    const head = this.#store.readSnapshot(row.id, entry.incarnation, "head");
+    const known = this.#knownHead(row.id, entry.incarnation, beyond);
+    const head = known === undefined ? this.#store.readSnapshot(row.id, entry.incarnation, "head") : undefined;
     if (head !== undefined && (head.update === undefined || head.stateVector === undefined))
       damage = "the head snapshot";
-    if (head?.update !== undefined && !isCovered(head.stateVector, beyond)) parts.push(head.update);
-    for (const logRow of readRows(this.#store, row, entry.incarnation, head?.sequence ?? 0)) {
+    if (head?.update !== undefined) parts.push(head.update);
+    for (const logRow of readRows(this.#store, row, entry.incarnation, (known ?? head)?.sequence ?? 0)) {
       if (logRow.segments === undefined) damage ??= `log row ${logRow.sequence}`;
       for (const segment of logRow.segments ?? []) {
         if (beyond === undefined || bringsNew(segment.update, beyond)) parts.push(segment.update);
@@ -160,6 +162,19 @@ export class Encoder {
   nextDeadline(): number {
     for (const answer of this.#answers.values()) return answer.usedAt + this.#config.answerIdleMs;
     return Number.POSITIVE_INFINITY;
+  }
+
+  /** The head snapshot's header, if the asker has all of its content. Most returning clients do, so it is not read. */
+  #knownHead(
+    document: DocumentId,
+    incarnation: Incarnation,
+    known: ReadonlyMap<number, number> | undefined,
+  ): SnapshotHeader | undefined {
+    if (known === undefined || known.size === 0) return undefined;
+    const header = this.#store.readSnapshotHeader(document, incarnation, "head");
+    return header?.stateVector !== undefined && covers(known, decodeStateVector(header.stateVector))
+      ? header
+      : undefined;
   }
 
   /**
@@ -202,10 +217,6 @@ function sizeOf(parts: readonly Uint8Array[]): number {
 
 function endsWith(bytes: Uint8Array, end: Uint8Array): boolean {
   return bytes.length >= end.length && equalBytes(bytes.subarray(bytes.length - end.length), end);
-}
-
-function isCovered(encoded: Uint8Array | undefined, by: ReadonlyMap<number, number> | undefined): boolean {
-  return encoded !== undefined && by !== undefined && covers(by, decodeStateVector(encoded));
 }
 
 function covers(known: ReadonlyMap<number, number>, clocks: ReadonlyMap<number, number>): boolean {

@@ -37,6 +37,7 @@ import type {
   LogSegment,
   PendingRow,
   Phase,
+  SnapshotHeader,
   SnapshotKind,
   SnapshotRow,
   HighWaterRow,
@@ -273,6 +274,11 @@ export class MemoryStore implements Store {
 
   readSnapshot(document: DocumentId, incarnation: Incarnation, kind: SnapshotKind): SnapshotRow | undefined {
     return this.#rows.snapshots.get(snapshotKey(document, incarnation, kind));
+  }
+
+  readSnapshotHeader(document: DocumentId, incarnation: Incarnation, kind: SnapshotKind): SnapshotHeader | undefined {
+    const row = this.#rows.snapshots.get(snapshotKey(document, incarnation, kind));
+    return row && { sequence: row.sequence, stateVector: row.stateVector };
   }
 
   writeSnapshot(row: SnapshotRow & { readonly update: Uint8Array; readonly stateVector: Uint8Array }): void {

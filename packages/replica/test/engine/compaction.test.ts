@@ -68,6 +68,21 @@ describe("compaction", () => {
     expect(again.of("verified")[0]!.report.equal).toBe(true);
   });
 
+  it("answers a client that has the whole snapshot without reading the snapshot's content", () => {
+    const { cluster, peer, writer } = written(20);
+    cluster.step(peer, { type: "compact", request: 1 });
+    cluster.run(10);
+    const tab = new Y.Doc();
+    Y.applyUpdate(tab, Y.encodeStateAsUpdate(writer.doc));
+    writer.type("later");
+    cluster.run(10);
+    const read = vi.spyOn(peer.store, "readSnapshot");
+    cluster.step(peer, { type: "attach", subscriber: 9_000, name: "n", stateVector: Y.encodeStateVector(tab) });
+    Y.applyUpdate(tab, peer.of("answer").at(-1).update);
+    expect(tab.getText("t").toString()).toBe(writer.text);
+    expect(read).not.toHaveBeenCalled();
+  });
+
   it("all of many documents, a few under way at once", () => {
     const cluster = new Cluster();
     const peer = cluster.add();
