@@ -1,7 +1,8 @@
 /**
  * Encodes the part of a document that a reader or peer is missing, from stored rows and without a Y.Doc. Small
  * documents, and those that only need concatenating, are encoded inline. The rest go to a worker. An answer is cached
- * by document version and state vector, and shared by all readers that wait for it.
+ * by document version and state vector, and shared by all readers that wait for it. Only one is encoded at a time for
+ * each document and state vector. Otherwise every keystroke during a rush on a large document would start another job.
  *
  * Call only when nothing is staged, because the encoded content must be committed.
  */
@@ -29,6 +30,14 @@ interface CachedAnswer {
   usedAt: number;
 }
 
+/** An answer that is being encoded. */
+interface RunningAnswer {
+  readonly version: string;
+  readonly waiters: Encoded[];
+  /** Readers that need a newer version. They ask again when this answer is done, and then share the next one. */
+  readonly latecomers: (() => void)[];
+}
+
 /** Longer state vectors are almost always unique, so their answers are not cached. */
 const CACHED_STATE_VECTOR_BYTES_MAX = 1024;
 
@@ -41,7 +50,7 @@ export class Encoder {
   /** Least recently used first. */
   readonly #answers = new Map<string, CachedAnswer>();
   #answerBytes = 0;
-  readonly #waiting = new Map<string, Encoded[]>();
+  readonly #running = new Map<string, RunningAnswer>();
 
   readonly #rebuild: (entry: Entry, damage: string) => boolean;
 
@@ -64,9 +73,9 @@ export class Encoder {
 
   /**
    * Encodes what a session or handle with this state vector is missing, with the whole delete set. Deleted content is
-   * left out unless `keepDeleted` is set.
+   * left out unless `keepDeleted` is set. Calls either `done` or, if the reader had to wait its turn, `askAgain`.
    */
-  answer(entry: Entry, stateVector: Uint8Array, now: number, done: Encoded): void {
+  answer(entry: Entry, stateVector: Uint8Array, now: number, done: Encoded, askAgain: () => void): void {
     // Most returning clients lack no struct, which the lattice shows without reading a row.
     if (covers(decodeStateVector(stateVector), entry.lattice.stateVector)) {
       return done(withoutStructs(entry.lattice.encodeDeleteSet()));
@@ -74,24 +83,27 @@ export class Encoder {
     if (stateVector.length > CACHED_STATE_VECTOR_BYTES_MAX) {
       return this.#encodeForReader(entry, stateVector, done);
     }
-    const version = `${entry.version} ${toHex(stateVector)} ${entry.name}`;
+    const question = `${toHex(stateVector)} ${entry.name}`;
+    const version = `${entry.version} ${question}`;
     const cached = this.#answers.get(version);
     if (cached !== undefined) {
       cached.usedAt = now;
       return done(cached.update);
     }
-    const waiting = this.#waiting.get(version);
-    if (waiting !== undefined) {
-      waiting.push(done);
-      return;
-    }
-    const waiters = [done];
-    this.#waiting.set(version, waiters);
+    const earlier = this.#running.get(question);
+    if (earlier?.version === version) return void earlier.waiters.push(done);
+    if (earlier !== undefined) return void earlier.latecomers.push(askAgain);
+    const running: RunningAnswer = { version, waiters: [done], latecomers: [] };
+    let isDone = false;
     this.#encodeForReader(entry, stateVector, (update) => {
-      this.#waiting.delete(version);
+      isDone = true;
+      this.#running.delete(question);
       if (update !== undefined) this.#keep(version, update, now);
-      for (const waiter of waiters) waiter(update);
+      for (const waiter of running.waiters) waiter(update);
+      for (const latecomer of running.latecomers) latecomer();
     });
+    // Recorded last, because an exception above must not leave later readers waiting for a job that never started.
+    if (!isDone) this.#running.set(question, running);
   }
 
   /**

@@ -400,13 +400,15 @@ export class Subscribers {
     const { id, name, stateVector } = question;
     const entry = this.#parts.catalog.entry(name, now);
     const { incarnation } = entry;
-    this.#parts.encoder.answer(entry, stateVector, now, (update) => {
+    const done = (update: Uint8Array | undefined): void => {
       if (this.#asker(question)?.incarnation !== incarnation) return;
       if (update === undefined) {
         return this.#evict(id, "quarantined", "YARROW_DOCUMENT_QUARANTINED", `${quote(name)} cannot be read`);
       }
       this.#parts.emit({ type: "answer", subscriber: id, name, incarnation, update });
-    });
+    };
+    const askAgain = (): void => this.#later(name, (then) => this.#answer(question, then));
+    this.#parts.encoder.answer(entry, stateVector, now, done, askAgain);
   }
 
   /** The subscriber to answer. Undefined if it has detached or attached again. */

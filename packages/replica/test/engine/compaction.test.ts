@@ -433,6 +433,33 @@ describe("joins of a large document", () => {
     expect(new Set(answers).size).toBe(1);
   });
 
+  it("are encoded twice, however many keystrokes arrive during the first job", () => {
+    const { cluster, peer, writer } = written(400, { inlineJoinBytes: 0 });
+    const jobs = [];
+    const answers = new Map();
+    const step = (...events) => {
+      for (const effect of peer.replica.step(events, cluster.now)) {
+        if (effect.type === "work") jobs.push(effect);
+        if (effect.type === "answer") answers.set(effect.subscriber, effect.update);
+      }
+    };
+    const attach = (subscriber) => ({ type: "attach", subscriber, name: "n", stateVector: Uint8Array.of(0) });
+    const typist = new Y.Doc();
+    step(attach(9_000));
+    typist.on("update", (update) => step({ type: "edit", subscriber: 9_000, update, principal: "" }));
+    for (let tab = 9_001; tab <= 9_010; tab++) {
+      typist.getText("other").insert(0, "x");
+      step(attach(tab));
+    }
+    for (const { work, job } of jobs) step({ type: "work-done", work, result: doWork(job) });
+    expect(jobs).toHaveLength(2);
+    for (let tab = 9_001; tab <= 9_010; tab++) {
+      const doc = new Y.Doc();
+      Y.applyUpdate(doc, answers.get(tab));
+      expect([doc.getText("t").toString(), doc.getText("other").length]).toEqual([writer.text, 10]);
+    }
+  });
+
   it("a new version is encoded again, and unused answers are released", () => {
     const { cluster, peer, writer } = written(400, { inlineJoinBytes: 0 });
     new Editor(cluster, peer, "n");
