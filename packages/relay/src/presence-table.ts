@@ -65,7 +65,7 @@ export interface KnownClient {
 
 /** Estimated memory per entry in addition to its text: the object and its slots in maps and queues. */
 const ENTRY_BYTES = 200;
-const INTERVAL_MS_PER_CLIENT = 0.5;
+const INTERVAL_MS_PER_CLIENT = 1;
 /** However large the states, every waiting client gets its turn within this many intervals, long before it expires. */
 const TURNS_MAX = 30;
 

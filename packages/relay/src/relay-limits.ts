@@ -76,8 +76,8 @@ export interface RelayConfig {
   /** Nesting depth of an awareness state. A deeper one counts as too large. */
   readonly presenceDepthMax: number;
   /**
-   * With more clients than this in a document, only each client's newest awareness state is sent, at intervals of half
-   * a millisecond per client. Joins and departures never wait.
+   * With more clients than this in a document, only each client's newest awareness state is sent, at intervals of a
+   * millisecond per client. Joins and departures never wait.
    */
   readonly presenceCrowd: number;
   /** The longest of those intervals. */
