@@ -154,6 +154,7 @@ export class SessionSockets {
     const id = this.#options.nextSubscriber();
     const own = shared === undefined && webSocket instanceof SessionWebSocket ? webSocket : undefined;
     if (webSocket instanceof SessionWebSocket || webSocket instanceof Channel) webSocket.user = grant?.user ?? "";
+    if (webSocket instanceof SessionWebSocket) webSocket.settled = this.#options.settled ?? webSocket.settled;
     own?.read("single");
     const isBridge = own?.isBridge ?? false;
     const { path, backsOff = false } = (webSocket instanceof Channel ? webSocket : own) ?? {};

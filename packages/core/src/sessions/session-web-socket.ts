@@ -4,6 +4,7 @@
  * large message counts against the upload budget while it arrives.
  */
 import type { Duplex, Writable } from "node:stream";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { WebSocket } from "ws";
 import { CLOSE_TIMEOUT_MS, SESSION_ANSWERS_UNREAD_MAX, SESSION_BUFFER_BYTES_MAX } from "../base/limits.ts";
 import { inTurn } from "../base/turns.ts";
@@ -22,6 +23,8 @@ export class SessionWebSocket extends WebSocket {
   backsOff = false;
   /** The user whose share of the upload budget this connection uses. */
   user = "";
+  /** Resolves when the engine has stored the messages received so far. */
+  settled: () => Promise<void> = nextTurn;
   #unreadAnswers = 0;
   #gate: FrameGate | undefined;
   /** Reading is paused by the gate (`#isStopped`) or by the upload budget (`#isWaiting`). */
@@ -106,13 +109,13 @@ export class SessionWebSocket extends WebSocket {
     this.pause();
   }
 
-  /** The message keeps its memory until the engine's next step has taken it. */
+  /** The message keeps its memory until it is stored. Otherwise messages would pile up behind a busy disk. */
   #endUpload(): void {
     const upload = this.#upload;
     if (upload === undefined) return;
     this.#upload = undefined;
     upload.complete();
-    setImmediate(() => upload.release());
+    void this.settled().then(() => upload.release());
     this.#resume();
   }
 

@@ -1,12 +1,15 @@
 import { once } from "node:events";
 import { request } from "node:http";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
 import { UPLOAD_STALL_MS, UPLOAD_WAIT_MS, UploadBudget, uploads } from "../../src/base/upload-budget.ts";
 import { Multiplexer } from "../../src/client/multiplexer.ts";
 import { Channel } from "../../src/sessions/channel.ts";
+import { write } from "../archive/archived.ts";
 import { startPeer, until } from "../peers.ts";
+import { slowDisk } from "../store/slow-disk.ts";
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
@@ -159,6 +162,23 @@ describe("a peer whose upload budget is full", () => {
     free();
     await sending;
     await until(() => peer.documents().some(({ name, bytes }) => name === "large" && bytes > 2 * MIB));
+    await until(() => uploads.bytes === 0);
+  });
+
+  it("[FAIR4] counts a WebSocket message until the disk has stored it", async () => {
+    const disk = slowDisk();
+    const { peer, update, isPaused, free } = await fullPeer();
+    await send(peer, update);
+    await isPaused();
+    // This commit shows the peer that its disk is slow, so it syncs the next one in the thread pool.
+    await write(peer, "small", "x");
+    disk.stall();
+    free();
+    await until(() => disk.stalled.length > 0);
+    await nextTurn();
+    await nextTurn();
+    expect(uploads.bytes).toBeGreaterThan(MIB);
+    disk.release();
     await until(() => uploads.bytes === 0);
   });
 
