@@ -1,6 +1,4 @@
 /** The rows of the comparison in which one heavy workload runs next to a user of another document. */
-import { randomBytes } from "node:crypto";
-import * as Y from "yjs";
 import { type Contender, type Server, baseline, yarrow } from "../contenders.ts";
 import { startCrowd } from "../crowd.ts";
 import { KeystrokeWriter, clockMs } from "../keystrokes.ts";
@@ -9,18 +7,19 @@ import { processorSeconds } from "../processor-time.ts";
 import { openRawClient } from "../raw-client.ts";
 import { peakResidentMB } from "../resident-memory.ts";
 import { makeScratch } from "../scratch.ts";
-import { pause, within } from "../waiting.ts";
+import { pause } from "../waiting.ts";
 import { type Bystander, openBystander } from "./bystander.ts";
 import type { CrowdAnswer, CrowdQuestion } from "./crowd-tabs.ts";
 import { type Line, atMost, byName } from "./lines.ts";
 import type { Row, Surroundings } from "./rows.ts";
 import { startSlowProxy } from "./slow-proxy.ts";
 import { writeLargeText } from "./typing.ts";
+import { UPLOAD_TIMEOUT_MS, fileOf, upload } from "./upload.ts";
+import type { UploadersQuestion } from "./uploaders.ts";
 
 const BYSTANDER = "worst delay in another document, ms";
 const LINK_BYTES_PER_SECOND = 128 * 1024;
 const MIB = 1024 * 1024;
-const UPLOAD_TIMEOUT_MS = 120_000;
 
 export const INTERFERENCE_ROWS: readonly Row[] = [
   {
@@ -160,9 +159,12 @@ async function measureUploads({ contenders, sizes: { share } }: Surroundings): P
         NODE_OPTIONS: `--import=data:text/javascript,process.constrainedMemory=()=>${512 * MIB}`,
       }),
   };
-  const measure = async (what: string, work: (url: string) => Promise<unknown>): Promise<Line[]> => {
+  const measure = async (what: string, load: Omit<UploadersQuestion, "url">): Promise<Line[]> => {
     const runs = await inTurn([limited], async ({ url, pids: [pid] }, bystander) => {
-      const { worstMs } = await bystander.during(() => work(url).then(() => pause(3_000 * share)));
+      await using uploaders = startCrowd<UploadersQuestion, object>("compare/uploaders", UPLOAD_TIMEOUT_MS);
+      const { worstMs } = await bystander.during(() =>
+        uploaders.ask({ ...load, url }).then(() => pause(3_000 * share)),
+      );
       return { worstMs, peakMB: peakResidentMB(pid!) };
     });
     return [
@@ -174,19 +176,13 @@ async function measureUploads({ contenders, sizes: { share } }: Surroundings): P
       { what: `${what}: ${BYSTANDER}`, found: byName(runs, ({ worstMs }) => worstMs) },
     ];
   };
-  const files = Array.from({ length: 4 }, () => fileOf(Math.ceil(30e6 * share)));
-  const unfinished = Buffer.alloc(Math.ceil(8 * MIB * share));
-  const begin = async (url: string, index: number): Promise<void> => {
-    const { socket } = await openRawClient(url, `unfinished/${index}`, () => {});
-    socket.send(unfinished, { fin: false });
-  };
   return [
-    ...(await measure(`four uploads of ${30 * share} MB`, (url) =>
-      Promise.all(files.map((file, index) => upload(url, `file/${index}`, file))),
-    )),
-    ...(await measure("100 unfinished uploads", (url) =>
-      Promise.all(Array.from({ length: 100 }, (_, index) => begin(url, index))),
-    )),
+    ...(await measure(`four uploads of ${30 * share} MB`, {
+      clients: 4,
+      bytes: Math.ceil(30e6 * share),
+      finishes: true,
+    })),
+    ...(await measure("100 unfinished uploads", { clients: 100, bytes: Math.ceil(8 * MIB * share), finishes: false })),
   ];
 }
 
@@ -213,21 +209,4 @@ async function inTurn<T>(
 
 function ours(what: string, value: number): Line {
   return { what, found: new Map([[yarrow.name, value]]) };
-}
-
-function fileOf(bytes: number): Uint8Array {
-  const doc = new Y.Doc();
-  doc.getMap("file").set("bytes", new Uint8Array(randomBytes(bytes)));
-  return Y.encodeStateAsUpdate(doc);
-}
-
-/** Sends an update to `url`, and resolves when a reader at `readUrl` has received it. */
-async function upload(url: string, name: string, update: Uint8Array, readUrl = url): Promise<void> {
-  let resolve = (): void => {};
-  const arrived = new Promise<void>((done) => (resolve = done));
-  const reader = await openRawClient(readUrl, name, ({ length }) => length > update.length / 2 && resolve());
-  const writer = await openRawClient(url, name, () => {});
-  writer.send([update]);
-  await within(arrived, UPLOAD_TIMEOUT_MS, `the upload of ${name}`);
-  await Promise.all([reader.close(), writer.close()]);
 }
