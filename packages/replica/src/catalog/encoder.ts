@@ -76,19 +76,22 @@ export class Encoder {
    * left out unless `keepDeleted` is set. Calls either `done` or, if the reader had to wait its turn, `askAgain`.
    */
   answer(entry: Entry, stateVector: Uint8Array, now: number, done: Encoded, askAgain: () => void): void {
-    // Most returning clients lack no struct, which the lattice shows without reading a row.
-    if (covers(decodeStateVector(stateVector), entry.lattice.stateVector)) {
-      return done(withoutStructs(entry.lattice.encodeDeleteSet()));
-    }
-    if (stateVector.length > CACHED_STATE_VECTOR_BYTES_MAX) {
+    // Most returning clients lack no struct, which the lattice shows without reading a row. They all get one answer.
+    const hasAll = covers(decodeStateVector(stateVector), entry.lattice.stateVector);
+    if (!hasAll && stateVector.length > CACHED_STATE_VECTOR_BYTES_MAX) {
       return this.#encodeForReader(entry, stateVector, done);
     }
-    const question = `${toHex(stateVector)} ${entry.name}`;
+    const question = `${hasAll ? "all" : toHex(stateVector)} ${entry.name}`;
     const version = `${entry.version} ${question}`;
     const cached = this.#answers.get(version);
     if (cached !== undefined) {
       cached.usedAt = now;
       return done(cached.update);
+    }
+    if (hasAll) {
+      const update = withoutStructs(entry.lattice.encodeDeleteSet());
+      this.#keep(version, update, now);
+      return done(update);
     }
     const earlier = this.#running.get(question);
     if (earlier?.version === version) return void earlier.waiters.push(done);

@@ -354,7 +354,7 @@ export class Subscribers {
     const count = (this.#sessionsByName.get(name) ?? 0) + by;
     if (count > 0) this.#sessionsByName.set(name, count);
     else this.#sessionsByName.delete(name);
-    this.#parts.interest.look(name, count > 0);
+    if (count === 0 || count === by) this.#parts.interest.look(name, count > 0);
   }
 
   /** Moves the subscribers of a deleted document to its new incarnation. */

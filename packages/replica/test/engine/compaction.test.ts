@@ -460,6 +460,19 @@ describe("joins of a large document", () => {
     }
   });
 
+  it("clients that lack only deletions share one answer until the document changes", () => {
+    const { cluster, peer, writer } = written(3);
+    const answerTo = (subscriber) => {
+      cluster.step(peer, { type: "attach", subscriber, name: "n", stateVector: Y.encodeStateVector(writer.doc) });
+      return peer.of("answer").at(-1).update;
+    };
+    expect(answerTo(9_000)).toBe(answerTo(9_001));
+    writer.doc.getText("t").delete(0, 5);
+    cluster.run(10);
+    const deletions = Y.decodeUpdate(answerTo(9_002)).ds.clients.get(writer.doc.clientID);
+    expect(deletions).toMatchObject([{ clock: 0, len: 5 }]);
+  });
+
   it("a new version is encoded again, and unused answers are released", () => {
     const { cluster, peer, writer } = written(400, { inlineJoinBytes: 0 });
     new Editor(cluster, peer, "n");
