@@ -9,7 +9,7 @@
 import { setImmediate } from "node:timers";
 
 /** Connections that begin or end in one turn of the event loop. Higher: longer pauses during a reconnection storm. */
-export const CONNECTIONS_PER_TURN_MAX = 128;
+export const CONNECTIONS_PER_TURN_MAX = 32;
 
 const waiting: (() => void)[] = [];
 let used = 0;
