@@ -131,6 +131,8 @@ export interface ImportState {
   readonly fence: readonly number[];
   /** An unvalidated Yjs update, encoding V1, with the whole document. Ignored if the incarnation is a deletion. */
   readonly update: Uint8Array;
+  /** An update with missing dependencies, which may become pending. */
+  readonly waiting?: Uint8Array | undefined;
   /** Merge even if the documents are unrelated. */
   readonly force: boolean;
   readonly expects?: Expected;

@@ -56,6 +56,8 @@ export {
 export { DIFFERENCE_LIMITS, MERGED_LIMITS } from "./document/update-limits.ts";
 export type { PastRecord } from "./history/past-record.ts";
 export { pastRecord } from "./history/past-record.ts";
+export type { SeparatedState } from "./history/separate-waiting.ts";
+export { separateWaiting } from "./history/separate-waiting.ts";
 export type { PreparedRevert, RevertEdit } from "./history/prepare-revert.ts";
 export { prepareRevert, revertEdit } from "./history/prepare-revert.ts";
 export type { Sender } from "./history/own-edit.ts";

@@ -31,7 +31,7 @@ export function defineCopy(command: Command, end: (code: ExitCode) => void): voi
 export function defineRename(command: Command, end: (code: ExitCode) => void): void {
   command.description(
     "Rename a document on all peers: write it under the new name, then delete the old one. Editors that have the old name " +
-      "open are disconnected, and edits that have not reached this peer yet are lost.",
+      "open are disconnected, and edits that other peers accept in the meantime are forwarded to the new name.",
   );
   define(command, "renamed", end);
   addHelp(

@@ -8,7 +8,9 @@
  *   r/<key>/<incarnation>/from/<key>/<incarnation>    the same fact, stored under the target
  *   r/<key>/<incarnation>/erased/all                  erase this incarnation, and whatever it was renamed to
  *   r/<key>/<incarnation>/erased/only                 erase only this incarnation
+ *   r/<key>/<incarnation>/waiting                     a kept version of it has updates with missing dependencies
  *   k/<key>/<version id>                              this version holds edits that a deletion had not seen
+ *   x/<version id>/<key>                              a user has removed this version under this name
  */
 import type { DocumentKey, Incarnation } from "@yarrow/protocol";
 import { RESERVED_PREFIX, decodeFence, documentKey } from "@yarrow/replica";
@@ -16,6 +18,7 @@ import type { ArrivalSequence, DocumentRow, Store } from "@yarrow/replica";
 
 export const LINEAGE_PREFIX = `${RESERVED_PREFIX}r/`;
 export const KEPT_PREFIX = `${RESERVED_PREFIX}k/`;
+const REMOVED_PREFIX = `${RESERVED_PREFIX}x/`;
 
 export type RecordStore = Pick<Store, "readDocument" | "readDocumentByKey" | "listDocuments">;
 
@@ -54,8 +57,21 @@ export function erasedRecord(erased: NamedIncarnation, reach: ErasureReach): str
   return `${LINEAGE_PREFIX}${pathOf(erased)}/erased/${reach}`;
 }
 
+export function waitingRecord(deleted: NamedIncarnation): string {
+  return `${LINEAGE_PREFIX}${pathOf(deleted)}/waiting`;
+}
+
 export function keptRecord(name: string, id: string): string {
   return `${KEPT_PREFIX}${documentKey(name)}/${id}`;
+}
+
+export function removedRecord(name: string, id: string): string {
+  return `${REMOVED_PREFIX}${id}/${documentKey(name)}`;
+}
+
+/** Whether a user has removed the version under any name. */
+export function wasEverRemoved(store: RecordStore, id: string): boolean {
+  return listAll(store, `${REMOVED_PREFIX}${id}/`).length > 0;
 }
 
 /** The records of a name, by incarnation in ascending order. */
@@ -80,7 +96,8 @@ export function readLineage(store: RecordStore, name: string): Map<Incarnation, 
 
 /** The key of the document that a record or a companion is about. */
 export function ownerKeyOf(reservedName: string): DocumentKey | undefined {
-  return /^[crk]\/([0-9a-f]{16})\//.exec(reservedName.slice(RESERVED_PREFIX.length))?.[1] as DocumentKey | undefined;
+  const path = reservedName.slice(RESERVED_PREFIX.length);
+  return /^(?:[crk]|x\/\w+)\/([0-9a-f]{16})(?:\/|$)/.exec(path)?.[1] as DocumentKey | undefined;
 }
 
 export function listAll(store: Pick<Store, "listDocuments">, prefix: string): DocumentRow[] {

@@ -14,6 +14,7 @@ import { incarnationOf, loadAlive } from "./read-stored.ts";
 
 const ROOT = "version";
 const KEY = "value";
+const WAITING_KEY = "waiting";
 
 /** In the fence of a version's companions, this id says that a user has removed the version. */
 export const REMOVED_MARK = 0;
@@ -26,11 +27,17 @@ export interface Description extends Omit<Version, "id" | "at" | "kept"> {
   readonly holder?: Incarnation | undefined;
   readonly scope?: string | undefined;
   readonly kept?: boolean;
+  /** Whether the version has a `waiting` update. */
+  readonly waits?: boolean;
 }
 
-export interface StoredVersion extends Description {
+export interface StoredVersion extends Description, VersionState {}
+
+interface VersionState {
   /** The document's whole state as a Yjs update V1, without deleted content. */
   readonly update: Uint8Array;
+  /** Kept edits that are not part of that state, because they depend on updates that it lacks. */
+  readonly waiting: Uint8Array | undefined;
 }
 
 export interface NewVersion {
@@ -82,29 +89,35 @@ export function versionSizes(store: Pick<Store, "readDocument" | "listDocuments"
 }
 
 /** The update that creates one of a version's two documents. Peers that write the same value write the same item. */
-export function encodeValue(value: Description | Uint8Array): Uint8Array {
+export function encodeValue(value: Description | Uint8Array, waiting?: Uint8Array): Uint8Array {
   const stored = value instanceof Uint8Array ? value : JSON.stringify(value);
   const doc = new Y.Doc();
   // The id lies above the marks in the fence.
-  doc.clientID = 2 ** 32 + createHash("sha256").update(stored).digest().readUIntBE(0, 6);
+  const hash = createHash("sha256").update(stored);
+  if (waiting !== undefined) hash.update(waiting);
+  doc.clientID = 2 ** 32 + hash.digest().readUIntBE(0, 6);
   doc.getMap(ROOT).set(KEY, stored);
+  if (waiting !== undefined) doc.getMap(ROOT).set(WAITING_KEY, new Uint8Array(waiting));
   return Y.encodeStateAsUpdate(doc);
 }
 
 export function decodeDescription(update: Uint8Array): Description | undefined {
-  const doc = new Y.Doc();
-  Y.applyUpdate(doc, update);
-  return parseDescription(doc.getMap(ROOT).get(KEY));
+  return parseDescription(decodeValues(update).get(KEY));
+}
+
+export function decodeState(update: Uint8Array): VersionState | undefined {
+  return stateIn(decodeValues(update));
 }
 
 export function readDescription(store: Store, name: string, id: string): Description | undefined {
-  return parseDescription(readValue(store, versionNames(name, incarnationOf(store, name), id).description));
+  return parseDescription(readValues(store, versionNames(name, incarnationOf(store, name), id).description)?.get(KEY));
 }
 
 export function readVersion(store: Store, name: string, id: string): StoredVersion | undefined {
   const description = isVersionId(id) ? readDescription(store, name, id) : undefined;
-  const update = description && readValue(store, versionNames(name, incarnationOf(store, name), id).state);
-  return update instanceof Uint8Array ? { ...description!, update } : undefined;
+  const values = description && readValues(store, versionNames(name, incarnationOf(store, name), id).state);
+  const state = values && stateIn(values);
+  return state && { ...description, ...state };
 }
 
 export function describeVersion(
@@ -124,8 +137,20 @@ export function readKnownVersion(store: Store, name: string, id: unknown): Store
   });
 }
 
-function readValue(store: Store, companion: string): unknown {
-  return loadAlive(store, companion)?.getMap(ROOT).get(KEY);
+function readValues(store: Store, companion: string): Y.Map<unknown> | undefined {
+  return loadAlive(store, companion)?.getMap(ROOT);
+}
+
+function decodeValues(update: Uint8Array): Y.Map<unknown> {
+  const doc = new Y.Doc();
+  Y.applyUpdate(doc, update);
+  return doc.getMap(ROOT);
+}
+
+function stateIn(values: Y.Map<unknown>): VersionState | undefined {
+  const [update, waiting] = [values.get(KEY), values.get(WAITING_KEY)];
+  if (!(update instanceof Uint8Array)) return undefined;
+  return { update, waiting: waiting instanceof Uint8Array ? waiting : undefined };
 }
 
 function parseDescription(json: unknown): Description | undefined {

@@ -14,6 +14,8 @@ export interface StateWrite {
   readonly fence?: readonly number[];
   /** The whole content. Without it, only the incarnation and the fence are merged. */
   readonly update?: Uint8Array;
+  /** An update with missing dependencies, which may become pending. */
+  readonly waiting?: Uint8Array | undefined;
   readonly expects?: Expected;
   /** Lineage records that are committed together with the state. */
   readonly records?: readonly string[];

@@ -3,12 +3,13 @@
  * revert is then applied as an ordinary edit.
  */
 import { isDate } from "node:util/types";
-import { YarrowError } from "@yarrow/protocol";
+import { YarrowError, isAlive } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
-import type { HistoryEntry, RevertEdit } from "@yarrow/replica";
+import type { HistoryEntry, RevertEdit, Store } from "@yarrow/replica";
 import type * as Y from "yjs";
 import type { HandleHost } from "../documents/document-handle.ts";
 import { DOCUMENTS_PAGE, DOCUMENTS_PAGE_MAX, HISTORY_PAGE, HISTORY_PAGE_MAX, TOGETHER_MS } from "../base/limits.ts";
+import type { NameLocks } from "../base/name-locks.ts";
 import type { ListOptions } from "../api/documents.ts";
 import { SingleEdit, checkWrite } from "../documents/single-edit.ts";
 import type { RunTask, TaskRunner } from "../engine/tasks.ts";
@@ -28,13 +29,15 @@ import type {
   RevertResult,
 } from "../api/history.ts";
 
-/** How many times a revert is attempted if the document keeps being deleted or recreated concurrently. */
+/** How many times a revert is prepared, because a missing document may be created in the meantime. */
 const REVERT_ATTEMPTS = 5;
 
 export interface PeerHistoryParts {
   readonly times: ArrivalTimes;
   readonly host: HandleHost;
   readonly tasks: TaskRunner;
+  readonly store: Store;
+  readonly locks: NameLocks;
   readonly assertOpen: () => void;
 }
 
@@ -82,27 +85,39 @@ export class PeerHistory {
     });
   }
 
-  /** Writes the edit that `prepare` computes. It is called again if the document has moved on or it returns nothing. */
+  /**
+   * Writes the edit that `prepare` computes. It is called again if the document was created meanwhile or it returns
+   * nothing. A revert never undoes a deletion or a rename that happens after it was requested.
+   */
   async applyRevert(
     name: string,
     options: RevertOptions,
     prepare: () => Promise<RevertEdit | { readonly state: "same" } | undefined>,
   ): Promise<RevertResult> {
-    checkWrite(this.#parts.host, name, options);
-    for (let attempt = 1; attempt <= REVERT_ATTEMPTS; attempt++) {
-      const prepared = await prepare();
-      options.signal?.throwIfAborted();
-      if (prepared === undefined) continue;
-      if (prepared.state === "same") {
-        await this.#checkExpectation(name, options);
-        return { changed: false, recreated: false };
+    const { host, store, locks, assertOpen } = this.#parts;
+    checkWrite(host, name, options);
+    const current = (): number => store.readDocument(name)?.incarnation ?? 0;
+    const requested = current();
+    const last = isAlive(requested) ? requested : requested + 1;
+    return locks.hold(name, options.signal, async (release) => {
+      for (let attempt = 1; attempt <= REVERT_ATTEMPTS; attempt++) {
+        const prepared = await prepare();
+        assertOpen();
+        options.signal?.throwIfAborted();
+        if (current() > last) break;
+        if (prepared === undefined) continue;
+        if (prepared.state === "same") {
+          await this.#checkExpectation(name, options);
+          return { changed: false, recreated: false };
+        }
+        const { update, incarnation, stateVector } = prepared;
+        const edit = { name, update, incarnation, stateVector, onCommitted: release };
+        const outcome = await SingleEdit.write(host, edit, options);
+        if (outcome.state === "kept") return { changed: true, recreated: !isAlive(incarnation) };
       }
-      const { update, incarnation, stateVector } = prepared;
-      const outcome = await SingleEdit.write(this.#parts.host, { name, update, incarnation, stateVector }, options);
-      if (outcome.state === "kept") return { changed: true, recreated: incarnation % 2 === 0 };
-    }
-    throw new YarrowError("YARROW_DOCUMENT_DELETED", `${name} kept being deleted or recreated during the revert`, {
-      hint: "Try again once that has stopped.",
+      throw new YarrowError("YARROW_DOCUMENT_DELETED", `${name} was deleted or renamed while it was being restored`, {
+        hint: "Repeat the request to recreate the document under this name.",
+      });
     });
   }
 

@@ -2,26 +2,19 @@
  * Rescues this peer's last state of each ended incarnation. It is merged into the document's new names. Where the
  * document was deleted instead, and the deleting peer had not seen all of it, it is kept as a version.
  */
-import { createHash } from "node:crypto";
-import { isAlive, toHex } from "@yarrow/protocol";
-import { MERGED_LIMITS, compareNames, contributionOf, decodeStateVector, encodeCopy } from "@yarrow/replica";
-import { endingOf, pastRecord, readEnded, scanUpdate, seenMarks, wasSeen } from "@yarrow/replica";
-import { VERSIONS_BYTES_MAX, VERSIONS_MAX } from "../base/limits.ts";
+import { isAlive } from "@yarrow/protocol";
+import { MERGED_LIMITS, compareNames, contributionOf, encodeCopy } from "@yarrow/replica";
+import { endingOf, readEnded, scanUpdate, separateWaiting, wasSeen } from "@yarrow/replica";
+import type { SeparatedState } from "@yarrow/replica";
 import { incarnationOf, readAlive } from "../companions/read-stored.ts";
-import { begunRecord, fenceOf, keptRecord, renamedRecords } from "../companions/records.ts";
+import { begunRecord, fenceOf, renamedRecords } from "../companions/records.ts";
 import type { NamedIncarnation } from "../companions/records.ts";
-import { encodeValue, versionNames, versionSizes } from "../companions/stored-version.ts";
+import { keep } from "./keep.ts";
 import { isFull } from "./planning.ts";
 import type { Planning, Progress } from "./planning.ts";
+import { includes, unlessSeen } from "./waiting.ts";
 
-const KEPT_LABEL = "Edits that the deletion had not seen";
-
-interface LastState extends NamedIncarnation {
-  readonly parts: readonly Uint8Array[];
-  readonly deleteSet: Uint8Array;
-  readonly clocks: ReadonlyMap<number, number>;
-  readonly fingerprint: string;
-}
+type LastState = NamedIncarnation & SeparatedState;
 
 export function planEdits(planning: Planning, { doneThrough, isOverdue }: Progress): void {
   const { store, row, lineages, plan } = planning;
@@ -38,10 +31,9 @@ export function planEdits(planning: Planning, { doneThrough, isOverdue }: Progre
     }
     const parts = readEnded(store, row, incarnation);
     if (parts.length === 0) continue;
-    const { deleteSet, stateVector, fingerprint } = pastRecord({ parts }, store.readClusterId()!);
-    const clocks = decodeStateVector(stateVector);
-    const last = { name: row.name, incarnation, parts, deleteSet, clocks, fingerprint: toHex(fingerprint) };
-    rescue(planning, last, wasSeen(fence, incarnation, clocks), isOverdue);
+    const last = { name: row.name, incarnation, ...separateWaiting(parts, store.readClusterId()!) };
+    const isSeen = wasSeen(fence, incarnation, last.clocks) && !unlessSeen(last.waiting, fence, incarnation);
+    rescue(planning, last, isSeen, isOverdue);
   }
 }
 
@@ -64,40 +56,13 @@ function rescue(planning: Planning, last: LastState, isSeen: boolean, isOverdue:
 function forward({ store, plan }: Planning, last: LastState, { name, incarnation }: NamedIncarnation): void {
   const target = readAlive(store, name)!;
   const covers = (update: Uint8Array): boolean => target.covers(contributionOf(scanUpdate(update, MERGED_LIMITS)));
-  if (last.parts.every(covers)) return;
+  const pending = (): Uint8Array[] => store.readPending(target.row.id).flatMap(({ segment }) => segment?.update ?? []);
+  const waiting = last.waiting && !includes(last.waiting, pending(), target) ? last.waiting : undefined;
+  if (waiting === undefined && last.parts.every(covers)) return;
   const update = encodeCopy(last.parts, last.deleteSet, store.readKeepDeleted() === "now");
-  if (covers(update)) return;
-  plan.writes.push({ name, incarnation, update });
+  if (waiting === undefined && covers(update)) return;
+  plan.writes.push({ name, incarnation, update, waiting });
   plan.atRisk = `they cannot be written to its new name, ${JSON.stringify(name)}`;
-}
-
-/** `force` keeps a state that was seen, too. */
-function keep({ store, plan }: Planning, last: LastState, deleted: NamedIncarnation, force = false): void {
-  const { name, incarnation } = deleted;
-  const row = store.readDocument(name)!;
-  if (!force && wasSeen(fenceOf(row), incarnation, last.clocks)) return;
-  const { fingerprint } = last;
-  const id = `v${createHash("sha256").update(`kept ${incarnation} ${fingerprint}`).digest("hex").slice(0, 24)}`;
-  const names = versionNames(name, incarnation, id);
-  if (incarnationOf(store, names.state) > 0 && incarnationOf(store, names.description) > 0) {
-    // The marks spare the peers that have a part of this state from keeping that part again.
-    if (!force) plan.writes.push({ name, incarnation: row.incarnation, fence: seenMarks(incarnation, last.clocks) });
-    return;
-  }
-  const state = new Uint8Array(encodeCopy(last.parts, last.deleteSet, false));
-  const sizes = [...versionSizes(store, name).values()];
-  if (sizes.length >= VERSIONS_MAX || sizes.reduce((sum, size) => sum + size, state.length) > VERSIONS_BYTES_MAX) {
-    plan.waits = true;
-    plan.atRisk = `${JSON.stringify(name)} has reached the limit for versions; remove one to keep them`;
-    return;
-  }
-  const [bytes, atMs] = [state.length, Date.now()];
-  const description = { label: KEPT_LABEL, by: undefined, atMs, fingerprint, bytes, incarnation, kept: true };
-  plan.writes.push(
-    { name: names.state, incarnation: 1, update: encodeValue(state) },
-    { name: names.description, incarnation: 1, update: encodeValue(description), records: [keptRecord(name, id)] },
-  );
-  plan.atRisk = "they cannot be saved as a version";
 }
 
 /** Two sites have renamed the document in a circle, so no name has it. Every peer gives it the first free one. */

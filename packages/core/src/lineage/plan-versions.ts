@@ -9,7 +9,7 @@ import type { Incarnation } from "@yarrow/protocol";
 import { documentKey } from "@yarrow/replica";
 import type { Store } from "@yarrow/replica";
 import { incarnationOf } from "../companions/read-stored.ts";
-import { fenceOf, keptRecord } from "../companions/records.ts";
+import { fenceOf, keptRecord, wasEverRemoved } from "../companions/records.ts";
 import type { NamedIncarnation } from "../companions/records.ts";
 import { REMOVED_MARK, encodeValue, holderOf, movedMark, readDescription } from "../companions/stored-version.ts";
 import { scopeOf, versionNames } from "../companions/stored-version.ts";
@@ -63,6 +63,8 @@ type IsRemoved = (place: NamedIncarnation, id: string) => boolean;
 function removalsUpstream({ store, reader }: Planning): IsRemoved {
   const sources = new Map<string, NamedIncarnation[]>();
   return (place, id) => {
+    // The search below takes longer with every rename, so it runs only for the rare version that it can find.
+    if (!wasEverRemoved(store, id)) return false;
     const key = idOf(place);
     if (!sources.has(key)) sources.set(key, reader.sourcesOf([place]));
     const abouts = sources.get(key)!.map(({ name, incarnation }) => versionNames(name, incarnation, id).description);

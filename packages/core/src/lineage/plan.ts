@@ -13,6 +13,7 @@ import { planClaims } from "./plan-claims.ts";
 import { planEdits } from "./plan-edits.ts";
 import { planErasures } from "./plan-erasures.ts";
 import { planEarlyCopy, planVersions } from "./plan-versions.ts";
+import { planWaiting } from "./plan-waiting.ts";
 import type { Plan, Planning, Progress } from "./planning.ts";
 
 export const TASKS = { plan: snapshotTask(plan), planEarlyCopy: snapshotTask(planEarlyCopy) };
@@ -34,6 +35,7 @@ export function plan(store: Store, name: string, progress: Progress): Plan {
   const versions = planning.lineages.size === 0 ? [] : readHeldVersions(planning);
   planErasures(planning, versions);
   planEdits(planning, progress);
+  planWaiting(planning, versions);
   planClaims(planning, versions);
   planVersions(planning, versions);
   return result;

@@ -40,5 +40,7 @@ export interface Planning {
 const PLAN_BYTES = 16 * 1024 * 1024;
 
 export function isFull({ writes }: Plan): boolean {
-  return writes.reduce((bytes, { update }) => bytes + (update?.length ?? 0), 0) >= PLAN_BYTES;
+  return (
+    writes.reduce((sum, { update, waiting }) => sum + (update?.length ?? 0) + (waiting?.length ?? 0), 0) >= PLAN_BYTES
+  );
 }

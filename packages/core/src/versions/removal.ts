@@ -2,6 +2,7 @@
 import { isAlive } from "@yarrow/protocol";
 import type { Store } from "@yarrow/replica";
 import { incarnationOf } from "../companions/read-stored.ts";
+import { removedRecord } from "../companions/records.ts";
 import { REMOVED_MARK, versionNames } from "../companions/stored-version.ts";
 import type { StateWrite } from "../documents/merge-state.ts";
 
@@ -15,5 +16,6 @@ export function removalOf(store: Pick<Store, "readDocument">, name: string, id: 
     name: companion,
     incarnation: incarnation + 1,
     fence: [REMOVED_MARK],
+    records: [removedRecord(name, id)],
   }));
 }

@@ -2,7 +2,7 @@
 import { YarrowError, isAlive, toHex } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import { MERGED_LIMITS, contentDigest, contributionOf, encodeCopy } from "@yarrow/replica";
-import { readRoots, revertEdit, scanUpdate } from "@yarrow/replica";
+import { mergeUpdates, readRoots, revertEdit, scanUpdate } from "@yarrow/replica";
 import type { RevertEdit, Store } from "@yarrow/replica";
 import type { PastDetail, PastOptions } from "../api/history.ts";
 import type { Version } from "../api/versions.ts";
@@ -47,7 +47,7 @@ function list(store: Store, name: string): Version[] {
 }
 
 function show(store: Store, name: string, id: string, as: PastOptions["as"]): PastDetail {
-  const { update, atMs, incarnation, fingerprint } = readKnownVersion(store, name, id);
+  const { update, waiting, atMs, incarnation, fingerprint } = readKnownVersion(store, name, id);
   const deleteSet = deleteSetOf(update);
   return {
     name,
@@ -57,7 +57,7 @@ function show(store: Store, name: string, id: string, as: PastOptions["as"]): Pa
     fingerprint,
     contentDigest: contentDigest([update], deleteSet),
     roots: { ...readRoots([update], deleteSet, as) },
-    update,
+    update: waiting === undefined ? update : mergeUpdates([update, waiting]),
     whole: true,
     changedAt: undefined,
     firstAt: undefined,

@@ -4,6 +4,8 @@ import * as Y from "yjs";
 import { exportStates } from "../../src/backup/export-documents.ts";
 import { showArchived } from "../../src/archive/show-archived.ts";
 import { ArrivalTimes } from "../../src/history/arrival-times.ts";
+import { plan } from "../../src/lineage/plan.ts";
+import { SqliteStore } from "../../src/store/sqlite-store.ts";
 import { startTenants, write } from "../http/prefix-tenants.ts";
 import { startLine, startPeer, temporaryFolder, until } from "../peers.ts";
 import { append, byName, call, cut, edit, filesWith, synced, tab, textOf } from "../versions/helpers.ts";
@@ -69,6 +71,23 @@ describe("a rename", () => {
     expect(await labelsOf(here, "b")).toEqual(["secret"]);
     await heal();
     for (const peer of [here, there]) await expect.poll(() => labelsOf(peer, "b")).toEqual([]);
+  });
+
+  it("[LIN1] reads no more for the tenth name of a document than for the second", async () => {
+    const stores = vi.spyOn(SqliteStore.prototype, "recordBoot");
+    const peer = await startPeer();
+    await append(peer, "0", "text");
+    await peer.saveVersion("0", { label: "first" });
+    const [store] = stores.mock.contexts;
+    const reads = vi.spyOn(store, "listDocuments");
+    const counts = [];
+    for (let step = 1; step < 10; step++) {
+      await peer.rename(String(step - 1), String(step));
+      reads.mockClear();
+      plan(store, String(step), { doneThrough: 0, isOverdue: false });
+      counts.push(reads.mock.calls.length);
+    }
+    expect(counts.at(-1)).toBe(counts[0]);
   });
 
   it("[LIN2] in a circle at two sites leaves one document, with its version", async () => {
@@ -223,6 +242,67 @@ describe("a deletion", () => {
   });
 });
 
+describe("an update that waits for its base", () => {
+  /** Returns the updates that append each word to the peer's document "a". Each depends on the one before. */
+  async function typeOffline(peer, ...words) {
+    const doc = new Y.Doc();
+    Y.applyUpdate(doc, (await peer.show("a"))?.update ?? Uint8Array.of(0, 0));
+    const updates = [];
+    doc.on("update", (update) => updates.push(update));
+    for (const word of words) doc.getText("body").insert(doc.getText("body").length, word);
+    return updates;
+  }
+  const keptTexts = async (peer) =>
+    Promise.all(
+      (await peer.keptEdits()).map(async ({ name, id }) => (await peer.openVersion(name, id)).roots.body?.value),
+    );
+
+  it("[LIN8] follows renames, also back to a former name, and is applied when the base arrives", async () => {
+    const peer = await startPeer({ authors: true });
+    await append(peer, "a", "base", "ann");
+    const [first, second] = await typeOffline(peer, " first", " second");
+    await peer.importUpdate("a", second, { principal: "bob" });
+    for (const [from, to] of ["ab", "ba", "ac"]) await peer.rename(from, to);
+    await peer.importUpdate("c", first, { principal: "ann" });
+    expect(await authorsOf(peer, "c")).toEqual([
+      ["base first", "ann"],
+      [" second", "bob"],
+    ]);
+  });
+
+  it.each([
+    ["rename", (peer) => peer.rename("a", "b"), "base first second", []],
+    ["deletion", (peer) => peer.delete("a"), "", ["base first second"]],
+    ["rename and deletion", (peer) => peer.rename("a", "b").then(() => peer.delete("b")), "", ["base first second"]],
+  ])("[LIN8] joins a base that only the site of the %s had", async (_what, end, renamed, kept) => {
+    const { here, there, heal } = await startApart();
+    const [first, second] = await typeOffline(here, " first", " second");
+    await here.importUpdate("a", first);
+    await there.importUpdate("a", second);
+    await end(here);
+    await heal();
+    for (const peer of [here, there])
+      await expect.poll(async () => [await textOf(peer, "b"), await keptTexts(peer)]).toEqual([renamed, kept]);
+  });
+
+  it("[LIN8] is kept with its bytes if no peer has the base, until an erasure", async () => {
+    const data = temporaryFolder();
+    const peer = await startPeer({ data });
+    const [first, second] = await typeOffline(peer, "first", " TOPSECRET");
+    await peer.importUpdate("a", second);
+    await peer.rename("a", "b");
+    const reported = new Promise((resolve) => peer.on("kept", resolve));
+    await peer.delete("b");
+    const { name, id, label } = await reported;
+    expect([name, label]).toEqual(["b", expect.stringContaining("wait for missing updates")]);
+    const { doc } = await peer.openVersion(name, id);
+    Y.applyUpdate(doc, first);
+    expect(doc.getText("body").toJSON()).toBe("first TOPSECRET");
+    await peer.erase("b");
+    expect(filesWith(data, "TOPSECRET")).toEqual([]);
+  });
+});
+
 describe("an erasure", () => {
   it("[LIN4] reaches former names on every peer and in the archive, but not their new documents", async () => {
     const url = `file://${temporaryFolder()}`;
@@ -347,6 +427,20 @@ it("[LIN3] a full export carries kept edits, and leaves no rename pending", asyn
 
 describe("a restore", () => {
   const markdown = { format: "markdown" };
+
+  it("[LIN9] finishes before a later rename, and does not undo an earlier rename or a later deletion", async () => {
+    const peer = await startPeer();
+    await append(peer, "a", "first");
+    const { id } = await peer.saveVersion("a", { label: "first" });
+    await append(peer, "a", " second");
+    await Promise.all([peer.restoreVersion("a", id), peer.rename("a", "b")]);
+    expect([namesOf(peer), await textOf(peer, "b")]).toEqual([["b"], "first"]);
+    await append(peer, "b", " third");
+    const [, reverted] = await Promise.allSettled([peer.rename("b", "c"), peer.revert("b", -0.1)]);
+    const [restored] = await Promise.allSettled([peer.restoreVersion("c", id), peer.delete("c")]);
+    const codes = [reverted, restored].map(({ reason }) => reason?.code);
+    expect([codes, namesOf(peer)]).toEqual([["YARROW_DOCUMENT_DELETED", "YARROW_DOCUMENT_DELETED"], []]);
+  });
 
   it("[HIS10] leaves equal and similar paragraphs in place after the document was deleted and restored", async () => {
     const { here, there, heal, prepared } = await startApart({}, async (peer) => {

@@ -1,13 +1,14 @@
 /** Loading and revocation in the fault test; see README.md. */
 import { expect, it, vi } from "vitest";
+import { IS_FULL_RUN } from "../../../../scripts/test/rounds.ts";
 import { Revocations } from "../../src/revocations/revocations.ts";
 import { OPERATIONS } from "./operations.ts";
-import { Run, runSeed } from "./run.ts";
+import { Run, SHORT, runSeed } from "./run.ts";
 
 const named = (name) => OPERATIONS.find((operation) => operation.name === name);
 
 it("[APP9] [APP10] random operations and faults with an application", async () => {
-  await expect(runSeed(8)).resolves.toBeUndefined();
+  await expect(runSeed(8, IS_FULL_RUN ? {} : SHORT)).resolves.toBeUndefined();
 });
 
 it("[APP9] an erasure of an unloaded name reaches a site that has loaded, edited and renamed it", async () => {

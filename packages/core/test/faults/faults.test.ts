@@ -4,22 +4,23 @@ import { IS_FULL_RUN } from "../../../../scripts/test/rounds.ts";
 import { Reconciler } from "../../src/lineage/reconciler.ts";
 import { check } from "./checks.ts";
 import { OPERATIONS } from "./operations.ts";
-import { Run, runSeed, sweep } from "./run.ts";
+import { Run, SHORT, runSeed, sweep } from "./run.ts";
 
 const named = (name) => OPERATIONS.find((operation) => operation.name === name);
 const PLACE = { group: "plain", name: "a", other: "b" };
+const LENGTH = IS_FULL_RUN ? {} : SHORT;
 
-it.each(IS_FULL_RUN ? [1, 2, 3, 4, 5, 6] : [1, 3])(
+it.each(IS_FULL_RUN ? [1, 2, 3, 4, 5, 6] : [3])(
   "[FLT1] random operations and faults lose, double and misattribute nothing (seed %i)",
   async (seed) => {
-    await expect(runSeed(seed)).resolves.toBeUndefined();
+    await expect(runSeed(seed, LENGTH)).resolves.toBeUndefined();
   },
 );
 
 it.each(
   (IS_FULL_RUN ? OPERATIONS : [named("rename")]).map((operation, index) => [operation.name, operation, index + 1]),
 )("[FLT1] a stop after any commit of an operation loses nothing: %s", async (_name, operation, seed) => {
-  await expect(sweep(operation, seed)).resolves.toBeUndefined();
+  await expect(sweep(operation, seed, LENGTH)).resolves.toBeUndefined();
 });
 
 describe("the checks of the fault test", () => {

@@ -14,7 +14,7 @@ if (!Number.isSafeInteger(first) || !(hours >= 0)) {
 const endMs = Date.now() + hours * 3_600_000;
 let [seed, failed] = [first, 0];
 do {
-  await runSeed(seed, hours === 0 ? console.log : undefined).catch((error) => {
+  await runSeed(seed, { print: hours === 0 ? console.log : undefined }).catch((error) => {
     failed++;
     console.error(`Seed ${seed} failed.\n${error.message}\n`);
   });

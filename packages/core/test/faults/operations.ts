@@ -1,10 +1,11 @@
 /**
- * What users do in a fault test. An operation gets a step (`peer`, `name`, `other`, `user`, `group`, `random`, `ledger`)
- * and returns the call to make, or nothing if it does not apply. The call may be repeated at any peer.
+ * What users do in a fault test. An operation gets a step (`sites`, `peer`, `name`, `other`, `user`, `group`, `random`,
+ * `ledger`) and returns the call to make, or nothing if it does not apply. The call may be repeated at any peer.
  *
  * Erasures happen only in the group "secret", because they also discard concurrent edits. That keeps the check for
  * losses exact in the group "plain". `needsQuiet` says that the ledger must know exactly what the peer has.
  */
+import * as Y from "yjs";
 import { APPLICATION_OPERATIONS } from "./application.ts";
 import { moveTyping, writeOften } from "./content.ts";
 import { textAt, textOfVersion, wordsIn } from "./ledger.ts";
@@ -27,6 +28,8 @@ export const OPERATIONS = [
   { name: "delete", weight: 2, group: "plain", needsQuiet: true, prepare: deleteDocument },
   { name: "erase", weight: 2, group: "secret", needsQuiet: true, prepare: erase },
   ...APPLICATION_OPERATIONS,
+  { name: "rename with a pending update", weight: 0, ...withPending(rename) },
+  { name: "delete with a pending update", weight: 0, ...withPending(deleteDocument) },
 ];
 
 export function type({ name, user, group, random, ledger }) {
@@ -146,6 +149,29 @@ function rename({ name, other, group, ledger }) {
 async function deleteDocument({ peer, name, ledger }) {
   ledger.remove(wordsIn(await textAt(peer, name)));
   return () => peer.delete(name);
+}
+
+/** Posts one update at a disconnected site and the next one here, where it must wait. Then it ends the document. */
+function withPending(prepareEnding) {
+  const prepare = async (step) => {
+    const { sites, peer, name, user, group, ledger } = step;
+    const far = sites.all.find((site) => site.isCut && site.peer !== peer)?.peer;
+    const [here, there] = [await peer.show(name), await far?.show(name)];
+    if (here?.state !== "alive" || here.incarnation !== there?.incarnation) return undefined;
+    const end = await prepareEnding(step);
+    const doc = new Y.Doc();
+    const text = doc.getText("text");
+    return async () => {
+      for (const at of [far, peer]) {
+        const [word, before] = [ledger.newWord(user, group), Y.encodeStateVector(doc)];
+        text.insert(text.length, `${word} `);
+        await at.importUpdate(name, Y.encodeStateAsUpdate(doc, before), { principal: user });
+        ledger.acknowledge(word);
+      }
+      await end(peer);
+    };
+  };
+  return { group: "plain", needsQuiet: true, prepare };
 }
 
 async function erase({ peer, name, group, ledger }) {

@@ -8,6 +8,8 @@ import { Random } from "./random.ts";
 import { Sites } from "./sites.ts";
 
 const STEPS = 70;
+/** The short forms, for a plain `npm test`. */
+export const SHORT = { steps: 20, commits: 2 };
 const USERS = ["ann", "bob", "cyd"];
 /** The refusals that users can meet without a fault of the product. */
 const EXPECTED = /^YARROW_(DOCUMENT_(NOT_FOUND|EXISTS|DELETED)|VERSION_NOT_FOUND|BASE_UNKNOWN|FOLLOWER|LOAD_FAILED)$/;
@@ -68,7 +70,7 @@ export class Run {
     const [name, other] = [place.name, place.other].map((one) => `${sites.prefix}${place.group}/${one}`);
     this.names.add(name).add(other);
     if (operation.needsQuiet) await sites.settle();
-    const step = { peer: site.peer, application, name, other, user: random.pick(USERS), group: place.group };
+    const step = { sites, peer: site.peer, application, name, other, user: random.pick(USERS), group: place.group };
     const wordsBefore = ledger.words.size;
     const attempt = async (at, call) => {
       const outcome = await outcomeOf(at, call);
@@ -99,18 +101,18 @@ export class Run {
   }
 }
 
-export function runSeed(seed, print?) {
+export function runSeed(seed, { print, steps = STEPS } = {}) {
   const run = new Run(seed, print);
   return run.verify(async () => {
     for (const group of ["plain", "secret"])
       await run.perform(OPERATIONS[0], run.sites.all[0], { group, name: "a", other: "b" });
     await run.sites.settle();
-    for (let step = 0; step < STEPS; step++) await (run.random.chance(0.2) ? fault(run) : randomOperation(run));
+    for (let step = 0; step < steps; step++) await (run.random.chance(0.2) ? fault(run) : randomOperation(run));
   });
 }
 
 /** Stops the operation after its n-th commit for every n, and then the peer that was cut off meanwhile. */
-export function sweep(operation, seed) {
+export function sweep(operation, seed, { commits: commitsMax = Number.POSITIVE_INFINITY } = {}) {
   const run = new Run(operation.needsApplication ? 2 * seed : seed);
   const [here, , there] = run.sites.all;
   const [typing, saving] = [
@@ -118,7 +120,7 @@ export function sweep(operation, seed) {
     { name: "save a version", prepare: saveVersion },
   ];
   const steps = async () => {
-    for (let commits = 1, isStopped = true; isStopped; commits++) {
+    for (let commits = 1, isStopped = true; isStopped && commits <= commitsMax; commits++) {
       const place = { group: operation.group ?? "plain", name: `a${commits}`, other: `b${commits}` };
       for (const setUp of [typing, saving, typing]) await run.perform(setUp, here, place);
       await run.sites.settle();

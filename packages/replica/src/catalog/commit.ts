@@ -14,7 +14,7 @@ import type { FingerprintKey } from "../document/fingerprint.ts";
 import { toBytes } from "../document/fingerprint.ts";
 import { asRefusal } from "../quarantine/isolation.ts";
 import type { SetTree } from "../set-tree/set-tree.ts";
-import type { DocumentRow, Store } from "../store.ts";
+import type { DocumentRow, LogSegment, Store } from "../store.ts";
 import { StoreFailedError, StoreFullError } from "../store.ts";
 import type { Catalog } from "./catalog.ts";
 import type { Entry } from "./entry.ts";
@@ -70,7 +70,7 @@ function writeChange(parts: CommitParts, change: StagedChange): DocumentRow {
   const { entry } = change;
   const row = entry.row ?? store.createDocument(entry.name, entry.key);
   // A new document has no earlier incarnation to end.
-  if (change.moved && entry.row !== undefined) endIncarnation(store, row);
+  if (change.moved && entry.row !== undefined) endIncarnation(store, row, change.stranded, arrivedMs);
   let { lastSequence } = row;
   let rowBytes = 0;
   if (change.segments.length > 0 || change.moved) {
@@ -141,8 +141,12 @@ export function isErasure({ entry, fromIncarnation }: StagedChange): boolean {
   return fromIncarnation > 0 && lastErasure(entry.incarnation) > fromIncarnation;
 }
 
-/** The ended incarnation's rows stay for the history window. Only its pending updates and checkpoint are removed. */
-function endIncarnation(store: Store, row: DocumentRow): void {
+/**
+ * The ended incarnation's rows stay for the history window, and its stranded updates become the last of them. That row
+ * has the time of the deletion, so no point-in-time read includes it.
+ */
+function endIncarnation(store: Store, row: DocumentRow, segments: readonly LogSegment[], arrivedMs: number): void {
+  if (segments.length > 0) store.appendLog({ document: row.id, incarnation: row.incarnation, arrivedMs, segments });
   store.clearPending(row.id);
   store.deleteCheckpoint(row.id);
 }

@@ -6,7 +6,7 @@ import type { Broadcast, Incarnation, Segment, YarrowError } from "@yarrow/proto
 import type { Contribution } from "../document/contribution.ts";
 import type { LinkId, RequestId, SubscriberId } from "../event.ts";
 import type { LogSegment } from "../store.ts";
-import type { Entry } from "./entry.ts";
+import type { Entry, PendingSegment } from "./entry.ts";
 
 /** The outcome of one edit by a subscriber. */
 export interface StagedEdit {
@@ -35,6 +35,7 @@ export interface WrittenEdit {
 export class StagedChange {
   readonly entry: Entry;
   readonly fromIncarnation: Incarnation;
+  readonly #fromPending: readonly PendingSegment[];
   #segments: LogSegment[] = [];
   #segmentBytes = 0;
   /** Pending segments that this batch unblocked, with their contributions. */
@@ -64,6 +65,7 @@ export class StagedChange {
   constructor(entry: Entry) {
     this.entry = entry;
     this.fromIncarnation = entry.incarnation;
+    this.#fromPending = entry.pending;
   }
 
   /** Accepted updates: the log row. */
@@ -83,6 +85,14 @@ export class StagedChange {
 
   get moved(): boolean {
     return this.entry.incarnation !== this.fromIncarnation;
+  }
+
+  /**
+   * The stored pending updates of the incarnation that this batch ends. They may have been acknowledged. Those from a
+   * broadcast are left out, because the peer that sent them has them too.
+   */
+  get stranded(): LogSegment[] {
+    return this.#fromPending.flatMap(({ segment }) => (this.moved && segment.source !== "broadcast" ? segment : []));
   }
 
   /** True when there is anything to write. */

@@ -128,8 +128,7 @@ export class Committer {
   }
 }
 
-function isSettled({ entry: { fence }, fromIncarnation, ended }: StagedChange): boolean {
-  return (
-    ended !== undefined && endingOf(fence, fromIncarnation) === "deleted" && wasSeen(fence, fromIncarnation, ended)
-  );
+function isSettled({ entry: { fence }, fromIncarnation, ended, stranded }: StagedChange): boolean {
+  if (ended === undefined || stranded.length > 0) return false;
+  return endingOf(fence, fromIncarnation) === "deleted" && wasSeen(fence, fromIncarnation, ended);
 }

@@ -99,7 +99,21 @@ export class Importer {
       changed = true;
     }
     if (changed) staged.imported = staged.announce = true;
-    later((then) => this.#committed(event, staged, contribution, then));
+    const failure = event.waiting && this.#offerWaiting(staged, event.waiting);
+    later((then) => (failure ? this.#fail(event, failure) : this.#committed(event, staged, contribution, then)));
+  }
+
+  #offerWaiting(staged: StagedChange, update: Uint8Array): Failure | undefined {
+    const { catalog } = this.#parts;
+    try {
+      if (catalog.offer(staged, catalog.scan(update, "repair"), "", "repair").outcome === "known") return undefined;
+    } catch (error) {
+      if (!(error instanceof YarrowError)) throw error;
+      return { code: error.code, detail: error.message };
+    }
+    staged.publish.push({ principal: "", update });
+    staged.imported = true;
+    return undefined;
   }
 
   #committed(event: ImportState, { entry, failure }: StagedChange, contribution: Contribution, now: number): void {
