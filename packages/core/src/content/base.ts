@@ -31,4 +31,11 @@ export function unknownBase(name: string, reason: string): YarrowError {
   });
 }
 
+/** The write conflicts with what has happened since its base. */
+export function staleBase(problem: string): YarrowError {
+  return new YarrowError("YARROW_BASE_UNKNOWN", `the base is out of date: ${problem}; nothing was written`, {
+    hint: "Read the document again, and write with the new base.",
+  });
+}
+
 export const DELETED_SINCE = "the document was deleted or recreated after the base was read";

@@ -10,12 +10,14 @@
  */
 import * as Y from "yjs";
 import { isRowElement } from "./align-blocks.ts";
+import { staleBase } from "./base.ts";
 import { CarriedItems, rank } from "./carried-items.ts";
 import type { ClientRange, Place } from "./carried-items.ts";
 import { asTyped, beganWithSpace, findMisplaced } from "./carry-order.ts";
 import type { Misplaced } from "./carry-order.ts";
 import { counterpart } from "./concurrent-edits.ts";
 import type { ConcurrentEdits, Formats, Unit } from "./concurrent-edits.ts";
+import { isMovedTwice, remnantOf } from "./deleted-sources.ts";
 import type { Draft } from "./draft.ts";
 import { characterAt, findItem, itemsOf, offsetId, parentOf, sortedEntries, typeIn } from "./items.ts";
 import type { SharedType } from "./items.ts";
@@ -36,7 +38,7 @@ export interface CarryPlan {
   readonly received: (readonly [SharedType, Y.ID])[];
 }
 
-/** `writer` is the client id that replaces the draft's in the write's update. */
+/** `writer` is the client id that replaces the draft's in the write's update. Errors: YARROW_BASE_UNKNOWN. */
 export function planCarry(draft: Draft, edits: ConcurrentEdits, writer: number): CarryPlan {
   return new Planner(draft, edits, writer).plan();
 }
@@ -155,18 +157,42 @@ class Planner {
   #carryDeletions(): void {
     const { current } = this.#edits.states;
     const emptied = new Set<SharedType>();
+    /** The clocks of the copies whose whole block has been deleted. */
+    const orphans = new Set<number>();
+    let hasDeleted = false;
     for (const { id: first, length } of this.#edits.deleted) {
       for (let offset = 0; offset < length; offset++) {
         const id = offsetId(first, offset);
         const copy = this.#follow(id);
         if (copy === undefined || copy.id === id || !copy.item.countable) continue;
         this.#plan.items.delete({ id: this.#final(copy.id), length: 1 });
+        hasDeleted = true;
         const [from, to] = [findItem(this.#edited, id)?.parent as SharedType, copy.item.parent as SharedType];
         const isBlockGone = typeIn(copy.item) !== undefined || counterpart(from, current)?._item?.deleted !== false;
+        if (isBlockGone) orphans.add(copy.id.clock);
         if (isBlockGone && to._item?.id.client === this.#edited.clientID) emptied.add(to);
       }
     }
+    const isMovedAndDeleted = (id: Y.ID): boolean =>
+      Y.isDeleted(this.#edits.currentDeletions, id) && (this.#follow(id)?.id ?? id) !== id;
+    if (hasDeleted && isMovedTwice(this.#edits, isMovedAndDeleted))
+      throw staleBase("someone else has moved content that the write moves");
     for (const type of emptied) this.#plan.emptied.push(this.#final(type._item!.id));
+    this.#dropRemnants([...emptied], orphans);
+  }
+
+  #dropRemnants(emptied: readonly SharedType[], orphans: ReadonlySet<number>): void {
+    const isNew = (id: Y.ID): boolean => id.client === this.#edited.clientID;
+    const blocks = new Set(emptied.flatMap((type) => (type instanceof Y.XmlText ? parentOf(type)! : [])));
+    const isCopy = blocks.size > 0 ? this.#draft.copyFinder() : () => false;
+    for (const block of blocks) {
+      if (block._item === null || !isNew(block._item.id) || orphans.has(block._item.id.clock)) continue;
+      const remnant = remnantOf(block, isCopy, ({ clock }) => orphans.has(clock));
+      if (remnant === undefined) continue;
+      if (remnant.isMostlyNew) throw staleBase("someone has deleted a block whose text the write uses in a new one");
+      for (const id of remnant.units) this.#plan.items.delete({ id: this.#final(id), length: 1 });
+      for (const item of itemsOf(block)) this.#plan.emptied.push(this.#final(item.id));
+    }
   }
 
   #carryEntries(theirs: SharedType, target: Y.ID): void {

@@ -67,6 +67,13 @@ export class Draft {
     this.#isSorted = false;
   }
 
+  /** Returns a function that tells whether a unit of the write is a copy. */
+  copyFinder(): (id: Y.ID) => boolean {
+    const ranges = [...this.#links.values()].flat().map(({ to, length }) => ({ clock: to.clock, len: length }));
+    const copies = Y.mergeDeleteSets([{ clients: new Map([[this.transaction.doc.clientID, ranges]]) }]);
+    return (id) => Y.isDeleted(copies, id);
+  }
+
   /** The copy of a character, an element or an entry, if it has one. The copy may have been moved again. */
   copyOf({ client, clock }: Y.ID): Y.ID | undefined {
     if (!this.#isSorted) for (const links of this.#links.values()) links.sort((a, b) => a.clock - b.clock);

@@ -4,6 +4,7 @@ import { loadDoc } from "@yarrow/replica/content";
 import * as Y from "yjs";
 import { dropUnusedFormats } from "../documents/unused-formats.ts";
 import { isInRow, isRowElement } from "./align-blocks.ts";
+import { staleBase } from "./base.ts";
 import { planCarry } from "./carry-edits.ts";
 import type { CarryPlan } from "./carry-edits.ts";
 import { ConcurrentEdits, counterpart } from "./concurrent-edits.ts";
@@ -31,9 +32,10 @@ export interface Merged {
 export function mergeEdit(draft: Draft, states: States, update: Uint8Array, writer: number): Merged {
   const edits = new ConcurrentEdits(states);
   if (!states.isRepeat && [...draft.guarded].some((type) => edits.changed.has(type)))
-    throw conflict("someone has changed a value that the write replaces, or the structure of a table that it changes");
+    throw staleBase("someone has changed a value that the write replaces, or the structure of a table that it changes");
   const plan = planCarry(draft, edits, writer);
-  if (plan.items.clients > CARRIED_RUNS_MAX) throw conflict("too much has been typed in the text that the write moves");
+  if (plan.items.clients > CARRIED_RUNS_MAX)
+    throw staleBase("too much has been typed in the text that the write moves");
   const shared = states.isRepeat ? [] : [...draft.transaction.changed.keys()].filter((type) => edits.changed.has(type));
   const checks = validityChecks(draft, states.current, plan, shared);
   // Merging deletes the nested types that the plan copies, so it then needs a document of its own.
@@ -62,16 +64,10 @@ export function mergeEdit(draft: Draft, states: States, update: Uint8Array, writ
   });
   if (adjustment.isChange) additions.push(adjustment.encode(adjustment.derive(`adjustment ${writer}`)));
   if (!checks.every((holdsIn) => holdsIn(merged)))
-    throw conflict("the write and an edit made since do not fit together in the editor schema");
+    throw staleBase("the write and an edit made since do not fit together in the editor schema");
   const isPlain = plan.items.isEmpty && !adjustment.isChange;
   const carries = plan.items.clients >= plan.writers.size || plan.entries.length > 0;
   return { additions: isPlain ? [] : additions, carries, changed: hasChanged() };
-}
-
-function conflict(problem: string): YarrowError {
-  return new YarrowError("YARROW_BASE_UNKNOWN", `the base is out of date: ${problem}; nothing was written`, {
-    hint: "Read the document again, and write with the new base.",
-  });
 }
 
 /** Returns a function that tells whether anything visible has been inserted or deleted since. */
