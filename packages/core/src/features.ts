@@ -134,6 +134,7 @@ export class Features {
     this.erasures.start();
     this.authors.start();
     this.reconciler.start();
+    this.content.lateEdits.start();
   }
 
   observe(fact: Fact): void {
@@ -143,6 +144,7 @@ export class Features {
     this.authors.observe(fact);
     this.reconciler.observe(fact);
     this.kept.observe(fact);
+    this.content.lateEdits.observe(fact);
   }
 
   /** A follower cannot write author records, so a writer first stops taking edits, and records those that it has. */
@@ -169,6 +171,11 @@ export class Features {
     this.authors.stop();
     this.loader?.close(reason);
     this.revocations.close();
-    await Promise.all([this.#tasks.close(), this.erasures.close(reason), this.reconciler.close()]);
+    await Promise.all([
+      this.content.lateEdits.close(),
+      this.#tasks.close(),
+      this.erasures.close(reason),
+      this.reconciler.close(),
+    ]);
   }
 }

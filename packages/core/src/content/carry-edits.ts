@@ -17,10 +17,10 @@ import { asTyped, beganWithSpace, findMisplaced } from "./carry-order.ts";
 import type { Misplaced } from "./carry-order.ts";
 import { counterpart } from "./concurrent-edits.ts";
 import type { ConcurrentEdits, Formats, Unit } from "./concurrent-edits.ts";
-import { isMovedTwice, remnantOf } from "./deleted-sources.ts";
+import { isMovedElsewhere, remnantOf } from "./deleted-sources.ts";
 import type { Draft } from "./draft.ts";
 import { characterAt, findItem, itemsOf, offsetId, parentOf, sortedEntries, typeIn } from "./items.ts";
-import type { SharedType } from "./items.ts";
+import type { IdRange, SharedType } from "./items.ts";
 import { canonicalJson } from "./nodes.ts";
 
 /** All ids are those of the document with the write. */
@@ -34,6 +34,8 @@ export interface CarryPlan {
   readonly formats: (readonly [Y.ID, Formats])[];
   /** Elements and texts that may be left empty because a user deleted the block that they came from. */
   readonly emptied: Y.ID[];
+  /** The concurrent content that is copied, and where each copy begins. */
+  readonly copied: (readonly [IdRange, Y.ID])[];
   /** Types of the base, and the item of a type that receives their content under other rules. */
   readonly received: (readonly [SharedType, Y.ID])[];
 }
@@ -77,6 +79,7 @@ class Planner {
       entries: [],
       formats: [],
       emptied: [],
+      copied: [],
       received: [],
     };
   }
@@ -89,6 +92,7 @@ class Planner {
       if (theirs === undefined || !(type instanceof Y.Text)) continue;
       for (const misplaced of findMisplaced(type, theirs, this.#edits, this.#writer)) this.#reinsert(type, misplaced);
     }
+    if (!isRepeat && this.#edits.deleted.length > 0) this.#refuseLosses();
     if (hasMoves) this.#carryDeletions();
     const order = (type: SharedType): string => JSON.stringify(type._item?.id ?? "");
     for (const type of [...this.#edits.changed].sort((left, right) => (order(left) < order(right) ? -1 : 1))) {
@@ -154,29 +158,47 @@ class Planner {
     return this.#place(item.parent as SharedType, id.clock > item.id.clock ? offsetId(id, -1) : item.left?.lastId, id);
   }
 
+  /** Refuses a write whose copies or changes would vanish although no user has deleted them. */
+  #refuseLosses(): void {
+    const { currentDeletions } = this.#edits;
+    const isGone = (type: SharedType): boolean => type._item !== null && Y.isDeleted(currentDeletions, type._item.id);
+    const changedAndGone = new Set([...this.#draft.transaction.changed.keys()].filter(isGone));
+    const isInChangedAndGone = (type: SharedType | undefined): boolean =>
+      type !== undefined && (changedAndGone.has(type) || isInChangedAndGone(parentOf(type)));
+    const isAffected = (id: Y.ID): boolean =>
+      Y.isDeleted(currentDeletions, id) &&
+      ((this.#follow(id)?.id ?? id) !== id || isInChangedAndGone(findItem(this.#edited, id)?.parent as SharedType));
+    if ((this.#draft.hasMoves || changedAndGone.size > 0) && isMovedElsewhere(this.#edits, isAffected))
+      throw staleBase("someone else has moved content that the write moves or changes");
+    if (changedAndGone.size === 0) return;
+    for (const { id: first, length } of this.#draft.sources) {
+      for (let offset = 0; offset < length; offset++) {
+        const id = offsetId(first, offset);
+        const isLive = this.#edits.isInBase(id) && !Y.isDeleted(currentDeletions, id);
+        if (isLive && isInChangedAndGone(this.#follow(id)?.item.parent as SharedType | undefined))
+          throw staleBase("someone has moved or deleted a block that the write moves content into");
+      }
+    }
+  }
+
   #carryDeletions(): void {
-    const { current } = this.#edits.states;
+    const { current, isRepeat } = this.#edits.states;
     const emptied = new Set<SharedType>();
     /** The clocks of the copies whose whole block has been deleted. */
     const orphans = new Set<number>();
-    let hasDeleted = false;
     for (const { id: first, length } of this.#edits.deleted) {
       for (let offset = 0; offset < length; offset++) {
         const id = offsetId(first, offset);
         const copy = this.#follow(id);
         if (copy === undefined || copy.id === id || !copy.item.countable) continue;
         this.#plan.items.delete({ id: this.#final(copy.id), length: 1 });
-        hasDeleted = true;
+        if (isRepeat) continue;
         const [from, to] = [findItem(this.#edited, id)?.parent as SharedType, copy.item.parent as SharedType];
         const isBlockGone = typeIn(copy.item) !== undefined || counterpart(from, current)?._item?.deleted !== false;
         if (isBlockGone) orphans.add(copy.id.clock);
         if (isBlockGone && to._item?.id.client === this.#edited.clientID) emptied.add(to);
       }
     }
-    const isMovedAndDeleted = (id: Y.ID): boolean =>
-      Y.isDeleted(this.#edits.currentDeletions, id) && (this.#follow(id)?.id ?? id) !== id;
-    if (hasDeleted && isMovedTwice(this.#edits, isMovedAndDeleted))
-      throw staleBase("someone else has moved content that the write moves");
     for (const type of emptied) this.#plan.emptied.push(this.#final(type._item!.id));
     this.#dropRemnants([...emptied], orphans);
   }
@@ -184,7 +206,9 @@ class Planner {
   #dropRemnants(emptied: readonly SharedType[], orphans: ReadonlySet<number>): void {
     const isNew = (id: Y.ID): boolean => id.client === this.#edited.clientID;
     const blocks = new Set(emptied.flatMap((type) => (type instanceof Y.XmlText ? parentOf(type)! : [])));
-    const isCopy = blocks.size > 0 ? this.#draft.copyFinder() : () => false;
+    if (blocks.size === 0) return;
+    const { copies } = this.#draft;
+    const isCopy = (id: Y.ID): boolean => Y.isDeleted(copies, id);
     for (const block of blocks) {
       if (block._item === null || !isNew(block._item.id) || orphans.has(block._item.id.clock)) continue;
       const remnant = remnantOf(block, isCopy, ({ clock }) => orphans.has(clock));
@@ -283,6 +307,7 @@ class Planner {
       const content = isLive ? slice(item, id.clock - item.id.clock, end - first) : new Y.ContentDeleted(end - first);
       const copy = items.add(client, place, content);
       if (!isLive) continue;
+      this.#plan.copied.push([{ id, length: end - first }, copy]);
       for (let at = first; at < end; at++) this.#format(offsetId(copy, at - first), inherited, units[at]!.formats);
       const nested = typeIn(item);
       if (nested === undefined) continue;

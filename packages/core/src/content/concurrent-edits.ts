@@ -1,7 +1,10 @@
 /** What others have changed in a document since the base of a write. */
 import * as Y from "yjs";
+import { difference, idSetOf, intersection, rangesOf } from "./id-sets.ts";
+import type { IdSet } from "./id-sets.ts";
 import { findItem, itemsIn, itemsOf, offsetId, parentOf, typeIn } from "./items.ts";
 import type { IdRange, SharedType } from "./items.ts";
+import type { LateContent } from "./removed-content.ts";
 
 /** Y.Text formatting attributes. */
 export type Formats = Readonly<Record<string, unknown>>;
@@ -17,8 +20,6 @@ export interface Unit {
   readonly baseFormats: Formats;
 }
 
-type DeleteSet = Y.Snapshot["ds"];
-
 export interface States {
   /** The base with the write's edit. It has all content of the base, including what has been deleted since. */
   readonly edited: Y.Doc;
@@ -27,21 +28,23 @@ export interface States {
   readonly currentParts: readonly Uint8Array[];
   /** The current document already has the write, so the write's deletions cannot be told from other users'. */
   readonly isRepeat: boolean;
+  /** What is known about edits in the removed blocks of a repeated write. */
+  readonly late?: LateContent | undefined;
 }
 
 export class ConcurrentEdits {
   readonly states: States;
-  /** Content of the base that has been deleted. Empty for a repeated write. */
-  readonly deleted: IdRange[] = [];
+  /** Content of the base that has been deleted. For a repeated write, only what is known from `late`. */
+  readonly deleted: readonly IdRange[];
   /** The types of `edited` whose own children or entries have changed, or that hold a new type that has. */
   readonly changed = new Set<SharedType>();
   /** Everything that the current document has deleted, before the write is merged into it. */
-  readonly currentDeletions: DeleteSet;
-  #listed: DeleteSet | undefined;
+  readonly currentDeletions: IdSet;
+  #listed: IdSet | undefined;
 
   constructor(states: States) {
     this.states = states;
-    const { current, edited, base, isRepeat } = states;
+    const { current, edited, base, isRepeat, late } = states;
     for (const [client, structs] of current.store.clients) {
       const known = base.sv.get(client) ?? 0;
       if (Y.getState(current.store, client) <= known) continue;
@@ -53,7 +56,11 @@ export class ConcurrentEdits {
       }
     }
     this.currentDeletions = Y.createDeleteSetFromStructStore(current.store);
-    if (!isRepeat) this.#findDeletions();
+    const written = idSetOf([...base.sv].map(([client, length]) => ({ id: Y.createID(client, 0), length })));
+    const deleted = isRepeat ? (late?.deleted ?? idSetOf([])) : this.currentDeletions;
+    this.deleted = rangesOf(difference(intersection(deleted, written), base.ds));
+    for (const range of this.deleted)
+      for (const item of itemsIn(edited, range)) this.changed.add(item.parent as SharedType);
   }
 
   isNew({ client, clock }: Y.ID): boolean {
@@ -72,6 +79,7 @@ export class ConcurrentEdits {
     if (!this.states.isRepeat) return !item.deleted;
     if (!this.isNew(id)) return this.isInBase(id);
     if (item.content instanceof Y.ContentDeleted) return false;
+    if (this.states.late !== undefined && Y.isDeleted(this.states.late.added, id)) return true;
     this.#listed ??= Y.mergeDeleteSets(this.states.currentParts.map((part) => Y.decodeUpdate(part).ds));
     const type = typeIn(item);
     return (
@@ -97,27 +105,6 @@ export class ConcurrentEdits {
       }
     }
     return units;
-  }
-
-  #findDeletions(): void {
-    const { edited, base } = this.states;
-    for (const [client, ranges] of this.currentDeletions.clients) {
-      const earlier = base.ds.clients.get(client) ?? [];
-      let next = 0;
-      for (const range of ranges) {
-        const end = Math.min(range.clock + range.len, base.sv.get(client) ?? 0);
-        for (let { clock } = range; clock < end;) {
-          const old = earlier[next];
-          const stop = Math.min(end, old?.clock ?? end);
-          if (stop > clock) this.deleted.push({ id: Y.createID(client, clock), length: stop - clock });
-          if (old === undefined || old.clock >= end) break;
-          clock = Math.max(clock, old.clock + old.len);
-          next++;
-        }
-      }
-    }
-    for (const range of this.deleted)
-      for (const item of itemsIn(edited, range)) this.changed.add(item.parent as SharedType);
   }
 }
 

@@ -8,15 +8,17 @@ import { createHash } from "node:crypto";
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import { decodeFence, decodeStateVector, findState, mergeUpdates, readSince } from "@yarrow/replica";
+import type { ArrivalSequence } from "@yarrow/replica";
 import { loadDoc } from "@yarrow/replica/content";
 import * as Y from "yjs";
 import { emptyDocumentUpdate } from "../documents/empty-document.ts";
 import type {
   ContentEdit,
   ContentRead,
-  FollowUp,
   PreparedEdit,
+  Removal,
   RenderedContent,
+  Rescue,
   VersionState,
 } from "./content-work.ts";
 import { withSnapshot } from "../history/open-history.ts";
@@ -24,22 +26,28 @@ import type { SqliteStore } from "../store/sqlite-store.ts";
 import { DELETED_SINCE, formatBase, parseBase, unknownBase } from "./base.ts";
 import type { Base } from "./base.ts";
 import { editRoot, renderRoot } from "./convert.ts";
+import { findLate, keptVersion } from "./late-edit-jobs.ts";
 import { readParts } from "./recent-states.ts";
 import { recordEdit } from "./record-edit.ts";
+import { restoreBlocks } from "./removed-content.ts";
+import type { LateContent } from "./removed-content.ts";
 
 /** The current state of a document. It has no parts if the document is deleted or was never written. */
 interface Current extends Base {
   readonly parts: readonly Uint8Array[];
   readonly fence?: Uint8Array | undefined;
+  readonly key?: string;
+  /** The end of the log when it was read. */
+  readonly sequence?: ArrivalSequence;
 }
 
 /**
- * Writes without a base that get a derived client id, per document and process. An occasional write is then applied
+ * Writes that could reuse an id but get a derived client id, per document and process. An occasional write is then applied
  * once even if it is repeated at another peer, while a frequent writer soon stops adding ids.
  */
 const DERIVED_WRITES_MAX = 4;
 
-export const TASKS = { read, edit, followUp };
+export const TASKS = { read, edit, findLate, rescue };
 
 function read(folder: string, name: string, { root, format, update }: ContentRead): RenderedContent {
   if (update !== undefined) return { format, ...renderRoot(load([update]), root, format), base: "", fingerprint: "" };
@@ -58,24 +66,46 @@ function edit(folder: string, name: string, request: ContentEdit): PreparedEdit 
   return prepare(name, request, current, parts);
 }
 
-/** Repeats a committed write, which carries the typing that has arrived since. Undefined if there is none. */
-function followUp(folder: string, name: string, { request, sinceMs, incarnation }: FollowUp): PreparedEdit | undefined {
+/** Repeats a committed write, which carries the edits that have arrived in its removed blocks, or else keeps them. */
+function rescue(folder: string, name: string, removal: Removal, request: ContentEdit | undefined): Rescue {
   const states = withSnapshot(folder, (store) => {
-    if (store.readDocument(name)?.incarnation !== incarnation) return undefined;
-    const since = readSince(store, name, sinceMs);
-    // One of the later updates is the write itself.
-    if (since === undefined || since.later.length <= 1 || request.base === undefined) return undefined;
+    const isWhole =
+      store.readDocument(name)?.incarnation === removal.incarnation && store.prunedThrough() <= removal.after;
+    const since = isWhole ? readSince(store, name, removal.sinceMs) : undefined;
+    if (since === undefined) return undefined;
     const current = { ...readCurrent(store, name), parts: [...since.earlier, ...since.later] };
-    return { current, parts: readBase(store, name, request.base, current) };
+    return { ...since, current, base: unlessRefused(() => readBase(store, name, request?.base ?? "", current)) };
   });
-  const prepared = states && prepare(name, request, states.current, states.parts);
-  return prepared?.changed === true ? prepared : undefined;
+  if (states === undefined) return { ids: removal.ids, version: [] };
+  const { late, state, ids } = restoreBlocks(removal.ids, states.earlier, states.later);
+  if (late.added.clients.size === 0) return { ids, version: [] };
+  const { current, base } = states;
+  const repeated = request && base && unlessRefused(() => prepare(name, request, current, base, late));
+  if (repeated === undefined)
+    return { ids, version: withSnapshot(folder, (store) => keptVersion(store, removal, state)) };
+  const { update, incarnation, stateVector, changed } = repeated;
+  return { ids, version: [], edit: changed ? { update: update!, incarnation, stateVector } : undefined };
 }
 
-function prepare(name: string, request: ContentEdit, current: Current, parts: readonly Uint8Array[]): PreparedEdit {
+function unlessRefused<T>(attempt: () => T): T | undefined {
+  try {
+    return attempt();
+  } catch (error) {
+    if (error instanceof YarrowError) return undefined;
+    throw error;
+  }
+}
+
+function prepare(
+  name: string,
+  request: ContentEdit,
+  current: Current,
+  parts: readonly Uint8Array[],
+  late?: LateContent,
+): PreparedEdit {
   const { base, own, isWide } = request;
   const { incarnation } = current;
-  const isFrequent = base === undefined && own?.incarnation === incarnation && own.count >= DERIVED_WRITES_MAX;
+  const isFrequent = typeof base !== "object" && own?.incarnation === incarnation && own.count >= DERIVED_WRITES_MAX;
   const target = {
     name,
     incarnation: writtenIncarnation(incarnation),
@@ -83,10 +113,13 @@ function prepare(name: string, request: ContentEdit, current: Current, parts: re
     current: typeof base === "object" ? [...current.parts, base.update] : current.parts,
     base: parts,
     own: isFrequent ? own : undefined,
+    hasBase: typeof base === "string",
     isWide,
+    late,
   };
   const recorded = recordEdit(target, (doc, draft) => editRoot(doc, request, draft));
-  const { result, update, stateVector } = recorded;
+  const { result, update, stateVector, removed } = recorded;
+  const { key, sequence: after = 0, changedMs: sinceMs } = current;
   const edited = update && typeof base === "object" ? withVersion(update, base, current) : update;
   const isCreated = !isAlive(incarnation);
   return {
@@ -94,9 +127,12 @@ function prepare(name: string, request: ContentEdit, current: Current, parts: re
     update: edited ?? (isCreated ? emptyDocument(`${name}\0${target.incarnation}`) : undefined),
     changed: recorded.changed || isCreated,
     ownClient: edited !== update || recorded.carries === true ? recorded.client : undefined,
-    ends: recorded.ends ?? new Map(),
-    followUpSinceMs:
-      base !== undefined && recorded.changed && recorded.removesTypes === true ? current.changedMs : undefined,
+    ends: recorded.ends ?? (base === undefined ? new Map() : undefined),
+    removal:
+      removed && recorded.changed
+        ? { id: `${key} ${after}`, name, incarnation, after, sinceMs, ids: removed }
+        : undefined,
+    repeatBase: recorded.client === undefined ? undefined : formatBase(current),
     incarnation,
     stateVector,
   };
@@ -123,7 +159,7 @@ function readCurrent(store: SqliteStore, name: string): Current {
   const state = { incarnation, fingerprint: Buffer.from(row.fingerprint).toString("hex"), changedMs, fence: row.fence };
   if (!isAlive(incarnation)) return { ...state, parts: [] };
   const parts = readParts(store, row);
-  if (parts !== undefined) return { ...state, parts };
+  if (parts !== undefined) return { ...state, parts, key: row.key, sequence: store.lastSequence() };
   throw new YarrowError("YARROW_DOCUMENT_QUARANTINED", `${name} cannot be read: part of it is damaged on this peer`);
 }
 

@@ -1,7 +1,10 @@
 /** The arguments and results of the tasks in `content-jobs.ts`. */
 import type { Incarnation } from "@yarrow/protocol";
+import type { ArrivalSequence } from "@yarrow/replica";
 import type { ContentFormat, ContentWarning } from "../api/content.ts";
+import type { StateWrite } from "../documents/merge-state.ts";
 import type { Clocks, OwnWrites } from "../documents/own-clients.ts";
+import type { Edit } from "../documents/single-edit.ts";
 
 export interface ContentRead {
   readonly root: string | undefined;
@@ -27,11 +30,31 @@ export interface ContentEdit {
   readonly isWide?: boolean | undefined;
 }
 
-export interface FollowUp {
-  readonly request: ContentEdit;
-  /** See {@link PreparedEdit.followUpSinceMs}. */
-  readonly sinceMs: number;
+/** Encoded sets of Yjs ids. */
+export interface RemovedIds {
+  /** The outermost elements that a write has deleted. */
+  readonly blocks: string;
+  /** Everything in them that has been dealt with. */
+  readonly inside: string;
+}
+
+/** The note about a write that has moved or deleted blocks. */
+export interface Removal {
+  /** It starts with the document's key. */
+  readonly id: string;
+  readonly name: string;
   readonly incarnation: Incarnation;
+  /** The log position and the time of the state that the write was merged with. */
+  readonly after: ArrivalSequence;
+  readonly sinceMs: number;
+  readonly ids: RemovedIds;
+}
+
+/** What to write for late edits: an edit that merges them, the parts of a version that keeps them, or nothing. */
+export interface Rescue {
+  readonly edit?: Pick<Edit, "update" | "incarnation" | "stateVector"> | undefined;
+  readonly version: readonly StateWrite[];
+  readonly ids: RemovedIds;
 }
 
 /** The saved state of a named version. */
@@ -60,10 +83,21 @@ export interface PreparedEdit {
   readonly changed: boolean;
   /** Set if the update also carries other users' edits: the client id of the caller's part. */
   readonly ownClient: number | undefined;
-  /** The clocks of this process's own ids after the update. */
-  readonly ends: Clocks;
-  /** Set if typing that is still on its way could be lost: the time of the state that the write was merged with. */
-  readonly followUpSinceMs: number | undefined;
+  /** The clocks of this process's own ids after the update. Undefined if a write of this kind never uses them. */
+  readonly ends: Clocks | undefined;
+  /** Set if the write removes blocks, in which users may still be typing. */
+  readonly removal: Removal | undefined;
+  /** The base with which the request makes the same edit again. Undefined if it cannot be repeated. */
+  readonly repeatBase: string | undefined;
   readonly incarnation: Incarnation;
   readonly stateVector: Uint8Array;
+}
+
+/** Undefined if the row is damaged. */
+export function parseRemoval(value: string): Removal | undefined {
+  try {
+    return JSON.parse(value) as Removal;
+  } catch {
+    return undefined;
+  }
 }

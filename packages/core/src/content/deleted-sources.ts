@@ -29,10 +29,10 @@ export interface Remnant {
 const LETTER = /[\p{L}\p{N}]/u;
 
 /**
- * Whether a client that is new since the base has inserted some of the content that `isMovedAndDeleted`: two consecutive
+ * Whether a client that is new since the base has inserted some deleted content that `isAffected`: two consecutive
  * words, a word that moves alone, or an element without children.
  */
-export function isMovedTwice(edits: ConcurrentEdits, isMovedAndDeleted: (id: Y.ID) => boolean): boolean {
+export function isMovedElsewhere(edits: ConcurrentEdits, isAffected: (id: Y.ID) => boolean): boolean {
   const { base, current } = edits.states;
   const receivers = new Set<SharedType>();
   for (const [client, structs] of current.store.clients)
@@ -47,7 +47,7 @@ export function isMovedTwice(edits: ConcurrentEdits, isMovedAndDeleted: (id: Y.I
   if (inserted.size === 0) return false;
   return [...edits.changed].some((type) => {
     const units = unitsOf(type, (item) => edits.isInBase(item.id));
-    return runsOf(units, isMovedAndDeleted).some((run) => {
+    return runsOf(units, isAffected).some((run) => {
       const pairs = pairsOf(run);
       return (pairs.length > 0 ? pairs : run).some((feature) => inserted.has(feature));
     });
@@ -105,5 +105,7 @@ function describe({ id, item }: Unit): string[] {
   const entries = sortedEntries(type).filter(
     ([key, { content }]) => content instanceof Y.ContentAny && (key === "id" || !type._map.has("id")),
   );
-  return [`<${name} ${canonicalJson(entries.map(([key, { content }]) => [key, content.getContent().at(-1)]))}>`];
+  return [
+    `<${name} ${canonicalJson(entries.map(([key, { content }]) => [key, content.getContent().at(-1) as unknown]))}>`,
+  ];
 }

@@ -6,8 +6,10 @@
  */
 import * as Y from "yjs";
 import type { OwnClients } from "../documents/own-clients.ts";
-import { itemsIn, typeIn } from "./items.ts";
-import type { OnCopy, SharedType } from "./items.ts";
+import { idSetOf } from "./id-sets.ts";
+import type { IdSet } from "./id-sets.ts";
+import { typeIn } from "./items.ts";
+import type { IdRange, OnCopy, SharedType } from "./items.ts";
 
 /** `length` consecutive clocks of one client, and where their copies begin. */
 interface Link {
@@ -37,12 +39,16 @@ export class Draft {
     return this.#links.size > 0;
   }
 
-  /** Whether the finished edit has deleted a nested type of the base. */
-  get removesTypes(): boolean {
-    const { doc, deleteSet } = this.transaction;
-    return [...deleteSet.clients].some(([client, ranges]) =>
-      ranges.some(({ clock, len }) => [...itemsIn(doc, { id: Y.createID(client, clock), length: len })].some(typeIn)),
+  /** The content that has a copy. It includes copies that were moved again. */
+  get sources(): IdRange[] {
+    return [...this.#links].flatMap(([client, links]) =>
+      links.map(({ clock, length }) => ({ id: Y.createID(client, clock), length })),
     );
+  }
+
+  /** The copies. */
+  get copies(): IdSet {
+    return idSetOf([...this.#links.values()].flat().map(({ to, length }) => ({ id: to, length })));
   }
 
   /** Sets a key of a map. */
@@ -65,13 +71,6 @@ export class Draft {
     this.#links.set(from.client, links);
     links.push({ clock: from.clock, length, to });
     this.#isSorted = false;
-  }
-
-  /** Returns a function that tells whether a unit of the write is a copy. */
-  copyFinder(): (id: Y.ID) => boolean {
-    const ranges = [...this.#links.values()].flat().map(({ to, length }) => ({ clock: to.clock, len: length }));
-    const copies = Y.mergeDeleteSets([{ clients: new Map([[this.transaction.doc.clientID, ranges]]) }]);
-    return (id) => Y.isDeleted(copies, id);
   }
 
   /** The copy of a character, an element or an entry, if it has one. The copy may have been moved again. */

@@ -35,3 +35,14 @@ export const LINK_CHARACTERS_MAX = 2 * CONTENT_BYTES_MAX;
 
 /** Warnings in the result of one write. One more gives the number of those that are left out. */
 export const WARNINGS_MAX = 10_000;
+
+/**
+ * Writes whose removed blocks a peer watches for late edits, in all and per document, and the size of its notes about
+ * them. The oldest go first.
+ */
+export const REMOVALS_MAX = 100_000;
+export const DOCUMENT_REMOVALS_MAX = 1_000;
+export const REMOVAL_CHARACTERS_MAX = 64 * 1024 * 1024;
+
+/** Content of those writes that stays in memory, so that late edits can be merged instead of kept as a version. */
+export const REMEMBERED_CHARACTERS_MAX = 16 * 1024 * 1024;

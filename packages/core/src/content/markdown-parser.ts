@@ -303,8 +303,10 @@ class TreeBuilder {
         isAlertTitle = false;
         offset = source.indexOf("\n", offset) + 1;
       } else if (type === "html_inline" && /^<br\s*\/?>$/i.test(content)) {
-        if (this.#tokenizer.blocks[this.#next]?.type === "paragraph_close")
-          differences.warn(line, "<br> was stored as a line break");
+        // In a heading or a table cell, a line break before more content is read back as <br>.
+        const isInParagraph = this.#tokenizer.blocks[this.#next]?.type === "paragraph_close";
+        if (isInParagraph || content !== "<br>" || index === tokens.length - 1)
+          differences.warn(line, `${content.replaceAll(/\s+/g, " ")} was stored as a line break`);
         nodes.push(element("hardBreak", NO_ATTRS, NONE, line));
       } else if (type === "code_inline") addText(nodes, content, [...marks, CODE], line);
       else if (type === "image") nodes.push(this.#image(token, marks, line, depth));

@@ -11,6 +11,8 @@ import { ConcurrentEdits, counterpart } from "./concurrent-edits.ts";
 import type { Formats, States } from "./concurrent-edits.ts";
 import { DerivedEdit } from "./derived-edit.ts";
 import type { Draft } from "./draft.ts";
+import { difference, idSetOf } from "./id-sets.ts";
+import type { IdSet } from "./id-sets.ts";
 import { copyEntry, findItem, itemsOf, parentOf, typeIn } from "./items.ts";
 import type { SharedType } from "./items.ts";
 import { repairWords } from "./repair-words.ts";
@@ -33,10 +35,14 @@ export function mergeEdit(draft: Draft, states: States, update: Uint8Array, writ
   const edits = new ConcurrentEdits(states);
   if (!states.isRepeat && [...draft.guarded].some((type) => edits.changed.has(type)))
     throw staleBase("someone has changed a value that the write replaces, or the structure of a table that it changes");
+  if (states.late !== undefined && !states.isRepeat) throw staleBase("the write no longer makes the same edit");
   const plan = planCarry(draft, edits, writer);
   if (plan.items.clients > CARRIED_RUNS_MAX)
     throw staleBase("too much has been typed in the text that the write moves");
   const shared = states.isRepeat ? [] : [...draft.transaction.changed.keys()].filter((type) => edits.changed.has(type));
+  const isInDeletedBlock = shared.some(
+    ({ _item: item }) => item !== null && Y.isDeleted(edits.currentDeletions, item.id),
+  );
   const checks = validityChecks(draft, states.current, plan, shared);
   // Merging deletes the nested types that the plan copies, so it then needs a document of its own.
   const copiesTypes = plan.entries.some(([entry]) => typeIn(entry) !== undefined);
@@ -65,9 +71,22 @@ export function mergeEdit(draft: Draft, states: States, update: Uint8Array, writ
   if (adjustment.isChange) additions.push(adjustment.encode(adjustment.derive(`adjustment ${writer}`)));
   if (!checks.every((holdsIn) => holdsIn(merged)))
     throw staleBase("the write and an edit made since do not fit together in the editor schema");
-  const isPlain = plan.items.isEmpty && !adjustment.isChange;
+  if (states.late !== undefined && !carriesAll(plan, states.late.units, merged))
+    throw staleBase("some late edits have no place in the document");
+  // The emitted update lists what the write has put into deleted blocks, so that it is not rescued as a late edit.
+  const isPlain = plan.items.isEmpty && !adjustment.isChange && !isInDeletedBlock;
   const carries = plan.items.clients >= plan.writers.size || plan.entries.length > 0;
   return { additions: isPlain ? [] : additions, carries, changed: hasChanged() };
+}
+
+/** Whether each of the units has a copy in a block that still exists. */
+function carriesAll({ copied }: CarryPlan, units: IdSet, merged: Y.Doc): boolean {
+  const isPlaced = (copy: Y.ID): boolean => {
+    const parent = findItem(merged, copy)?.parent as SharedType | undefined;
+    return parent !== undefined && parent._item?.deleted !== true;
+  };
+  const placed = idSetOf(copied.flatMap(([source, copy]) => (isPlaced(copy) ? source : [])));
+  return difference(units, placed).clients.size === 0;
 }
 
 /** Returns a function that tells whether anything visible has been inserted or deleted since. */

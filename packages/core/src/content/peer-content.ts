@@ -6,27 +6,23 @@ import { DOCUMENT_BYTES_MAX, YarrowError, isAlive } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
 import type { ContentFormat, ContentWriteOptions, ReadOptions, ReadResult, WriteResult } from "../api/content.ts";
 import type { PastDocument } from "../api/history.ts";
-import type { HandleHost } from "../documents/document-handle.ts";
 import { OwnWritesTable } from "../documents/own-clients.ts";
 import { SingleEdit, checkWrite } from "../documents/single-edit.ts";
 import type { Outcome } from "../documents/single-edit.ts";
-import type { ContentEdit, FollowUp, RenderedContent, VersionState } from "./content-work.ts";
-import type { LogLine } from "../base/log.ts";
-import type { NameLocks } from "../base/name-locks.ts";
+import type { ContentEdit, RenderedContent, VersionState } from "./content-work.ts";
 import type { RunTask, TaskRunner } from "../engine/tasks.ts";
 import type { TASKS } from "./content-jobs.ts";
 import { DELETED_SINCE, parseBase, unknownBase } from "./base.ts";
+import { LateEdits } from "./late-edits.ts";
+import type { LateEditsParts } from "./late-edits.ts";
 import { CONTENT_BYTES_MAX, QUEUED_CHARACTERS_MAX } from "./limits.ts";
 
-export interface PeerContentParts {
+export interface PeerContentParts extends LateEditsParts {
   /** The configured schema specification as JSON text. */
   readonly editorSchema: string | undefined;
-  readonly host: HandleHost;
   readonly tasks: TaskRunner;
-  readonly locks: NameLocks;
   readonly assertOpen: () => void;
   readonly hasOlderPeers: () => boolean;
-  readonly options: { readonly log: (line: LogLine) => void };
   /** Returns undefined if the document has no version with this id. */
   readonly readVersion: (name: string, id: string) => Promise<VersionState | undefined>;
 }
@@ -39,10 +35,9 @@ const WRITE_FORMATS = [...READ_FORMATS, "merge-patch", "replace"];
 const ATTEMPTS = 5;
 /** Submitted when nothing changes, so that the replica still checks `expects` and issues a token. */
 const EMPTY_UPDATE = Uint8Array.of(0, 0);
-/** How long after a write the typing that was under way has reached this peer, even from another site. */
-const FOLLOW_UP_MS = 2_000;
 
 export class PeerContent {
+  readonly lateEdits: LateEdits;
   readonly #parts: PeerContentParts;
   readonly #run: RunTask<typeof TASKS>;
   readonly #own = new OwnWritesTable();
@@ -51,6 +46,7 @@ export class PeerContent {
   constructor(parts: PeerContentParts) {
     this.#parts = parts;
     this.#run = parts.tasks.of("content", unreadable);
+    this.lateEdits = new LateEdits(parts, this.#run);
   }
 
   /** See `Peer.read`. */
@@ -129,44 +125,23 @@ export class PeerContent {
     const answer = await this.#run("edit", name, request);
     signal?.throwIfAborted();
     const { root, others, warnings, changed, ownClient, incarnation, stateVector } = answer;
-    const { update = EMPTY_UPDATE, followUpSinceMs: sinceMs } = answer;
+    const { update = EMPTY_UPDATE, ends, removal, repeatBase } = answer;
     const sender = ownClient === undefined ? undefined : { client: ownClient, isSync: false };
+    let watching: Promise<void> | undefined;
     const committed = (): void => {
       onCommitted();
-      if (sinceMs !== undefined) this.#followUp(name, { request, sinceMs, incarnation });
+      if (removal === undefined) return;
+      const repeated = repeatBase === undefined ? undefined : { ...request, base: base ?? repeatBase, own: undefined };
+      // The write itself is committed. A store that cannot take the note reports that as a problem of its own.
+      watching ??= this.lateEdits.watch(removal, repeated).catch(() => undefined);
     };
     const submit = (): Promise<Outcome> =>
       SingleEdit.write(host, { name, update, incarnation, stateVector, sender, onCommitted: committed }, options);
     const written = incarnation + (isAlive(incarnation) ? 0 : 1);
-    const outcome = await (changed && base === undefined
-      ? this.#own.record(name, written, answer.ends, submit)
-      : submit());
+    const outcome = await (changed && ends !== undefined ? this.#own.record(name, written, ends, submit) : submit());
+    await watching;
     if (outcome.state !== "kept") return undefined;
     return { root, changed, token: outcome.token, others, ...(warnings && { warnings }) };
-  }
-
-  /** A user who is typing in a block that a write removes sends a few more keys before the editor learns of it. */
-  #followUp(name: string, followUp: FollowUp): void {
-    const { host, locks, options } = this.#parts;
-    const { length } = followUp.request.source;
-    const carry = async (release: () => void): Promise<void> => {
-      const answer = await this.#run("followUp", name, followUp);
-      if (answer?.update === undefined) return;
-      const { update, incarnation, stateVector } = answer;
-      await SingleEdit.write(host, { name, update, incarnation, stateVector, onCommitted: release }, { copies: 0 });
-    };
-    const report = (error: unknown): void => {
-      if (error instanceof YarrowError && error.code === "YARROW_PEER_CLOSED") return;
-      const message = "could not check for typing in the blocks that a write removed";
-      options.log({ level: "warn", message, fields: { name, error: String(error) } });
-    };
-    this.#queuedCharacters += length;
-    const start = (): void =>
-      void locks
-        .hold(name, undefined, carry)
-        .catch(report)
-        .finally(() => (this.#queuedCharacters -= length));
-    setTimeout(start, FOLLOW_UP_MS).unref();
   }
 
   async #resolveBase(name: string, base: string): Promise<string | VersionState> {

@@ -44,6 +44,7 @@ import type { NewLogRow } from "./log-table.ts";
 import { OpenMark } from "./open-mark.ts";
 import { PendingTable } from "./pending-table.ts";
 import { SnapshotTable } from "./snapshot-table.ts";
+import { RemovalRows } from "./removal-rows.ts";
 import { ScrubSchedule } from "./scrub-schedule.ts";
 import type { ScrubResult } from "./scrub-schedule.ts";
 import type { SyncSchedule } from "./sync-schedule.ts";
@@ -71,6 +72,7 @@ export class SqliteStore implements Store {
   readonly #keepDeleted: KeepDeletedMark;
   readonly authorsMark: LogMark;
   readonly lineageMark: LogMark;
+  readonly removals: RemovalRows;
   /** The documents whose ended incarnations {@link sweepDead} must leave alone for now. */
   heldHistory: () => Iterable<string> | "all" = () => [];
   readonly #scrub: ScrubSchedule;
@@ -105,6 +107,7 @@ export class SqliteStore implements Store {
     this.#keepDeleted = new KeepDeletedMark(connection);
     this.authorsMark = new LogMark(connection, "authors_through");
     this.lineageMark = new LogMark(connection, "lineage_through");
+    this.removals = new RemovalRows(connection);
     this.#openMark = new OpenMark(connection);
     this.#scrub = new ScrubSchedule(connection);
     this.lacksLog = parts.hadLog === false && this.#openMark.standsFor(this.#identity.listBoots());

@@ -44,6 +44,39 @@ describe("the client ids of a peer", () => {
     expect(await contentOf(peer, "a", { format: "json" })).toEqual({ status: "s39", done: 39, at: { n: 39 } });
   });
 
+  it("[EDT7] are reused for patches with a base, also if a user has edited something else since", async () => {
+    const peer = await startPeer();
+    await peer.write("a", { status: "new" }, PATCH);
+    await using user = await peer.open("a");
+    const patch = async (from, to) => {
+      for (let n = from; n < to; n++) {
+        const { base } = await peer.read("a", { format: "json" });
+        if (n % 2 === 0) user.doc.getMap("data").set("seen", n);
+        await user.saved();
+        await peer.write("a", { status: `s${n}`, at: { n } }, { ...PATCH, base });
+      }
+      return Y.decodeUpdate(Y.encodeStateAsUpdate(await stored(peer, "a"))).structs.length;
+    };
+    expect(await patch(0, 10)).toBe(await patch(10, 20));
+    expect(await contentOf(peer, "a", { format: "json" })).toEqual({ status: "s19", at: { n: 19 }, seen: 18 });
+  });
+
+  it("[EDT7] [CNT3] are reused without applying a repeated patch again, at any peer that has it", async () => {
+    const [here, there] = await startLine(2);
+    const sent = [];
+    await here.write("a", { n: -1 }, PATCH);
+    for (let n = 0; n < 8; n++) {
+      const { base } = await here.read("a", { format: "json" });
+      const patch = { n, [`key${n}`]: true, [`key${n - 1}`]: null };
+      await there.waitFor((await here.write("a", patch, { ...PATCH, base })).token);
+      sent.push([patch, { ...PATCH, base }]);
+      expect((await there.write("a", ...sent.at(-1))).changed).toBe(false);
+    }
+    await here.compact();
+    for (const request of sent) expect((await here.write("a", ...request)).changed).toBe(false);
+    expect(await contentOf(here, "a", { format: "json" })).toEqual({ n: 7, key7: true });
+  });
+
   it("[EDT7] are reused for Markdown and plain text, also after a failed precondition", async () => {
     const data = temporaryFolder();
     const peer = await startPeer({ data });
@@ -160,21 +193,5 @@ describe("a repeated write", () => {
     const { base } = await peer.read("a", MARKDOWN);
     await peer.write("a", "One.", MARKDOWN);
     expect((await peer.write("a", "One.\n\nTwo more words.", { ...MARKDOWN, base })).changed).toBe(false);
-  });
-
-  it("[EDT1] is made by the peer itself, for typing that arrives just after its block has moved", async () => {
-    const peer = await startPeer();
-    await peer.write("a", "One.\n\nTwo.\n\nThree.", MARKDOWN);
-    const { base } = await peer.read("a", MARKDOWN);
-    const user = await stored(peer, "a");
-    const send = (keys) => {
-      const [before, text] = [Y.encodeStateVector(user), user.getXmlFragment("default").get(0).get(0)];
-      text.insert(text.length, keys);
-      return peer.importUpdate("a", Y.encodeStateAsUpdate(user, before));
-    };
-    await send(" Ear");
-    await peer.write("a", "Two.\n\nThree.\n\nOne.", { ...MARKDOWN, base });
-    await send("ly");
-    await expect.poll(() => contentOf(peer, "a")).toBe("Two.\n\nThree.\n\nOne. Early\n");
   });
 });

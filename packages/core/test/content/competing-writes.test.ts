@@ -54,6 +54,16 @@ describe("two different writes that move the same content", () => {
     expect(doc.getArray("cards").toJSON()).toContainEqual({ id: "a" });
   });
 
+  it.each([
+    ["rewords a block that the first has moved", blocks("The budget is now final.", ...rest)],
+    ["joins text to a block that the first has moved", blocks("The budget is final. One.", ...rest.slice(1))],
+  ])("[EDT3] refuse the second if it %s", (_, second) => {
+    const doc = written(blocks("The budget is final.", ...rest));
+    const base = copyOf(doc);
+    write(doc, blocks(...rest, "The budget is final."));
+    expect(() => write(doc, second, { base })).toThrow("the base is out of date");
+  });
+
   it("[EDT1] are told apart from a write that deletes the block and adds another", () => {
     const doc = written(blocks("The budget is final.", ...rest));
     const base = copyOf(doc);
@@ -85,6 +95,14 @@ describe.each([
     ["Ship the parcel today", "> Ship the parcel\\\nnow today"],
   ])("[EDT1] leaves nothing of %j when it becomes %j", (old, wanted) => {
     expect(race(old, wanted)).toBe("Start.\n\nEnd.\n");
+  });
+
+  it("[EDT3] is refused if it joins text that remains to that block", () => {
+    const doc = written(blocks("Ship the parcel today.", "Call Ann."), options);
+    const base = copyOf(doc);
+    const root = doc.getXmlFragment(editor.root);
+    (editor === blockNote ? root.get(0) : root).delete(0);
+    expect(() => write(doc, "Ship the parcel today. Call Ann.", { ...options, base })).toThrow("moves content into");
   });
 
   it("[EDT3] is refused if it puts the deleted words into a block that is mostly new", () => {

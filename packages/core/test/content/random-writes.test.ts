@@ -4,12 +4,13 @@
  */
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
+import { IS_FULL_RUN } from "../../../../scripts/test/rounds.ts";
 import { createRandom } from "../../../replica/test/document/random-edits.ts";
 import { comment, copyOf, read, write } from "./editor.ts";
 import { blockNote, classic, tiptap } from "./editors.ts";
 
 const FIRST_SEED = Number(process.env.YARROW_WRITES_SEED ?? 1);
-const SEEDS = Number(process.env.YARROW_WRITES_SEEDS ?? 30);
+const SEEDS = Number(process.env.YARROW_WRITES_SEEDS ?? (IS_FULL_RUN ? 30 : 4));
 const COMMON = ["the", "of", "and", "is", "plan", "today"];
 const PREFIXES = { paragraph: "", heading: "## ", item: "- ", quote: "> ", task: "- [ ] " };
 

@@ -109,6 +109,17 @@ describe("a lossy write", () => {
     expect(warningsOf(markdown, schema, true).map(({ line }) => line)).toEqual(lines);
   });
 
+  it.each([
+    ["| a |\n| --- |\n| b<br/>c |", [3]],
+    ["| a<BR>b |\n| --- |\n| c<br> |", [1, 3]],
+    ["a\n\n# b<br />c", [3]],
+    ["| a |\n| --- |\n| b<br>c |", []],
+    ["# a<br>b", []],
+  ])("[FMT4] warns of each line break that is read back differently in %j", (markdown, lines) => {
+    expect(warningsOf(markdown, FULL, true).map(({ line }) => line)).toEqual(lines);
+    expect(read(written(markdown, { schema: FULL })) === `${markdown}\n`).toBe(lines.length === 0);
+  });
+
   it("[FMT4] accepts any mix of constructs for every editor, and keeps every word", () => {
     const inline = fc.constantFrom(
       "W",

@@ -1,13 +1,13 @@
 /** Real Tiptap editors, in an emulated DOM, connected to real peers while a script rewrites their document. */
 import { Window } from "happy-dom";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { rounds } from "../../../../scripts/test/rounds.ts";
+import { IS_FULL_RUN } from "../../../../scripts/test/rounds.ts";
 import { askPeer } from "../ask.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { connectSynced } from "../stock-client.ts";
 
 const PARAGRAPHS = 30;
-const REWRITES = rounds(200);
+const REWRITES = IS_FULL_RUN ? 200 : 14;
 const WORDS_PER_REWRITE = 5;
 
 async function openEditor(url) {

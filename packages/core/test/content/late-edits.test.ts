@@ -1,0 +1,134 @@
+/** Edits that reach a peer after a write has moved or deleted their block. */
+import { describe, expect, it } from "vitest";
+import * as Y from "yjs";
+import { difference, idSetOf, rangesOf } from "../../src/content/id-sets.ts";
+import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../peers.ts";
+import { read } from "./editor.ts";
+
+const MARKDOWN = { format: "markdown" };
+const [OLD, MOVED] = ["One day.\n\nTwo.\n\nThree.\n\nFour.", "Two.\n\nThree.\n\nFour.\n\nOne day."];
+const contentOf = async (peer) => (await peer.read("a", MARKDOWN)).content.trim();
+const firstText = (doc) => doc.getXmlFragment("default").get(0).get(0);
+
+/** A document with a user who stays offline. `send` makes an edit in the first block and delivers only that. */
+async function start(options?) {
+  const peer = await startPeer(options);
+  await peer.write("a", OLD, MARKDOWN);
+  const user = new Y.Doc();
+  Y.applyUpdate(user, (await peer.show("a")).update);
+  const send = (edit, to = peer) => {
+    const before = Y.encodeStateVector(user);
+    const text = firstText(user);
+    if (typeof edit === "string") text.insert(text.length, edit);
+    else edit(text);
+    return to.importUpdate("a", Y.encodeStateAsUpdate(user, before));
+  };
+  const write = async (markdown) =>
+    peer.write("a", markdown, { ...MARKDOWN, base: (await peer.read("a", MARKDOWN)).base });
+  return { peer, user, send, write };
+}
+
+async function keptText(peer) {
+  await until(async () => (await peer.keptEdits()).length > 0);
+  const [{ id }, ...more] = await peer.keptEdits();
+  expect(more).toEqual([]);
+  return read((await peer.openVersion("a", id)).doc).trim();
+}
+
+describe("typing that arrives after its block has moved", () => {
+  it("[EDT1] [EDT8] follows the block, however often more of it arrives", async () => {
+    const { peer, send, write } = await start();
+    await send(" Ear");
+    await write(MOVED.replace("One day.", "One day. Ear"));
+    await send("ly");
+    await expect.poll(() => contentOf(peer)).toBe(`${MOVED} Early`);
+    await send(" and late");
+    await expect.poll(() => contentOf(peer)).toBe(`${MOVED} Early and late`);
+    expect(await peer.keptEdits()).toEqual([]);
+  });
+
+  it("[EDT1] is merged with typing that arrived between the read and the write", async () => {
+    const { peer, send } = await start();
+    const { base } = await peer.read("a", MARKDOWN);
+    await send(" Ear");
+    await peer.write("a", MOVED, { ...MARKDOWN, base });
+    await send("ly");
+    await expect.poll(() => contentOf(peer)).toBe(`${MOVED} Early`);
+  });
+
+  it("[EDT8] replaces the word that it replaced, even if the tab then lists the whole block as deleted", async () => {
+    const { peer, user, send } = await start();
+    await peer.write("a", MOVED, MARKDOWN);
+    await send((text) => text.applyDelta([{ retain: 4 }, { delete: 3 }, { insert: "week" }]));
+    Y.applyUpdate(user, (await peer.show("a")).update);
+    await peer.importUpdate("a", Y.encodeStateAsUpdate(user));
+    await expect.poll(() => contentOf(peer)).toBe(MOVED.replace("day", "week"));
+  });
+
+  it("[EDT8] follows the block from a site that was cut off", async () => {
+    const [here, there] = await startLine(2);
+    await there.waitFor((await here.write("a", OLD, MARKDOWN)).token);
+    await here.pauseLinks(true);
+    await here.write("a", MOVED, MARKDOWN);
+    await using user = await there.open("a");
+    firstText(user.doc).insert(8, " Soonx");
+    firstText(user.doc).delete(13, 1);
+    await user.saved();
+    await here.pauseLinks(false);
+    await expect.poll(() => contentOf(there)).toBe(`${MOVED} Soon`);
+    await until(() => rootsEqual([here, there]));
+  });
+
+  it("[EDT8] is kept as a version and reported after a restart", async () => {
+    const data = temporaryFolder();
+    const { peer, send, write } = await start({ data });
+    await write(MOVED);
+    await peer.close();
+    const restarted = await startPeer({ data });
+    const events = [];
+    restarted.on("kept", ({ name }) => events.push(name));
+    await send(" Late", restarted);
+    expect(await keptText(restarted)).toBe(`One day. Late\n\n${MOVED}`);
+    expect([events, await contentOf(restarted)]).toEqual([["a"], MOVED]);
+    await restarted.restoreVersion("a", (await restarted.keptEdits())[0].id);
+    expect(await contentOf(restarted)).toBe(`One day. Late\n\n${MOVED}`);
+  });
+
+  it("[EDT8] is kept as a version if the peer stops as soon as it has arrived", async () => {
+    const data = temporaryFolder();
+    const { peer, send, write } = await start({ data });
+    await write(MOVED);
+    await send(" Late");
+    await peer.close();
+    const restarted = await startPeer({ data });
+    await until(async () => (await restarted.keptEdits()).length > 0 || (await contentOf(restarted)) !== MOVED);
+    const isMerged = (await contentOf(restarted)) !== MOVED;
+    expect(isMerged ? await contentOf(restarted) : await keptText(restarted)).toContain("One day. Late");
+  });
+
+  it("[EDT8] is kept as a version if the block has moved twice", async () => {
+    const { peer, send, write } = await start();
+    const again = "Two.\n\nOne day.\n\nThree.\n\nFour.";
+    await write(MOVED);
+    await write(again);
+    await send(" Late");
+    expect([await keptText(peer), await contentOf(peer)]).toEqual([`One day. Late\n\n${again}`, again]);
+  });
+});
+
+it("[EDT8] typing in a deleted block is rescued, but not the words of a stale write", async () => {
+  const { peer, send, write } = await start();
+  const { base } = await peer.read("a", MARKDOWN);
+  await write("Two.\n\nThree.\n\nFour.");
+  expect((await peer.write("a", OLD.replace("day", "fine day"), { ...MARKDOWN, base })).changed).toBe(false);
+  await send("Late");
+  await expect.poll(() => contentOf(peer)).toBe("Late\n\nTwo.\n\nThree.\n\nFour.");
+});
+
+it("the difference of two sets of ids has each clock of the first that the second lacks", () => {
+  const setOf = (bits) =>
+    idSetOf([0, 1, 2, 3, 4].flatMap((at) => ((bits >> at) & 1 ? { id: Y.createID(1, at), length: 1 } : [])));
+  for (let left = 0; left < 32; left++)
+    for (let right = 0; right < 32; right++)
+      expect(rangesOf(difference(setOf(left), setOf(right)))).toEqual(rangesOf(setOf(left & ~right)));
+});
