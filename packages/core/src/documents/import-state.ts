@@ -4,8 +4,8 @@ import { scanUpdate, withoutRenames } from "@yarrow/replica";
 import type { DocumentState, ImportStateOptions, ImportStateResult } from "../api/transfer.ts";
 import { eraOf, familyOf } from "../companions/names.ts";
 import { incarnationOf } from "../companions/read-stored.ts";
-import { keptRecord } from "../companions/records.ts";
-import { decodeDescription } from "../companions/stored-version.ts";
+import { keptRecord, removedRecord } from "../companions/records.ts";
+import { REMOVED_MARK, decodeDescription } from "../companions/stored-version.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 import { checkState } from "./checked-updates.ts";
 import { mergeState } from "./merge-state.ts";
@@ -49,10 +49,12 @@ export async function importState(
   return mergeState(host, { name: stored, ...content, records: recordsOf(name, state) }, { ...options, force }, name);
 }
 
-/** An export has no records, so the one that lists a kept version is derived from its description. */
-function recordsOf(name: string, { companion = "", incarnation, update }: DocumentState): string[] {
+/** An export has no records, so those about a version are derived from its description. */
+function recordsOf(name: string, { companion = "", incarnation, fence, update }: DocumentState): string[] {
   const id = /\/about\/(v[0-9a-f]{24})$/.exec(companion)?.[1];
-  if (id === undefined || !isAlive(incarnation) || update.length > DESCRIPTION_BYTES_MAX) return [];
+  if (id === undefined) return [];
+  if (fence.includes(REMOVED_MARK)) return [removedRecord(name, id)];
+  if (!isAlive(incarnation) || update.length > DESCRIPTION_BYTES_MAX) return [];
   scanUpdate(update);
   return decodeDescription(update)?.kept === true ? [keptRecord(name, id)] : [];
 }

@@ -73,6 +73,22 @@ describe("a rename", () => {
     for (const peer of [here, there]) await expect.poll(() => labelsOf(peer, "b")).toEqual([]);
   });
 
+  it("[LIN1] applies the removal of a version that an import brings under the old name", async () => {
+    const [data, renaming] = [temporaryFolder(), await startPeer()];
+    const removing = await startPeer({ data });
+    const transfer = async () => {
+      for (const { name, state } of exportStates(data)) await renaming.importState(name, state);
+    };
+    await append(removing, "a", "text");
+    const { id } = await removing.saveVersion("a", { label: "secret" });
+    await transfer();
+    await renaming.rename("a", "b");
+    expect(await labelsOf(renaming, "b")).toEqual(["secret"]);
+    await removing.removeVersion("a", id);
+    await transfer();
+    await expect.poll(() => labelsOf(renaming, "b")).toEqual([]);
+  });
+
   it("[LIN1] reads no more for the tenth name of a document than for the second", async () => {
     const stores = vi.spyOn(SqliteStore.prototype, "recordBoot");
     const peer = await startPeer();
