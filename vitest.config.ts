@@ -74,11 +74,12 @@ export default defineConfig({
     // Also restores the mocks of a test that failed before its own cleanup.
     restoreMocks: true,
     unstubEnvs: true,
+    tags: [{ name: "long", description: "A test that `npm test` runs only with --all." }],
     setupFiles: ["scripts/test/shared-process.ts"],
     // A sequencer would silently override the flag that shuffles the files.
     sequence: process.argv.includes("--sequence.shuffle.files") ? {} : { sequencer: WaitingFirst },
     projects: [
-      { extends: true, test: { name: "first", include: FIRST, sequence: { groupOrder: 0 } } },
+      { extends: true, test: { name: "first", include: FIRST, exclude: LEFT_OUT, sequence: { groupOrder: 0 } } },
       {
         extends: true,
         test: {

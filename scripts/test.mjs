@@ -3,7 +3,8 @@
  *
  * It starts on the machine's Node (20 or later), so it uses no dependencies and no recent syntax. Each step then runs
  * on the Node version that the install provides. `--checks-only` skips the tests. `--all`, used by CI, adds the slowest
- * parts: installing the package into empty folders, all rounds of the randomized tests, and `longTests`.
+ * parts: installing the package into empty folders, all rounds of the randomized tests, `longTests`, and the tests that
+ * are marked `LONG` (see `test/rounds.ts`).
  * `--shuffle` runs the test files in random order and prints the seed, which `--shuffle=SEED` uses again.
  */
 import { spawn } from "node:child_process";
@@ -54,11 +55,13 @@ const checksAfterBuild = [
   { name: "house rules", command: "node", args: ["scripts/tidy.ts"] },
 ];
 const packages = { name: "packages", command: "node", args: ["scripts/packages.ts"] };
-/** Complete benchmark workloads, the rest of the playground, and tests of the project's own tools. */
+/** Complete benchmark workloads, simulations and example applications, and tests of the project's own tools. */
 const longTests = [
-  "apps/bench/test/{folders,gossip,move,move-space,stand-in,trace}.test.ts",
+  "apps/bench/test/{chaos,folders,gossip,move,move-space,spaces,stand-in,trace}.test.ts",
+  "apps/examples/test/python.test.ts",
+  "apps/notes/test/notes.test.ts",
   "apps/peer/test/playground-tour.test.ts",
-  "packages/simulator/test/{checkers*,planted,simulate-hour}.test.ts",
+  "packages/simulator/test/{checkers*,hours,planted,simulate-hour}.test.ts",
   "scripts/test/ci.test.ts",
 ];
 const testsReport = join(results, "vitest.json");
@@ -93,6 +96,7 @@ async function main(args) {
     done.push(await run(build));
     if (done[1].ok) env.TEST_THREADS_URL = new URL("../apps/peer/dist/", import.meta.url).href;
     if (args.includes("--all")) env.TEST_ALL = "1";
+    else tests.args.push("--tags-filter=!long");
     env.TEST_LEFT_OUT = leftOut.join(" ");
     // These run concurrently: installs wait for the network, tests wait for timers, and most checks use one core.
     const lanes = [checksAfterBuild, args.includes("--all") ? [packages] : []];
@@ -202,14 +206,20 @@ function killGroup(pid) {
   }
 }
 
-/** Checks the vitest report. Running no tests is a failure, and so is a skipped test when CI is set. */
+/** Checks the vitest report. Running no tests is a failure, and so is an unexpected skip when CI is set. */
 function judgeTests(verdict) {
   if (!existsSync(testsReport)) return { ok: false, note: "the runner wrote no report" };
-  const { numPassedTests, numFailedTests, numPendingTests, numTodoTests, numTotalTests } = JSON.parse(
+  const { numPassedTests, numFailedTests, numPendingTests, numTodoTests, numTotalTests, testResults } = JSON.parse(
     readFileSync(testsReport, "utf8"),
   );
-  const left = numPendingTests + numTodoTests;
-  const note = `${numPassedTests} passed, ${numFailedTests} failed${left > 0 ? `, ${left} skipped` : ""}`;
+  const isLeftForAll = ({ tags }) => env.TEST_ALL === undefined && tags.includes("long");
+  const long = testResults.flatMap((file) => file.assertionResults).filter(isLeftForAll).length;
+  const left = numPendingTests + numTodoTests - long;
+  const note = [
+    `${numPassedTests} passed, ${numFailedTests} failed`,
+    ...(left > 0 ? [`${left} skipped`] : []),
+    ...(long > 0 ? [`${long} left for --all`] : []),
+  ].join(", ");
   const skipped = left > 0 && Boolean(process.env.CI);
   return { ok: verdict.ok && numTotalTests > 0 && !skipped, note: verdict.note ? `${note}; ${verdict.note}` : note };
 }

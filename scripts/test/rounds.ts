@@ -1,6 +1,13 @@
-/** Round counts for randomized tests: the full count with `npm test -- --all` (as in CI), otherwise a quarter. */
+/** The short and full forms of long tests. `npm test -- --all`, as in CI, runs the full forms. */
 export const IS_FULL_RUN = process.env["TEST_ALL"] !== undefined;
 
+/**
+ * The options of a test that a plain `npm test` skips: a run at full scale or a complete end-to-end scenario. A shorter
+ * test of the same feature must remain. Running the file by itself includes the test.
+ */
+export const LONG = { tags: ["long"] };
+
+/** The number of rounds of a randomized test. A plain run takes a quarter, and at least one. */
 export function rounds(inFullRun: number): number {
   return IS_FULL_RUN ? inFullRun : Math.ceil(inFullRun / 4);
 }
