@@ -76,8 +76,9 @@ function rescue(folder: string, name: string, removal: Removal, request: Content
     const current = { ...readCurrent(store, name), parts: [...since.earlier, ...since.later] };
     return { ...since, current, base: unlessRefused(() => readBase(store, name, request?.base ?? "", current)) };
   });
-  if (states === undefined) return { ids: removal.ids, version: [] };
-  const { late, state, ids } = restoreBlocks(removal.ids, states.earlier, states.later);
+  const restored = states && restoreBlocks(removal.ids, states.earlier, states.later);
+  if (states === undefined || restored === undefined) return { ids: removal.ids, version: [] };
+  const { late, state, ids } = restored;
   if (late.added.clients.size === 0) return { ids, version: [] };
   const { current, base } = states;
   const repeated = request && base && unlessRefused(() => prepare(name, request, current, base, late));

@@ -5,7 +5,7 @@
  * of that document. While it remembers the request, it repeats the write, which carries the edits to the block's copy.
  * Otherwise, or if that fails, it keeps them as a version, like edits that the deletion of a document had not seen.
  *
- * 1. A note is on disk before its write is acknowledged.
+ * 1. A note is on disk before its write, and means nothing until the blocks are deleted.
  * 2. The stored log position is never past an update that is still to be looked at, so a restart finds it again.
  * 3. A note covers late edits only after they have been rescued. Rescuing them twice changes nothing.
  */
@@ -22,6 +22,7 @@ import type { SqliteStore } from "../store/sqlite-store.ts";
 import type { TASKS } from "./content-jobs.ts";
 import { parseRemoval } from "./content-work.ts";
 import type { ContentEdit, Removal } from "./content-work.ts";
+import type { LargeWork } from "./large-work.ts";
 import { REMEMBERED_CHARACTERS_MAX, REMOVALS_MAX, REMOVAL_CHARACTERS_MAX } from "./limits.ts";
 
 export interface LateEditsParts {
@@ -45,6 +46,7 @@ const ROWS_PER_READ = 1_000;
 export class LateEdits {
   readonly #parts: LateEditsParts;
   readonly #run: RunTask<typeof TASKS>;
+  readonly #large: LargeWork;
   /** By id, oldest first, as are the requests. */
   readonly #notes = new Map<string, Note>();
   readonly #requests = new Map<string, ContentEdit>();
@@ -60,7 +62,8 @@ export class LateEdits {
   #hasNews = false;
   #isClosed = false;
 
-  constructor(parts: LateEditsParts, run: RunTask<typeof TASKS>) {
+  constructor(parts: LateEditsParts, run: RunTask<typeof TASKS>, large: LargeWork) {
+    this.#large = large;
     this.#parts = parts;
     this.#run = run;
   }
@@ -82,22 +85,32 @@ export class LateEdits {
     if (fact.kind === "committed") this.#schedule(CHECK_MS);
   }
 
-  /** Call it once the write is committed. Without `request`, late edits can only be kept as a version. */
-  async watch(removal: Removal, request: ContentEdit | undefined): Promise<void> {
+  /** Call it before the write is submitted. Errors: those of the store. */
+  watch(removal: Removal): Promise<void> {
     const { id, name, after } = removal;
     this.#listed = this.#notes.size === 0 ? after : Math.min(this.#listed, after);
     const value = JSON.stringify(removal);
     this.#add(id, { name, after, characters: value.length });
-    if (request !== undefined) this.#requests.set(id, request);
-    this.#requestCharacters += request === undefined ? 0 : sizeOf(request);
+    return this.#save(new Map([[id, value]]));
+  }
+
+  /** The write was refused. */
+  unwatch({ id }: Removal): void {
+    // A note that stays on disk costs some work after a restart, and does no harm.
+    if (!this.#isClosed) this.#save(new Map(), [id]).catch(() => undefined);
+  }
+
+  /** The write is committed. Without `request`, late edits can only be kept as a version. */
+  committed({ id, after }: Removal, request: ContentEdit | undefined): void {
+    this.#listed = Math.min(this.#listed, after);
+    this.#schedule(CHECK_MS);
+    if (request === undefined || !this.#notes.has(id) || this.#requests.has(id)) return;
+    this.#requests.set(id, request);
+    this.#requestCharacters += sizeOf(request);
     for (const oldest of this.#requests.keys()) {
       if (this.#requestCharacters <= REMEMBERED_CHARACTERS_MAX) break;
       this.#forgetRequest(oldest);
     }
-    await this.#save(new Map([[id, value]]));
-    // A look that was under way did not find the note yet.
-    this.#listed = Math.min(this.#listed, after);
-    this.#schedule(CHECK_MS);
   }
 
   async close(): Promise<void> {
@@ -153,7 +166,8 @@ export class LateEdits {
     if (ended.length > 0) await this.#save(new Map(), ended);
     for (const removal of reached) {
       const ids = await locks.hold(name, undefined, async (release) => {
-        const rescuing = this.#run("rescue", name, removal, this.#requests.get(removal.id));
+        const request = this.#requests.get(removal.id);
+        const rescuing = this.#large.run(name, 0, () => this.#run("rescue", name, removal, request));
         // If repeating the write exceeds the worker's limits, the next attempt keeps a version.
         rescuing.catch(() => this.#forgetRequest(removal.id));
         const { edit, version, ...rescue } = await rescuing;
@@ -161,7 +175,8 @@ export class LateEdits {
         await Promise.all(version.map((part) => mergeState({ handles: host, policy: {} }, part, { copies: 0 }, name)));
         return rescue.ids;
       });
-      if (this.#notes.has(removal.id)) await this.#save(new Map([[removal.id, JSON.stringify({ ...removal, ids })]]));
+      if (this.#notes.has(removal.id) && ids.inside !== removal.ids.inside)
+        await this.#save(new Map([[removal.id, JSON.stringify({ ...removal, ids })]]));
     }
   }
 

@@ -46,3 +46,7 @@ export const REMOVAL_CHARACTERS_MAX = 64 * 1024 * 1024;
 
 /** Content of those writes that stays in memory, so that late edits can be merged instead of kept as a version. */
 export const REMEMBERED_CHARACTERS_MAX = 16 * 1024 * 1024;
+
+/** From these sizes on, a conversion can take over 100 MB, and waits for its turn (see `large-work.ts`). */
+export const LARGE_SOURCE_CHARACTERS = 128 * 1024;
+export const LARGE_DOCUMENT_BYTES = 2 * 1024 * 1024;

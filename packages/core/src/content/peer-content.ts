@@ -13,11 +13,13 @@ import type { ContentEdit, RenderedContent, VersionState } from "./content-work.
 import type { RunTask, TaskRunner } from "../engine/tasks.ts";
 import type { TASKS } from "./content-jobs.ts";
 import { DELETED_SINCE, parseBase, unknownBase } from "./base.ts";
+import { LargeWork } from "./large-work.ts";
+import type { LargeWorkParts } from "./large-work.ts";
 import { LateEdits } from "./late-edits.ts";
 import type { LateEditsParts } from "./late-edits.ts";
 import { CONTENT_BYTES_MAX, QUEUED_CHARACTERS_MAX } from "./limits.ts";
 
-export interface PeerContentParts extends LateEditsParts {
+export interface PeerContentParts extends LateEditsParts, LargeWorkParts {
   /** The configured schema specification as JSON text. */
   readonly editorSchema: string | undefined;
   readonly tasks: TaskRunner;
@@ -40,13 +42,15 @@ export class PeerContent {
   readonly lateEdits: LateEdits;
   readonly #parts: PeerContentParts;
   readonly #run: RunTask<typeof TASKS>;
+  readonly #large: LargeWork;
   readonly #own = new OwnWritesTable();
   #queuedCharacters = 0;
 
   constructor(parts: PeerContentParts) {
     this.#parts = parts;
     this.#run = parts.tasks.of("content", unreadable);
-    this.lateEdits = new LateEdits(parts, this.#run);
+    this.#large = new LargeWork(parts);
+    this.lateEdits = new LateEdits(parts, this.#run, this.#large);
   }
 
   /** See `Peer.read`. */
@@ -60,7 +64,8 @@ export class PeerContent {
   /** Renders a whole document that is given as an update, such as a past state, or else the stored document. */
   async render(name: string, update: Uint8Array | undefined, { root, format }: ReadOptions): Promise<RenderedContent> {
     checkName(name);
-    return this.#run("read", name, { root, format, update });
+    this.#parts.assertOpen();
+    return this.#large.run(name, update?.length ?? 0, () => this.#run("read", name, { root, format, update }));
   }
 
   /** Renders a past state. Errors: YARROW_DOCUMENT_NOT_FOUND if the document did not exist at that time. */
@@ -92,11 +97,11 @@ export class PeerContent {
       isCommitted = true;
     };
     this.#queuedCharacters += source.length;
-    // Writes to one document take turns. Two that were compared with the same state would merge into a mix of both.
-    const written = this.#parts.locks.hold(name, options.signal, async (release) => {
+    const attempts = async (release: () => void, endTurn: () => void): Promise<WriteResult> => {
       const onCommitted = (): void => {
         dequeue();
         release();
+        endTurn();
       };
       for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
         const result = await this.#attempt(name, source, options, onCommitted);
@@ -105,6 +110,11 @@ export class PeerContent {
         if (options.base !== undefined) throw unknownBase(name, DELETED_SINCE);
       }
       throw new YarrowError("YARROW_DOCUMENT_DELETED", `${name} was deleted while it was being written`);
+    };
+    // Writes to one document take turns. Two that were compared with the same state would merge into a mix of both.
+    const written = this.#parts.locks.hold(name, options.signal, (release) => {
+      this.#parts.assertOpen();
+      return this.#large.run(name, source.length, (endTurn) => attempts(release, endTurn));
     });
     return written.finally(dequeue);
   }
@@ -127,19 +137,23 @@ export class PeerContent {
     const { root, others, warnings, changed, ownClient, incarnation, stateVector } = answer;
     const { update = EMPTY_UPDATE, ends, removal, repeatBase } = answer;
     const sender = ownClient === undefined ? undefined : { client: ownClient, isSync: false };
-    let watching: Promise<void> | undefined;
+    const repeated = repeatBase === undefined ? undefined : { ...request, base: base ?? repeatBase, own: undefined };
     const committed = (): void => {
       onCommitted();
-      if (removal === undefined) return;
-      const repeated = repeatBase === undefined ? undefined : { ...request, base: base ?? repeatBase, own: undefined };
-      // The write itself is committed. A store that cannot take the note reports that as a problem of its own.
-      watching ??= this.lateEdits.watch(removal, repeated).catch(() => undefined);
+      if (removal !== undefined) this.lateEdits.committed(removal, repeated);
     };
-    const submit = (): Promise<Outcome> =>
-      SingleEdit.write(host, { name, update, incarnation, stateVector, sender, onCommitted: committed }, options);
+    const edit = { name, update, incarnation, stateVector, sender, onCommitted: committed };
+    const submit = async (): Promise<Outcome> => {
+      if (removal === undefined) return SingleEdit.write(host, edit, options);
+      await this.lateEdits.watch(removal);
+      this.#parts.assertOpen();
+      return SingleEdit.write(host, edit, options).catch((error: unknown) => {
+        if (error instanceof YarrowError && error.code === "YARROW_DOCUMENT_CHANGED") this.lateEdits.unwatch(removal);
+        throw error;
+      });
+    };
     const written = incarnation + (isAlive(incarnation) ? 0 : 1);
     const outcome = await (changed && ends !== undefined ? this.#own.record(name, written, ends, submit) : submit());
-    await watching;
     if (outcome.state !== "kept") return undefined;
     return { root, changed, token: outcome.token, others, ...(warnings && { warnings }) };
   }

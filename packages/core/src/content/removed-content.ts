@@ -59,12 +59,12 @@ export function reachesInto(ids: RemovedIds, items: readonly Y.Item[]): boolean 
   );
 }
 
-/** `earlier` is a state from before the write, and `later` are all updates since. */
+/** `earlier` is a state from before the write, and `later` are all updates since. Undefined if no block is deleted. */
 export function restoreBlocks(
   ids: RemovedIds,
   earlier: readonly Uint8Array[],
   later: readonly Uint8Array[],
-): RestoredBlocks {
+): RestoredBlocks | undefined {
   const [blockIds, known] = [decodeIdSet(ids.blocks), decodeIdSet(ids.inside)];
   const doc = loadDoc([...earlier, ...later.map(withoutDeletions)], new Uint8Array(), { gc: false });
   const blocks = rangesOf(blockIds).flatMap((range) => [...itemsIn(doc, range)]);
@@ -81,6 +81,7 @@ export function restoreBlocks(
     unaware.push(isAware ? intersection(ds, idSetOf(structs.filter((struct) => struct instanceof Y.Item))) : ds);
     if (isAware) aware.push(ds);
   }
+  if (aware.length === 0) return undefined;
   const byAuthors = idSetOf(unaware.flatMap(rangesOf));
   const added = difference(difference(live, known), byAuthors);
   const outside = difference(idSetOf(aware.flatMap(rangesOf)), inside);

@@ -21,7 +21,10 @@ export type ProjectionCommand =
   /** Rebuild the projection from the stored documents. */
   | { readonly kind: "rebuild"; readonly build: number; readonly scope: NameScope | undefined }
   /** Catch up, then scrub removed content from the file. */
-  | { readonly kind: "wipe" };
+  | { readonly kind: "wipe" }
+  /** Finish the current pass, release memory, and start no pass until `resume`. */
+  | { readonly kind: "pause" }
+  | { readonly kind: "resume" };
 
 export type ProjectionReport =
   /** Sent after each pass. `done` means that no work was left. */
@@ -36,4 +39,5 @@ export type ProjectionReport =
       readonly building: { readonly through: DocumentId; readonly last: DocumentId } | undefined;
       readonly done: boolean;
     }
-  | { readonly kind: "wiped" };
+  | { readonly kind: "wiped" }
+  | { readonly kind: "paused" };

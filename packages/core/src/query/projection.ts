@@ -67,6 +67,8 @@ export class Projection {
   readonly #waiting: (() => void)[] = [];
   /** Callers waiting for the file to be scrubbed. */
   readonly #wiping: (() => void)[] = [];
+  /** Callers waiting for the thread to pause. */
+  readonly #pausing: (() => void)[] = [];
   /** The number of the last rebuild that was requested, and of the last that the thread has reported on. */
   #builds = 0;
   #reportedBuild = 0;
@@ -127,6 +129,18 @@ export class Projection {
     await wiped;
   }
 
+  /** Resolves when the thread has finished its current pass and released its memory. Call {@link resume} afterwards. */
+  async pause(): Promise<void> {
+    if (this.#tenancy === undefined) return;
+    const paused = new Promise<void>((resolve) => this.#pausing.push(resolve));
+    this.#tenancy.send({ kind: "pause" });
+    await paused;
+  }
+
+  resume(): void {
+    this.#tenancy?.send({ kind: "resume" });
+  }
+
   /** Rebuilds the projection from the stored documents. */
   rebuild(): void {
     this.#builds++;
@@ -150,6 +164,7 @@ export class Projection {
     this.#leave();
     this.#wake();
     this.#wiped();
+    this.#paused();
     await this.#left;
   }
 
@@ -235,6 +250,7 @@ export class Projection {
   #take(report: ProjectionReport): void {
     this.#reports++;
     if (report.kind === "wiped") return this.#wiped();
+    if (report.kind === "paused") return this.#paused();
     const { build, sequence, building, documents, ms, done } = report;
     // This report was already on its way when the rebuild was requested.
     if (build < this.#builds) return this.#options.onProgress(documents, ms);
@@ -256,6 +272,7 @@ export class Projection {
   #ended({ failure = "the projection stopped", others = 0 }: TenantEnd): void {
     clearInterval(this.#stuck);
     this.#tenancy = undefined;
+    this.#paused();
     const isCause = Atomics.load(this.#working, 0) !== 0;
     if (others === 0) return this.#failed(failure);
     this.#isIsolated ||= isCause;
@@ -284,6 +301,10 @@ export class Projection {
 
   #wiped(): void {
     for (const resolve of this.#wiping.splice(0)) resolve();
+  }
+
+  #paused(): void {
+    for (const resolve of this.#pausing.splice(0)) resolve();
   }
 
   #wake(): void {

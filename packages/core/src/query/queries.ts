@@ -140,6 +140,16 @@ export class Queries {
     await this.#projection?.wipe();
   }
 
+  /** Runs `work`, which needs much memory, while the projection is not updated. Calls must not overlap. */
+  async whilePaused<T>(work: () => Promise<T>): Promise<T> {
+    await this.#projection?.pause();
+    try {
+      return await work();
+    } finally {
+      this.#projection?.resume();
+    }
+  }
+
   async close(reason: Error): Promise<void> {
     this.#closedBy = reason;
     this.#queue.close(reason);

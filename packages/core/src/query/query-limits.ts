@@ -32,6 +32,8 @@ export const OPEN_DOCUMENTS_MAX = 1_024;
 export const OPEN_BYTES_MIN = 1 * KIB;
 /** The heap limit of the projection thread. A document that needs more is recorded as unreadable. */
 export const PROJECTION_HEAP_MIB = 512;
+/** A projection thread with a larger heap drops its cache when it pauses for a large content write. */
+export const PROJECTION_PAUSED_HEAP_BYTES_MAX = 64 * MIB;
 /** A document that takes longer than this to project is recorded as unreadable. */
 export const PROJECTION_STUCK_MS = 30_000;
 /** How long a closing space waits for the shared projection thread. Then the thread is restarted for the others. */

@@ -3,8 +3,9 @@
  * database and writes its `query.db`. `projection.ts` starts it.
  */
 import { performance } from "node:perf_hooks";
+import { getHeapStatistics } from "node:v8";
 import Database from "better-sqlite3";
-import { collectWhenIdle } from "../base/idle-gc.ts";
+import { THOROUGH_COLLECTION, collectWhenIdle } from "../base/idle-gc.ts";
 import { lowerThreadPriority } from "../base/lower-priority.ts";
 import { SharedBudget } from "../base/memory-budget.ts";
 import { ServedNames } from "../scopes/served-names.ts";
@@ -14,6 +15,7 @@ import { OpenDocuments } from "../query/open-documents.ts";
 import type { ProjectionCommand, ProjectionReport, ProjectionSetup } from "../query/projection-message.ts";
 import { ProjectionTable, removeProjection, wipeProjection } from "../query/projection-table.ts";
 import { Projector } from "../query/projector.ts";
+import { PROJECTION_PAUSED_HEAP_BYTES_MAX } from "../query/query-limits.ts";
 import { ReplicaSource } from "../query/replica-source.ts";
 
 type ProjectionTenant = Tenant<ProjectionSetup, ProjectionCommand, ProjectionReport>;
@@ -33,6 +35,8 @@ class PassRunner {
   #scheduled: NodeJS.Immediate | undefined;
   /** The current stage of scrubbing erased content, or undefined if none is requested. */
   #wiping: "words" | "bytes" | undefined;
+  /** Set while paused: whether a pass is due. */
+  #paused: { isDue: boolean } | undefined;
   #fail: (error: unknown) => void = () => undefined;
 
   constructor(tenant: ProjectionTenant) {
@@ -65,6 +69,9 @@ class PassRunner {
   }
 
   #obey(command: ProjectionCommand): void {
+    // A pass that is already scheduled runs first, so that one pause after another cannot starve the index.
+    if (command.kind === "pause") return void setImmediate(() => this.#attempt(() => this.#pause()));
+    if (command.kind === "resume") return this.#resume();
     if (command.kind === "rebuild") {
       this.#build = command.build;
       this.#names = new ServedNames(command.scope);
@@ -78,8 +85,23 @@ class PassRunner {
   #schedule(): void {
     this.#scheduled ??= setImmediate(() => {
       this.#scheduled = undefined;
-      this.#attempt(() => this.#pass());
+      if (this.#paused === undefined) this.#attempt(() => this.#pass());
+      else this.#paused.isDue = true;
     });
+  }
+
+  #pause(): void {
+    this.#paused = { isDue: false };
+    if (getHeapStatistics().total_physical_size > PROJECTION_PAUSED_HEAP_BYTES_MAX) {
+      this.#cache.clear();
+      globalThis.gc?.(THOROUGH_COLLECTION);
+    }
+    this.#tenant.report({ kind: "paused" });
+  }
+
+  #resume(): void {
+    if (this.#paused?.isDue === true) this.#schedule();
+    this.#paused = undefined;
   }
 
   #pass(): void {

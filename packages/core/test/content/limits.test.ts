@@ -4,7 +4,8 @@ import { request } from "node:http";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { describe, expect, it } from "vitest";
-import { CONTENT_BYTES_MAX, JSON_VALUES_MAX, LINES_MAX } from "../../src/content/limits.ts";
+import { sweep } from "../../../../scripts/test/rounds.ts";
+import { CONTENT_BYTES_MAX, JSON_VALUES_MAX, LARGE_SOURCE_CHARACTERS, LINES_MAX } from "../../src/content/limits.ts";
 import { SharedWorkers } from "../../src/engine/shared-workers.ts";
 import { TaskRunner } from "../../src/engine/tasks.ts";
 import { WorkerPool } from "../../src/engine/worker-pool.ts";
@@ -15,30 +16,34 @@ describe("Markdown that expands", () => {
   const url = `/${"u".repeat(100_000)}`;
   const embedded = `\`\`\`yarrow-node\n{"type":"a","content":[${'{"type":"b"},'.repeat(130_000)}{"type":"b"}]}\n\`\`\`\n`;
 
-  it.each([
-    ["a run of delimiters", `a ${"*".repeat(800_000)}b`, "250000 nodes"],
-    ["a wide table", `${"|a".repeat(260_000)}\n${"|-".repeat(260_000)}`, "250000 nodes"],
-    ["blank lines", "\n".repeat(LINES_MAX + 1), "1000000 lines"],
-    ["the lines of an HTML block", "<div>\n".repeat(130_000), "250000 nodes"],
-    ["lazy lines in nested quotes", `${">".repeat(90)}${"a\n".repeat(40_000)}`, "pieces of Markdown syntax"],
-    ["a link definition with many uses", `${"[a] ".repeat(200)}\n\n[a]: ${url}`, "characters in its links"],
-    ["a link with many runs of text", `[${"*a* ".repeat(100)}](${url})`, "characters in its links"],
-    ["several embedded nodes", embedded.repeat(2), "250000 nodes"],
-  ])("[CNT4] is refused for %s", (_, markdown, cause) => {
+  it.each(
+    sweep([
+      ["blank lines", "\n".repeat(LINES_MAX + 1), "1000000 lines"],
+      ["a run of delimiters", `a ${"*".repeat(800_000)}b`, "250000 nodes"],
+      ["a wide table", `${"|a".repeat(260_000)}\n${"|-".repeat(260_000)}`, "250000 nodes"],
+      ["the lines of an HTML block", "<div>\n".repeat(130_000), "250000 nodes"],
+      ["lazy lines in nested quotes", `${">".repeat(90)}${"a\n".repeat(40_000)}`, "pieces of Markdown syntax"],
+      ["a link definition with many uses", `${"[a] ".repeat(200)}\n\n[a]: ${url}`, "characters in its links"],
+      ["a link with many runs of text", `[${"*a* ".repeat(100)}](${url})`, "characters in its links"],
+      ["several embedded nodes", embedded.repeat(2), "250000 nodes"],
+    ]),
+  )("[CNT4] is refused for %s", (_, markdown, cause) => {
     expect(() => written(markdown, { schema: FULL, lossy: true })).toThrow(cause);
   });
 });
 
 describe("content with too many parts", () => {
-  it.each([
-    ["JSON values", `[${"0,".repeat(JSON_VALUES_MAX)}0]`, { format: "json" }, "2000000 keys and values"],
-    [
-      "attributes that BlockNote adds",
-      "a\n\n".repeat(63_000),
-      { root: "document-store" },
-      "nodes, attributes and marks",
-    ],
-  ])("[CNT4] is refused for %s", (_, content, options, cause) => {
+  it.each(
+    sweep([
+      ["JSON values", `[${"0,".repeat(JSON_VALUES_MAX)}0]`, { format: "json" }, "2000000 keys and values"],
+      [
+        "attributes that BlockNote adds",
+        "a\n\n".repeat(63_000),
+        { root: "document-store" },
+        "nodes, attributes and marks",
+      ],
+    ]),
+  )("[CNT4] is refused for %s", (_, content, options, cause) => {
     expect(() => written(content, options)).toThrow(cause);
   });
 
@@ -65,6 +70,19 @@ describe("a body above the limit of its format", () => {
     asked.end(Buffer.alloc(CONTENT_BYTES_MAX + 1));
     await once(asked, "finish");
     expect([response.statusCode, (await json(response)).code]).toEqual([413, "YARROW_UPDATE_TOO_LARGE"]);
+  });
+});
+
+describe("large writes", () => {
+  it("take turns, let small ones pass, and are found by a search afterwards", async () => {
+    const peer = await startPeer({ query: true });
+    const large = (word) => peer.write(word, `${word} `.repeat(LARGE_SOURCE_CHARACTERS / 2), { format: "text" });
+    const order = [];
+    const writes = [large("first"), large("second"), peer.write("small", "third", { format: "text" })];
+    const results = await Promise.all(writes.map((write, at) => write.finally(() => order.push(at))));
+    expect(order.at(-1)).toBe(1);
+    const found = await peer.search("second", { after: results[1].token, timeoutMs: 60_000 });
+    expect(found.results.map(({ name }) => name)).toEqual(["second"]);
   });
 });
 

@@ -4,13 +4,13 @@
  */
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { IS_FULL_RUN } from "../../../../scripts/test/rounds.ts";
+import { rounds } from "../../../../scripts/test/rounds.ts";
 import { createRandom } from "../../../replica/test/document/random-edits.ts";
 import { comment, copyOf, read, write } from "./editor.ts";
 import { blockNote, classic, tiptap } from "./editors.ts";
 
 const FIRST_SEED = Number(process.env.YARROW_WRITES_SEED ?? 1);
-const SEEDS = Number(process.env.YARROW_WRITES_SEEDS ?? (IS_FULL_RUN ? 30 : 4));
+const SEEDS = Number(process.env.YARROW_WRITES_SEEDS ?? rounds(30));
 const COMMON = ["the", "of", "and", "is", "plan", "today"];
 const PREFIXES = { paragraph: "", heading: "## ", item: "- ", quote: "> ", task: "- [ ] " };
 
@@ -172,7 +172,7 @@ function play(editor, kinds, hasTable, seed) {
   }
 }
 
-describe("random writes that reorder, split, join and reword", { timeout: 600_000 }, () => {
+describe("random writes that reorder, split, join and reword", () => {
   const prose = ["paragraph", "paragraph", "heading", "item", "quote"];
   it.each([
     ["Tiptap", tiptap, [...prose, "task"], true],

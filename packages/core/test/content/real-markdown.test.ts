@@ -2,6 +2,7 @@
 import * as fc from "fast-check";
 import MarkdownIt from "markdown-it";
 import { describe, expect, it } from "vitest";
+import { rounds } from "../../../../scripts/test/rounds.ts";
 import { Differences } from "../../src/content/markdown-differences.ts";
 import { applyMarkdown } from "../../src/content/markdown-edit.ts";
 import { EditorSchema } from "../../src/content/editor-schema.ts";
@@ -66,7 +67,7 @@ describe("syntax of other dialects", () => {
       expect(renderer.render(markdown)).not.toMatch(/<(?:a|b|i|img)\b|<code>/);
       expect(write(doc, markdown)).toBeUndefined();
     });
-    fc.assert(property, { numRuns: 300 });
+    fc.assert(property, { numRuns: rounds(300) });
   });
 });
 
@@ -148,7 +149,7 @@ describe("a lossy write", () => {
         expect(JSON.stringify(editor.open(doc)).match(/W/g)?.length).toBe(markdown.match(/W/g)?.length);
       },
     );
-    fc.assert(property, { numRuns: 150 });
+    fc.assert(property, { numRuns: rounds(150) });
   });
 
   it("is not needed for HTML, which is stored as text with a warning", () => {

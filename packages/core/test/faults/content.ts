@@ -1,4 +1,7 @@
 /** Operations that write content under reused client ids, or move text that a user is typing in. */
+import * as Y from "yjs";
+import { waitUntil } from "./sites.ts";
+
 const TEXT = { format: "text", root: "text" };
 const MARKDOWN = { format: "markdown" };
 /** Enough for the peer to start reusing its client ids. */
@@ -43,9 +46,40 @@ export async function moveTyping({ peer, name, random, ledger }) {
   };
 }
 
+/** The typing of a user who was offline arrives after a write has moved its block. */
+export async function typeLate({ peer, name, ledger }) {
+  const own = `${name}/rich-${ledger.richText.size}`;
+  ledger.richText.set(own, undefined);
+  await peer.write(own, "One.\n\nTwo.\n\nThree.", MARKDOWN);
+  const { base } = await peer.read(own, MARKDOWN);
+  const user = new Y.Doc();
+  Y.applyUpdate(user, (await peer.show(own)).update);
+  user.getXmlFragment("default").get(0).get(0).insert(4, " Late");
+  return async (at) => {
+    await at.write(own, "Two.\n\nThree.\n\nOne.", { ...MARKDOWN, base });
+    await at.importUpdate(own, Y.encodeStateAsUpdate(user));
+    ledger.richText.set(own, { late: "One. Late" });
+  };
+}
+
+async function hasLateTyping(peer, name, late) {
+  const kept = (await peer.versions(name)).filter((version) => version.kept);
+  const docs = await Promise.all(kept.map(async ({ id }) => (await peer.openVersion(name, id)).doc));
+  const texts = [
+    (await peer.read(name, MARKDOWN)).content,
+    ...docs.map((doc) => doc.getXmlFragment("default").toJSON()),
+  ];
+  return texts.some((text) => text.includes(late));
+}
+
 export async function wrongRichText(sites, ledger) {
   const violations = [];
   for (const [name, outcomes] of ledger.richText) {
+    if (outcomes?.late !== undefined) {
+      for (const { peer, label } of sites.all)
+        await waitUntil(`${label} has the late typing of ${name}`, () => hasLateTyping(peer, name, outcomes.late));
+      continue;
+    }
     for (const { peer, label } of outcomes === undefined ? [] : sites.all) {
       const { content } = await peer.read(name, MARKDOWN);
       const isRight = content === outcomes.moved || (content === outcomes.typed && !outcomes.isMoved);
