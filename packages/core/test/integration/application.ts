@@ -1,4 +1,8 @@
 /** An application on loopback that answers signed requests, and clients for the peers that ask it. */
+import { createPrivateKey } from "node:crypto";
+import { text } from "node:stream/consumers";
+import { SignJWT } from "jose";
+import { Webhook } from "standardwebhooks";
 import { onTestFinished } from "vitest";
 import { WebSocket } from "ws";
 import { WebsocketProvider } from "y-websocket";
@@ -20,6 +24,18 @@ export async function startApplication(answer) {
   return application;
 }
 
+/** Reads a peer's request, and throws unless the Standard Webhooks reference library accepts its signature. */
+export const readSigned = async (request) => new Webhook(SECRET).verify(await text(request), request.headers);
+
+/** By default, the token was issued ten seconds ago. */
+export function signJwt(key, user, { docs = { "*": "write" }, ...claims } = {}) {
+  return new SignJWT({ docs, iat: Math.floor(Date.now() / 1_000) - 10, ...claims })
+    .setProtectedHeader({ alg: "ES256" })
+    .setSubject(user)
+    .setExpirationTime("1y")
+    .sign(createPrivateKey(key.privateKey));
+}
+
 /** A stock y-websocket provider. `closes` lists the close codes that it has received. */
 export function openTab(peer, name, { token, headers, doc = new Y.Doc() } = {}) {
   class Socket extends WebSocket {
@@ -28,12 +44,15 @@ export function openTab(peer, name, { token, headers, doc = new Y.Doc() } = {}) 
     }
   }
   const options = { WebSocketPolyfill: Socket, disableBc: true, params: token === undefined ? {} : { token } };
+  // Each provider listens for the exit of the process.
+  process.setMaxListeners(process.getMaxListeners() + 1);
   const provider = new WebsocketProvider(peer.url, encodeURIComponent(name), doc, options);
   const closes = [];
   provider.on("connection-close", (event) => event !== null && closes.push(event.code));
   onTestFinished(() => {
     provider.destroy();
     doc.destroy();
+    process.setMaxListeners(process.getMaxListeners() - 1);
   });
   return { provider, doc, closes, text: doc.getText("text") };
 }

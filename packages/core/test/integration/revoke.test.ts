@@ -1,28 +1,19 @@
-import { createPrivateKey } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { SignJWT } from "jose";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { createApplicationKey } from "../../src/auth/application-key.ts";
 import { RevocationList } from "../../src/auth/revocation-list.ts";
 import { authorizeByToken } from "../../src/auth/token-authorize.ts";
 import { authorizeByUrl } from "../../src/auth/url-authorize.ts";
 import { rootsEqual, startPeer, temporaryFolder, until } from "../peers.ts";
-import { caller, startApplication, statusOf, syncedTab } from "./application.ts";
+import { caller, signJwt, startApplication, statusOf, syncedTab } from "./application.ts";
 
 const DAY_MS = 86_400_000;
 const key = createApplicationKey();
 const start = (options) =>
   startPeer({ cluster: "test", authorize: authorizeByToken({ issuers: [{ keys: [key.publicKey] }] }), ...options });
 
-/** By default, the token was issued ten seconds ago. */
-function sign(user, { docs = { "*": "write" }, ...claims } = {}) {
-  return new SignJWT({ docs, iat: Math.floor(Date.now() / 1_000) - 10, ...claims })
-    .setProtectedHeader({ alg: "ES256" })
-    .setSubject(user)
-    .setExpirationTime("1y")
-    .sign(createPrivateKey(key.privateKey));
-}
+const sign = (user, claims) => signJwt(key, user, claims);
 
 /** 404 means that the token was accepted. */
 const probe = async (peer, token, path = "/documents/none") => statusOf(caller(peer, await token)("GET", path));
