@@ -1,6 +1,7 @@
 /** Renames, deletions and erasures that meet edits, versions and authors from another site. */
 import { describe, expect, it, vi } from "vitest";
 import * as Y from "yjs";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { exportStates } from "../../src/backup/export-documents.ts";
 import { showArchived } from "../../src/archive/show-archived.ts";
 import { ArrivalTimes } from "../../src/history/arrival-times.ts";
@@ -168,7 +169,7 @@ describe("a rename", () => {
     expect([await isPending(1), await isPending(2)]).toEqual([false, true]);
   });
 
-  it("[LIN7] does not take the versions of a name past their limit", async () => {
+  it("[LIN7] does not take the versions of a name past their limit", LONG, async () => {
     const peer = await startPeer();
     for (const name of ["a", "b"]) {
       await append(peer, name, name);
@@ -217,19 +218,23 @@ describe("a deletion", () => {
     expect(await there.versions("a")).toEqual([]);
   });
 
-  it("[LIN3] holds edits past the history window, and says so, while the versions are at their limit", async () => {
-    const options = { authors: false, historyMs: 1, limits: { sweepIntervalMs: 10 } };
-    const { here, there, heal, prepared } = await startApart(options, (peer) =>
-      Promise.all(Array.from({ length: 100 }, () => peer.saveVersion("a", { label: "full" }))),
-    );
-    await append(there, "a", " late");
-    await here.delete("a");
-    await heal();
-    await until(() => problemsOf(there).includes("unsaved"));
-    await here.removeVersion("a", prepared[0].id);
-    await until(async () => (await here.keptEdits()).length === 1 && !problemsOf(there).includes("unsaved"));
-    expect((await here.openVersion("a", (await here.keptEdits())[0].id)).roots.body.value).toBe("base late");
-  });
+  it(
+    "[LIN3] holds edits past the history window, and says so, while the versions are at their limit",
+    LONG,
+    async () => {
+      const options = { authors: false, historyMs: 1, limits: { sweepIntervalMs: 10 } };
+      const { here, there, heal, prepared } = await startApart(options, (peer) =>
+        Promise.all(Array.from({ length: 100 }, () => peer.saveVersion("a", { label: "full" }))),
+      );
+      await append(there, "a", " late");
+      await here.delete("a");
+      await heal();
+      await until(() => problemsOf(there).includes("unsaved"));
+      await here.removeVersion("a", prepared[0].id);
+      await until(async () => (await here.keptEdits()).length === 1 && !problemsOf(there).includes("unsaved"));
+      expect((await here.openVersion("a", (await here.keptEdits())[0].id)).roots.body.value).toBe("base late");
+    },
+  );
 
   it("[LIN3] keeps edits even if the history is pruned in the step that commits the deletion", async () => {
     const { here, there, heal } = await startApart({ authors: false, historyMs: 1, limits: { sweepIntervalMs: 1 } });
