@@ -3,11 +3,15 @@
  * document near the limits take several hundred megabytes each, in three different threads.
  */
 import { NameLocks } from "../base/name-locks.ts";
+import type { HandleHost } from "../documents/document-handle.ts";
+import type { WorkerPool } from "../engine/worker-pool.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 import { LARGE_DOCUMENT_BYTES, LARGE_SOURCE_CHARACTERS } from "./limits.ts";
 
 export interface LargeWorkParts {
   readonly store: SqliteStore;
+  readonly host: HandleHost;
+  readonly pool: Pick<WorkerPool, "largeCompactionsEnded">;
   readonly queries: { whilePaused<T>(work: () => Promise<T>): Promise<T> };
 }
 
@@ -20,17 +24,20 @@ export class LargeWork {
   }
 
   /**
-   * Runs `work` on a document and `length` characters or bytes of content. A write ends its turn by calling `release`
-   * when it is committed, because only then can the next conversion wait for its compaction.
+   * Runs `work` on a document and `length` characters or bytes of content. A write calls `release` when it is
+   * committed. Its turn then lasts until the document is compacted.
    */
   run<T>(name: string, length: number, work: (release: () => void) => Promise<T>): Promise<T> {
-    const { store, queries } = this.#parts;
+    const { store, host, pool, queries } = this.#parts;
     const row = store.syncs.peek(() => store.readDocument(name));
     const storedBytes = row === undefined ? 0 : row.headBytes + row.tailBytes;
     if (length < LARGE_SOURCE_CHARACTERS && storedBytes < LARGE_DOCUMENT_BYTES) return work(() => {});
     return new Promise((resolve, reject) => {
-      const turn = (): Promise<void> =>
-        new Promise((release) => void work(release).then(resolve, reject).finally(release));
+      const turn = async (): Promise<void> => {
+        await new Promise<void>((release) => void work(release).then(resolve, reject).finally(release));
+        await host.settled();
+        await pool.largeCompactionsEnded();
+      };
       this.#turns.hold("", undefined, () => queries.whilePaused(turn)).catch(reject);
     });
   }
