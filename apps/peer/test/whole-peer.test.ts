@@ -5,6 +5,7 @@ import { pathToFileURL } from "node:url";
 import { countDocuments, createPeer, exportDocuments, restoreArchive, summarizeArchive } from "@yarrow/core";
 import { verifyArchive } from "@yarrow/core";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { Workbench } from "./command.ts";
 import { say } from "./say.ts";
 
@@ -112,39 +113,41 @@ describe("[SPC23] without --space", () => {
     expect(namesIn(data, "", { spaces: [] })).toEqual(["notes/a", "other", "two/hidden"]);
   });
 
-  test("[SPC24] backup writes a set that is verified, exported and restored whole, or one space at a time", async () => {
-    const set = place("all.backup");
-    writeFileSync(set, "an earlier backup");
-    expect((await yarrow("backup", set)).stderr).toContain("YARROW_BACKUP_EXISTS");
-    for (const _ of ["replaces the file", "replaces the set"])
-      expect((await yarrow("backup", set, "--force")).code).toBe(0);
-    expect(readdirSync(bench.folder).filter((name) => name.startsWith("all.backup"))).toEqual(["all.backup"]);
-    expect(host.space("one").status().backup.last.file).toBe(join(set, "one.backup"));
-    expect((await json(["backup", "--verify", set])).spaces).toMatchObject(
-      SPACES.map((name) => ({ name, root: roots[name] })),
-    );
-    expect(namesIn(set)).toEqual(NAMES);
-    await json(["restore", set, "--data", place("from-set"), "--cluster", "acme"]);
-    await expectRestored(place("from-set"));
-    await json(["restore", set, "--data", place("only-two"), "--space", "two"]);
-    expect(namesIn(place("only-two"))).toEqual(["two/a"]);
+  test(
+    "[SPC24] backup writes a set that is verified, exported and restored whole, or one space at a time",
+    LONG,
+    async () => {
+      const set = place("all.backup");
+      writeFileSync(set, "an earlier backup");
+      expect((await yarrow("backup", set)).stderr).toContain("YARROW_BACKUP_EXISTS");
+      for (const _ of ["replaces the file", "replaces the set"])
+        expect((await yarrow("backup", set, "--force")).code).toBe(0);
+      expect(readdirSync(bench.folder).filter((name) => name.startsWith("all.backup"))).toEqual(["all.backup"]);
+      expect(host.space("one").status().backup.last.file).toBe(join(set, "one.backup"));
+      expect((await json(["backup", "--verify", set])).spaces).toMatchObject(
+        SPACES.map((name) => ({ name, root: roots[name] })),
+      );
+      expect(namesIn(set)).toEqual(NAMES);
+      await json(["restore", set, "--data", place("from-set"), "--cluster", "acme"]);
+      await expectRestored(place("from-set"));
+      await json(["restore", set, "--data", place("only-two"), "--space", "two"]);
+      expect(namesIn(place("only-two"))).toEqual(["two/a"]);
 
-    writeFileSync(join(set, "notes.txt"), "mine");
-    expect((await yarrow("backup", set, "--force")).stderr).toContain("also contains notes.txt");
-    rmSync(join(set, "two.backup"));
-    for (const words of [
-      ["backup", "--verify", set],
-      ["restore", set, "--data", place("never")],
-    ])
-      expect(await say(words)).toMatchObject({ code: 1, stderr: expect.stringContaining("space two") });
-    expect(existsSync(place("never"))).toBe(false);
-  });
+      writeFileSync(join(set, "notes.txt"), "mine");
+      expect((await yarrow("backup", set, "--force")).stderr).toContain("also contains notes.txt");
+      rmSync(join(set, "two.backup"));
+      for (const words of [
+        ["backup", "--verify", set],
+        ["restore", set, "--data", place("never")],
+      ])
+        expect(await say(words)).toMatchObject({ code: 1, stderr: expect.stringContaining("space two") });
+      expect(existsSync(place("never"))).toBe(false);
+    },
+  );
 
   test("[SPC24] an archive is checked, listed and restored whole", async () => {
     const isArchived = ({ isComplete, waitingRows }) => isComplete && waitingRows === 0;
-    await expect
-      .poll(() => SPACES.every((space) => isArchived(host.space(space).status().archive)), { timeout: 60_000 })
-      .toBe(true);
+    await expect.poll(() => SPACES.every((space) => isArchived(host.space(space).status().archive))).toBe(true);
     for (const command of ["status", "verify"])
       expect((await json(["archive", command, archive])).spaces.map(({ name }) => name)).toEqual(SPACES);
     expect((await json(["archive", "list", archive])).documents.map(({ name }) => name)).toEqual(NAMES);
@@ -189,7 +192,7 @@ describe("[SPC25] a space whose folder is replaced", () => {
     await run("backup", backup);
     const { invitation } = await run("invite", ...owner);
     await using shop = await createPeer({ data: `${folder}-shop`, spaces: { shop: { join: invitation } } });
-    await expect.poll(() => shop.documents().length, { timeout: 60_000 }).toBe(1);
+    await expect.poll(() => shop.documents().length).toBe(1);
     const { members } = hq.space("shop").status();
     const replace = async (change) => {
       await hq.setSpaces({ shop: "away" });
@@ -204,7 +207,7 @@ describe("[SPC25] a space whose folder is replaced", () => {
     expect(kept).toEqual(members);
     await hq.pauseLinks(false);
     await put(shop, "shop/b");
-    await expect.poll(() => hq.documents().length, { timeout: 60_000 }).toBe(2);
+    await expect.poll(() => hq.documents().length).toBe(2);
     expect((await run("verify", "--require-all")).missing).toEqual([]);
     // Deleting the list is the documented way to change the owner.
     expect((await replace(() => rmSync(join(own, "members")))).decidedBy).toBe("nobody");
