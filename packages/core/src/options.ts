@@ -7,6 +7,7 @@ import { ADDRESSES_MAX, readPeerAddress, YarrowError } from "@yarrow/protocol";
 import type { ClusterId, Role } from "@yarrow/protocol";
 import { createConfig, createCopiesPolicy, REPLICA_DEFAULTS } from "@yarrow/replica";
 import type { CopiesPolicy, ReplicaConfig } from "@yarrow/replica";
+import { messageOf } from "./base/error-message.ts";
 import { TrustedKeys } from "./members/credentials.ts";
 import { ARCHIVE_HISTORY_MS_MIN, ARCHIVE_KEEP_MS_MIN } from "./archive/archive-limits.ts";
 import type { ArchiveOptions } from "./api/archive.ts";
@@ -463,7 +464,7 @@ function isObject(given: unknown): boolean {
 
 /** The pure layers validate with assertions. A bad option is not a bug, so the prefix is removed. */
 function reasonOf(error: unknown): string {
-  return (error instanceof Error ? error.message : String(error)).replace(/^assertion failed: /, "");
+  return messageOf(error).replace(/^assertion failed: /, "");
 }
 
 export function invalid(message: string): YarrowError {

@@ -47,6 +47,7 @@ export {
   endingMarks,
   endingOf,
   isMark,
+  loadedMark,
   readSeen,
   reusedMark,
   seenMarks,

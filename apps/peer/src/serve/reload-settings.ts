@@ -4,7 +4,7 @@
  * trust file is watched separately and needs no signal.
  */
 import type { Peer, Problem } from "@yarrow/core";
-import { followFiles } from "@yarrow/core/command";
+import { followFiles, messageOf } from "@yarrow/core/command";
 import type { Logger } from "pino";
 import { CONFIG_KEYS } from "../config/config-schema.ts";
 import type { ServeConfig } from "../config/config-schema.ts";
@@ -63,7 +63,7 @@ export class SettingsReloader {
       if (reload === this.#reloads) this.#problem = undefined;
       this.#logChanges(config, cause);
     } catch (error) {
-      const detail = error instanceof Error ? error.message : String(error);
+      const detail = messageOf(error);
       this.#log.error(
         { ...cause, detail },
         "reload failed because the settings are invalid; the peer keeps its current settings",

@@ -3,6 +3,7 @@
  * reloaded. Whenever that may take access away, every attached peer rechecks its open sessions.
  */
 import { YarrowError } from "@yarrow/protocol";
+import { messageOf } from "../base/error-message.ts";
 import type { LogLine } from "../base/log.ts";
 import { defaultAuthorities } from "../base/trusted-authorities.ts";
 import { followFiles } from "../base/watch-files.ts";
@@ -78,7 +79,7 @@ export class IssuerSet implements AuthService {
     try {
       reload();
     } catch (error) {
-      failed(error instanceof Error ? error.message : String(error));
+      failed(messageOf(error));
     }
     refresh();
     return () => {

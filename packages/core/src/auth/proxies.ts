@@ -5,6 +5,7 @@
 import { isIP } from "node:net";
 import { YarrowError } from "@yarrow/protocol";
 import proxyaddr from "proxy-addr";
+import { messageOf } from "../base/error-message.ts";
 import type { Visitor } from "./admission.ts";
 
 export class Proxies {
@@ -18,7 +19,7 @@ export class Proxies {
     try {
       this.#isKnown = known.length === 0 ? () => false : proxyaddr.compile([...known]);
     } catch (error) {
-      const detail = error instanceof Error ? error.message : String(error);
+      const detail = messageOf(error);
       throw new YarrowError(
         "YARROW_CONFIG_INVALID",
         `--behind-proxy (option behindProxy) must name addresses of proxies: ${detail}`,

@@ -15,6 +15,7 @@ import fs from "node:fs";
 import path from "node:path";
 import { performance } from "node:perf_hooks";
 import type { JWK, JWTVerifyGetKey } from "jose";
+import { messageOf } from "../base/error-message.ts";
 import { replaceFile } from "../base/private-file.ts";
 import type { Authorities } from "../base/trusted-authorities.ts";
 import { fetchKeySet, keysIn } from "./fetch-key-set.ts";
@@ -137,7 +138,7 @@ export class RemoteKeys {
       this.#accept(await fetchKeySet(this.source, this.#options.authorities()));
       if (!this.hasKeys) failure = EMPTY_SET;
     } catch (error) {
-      failure = error instanceof Error ? error.message : String(error);
+      failure = messageOf(error);
     }
     if (failure === this.#failure) return;
     this.#failure = failure;

@@ -7,6 +7,7 @@ import type { Server as HttpServer } from "node:http";
 import { createServer, isIP } from "node:net";
 import type { AddressInfo, Server } from "node:net";
 import { YarrowError } from "@yarrow/protocol";
+import { messageOf } from "./error-message.ts";
 import { formatHostPort } from "./host-port.ts";
 import type { HostPort } from "./host-port.ts";
 
@@ -46,7 +47,7 @@ export async function bind(server: HttpServer, asked: HostPort, purpose = ""): P
     }
   }
   const hint = HINTS[codeOf(failure) ?? ""];
-  const reason = failure instanceof Error ? failure.message : String(failure);
+  const reason = messageOf(failure);
   const message = `cannot listen on ${formatHostPort(asked)}${purpose}: ${reason}`;
   throw new YarrowError("YARROW_LISTEN_FAILED", message, { cause: failure, hint });
 }

@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import fs from "node:fs";
 import path from "node:path";
 import { YarrowError } from "@yarrow/protocol";
+import { messageOf } from "./error-message.ts";
 
 /**
  * Creates the folder and its parents if needed, and syncs them to disk. Node's recursive `mkdir` is avoided because it
@@ -12,7 +13,7 @@ export function createPrivateFolder(folder: string): void {
   try {
     makeFolder(folder);
   } catch (error) {
-    const detail = error instanceof Error ? error.message : String(error);
+    const detail = messageOf(error);
     throw new YarrowError("YARROW_STORE_FAILED", `cannot use data folder ${folder}: ${detail}`, {
       cause: error,
       hint: "Choose another folder, or give this user write permission for it.",

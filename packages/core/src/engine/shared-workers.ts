@@ -15,6 +15,7 @@
  *    job in another thread.
  */
 import type { Worker } from "node:worker_threads";
+import { messageOf } from "../base/error-message.ts";
 import { WORK_LONG_MS, WORK_THREADS_MAX, WORK_YOUNG_HEAP_MIB } from "../base/limits.ts";
 import { startThread } from "../base/start-thread.ts";
 import type { JobResult, LimitExceeded } from "./jobs.ts";
@@ -203,8 +204,4 @@ export class SharedWorkers {
     // The worker is abandoned in any case, so errors during termination do not matter.
     await thread.worker.terminate().catch(() => undefined);
   }
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -5,6 +5,7 @@
  * Buffers are copied to the worker, because the replica still reads the originals, and several may share one
  * ArrayBuffer.
  */
+import { messageOf } from "../base/error-message.ts";
 import { CONTENT_HEAP_MIB, WORK_EARLY_MS, WORK_IDLE_MS, WORK_TIMEOUT_MS } from "../base/limits.ts";
 import type { LogLine } from "../base/log.ts";
 import type { Job, JobResult } from "./jobs.ts";
@@ -63,7 +64,7 @@ export class WorkerPool {
       try {
         this.#workers.warmUp();
       } catch (error) {
-        this.#warn(error instanceof Error ? error.message : String(error));
+        this.#warn(messageOf(error));
       }
     }, options.earlyMs ?? WORK_EARLY_MS).unref();
   }

@@ -1,6 +1,7 @@
 /** HTTP error responses. The body is always JSON of the form `{"error","code","hint"}`. */
 import { YarrowError } from "@yarrow/protocol";
 import type { YarrowErrorCode } from "@yarrow/protocol";
+import { messageOf } from "../base/error-message.ts";
 import { Reply } from "./route.ts";
 
 /** An error with an HTTP status. Any caller may see its message, so it must not name paths or other documents. */
@@ -139,7 +140,7 @@ export function errorBody(error: unknown, isUser: boolean): ErrorBody {
   if (isUser && !(error instanceof HttpError) && !(code !== undefined && SHOWN_TO_USERS.has(code)))
     return { error: (code && FIXED_MESSAGES[code]) ?? INTERNAL_ERROR, ...coded };
   const hint = error instanceof YarrowError || error instanceof HttpError ? error.hint : undefined;
-  const message = error instanceof Error ? error.message : String(error);
+  const message = messageOf(error);
   return { error: message, ...(hint === undefined ? {} : { hint }), ...coded };
 }
 

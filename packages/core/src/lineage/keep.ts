@@ -8,6 +8,7 @@ import { incarnationOf } from "../companions/read-stored.ts";
 import { fenceOf, keptRecord, waitingRecord } from "../companions/records.ts";
 import type { NamedIncarnation } from "../companions/records.ts";
 import { encodeValue, versionNames, versionSizes } from "../companions/stored-version.ts";
+import { wasOnlyLoaded } from "../documents/loaded-mark.ts";
 import type { Planning } from "./planning.ts";
 import { describeWaiting, unlessSeen } from "./waiting.ts";
 
@@ -22,6 +23,7 @@ export function keep({ store, plan }: Planning, last: SeparatedState, deleted: N
   const waiting = unlessSeen(last.waiting, fence, incarnation);
   const waits = waiting !== undefined;
   if (!force && !waits && wasSeen(fence, incarnation, last.clocks)) return;
+  if (!force && !waits && wasOnlyLoaded(store, row, incarnation, last.clocks)) return;
   const fingerprint = toHex(last.fingerprint);
   const subject = `kept ${incarnation} ${fingerprint}${waits ? ` ${describeWaiting(waiting)}` : ""}`;
   const id = `v${createHash("sha256").update(subject).digest("hex").slice(0, 24)}`;

@@ -11,6 +11,7 @@ import type { KeyObject } from "node:crypto";
 import { equalBytes, YarrowError } from "@yarrow/protocol";
 import type { PeerId, Role } from "@yarrow/protocol";
 import type { KnownStatements } from "@yarrow/replica";
+import { messageOf } from "../base/error-message.ts";
 import type { LogLine } from "../base/log.ts";
 import type { Invitation } from "./invitation.ts";
 import { readMemberFile, writeMemberFile } from "./member-file.ts";
@@ -274,7 +275,7 @@ export class Members implements KnownStatements {
       this.#write(list);
       return true;
     } catch (error) {
-      const detail = error instanceof Error ? error.message : String(error);
+      const detail = messageOf(error);
       this.#options.log({ level: "error", message: "cannot write the list of members", fields: { detail } });
       return false;
     }

@@ -8,6 +8,7 @@ import { YarrowError } from "@yarrow/protocol";
 import type { Role } from "@yarrow/protocol";
 import type { Peer } from "../api/peer.ts";
 import type { SpaceStatus } from "../api/spaces.ts";
+import { messageOf } from "../base/error-message.ts";
 import type { LogLine } from "../base/log.ts";
 import type { Hosting, PeerBackend } from "../server/hosting.ts";
 
@@ -125,7 +126,7 @@ export class Space {
     this.#peer = undefined;
     if (this.#isStopped) return;
     const { code, hint } = error instanceof YarrowError ? error : { code: undefined, hint: undefined };
-    const detail = error instanceof Error ? error.message : String(error);
+    const detail = messageOf(error);
     if (detail !== this.failure?.detail)
       this.#log("error", "a space has failed and will be retried; other spaces keep serving", { code, detail, hint });
     this.failure = { code, detail };

@@ -1,6 +1,7 @@
 /** Runs one long job and returns its result, on whichever thread calls it. */
 import { YarrowError } from "@yarrow/protocol";
 import { doWork } from "@yarrow/replica/content";
+import { messageOf } from "../base/error-message.ts";
 import { describe } from "../documents/describe.ts";
 import type { Job, JobResult, TaskModule, TaskResult, TaskWork } from "../engine/jobs.ts";
 import type { Tasks } from "../engine/tasks.ts";
@@ -26,7 +27,7 @@ export async function doJob(job: Job): Promise<JobResult> {
         return doWork(job);
     }
   } catch (error) {
-    return { kind: "failed", detail: error instanceof Error ? error.message : String(error) };
+    return { kind: "failed", detail: messageOf(error) };
   }
 }
 
