@@ -315,6 +315,9 @@ class TreeBuilder {
         addText(nodes, type.startsWith("text") ? content : content.replaceAll("\n", " "), marks, line);
       }
     }
+    const last = nodes.at(-1);
+    if (/\s/.test(last?.text.at(-1) ?? "") && !last?.marks.some(({ type }) => type === "code" || type === "link"))
+      differences.warn(lineAt(offset), "spaces at the end of a block were stored, but are not read back as Markdown");
     return nodes;
   }
 

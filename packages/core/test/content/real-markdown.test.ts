@@ -116,7 +116,8 @@ describe("a lossy write", () => {
     ["a\n\n# b<br />c", [3]],
     ["| a |\n| --- |\n| b<br>c |", []],
     ["# a<br>b", []],
-  ])("[FMT4] warns of each line break that is read back differently in %j", (markdown, lines) => {
+    ["a\n\n&nbsp;\n\nb&nbsp;", [3, 5]],
+  ])("[FMT4] warns of each line break and space that is read back differently in %j", (markdown, lines) => {
     expect(warningsOf(markdown, FULL, true).map(({ line }) => line)).toEqual(lines);
     expect(read(written(markdown, { schema: FULL })) === `${markdown}\n`).toBe(lines.length === 0);
   });
