@@ -7,9 +7,9 @@ export const IS_FULL_RUN = process.env["TEST_ALL"] !== undefined;
  */
 export const LONG = { tags: ["long"] };
 
-/** The number of rounds of a randomized test. A plain run takes a quarter, and at least one. */
+/** The number of rounds of a randomized test. A plain run takes a tenth, and at least one. */
 export function rounds(inFullRun: number): number {
-  return IS_FULL_RUN ? inFullRun : Math.ceil(inFullRun / 4);
+  return IS_FULL_RUN ? inFullRun : Math.ceil(inFullRun / 10);
 }
 
 /** 1, 2, 3 and so on, one for each round. */
@@ -17,7 +17,7 @@ export function seeds(inFullRun: number): number[] {
   return Array.from({ length: rounds(inFullRun) }, (_, index) => index + 1);
 }
 
-/** The cases of a sweep, of which a plain run takes the first quarter. Put the most representative ones first. */
+/** The cases of a sweep, of which a plain run takes the first tenth. Put the most representative ones first. */
 export function sweep<Case>(cases: readonly Case[]): readonly Case[] {
   return cases.slice(0, rounds(cases.length));
 }

@@ -1,6 +1,7 @@
 /** Setup that runs before every test file. Test files share a process, and processes share a compile cache. */
 import { flushCompileCache } from "node:module";
 import { afterEach, aroundAll, beforeAll, vi } from "vitest";
+import { keepThreads } from "../../packages/core/test/warm-threads.ts";
 import { watchProcessState } from "./process-state.ts";
 
 // The watch starts before the test file is imported, so it includes the file's top-level code.
@@ -8,6 +9,8 @@ const restoreProcessState = watchProcessState();
 
 // Node normally writes its compile cache at exit. Flushing it now lets other workers and child processes use it.
 beforeAll(() => flushCompileCache());
+
+keepThreads();
 
 // Otherwise a test that fails with fake timers on would leave them on for all later files.
 afterEach(() => void vi.useRealTimers());

@@ -10,6 +10,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
 import { temporaryFolder, until } from "../../../packages/core/test/peers.ts";
 import { connectClient, connectSynced } from "../../../packages/core/test/stock-client.ts";
+import { LONG, sweep } from "../../../scripts/test/rounds.ts";
 
 const examples = fileURLToPath(new URL("../", import.meta.url));
 
@@ -60,7 +61,7 @@ async function useAll(http: string, ws: string): Promise<void> {
   await until(() => ann.text.toString() === "over HTTP");
 }
 
-it.each(["http", "express", "fastify"])(
+it.each(sweep(["http", "express", "fastify"]))(
   "[AUT8, AUT20] a service on %s has a peer inside on its port",
   async (example) => {
     const http = await start(example);
@@ -70,7 +71,7 @@ it.each(["http", "express", "fastify"])(
   },
 );
 
-it("[AUT8, AUT20] a service on Next.js has a peer inside on its port", async () => {
+it("[AUT8, AUT20] a service on Next.js has a peer inside on its port", LONG, async () => {
   onTestFinished(() => rmSync(`${examples}next/.next`, { recursive: true, force: true }));
   // Next.js asks the registry for its newest release when a page connects.
   const registry = createServer((_request, response) => response.writeHead(404).end()).listen(0, "127.0.0.1");

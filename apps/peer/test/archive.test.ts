@@ -6,6 +6,7 @@ import { pathToFileURL } from "node:url";
 import { afterAll, expect, test } from "vitest";
 import { startS3Double } from "../../../packages/core/test/archive/object-store/s3-double.ts";
 import { startTokenService } from "../../../packages/core/test/archive/object-store/token-service.ts";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { eventually, run, Workbench } from "./command.ts";
 import { say } from "./say.ts";
 
@@ -51,34 +52,41 @@ test("[ARC6] serve writes an archive; status, verify, list and show read it, and
   expect(await run(["archive", "verify", url])).toMatchObject({ code: 1, stdout: expect.stringContaining(object!) });
 });
 
-test("restore tells a missing archive from a broken one, and --restore-if-empty fills an empty folder", async () => {
-  const folder = join(bench.folder, "lasting");
-  const url = pathToFileURL(folder).href;
-  const data = join(bench.folder, "volume");
-  const restore = ["restore", url, "--data", join(bench.folder, "restored")];
-  const serve = ["serve", "--data", data, "--listen", "127.0.0.1:0", "--archive", url];
-  expect(await run(restore)).toMatchObject({ code: 5, stderr: expect.stringContaining("YARROW_RESTORE_REFUSED") });
-  for (const line of ["milk", "eggs"]) {
-    const peer = await bench.start([...serve, "--restore-if-empty"]);
-    await say(["append", "list", line, "--data", data]);
-    await eventually(
-      async () => JSON.parse((await say(["status", "--data", data, "--json"])).stdout) as Status,
-      ({ archive }) => archive.isComplete,
-    );
-    expect(await peer.end()).toBe(0);
-    rmSync(data, { recursive: true });
-  }
-  expect((await run(["show", "list", "--from", url, "--format", "text"])).stdout).toMatch(/milk\s+eggs/);
-  expect(await run(serve)).toMatchObject({ code: 2, stderr: expect.stringContaining("--restore-if-empty") });
+test(
+  "restore tells a missing archive from a broken one, and --restore-if-empty fills an empty folder",
+  LONG,
+  async () => {
+    const folder = join(bench.folder, "lasting");
+    const url = pathToFileURL(folder).href;
+    const data = join(bench.folder, "volume");
+    const restore = ["restore", url, "--data", join(bench.folder, "restored")];
+    const serve = ["serve", "--data", data, "--listen", "127.0.0.1:0", "--archive", url];
+    expect(await run(restore)).toMatchObject({ code: 5, stderr: expect.stringContaining("YARROW_RESTORE_REFUSED") });
+    for (const line of ["milk", "eggs"]) {
+      const peer = await bench.start([...serve, "--restore-if-empty"]);
+      await say(["append", "list", line, "--data", data]);
+      await eventually(
+        async () => JSON.parse((await say(["status", "--data", data, "--json"])).stdout) as Status,
+        ({ archive }) => archive.isComplete,
+      );
+      expect(await peer.end()).toBe(0);
+      rmSync(data, { recursive: true });
+    }
+    expect((await run(["show", "list", "--from", url, "--format", "text"])).stdout).toMatch(/milk\s+eggs/);
+    expect(await run(serve)).toMatchObject({ code: 2, stderr: expect.stringContaining("--restore-if-empty") });
 
-  for (const object of await readdir(join(folder, "log"))) rmSync(join(folder, "log", object));
-  expect(await run(["archive", "verify", url])).toMatchObject({ code: 1, stdout: expect.stringContaining("missing") });
-  expect(await run(restore)).toMatchObject({ code: 1, stderr: expect.stringContaining("--accept-damage") });
-  expect(await run([...restore, "--accept-damage"])).toMatchObject({
-    code: 0,
-    stdout: expect.stringContaining("missing"),
-  });
-});
+    for (const object of await readdir(join(folder, "log"))) rmSync(join(folder, "log", object));
+    expect(await run(["archive", "verify", url])).toMatchObject({
+      code: 1,
+      stdout: expect.stringContaining("missing"),
+    });
+    expect(await run(restore)).toMatchObject({ code: 1, stderr: expect.stringContaining("--accept-damage") });
+    expect(await run([...restore, "--accept-damage"])).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining("missing"),
+    });
+  },
+);
 
 test("the bundled command assumes a role, and reports an unreachable store with exit code 1", async () => {
   const [double, sts] = [await startS3Double(), await startTokenService()];

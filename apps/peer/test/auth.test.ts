@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { run, Workbench } from "./command.ts";
 import { say } from "./say.ts";
 
@@ -84,7 +85,7 @@ test("a secret passed in the wrong argument is not printed", async () => {
   }
 });
 
-test("[CLI52] an invalid issuer list stops the start, and the error gives its location", async () => {
+test("[CLI52] an invalid issuer list stops the start, and the error gives its location", LONG, async () => {
   const file = join(bench.folder, "auth.yaml");
   const start = async (text: string): Promise<string> => {
     writeFileSync(file, text);

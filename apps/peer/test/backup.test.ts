@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { parseRate, parseSize } from "../src/config/size.ts";
 import { loadConfig } from "../src/config/load-config.ts";
 import type { ConfigKey } from "../src/config/config-schema.ts";
@@ -86,41 +87,47 @@ test("[CLI29] backup writes, refuses to overwrite, and verifies; restore makes a
   expect(existsSync(join(bench.folder, "never"))).toBe(false);
 });
 
-test("[CLI29] restore and status report isolated mode and how to leave it, except for a folder with its own cluster", async () => {
-  const copied = join(bench.folder, "copied");
-  const live = await bench.start(["serve", "--data", copied, "--listen", "127.0.0.1:0"]);
-  const file = join(bench.folder, "copied.backup");
-  expect(await say(["backup", file, "--data", copied])).toMatchObject({ code: 0 });
-  expect(await live.end()).toBe(0);
-  const apart = join(bench.folder, "apart");
-  const told = await run(["restore", file, "--data", apart]);
-  const start = `yarrow serve --data ${apart}`;
-  expect(told.stdout).toContain(
-    "it is isolated (apart): it does not link to other peers or write to an archive until you assign it to a cluster\n",
-  );
-  expect(told.stdout).toContain("start it with --auth; otherwise anyone can connect\n");
-  expect(told.stdout).toContain(`to inspect it:        ${start} --apart --listen 127.0.0.1:PORT\n`);
-  expect(told.stdout).toContain(`to join the cluster:  ${start} --peer ws://HOST:PORT\n`);
+test(
+  "[CLI29] restore and status report isolated mode and how to leave it, except for a folder with its own cluster",
+  LONG,
+  async () => {
+    const copied = join(bench.folder, "copied");
+    const live = await bench.start(["serve", "--data", copied, "--listen", "127.0.0.1:0"]);
+    const file = join(bench.folder, "copied.backup");
+    expect(await say(["backup", file, "--data", copied])).toMatchObject({ code: 0 });
+    expect(await live.end()).toBe(0);
+    const apart = join(bench.folder, "apart");
+    const told = await run(["restore", file, "--data", apart]);
+    const start = `yarrow serve --data ${apart}`;
+    expect(told.stdout).toContain(
+      "it is isolated (apart): it does not link to other peers or write to an archive until you assign it to a cluster\n",
+    );
+    expect(told.stdout).toContain("start it with --auth; otherwise anyone can connect\n");
+    expect(told.stdout).toContain(`to inspect it:        ${start} --apart --listen 127.0.0.1:PORT\n`);
+    expect(told.stdout).toContain(`to join the cluster:  ${start} --peer ws://HOST:PORT\n`);
 
-  const peer = await bench.start(["serve", "--data", apart, "--listen", "127.0.0.1:0"]);
-  const said = async (...words: string[]): Promise<string> => (await say([...words, "--data", apart])).stdout;
-  const ends = "until you start it with --peer or --cluster, or run `yarrow link resume`";
-  expect(await said("status")).toContain(`apart        an isolated copy that links with no peer ${ends}\n`);
-  expect(await said("link", "list")).toContain(`this folder is isolated (apart): its links are paused ${ends}\n`);
-  expect(await json(["status", "--data", apart])).toMatchObject({ apart: true, paused: true });
-  expect(await said("link", "resume", "ws://127.0.0.1:9")).toContain("; all links are still paused\n");
-  expect(await said("link", "resume")).toBe("resumed all links\n");
-  expect(await json(["status", "--data", apart])).toMatchObject({ apart: false, paused: false });
-  expect(await peer.end()).toBe(0);
+    const peer = await bench.start(["serve", "--data", apart, "--listen", "127.0.0.1:0"]);
+    const said = async (...words: string[]): Promise<string> => (await say([...words, "--data", apart])).stdout;
+    const ends = "until you start it with --peer or --cluster, or run `yarrow link resume`";
+    expect(await said("status")).toContain(`apart        an isolated copy that links with no peer ${ends}\n`);
+    expect(await said("link", "list")).toContain(`this folder is isolated (apart): its links are paused ${ends}\n`);
+    expect(await json(["status", "--data", apart])).toMatchObject({ apart: true, paused: true });
+    expect(await said("link", "resume", "ws://127.0.0.1:9")).toContain("; all links are still paused\n");
+    expect(await said("link", "resume")).toBe("resumed all links\n");
+    expect(await json(["status", "--data", apart])).toMatchObject({ apart: false, paused: false });
+    expect(await peer.end()).toBe(0);
 
-  const other = join(bench.folder, "other");
-  const placed = await say(["restore", file, "--cluster", "a cluster", "--data", other]);
-  expect(placed.stdout).toContain('it belongs to the cluster "a cluster", and never syncs with its original cluster\n');
-  expect(await run(["serve", "--data", other, "--listen", "127.0.0.1:0", "--cluster", "the first"])).toMatchObject({
-    code: 1,
-    stderr: expect.stringContaining("YARROW_CLUSTER_MISMATCH"),
-  });
-});
+    const other = join(bench.folder, "other");
+    const placed = await say(["restore", file, "--cluster", "a cluster", "--data", other]);
+    expect(placed.stdout).toContain(
+      'it belongs to the cluster "a cluster", and never syncs with its original cluster\n',
+    );
+    expect(await run(["serve", "--data", other, "--listen", "127.0.0.1:0", "--cluster", "the first"])).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("YARROW_CLUSTER_MISMATCH"),
+    });
+  },
+);
 
 test("[CLI29] backup --every says how backups at fixed times are made", async () => {
   const { code, stderr } = await say(["backup", "x", "--every", "1h"]);

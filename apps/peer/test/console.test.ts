@@ -7,6 +7,7 @@ import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import * as Y from "yjs";
 import { launchBrowser } from "../../../scripts/browser.ts";
+import { LONG, sweep } from "../../../scripts/test/rounds.ts";
 import { VERSION } from "../src/version.ts";
 import { run, Workbench } from "./command.ts";
 import { lowContrast, pageBrightness } from "./contrast.ts";
@@ -126,7 +127,7 @@ describe("the overview", () => {
     await expectText(page, ".problems", "1 link is down");
   });
 
-  test("[CON4] shows the archive, and a problem with its remedy", async () => {
+  test("[CON4] shows the archive, and a problem with its remedy", LONG, async () => {
     const folder = join(bench.folder, "archive");
     mkdirSync(folder);
     const peer = await serve("archived", "--archive", pathToFileURL(folder).href);
@@ -156,7 +157,7 @@ describe("the overview", () => {
 });
 
 describe("documents", () => {
-  test("[CON5] are listed a page at a time, and found by name or content", async () => {
+  test("[CON5] are listed a page at a time, and found by name or content", LONG, async () => {
     const page = await open(`${shared.admin}/console/#view=documents`);
     const names = () => page.locator("#results bdi").allInnerTexts();
     await page.fill("#search-text", "list/");
@@ -193,7 +194,7 @@ describe("documents", () => {
     }
   });
 
-  test("[CON5] a long history is loaded a page at a time", async () => {
+  test("[CON5] a long history is loaded a page at a time", LONG, async () => {
     await write(shared, "busy", "the beginning");
     for (let edit = 1; edit <= 200; edit++) await write(shared, "busy", `edit ${edit}`);
     const page = await openDocument(shared, "busy");
@@ -224,14 +225,14 @@ describe("documents", () => {
     await expectText(page, "#content pre", "needle");
   });
 
-  test("[CON6] rich text is shown as readable text, in which markup stays text", async () => {
+  test("[CON6] rich text is shown as readable text, in which markup stays text", LONG, async () => {
     await send(shared, "PUT", { name: "rich" }, "# Plan\n\n- a **bold** `<img src=x>`", "text/markdown");
     const page = await openDocument(shared, "rich");
     await expectText(page, "#content pre", "Plan");
     expect(await page.textContent("#content pre")).toBe("# Plan\n• a bold <img src=x>");
   });
 
-  test("a long root is cut short, and a missing document is named as such", async () => {
+  test("a long root is cut short, and a missing document is named as such", LONG, async () => {
     const doc = new Y.Doc();
     doc.getMap("meta").set("long", "word ".repeat(100_000));
     await send(shared, "POST", { name: "long" }, Y.encodeStateAsUpdate(doc), "application/octet-stream");
@@ -241,7 +242,7 @@ describe("documents", () => {
 });
 
 describe("accessibility", () => {
-  test("[CON7] a document can be found, opened and queried with the keyboard alone", async () => {
+  test("[CON7] a document can be found, opened and queried with the keyboard alone", LONG, async () => {
     await write(shared, "list/007", "entry list/007, edited");
     const page = await open(`${shared.admin}/console/`);
     const tabTo = async (selector, key = "Tab") => {
@@ -268,7 +269,7 @@ describe("accessibility", () => {
     await expectText(page, "#sql-note", "20 rows");
   });
 
-  test.each(["light", "dark"])("[CON7] every view is legible in %s and fits a phone", async (colorScheme) => {
+  test.each(sweep(["light", "dark"]))("[CON7] every view is legible in %s and fits a phone", async (colorScheme) => {
     const page = await openDocument(shared, ODD_NAME, { colorScheme, viewport: { width: 360, height: 740 } });
     const check = async (selector, text) => {
       await expectText(page, selector, text);

@@ -5,6 +5,7 @@ import { createPeer } from "@yarrow/core";
 import type { Peer } from "@yarrow/core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import * as Y from "yjs";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { eventually, run, runForBytes, Workbench } from "./command.ts";
 import type { Outcome, Running } from "./command.ts";
 import { say } from "./say.ts";
@@ -401,7 +402,7 @@ describe("link", () => {
     expect([code, message]).toEqual([1, 'yarrow: YARROW_LINK_NOT_FOUND no link to "nobody"']);
   });
 
-  test("[CLI20] verify ends with 3 while peers differ", async () => {
+  test("[CLI20] verify ends with 3 while peers differ", LONG, async () => {
     // Both peers hear of the writes on links of their own, so while there are many, one of them is ahead of the other.
     const handle = await writer.open("busy");
     const writing = new AbortController();

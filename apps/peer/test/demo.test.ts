@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { once } from "node:events";
 import { createPeer } from "@yarrow/core";
 import { afterAll, describe, expect, test } from "vitest";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { eventually, run, Workbench } from "./command.ts";
 import type { Running } from "./command.ts";
 
@@ -99,20 +100,24 @@ describe("the demo", () => {
     expect(existsSync(ready.data)).toBe(false);
   });
 
-  test("[CLI25] the overview shows the addresses and what to try; a given folder is kept and reused", async () => {
-    const data = join(bench.folder, "kept");
-    mkdirSync(data);
-    const demo = await bench.start(["demo", "--peers", "1", "--port", "0", "--data", data]);
-    await demo.until(() => demo.stdout.some((line) => line.includes("Ctrl-C stops everything")));
-    const overview = demo.stdout.join("\n");
-    expect(overview).toMatch(/Playground {2}http:\/\/127\.0\.0\.1:\d+/);
-    expect(overview).toMatch(/A +ws:\/\/127\.0\.0\.1:\d+ +http:\/\/127\.0\.0\.1:\d+ +\d+/);
-    expect(overview).toContain(`yarrow status --watch --data ${join(data, "a")}`);
-    expect(await demo.end("SIGTERM")).toBe(0);
-    expect(existsSync(join(data, "a"))).toBe(true);
-    const again = await startDemo("--peers", "1", "--data", data);
-    expect(await again.demo.end("SIGINT")).toBe(0);
-  });
+  test(
+    "[CLI25] the overview shows the addresses and what to try; a given folder is kept and reused",
+    LONG,
+    async () => {
+      const data = join(bench.folder, "kept");
+      mkdirSync(data);
+      const demo = await bench.start(["demo", "--peers", "1", "--port", "0", "--data", data]);
+      await demo.until(() => demo.stdout.some((line) => line.includes("Ctrl-C stops everything")));
+      const overview = demo.stdout.join("\n");
+      expect(overview).toMatch(/Playground {2}http:\/\/127\.0\.0\.1:\d+/);
+      expect(overview).toMatch(/A +ws:\/\/127\.0\.0\.1:\d+ +http:\/\/127\.0\.0\.1:\d+ +\d+/);
+      expect(overview).toContain(`yarrow status --watch --data ${join(data, "a")}`);
+      expect(await demo.end("SIGTERM")).toBe(0);
+      expect(existsSync(join(data, "a"))).toBe(true);
+      const again = await startDemo("--peers", "1", "--data", data);
+      expect(await again.demo.end("SIGINT")).toBe(0);
+    },
+  );
 
   test("[CLI25] its peers end with it, even when it is killed", async () => {
     const { demo, ready } = await startDemo("--peers", "1", "--data", join(bench.folder, "orphans"));

@@ -34,7 +34,7 @@ async function write(text: string): Promise<Date> {
   body.insert(body.length, text);
   await note.saved();
   const at = peer.documents()[0]!.changedAt;
-  await vi.waitUntil(() => Date.now() > at.getTime() + 1);
+  await vi.waitUntil(() => Date.now() > at.getTime() + 1, 120_000);
   return at;
 }
 

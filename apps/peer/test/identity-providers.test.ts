@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { makeSigner, startProvider } from "../../../packages/core/test/auth/mock-provider.ts";
 import { makeAuthority } from "../../../packages/core/test/certificates.ts";
+import { LONG, sweep } from "../../../scripts/test/rounds.ts";
 import { eventually, run, Workbench } from "./command.ts";
 import { say } from "./say.ts";
 
@@ -130,7 +131,7 @@ test("every provider in the manual is tested", () => {
   expect([...FILES.keys()]).toEqual(Object.keys(PROVIDERS));
 });
 
-test.each(Object.keys(PROVIDERS))(
+test.each(sweep(Object.keys(PROVIDERS)))(
   "[AUT78] the manual's file for %s works over HTTPS with a private CA",
   async (name) => {
     const { alg = "RS256", keysPath, claims, shared, admin, foreign } = PROVIDERS[name];
@@ -170,7 +171,7 @@ test("[AUT77] the issuer file is reloaded: a removed key stops working, and a br
   await peer.end();
 });
 
-test("an invitation's key that --auth replaced does not come back, even from a backup", async () => {
+test("an invitation's key that --auth replaced does not come back, even from a backup", LONG, async () => {
   const [old, fresh] = [await makeKey("invited"), await makeKey("replacement")];
   const host = await serve("host", "--auth", old.key);
   const owner = join(bench.folder, "owner.key");

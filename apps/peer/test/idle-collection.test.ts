@@ -4,6 +4,7 @@ import { setFlagsFromString } from "node:v8";
 import type { Fact } from "@yarrow/core";
 import { collectWhenIdle } from "@yarrow/core/command";
 import { expect, it } from "vitest";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { exposedGc } from "../src/serve/v8-flags.ts";
 
 // The daemon's other flags would affect every test that shares this process.
@@ -59,7 +60,7 @@ it("releases the memory of closed sessions, although the heap has not grown sinc
   stop();
 });
 
-it("hands the empty pages back to the system", async () => {
+it("hands the empty pages back to the system", LONG, async () => {
   const modules = [import.meta.resolve("../src/serve/v8-flags.ts"), COLLECTOR];
   const script = `
     const [{ exposedGc, setV8Flags }, { collectWhenIdle }] = await Promise.all(process.argv.slice(1).map((file) => import(file)));
@@ -109,7 +110,7 @@ it("goes on when the process can open no more files", async () => {
   expect(await runAsDaemon(script)).toBe("EMFILE");
 });
 
-it("releases memory after a busy period, although a user is still typing", async () => {
+it("releases memory after a busy period, although a user is still typing", LONG, async () => {
   const script = `
     let tell;
     const status = () => (tell({ kind: "committed" }), { sessions: 1 });

@@ -208,7 +208,9 @@ test("[CLI60, CLI61, CLI62] the command imports a store into a peer, and again c
   expect(peer.documents()).toEqual([]);
   const imported = await run(words);
   expect(imported).toMatchObject({ code: 1, stdout: `merged ${merged}` });
-  expect(imported.stderr).toMatch(/^read as --from hocuspocus-sqlite\nskipped: broken: .+\n$/);
+  // A slow machine also prints progress.
+  const notes = imported.stderr.replace(/^merging documents: .*\n/gm, "");
+  expect(notes).toMatch(/^read as --from hocuspocus-sqlite\nskipped: broken: .+\n$/);
   expect(peer.documents().map(({ name }) => name)).toEqual(Object.keys(hocuspocus).toSorted());
   expect((await peer.show("ünï 100%"))?.roots["t"]?.value).toBe("hello ünï 100%");
   const { root } = peer.status();

@@ -3,6 +3,7 @@
  * keeps a picture of each step in test-results/playground.
  */
 import { describe, expect, test } from "vitest";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { allEqual, demo, expectSoon, oneText, openTab, PEERS, textOnDisk, usePlayground } from "./playground-demo.ts";
 
 usePlayground();
@@ -32,49 +33,53 @@ describe("two tabs on two peers", () => {
 });
 
 describe("one tab with three editors", () => {
-  test("a partitioned peer and the others accept edits, are shown as different, and merge after healing", async () => {
-    const tab = await openTab(`${demo.playground}/?document=cut-and-heal`);
-    expect(await tab.editors()).toEqual(PEERS);
-    await tab.picture("1-empty");
-    await tab.write("A", "Apples from A. ");
-    await oneText(tab, PEERS, ["Apples from A."]);
-    await tab.write("B", "Bread from B. ");
-    const before = await oneText(tab, PEERS, ["Apples from A.", "Bread from B."]);
-    const [ada, bea] = [await tab.ownName("A"), await tab.ownName("B")];
-    await expectSoon(() => tab.caretNames("C")).toEqual([ada, bea]);
-    await expectSoon(() => tab.caretNames("A")).toEqual([bea]);
-    expect(await tab.overlappingNames("C")).toEqual([]);
-    await allEqual(tab, PEERS, demo, "cut-and-heal");
-    expect((await tab.agreement()).words).toContain("All equal.");
-    await tab.picture("2-typed-in-two");
+  test(
+    "a partitioned peer and the others accept edits, are shown as different, and merge after healing",
+    LONG,
+    async () => {
+      const tab = await openTab(`${demo.playground}/?document=cut-and-heal`);
+      expect(await tab.editors()).toEqual(PEERS);
+      await tab.picture("1-empty");
+      await tab.write("A", "Apples from A. ");
+      await oneText(tab, PEERS, ["Apples from A."]);
+      await tab.write("B", "Bread from B. ");
+      const before = await oneText(tab, PEERS, ["Apples from A.", "Bread from B."]);
+      const [ada, bea] = [await tab.ownName("A"), await tab.ownName("B")];
+      await expectSoon(() => tab.caretNames("C")).toEqual([ada, bea]);
+      await expectSoon(() => tab.caretNames("A")).toEqual([bea]);
+      expect(await tab.overlappingNames("C")).toEqual([]);
+      await allEqual(tab, PEERS, demo, "cut-and-heal");
+      expect((await tab.agreement()).words).toContain("All equal.");
+      await tab.picture("2-typed-in-two");
 
-    await tab.setCut("B", true);
-    await expectSoon(() => tab.state("B")).toBe("alone");
-    await tab.write("B", "Only B has butter. ");
-    await tab.write("A", "A and C have cheese. ");
-    await oneText(tab, ["A", "C"], ["cheese"]);
-    await expectSoon(() => tab.agreement()).toEqual({
-      equal: false,
-      mood: "different",
-      words: "The peers differ. A and C hold one version, B another.",
-    });
-    expect(await tab.text("A")).toBe(`${before}A and C have cheese. `);
-    expect(await tab.text("C")).toBe(await tab.text("A"));
-    expect(await tab.text("B")).toBe(`${before}Only B has butter. `);
-    // Each peer is asked on its own, so what the page shows of two of them is of two moments.
-    await expectSoon(async () => (await tab.prints("A")).set === (await tab.prints("C")).set).toBe(true);
-    const [printA, printB, printC] = await Promise.all(PEERS.map((peer) => tab.prints(peer)));
-    expect(printA).toEqual(printC);
-    expect(printB?.document).not.toBe(printA?.document);
-    expect(printB?.set).not.toBe(printA?.set);
-    await tab.picture("3-cut-and-different");
+      await tab.setCut("B", true);
+      await expectSoon(() => tab.state("B")).toBe("alone");
+      await tab.write("B", "Only B has butter. ");
+      await tab.write("A", "A and C have cheese. ");
+      await oneText(tab, ["A", "C"], ["cheese"]);
+      await expectSoon(() => tab.agreement()).toEqual({
+        equal: false,
+        mood: "different",
+        words: "The peers differ. A and C hold one version, B another.",
+      });
+      expect(await tab.text("A")).toBe(`${before}A and C have cheese. `);
+      expect(await tab.text("C")).toBe(await tab.text("A"));
+      expect(await tab.text("B")).toBe(`${before}Only B has butter. `);
+      // Each peer is asked on its own, so what the page shows of two of them is of two moments.
+      await expectSoon(async () => (await tab.prints("A")).set === (await tab.prints("C")).set).toBe(true);
+      const [printA, printB, printC] = await Promise.all(PEERS.map((peer) => tab.prints(peer)));
+      expect(printA).toEqual(printC);
+      expect(printB?.document).not.toBe(printA?.document);
+      expect(printB?.set).not.toBe(printA?.set);
+      await tab.picture("3-cut-and-different");
 
-    await tab.setCut("B", false);
-    const healed = await oneText(tab, PEERS, ["butter", "cheese"]);
-    await allEqual(tab, PEERS, demo, "cut-and-heal");
-    await expectSoon(() => tab.state("B")).toBe("connected");
-    expect(healed.length).toBe(`${before}Only B has butter. A and C have cheese. `.length);
-    for (const peer of PEERS) expect(await textOnDisk(demo, peer, "cut-and-heal")).toBe(healed.trimEnd());
-    await tab.picture("4-healed");
-  });
+      await tab.setCut("B", false);
+      const healed = await oneText(tab, PEERS, ["butter", "cheese"]);
+      await allEqual(tab, PEERS, demo, "cut-and-heal");
+      await expectSoon(() => tab.state("B")).toBe("connected");
+      expect(healed.length).toBe(`${before}Only B has butter. A and C have cheese. `.length);
+      for (const peer of PEERS) expect(await textOnDisk(demo, peer, "cut-and-heal")).toBe(healed.trimEnd());
+      await tab.picture("4-healed");
+    },
+  );
 });

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { sweep } from "../../../scripts/test/rounds.ts";
 import { COMMAND, eventually, run, Workbench } from "./command.ts";
 
 const bench = new Workbench();
@@ -11,7 +12,7 @@ afterAll(() => bench.clean());
 const LOOPBACK = ["--listen", "127.0.0.1:0"];
 
 describe("a hang-up", () => {
-  test.each(["SIGHUP", "SIGUSR1", "SIGUSR2"] as const)(
+  test.each(sweep(["SIGHUP", "SIGUSR1", "SIGUSR2"] as const))(
     "[OPS10] %s does not end a peer without a terminal",
     async (signal) => {
       const data = join(bench.folder, signal);

@@ -7,6 +7,7 @@ import { connect } from "@yarrow/core/client";
 import { createFetch } from "@yarrow/core/client/extras";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { SECRET, startReceiver } from "../../../packages/core/test/consumers/receiver.ts";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { eventually, Workbench } from "./command.ts";
 import { OldServer } from "./old-server.ts";
 import { say } from "./say.ts";
@@ -235,7 +236,7 @@ test("[SPC22] an invitation that would change the authentication is not applied 
   expect(await open.states()).toEqual({});
 });
 
-test("[SPC15] webhooks, backups and the archive cover each space, and restore it", async () => {
+test("[SPC15] webhooks, backups and the archive cover each space, and restore it", LONG, async () => {
   const receiver = await startReceiver();
   const archive = pathToFileURL(join(bench.folder, "archive")).href;
   const backups = join(bench.folder, "backups");
@@ -271,7 +272,7 @@ test("[SPC15] webhooks, backups and the archive cover each space, and restore it
   }
 });
 
-test("the Yarrow client lists, saves and fails over, with a space's address and with the peer's", async () => {
+test("the Yarrow client lists, saves and fails over, with a space's address and with the peer's", LONG, async () => {
   const first = await serve(bench, "first", { auth, spaces: ["a", "b"], "insecure-links": true });
   const second = await serve(bench, "second", { auth, spaces: ["a", "b"], "insecure-links": true, peer: first.url });
   await soon(second.states).toEqual({ a: "ready", b: "ready" });

@@ -9,6 +9,7 @@ import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { archived } from "../../../packages/core/test/archive/archived.ts";
 import { startS3Double } from "../../../packages/core/test/archive/object-store/s3-double.ts";
 import { makeAuthority, openssl } from "../../../packages/core/test/certificates.ts";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { eventually, run, Workbench } from "./command.ts";
 import { OldServer } from "./old-server.ts";
 import { say } from "./say.ts";
@@ -78,7 +79,7 @@ test("links and the bridge trust --tls-ca", async () => {
   await bridge.end();
 });
 
-test("the archive thread trusts an embedded peer's CA file, and archive commands trust --tls-ca", async () => {
+test("the archive thread trusts an embedded peer's CA file, and archive commands trust --tls-ca", LONG, async () => {
   const { ca, sign } = makeAuthority();
   const { host } = await behindTls((await startS3Double()).endpoint, sign("s3"));
   const url = `s3://bucket/notes?endpoint=https://${host}`;

@@ -2,6 +2,7 @@ import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, it, vi } from "vitest";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { heapGrowthPercent, needsLargerYoungGeneration, youngGrowthFactorFor } from "../src/serve/v8-flags.ts";
 
 it("the flags for V8 are known to this Node", async () => {
@@ -12,7 +13,7 @@ it("the flags for V8 are known to this Node", async () => {
   expect(stdout).toBe("set\n");
 });
 
-it("a start-up so slow that V8's memory reducer has begun does not crash", async () => {
+it("a start-up so slow that V8's memory reducer has begun does not crash", LONG, async () => {
   const module = fileURLToPath(new URL("../src/serve/v8-flags.ts", import.meta.url));
   const script = `
     const { setV8Flags, exposedGc } = await import(process.argv[1]);
@@ -75,7 +76,7 @@ it("the young generation stops growing, however much long-lived data passes thro
   expect(Number(stdout)).toBeLessThan(63 * 2 ** 20);
 });
 
-it("the young generation grows past that limit when short-lived data keeps outliving it", async () => {
+it("the young generation grows past that limit when short-lived data keeps outliving it", LONG, async () => {
   const module = fileURLToPath(new URL("../src/serve/v8-flags.ts", import.meta.url));
   const script = `
     (await import(process.argv[1])).setV8Flags();

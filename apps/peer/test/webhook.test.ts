@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { byName, SECRET, startReceiver } from "../../../packages/core/test/consumers/receiver.ts";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { eventually, run, Workbench } from "./command.ts";
 
 const bench = new Workbench();
@@ -27,43 +28,48 @@ async function serve(folder, receiver, ...words) {
 
 const waitFor = (peer, condition) => eventually(peer.status, (status) => condition(status.consumers[0], status));
 
-test("[HOOK2] 500 documents, a receiver outage and a peer killed in mid-delivery: none missed, few twice", async () => {
-  const receiver = await startReceiver();
-  receiver.respond = (_, response) => void response.destroy();
-  const a = await serve("a", receiver);
-  const peers = [a, await serve("b", receiver, "--peer", a.url), await serve("c", receiver, "--peer", a.url)];
-  for (const peer of peers) await waitFor(peer, (webhook) => webhook.peers === 3);
-  const names = Array.from({ length: 500 }, (_, index) => `doc-${index}`);
-  for (let from = 0; from < names.length; from += 100) {
-    await Promise.all(names.slice(from, from + 100).map((name, index) => peers[index % 3].put(name)));
-  }
-  for (const peer of peers) await waitFor(peer, ({ waiting }, { problems }) => waiting === 500 && problems.length > 0);
+test(
+  "[HOOK2] 500 documents, a receiver outage and a peer killed in mid-delivery: none missed, few twice",
+  LONG,
+  async () => {
+    const receiver = await startReceiver();
+    receiver.respond = (_, response) => void response.destroy();
+    const a = await serve("a", receiver);
+    const peers = [a, await serve("b", receiver, "--peer", a.url), await serve("c", receiver, "--peer", a.url)];
+    for (const peer of peers) await waitFor(peer, (webhook) => webhook.peers === 3);
+    const names = Array.from({ length: 500 }, (_, index) => `doc-${index}`);
+    for (let from = 0; from < names.length; from += 100) {
+      await Promise.all(names.slice(from, from + 100).map((name, index) => peers[index % 3].put(name)));
+    }
+    for (const peer of peers)
+      await waitFor(peer, ({ waiting }, { problems }) => waiting === 500 && problems.length > 0);
 
-  // The receiver returns, and delays its responses after 100 events, so the busiest peer dies with requests in flight.
-  const killed = Promise.withResolvers();
-  receiver.respond = async (event, response) => {
-    if (receiver.accepted.length < 100) return 200;
-    receiver.accepted.push(event);
-    await killed.promise;
-    response.end();
-    return undefined;
-  };
-  await eventually(
-    async () => receiver.accepted.length,
-    (count) => count > 100,
-  );
-  const delivered = await Promise.all(peers.map(async (peer) => (await peer.status()).consumers[0].delivered));
-  const [victim] = peers.splice(delivered.indexOf(Math.max(...delivered)), 1);
-  await victim.running.end("SIGKILL");
-  receiver.respond = () => 200;
-  killed.resolve();
+    // The receiver returns, and delays its responses after 100 events, so the busiest peer dies with requests in flight.
+    const killed = Promise.withResolvers();
+    receiver.respond = async (event, response) => {
+      if (receiver.accepted.length < 100) return 200;
+      receiver.accepted.push(event);
+      await killed.promise;
+      response.end();
+      return undefined;
+    };
+    await eventually(
+      async () => receiver.accepted.length,
+      (count) => count > 100,
+    );
+    const delivered = await Promise.all(peers.map(async (peer) => (await peer.status()).consumers[0].delivered));
+    const [victim] = peers.splice(delivered.indexOf(Math.max(...delivered)), 1);
+    await victim.running.end("SIGKILL");
+    receiver.respond = () => 200;
+    killed.resolve();
 
-  for (const peer of peers) await waitFor(peer, ({ waiting }, { problems }) => waiting + problems.length === 0);
-  expect([...new Set(receiver.names())]).toEqual(names.sort(byName));
-  expect(receiver.accepted.length).toBeLessThanOrEqual(525);
-});
+    for (const peer of peers) await waitFor(peer, ({ waiting }, { problems }) => waiting + problems.length === 0);
+    expect([...new Set(receiver.names())]).toEqual(names.sort(byName));
+    expect(receiver.accepted.length).toBeLessThanOrEqual(525);
+  },
+);
 
-test("[HOOK2] a frozen peer does not stop the others from delivering", async () => {
+test("[HOOK2] a frozen peer does not stop the others from delivering", LONG, async () => {
   const receiver = await startReceiver();
   const a = await serve("awake", receiver);
   const frozen = await serve("frozen", receiver, "--peer", a.url);

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import Database from "better-sqlite3";
 import { beforeAll, describe, expect, it } from "vitest";
+import { sweep } from "../../../scripts/test/rounds.ts";
 import { createPeer } from "../src/create-peer.ts";
 import type { Peer } from "../src/api/peer.ts";
 import { HonestClients } from "./honest-clients.ts";
@@ -204,28 +205,31 @@ describe("a flipped bit", () => {
     return () => rmSync(written, { recursive: true, force: true });
   });
 
-  it.each(PLACES)("in %s of a peer that is alone: what survives is served and written on", async (_, left, flip) => {
-    const data = temporaryFolder();
-    cpSync(written, data, { recursive: true });
-    expect(flip(data)).toBeGreaterThan(0);
+  it.each(sweep(PLACES))(
+    "in %s of a peer that is alone: what survives is served and written on",
+    async (_, left, flip) => {
+      const data = temporaryFolder();
+      cpSync(written, data, { recursive: true });
+      expect(flip(data)).toBeGreaterThan(0);
 
-    const peer = await startPeer({ data, limits: LIMITS });
-    const honest = await HonestClients.connect(peer);
-    await honest.during(async () => {
-      const reader = await connectSynced(peer.url ?? "", "n");
-      await until(() => reader.text.length > 0);
-      const text = String(await textOf(peer, "n"));
-      expect(text.includes(WHOLE.join(""))).toBe(left === "whole");
-      expect(text.startsWith(WHOLE.slice(0, WORDS / 2).join(""))).toBe(true);
-      await write(peer, "n", "and on");
-      await until(() => reader.text.toString().endsWith("and on"));
-      expect(await textOf(peer, "untouched")).toBe("as it was");
-    });
-    const { bad } = (await peer.verify({ deep: true })).local;
-    expect(bad).toEqual(peer.status().documents.quarantined === 1 ? [expect.stringContaining("n")] : []);
-  });
+      const peer = await startPeer({ data, limits: LIMITS });
+      const honest = await HonestClients.connect(peer);
+      await honest.during(async () => {
+        const reader = await connectSynced(peer.url ?? "", "n");
+        await until(() => reader.text.length > 0);
+        const text = String(await textOf(peer, "n"));
+        expect(text.includes(WHOLE.join(""))).toBe(left === "whole");
+        expect(text.startsWith(WHOLE.slice(0, WORDS / 2).join(""))).toBe(true);
+        await write(peer, "n", "and on");
+        await until(() => reader.text.toString().endsWith("and on"));
+        expect(await textOf(peer, "untouched")).toBe("as it was");
+      });
+      const { bad } = (await peer.verify({ deep: true })).local;
+      expect(bad).toEqual(peer.status().documents.quarantined === 1 ? [expect.stringContaining("n")] : []);
+    },
+  );
 
-  it.each(PLACES)("in %s is healed by another peer, and nothing is lost", async (_what, _left, flip) => {
+  it.each(sweep(PLACES))("in %s is healed by another peer, and nothing is lost", async (_what, _left, flip) => {
     const data = temporaryFolder();
     const keeper = await startPeer({ cluster: "test", limits: LIMITS });
     const options = { data, cluster: "test", peers: [keeper.url ?? ""], limits: LIMITS };

@@ -7,6 +7,7 @@ import * as release3 from "hocuspocus-provider-3";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
+import { sweep } from "../../../scripts/test/rounds.ts";
 import { STATELESS_BYTES_MAX } from "../src/base/limits.ts";
 import { startPeer, until } from "./peers.ts";
 import { syncFrame } from "./raw-clients.ts";
@@ -46,7 +47,7 @@ function connect(url, release = 4) {
 const saved = (...pages) => until(() => pages.every((page) => page.isSynced && page.unsyncedChanges === 0));
 const stored = async (peer, name) => (await peer.show(name)).roots.body.value;
 
-describe.each([2, 3, 4])("provider %i", (release) => {
+describe.each(sweep([4, 3, 2]))("provider %i", (release) => {
   it("[HOC71, HOC1] has the content when it reports `synced`, also of a large document", async () => {
     const peer = await startPeer();
     const writer = connect(peer.url).open("long");

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
 import type { AddressInfo } from "node:net";
+import { RELAY_DEFAULTS } from "@yarrow/relay";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { createPeer } from "../src/create-peer.ts";
 import type { Peer } from "../src/api/peer.ts";
@@ -17,6 +18,21 @@ async function write(peer: Peer, name: string, text = "x"): Promise<void> {
   await using handle = await peer.open(name);
   append(handle, text);
   await handle.saved();
+}
+
+/** Keeps peers that start during this test from renewing or expiring awareness states, which would hide a lost message. */
+function suspendAwarenessTimers(): void {
+  const defaults = { ...RELAY_DEFAULTS };
+  const hourMs = 3_600_000;
+  Object.assign(RELAY_DEFAULTS, { presenceRenewalMs: hourMs, presenceMs: 2 * hourMs, presenceRemovedMs: 2 * hourMs });
+  onTestFinished(() => void Object.assign(RELAY_DEFAULTS, defaults));
+}
+
+/** Connects a stock client that neither renews nor expires awareness states. */
+async function connectWithoutTimer(peer: Peer) {
+  const client = await connectSynced(peer.url ?? "", "n");
+  clearInterval(client.provider.awareness._checkInterval);
+  return client;
 }
 
 async function take(changes: AsyncIterable<Change>, count: number): Promise<Change[]> {
@@ -278,25 +294,25 @@ describe("Peer", () => {
   });
 
   it("tells the other peers before it closes that its browsers are gone", async () => {
+    suspendAwarenessTimers();
     // The third has no link to the first that could end.
     const [first, , third] = (await startLine(3, { discovery: false })) as [Peer, Peer, Peer];
-    const near = await connectSynced(first.url ?? "", "n");
-    const far = await connectSynced(third.url ?? "", "n");
+    const near = await connectWithoutTimer(first);
+    const far = await connectWithoutTimer(third);
     near.provider.awareness.setLocalState({ user: "ada" });
     await until(() => far.provider.awareness.getStates().has(near.doc.clientID));
     await first.close();
-    // Its state would have ended by itself after 30 s.
-    await until(() => !far.provider.awareness.getStates().has(near.doc.clientID), 25_000);
+    await until(() => !far.provider.awareness.getStates().has(near.doc.clientID));
     expect(far.provider.wsconnected).toBe(true);
   });
 
   it("shows a new session the document's users on another peer at once, and notifies no other session", async () => {
+    suspendAwarenessTimers();
     const [first, second, third] = (await startLine(3)) as [Peer, Peer, Peer];
-    const near = await connectSynced(first.url ?? "", "n");
+    const near = await connectWithoutTimer(first);
     near.provider.awareness.setLocalState({ user: "ada" });
-    const far = await connectSynced(third.url ?? "", "n");
-    // It would have been told again by itself after 10 s.
-    await until(() => far.provider.awareness.getStates().get(near.doc.clientID)?.["user"] === "ada", 9_000);
+    const far = await connectWithoutTimer(third);
+    await until(() => far.provider.awareness.getStates().get(near.doc.clientID)?.["user"] === "ada");
     expect(second.status().sessions).toBe(0);
   });
 

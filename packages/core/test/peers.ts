@@ -50,10 +50,9 @@ export async function startLine(count: number, options: Partial<PeerOptions> = {
   return peers;
 }
 
-/** Waits until a condition holds. `timeoutMs` is for what would come true by itself later, and so prove nothing. */
-export async function until(condition: () => boolean | Promise<boolean>, timeoutMs?: number): Promise<void> {
-  const options = { message: `never came true: ${condition.toString()}` };
-  await expect.poll(condition, timeoutMs === undefined ? options : { ...options, timeout: timeoutMs }).toBe(true);
+/** Waits until a condition holds. */
+export async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
+  await expect.poll(condition, { message: `never came true: ${condition.toString()}` }).toBe(true);
 }
 
 export function rootsEqual(peers: readonly Peer[]): boolean {

@@ -5,7 +5,7 @@ import { pathToFileURL } from "node:url";
 import { Worker } from "node:worker_threads";
 import Database from "better-sqlite3";
 import { createConfig, REPLICA_DEFAULTS } from "@yarrow/replica";
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { createCounters } from "../src/base/counters.ts";
 import { BACKUPS_AT_ONCE_MAX, LOOP_BLOCKED_MS } from "../src/base/limits.ts";
 import { replicaBudgets, shareReplicaBudgets } from "../src/base/memory-budget.ts";
@@ -17,9 +17,12 @@ import { sharePageCache } from "../src/store/shared-page-cache.ts";
 import { doJob } from "../src/threads/do-job.ts";
 import { archived, write } from "./archive/archived.ts";
 import { startPeer, temporaryFolder, until } from "./peers.ts";
+import { releaseThreads } from "./warm-threads.ts";
 
 const ENDLESS = "WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n";
 const MERGE = { kind: "merge", parts: [Uint8Array.of(0, 0)] };
+
+beforeAll(releaseThreads);
 
 /** Returns a function that lists the running threads of one kind that were started during this test. */
 function watchThreads(kind) {

@@ -8,6 +8,7 @@ import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
+import { sweep } from "../../../scripts/test/rounds.ts";
 import { createApplicationKey } from "../src/auth/application-key.ts";
 import { signToken } from "../src/auth/sign-token.ts";
 import { authorizeByToken } from "../src/auth/token-authorize.ts";
@@ -210,7 +211,7 @@ describe("[AUT30] the access table", () => {
     return () => Promise.all([signsIn.close(), open.close(), host.close()]);
   });
 
-  it.each(["", "/notes"].flatMap((base) => visitors.map(({ row }, index) => [base, row[0], index])))(
+  it.each(sweep(["", "/notes"]).flatMap((base) => visitors.map(({ row }, index) => [base, row[0], index])))(
     "on the client port at host%s, with %s",
     async (base, words, index) => {
       const { row } = visitors[index];

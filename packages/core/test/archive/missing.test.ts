@@ -3,6 +3,7 @@ import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "no
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, it, vi } from "vitest";
+import { LONG, sweep } from "../../../../scripts/test/rounds.ts";
 import { ArchiveReader } from "../../src/archive/archive-reader.ts";
 import { Archiver } from "../../src/archive/archiver.ts";
 import { listContents, sourcesAt } from "../../src/archive/contents.ts";
@@ -55,13 +56,15 @@ async function setUp() {
   return { root, url, folder, storage, peer, reports, skip, audit, work, addBase, keysOf, bad, restore };
 }
 
-it.each([
-  ["the oldest log object", false, (keysOf) => [keysOf("log")[0]], 2],
-  ["a log object in the middle", false, (keysOf) => [keysOf("log")[1]], 2],
-  ["the newest log object", false, (keysOf) => [keysOf("log")[2]], 2],
-  ["a piece of the base", true, (keysOf) => keysOf("piece"), 0],
-  ["the base and its log", true, (keysOf) => [...keysOf("base"), ...keysOf("log")], 0],
-])("[ARC70] a loss is reported until a running peer has made up for it: %s", async (_, hasBase, choose, left) => {
+it.each(
+  sweep([
+    ["the oldest log object", false, (keysOf) => [keysOf("log")[0]], 2],
+    ["a log object in the middle", false, (keysOf) => [keysOf("log")[1]], 2],
+    ["the newest log object", false, (keysOf) => [keysOf("log")[2]], 2],
+    ["a piece of the base", true, (keysOf) => keysOf("piece"), 0],
+    ["the base and its log", true, (keysOf) => [...keysOf("base"), ...keysOf("log")], 0],
+  ]),
+)("[ARC70] a loss is reported until a running peer has made up for it: %s", async (_, hasBase, choose, left) => {
   const { storage, reports, skip, audit, work, addBase, keysOf, bad, restore } = await setUp();
   if (hasBase) await addBase();
   expect(await bad()).toEqual([]);
@@ -153,7 +156,7 @@ it("a merge by a release without manifests is not a loss", async () => {
   expect(keysOf("log")).toHaveLength(1);
 });
 
-it("an archive without manifests opens whole, and the first peer to use it adds what it had lost", async () => {
+it("an archive without manifests opens whole, and the first peer to use it adds what it had lost", LONG, async () => {
   const { root, url, folder, peer, keysOf, bad, restore } = await setUp();
   await peer.close();
   vi.restoreAllMocks();

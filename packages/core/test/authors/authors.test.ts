@@ -33,7 +33,7 @@ it("[WHO1] authors are the same on every peer after a partition, and on a peer t
     ["ann", "Cut. Ann. "],
     ["bob", "Bob."],
   ];
-  for (const peer of [late, a, b]) await expect.poll(() => runsOf(peer), { timeout: 20_000 }).toEqual(expected);
+  for (const peer of [late, a, b]) await expect.poll(() => runsOf(peer)).toEqual(expected);
   await synced(a, b, late);
   expect([await a.authors("a"), await b.authors("a")]).toEqual([await late.authors("a"), await late.authors("a")]);
   expect(await namedBy(late)).toEqual(["ann", "bob"]);
@@ -78,7 +78,7 @@ it.each([true, false])(
           ["dave", " Dave."],
         ]
       : [[undefined, "Ann. More yet. Dave."]];
-    for (const peer of [a, b]) await expect.poll(() => runsOf(peer), { timeout: 20_000 }).toEqual(expected);
+    for (const peer of [a, b]) await expect.poll(() => runsOf(peer)).toEqual(expected);
     await synced(a, b);
     expect((await b.verify({ deep: true })).equal).toBe(true);
   },

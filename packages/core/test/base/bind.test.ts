@@ -113,7 +113,7 @@ describe("binding a name", () => {
     const port = new URL(String(a.url)).port;
     for (const host of [...LOOPBACK, "localhost"]) {
       const b = await startPeer({ cluster: "test", peers: [`ws://${host}:${port}`] });
-      await expect.poll(() => b.status().links.some(({ state }) => state === "open"), { timeout: 60_000 }).toBe(true);
+      await expect.poll(() => b.status().links.some(({ state }) => state === "open")).toBe(true);
       await b.close();
     }
     for (const host of LOOPBACK)

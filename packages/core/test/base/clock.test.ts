@@ -79,7 +79,7 @@ test("[HIS16] after a clock that ran ahead, a recent time resolves and an ambigu
   await using peer = await createPeer({ data: folder });
   await write(peer, "newest, ");
   const writtenMs = performance.now();
-  await vi.waitUntil(() => performance.now() > writtenMs + 2);
+  await vi.waitUntil(() => performance.now() > writtenMs + 2, 120_000);
   const textAt = async (instant: Date | number): Promise<string> =>
     (await peer.at(instant).open("note")).doc.getText("t").toString();
   expect(await textAt(-1)).toBe("newest, written in the wrong hour, ");

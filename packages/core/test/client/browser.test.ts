@@ -7,6 +7,7 @@ import { join } from "node:path";
 import type { Browser, BrowserContext, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { launchBrowser } from "../../../../scripts/browser.ts";
+import { LONG, sweep } from "../../../../scripts/test/rounds.ts";
 import type { Authorize } from "../../src/api/auth.ts";
 import type { Client, ClientDocument, ClientOptions } from "../../src/client/index.ts";
 import { startPeer, temporaryFolder } from "../peers.ts";
@@ -62,7 +63,7 @@ const stateOf = (page: Page) =>
 const textIn = (page: Page) => page.evaluate(() => note.doc.getText("body").toJSON());
 const type = (page: Page, text: string) => page.locator("input").pressSequentially(text);
 
-it.each(["SIGKILL", "SIGSTOP"] as const)("[WEB5] saves on the other peer after %s", async (signal) => {
+it.each(sweep(["SIGKILL", "SIGSTOP"] as const))("[WEB5] saves on the other peer after %s", async (signal) => {
   const other = await startPeer({ cluster: "test" });
   const program = [join(import.meta.dirname, "peer-child.ts"), temporaryFolder(), other.url!];
   const child = spawn(process.execPath, ["--conditions=yarrow-src", ...program], {
@@ -84,7 +85,7 @@ it.each(["SIGKILL", "SIGSTOP"] as const)("[WEB5] saves on the other peer after %
   if (signal === "SIGSTOP") await stateOf(page).toMatchObject({ saved: true, peer: url });
 });
 
-it.each(TRANSPORTS)(
+it.each(sweep(TRANSPORTS))(
   "[WEB9] keeps offline edits of two tabs through a reload, saves them once over %s, and clears them at logout",
   async (transport) => {
     const peer = await startPeer();
@@ -120,7 +121,7 @@ it.each(TRANSPORTS)(
   },
 );
 
-it("[WEB16] opens 1,000 documents over one WebSocket", async () => {
+it("[WEB16] opens 1,000 documents over one WebSocket", LONG, async () => {
   const wire = await Wire.to(await startPeer());
   const page = await openTab(await newProfile(), { peers: [wire.url] });
   await stateOf(page).toMatchObject({ transport: "websocket" });
@@ -132,7 +133,7 @@ it("[WEB16] opens 1,000 documents over one WebSocket", async () => {
   expect(wire.connections).toBe(before);
 });
 
-it.each(["full", "cleared"])("[WEB7] reports storage that is %s, and saves from memory", async (fault) => {
+it.each(sweep(["full", "cleared"]))("[WEB7] reports storage that is %s, and saves from memory", async (fault) => {
   const peer = await startPeer();
   const profile = await newProfile();
   const devTools = await profile.newCDPSession(await profile.newPage());
@@ -164,7 +165,7 @@ it("[WEB9] keeps a burst of offline edits that a reload follows immediately", as
   expect(await textIn(page)).toBe("x".repeat(30));
 });
 
-it.each(TRANSPORTS)(
+it.each(sweep(TRANSPORTS))(
   "[WEB20] [WEB23] a cookie from a listed origin follows a rename, and can be replaced (%s)",
   async (transport) => {
     let valid = "session=first";

@@ -2,6 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
+import { sweep } from "../../../../scripts/test/rounds.ts";
 import type { Authorize } from "../../src/api/auth.ts";
 import type { Peer } from "../../src/api/peer.ts";
 import type { Deletion } from "../../src/client/index.ts";
@@ -104,7 +105,7 @@ describe.each(TRANSPORTS)("the saved state, over %s", (transport) => {
   });
 });
 
-describe.each(TRANSPORTS)("failover, over %s", (transport) => {
+describe.each(sweep(TRANSPORTS))("failover, over %s", (transport) => {
   useTransport(transport);
 
   it.each(["down", "frozen"] as const)("[WEB5] leaves a peer that is %s, and returns to it later", async (mode) => {
@@ -170,7 +171,7 @@ describe.each(TRANSPORTS)("failover, over %s", (transport) => {
   );
 });
 
-describe.each(TRANSPORTS)("tokens, over %s", (transport) => {
+describe.each(sweep(TRANSPORTS))("tokens, over %s", (transport) => {
   useTransport(transport);
 
   it("[WEB8] are renewed when they expire, without losing an edit", async () => {
@@ -208,7 +209,7 @@ describe.each(TRANSPORTS)("tokens, over %s", (transport) => {
   });
 });
 
-describe.each(TRANSPORTS)("offline copies, over %s", (transport) => {
+describe.each(sweep(TRANSPORTS))("offline copies, over %s", (transport) => {
   useTransport(transport);
 
   it("[WEB9] remember whether they were saved, belong to one user, and are deleted at logout in every tab", async () => {

@@ -8,6 +8,7 @@ import { promisify } from "node:util";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
+import { LONG, sweep } from "../../../../scripts/test/rounds.ts";
 import type { Authorize } from "../../src/api/auth.ts";
 import { HttpSocket } from "../../src/client/extras.ts";
 import type { ClientDocument } from "../../src/client/index.ts";
@@ -22,7 +23,7 @@ const anyone: Authorize = () => ({ user: "ann", access: "manage" });
 const isConnected = ({ state }: ClientDocument) => state.connection === "connected";
 const sockets = (wire: Wire) => wire.log.filter((line) => /^GET .*client=yarrow/.test(line));
 
-describe.each(TRANSPORTS)("a connection over %s", (transport) => {
+describe.each(sweep(TRANSPORTS))("a connection over %s", (transport) => {
   async function start(authorize: Authorize) {
     const peer = await startPeer({ authorize });
     const wire = await Wire.to(peer);
@@ -46,36 +47,40 @@ describe.each(TRANSPORTS)("a connection over %s", (transport) => {
     expect(wire.log.filter((line) => line.includes("secret"))).toEqual([]);
   });
 
-  it("[WEB17] keeps serving a document while others are denied, invalid, waiting, deleted or too large", async () => {
-    const { peer, wire, opened } = await start((asked) => {
-      if (asked.name === "waiting") return new Promise((resolve) => onTestFinished(() => resolve(undefined)));
-      return asked.name === "denied" ? undefined : anyone(asked);
-    });
-    const client = startClient({ peers: [wire.url], token: "t" });
-    const [invalid, denied, deleted, large, note] = ["x".repeat(20_000), "denied", "deleted", "large", "note"].map(
-      (name) => client.open(name),
-    );
-    textOf(deleted!).insert(0, "gone");
-    await Promise.all([deleted!.saved(), until(() => isConnected(large!) && isConnected(note!))]);
-    const states = new Set<string>();
-    note!.subscribe(({ connection }) => states.add(connection));
-    await peer.delete("deleted");
-    await expect(denied!.saved({ copies: 1 })).rejects.toMatchObject({ code: "denied" });
-    await expect(invalid!.saved({ copies: 1 })).rejects.toMatchObject({ code: "invalid" });
-    expect(opened()).toHaveLength(1);
+  it(
+    "[WEB17] keeps serving a document while others are denied, invalid, waiting, deleted or too large",
+    LONG,
+    async () => {
+      const { peer, wire, opened } = await start((asked) => {
+        if (asked.name === "waiting") return new Promise((resolve) => onTestFinished(() => resolve(undefined)));
+        return asked.name === "denied" ? undefined : anyone(asked);
+      });
+      const client = startClient({ peers: [wire.url], token: "t" });
+      const [invalid, denied, deleted, large, note] = ["x".repeat(20_000), "denied", "deleted", "large", "note"].map(
+        (name) => client.open(name),
+      );
+      textOf(deleted!).insert(0, "gone");
+      await Promise.all([deleted!.saved(), until(() => isConnected(large!) && isConnected(note!))]);
+      const states = new Set<string>();
+      note!.subscribe(({ connection }) => states.add(connection));
+      await peer.delete("deleted");
+      await expect(denied!.saved({ copies: 1 })).rejects.toMatchObject({ code: "denied" });
+      await expect(invalid!.saved({ copies: 1 })).rejects.toMatchObject({ code: "invalid" });
+      expect(opened()).toHaveLength(1);
 
-    client.open("waiting");
-    large!.doc.getMap().set("file", new Uint8Array(33 * 2 ** 20));
-    textOf(note!).insert(0, "typed");
-    await note!.saved();
-    // The small edit was sent last, and has overtaken the large one.
-    expect(large!.state.connection).toBe("connected");
-    await expect(large!.saved()).rejects.toMatchObject({ code: "too-large" });
-    textOf(note!).insert(5, "!");
-    await note!.saved();
-    await until(() => deleted!.state.connection === "deleted");
-    expect([...states]).toEqual(["connected"]);
-  });
+      client.open("waiting");
+      large!.doc.getMap().set("file", new Uint8Array(33 * 2 ** 20));
+      textOf(note!).insert(0, "typed");
+      await note!.saved();
+      // The small edit was sent last, and has overtaken the large one.
+      expect(large!.state.connection).toBe("connected");
+      await expect(large!.saved()).rejects.toMatchObject({ code: "too-large" });
+      textOf(note!).insert(5, "!");
+      await note!.saved();
+      await until(() => deleted!.state.connection === "deleted");
+      expect([...states]).toEqual(["connected"]);
+    },
+  );
 
   it("[WEB17] delivers a small document before a large one that was opened first, and carries awareness", async () => {
     const { peer, wire } = await start(anyone);

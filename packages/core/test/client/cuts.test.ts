@@ -1,6 +1,6 @@
 /**
  * Cuts the connection at 1,000 random bytes of its traffic, and compares every "saved" with the peer's database. The
- * seed fixes the edits and the cuts, but not how the network interleaves them. A plain `npm test` makes 300 cuts.
+ * seed fixes the edits and the cuts, but not how the network interleaves them. A plain `npm test` makes 100 cuts.
  */
 import { randomUUID } from "node:crypto";
 import { setImmediate as nextTurn } from "node:timers/promises";

@@ -5,6 +5,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
+import { sweep } from "../../../../scripts/test/rounds.ts";
 import type { Authorize } from "../../src/api/auth.ts";
 import type { ClientDocument, Rename } from "../../src/client/index.ts";
 import { RENAME_TRIES } from "../../src/client/limits.ts";
@@ -19,7 +20,7 @@ async function type(note: ClientDocument, text: string) {
   await note.saved();
 }
 
-describe.each(TRANSPORTS)("a renamed document, over %s", (transport) => {
+describe.each(sweep(TRANSPORTS))("a renamed document, over %s", (transport) => {
   useTransport(transport);
 
   it("[WEB23] goes on under its new name, and frees the old one", async () => {

@@ -2,6 +2,7 @@ import fs from "node:fs";
 import { join } from "node:path";
 import { RESERVED_PREFIX } from "@yarrow/replica";
 import { describe, expect, test } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { restoreBackup } from "../../src/backup/offline.ts";
 import { ServedNames } from "../../src/scopes/served-names.ts";
 import { Backlog } from "../../src/consumers/backlog.ts";
@@ -153,7 +154,7 @@ describe("one peer", () => {
     await until(() => record.events.length === 1 && peer.status().problems.length === 0);
   });
 
-  test("[HOOK4] the queue stays bounded while the handler hangs, and everything arrives afterwards", async () => {
+  test("[HOOK4] the queue stays bounded while the handler hangs, and everything arrives afterwards", LONG, async () => {
     const peer = await startPeer({ durability: "normal" });
     const { promise, resolve } = Promise.withResolvers();
     const started = [];

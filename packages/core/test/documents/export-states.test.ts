@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { create, int32, oneOf } from "lib0/prng";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
+import { seeds } from "../../../../scripts/test/rounds.ts";
 import { exportStates } from "../../src/backup/export-documents.ts";
 import { rootsEqual, startPeer, temporaryFolder, until } from "../peers.ts";
 import { connectClient, connectSynced } from "../stock-client.ts";
@@ -39,7 +40,7 @@ const documentsOf = (peer) => ({
 });
 const live = (text) => ({ incarnation: 1, fence: [], update: typed(text) });
 
-it.each([1, 2, 3])("[MOV1] copying in both directions ends as replication does (seed %i)", async (seed) => {
+it.each(seeds(3))("[MOV1] copying in both directions ends as replication does (seed %i)", async (seed) => {
   const random = create(seed);
   const copied = [await site({ cluster: "same" }), await site({ cluster: "same" })];
   const first = await site({ cluster: "same" });

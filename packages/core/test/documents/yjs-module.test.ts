@@ -8,6 +8,7 @@ import { promisify } from "node:util";
 import { describe, expect, it, onTestFinished } from "vitest";
 import * as Own from "yjs";
 import * as Oldest from "yjs-13.6.0";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { createPeer } from "../../src/create-peer.ts";
 import type { Peer, YjsModule } from "../../src/index.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
@@ -163,18 +164,22 @@ it("[API35] a CommonJS program is given documents of the copy that it has requir
   expect(stderr).not.toContain("YarrowYjsWarning");
 });
 
-it("[API35, API36] a program that imports another copy gets a hint about `yjs`, and works with that option", async () => {
-  const program = ["import * as Y from IMPORTED;", "import { createPeer } from CORE;", ...USE];
-  const failed: unknown = await runProgram("service.mjs", program).catch((error: unknown) => error);
-  expect(failed).toMatchObject({
-    stderr: expect.stringMatching(/YarrowYjsWarning: This process has loaded Yjs 2 times/),
-  });
-  expect(failed).toMatchObject({ stderr: expect.stringContaining("createPeer({ yjs: Y })") });
-  const given = program.map((line) => line.replace("{ data: DATA }", "{ data: DATA, yjs: Y }"));
-  const { stdout, stderr } = await runProgram("service.mjs", given);
-  expect(JSON.parse(stdout)).toEqual([{ title: "buy milk" }]);
-  expect(stderr).not.toContain("YarrowYjsWarning");
-});
+it(
+  "[API35, API36] a program that imports another copy gets a hint about `yjs`, and works with that option",
+  LONG,
+  async () => {
+    const program = ["import * as Y from IMPORTED;", "import { createPeer } from CORE;", ...USE];
+    const failed: unknown = await runProgram("service.mjs", program).catch((error: unknown) => error);
+    expect(failed).toMatchObject({
+      stderr: expect.stringMatching(/YarrowYjsWarning: This process has loaded Yjs 2 times/),
+    });
+    expect(failed).toMatchObject({ stderr: expect.stringContaining("createPeer({ yjs: Y })") });
+    const given = program.map((line) => line.replace("{ data: DATA }", "{ data: DATA, yjs: Y }"));
+    const { stdout, stderr } = await runProgram("service.mjs", given);
+    expect(JSON.parse(stdout)).toEqual([{ title: "buy milk" }]);
+    expect(stderr).not.toContain("YarrowYjsWarning");
+  },
+);
 
 it("[API39] Yarrow itself works with the oldest Yjs that a package manager may give it", async () => {
   const hook = join(temporaryFolder(), "hook.mjs");

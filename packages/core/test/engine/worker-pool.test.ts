@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import type { Worker } from "node:worker_threads";
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
 import { WorkerPool } from "../../src/engine/worker-pool.ts";
 import type { PoolOptions } from "../../src/engine/worker-pool.ts";
@@ -8,8 +8,11 @@ import type { JobResult } from "../../src/engine/jobs.ts";
 import { doJob } from "../../src/threads/do-job.ts";
 import { startPeer } from "../peers.ts";
 import { connectSynced } from "../stock-client.ts";
+import { releaseThreads } from "../warm-threads.ts";
 
 const NOTHING = Uint8Array.of(0);
+
+beforeAll(releaseThreads);
 
 function createPool(options: PoolOptions = {}): WorkerPool {
   const pool = new WorkerPool(doJob, options);

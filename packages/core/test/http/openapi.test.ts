@@ -1,6 +1,7 @@
 /** Checks real requests and responses of every route against the OpenAPI document. */
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { expect, it } from "vitest";
+import { sweep } from "../../../../scripts/test/rounds.ts";
 import { ROUTES } from "../../src/http/route-list.ts";
 import { askPeer } from "../ask.ts";
 import { startPeer, temporaryFolder } from "../peers.ts";
@@ -81,22 +82,25 @@ function valuesOf(type, text) {
   return (type === NDJSON ? text.trim().split("\n") : [text]).map((line) => JSON.parse(line));
 }
 
-it.each(["application/json", NDJSON])("[OAS1] every route responds as described, to Accept: %s", async (accept) => {
-  const { call, token } = await startDescribedPeer();
-  const { offered } = (await call("POST /backup", "/backup", {})).json();
-  const paths = {
-    ...PATHS,
-    "POST /wait": `/wait?token=${token}`,
-    "GET /backup/{name}": `/backup/${offered}`,
-    [FORGET]: "/links/forget?peer=unknown",
-  };
-  const first = ["GET /backup/{name}"];
-  for (const key of new Set([...first, ...Object.keys(ROUTES).filter((one) => !LAST.includes(one)), ...LAST])) {
-    const path = paths[key] ?? key.split(" ")[1].replace("{name}", "a");
-    const { status, text } = await call(key, path, BODIES[key], { accept });
-    expect(status === 200 || key === FORGET, `${key}: ${text}`).toBe(true);
-  }
-});
+it.each(sweep(["application/json", NDJSON]))(
+  "[OAS1] every route responds as described, to Accept: %s",
+  async (accept) => {
+    const { call, token } = await startDescribedPeer();
+    const { offered } = (await call("POST /backup", "/backup", {})).json();
+    const paths = {
+      ...PATHS,
+      "POST /wait": `/wait?token=${token}`,
+      "GET /backup/{name}": `/backup/${offered}`,
+      [FORGET]: "/links/forget?peer=unknown",
+    };
+    const first = ["GET /backup/{name}"];
+    for (const key of new Set([...first, ...Object.keys(ROUTES).filter((one) => !LAST.includes(one)), ...LAST])) {
+      const path = paths[key] ?? key.split(" ")[1].replace("{name}", "a");
+      const { status, text } = await call(key, path, BODIES[key], { accept });
+      expect(status === 200 || key === FORGET, `${key}: ${text}`).toBe(true);
+    }
+  },
+);
 
 it("[OAS1] every format of every read, and a conditional read, is described", async () => {
   const { call, operationOf } = await startDescribedPeer();

@@ -7,6 +7,7 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { sweep } from "../../../../scripts/test/rounds.ts";
 import { makeAuthority } from "../certificates.ts";
 import { startPeer, temporaryFolder } from "../peers.ts";
 
@@ -60,26 +61,29 @@ const ENDPOINTS = {
   },
 };
 
-it.each(Object.keys(ENDPOINTS))("[LNK70] a PUT that offers h2c delivers its whole body on %s", async (endpoint) => {
-  const { peer, token = "any", ...where } = await ENDPOINTS[endpoint]();
-  const client = where.ca === undefined ? http : https;
-  const agent = new client.Agent({ keepAlive: true, maxSockets: 1 });
-  onTestFinished(() => agent.destroy());
-  const framings = [{}, { "transfer-encoding": "chunked" }, { expect: "100-continue" }, { upgrade: "websocket" }];
-  for (const [index, framing] of framings.entries()) {
-    for (const body of [`short é ${index}`, "long ".repeat(60_000)]) {
-      const name = `notes/${index}/${body.length}`;
-      const headers = { ...OFFER, ...framing, "content-type": "text/plain", authorization: `Bearer ${token}` };
-      const path = `/documents/${name}?root=body`;
-      const request = client.request({ host: "127.0.0.1", ...where, agent, method: "PUT", path, headers });
-      if (framing.expect === undefined) request.end(body);
-      else request.once("continue", () => request.end(body));
-      const [response] = await once(request, "response");
-      expect([response.statusCode, await text(response)]).toEqual([200, expect.any(String)]);
-      expect((await peer.show(name)).roots.body.value === body).toBe(true);
+it.each(sweep(Object.keys(ENDPOINTS)))(
+  "[LNK70] a PUT that offers h2c delivers its whole body on %s",
+  async (endpoint) => {
+    const { peer, token = "any", ...where } = await ENDPOINTS[endpoint]();
+    const client = where.ca === undefined ? http : https;
+    const agent = new client.Agent({ keepAlive: true, maxSockets: 1 });
+    onTestFinished(() => agent.destroy());
+    const framings = [{}, { "transfer-encoding": "chunked" }, { expect: "100-continue" }, { upgrade: "websocket" }];
+    for (const [index, framing] of framings.entries()) {
+      for (const body of [`short é ${index}`, "long ".repeat(60_000)]) {
+        const name = `notes/${index}/${body.length}`;
+        const headers = { ...OFFER, ...framing, "content-type": "text/plain", authorization: `Bearer ${token}` };
+        const path = `/documents/${name}?root=body`;
+        const request = client.request({ host: "127.0.0.1", ...where, agent, method: "PUT", path, headers });
+        if (framing.expect === undefined) request.end(body);
+        else request.once("continue", () => request.end(body));
+        const [response] = await once(request, "response");
+        expect([response.statusCode, await text(response)]).toEqual([200, expect.any(String)]);
+        expect((await peer.show(name)).roots.body.value === body).toBe(true);
+      }
     }
-  }
-});
+  },
+);
 
 describe("the routes of an embedding program", () => {
   async function exchange(bytes, server = http.createServer(echo)) {

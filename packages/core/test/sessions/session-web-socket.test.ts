@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
+import { sweep } from "../../../../scripts/test/rounds.ts";
 import { closed, tokenFrame } from "../../src/sessions/hocuspocus-frames.ts";
 import { startPeer, until } from "../peers.ts";
 
@@ -29,17 +30,19 @@ it.each([
   expect(thrown).toEqual([]);
 });
 
-it.each([
-  ["pings", () => Buffer.concat([Buffer.of(0x89, 0x80 + 125), Buffer.alloc(4 + 125)]), 10_000],
-  [
-    "names that cannot be",
-    () => {
-      const message = tokenFrame("n".repeat(60_000), "");
-      return Buffer.concat([Buffer.of(0x82, 0x80 + 126, message.length >> 8, message.length, 0, 0, 0, 0), message]);
-    },
-    20,
-  ],
-])("[BAD13] a client that sends %s and never reads is disconnected", async (_, frame, together) => {
+it.each(
+  sweep([
+    ["pings", () => Buffer.concat([Buffer.of(0x89, 0x80 + 125), Buffer.alloc(4 + 125)]), 10_000],
+    [
+      "names that cannot be",
+      () => {
+        const message = tokenFrame("n".repeat(60_000), "");
+        return Buffer.concat([Buffer.of(0x82, 0x80 + 126, message.length >> 8, message.length, 0, 0, 0, 0), message]);
+      },
+      20,
+    ],
+  ]),
+)("[BAD13] a client that sends %s and never reads is disconnected", async (_, frame, together) => {
   const peer = await startPeer();
   const client = await connect(peer.url);
   client.send(tokenFrame("notes", ""));

@@ -2,6 +2,7 @@
 import fs from "node:fs";
 import { join } from "node:path";
 import { expect, it, vi } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { spaceFolder } from "../../src/scopes/space-name.ts";
 import { Owner } from "../../src/members/owner.ts";
 import { RawClient, varUint } from "../raw-clients.ts";
@@ -20,7 +21,7 @@ function bytesIn(folder) {
   return Buffer.concat(files.map((file) => fs.readFileSync(join(file.parentPath, file.name)))).toString("latin1");
 }
 
-it("[SPC10] one shop among 20 holds only its own space, and follows the catalogue", async () => {
+it("[SPC10] one shop among 20 holds only its own space, and follows the catalogue", LONG, async () => {
   const shops = Array.from({ length: 20 }, (_, index) => `shop-${index}`);
   const spaces = Object.fromEntries([...shops, "catalogue"].map((name) => [name, {}]));
   const office = await startPeer({ cluster: "acme", spaces });

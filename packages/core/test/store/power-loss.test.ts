@@ -8,6 +8,7 @@ import fs from "node:fs";
 import { join } from "node:path";
 import Database from "better-sqlite3";
 import { expect, onTestFinished, test } from "vitest";
+import { rounds } from "../../../../scripts/test/rounds.ts";
 import { openSqliteStore } from "../../src/store/open-store.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { connectSynced } from "../stock-client.ts";
@@ -96,7 +97,7 @@ test("[SYN8] a power failure during any sync or checkpoint loses no edit that a 
       durable[at] = content;
     };
   };
-  const isCovered = (): boolean => checkpoints >= 2 && sinceCheckpoint >= 4;
+  const isCovered = (): boolean => checkpoints >= rounds(2) && sinceCheckpoint >= 4;
   while (!isCovered()) {
     edits(writer).push([new Uint8Array(randomBytes(EDIT_BYTES))]);
     await until(() => edits(reader).length === edits(writer).length);

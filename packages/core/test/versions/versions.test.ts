@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { SetWriter } from "@yarrow/replica";
 import { expect, it } from "vitest";
+import { sweep } from "../../../../scripts/test/rounds.ts";
 import { ArchiveReader } from "../../src/archive/archive-reader.ts";
 import { eraseArchived } from "../../src/archive/erase-archived.ts";
 import { listArchived, restoreArchive } from "../../src/archive/offline.ts";
@@ -103,12 +104,14 @@ it("[VER2] versions from both sides of a partition outlive the history, and reac
   expect(await textOf(b, "a")).toBe("shared and more");
 });
 
-it.each([
-  ["a version", false, true],
-  ["a time", false, false],
-  ["a version of a deleted document", true, true],
-  ["a time of a deleted document", true, false],
-])("[VER4] restoring %s at two sites during an outage gives the text once", async (_, isDeleted, byVersion) => {
+it.each(
+  sweep([
+    ["a version", false, true],
+    ["a time", false, false],
+    ["a version of a deleted document", true, true],
+    ["a time of a deleted document", true, false],
+  ]),
+)("[VER4] restoring %s at two sites during an outage gives the text once", async (_, isDeleted, byVersion) => {
   const [a, b] = await startLine(2);
   await append(a, "a", "keep me");
   const { id } = await a.saveVersion("a", { label: "good" });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
+import { rounds, seeds } from "../../../../scripts/test/rounds.ts";
 import { compactUpdates } from "../../src/document/compact.ts";
 import { joinTyping } from "../../src/document/join-typing.ts";
 import { scanUpdate } from "../../src/document/scan-update.ts";
@@ -44,7 +45,7 @@ function stateAfter(updates: readonly Uint8Array[]): Uint8Array {
 describe("merging plain typing by its bytes", () => {
   it("gives the same content as Yjs's merge, in fewer bytes", () => {
     let joined = 0;
-    for (let seed = 1; seed <= 150; seed++) {
+    for (const seed of seeds(150)) {
       const { base, updates } = typing(seed, 1 + (seed % 4), 1 + (seed % 30));
       const mine = joinTyping(updates);
       if (mine === undefined) continue;
@@ -53,11 +54,11 @@ describe("merging plain typing by its bytes", () => {
       expect(mine.length).toBeLessThanOrEqual(Y.mergeUpdates(updates).length);
       expect(stateAfter([base, mine])).toEqual(stateAfter([base, Y.mergeUpdates(updates)]));
     }
-    expect(joined).toBe(150);
+    expect(joined).toBe(rounds(150));
   });
 
   it("makes of whole states and log rows of typing what Yjs makes of them", () => {
-    for (let seed = 1; seed <= 60; seed++) {
+    for (const seed of seeds(60)) {
       const { base, updates } = typing(seed, 1 + (seed % 3), 2 + (seed % 20));
       const half = updates.length >> 1;
       const rows = [joinTyping([base, ...updates.slice(0, half)])!, joinTyping(updates.slice(half))!];

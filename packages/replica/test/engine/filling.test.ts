@@ -2,6 +2,7 @@
 import type { DocumentKey } from "@yarrow/protocol";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
+import { sweep } from "../../../../scripts/test/rounds.ts";
 import { boundsOf, isSparse, Slices, slicesOf } from "../../src/anti-entropy/slices.ts";
 import { documentKey } from "../../src/document/keys.ts";
 import type { Event } from "../../src/event.ts";
@@ -259,10 +260,12 @@ describe("a replica in initial sync", () => {
     expect(alive()).toBe(4_000);
   });
 
-  it.each([
-    [1, 2],
-    [3, 0.1],
-  ])("is sent by %i others no faster than it takes in, at %f ms a document, and loses nothing", (count, msEach) => {
+  it.each(
+    sweep([
+      [1, 2],
+      [3, 0.1],
+    ]),
+  )("is sent by %i others no faster than it takes in, at %f ms a document, and loses nothing", (count, msEach) => {
     const cluster = new Cluster();
     for (let i = 0; i < count; i++) fill(cluster, cluster.add(), numbered(8_000));
     const b = cluster.add({ peers: cluster.peers.map(({ url }) => url) });

@@ -1,5 +1,6 @@
 /** One address for all peers: a headless service, a name with several addresses, a load balancer. */
 import { describe, expect, it } from "vitest";
+import { sweep } from "../../../../scripts/test/rounds.ts";
 import { Cluster } from "./cluster.ts";
 import type { Peer } from "./cluster.ts";
 
@@ -20,12 +21,14 @@ function isMesh(cluster: Cluster, peers: readonly Peer[]): boolean {
 }
 
 describe("one name for all peers", () => {
-  it.each([
-    [2, false],
-    [3, false],
-    [6, false],
-    [6, true],
-  ])(
+  it.each(
+    sweep([
+      [2, false],
+      [3, false],
+      [6, false],
+      [6, true],
+    ]),
+  )(
     "[MEM27] %i peers that were given nothing else are all linked within a minute (announcing: %s)",
     (count, announces) => {
       for (let seed = 1; seed <= 5; seed++) {

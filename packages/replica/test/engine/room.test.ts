@@ -1,5 +1,6 @@
 /** The limit on a document is on what it holds, not on what is stored of it. */
 import { describe, expect, it } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { Cluster, Editor, textOf } from "./cluster.ts";
 import type { Peer } from "./cluster.ts";
 
@@ -27,7 +28,7 @@ const storedOf = (peer: Peer, name = "n"): number => {
 const holds = (cluster: Cluster, peer: Peer, editor: Editor): boolean => textOf(peer, "n", cluster.now) === editor.text;
 
 describe("[MEM30] an edit that does not fit beside what is stored waits until it is known what the document holds", () => {
-  it("so that a value of a third of the limit can be replaced any number of times", () => {
+  it("so that a value of a third of the limit can be replaced any number of times", LONG, () => {
     const { cluster, peer, editor, replace } = open();
     for (let round = 0; round < 5; round++) replace(10, "abcde"[round]);
     cluster.run(5_000);
@@ -37,7 +38,7 @@ describe("[MEM30] an edit that does not fit beside what is stored waits until it
     expect(storedOf(peer)).toBeLessThan(11 * MIB);
   });
 
-  it("and space that a deletion freed is available", () => {
+  it("and space that a deletion freed is available", LONG, () => {
     const { cluster, peer, editor } = open();
     editor.type("x".repeat(30 * MIB));
     cluster.run(5_000);

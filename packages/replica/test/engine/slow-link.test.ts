@@ -1,5 +1,6 @@
 /** Live edits on a slow link that also carries large transfers. All times are simulated. */
 import { describe, expect, it } from "vitest";
+import { sweep } from "../../../../scripts/test/rounds.ts";
 import type { Peer } from "./cluster.ts";
 import { Cluster, Editor, textOf } from "./cluster.ts";
 
@@ -70,17 +71,19 @@ function scene({ link, reversed = false, old = false, latencyMs = 20 }) {
   };
 }
 
-describe.each(["limited", "slow"])("a %s link of 128 KiB/s", (link) => {
-  it.each([
-    { files: 1 },
-    { files: 1, reversed: true },
-    { files: 1, old: true },
-    { files: 1, latencyMs: 300 },
-    { files: 8 },
-    { files: 64 },
-    { files: 64, reversed: true },
-    { files: 512 },
-  ])("[FAIR1, FAIR2] delivers keystrokes ahead of 2 MiB, which crosses the link once: %o", ({ files, ...options }) => {
+describe.each(sweep(["limited", "slow"]))("a %s link of 128 KiB/s", (link) => {
+  it.each(
+    sweep([
+      { files: 1 },
+      { files: 1, reversed: true },
+      { files: 1, old: true },
+      { files: 1, latencyMs: 300 },
+      { files: 8 },
+      { files: 64 },
+      { files: 64, reversed: true },
+      { files: 512 },
+    ]),
+  )("[FAIR1, FAIR2] delivers keystrokes ahead of 2 MiB, which crosses the link once: %o", ({ files, ...options }) => {
     const { upload, typeUntil, holds, slowestMs, watch, sent } = scene({ link, ...options });
     upload(files, (2_048 * KIB) / files);
     const ms = typeUntil(() => holds(files));
@@ -90,12 +93,14 @@ describe.each(["limited", "slow"])("a %s link of 128 KiB/s", (link) => {
     expect(sent.bytes).toBeLessThan(2_048 * KIB * 1.1);
   });
 
-  it.each([
-    { files: 1, reversed: false },
-    { files: 1, reversed: true },
-    { files: 1_100, reversed: false },
-    { files: 100, reversed: true },
-  ])("[FAIR3] repairs open documents ahead of the backlog after an outage: %o", ({ files, reversed }) => {
+  it.each(
+    sweep([
+      { files: 1, reversed: false },
+      { files: 1, reversed: true },
+      { files: 1_100, reversed: false },
+      { files: 100, reversed: true },
+    ]),
+  )("[FAIR3] repairs open documents ahead of the backlog after an outage: %o", ({ files, reversed }) => {
     const { cluster, b, upload, type, watch, typeUntil, holds, slowestMs, sent } = scene({ link, reversed });
     cluster.step(b, { type: "pause-links", peer: undefined, paused: true });
     cluster.run(200);

@@ -1,5 +1,6 @@
 /** Proving that replicas are equal, or naming what differs. */
 import { describe, expect, it } from "vitest";
+import { sweep } from "../../../../scripts/test/rounds.ts";
 import { createFingerprintKey, digestDocument } from "../../src/document/fingerprint.ts";
 import { documentKey } from "../../src/document/keys.ts";
 import { SetTree } from "../../src/set-tree/set-tree.ts";
@@ -42,7 +43,7 @@ describe("verification", () => {
     });
   });
 
-  it.each([false, true])("[AE13] a difference that stays names its document (deep: %s)", (deep) => {
+  it.each(sweep([false, true]))("[AE13] a difference that stays names its document (deep: %s)", (deep) => {
     const { cluster, a } = pair(700);
     differ(cluster, a);
     const report = verify(cluster, a, deep);

@@ -2,6 +2,7 @@
 import type { Hello, ProcessId } from "@yarrow/protocol";
 import { decodeFrame, encodeFrame, encodeMessage } from "@yarrow/protocol";
 import { describe, expect, it } from "vitest";
+import { sweep } from "../../../../scripts/test/rounds.ts";
 import { Cluster, Editor, peerIdOf } from "./cluster.ts";
 import {
   NOWHERE,
@@ -242,7 +243,7 @@ describe("shedding", () => {
 });
 
 describe("followers among many", () => {
-  it.each([7, 17, 19])(
+  it.each(sweep([7, 17, 19]))(
     "[MEM23] a follower keeps two links that feed it, what it follows, and no follower (%i)",
     (seed) => {
       const cluster = joined(11, { seed });
