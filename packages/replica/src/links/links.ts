@@ -166,7 +166,9 @@ export class Links {
 
   /** Ends the links that depended on the former configured addresses, and the pending dials to `removed` ones. */
   peersChanged(mustEnd: (link: Link) => boolean, removed: readonly string[], now: number): void {
-    for (const url of removed) if (!this.all().some(({ dialled }) => dialled === url)) this.#abandoned.add(url);
+    // A dial that has connected is in its handshake. An open or closing link to that address is from an earlier dial.
+    const connected = this.all().filter(({ state }) => "until" in state);
+    for (const url of removed) if (!connected.some(({ dialled }) => dialled === url)) this.#abandoned.add(url);
     // No role changes, but this code makes the side that dialled try again at once if it still has the address.
     for (const link of this.all()) if (mustEnd(link)) this.refuse(link, "YARROW_ROLE_CHANGED", PEERS_CHANGED, now);
   }
