@@ -42,7 +42,7 @@ interface Current extends Base {
 }
 
 /**
- * Writes that could reuse an id but get a derived client id, per document and process. An occasional write is then applied
+ * Writes without a base that get a derived client id, per document and process. An occasional write is then applied
  * once even if it is repeated at another peer, while a frequent writer soon stops adding ids.
  */
 const DERIVED_WRITES_MAX = 4;
@@ -106,7 +106,7 @@ function prepare(
 ): PreparedEdit {
   const { base, own, isWide } = request;
   const { incarnation } = current;
-  const isFrequent = typeof base !== "object" && own?.incarnation === incarnation && own.count >= DERIVED_WRITES_MAX;
+  const isFrequent = base === undefined && own?.incarnation === incarnation && own.count >= DERIVED_WRITES_MAX;
   const target = {
     name,
     incarnation: writtenIncarnation(incarnation),
@@ -114,7 +114,6 @@ function prepare(
     current: typeof base === "object" ? [...current.parts, base.update] : current.parts,
     base: parts,
     own: isFrequent ? own : undefined,
-    hasBase: typeof base === "string",
     isWide,
     late,
   };
@@ -128,7 +127,7 @@ function prepare(
     update: edited ?? (isCreated ? emptyDocument(`${name}\0${target.incarnation}`) : undefined),
     changed: recorded.changed || isCreated,
     ownClient: edited !== update || recorded.carries === true ? recorded.client : undefined,
-    ends: recorded.ends ?? (base === undefined ? new Map() : undefined),
+    ends: recorded.ends ?? new Map(),
     removal:
       removed && recorded.changed
         ? { id: `${key} ${after}`, name, incarnation, after, sinceMs, ids: removed }

@@ -83,8 +83,8 @@ export interface PreparedEdit {
   readonly changed: boolean;
   /** Set if the update also carries other users' edits: the client id of the caller's part. */
   readonly ownClient: number | undefined;
-  /** The clocks of this process's own ids after the update. Undefined if a write of this kind never uses them. */
-  readonly ends: Clocks | undefined;
+  /** The clocks of this process's own ids after the update. */
+  readonly ends: Clocks;
   /** Set if the write removes blocks, in which users may still be typing. */
   readonly removal: Removal | undefined;
   /** The base with which the request makes the same edit again. Undefined if it cannot be repeated. */

@@ -1,15 +1,11 @@
 /** The parts of `late-edits.ts` that read the store in the worker thread. */
-import { createHash } from "node:crypto";
 import { YarrowError, toHex } from "@yarrow/protocol";
 import { encodeCopy, pastRecord } from "@yarrow/replica";
 import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
 import * as Y from "yjs";
-import { VERSIONS_BYTES_MAX, VERSIONS_MAX } from "../base/limits.ts";
-import { incarnationOf } from "../companions/read-stored.ts";
-import { keptRecord } from "../companions/records.ts";
-import { encodeValue, versionNames, versionSizes } from "../companions/stored-version.ts";
 import type { StateWrite } from "../documents/merge-state.ts";
 import { snapshotTask } from "../history/open-history.ts";
+import { isKept, keptId, keptWrites } from "../lineage/keep.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 import { parseRemoval } from "./content-work.ts";
 import type { Removal } from "./content-work.ts";
@@ -40,19 +36,12 @@ export const findLate = snapshotTask((store, name: string, after: ArrivalSequenc
 export function keptVersion(store: SqliteStore, { name, incarnation }: Removal, whole: Uint8Array): StateWrite[] {
   const record = pastRecord({ parts: [whole] }, store.readClusterId()!);
   const fingerprint = toHex(record.fingerprint);
-  const id = `v${createHash("sha256").update(`kept ${incarnation} ${fingerprint}`).digest("hex").slice(0, 24)}`;
-  const names = versionNames(name, incarnation, id);
-  if (incarnationOf(store, names.state) > 0 && incarnationOf(store, names.description) > 0) return [];
-  const state = new Uint8Array(encodeCopy([whole], record.deleteSet, false));
-  const sizes = [...versionSizes(store, name).values()];
-  if (sizes.length >= VERSIONS_MAX || sizes.reduce((sum, size) => sum + size, state.length) > VERSIONS_BYTES_MAX)
-    throw new YarrowError("YARROW_VERSION_LIMIT", "it has reached the limit for versions; remove one to keep them");
-  const [bytes, atMs] = [state.length, Date.now()];
-  const description = { label: KEPT_LABEL, by: undefined, atMs, fingerprint, bytes, incarnation, kept: true };
-  return [
-    { name: names.state, incarnation: 1, update: encodeValue(state) },
-    { name: names.description, incarnation: 1, update: encodeValue(description), records: [keptRecord(name, id)] },
-  ];
+  const [place, id] = [{ name, incarnation }, keptId(incarnation, fingerprint)];
+  if (isKept(store, place, id)) return [];
+  const state = encodeCopy([whole], record.deleteSet, false);
+  const writes = keptWrites(store, place, { id, label: KEPT_LABEL, fingerprint, state });
+  if (writes !== undefined) return writes;
+  throw new YarrowError("YARROW_VERSION_LIMIT", "it has reached the limit for versions; remove one to keep them");
 }
 
 function readItems(store: SqliteStore, { id, incarnation }: DocumentRow, start: ArrivalSequence): Y.Item[] {

@@ -13,7 +13,7 @@ import { DerivedEdit } from "./derived-edit.ts";
 import type { Draft } from "./draft.ts";
 import { difference, idSetOf } from "./id-sets.ts";
 import type { IdSet } from "./id-sets.ts";
-import { copyEntry, findItem, itemsOf, parentOf, typeIn } from "./items.ts";
+import { copyEntry, findItem, itemsOf, offsetId, parentOf, typeIn } from "./items.ts";
 import type { SharedType } from "./items.ts";
 import { repairWords } from "./repair-words.ts";
 import type { Origin } from "./repair-words.ts";
@@ -39,6 +39,8 @@ export function mergeEdit(draft: Draft, states: States, update: Uint8Array, writ
   const plan = planCarry(draft, edits, writer);
   if (plan.items.clients > CARRIED_RUNS_MAX)
     throw staleBase("too much has been typed in the text that the write moves");
+  if (states.late !== undefined && copiesAgain(plan, states.late.added, states.current))
+    throw staleBase("late edits would displace those that have been carried already");
   const shared = states.isRepeat ? [] : [...draft.transaction.changed.keys()].filter((type) => edits.changed.has(type));
   const isInDeletedBlock = shared.some(
     ({ _item: item }) => item !== null && Y.isDeleted(edits.currentDeletions, item.id),
@@ -77,6 +79,15 @@ export function mergeEdit(draft: Draft, states: States, update: Uint8Array, writ
   const isPlain = plan.items.isEmpty && !adjustment.isChange && !isInDeletedBlock;
   const carries = plan.items.clients >= plan.writers.size || plan.entries.length > 0;
   return { additions: isPlain ? [] : additions, carries, changed: hasChanged() };
+}
+
+/** Whether the plan has a new copy of anything but `added`. The id of a copy depends on what precedes it. */
+function copiesAgain({ copied }: CarryPlan, added: IdSet, current: Y.Doc): boolean {
+  const fresh = copied.flatMap(([{ id, length }, copy]) => {
+    const existing = Math.max(0, Y.getState(current.store, copy.client) - copy.clock);
+    return existing < length ? { id: offsetId(id, existing), length: length - existing } : [];
+  });
+  return difference(idSetOf(fresh), added).clients.size > 0;
 }
 
 /** Whether each of the units has a copy in a block that still exists. */

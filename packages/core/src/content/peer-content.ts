@@ -153,7 +153,7 @@ export class PeerContent {
       });
     };
     const written = incarnation + (isAlive(incarnation) ? 0 : 1);
-    const outcome = await (changed && ends !== undefined ? this.#own.record(name, written, ends, submit) : submit());
+    const outcome = await (changed && base === undefined ? this.#own.record(name, written, ends, submit) : submit());
     if (outcome.state !== "kept") return undefined;
     return { root, changed, token: outcome.token, others, ...(warnings && { warnings }) };
   }

@@ -8,8 +8,8 @@
  * 3. It covers the name and the incarnation only if the base is empty. A write is therefore recognized after a rename.
  *
  * A document keeps every id forever. So frequent writes without a base, which have no identity that a retry could
- * repeat, use this process's own ids instead (see `own-clients.ts`). So do those with a base that only set values in
- * maps, unless they meet a concurrent edit of the same key (see `entry-edits.ts`).
+ * repeat, use this process's own ids instead (see `own-clients.ts`). A write with a base never does: repeated at
+ * a disconnected peer under another id, it could undo later writes.
  */
 import { markSeed, mergeUpdates, seedId, wideId } from "@yarrow/replica";
 import { loadDoc } from "@yarrow/replica/content";
@@ -20,8 +20,6 @@ import { dropUnusedFormats } from "../documents/unused-formats.ts";
 import type { RemovedIds } from "./content-work.ts";
 import { DerivedEdit, recordUpdate } from "./derived-edit.ts";
 import { Draft } from "./draft.ts";
-import { applyEntryEdits, entryEditsOf, hasBeenSet, isUntouched } from "./entry-edits.ts";
-import type { EntryEdit } from "./entry-edits.ts";
 import { mergeEdit } from "./merge-edit.ts";
 import { removedBy } from "./removed-content.ts";
 import type { LateContent } from "./removed-content.ts";
@@ -34,10 +32,8 @@ export interface EditTarget {
   readonly current: readonly Uint8Array[];
   /** The same array as `current` if nothing has changed since the base. */
   readonly base: readonly Uint8Array[];
-  /** Set to write under this process's own ids where that is safe. */
+  /** Set to write under this process's own ids. The base must be the current state. */
   readonly own?: OwnWrites | undefined;
-  /** Whether the request names the state of a read, so that repeating it must change nothing. */
-  readonly hasBase?: boolean | undefined;
   /** Set if the peer repeats a write by itself. The write is refused unless it carries all of this. */
   readonly late?: LateContent | undefined;
   /** Derives the 53-bit id that Yarrow 0.2 does, because the request may also be sent to such a peer. */
@@ -57,7 +53,7 @@ export interface RecordedEdit<T> {
   readonly carries?: boolean;
   /** The blocks that the edit deletes, in which users may still be typing. */
   readonly removed?: RemovedIds | undefined;
-  /** The own ids that were used. Empty if the write could have used them. */
+  /** The own ids that were used. */
   readonly ends?: Clocks | undefined;
 }
 
@@ -65,7 +61,7 @@ export interface RecordedEdit<T> {
 export function recordEdit<T>(target: EditTarget, edit: (doc: Y.Doc, draft: Draft) => T): RecordedEdit<T> {
   const doc = load(target.base);
   const stateVector = Y.encodeStateVector(doc);
-  const own = target.hasBase === true ? undefined : target.own && new OwnClients(doc, target.incarnation, target.own);
+  const own = target.own && new OwnClients(doc, target.incarnation, target.own);
   let result!: T;
   let draft!: Draft;
   const run = (transaction: Y.Transaction): void => {
@@ -83,9 +79,6 @@ export function recordEdit<T>(target: EditTarget, edit: (doc: Y.Doc, draft: Draf
   const derived = new DerivedEdit(doc, run);
   if (!derived.isChange) return { result, stateVector, changed: false };
   const current = target.base === target.current ? undefined : load(target.current);
-  const entries = target.hasBase === true && target.isWide !== true ? entryEditsOf(draft) : undefined;
-  const reused = entries && recordEntries(target, entries, current);
-  if (reused !== undefined) return { result, stateVector, ...reused };
   const length = Y.getState(doc.store, doc.clientID);
   const clockOf = (client: number): number => Y.getState((current ?? doc).store, client);
   const isApplied = (client: number): boolean => length > 0 && clockOf(client) === length && !base.sv.has(client);
@@ -105,33 +98,12 @@ export function recordEdit<T>(target: EditTarget, edit: (doc: Y.Doc, draft: Draf
     if (target.isWide === true || isApplied(wide)) client = wide;
   }
   const update = isFirst ? markSeed(derived.encode(client)) : derived.encode(client);
-  const recorded = {
-    result,
-    stateVector,
-    client,
-    ends: entries && new Map(),
-    removed: removedBy(draft.transaction, current),
-  };
+  const recorded = { result, stateVector, client, removed: removedBy(draft.transaction, current) };
   if (current === undefined) return { ...recorded, update, changed: true };
   const isRepeat = length > 0 ? isApplied(client) : isDeletedIn(current, draft.transaction);
   const states = { edited: doc, base, current, currentParts: target.current, isRepeat, late: target.late };
   const { additions, changed, carries } = mergeEdit(draft, states, update, client);
   return { ...recorded, update: mergeUpdates([update, ...additions]), changed, carries };
-}
-
-/** Undefined if the edits need a derived id. `current` is undefined if it equals the base. */
-function recordEntries(
-  target: EditTarget,
-  entries: readonly EntryEdit[],
-  current: Y.Doc | undefined,
-): Pick<RecordedEdit<unknown>, "update" | "changed" | "ends"> | undefined {
-  const isRepeat = current !== undefined && hasBeenSet(entries, current);
-  const applicable = current === undefined ? entries : entries.filter((entry) => isUntouched(entry, current));
-  if (!isRepeat && (target.own === undefined || applicable.length < entries.length)) return undefined;
-  const doc = current ?? load(target.base);
-  const own = new OwnClients(doc, target.incarnation, target.own);
-  const update = recordUpdate(doc, () => applyEntryEdits(applicable, doc, own));
-  return { update, changed: update !== undefined, ends: own.ends() };
 }
 
 function load(parts: readonly Uint8Array[]): Y.Doc {

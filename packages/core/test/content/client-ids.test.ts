@@ -44,39 +44,6 @@ describe("the client ids of a peer", () => {
     expect(await contentOf(peer, "a", { format: "json" })).toEqual({ status: "s39", done: 39, at: { n: 39 } });
   });
 
-  it("[EDT7] are reused for patches with a base, also if a user has edited something else since", async () => {
-    const peer = await startPeer();
-    await peer.write("a", { status: "new" }, PATCH);
-    await using user = await peer.open("a");
-    const patch = async (from, to) => {
-      for (let n = from; n < to; n++) {
-        const { base } = await peer.read("a", { format: "json" });
-        if (n % 2 === 0) user.doc.getMap("data").set("seen", n);
-        await user.saved();
-        await peer.write("a", { status: `s${n}`, at: { n } }, { ...PATCH, base });
-      }
-      return Y.decodeUpdate(Y.encodeStateAsUpdate(await stored(peer, "a"))).structs.length;
-    };
-    expect(await patch(0, 10)).toBe(await patch(10, 20));
-    expect(await contentOf(peer, "a", { format: "json" })).toEqual({ status: "s19", at: { n: 19 }, seen: 18 });
-  });
-
-  it("[EDT7] [CNT3] are reused without applying a repeated patch again, at any peer that has it", async () => {
-    const [here, there] = await startLine(2);
-    const sent = [];
-    await here.write("a", { n: -1 }, PATCH);
-    for (let n = 0; n < 8; n++) {
-      const { base } = await here.read("a", { format: "json" });
-      const patch = { n, [`key${n}`]: true, [`key${n - 1}`]: null };
-      await there.waitFor((await here.write("a", patch, { ...PATCH, base })).token);
-      sent.push([patch, { ...PATCH, base }]);
-      expect((await there.write("a", ...sent.at(-1))).changed).toBe(false);
-    }
-    await here.compact();
-    for (const request of sent) expect((await here.write("a", ...request)).changed).toBe(false);
-    expect(await contentOf(here, "a", { format: "json" })).toEqual({ n: 7, key7: true });
-  });
-
   it("[EDT7] are reused for Markdown and plain text, also after a failed precondition", async () => {
     const data = temporaryFolder();
     const peer = await startPeer({ data });
@@ -173,6 +140,25 @@ describe("a repeated write", () => {
     await here.pauseLinks(false);
     await until(() => rootsEqual([here, there]));
     expect(await contentOf(there, "a")).toBe("# Plan\n");
+  });
+
+  it("[CNT3] undoes no later patch if a frequent writer repeats it across a partition", async () => {
+    const [here, there] = await startLine(2);
+    const baseOf = async (name) => (await here.read(name, { format: "json" })).base;
+    const patch = async (name, n) => here.write(name, { n }, { ...PATCH, base: await baseOf(name) });
+    const names = [..."abcdef"];
+    for (const name of names) {
+      await here.write(name, { n: 0 }, PATCH);
+      for (let n = 1; n <= 5; n++) await there.waitFor((await patch(name, n)).token);
+    }
+    await here.pauseLinks(true);
+    for (const name of names) {
+      await there.write(name, { n: 6 }, { ...PATCH, base: await baseOf(name) });
+      for (const n of [6, 7]) await patch(name, n);
+    }
+    await here.pauseLinks(false);
+    await until(() => rootsEqual([here, there]));
+    for (const name of names) expect(await contentOf(there, name, { format: "json" })).toEqual({ n: 7 });
   });
 
   it("[EDT2] reports no change, also after a restore and under a new name", async () => {

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import { difference, idSetOf, rangesOf } from "../../src/content/id-sets.ts";
 import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../peers.ts";
-import { read } from "./editor.ts";
+import { copyOf, read } from "./editor.ts";
 
 const MARKDOWN = { format: "markdown" };
 const [OLD, MOVED] = ["One day.\n\nTwo.\n\nThree.\n\nFour.", "Two.\n\nThree.\n\nFour.\n\nOne day."];
@@ -104,6 +104,20 @@ describe("typing that arrives after its block has moved", () => {
     await until(async () => (await restarted.keptEdits()).length > 0 || (await contentOf(restarted)) !== MOVED);
     const isMerged = (await contentOf(restarted)) !== MOVED;
     expect(isMerged ? await contentOf(restarted) : await keptText(restarted)).toContain("One day. Late");
+  });
+
+  it("[EDT8] does not double the typing of another offline user at the same place", async () => {
+    const { peer, user, send, write } = await start();
+    const other = Object.assign(copyOf(user), { clientID: 100 });
+    user.clientID = 200;
+    firstText(other).insert(8, " Uma");
+    await write(MOVED);
+    await send(" Tim");
+    await expect.poll(() => contentOf(peer)).toBe(`${MOVED} Tim`);
+    await peer.importUpdate("a", Y.encodeStateAsUpdate(other));
+    await until(async () => (await peer.keptEdits()).length > 0 || (await contentOf(peer)).includes("Uma"));
+    expect(await contentOf(peer)).toBe(`${MOVED} Tim`);
+    expect(await keptText(peer)).toContain("One day. Uma");
   });
 
   it("[EDT8] is kept as a version if the block has moved twice", async () => {
