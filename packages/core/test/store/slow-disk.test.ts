@@ -9,6 +9,7 @@ import * as Y from "yjs";
 import type { Peer } from "../../src/api/peer.ts";
 import type { PeerOptions } from "../../src/api/options.ts";
 import { BACKLOG_BYTES_MAX } from "../../src/base/limits.ts";
+import { UPLOAD_SMALL_BYTES } from "../../src/base/upload-budget.ts";
 import { Problems } from "../../src/base/problems.ts";
 import { withSnapshot } from "../../src/history/open-history.ts";
 import { ReplicaSource } from "../../src/query/replica-source.ts";
@@ -176,11 +177,15 @@ describe("between a commit and its sync", () => {
     const socket = new WebSocket(`${peer.url}/flood`);
     onTestFinished(() => socket.terminate());
     await once(socket, "open");
-    const frame = Buffer.alloc(BACKLOG_BYTES_MAX / 8);
-    for (let sent = 0; sent < 7; sent++) socket.send(frame);
-    await until(() => peer.counters().receivedBytes >= 7 * frame.length);
+    // Larger messages would wait for the upload budget before they reach the backlog.
+    const frame = Buffer.alloc(UPLOAD_SMALL_BYTES / 2);
+    const flood = (bytes) => {
+      for (let sent = 0; sent < bytes; sent += frame.length) socket.send(frame);
+    };
+    flood((7 / 8) * BACKLOG_BYTES_MAX);
+    await until(() => peer.counters().receivedBytes >= (7 / 8) * BACKLOG_BYTES_MAX);
     expect(disk.inline).toBe(0);
-    socket.send(frame);
+    flood(BACKLOG_BYTES_MAX / 8);
     await until(() => String(reader.text) === "secret");
     expect(disk.inline).toBe(1);
   });
