@@ -132,7 +132,10 @@ export const WORK_LONG_MS = 250;
 export const WORK_THREADS_MAX = 3;
 /** Young-generation heap of a worker thread. More made no measured job faster, and is held until the worker exits. */
 export const WORK_YOUNG_HEAP_MIB = 16;
-/** Heap of a worker thread that converts content. The largest writes take the process to about 1 GB. */
+/**
+ * Heap of a worker thread that converts content. The largest writes take the process to about 1 GB, and to 1.15 GB while
+ * the search index is being updated.
+ */
 export const CONTENT_HEAP_MIB = 600;
 /** A worker thread whose heap is larger than this after a job exits at once, to release its memory. */
 export const WORK_SPENT_HEAP_MIB = 200;
