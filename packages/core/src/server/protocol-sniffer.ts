@@ -5,6 +5,8 @@
 import type { Server as HttpServer } from "node:http";
 import type { Socket } from "node:net";
 import type { Server as TlsServer } from "node:tls";
+import { LINK_SUBPROTOCOL } from "@yarrow/protocol";
+import { inTurn } from "../base/turns.ts";
 import { PEER_SERVER_NAME } from "../members/peer-certificate.ts";
 
 const TLS_HANDSHAKE = 0x16;
@@ -13,7 +15,7 @@ const CLIENT_HELLO_BYTES_MAX = 16 * 1024;
 /** How long a connection may take to send its first bytes. It matches Node's timeout for request headers. */
 const SILENT_MS = 60_000;
 
-type Protocol = "http" | "peers" | "others";
+type Protocol = "http" | "websocket" | "peers" | "others";
 
 export class ProtocolSniffer {
   readonly #accept: (socket: Socket) => void;
@@ -52,6 +54,7 @@ export class ProtocolSniffer {
     socket.once("close", () => this.#held.delete(socket));
     detect(socket, (protocol) => {
       if (protocol === undefined) return void socket.destroy();
+      if (protocol === "websocket") return this.#acceptInTurn(socket);
       const tls = this.#tls.get(protocol);
       if (tls === undefined) {
         this.#held.delete(socket);
@@ -61,6 +64,17 @@ export class ProtocolSniffer {
       // forever.
       socket.allowHalfOpen = false;
       tls.emit("connection", socket);
+    });
+  }
+
+  /** Parsing thousands of handshakes at once would stall connected users. Links and other requests do not wait. */
+  #acceptInTurn(socket: Socket): void {
+    const ignore = (): void => {};
+    socket.on("error", ignore);
+    inTurn(() => {
+      if (socket.destroyed) return;
+      this.#held.delete(socket.off("error", ignore));
+      this.#accept(socket);
     });
   }
 }
@@ -79,10 +93,15 @@ function detect(socket: Socket, tell: (protocol: Protocol | undefined) => void):
     const more = socket.read() as Buffer | null;
     if (more === null) return;
     bytes = bytes.length === 0 ? more : Buffer.concat([bytes, more]);
-    if (bytes[0] !== TLS_HANDSHAKE) return end("http");
+    if (bytes[0] !== TLS_HANDSHAKE) return end(isClientUpgrade(bytes.toString("latin1")) ? "websocket" : "http");
     const isWhole = bytes.length >= 5 && bytes.length >= 5 + bytes.readUInt16BE(3);
     if (isWhole || bytes.length > CLIENT_HELLO_BYTES_MAX) end(bytes.includes(PEER_SERVER_NAME) ? "peers" : "others");
   };
   const timer = setTimeout(giveUp, SILENT_MS);
   socket.on("readable", look).on("end", giveUp).on("error", giveUp).on("close", giveUp);
+}
+
+/** This only decides whether the request waits for its turn, so it may miss a header that arrives in a later packet. */
+function isClientUpgrade(request: string): boolean {
+  return /^upgrade: *websocket/im.test(request) && !request.includes(LINK_SUBPROTOCOL);
 }

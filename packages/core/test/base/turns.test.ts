@@ -1,9 +1,13 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
+import { connect } from "node:net";
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { createServer as createTlsServer } from "node:tls";
+import { LINK_SUBPROTOCOL } from "@yarrow/protocol";
 import { expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
 import { CONNECTIONS_PER_TURN_MAX, inTurn } from "../../src/base/turns.ts";
+import { ProtocolSniffer } from "../../src/server/protocol-sniffer.ts";
 import { startPeer, until } from "../peers.ts";
 
 it("[FAIR8] runs a burst of jobs in order, a limited number in each turn", async () => {
@@ -43,4 +47,29 @@ it("[FAIR8] opens and ends a session only after the connections that were alread
   client._socket.end();
   await until(() => events.includes("closed"));
   expect(events).toEqual(["ahead of the upgrade", "opened", "ahead of the end", "closed"]);
+});
+
+const UPGRADE = "Connection: Upgrade\r\nUpgrade: WebSocket\r\n";
+
+it.each([
+  ["a client's handshake in its turn", UPGRADE, ["queued", "parsed"]],
+  ["a link's handshake at once", `${UPGRADE}Sec-WebSocket-Protocol: ${LINK_SUBPROTOCOL}\r\n`, ["parsed", "queued"]],
+  ["a readiness probe at once", "", ["parsed", "queued"]],
+])("[FAIR8] parses %s", async (_, headers, order) => {
+  const events = [];
+  const server = createServer(() => events.push("parsed")).listen(0, "127.0.0.1");
+  onTestFinished(() => void server.close().closeAllConnections());
+  new ProtocolSniffer(server).open("peers", createTlsServer());
+  server.on("connection", (socket) =>
+    socket.prependOnceListener("readable", () => {
+      for (let job = 0; job < 3 * CONNECTIONS_PER_TURN_MAX; job++) inTurn(() => undefined);
+      inTurn(() => events.push("queued"));
+    }),
+  );
+  await once(server, "listening");
+  const client = connect(server.address().port, "127.0.0.1").on("error", () => undefined);
+  onTestFinished(() => void client.destroy());
+  client.write(`GET /readyz HTTP/1.1\r\nHost: peer\r\n${headers}\r\n`);
+  await until(() => events.length === 2);
+  expect(events).toEqual(order);
 });
