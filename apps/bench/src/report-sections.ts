@@ -314,10 +314,10 @@ export const SECTIONS: readonly Section[] = [
   {
     workload: "storm",
     title: "Network faults and crashes",
-    method: fill(`{peers} peers, each with two unmodified clients, take {rate} updates per second in total for {minutes}
-      minutes. A proxy between the peers delays, stalls, drops, cuts and refuses connections, and peers are killed with
-      \`kill -9\`. Afterwards, every peer is searched for each edit that any client saw (*missing*) and for edits that no
-      client wrote (*spurious*).`),
+    method: fill(`{peers} peers, each with two unmodified clients, take up to {rate} updates per second in total for
+      {minutes} minutes. A proxy between the peers delays, stalls, drops, cuts and refuses connections, and peers are
+      killed with \`kill -9\`. Afterwards, every peer is searched for each edit that any client saw (*missing*) and for
+      edits that no client wrote (*spurious*).`),
     flags: { peers: "--peers", minutes: "--minutes", rate: "--rate", seed: "--seed" },
     tables: [["written", "echoed", "missing", "spurious", "converged after s"]],
     figure: stormFigure,
