@@ -58,7 +58,7 @@ it.each([
 ])("[FAIR8] parses %s", async (_, headers, order) => {
   const events = [];
   const server = createServer(() => events.push("parsed")).listen(0, "127.0.0.1");
-  onTestFinished(() => void server.close().closeAllConnections());
+  onTestFinished(() => server.close().closeAllConnections());
   new ProtocolSniffer(server).open("peers", createTlsServer());
   server.on("connection", (socket) =>
     socket.prependOnceListener("readable", () => {

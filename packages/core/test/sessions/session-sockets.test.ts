@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import type { SessionEvent } from "@yarrow/relay";
 import { buildBinaryFrame } from "../frames.ts";
-import { afterEach, describe, expect, it } from "vitest";
+import { afterEach, describe, expect, it, vi } from "vitest";
 import { WebSocket } from "ws";
 import { createCounters } from "../../src/base/counters.ts";
 import { Listener } from "../../src/server/listener.ts";
@@ -166,9 +166,18 @@ describe("SessionSockets", () => {
   });
 
   it("[LNK12] cuts off a session that gives no sign of life, and keeps one that answers", async () => {
-    const { events, connect, count } = await createRig(100);
+    const HOUR_MS = 3_600_000;
+    const { events, connect, count } = await createRig(HOUR_MS);
+    const intervals = vi.spyOn(globalThis, "setInterval");
     const [living, dead] = [await connect(), await connect()];
+    const heartbeats = intervals.mock.calls.filter(([, ms]) => ms === HOUR_MS).map(([beat]) => beat);
     dead.client.pause();
+    for (const beat of heartbeats) beat();
+    await once(living.client, "ping");
+    // The answer to this ping shows that the peer has read the client's pong.
+    living.client.ping();
+    await once(living.client, "pong");
+    for (const beat of heartbeats) beat();
     await expect.poll(() => count("session-closed")).toBe(1);
     expect(events.at(-1)).toEqual({ type: "session-closed", session: dead.id, abnormal: true });
     expect(living.client.readyState).toBe(WebSocket.OPEN);
