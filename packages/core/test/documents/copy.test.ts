@@ -227,9 +227,11 @@ describe("a rename", () => {
         await handle.saved();
       }
     })().catch(() => undefined);
+    await until(() => acknowledged > 3);
+    const before = acknowledged;
     await peer.rename("a", "b");
     await typing;
-    expect(acknowledged).toBeGreaterThan(3);
+    expect(acknowledged).toBeGreaterThan(before);
     expect((await textOf(peer, "b")).length).toBeGreaterThanOrEqual(100_000 + acknowledged);
     expect(namesOf(peer)).toEqual(["b"]);
   });
