@@ -47,7 +47,6 @@ export {
   endingMarks,
   endingOf,
   isMark,
-  loadedMark,
   readSeen,
   reusedMark,
   seenMarks,

@@ -9,7 +9,6 @@ import { incarnationOf } from "../companions/read-stored.ts";
 import { fenceOf, keptRecord, waitingRecord } from "../companions/records.ts";
 import type { NamedIncarnation } from "../companions/records.ts";
 import { encodeValue, versionNames, versionSizes } from "../companions/stored-version.ts";
-import { wasOnlyLoaded } from "../documents/loaded-mark.ts";
 import type { StateWrite } from "../documents/merge-state.ts";
 import type { Planning } from "./planning.ts";
 import { describeWaiting, unlessSeen } from "./waiting.ts";
@@ -34,7 +33,6 @@ export function keep({ store, plan }: Planning, last: SeparatedState, deleted: N
   const waiting = unlessSeen(last.waiting, fence, incarnation);
   const waits = waiting !== undefined;
   if (!force && !waits && wasSeen(fence, incarnation, last.clocks)) return;
-  if (!force && !waits && wasOnlyLoaded(store, row, incarnation, last.clocks)) return;
   const fingerprint = toHex(last.fingerprint);
   const id = keptId(incarnation, `${fingerprint}${waits ? ` ${describeWaiting(waiting)}` : ""}`);
   if (isKept(store, deleted, id)) {

@@ -20,7 +20,6 @@ import type { Slots } from "../base/shared-slots.ts";
 import { unlessAborted } from "../base/unless-aborted.ts";
 import type { HandleHost } from "../documents/document-handle.ts";
 import type { Operation } from "../scopes/operations.ts";
-import { loadedFence } from "../documents/loaded-mark.ts";
 import { mergeState } from "../documents/merge-state.ts";
 import type { StateWrite } from "../documents/merge-state.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
@@ -167,8 +166,7 @@ export class Loader {
         const update = await updateOf(this.#parts, name, answer);
         await host.settled();
         signal.throwIfAborted();
-        if (update !== undefined && this.isNeeded(name))
-          await this.#import({ name, incarnation: 1, fence: loadedFence(update), update });
+        if (update !== undefined && this.isNeeded(name)) await this.#import({ name, incarnation: 1, update });
       }, signal);
       this.#health.answered();
     } catch (cause) {

@@ -301,31 +301,6 @@ describe("[APP9] deleted documents and partitions", () => {
     expect([(await b.show("page")).state, store.calls]).toEqual(["deleted", []]);
   });
 
-  test("a deletion keeps the edits of a cut-off site, but not a page that it has only loaded", async () => {
-    const stored = { read: markdown("Stored"), edited: markdown("Stored") };
-    const peers = await startLine(3, { load: ({ name }) => stored[name] ?? "empty" });
-    const [a, b, c] = peers;
-    await until(() => peers.every((peer) => peer.status().filling === undefined));
-    await a.pauseLinks(true);
-    await b.show("read");
-    await b.write("edited", "Stored and edited", { format: "markdown" });
-    await until(() => rootsEqual([b, c]));
-    // One peer's edit reaches the other only through the application, which does not make it any less of an edit.
-    await c.pauseLinks(true);
-    await c.importUpdate("relayed", textDoc("typed"));
-    stored.relayed = update((await c.show("relayed")).update);
-    await b.show("relayed");
-    for (const name of ["read", "edited", "relayed"]) await a.delete(name);
-    await a.pauseLinks(false);
-    await until(() => b.documents().length === 0);
-    await c.pauseLinks(false);
-    const kept = async () => [...new Set((await a.keptEdits()).map(({ name }) => name))];
-    await until(
-      async () => (await kept()).includes("relayed") && (await kept()).includes("edited") && rootsEqual(peers),
-    );
-    expect(await kept()).toEqual(["edited", "relayed"]);
-  });
-
   test("two sites that load during a partition get the content once, unless it differs", async () => {
     const older = textDoc("older");
     const cases = {

@@ -14,7 +14,7 @@ export type Ending = "deleted" | "renamed";
 
 const FIRST_MARK = 2 ** 52;
 const VALUES = 2 ** 20;
-const SUBJECTS = { deleted: 1, renamed: 2, seen: 3, reused: 4, loaded: 5 } as const;
+const SUBJECTS = { deleted: 1, renamed: 2, seen: 3, reused: 4 } as const;
 
 /** The marks for the end of an incarnation whose state vector was `clocks`. */
 export function endingMarks(incarnation: Incarnation, ending: Ending, clocks: ReadonlyMap<number, number>): number[] {
@@ -35,13 +35,6 @@ export function seenMarks(incarnation: Incarnation, clocks: ReadonlyMap<number, 
 /** Says that an import or a rename brought a fenced client into this incarnation, possibly with different content. */
 export function reusedMark(incarnation: Incarnation, client: number): number {
   return markOf(SUBJECTS.reused, incarnation, client);
-}
-
-/** Says that the application's store supplied the first incarnation with exactly this state vector. */
-export function loadedMark(clocks: ReadonlyMap<number, number>): number {
-  let sum = 0;
-  for (const [client, clock] of clocks) sum = (sum + (markOf(client, clock) - FIRST_MARK) / VALUES) >>> 0;
-  return markOf(SUBJECTS.loaded, sum);
 }
 
 /** Also true for the 53-bit client ids of earlier releases. */
