@@ -96,9 +96,13 @@ export class Sites {
     const state = () => this.all.map(({ peer }) => peer.status().root).join();
     const isQuiet = () => {
       const linked = this.all.filter((site) => !site.isCut);
+      // A follower never passes on to a writer what it has received from a site that is now cut off.
+      const mustBeEqual = linked.filter(
+        ({ peer }) => linked.length === this.all.length || peer.status().role === "writer",
+      );
       const reconcilers = [...this.#features].map(({ reconciler }) => reconciler);
       return (
-        new Set(linked.map(({ peer }) => peer.status().root)).size <= 1 &&
+        new Set(mustBeEqual.map(({ peer }) => peer.status().root)).size <= 1 &&
         linked.every((site) => openLinks(site) >= linked.length - 1) &&
         this.all.every(({ peer }) => peer.status().state === "ready") &&
         reconcilers.every((reconciler) => (isFinal ? reconciler.isIdle : !reconciler.isBusy))
