@@ -26,7 +26,7 @@ import type { SqliteStore } from "../store/sqlite-store.ts";
 import { DELETED_SINCE, formatBase, parseBase, unknownBase } from "./base.ts";
 import type { Base } from "./base.ts";
 import { editRoot, renderRoot } from "./convert.ts";
-import { findLate, keptVersion } from "./late-edit-jobs.ts";
+import { findLate, keepRenamed, keptVersion } from "./late-edit-jobs.ts";
 import { readParts } from "./recent-states.ts";
 import { recordEdit } from "./record-edit.ts";
 import { restoreBlocks } from "./removed-content.ts";
@@ -69,15 +69,16 @@ function edit(folder: string, name: string, request: ContentEdit): PreparedEdit 
 /** Repeats a committed write, which carries the edits that have arrived in its removed blocks, or else keeps them. */
 function rescue(folder: string, name: string, removal: Removal, request: ContentEdit | undefined): Rescue {
   const states = withSnapshot(folder, (store) => {
-    const isWhole =
-      store.readDocument(name)?.incarnation === removal.incarnation && store.prunedThrough() <= removal.after;
-    const since = isWhole ? readSince(store, name, removal.sinceMs) : undefined;
-    if (since === undefined) return undefined;
+    const since = store.prunedThrough() <= removal.after ? readSince(store, removal, removal.sinceMs) : undefined;
+    if (since === undefined) return { done: { ids: removal.ids, version: [] } };
+    if (store.readDocument(name)?.incarnation !== removal.incarnation)
+      return { done: keepRenamed(store, removal, since) };
     const current = { ...readCurrent(store, name), parts: [...since.earlier, ...since.later] };
     return { ...since, current, base: unlessRefused(() => readBase(store, name, request?.base ?? "", current)) };
   });
-  const restored = states && restoreBlocks(removal.ids, states.earlier, states.later);
-  if (states === undefined || restored === undefined) return { ids: removal.ids, version: [] };
+  if (states.done !== undefined) return states.done;
+  const restored = restoreBlocks(removal.ids, states.earlier, states.later);
+  if (restored === undefined) return { ids: removal.ids, version: [] };
   const { late, state, ids } = restored;
   if (late.added.clients.size === 0) return { ids, version: [] };
   const { current, base } = states;

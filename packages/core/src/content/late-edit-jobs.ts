@@ -1,39 +1,103 @@
 /** The parts of `late-edits.ts` that read the store in the worker thread. */
 import { YarrowError, toHex } from "@yarrow/protocol";
 import { encodeCopy, pastRecord } from "@yarrow/replica";
-import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
+import type { ArrivalSequence } from "@yarrow/replica";
 import * as Y from "yjs";
+import type { NamedIncarnation } from "../companions/records.ts";
 import type { StateWrite } from "../documents/merge-state.ts";
 import { snapshotTask } from "../history/open-history.ts";
+import { idOf } from "../lineage/destinations.ts";
 import { isKept, keptId, keptWrites } from "../lineage/keep.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 import { parseRemoval } from "./content-work.ts";
-import type { Removal } from "./content-work.ts";
+import type { Removal, Rescue } from "./content-work.ts";
+import { decodeIdSet, encodeIdSet, union } from "./id-sets.ts";
+import type { IdSet } from "./id-sets.ts";
 import { DOCUMENT_REMOVALS_MAX } from "./limits.ts";
-import { reachesInto } from "./removed-content.ts";
+import { reachesInto, restoreBlocks } from "./removed-content.ts";
+import { followRenames, readAdded, readUpdates } from "./renamed-since.ts";
 
 const KEPT_LABEL = "Edits in blocks that a write had moved or deleted";
-const ROWS_PER_READ = 256;
 
-/** Finds the removals whose blocks an update after a log position has edited, and the ids of those that have ended. */
-export const findLate = snapshotTask((store, name: string, after: ArrivalSequence) => {
+export interface FoundLate {
+  /** The removals whose blocks have been edited. */
+  readonly reached: Removal[];
+  /** The ids of those that need no more watching. */
+  readonly ended: string[];
+  readonly renamed: Renamed;
+}
+
+/** Where the removed blocks of a name are after its renames. */
+export interface Renamed {
+  readonly names: string[];
+  /** The incarnations whose whole log has been looked at. */
+  readonly examined: string[];
+}
+
+interface Since {
+  readonly earlier: readonly Uint8Array[];
+  readonly later: readonly Uint8Array[];
+}
+
+/** Looks at the updates after a log position, under the document's name and under all that it was renamed to. */
+export const findLate = snapshotTask((store, name: string, after: ArrivalSequence, examined: readonly string[]) => {
   const row = store.readDocument(name);
-  const [watched, ended]: [Removal[], string[]] = [[], []];
-  if (row === undefined) return { reached: [], ended };
+  const found: FoundLate = { reached: [], ended: [], renamed: { names: [], examined: [] } };
+  if (row === undefined) return found;
+  const removals: Removal[] = [];
   for (const [id, value] of store.removals.list(`${row.key} `)) {
     const removal = parseRemoval(value);
-    if (removal?.incarnation === row.incarnation) watched.push(removal);
-    else ended.push(id);
+    if (removal === undefined) found.ended.push(id);
+    else removals.push(removal);
   }
-  watched.sort((left, right) => right.after - left.after);
-  for (const { id } of watched.splice(DOCUMENT_REMOVALS_MAX)) ended.push(id);
-  const items = readItems(store, row, after);
-  const reached = items.length === 0 ? [] : watched.filter(({ ids }) => reachesInto(ids, items));
-  return { reached, ended };
+  removals.sort((left, right) => right.after - left.after);
+  for (const { id } of removals.splice(DOCUMENT_REMOVALS_MAX)) found.ended.push(id);
+  const isExamined = new Set(examined);
+  for (const [incarnation, watched] of Map.groupBy(removals, (removal) => removal.incarnation)) {
+    const original = { name, incarnation };
+    const reached = new Set<Removal>();
+    const examine = (place: NamedIncarnation, start: ArrivalSequence): void => {
+      const items = readItems(store, place, start);
+      for (const removal of items.length === 0 ? [] : watched)
+        if (reachesInto(removal.ids, items)) reached.add(removal);
+    };
+    if (incarnation === row.incarnation) examine(original, after);
+    else {
+      const { places, routes } = followRenames(store, original);
+      if (places.length === 0) found.ended.push(...watched.map(({ id }) => id));
+      for (const place of places) found.renamed.names.push(place.name);
+      for (const place of new Set(routes.flatMap((route) => route.places))) {
+        const id = `${incarnation} ${idOf(place)}`;
+        examine(place, isExamined.has(id) ? after : 0);
+        found.renamed.examined.push(id);
+      }
+    }
+    found.reached.push(...watched.filter((removal) => reached.has(removal)));
+  }
+  return found;
 });
 
+/** Keeps the late edits as a version under each name that the document has now. Errors: YARROW_VERSION_LIMIT. */
+export function keepRenamed(store: SqliteStore, removal: Removal, { earlier, later }: Since): Rescue {
+  const { name, incarnation, ids } = removal;
+  const [version, inside]: [StateWrite[], IdSet[]] = [[], [decodeIdSet(ids.inside)]];
+  // Each version has only what belongs to its own name, because the others may have different readers.
+  for (const { destination, places } of followRenames(store, { name, incarnation }).routes) {
+    const added = readAdded(store, places.slice(1), [...earlier, ...later]);
+    const restored = restoreBlocks(ids, earlier, [...later, ...added]);
+    if (restored === undefined) continue;
+    if (restored.late.added.clients.size > 0) version.push(...keptVersion(store, destination, restored.state));
+    inside.push(decodeIdSet(restored.ids.inside));
+  }
+  return { version, ids: { blocks: ids.blocks, inside: encodeIdSet(union(...inside)) } };
+}
+
 /** The writes that store a state as a kept version. Errors: YARROW_VERSION_LIMIT. */
-export function keptVersion(store: SqliteStore, { name, incarnation }: Removal, whole: Uint8Array): StateWrite[] {
+export function keptVersion(
+  store: SqliteStore,
+  { name, incarnation }: NamedIncarnation,
+  whole: Uint8Array,
+): StateWrite[] {
   const record = pastRecord({ parts: [whole] }, store.readClusterId()!);
   const fingerprint = toHex(record.fingerprint);
   const [place, id] = [{ name, incarnation }, keptId(incarnation, fingerprint)];
@@ -44,12 +108,9 @@ export function keptVersion(store: SqliteStore, { name, incarnation }: Removal, 
   throw new YarrowError("YARROW_VERSION_LIMIT", "it has reached the limit for versions; remove one to keep them");
 }
 
-function readItems(store: SqliteStore, { id, incarnation }: DocumentRow, start: ArrivalSequence): Y.Item[] {
+function readItems(store: SqliteStore, place: NamedIncarnation, after: ArrivalSequence): Y.Item[] {
   const items: Y.Item[] = [];
-  for (let after = start, rows; (rows = store.readLog(id, incarnation, after, ROWS_PER_READ)).length > 0;) {
-    for (const { update } of rows.flatMap(({ segments = [] }) => segments))
-      for (const struct of Y.decodeUpdate(update).structs) if (struct instanceof Y.Item) items.push(struct);
-    after = rows.at(-1)!.sequence;
-  }
+  for (const update of readUpdates(store, place, after))
+    for (const struct of Y.decodeUpdate(update).structs) if (struct instanceof Y.Item) items.push(struct);
   return items;
 }

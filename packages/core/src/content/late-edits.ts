@@ -3,7 +3,8 @@
  *
  * The peer that made the write keeps a note of the removed ids for the history window, and looks at every later update
  * of that document. While it remembers the request, it repeats the write, which carries the edits to the block's copy.
- * Otherwise, or if that fails, it keeps them as a version, like edits that the deletion of a document had not seen.
+ * Otherwise, or if that fails, it keeps them as a version, like edits that the deletion of a document had not seen. After
+ * a rename, the note stays under the old name, and the updates of the new names are looked at too.
  *
  * 1. A note is on disk before its write, and means nothing until the blocks are deleted.
  * 2. The stored log position is never past an update that is still to be looked at, so a restart finds it again.
@@ -14,6 +15,8 @@ import type { ArrivalSequence, Fact } from "@yarrow/replica";
 import { messageOf } from "../base/error-message.ts";
 import type { NameLocks } from "../base/name-locks.ts";
 import type { Problems } from "../base/problems.ts";
+import { incarnationOf } from "../companions/read-stored.ts";
+import { LINEAGE_PREFIX, ownerKeyOf } from "../companions/records.ts";
 import type { HandleHost } from "../documents/document-handle.ts";
 import { mergeState } from "../documents/merge-state.ts";
 import { SingleEdit } from "../documents/single-edit.ts";
@@ -23,6 +26,7 @@ import type { TASKS } from "./content-jobs.ts";
 import { parseRemoval } from "./content-work.ts";
 import type { ContentEdit, Removal } from "./content-work.ts";
 import type { LargeWork } from "./large-work.ts";
+import type { Renamed } from "./late-edit-jobs.ts";
 import { REMEMBERED_CHARACTERS_MAX, REMOVALS_MAX, REMOVAL_CHARACTERS_MAX } from "./limits.ts";
 
 export interface LateEditsParts {
@@ -52,6 +56,9 @@ export class LateEdits {
   readonly #requests = new Map<string, ContentEdit>();
   /** The number of notes for each name. */
   readonly #watched = new Map<string, number>();
+  /** By watched name, where its renames lead, and the reverse: the watched names that lead to a name. */
+  readonly #renamed = new Map<string, Renamed>();
+  readonly #formerNames = new Map<string, Set<string>>();
   /** Documents to look at, each with the log position to start after. */
   readonly #due = new Map<string, ArrivalSequence>();
   #noteCharacters = 0;
@@ -69,15 +76,16 @@ export class LateEdits {
   }
 
   start(): void {
-    const { removals } = this.#parts.store;
-    for (const [id, value] of removals.list()) {
-      const { name, after } = parseRemoval(value) ?? { name: "", after: -1 };
+    const { store } = this.#parts;
+    this.#listed = store.removals.mark.read() ?? 0;
+    for (const [id, value] of store.removals.list()) {
+      const { name, after, incarnation } = parseRemoval(value) ?? { name: "", after: -1, incarnation: 0 };
       this.#add(id, { name, after, characters: value.length });
+      if (incarnationOf(store, name) !== incarnation) this.#due.set(name, this.#listed);
     }
     const sorted = [...this.#notes].sort(([, left], [, right]) => left.after - right.after);
     this.#notes.clear();
     for (const [id, note] of sorted) this.#notes.set(id, note);
-    this.#listed = removals.mark.read() ?? 0;
     this.#schedule(CHECK_MS);
   }
 
@@ -141,7 +149,8 @@ export class LateEdits {
       if (this.#isClosed) return;
       const rows = store.listArrivals(this.#listed, ROWS_PER_READ);
       for (const { name, sequence } of rows)
-        if (this.#watched.has(name)) this.#due.set(name, Math.min(this.#due.get(name) ?? sequence, sequence - 1));
+        for (const watched of this.#watchedThrough(name))
+          this.#due.set(watched, Math.min(this.#due.get(watched) ?? sequence, sequence - 1));
       this.#listed = rows.at(-1)?.sequence ?? this.#listed;
       isDone = rows.length < ROWS_PER_READ;
     }
@@ -160,9 +169,34 @@ export class LateEdits {
     else this.#writeMark();
   }
 
+  /** The watched names that a change of this document concerns. The record of a rename concerns its document. */
+  #watchedThrough(changed: string): string[] {
+    const key = changed.startsWith(LINEAGE_PREFIX) ? ownerKeyOf(changed) : undefined;
+    const name = (key && this.#parts.store.readDocumentByKey(key)?.name) ?? changed;
+    return [...(this.#watched.has(name) ? [name] : []), ...(this.#formerNames.get(name) ?? [])];
+  }
+
+  #follow(name: string, renamed: Renamed | undefined): void {
+    for (const target of new Set(this.#renamed.get(name)?.names)) {
+      const former = this.#formerNames.get(target)!;
+      former.delete(name);
+      if (former.size === 0) this.#formerNames.delete(target);
+    }
+    this.#renamed.delete(name);
+    if (renamed === undefined || renamed.names.length === 0 || !this.#watched.has(name)) return;
+    this.#renamed.set(name, renamed);
+    for (const target of renamed.names)
+      this.#formerNames.set(target, (this.#formerNames.get(target) ?? new Set()).add(name));
+  }
+
   async #check(name: string, after: ArrivalSequence): Promise<void> {
     const { locks, host } = this.#parts;
-    const { reached, ended } = await this.#run("findLate", name, after);
+    const { reached, ended, renamed } = await this.#run(
+      "findLate",
+      name,
+      after,
+      this.#renamed.get(name)?.examined ?? [],
+    );
     if (ended.length > 0) await this.#save(new Map(), ended);
     for (const removal of reached) {
       const ids = await locks.hold(name, undefined, async (release) => {
@@ -171,13 +205,16 @@ export class LateEdits {
         // If repeating the write exceeds the worker's limits, the next attempt keeps a version.
         rescuing.catch(() => this.#forgetRequest(removal.id));
         const { edit, version, ...rescue } = await rescuing;
-        if (edit !== undefined) await SingleEdit.write(host, { ...edit, name, onCommitted: release }, { copies: 0 });
+        const outcome = edit && (await SingleEdit.write(host, { ...edit, name, onCommitted: release }, { copies: 0 }));
+        // Another peer has renamed or deleted the document meanwhile, which makes it due again.
+        if (outcome?.state === "moved") return removal.ids;
         await Promise.all(version.map((part) => mergeState({ handles: host, policy: {} }, part, { copies: 0 }, name)));
         return rescue.ids;
       });
       if (this.#notes.has(removal.id) && ids.inside !== removal.ids.inside)
         await this.#save(new Map([[removal.id, JSON.stringify({ ...removal, ids })]]));
     }
+    this.#follow(name, renamed);
   }
 
   /** Also removes the notes that have expired or exceed the limits. */
@@ -227,8 +264,9 @@ export class LateEdits {
     this.#noteCharacters -= note.characters;
     this.#forgetRequest(id);
     const left = this.#watched.get(note.name)! - 1;
-    if (left > 0) this.#watched.set(note.name, left);
-    else this.#watched.delete(note.name);
+    if (left > 0) return void this.#watched.set(note.name, left);
+    this.#watched.delete(note.name);
+    this.#follow(note.name, undefined);
   }
 
   #forgetRequest(id: string): void {

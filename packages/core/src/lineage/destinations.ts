@@ -51,6 +51,14 @@ export class LineageReader {
     return [...visited.values()];
   }
 
+  /** This incarnation and all that it was renamed to, directly or in several steps. */
+  targetsOf(start: NamedIncarnation): NamedIncarnation[] {
+    const visited = new Map([[idOf(start), start]]);
+    for (const place of visited.values())
+      for (const target of this.lineageOf(place).to) visited.set(idOf(target), target);
+    return [...visited.values()];
+  }
+
   #follow(start: NamedIncarnation): Destinations {
     const found = new Map<string, Destination>();
     const visited = new Map([[idOf(start), start]]);

@@ -130,6 +130,90 @@ describe("typing that arrives after its block has moved", () => {
   });
 });
 
+describe("typing that arrives after its block has moved and its document was renamed", () => {
+  const LATE = `One day. Late\n\n${MOVED}`;
+  const keptBy = async (peer) => {
+    const versions = (await peer.keptEdits()).map(async ({ name, id }) => [
+      name,
+      read((await peer.openVersion(name, id)).doc).trim(),
+    ]);
+    return (await Promise.all(versions)).sort(([left], [right]) => left.localeCompare(right));
+  };
+  const typeIn = async (peer, name, text) => {
+    await using user = await peer.open(name);
+    firstText(user.doc).insert(firstText(user.doc).length, text);
+    await user.saved();
+  };
+  /** The first site has moved the block while the second is cut off. */
+  async function split(options?) {
+    const [here, there] = await startLine(2, options);
+    await there.waitFor((await here.write("a", OLD, MARKDOWN)).token);
+    await here.pauseLinks(true);
+    await here.write("a", MOVED, MARKDOWN);
+    return [here, there];
+  }
+
+  it.each([
+    ["the site of the write", (here) => here.rename("a", "z")],
+    ["the site of the typing", (_here, there) => there.rename("a", "z")],
+    ["both sites", (here, there) => Promise.all([here.rename("a", "z"), there.rename("a", "z")])],
+    ["one site twice", (here) => here.rename("a", "b").then(() => here.rename("b", "z"))],
+  ])("[EDT8] is kept under the new name after a rename by %s", async (_by, rename) => {
+    const [here, there] = await split();
+    await typeIn(there, "a", " Late");
+    await rename(here, there);
+    await here.pauseLinks(false);
+    await expect.poll(() => keptBy(there)).toEqual([["z", LATE]]);
+    expect((await here.read("z", MARKDOWN)).content.trim()).toBe(MOVED);
+  });
+
+  it("[EDT8] is kept only under the name where it was typed, if the sites chose different names", async () => {
+    const [here, there] = await split();
+    await here.rename("a", "b");
+    await there.rename("a", "c");
+    await typeIn(there, "c", " Late");
+    await here.pauseLinks(false);
+    await expect.poll(() => keptBy(there)).toEqual([["c", LATE]]);
+  });
+
+  it("[EDT8] is kept if the document has its first name again", async () => {
+    const [here, there] = await split();
+    await typeIn(there, "a", " Late");
+    await here.rename("a", "b");
+    await here.rename("b", "a");
+    await here.pauseLinks(false);
+    await expect.poll(() => keptBy(there)).toEqual([["a", LATE]]);
+  });
+
+  it("[EDT8] is rescued if the rename follows it at once", async () => {
+    const { peer, send, write } = await start();
+    await write(MOVED);
+    await send(" Late");
+    await peer.rename("a", "z");
+    const texts = async () => JSON.stringify([await keptBy(peer), (await peer.read("z", MARKDOWN)).content]);
+    await expect.poll(texts).toContain("One day. Late");
+  });
+
+  it("[EDT8] is kept each time more of it arrives, also after a restart", async () => {
+    const data = temporaryFolder();
+    const { peer, user, write } = await start({ data });
+    await write(MOVED);
+    await peer.rename("a", "z");
+    const send = (to, text) => {
+      const before = Y.encodeStateVector(user);
+      firstText(user).insert(firstText(user).length, text);
+      return to.importUpdate("z", Y.encodeStateAsUpdate(user, before));
+    };
+    await send(peer, " Late");
+    await expect.poll(() => keptBy(peer)).toEqual([["z", LATE]]);
+    await peer.close();
+    const restarted = await startPeer({ data });
+    await send(restarted, "r");
+    await expect.poll(() => keptBy(restarted)).toContainEqual(["z", LATE.replace("Late", "Later")]);
+    expect(await keptBy(restarted)).toHaveLength(2);
+  });
+});
+
 it("[EDT8] typing in a deleted block is rescued, but not the words of a stale write", async () => {
   const { peer, send, write } = await start();
   const { base } = await peer.read("a", MARKDOWN);

@@ -62,11 +62,31 @@ export async function typeLate({ peer, name, ledger }) {
   };
 }
 
+/** A site that is cut off types in a block, which this site moves. Then this site renames the document. */
+export async function typeLateAndRename({ sites, peer, name, ledger }) {
+  const far = sites.all.find((site) => site.isCut && site.peer !== peer)?.peer;
+  if (far === undefined || [peer, far].some((one) => one.status().role !== "writer")) return undefined;
+  const own = `${name}/rich-${ledger.richText.size}`;
+  ledger.richText.set(own, undefined);
+  // Equal content that creates a document is the same edit at both sites.
+  for (const at of [peer, far]) await at.write(own, "One.\n\nTwo.\n\nThree.", MARKDOWN);
+  const { base } = await peer.read(own, MARKDOWN);
+  const user = new Y.Doc();
+  Y.applyUpdate(user, (await far.show(own)).update);
+  user.getXmlFragment("default").get(0).get(0).insert(4, " Late");
+  await far.importUpdate(own, Y.encodeStateAsUpdate(user));
+  ledger.richText.set(own, { late: "One. Late", names: [own, `${own}-renamed`] });
+  return async (at) => {
+    await at.write(own, "Two.\n\nThree.\n\nOne.", { ...MARKDOWN, base });
+    await at.rename(own, `${own}-renamed`);
+  };
+}
+
 async function hasLateTyping(peer, name, late) {
   const kept = (await peer.versions(name)).filter((version) => version.kept);
   const docs = await Promise.all(kept.map(async ({ id }) => (await peer.openVersion(name, id)).doc));
   const texts = [
-    (await peer.read(name, MARKDOWN)).content,
+    (await peer.show(name))?.state === "alive" ? (await peer.read(name, MARKDOWN)).content : "",
     ...docs.map((doc) => doc.getXmlFragment("default").toJSON()),
   ];
   return texts.some((text) => text.includes(late));
@@ -76,8 +96,12 @@ export async function wrongRichText(sites, ledger) {
   const violations = [];
   for (const [name, outcomes] of ledger.richText) {
     if (outcomes?.late !== undefined) {
-      for (const { peer, label } of sites.all)
-        await waitUntil(`${label} has the late typing of ${name}`, () => hasLateTyping(peer, name, outcomes.late));
+      const { late, names = [name] } = outcomes;
+      for (const { peer, label } of sites.all) {
+        const isPresent = async () =>
+          (await Promise.all(names.map((one) => hasLateTyping(peer, one, late)))).includes(true);
+        await waitUntil(`${label} has the late typing of ${name}`, isPresent);
+      }
       continue;
     }
     for (const { peer, label } of outcomes === undefined ? [] : sites.all) {

@@ -7,7 +7,7 @@
  */
 import * as Y from "yjs";
 import { APPLICATION_OPERATIONS } from "./application.ts";
-import { moveTyping, typeLate, writeOften } from "./content.ts";
+import { moveTyping, typeLate, typeLateAndRename, writeOften } from "./content.ts";
 import { textAt, textOfVersion, wordsIn } from "./ledger.ts";
 
 const TEXT = { format: "text", root: "text" };
@@ -31,6 +31,7 @@ export const OPERATIONS = [
   { name: "rename with a pending update", weight: 0, ...withPending(rename) },
   { name: "delete with a pending update", weight: 0, ...withPending(deleteDocument) },
   { name: "type in a block that has moved", weight: 0, group: "plain", canRetry: true, prepare: typeLate },
+  { name: "move a block and rename during an outage", weight: 0, group: "plain", prepare: typeLateAndRename },
 ];
 
 export function type({ name, user, group, random, ledger }) {

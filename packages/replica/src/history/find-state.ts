@@ -45,16 +45,17 @@ export function findState(
 }
 
 /**
- * The current state as it was at a time, and the updates since. Unlike a later snapshot, these still have content that
- * arrived after its parent was deleted. Undefined if the document did not exist then.
+ * An incarnation as it was at a time, and its updates since. Unlike a later snapshot, these still have content that
+ * arrived after its parent was deleted. Undefined if the incarnation did not exist then.
  */
 export function readSince(
   store: PastStore,
-  name: string,
+  { name, incarnation }: { readonly name: string; readonly incarnation: Incarnation },
   timeMs: number,
 ): { readonly earlier: readonly Uint8Array[]; readonly later: readonly Uint8Array[] } | undefined {
   const past = readPast(store, name, Math.max(timeMs, store.prunedThroughMs()));
-  return past.state === "alive" && !past.damaged ? { earlier: past.parts, later: readLater(store, past) } : undefined;
+  if (past.state !== "alive" || past.incarnation !== incarnation || past.damaged) return undefined;
+  return { earlier: past.parts, later: readLater(store, past) };
 }
 
 /**
