@@ -25,6 +25,7 @@ import type { DocumentRow, LogSegment, SegmentSource, Store } from "../store.ts"
 import type { Entry } from "./entry.ts";
 import { loadAbsent, loadEntry, rebuildEntry } from "./entry-loader.ts";
 import type { Named } from "./entry-loader.ts";
+import { idleDeadline } from "./idle-deadline.ts";
 import { keepPending, promotePending } from "./pending.ts";
 import { SizeChecks, storedBytes } from "./size-checks.ts";
 import { StagedChange } from "./staged-change.ts";
@@ -287,9 +288,8 @@ export class Catalog {
     }
   }
 
-  /** When the least recently used entry becomes idle. */
   nextDeadline(): number {
-    for (const entry of this.#entries.values()) return entry.touchedAt + this.#config.entryIdleMs;
+    for (const entry of this.#entries.values()) return idleDeadline(entry.touchedAt, this.#config.entryIdleMs);
     return Number.POSITIVE_INFINITY;
   }
 

@@ -21,6 +21,7 @@ import type { EncodeWork, WorkResult } from "../work/work.ts";
 import type { WorkQueue } from "../work/work-queue.ts";
 import type { Entry } from "./entry.ts";
 import { readRows } from "./entry-loader.ts";
+import { idleDeadline } from "./idle-deadline.ts";
 
 /** Called with the update, or with undefined when the content cannot be encoded. */
 export type Encoded = (update: Uint8Array | undefined) => void;
@@ -175,7 +176,7 @@ export class Encoder {
   }
 
   nextDeadline(): number {
-    for (const answer of this.#answers.values()) return answer.usedAt + this.#config.answerIdleMs;
+    for (const answer of this.#answers.values()) return idleDeadline(answer.usedAt, this.#config.answerIdleMs);
     return Number.POSITIVE_INFINITY;
   }
 

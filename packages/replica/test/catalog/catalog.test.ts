@@ -118,13 +118,24 @@ describe("the cache of documents", () => {
     bench.catalog.wake(100);
     expect(bench.catalog.cached.bytes).toBeLessThanOrEqual(20_000);
     expect(bench.catalog.cached.entries).toBeGreaterThan(5);
-    expect(bench.catalog.nextDeadline()).toBeLessThanOrEqual(1_100);
+    expect(bench.catalog.nextDeadline()).toBeLessThanOrEqual(1_150);
     bench.catalog.entry("99", 900);
     bench.catalog.wake(1_500);
     expect(bench.catalog.cached.entries).toBe(1);
     bench.catalog.wake(1_900);
     expect(bench.catalog.cached).toEqual({ entries: 0, bytes: 0 });
     expect(bench.catalog.nextDeadline()).toBe(Number.POSITIVE_INFINITY);
+  });
+
+  it("evicts entries that were used a millisecond apart in a few wake-ups", () => {
+    const { catalog } = new Bench({ entryIdleMs: 20_000 });
+    for (let ms = 0; ms < 3_000; ms++) catalog.entry(`${ms}`, ms);
+    const wakes = [];
+    while (catalog.cached.entries > 0) {
+      wakes.push(catalog.nextDeadline());
+      catalog.wake(wakes.at(-1));
+    }
+    expect(wakes).toEqual([21_000, 22_001, 23_002]);
   });
 
   it("keeps what is staged", () => {
