@@ -140,7 +140,7 @@ export class AuthorRecorder {
       if (gathered.length > 0) this.#batches++;
       for (let at = 0; at < gathered.length && !this.#isStopped; at += LEDGERS_AT_ONCE) {
         const done = await Promise.all(gathered.slice(at, at + LEDGERS_AT_ONCE).map((one) => this.write(one)));
-        if (done.includes(false)) return this.#schedule();
+        if (done.includes("postponed")) return this.#schedule();
       }
       if (this.#isStopped) return;
       this.#through = through;
@@ -175,20 +175,20 @@ export class AuthorRecorder {
     return { gathered: [...byDocument.values()], through };
   }
 
-  /** Resolves to false if the batch must be repeated later. One unwritable ledger must not hold up the others. */
-  async write({ name, incarnation, claims }: Gathered): Promise<boolean> {
+  /** A ledger that stays unwritable is reported and `skipped`, so that it holds up no other work. */
+  async write({ name, incarnation, claims }: Gathered): Promise<"done" | "postponed" | "skipped"> {
     const { store, host, problems } = this.#parts;
     // The second attempt uses a new client id, which helps if the ledger lost rows to damage.
     for (let attempt = 0; attempt < 2; attempt++) {
-      if (eraOf(incarnationOf(store, name)) !== eraOf(incarnation)) return true;
-      if (await this.#ledgers.append(ledgerName(name, incarnation), claims)) return true;
-      if (this.#isStopped || store.full || host.refusal() !== undefined) return false;
+      if (eraOf(incarnationOf(store, name)) !== eraOf(incarnation)) return "done";
+      if (await this.#ledgers.append(ledgerName(name, incarnation), claims)) return "done";
+      if (this.#isStopped || store.full || host.refusal() !== undefined) return "postponed";
     }
     problems.report(
       "authors",
       `the author records of ${JSON.stringify(name)} are too large or quarantined`,
       PROBLEM_MS,
     );
-    return true;
+    return "skipped";
   }
 }

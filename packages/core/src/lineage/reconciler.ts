@@ -244,13 +244,14 @@ export class Reconciler {
   /** Resolves to the last plan, which has nothing left to write. */
   async #reconcile(name: string, isOverdue = false, planned?: (atRisk: string | undefined) => void): Promise<Plan> {
     const { recorder, purge } = this.#parts;
-    const next = new Set<string>();
+    const [next, unwritable] = [new Set<string>(), new Set<string>()];
     for (let round = 0; round < ROUNDS_MAX; round++) {
       const plan = await this.#planFor(name, isOverdue);
       planned?.(plan.atRisk);
       for (const other of plan.next) next.add(other);
       for (const incarnation of plan.purges) await purge(name, incarnation);
-      if (plan.writes.length === 0 && plan.claims.length === 0) {
+      const claims = plan.claims.filter((gathered) => !unwritable.has(gathered.name));
+      if (plan.writes.length === 0 && claims.length === 0) {
         if (plan.waits && !this.#due.has(name)) this.#add(name, 0);
         return { ...plan, next: [...next] };
       }
@@ -259,7 +260,10 @@ export class Reconciler {
       const writes = plan.writes.map((write) =>
         mergeState(this.#parts, write, { copies: 0 }, name).catch(unlessChanged),
       );
-      await Promise.all([...writes, ...plan.claims.map((claims) => recorder.write(claims))]);
+      const records = claims.map(async (gathered) => {
+        if ((await recorder.write(gathered)) === "skipped") unwritable.add(gathered.name);
+      });
+      await Promise.all([...writes, ...records]);
     }
     throw new YarrowError("YARROW_TIMEOUT", `${name} keeps changing; this peer continues in the background`);
   }

@@ -2,6 +2,7 @@
 import { describe, expect, it, vi } from "vitest";
 import * as Y from "yjs";
 import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LedgerWriter } from "../../src/authors/ledger-writer.ts";
 import { exportStates } from "../../src/backup/export-documents.ts";
 import { showArchived } from "../../src/archive/show-archived.ts";
 import { ArrivalTimes } from "../../src/history/arrival-times.ts";
@@ -42,6 +43,17 @@ async function startApart(options = {}, prepare?) {
 }
 
 describe("a rename", () => {
+  it("[LIN1] succeeds and reports a problem if the author records of the new name cannot be written", async () => {
+    const peer = await startPeer({ authors: true });
+    await append(peer, "a", "text", "ann");
+    await expect.poll(() => authorsOf(peer, "a")).toEqual([["text", "ann"]]);
+    await peer.saveVersion("a", { label: "saved" });
+    vi.spyOn(LedgerWriter.prototype, "append").mockResolvedValue(false);
+    await peer.rename("a", "b");
+    expect([namesOf(peer), await textOf(peer, "b"), await labelsOf(peer, "b")]).toEqual([["b"], "text", ["saved"]]);
+    expect(problemsOf(peer)).toContain("authors");
+  });
+
   it("[LIN1] forwards edits, deletions, versions and authors from a disconnected site along a chain", async () => {
     const { here, there, heal } = await startApart();
     await append(there, "a", " late", "bob");
