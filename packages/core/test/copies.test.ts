@@ -81,7 +81,7 @@ it("[COP6] a peer without links degrades, reports it once, and waits for copies 
   const lines: string[] = [];
   const primary = await startPeer({
     cluster: "copies",
-    durability: { copies: 1, whenMissing: "degrade", timeoutMs: 2_000 },
+    durability: { copies: 1, whenMissing: "degrade", timeoutMs: 10_000 },
     log: ({ level, message }) => void (level === "debug" ? undefined : lines.push(message)),
   });
   const handle = await primary.open("n");

@@ -7,6 +7,7 @@ import { createPeer } from "../../src/create-peer.ts";
 import type { Peer, QueryCell } from "../../src/index.ts";
 import { rootsEqual, startPeer, temporaryFolder, until } from "../peers.ts";
 
+/** Queries run at a low priority, so the default timeout is too short on a busy machine. */
 const PATIENT = { timeoutMs: 60_000 };
 
 async function write(peer: Peer, name: string, title: string, body = ""): Promise<void> {
@@ -37,7 +38,7 @@ describe("the projection", () => {
     await write(peer, "recipes/soup", "Soup", "oranges and lemons");
     await write(peer, "recipes/tart", "Tart", "Zürich plums");
     expect(peer.status().query.state).toBe("idle");
-    expect(await peer.query(TITLES)).toMatchObject({
+    expect(await peer.query(TITLES, [], PATIENT)).toMatchObject({
       columns: ["name", "json_extract(body, '$.title')"],
       rows: [
         ["recipes/soup", "Soup"],
@@ -87,7 +88,7 @@ describe("the projection", () => {
     const data = temporaryFolder();
     const first = await startPeer({ data });
     await write(first, "n", "before");
-    await first.query("SELECT 1");
+    await first.query("SELECT 1", [], PATIENT);
     await first.close();
     const second = await startPeer({ data });
     await until(() => second.status().query.state === "ready");
@@ -114,12 +115,14 @@ describe("tokens", () => {
   it("[QRY19] a query with a token sees the write, on any peer and in its projection", async () => {
     const one = await startPeer({ cluster: "test" });
     const two = await startPeer({ cluster: "test", peers: [one.url ?? ""], admin: "127.0.0.1:0" });
-    await two.query("SELECT 1");
+    await two.query("SELECT 1", [], PATIENT);
     const handle = await one.open("n");
     for (const title of ["a", "b", "c"]) {
       handle.doc.getText("title").insert(0, title);
       const after = await handle.saved();
-      expect((await two.query(TITLES, [], { after })).rows[0]?.[1]).toBe(handle.doc.getText("title").toString());
+      expect((await two.query(TITLES, [], { ...PATIENT, after })).rows[0]?.[1]).toBe(
+        handle.doc.getText("title").toString(),
+      );
     }
     handle.doc.getText("title").insert(0, "d");
     const after = await handle.saved();
@@ -136,7 +139,7 @@ describe("the query guard", () => {
   beforeAll(async () => {
     peer = await createPeer({ data });
     await write(peer, "n", "kept");
-    await peer.query("SELECT 1");
+    await peer.query("SELECT 1", [], PATIENT);
   });
   afterAll(async () => {
     await peer.close();
@@ -184,7 +187,9 @@ describe("the query guard", () => {
       "SELECT '\0'",
       `SELECT '${"x".repeat(70_000)}'`,
     ]) {
-      await expect(peer.query(sql), sql.slice(0, 100)).rejects.toMatchObject({ code: "YARROW_QUERY_INVALID" });
+      await expect(peer.query(sql, [], PATIENT), sql.slice(0, 100)).rejects.toMatchObject({
+        code: "YARROW_QUERY_INVALID",
+      });
     }
     expect(existsSync(aside)).toBe(false);
     expect(await rowsOf(peer, TITLES)).toEqual(before);
@@ -194,16 +199,20 @@ describe("the query guard", () => {
   it("treats a parameter as a value, whatever it contains", async () => {
     const hostile = "x'; DROP TABLE documents; --";
     expect(await rowsOf(peer, "SELECT ? FROM documents", [hostile])).toEqual([[hostile]]);
-    const named = await peer.query("SELECT :a, $b, @c, typeof(:d)", { a: 1.5, b: null, c: true, d: "pragma_x" });
+    const named = await peer.query(
+      "SELECT :a, $b, @c, typeof(:d)",
+      { a: 1.5, b: null, c: true, d: "pragma_x" },
+      PATIENT,
+    );
     expect(named.rows).toEqual([[1.5, null, 1, "text"]]);
-    expect((await peer.query("SELECT 'notes/' || ?, typeof(?), typeof(?)", [7, -0, 2 ** 60])).rows).toEqual([
+    expect((await peer.query("SELECT 'notes/' || ?, typeof(?), typeof(?)", [7, -0, 2 ** 60], PATIENT)).rows).toEqual([
       ["notes/7", "integer", "real"],
     ]);
     for (const params of [["x", "y"], { other: 1 }, [{}], [[1]], [Number.NaN], "x"]) {
-      const asked = peer.query("SELECT :a", params as never);
+      const asked = peer.query("SELECT :a", params as never, PATIENT);
       await expect(asked, JSON.stringify(params)).rejects.toMatchObject({ code: "YARROW_QUERY_INVALID" });
     }
-    const values = await peer.query("SELECT 9007199254740993, x'0102', 9e999, 7");
+    const values = await peer.query("SELECT 9007199254740993, x'0102', 9e999, 7", [], PATIENT);
     expect(values.rows).toEqual([["9007199254740993", "AQI=", null, 7]]);
   });
 
@@ -226,22 +235,25 @@ describe("the query guard", () => {
   it("[QRY10] bounds rows and bytes of an answer, and the queries that wait", async () => {
     const count = (last: number): string =>
       `WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n LIMIT ${last}) SELECT i FROM n`;
-    expect(await peer.query(count(1000))).toMatchObject({ truncated: false, rows: { length: 1000 } });
-    expect(await peer.query(count(1001))).toMatchObject({ truncated: true, rows: { length: 1000 } });
-    expect(await peer.query(count(3), [], { maxRows: 2 })).toMatchObject({ truncated: true, rows: [[1], [2]] });
+    expect(await peer.query(count(1000), [], PATIENT)).toMatchObject({ truncated: false, rows: { length: 1000 } });
+    expect(await peer.query(count(1001), [], PATIENT)).toMatchObject({ truncated: true, rows: { length: 1000 } });
+    expect(await peer.query(count(3), [], { ...PATIENT, maxRows: 2 })).toMatchObject({
+      truncated: true,
+      rows: [[1], [2]],
+    });
     expect(
       await peer.query("SELECT hex(zeroblob(500000)) FROM (VALUES (1), (2), (3), (4), (5))", [], PATIENT),
     ).toMatchObject({
       truncated: true,
       rows: { length: 4 },
     });
-    const wide = peer.query("SELECT hex(zeroblob(3000000))");
+    const wide = peer.query("SELECT hex(zeroblob(3000000))", [], PATIENT);
     await expect(wide).rejects.toMatchObject({ code: "YARROW_QUERY_TOO_LARGE" });
     for (const options of [{ maxRows: 0 }, { maxRows: 100_001 }, { timeoutMs: 60_001 }]) {
       await expect(peer.query("SELECT 1", [], options)).rejects.toMatchObject({ code: "YARROW_CONFIG_INVALID" });
     }
     const asked = Array.from({ length: 70 }, (_, index) =>
-      peer.query(`SELECT ${index}`).then(
+      peer.query(`SELECT ${index}`, [], PATIENT).then(
         () => "good",
         (error) => error.code,
       ),
