@@ -1,23 +1,12 @@
 /** What docs/guides/editors.md says about pages with an older schema, checked with real Tiptap editors and a peer. */
-import { Window } from "happy-dom";
 import { expect, it, onTestFinished, vi } from "vitest";
+import { emulateDom } from "./emulated-dom.ts";
 import { startPeer, until } from "./peers.ts";
 import { connectSynced } from "./stock-client.ts";
 
 const QUOTE = "<p>text</p><blockquote><p>quoted</p></blockquote>";
 const BOLD = "<p>text</p><p>plain and <strong>bold</strong></p>";
 const ALIGNED = '<p align="right">text</p>';
-
-function emulateDom() {
-  const window = new Window();
-  vi.stubGlobal("window", window);
-  for (const name of ["document", "getComputedStyle", "requestAnimationFrame", "MutationObserver", "DOMParser", "Node"])
-    vi.stubGlobal(name, window[name]);
-  onTestFinished(async () => {
-    await window.happyDOM.close();
-    vi.unstubAllGlobals();
-  });
-}
 
 /** Opens an old page, which lacks quotes, bold and alignment, and gives it the content that a new page writes. */
 async function openPages(content, oldOptions) {

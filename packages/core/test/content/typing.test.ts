@@ -1,8 +1,8 @@
 /** Real Tiptap editors, in an emulated DOM, connected to real peers while a script rewrites their document. */
-import { Window } from "happy-dom";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { IS_FULL_RUN } from "../../../../scripts/test/rounds.ts";
 import { askPeer } from "../ask.ts";
+import { emulateDom } from "../emulated-dom.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { connectSynced } from "../stock-client.ts";
 
@@ -19,17 +19,6 @@ async function openEditor(url) {
   const editor = new Editor({ element: document.body.appendChild(document.createElement("div")), extensions });
   onTestFinished(() => editor.destroy());
   return editor;
-}
-
-function emulateDom() {
-  const window = new Window();
-  vi.stubGlobal("window", window);
-  for (const name of ["document", "getComputedStyle", "requestAnimationFrame", "MutationObserver", "DOMParser", "Node"])
-    vi.stubGlobal(name, window[name]);
-  onTestFinished(async () => {
-    await window.happyDOM.close();
-    vi.unstubAllGlobals();
-  });
 }
 
 /** Puts the caret at the end of a piece of text. From then on, only the editor moves it. */
