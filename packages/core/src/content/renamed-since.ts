@@ -5,7 +5,10 @@ import type { NamedIncarnation } from "../companions/records.ts";
 import { LineageReader, idOf } from "../lineage/destinations.ts";
 
 export interface Renames {
-  /** The original and every incarnation that it was renamed to. Empty once all of them are deleted or erased. */
+  /**
+   * The original and every incarnation that it was renamed to. Empty once they are erased. A deleted one stays, because
+   * a site that is cut off may have renamed it.
+   */
   readonly places: readonly NamedIncarnation[];
   /** For each name that the document has now, the places on the way there, beginning with the original. */
   readonly routes: readonly Route[];
@@ -31,7 +34,7 @@ export function followRenames(store: Store, original: NamedIncarnation): Renames
         destinations.get(place)!.found.some((one) => idOf(one) === idOf(destination));
       return { destination, places: places.filter(leadsThere) };
     });
-  return { places: routes.length > 0 || isIncomplete || cycle !== undefined ? places : [], routes };
+  return { places: found.length > 0 || isIncomplete || cycle !== undefined ? places : [], routes };
 }
 
 /** The log of an incarnation after a position. Unlike a snapshot, it has content that arrived in deleted blocks. */

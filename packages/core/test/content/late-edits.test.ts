@@ -176,6 +176,23 @@ describe("typing that arrives after its block has moved and its document was ren
     await expect.poll(() => keptBy(there)).toEqual([["c", LATE]]);
   });
 
+  it("[EDT8] is kept if the site of the write has deleted the document that the other renamed", async () => {
+    const [here, there] = await split();
+    await here.delete("a");
+    // The peer looks at its documents in order, so it has seen the deletion when it rescues this later typing.
+    await here.write("other", OLD, MARKDOWN);
+    const user = new Y.Doc();
+    Y.applyUpdate(user, (await here.show("other")).update);
+    await here.write("other", MOVED, MARKDOWN);
+    firstText(user).insert(8, " Late");
+    await here.importUpdate("other", Y.encodeStateAsUpdate(user));
+    await expect.poll(async () => (await here.read("other", MARKDOWN)).content).toContain("Late");
+    await there.rename("a", "z");
+    await typeIn(there, "z", " Late");
+    await here.pauseLinks(false);
+    await expect.poll(() => keptBy(there)).toEqual([["z", LATE]]);
+  });
+
   it("[EDT8] is kept if the document has its first name again", async () => {
     const [here, there] = await split();
     await typeIn(there, "a", " Late");
