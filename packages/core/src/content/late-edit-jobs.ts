@@ -68,7 +68,8 @@ export const findLate = snapshotTask((store, name: string, after: ArrivalSequenc
       for (const place of places) found.renamed.names.push(place.name);
       for (const place of new Set(routes.flatMap((route) => route.places))) {
         const id = `${incarnation} ${idOf(place)}`;
-        examine(place, isExamined.has(id) ? after : 0);
+        const first = place === original ? watched.at(-1)!.after : 0;
+        examine(place, isExamined.has(id) ? after : first);
         found.renamed.examined.push(id);
       }
     }
