@@ -50,6 +50,21 @@ export interface Removal {
   readonly ids: RemovedIds;
 }
 
+export interface FoundLate {
+  /** The removals whose blocks have been edited. */
+  readonly reached: Removal[];
+  /** The ids of those that need no more watching. */
+  readonly ended: string[];
+  readonly renamed: Renamed;
+}
+
+/** Where the removed blocks of a name are after its renames. */
+export interface Renamed {
+  readonly names: string[];
+  /** The incarnations whose whole log has been looked at. */
+  readonly examined: string[];
+}
+
 /** What to write for late edits: an edit that merges them, the parts of a version that keeps them, or nothing. */
 export interface Rescue {
   readonly edit?: Pick<Edit, "update" | "incarnation" | "stateVector"> | undefined;

@@ -10,7 +10,7 @@ import { idOf } from "../lineage/destinations.ts";
 import { isKept, keptId, keptWrites } from "../lineage/keep.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 import { parseRemoval } from "./content-work.ts";
-import type { Removal, Rescue } from "./content-work.ts";
+import type { FoundLate, Removal, Rescue } from "./content-work.ts";
 import { decodeIdSet, encodeIdSet, union } from "./id-sets.ts";
 import type { IdSet } from "./id-sets.ts";
 import { DOCUMENT_REMOVALS_MAX } from "./limits.ts";
@@ -18,21 +18,6 @@ import { reachesInto, restoreBlocks } from "./removed-content.ts";
 import { followRenames, readAdded, readUpdates } from "./renamed-since.ts";
 
 const KEPT_LABEL = "Edits in blocks that a write had moved or deleted";
-
-export interface FoundLate {
-  /** The removals whose blocks have been edited. */
-  readonly reached: Removal[];
-  /** The ids of those that need no more watching. */
-  readonly ended: string[];
-  readonly renamed: Renamed;
-}
-
-/** Where the removed blocks of a name are after its renames. */
-export interface Renamed {
-  readonly names: string[];
-  /** The incarnations whose whole log has been looked at. */
-  readonly examined: string[];
-}
 
 interface Since {
   readonly earlier: readonly Uint8Array[];

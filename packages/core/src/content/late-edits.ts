@@ -24,9 +24,8 @@ import type { RunTask } from "../engine/tasks.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 import type { TASKS } from "./content-jobs.ts";
 import { parseRemoval } from "./content-work.ts";
-import type { ContentEdit, Removal } from "./content-work.ts";
+import type { ContentEdit, Removal, Renamed } from "./content-work.ts";
 import type { LargeWork } from "./large-work.ts";
-import type { Renamed } from "./late-edit-jobs.ts";
 import { REMEMBERED_CHARACTERS_MAX, REMOVALS_MAX, REMOVAL_CHARACTERS_MAX } from "./limits.ts";
 
 export interface LateEditsParts {

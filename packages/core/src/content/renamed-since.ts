@@ -14,7 +14,7 @@ export interface Renames {
   readonly routes: readonly Route[];
 }
 
-export interface Route {
+interface Route {
   readonly destination: NamedIncarnation;
   readonly places: readonly NamedIncarnation[];
 }
