@@ -301,6 +301,29 @@ describe("[APP9] deleted documents and partitions", () => {
     expect([(await b.show("page")).state, store.calls]).toEqual(["deleted", []]);
   });
 
+  test("a deletion keeps the edits of a cut-off site, and also a page that it has only loaded", async () => {
+    const stored = { read: markdown("Stored"), edited: markdown("Stored") };
+    const peers = await startLine(3, { load: ({ name }) => stored[name] ?? "empty" });
+    const [a, b, c] = peers;
+    await until(() => peers.every((peer) => peer.status().filling === undefined));
+    await a.pauseLinks(true);
+    await b.show("read");
+    await b.write("edited", "Stored and edited", { format: "markdown" });
+    await until(() => rootsEqual([b, c]));
+    // One peer's edit reaches the other only through the application, which does not make it any less of an edit.
+    await c.pauseLinks(true);
+    await c.importUpdate("relayed", textDoc("typed"));
+    stored.relayed = update((await c.show("relayed")).update);
+    await b.show("relayed");
+    for (const name of ["read", "edited", "relayed"]) await a.delete(name);
+    await a.pauseLinks(false);
+    await until(() => b.documents().length === 0);
+    await c.pauseLinks(false);
+    const kept = async () => [...new Set((await a.keptEdits()).map(({ name }) => name))];
+    await expect.poll(async () => (await kept()).sort()).toEqual(["edited", "read", "relayed"]);
+    await until(() => rootsEqual(peers));
+  });
+
   test("two sites that load during a partition get the content once, unless it differs", async () => {
     const older = textDoc("older");
     const cases = {
