@@ -34,3 +34,15 @@ it("a returning tab that missed an insertion gets it from the rows", () => {
   edit((text) => text.insert(3, "d"));
   expect(reconnect()).toEqual({ text: "abcd", readsRows: true });
 });
+
+it("answers that were cached a millisecond apart do not each wake the peer when they expire", () => {
+  const cluster = new Cluster();
+  const peer = cluster.add();
+  for (let subscriber = 1; subscriber <= 500; subscriber++) {
+    cluster.step(peer, { type: "attach", subscriber, name: `${subscriber}`, stateVector: Uint8Array.of(0) });
+    cluster.run(1);
+  }
+  const step = vi.spyOn(peer.replica, "step");
+  cluster.run(30_000);
+  expect(step.mock.calls.length).toBeLessThan(50);
+});
