@@ -145,8 +145,8 @@ describe("typing that arrives after its block has moved and its document was ren
     await user.saved();
   };
   /** The first site has moved the block while the second is cut off. */
-  async function split(options?) {
-    const [here, there] = await startLine(2, options);
+  async function split() {
+    const [here, there] = await startLine(2);
     await there.waitFor((await here.write("a", OLD, MARKDOWN)).token);
     await here.pauseLinks(true);
     await here.write("a", MOVED, MARKDOWN);
