@@ -213,6 +213,9 @@ importers:
       '@tiptap/starter-kit':
         specifier: 3.35.3
         version: 3.35.3
+      '@yarrow/client':
+        specifier: workspace:*
+        version: link:../../packages/client
       '@yarrow/core':
         specifier: workspace:../../packages/core
         version: link:../../packages/core
@@ -280,6 +283,9 @@ importers:
       '@tiptap/y-tiptap':
         specifier: 3.3.1
         version: 3.3.1(prosemirror-model@1.25.13)(prosemirror-state@1.4.4)(prosemirror-view@1.44.4)(y-protocols@1.0.7(yjs@13.6.33))(yjs@13.6.33)
+      '@yarrow/client':
+        specifier: workspace:*
+        version: link:../../packages/client
       '@yarrow/core':
         specifier: workspace:../../packages/core
         version: link:../../packages/core
@@ -434,6 +440,37 @@ importers:
         specifier: 8.3.8
         version: 8.3.8(@types/node@24.10.1)(esbuild@0.28.2)(jiti@2.7.0)(yaml@2.9.1)
 
+  packages/client:
+    dependencies:
+      lib0:
+        specifier: ^0.2.86
+        version: 0.2.120
+      y-protocols:
+        specifier: ^1.0.5
+        version: 1.0.7(yjs@13.6.33)
+    devDependencies:
+      '@types/react':
+        specifier: 19.3.4
+        version: 19.3.4
+      '@yarrow/content':
+        specifier: workspace:*
+        version: link:../content
+      '@yarrow/replica':
+        specifier: workspace:*
+        version: link:../replica
+      react:
+        specifier: 19.3.1
+        version: 19.3.1
+      vite:
+        specifier: 8.3.8
+        version: 8.3.8(@types/node@24.10.1)(esbuild@0.28.2)(jiti@2.7.0)(yaml@2.9.1)
+      y-websocket:
+        specifier: 'catalog:'
+        version: 3.1.0(yjs@13.6.33)
+      yjs:
+        specifier: 'catalog:'
+        version: 13.6.33
+
   packages/content:
     dependencies:
       '@yarrow/protocol':
@@ -515,6 +552,9 @@ importers:
       '@types/ws':
         specifier: 'catalog:'
         version: 8.18.2
+      '@yarrow/client':
+        specifier: workspace:*
+        version: link:../client
       '@yarrow/content':
         specifier: workspace:*
         version: link:../content

@@ -1,6 +1,6 @@
 /**
  * The `prepare` and `prepack` script: builds lib/, the published package, from the workspace packages and the
- * playground.
+ * playground. With `--client` it builds only `@yarrow/client`, of which lib/ has a copy.
  *
  * To install from git, a package manager clones the repository, runs `prepare` and packs the result. `npm pack` runs
  * `prepack`. The code is bundled by `packages/core/bundle.config.ts`, and the type declarations import each other by
@@ -21,12 +21,14 @@ const folders = {
   replica: "packages/replica",
   relay: "packages/relay",
   content: "packages/content",
+  client: "packages/client",
   core: "packages/core",
 };
 /** The command and the playground. Both bundle their libraries. */
 const programs = ["apps/peer", "apps/playground"];
 /** Code that only tests, simulations and benchmarks import. It is built but not published. */
-const leftOut = ["replica/memory"];
+const leftOut = ["replica/memory", "core/client"];
+const isClientOnly = process.argv.includes("--client");
 
 // With `--global`, npm 10 and 11 install a symlink to their temporary clone, delete the clone, and report success.
 if (process.env._PACOTE_NO_PREPARE_ !== undefined && process.env.npm_config_global === "true") {
@@ -38,7 +40,8 @@ if (process.env._PACOTE_NO_PREPARE_ !== undefined && process.env.npm_config_glob
 if (process.env.npm_lifecycle_event !== "prepare" || isDependency()) {
   if (!existsSync(join(root, "node_modules/.modules.yaml"))) installWorkspace();
   if (process.env.YARROW_BUILT !== "1") build();
-  assemble();
+  assembleClient();
+  if (!isClientOnly) assemble();
 }
 
 /** Whether the install was started outside this folder, which means that this folder is a package manager's clone. */
@@ -58,8 +61,21 @@ function installWorkspace() {
 
 function build() {
   // Skip type checking: it takes a third of the build time and does not help a user who is installing.
-  run("tsc", ["-b", folders.core, "--noCheck", "--checkers", "1"]);
+  run("tsc", ["-b", isClientOnly ? folders.client : folders.core, "--noCheck", "--checkers", "1"]);
+  if (isClientOnly) return;
   for (const program of programs) run("npm", ["--prefix", program, "run", "--silent", "build"]);
+}
+
+function assembleClient() {
+  const folder = join(root, folders.client);
+  // The compiler leaves the output of deleted source files behind.
+  for (const path of readdirSync(join(folder, "dist"), { recursive: true })) {
+    const source = join(folder, "src", path.replace(/\.d\.ts$/, ".ts"));
+    if (path.endsWith(".d.ts") && !existsSync(source))
+      for (const file of [path, path.replace(/\.d\.ts$/, ".js")]) rmSync(join(folder, "dist", file), { force: true });
+  }
+  bundle(folders.client, ["esm", "cjs"]);
+  declareCommonJs(folders.client);
 }
 
 function assemble() {
@@ -68,23 +84,27 @@ function assemble() {
     // List the sources, because dist may still contain output of deleted source files.
     for (const source of readdirSync(join(root, folder, "src"), { recursive: true })) {
       if (!source.endsWith(".ts") || leftOut.includes(posix.join(name, dirname(source)))) continue;
-      const ends = posix.join(name, dirname(source)) === "core/client" ? [".js", ".d.ts"] : [".d.ts"];
-      for (const end of ends) copyModule(folder, name, posix.join("dist", source.replace(/\.ts$/, end)));
+      copyModule(folder, name, posix.join("dist", source.replace(/\.ts$/, ".d.ts")));
     }
   }
-  for (const mode of ["esm", "cjs", "threads", "client", "patch"])
-    run("npm", ["--prefix", folders.core, "run", "--silent", "bundle", "--", "--mode", mode]);
-  for (const { require } of Object.values(readManifest(".").exports)) if (require) declareCommonJs(require.types);
-  for (const file of ["require-client.cjs", "require-collection.cjs", "require-react.cjs"])
-    cpSync(join(root, folders.core, file), join(root, "lib/core", file));
+  for (const file of readdirSync(join(root, folders.client)).filter((name) => /^dist$|^require-/.test(name)))
+    cpSync(join(root, folders.client, file), join(root, "lib/client", file), { recursive: true });
+  bundle(folders.core, ["esm", "cjs", "threads"]);
+  declareCommonJs(".");
   for (const built of ["peer/bin", "peer/dist", "playground/dist"])
     cpSync(join(root, "apps", built), join(root, "lib", built), { recursive: true });
 }
 
+function bundle(folder, modes) {
+  for (const mode of modes) run("npm", ["--prefix", folder, "run", "--silent", "bundle", "--", "--mode", mode]);
+}
+
 /** Writes declarations that refer to those of the ES module, so that each type exists once. */
-function declareCommonJs(path) {
+function declareCommonJs(folder) {
   const ignore = "// @ts-ignore With `module: node16`, TypeScript does not allow CommonJS to import an ES module.";
-  writeFileSync(join(root, path), `${ignore}\nexport * from "./${posix.basename(path, ".d.cts")}.js";\n`);
+  const paths = Object.values(readManifest(folder).exports).flatMap((entry) => entry.require?.types ?? []);
+  for (const path of paths)
+    writeFileSync(join(root, folder, path), `${ignore}\nexport * from "./${posix.basename(path, ".d.cts")}.js";\n`);
 }
 
 /** Copies a built module, making imports of our other packages relative and removing the source map reference. */

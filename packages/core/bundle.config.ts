@@ -5,8 +5,6 @@
  *   has one copy of each class.
  * - `cjs`: the same for loaders that cannot require an ES module, such as Jest's.
  * - `threads`: the files that worker threads and the query process start from. Each loads only the code that it uses.
- * - `client`: the client as CommonJS. Its ES modules are published as they are, for the application's bundler.
- * - `patch`: the ES modules of the client that import other packages of this repository.
  *
  * Modules that are imported on demand stay in separate files.
  */
@@ -29,7 +27,6 @@ const external = Object.keys({ ...dependencies, ...peerDependencies }).filter((n
 /** These must run before any library loads. A bundle loads its imports first, so they need a file of their own. */
 const FIRST = ["src/node-version.ts", "src/documents/yjs-copies.ts"].map(pathOf);
 const LIBRARY = ["src/index.ts", "src/command.ts"];
-const CLIENT = ["index", "extras", "collection", "react", "files"];
 /** Each file adds to the time to start, so everything that an entry point always loads goes into few of them. */
 const GROUPS: Rolldown.CodeSplittingGroup[] = [
   { name: "first", test: (id) => FIRST.includes(id), priority: 1 },
@@ -39,24 +36,20 @@ const GROUPS: Rolldown.CodeSplittingGroup[] = [
 interface Mode {
   readonly input: readonly string[];
   readonly format: "es" | "cjs";
-  readonly folder: string;
   readonly groups?: Rolldown.CodeSplittingGroup[];
 }
 
 const MODES: Record<string, Mode> = {
-  esm: { input: LIBRARY, format: "es", folder: ".", groups: GROUPS },
-  cjs: { input: LIBRARY, format: "cjs", folder: ".", groups: GROUPS },
+  esm: { input: LIBRARY, format: "es", groups: GROUPS },
+  cjs: { input: LIBRARY, format: "cjs", groups: GROUPS },
   threads: {
     input: readdirSync(pathOf("src/threads")).map((name) => `src/threads/${name}`),
     format: "es",
-    folder: ".",
   },
-  client: { input: CLIENT.map((name) => `src/client/${name}.ts`), format: "cjs", folder: "client" },
-  patch: { input: ["src/client/collection-patch.ts", "src/client/record-writers.ts"], format: "es", folder: "client" },
 };
 
 export default defineConfig(({ mode }) => {
-  const { input, format, folder, groups = [] } = MODES[mode] ?? MODES.esm;
+  const { input, format, groups = [] } = MODES[mode] ?? MODES.esm;
   const extension = format === "es" ? "js" : "cjs";
   return {
     root: pathOf("."),
@@ -64,7 +57,7 @@ export default defineConfig(({ mode }) => {
     build: {
       ssr: true,
       target: "node22",
-      outDir: pathOf(`../../lib/core/dist/${folder}`),
+      outDir: pathOf("../../lib/core/dist"),
       emptyOutDir: false,
       minify: false,
       sourcemap: true,

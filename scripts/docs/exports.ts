@@ -14,19 +14,11 @@ interface Export {
 
 const ENTRY_POINTS = [
   ["@yarrow/core", "packages/core/src/index.ts", "The public API. [api.md](api.md) explains its main types."],
-  [
-    "@yarrow/core/client",
-    "packages/core/src/client/index.ts",
-    "The [client](../guides/client.md) for pages and Node.js.",
-  ],
-  ["@yarrow/core/client/files", "packages/core/src/client/files.ts", "[Files](../guides/files.md) in a page."],
-  ["@yarrow/core/client/extras", "packages/core/src/client/extras.ts", "Optional functions for the client."],
-  [
-    "@yarrow/core/client/collection",
-    "packages/core/src/client/collection.ts",
-    "[Collections](../guides/collections.md).",
-  ],
-  ["@yarrow/core/client/react", "packages/core/src/client/react.ts", "Hooks for React."],
+  ["@yarrow/core/client", "packages/client/src/index.ts", "The [client](../guides/client.md) for pages and Node.js."],
+  ["@yarrow/core/client/files", "packages/client/src/files.ts", "[Files](../guides/files.md) in a page."],
+  ["@yarrow/core/client/extras", "packages/client/src/extras.ts", "Optional functions for the client."],
+  ["@yarrow/core/client/collection", "packages/client/src/collection.ts", "[Collections](../guides/collections.md)."],
+  ["@yarrow/core/client/react", "packages/client/src/react.ts", "Hooks for React."],
   [
     "@yarrow/core/command",
     "packages/core/src/command.ts",

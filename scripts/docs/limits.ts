@@ -31,8 +31,8 @@ const CHAPTERS: readonly { readonly title: string; readonly about?: string; read
   },
   { title: "Queries", modules: /^packages\/core\/src\/(?:\w+\/)*query-limits\.ts$/ },
   { title: "Conflicts", modules: /^packages\/core\/src\/conflicts\/limits\.ts$/ },
-  { title: "Collections", modules: /^packages\/core\/src\/client\/collection-limits\.ts$/ },
-  { title: "Files", modules: /^packages\/core\/src\/(?:files\/|client\/file-)limits\.ts$/ },
+  { title: "Collections", modules: /^packages\/client\/src\/wire\/collection-limits\.ts$/ },
+  { title: "Files", modules: /^packages\/(?:core|client)\/src\/files\/limits\.ts$/ },
   { title: "Loading", modules: /^packages\/core\/src\/loading\/load-limits\.ts$/ },
 ];
 const TRADE_OFF = /\b(?:Higher|Lower|More|Fewer|Larger|Smaller): /;

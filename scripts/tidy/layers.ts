@@ -25,12 +25,13 @@ const LAYERS: readonly Layer[] = [
     below: ["protocol", "replica"],
     libraries: ["diff", "lib0", "markdown-it", "node:buffer", "node:crypto", "prosemirror-model", "yjs"],
   },
-  { name: "core", below: ["protocol", "replica", "relay", "content"] },
+  { name: "client", below: ["replica", "content"] },
+  { name: "core", below: ["protocol", "replica", "relay", "content", "client"] },
   { name: "simulator", below: ["protocol", "replica", "relay"] },
   { name: "peer", below: ["protocol", "replica", "relay", "core"] },
   { name: "bench", below: ["protocol", "replica", "relay", "core"] },
-  { name: "examples", below: ["core"] },
-  { name: "notes", below: ["core"] },
+  { name: "examples", below: ["client", "core"] },
+  { name: "notes", below: ["client", "core"] },
   { name: "playground", below: [] },
 ];
 

@@ -7,6 +7,7 @@ import { parse } from "yaml";
 import type { Manifest, Rule, Violation, Workspace } from "./workspace.ts";
 
 const COMMAND = "@yarrow/peer";
+const CLIENT = "@yarrow/client";
 /** Libraries that are bundled, and that the published type declarations do not refer to. */
 const BUNDLED = ["asn1js", "aws4fetch", "diff", "markdown-it", "proxy-addr"];
 /** Modules that repeat the version, because a bundle has no package.json to read it from. */
@@ -27,6 +28,9 @@ export const onePackage: Rule = (workspace) => {
   for (const path of VERSIONS) {
     if (!workspace.files.get(path)?.includes(`VERSION = "${version}"`)) report(path, `must declare version ${version}`);
   }
+  const client = workspace.packages.find(({ manifest }) => manifest.name === CLIENT);
+  if (client && client.manifest.version !== version)
+    report(`${client.folder}/package.json`, `must declare version ${version}`);
   return violations;
 };
 
@@ -40,6 +44,8 @@ function neededBy(workspace: Workspace, command: string): Map<string, string> {
     const manifest = workspace.packages.find((each) => each.manifest.name === name)?.manifest;
     for (const [other, range] of Object.entries({ ...manifest?.dependencies, ...manifest?.peerDependencies })) {
       if (other.startsWith("@yarrow/")) inside.add(other);
+      // The client has ranges for libraries of which the peer needs one version.
+      else if (name === CLIENT && needed.has(other)) continue;
       else if (!BUNDLED.includes(other)) needed.set(other, range === "catalog:" ? (catalog[other] ?? range) : range);
     }
   }

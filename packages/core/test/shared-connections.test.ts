@@ -13,7 +13,7 @@ import {
   PART,
   WINDOW_BYTES,
   encodeFrames,
-} from "../src/client/multiplexer.ts";
+} from "../../client/src/wire/multiplexer.ts";
 import {
   ABANDONED_MS,
   IDLE_CONNECTIONS_MAX,

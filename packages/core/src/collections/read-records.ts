@@ -1,12 +1,11 @@
 /** Reads the documents under a prefix for a device. The peer keeps nothing about the device between requests. */
 import { hash } from "node:crypto";
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { DIGEST_LENGTH, PULL_RECORDS, RECORD_BATCH_BYTES, RECORD_INLINE_BYTES_MAX } from "@yarrow/client/wire";
+import type { PeerRecord } from "@yarrow/client/wire";
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import { encodeCopy, listVisible } from "@yarrow/replica";
 import type { DocumentRow, ReplicaDocument } from "@yarrow/replica";
-import { PULL_RECORDS, RECORD_BATCH_BYTES, RECORD_INLINE_BYTES_MAX } from "../client/collection-limits.ts";
-import { DIGEST_LENGTH } from "../client/collection-protocol.ts";
-import type { PeerRecord } from "../client/collection-protocol.ts";
 import type { CollectionParts } from "./parts.ts";
 
 export function digestOf({ name, incarnation, fingerprint }: DocumentRow): string {

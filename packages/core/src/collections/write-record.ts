@@ -7,13 +7,13 @@
  *    then keeps the other edits, as after a deletion at a disconnected site. It follows the renames that this peer knows.
  * 3. Nothing is written to an incarnation that is older than the device's.
  */
+import { targetOf } from "@yarrow/client/wire";
+import type { Write, WriteResult } from "@yarrow/client/wire";
 import { YarrowError } from "@yarrow/protocol";
 import { MERGED_LIMITS, contributionOf, encodeStateVector, endingMarks } from "@yarrow/replica";
 import { mergeUpdates, scanUpdate } from "@yarrow/replica";
 import type { Contribution, Sender } from "@yarrow/replica";
 import { COPIES_TIMEOUT_MS } from "../base/limits.ts";
-import { targetOf } from "../client/collection-protocol.ts";
-import type { Write, WriteResult } from "../client/collection-protocol.ts";
 import { incarnationOf, readAlive } from "../companions/read-stored.ts";
 import { fenceOf } from "../companions/records.ts";
 import type { NamedIncarnation } from "../companions/records.ts";

@@ -12,8 +12,7 @@
  *    and gets the same response. `hold=0` is answered at once. Status 201 tells the client that the peer knows this.
  */
 import { timingSafeEqual } from "node:crypto";
-import { STATUS_REPEATABLE } from "../client/codes.ts";
-import { concat } from "../client/multiplexer.ts";
+import { STATUS_REPEATABLE, concat } from "@yarrow/client/wire";
 import { readWithinBudget } from "../http/body.ts";
 import { jsonReply } from "../http/error-reply.ts";
 import type { HttpRequest } from "../http/guard.ts";

@@ -8,6 +8,7 @@
 import type { IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
+import { CHANNELS_SUBPROTOCOL } from "@yarrow/client/wire";
 import { LINK_SUBPROTOCOL } from "@yarrow/protocol";
 import { WebSocketServer } from "ws";
 import type { WebSocket } from "ws";
@@ -33,7 +34,6 @@ import {
   Denials,
 } from "../sessions/rejections.ts";
 import type { Denial, Refusal } from "../sessions/rejections.ts";
-import { CHANNELS_SUBPROTOCOL } from "../client/multiplexer.ts";
 import { LINK_REFUSED, TLS_DEMAND } from "../links/dial-failure.ts";
 import type { IncomingEndpoint, LinkVerdict } from "../links/link-guard.ts";
 import { LOCAL_PROOF_HEADER } from "../members/local-proof.ts";

@@ -3,14 +3,14 @@
  * the same backpressure, limits and closing handshake as one with a connection of its own.
  */
 import { EventEmitter } from "node:events";
+import { MESSAGE } from "@yarrow/client/wire";
+import type { Multiplexer } from "@yarrow/client/wire";
 import { payloadOf } from "@yarrow/relay";
 import { WebSocket } from "ws";
 import { SESSION_FRAME_BYTES_MAX } from "../base/limits.ts";
 import { UPLOAD_SMALL_BYTES, uploads } from "../base/upload-budget.ts";
 import type { Upload } from "../base/upload-budget.ts";
 import { truncateReason } from "../base/web-sockets.ts";
-import { MESSAGE } from "../client/multiplexer.ts";
-import type { Multiplexer } from "../client/multiplexer.ts";
 import { CLOSE_TRY_LATER } from "./rejections.ts";
 
 const CLOSE_ABNORMAL = 1006;

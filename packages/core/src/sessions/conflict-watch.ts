@@ -4,11 +4,11 @@
  * user may not see.
  */
 import { createHash } from "node:crypto";
+import { MESSAGE_CONFLICTS } from "@yarrow/client/wire";
 import { buildBinaryFrame } from "@yarrow/relay";
 import type { SubscriberId } from "@yarrow/replica";
 import * as encoding from "lib0/encoding";
 import type { Conflict } from "../api/conflicts.ts";
-import { MESSAGE_CONFLICTS } from "../client/codes.ts";
 import { CONFLICTS_RETRY_MS } from "./connection-limits.ts";
 
 interface Viewer {

@@ -1,5 +1,5 @@
 /** The peer's limits for shared connections, over a WebSocket or over HTTP. */
-import { CHANNELS_MAX, WINDOW_BYTES } from "../client/multiplexer.ts";
+import { CHANNELS_MAX, WINDOW_BYTES } from "@yarrow/client/wire";
 
 /** Documents on one connection. A client with more documents opens another. */
 export const CONNECTION_DOCUMENTS_MAX: number = CHANNELS_MAX;

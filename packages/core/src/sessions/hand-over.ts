@@ -12,9 +12,9 @@
  *    be kept. A failure that may pass closes with a code after which providers reconnect.
  * 3. A tab without unseen edits uploads only its delete set.
  */
+import { CLOSE_DELETED, REASON_ERASED, REASON_SAVED } from "@yarrow/client/wire";
 import { YarrowError } from "@yarrow/protocol";
 import { FrameReader, buildBinaryFrame, stateVectorMessage } from "@yarrow/relay";
-import { CLOSE_DELETED, REASON_ERASED, REASON_SAVED } from "../client/codes.ts";
 import { HAND_OVER_MS_MAX, HAND_OVER_QUIET_MS } from "./connection-limits.ts";
 import { CLOSE_TRY_LATER } from "./rejections.ts";
 

@@ -8,6 +8,7 @@
  */
 import type { EventEmitter } from "node:events";
 import type { Socket } from "node:net";
+import { CLOSE_DELETED, MESSAGE_CONFLICTS } from "@yarrow/client/wire";
 import { DOCUMENT_BYTES_MAX, YarrowError } from "@yarrow/protocol";
 import type { SubscriberId } from "@yarrow/replica";
 import { statelessFrame } from "@yarrow/relay";
@@ -27,7 +28,6 @@ import {
   STATELESS_BYTES_MAX,
 } from "../base/limits.ts";
 import { nameProblem } from "../base/document-name.ts";
-import { CLOSE_DELETED, MESSAGE_CONFLICTS } from "../client/codes.ts";
 import { Channel } from "./channel.ts";
 import type { ConflictWatch } from "./conflict-watch.ts";
 import { HandOver, announcedClient } from "./hand-over.ts";

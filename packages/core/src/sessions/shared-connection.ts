@@ -7,24 +7,24 @@
  *    acknowledged when they are answered, which limits them to the window.
  * 2. A document's problem closes only its channel. Only a violation of the framing or of a limit closes the connection.
  */
-import type { SubscriberId } from "@yarrow/replica";
-import type { AskingRequest } from "../api/auth.ts";
-import type { Grant } from "../auth/authorize.ts";
-import { TOO_MANY_ATTEMPTS } from "../auth/failed-attempts.ts";
-import { nameProblem } from "../base/document-name.ts";
-import { spaceOf } from "../scopes/space-name.ts";
 import {
   ACK,
   CLOSE,
   CLOSE_OTHER_SPACE,
-  encodeFrames,
   FRAGMENT_BYTES,
   HEADER_BYTES,
   MESSAGE,
   Multiplexer,
   OPEN,
   PART,
-} from "../client/multiplexer.ts";
+  encodeFrames,
+} from "@yarrow/client/wire";
+import type { SubscriberId } from "@yarrow/replica";
+import type { AskingRequest } from "../api/auth.ts";
+import type { Grant } from "../auth/authorize.ts";
+import { TOO_MANY_ATTEMPTS } from "../auth/failed-attempts.ts";
+import { nameProblem } from "../base/document-name.ts";
+import { spaceOf } from "../scopes/space-name.ts";
 import type { Authentication } from "./authentication.ts";
 import { Channel, closePayload } from "./channel.ts";
 import {

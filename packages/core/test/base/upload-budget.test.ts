@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
 import { UPLOAD_STALL_MS, UPLOAD_WAIT_MS, UploadBudget, uploads } from "../../src/base/upload-budget.ts";
-import { Multiplexer } from "../../src/client/multiplexer.ts";
+import { Multiplexer } from "../../../client/src/wire/multiplexer.ts";
 import { Channel } from "../../src/sessions/channel.ts";
 import { write } from "../archive/archived.ts";
 import { startPeer, until } from "../peers.ts";

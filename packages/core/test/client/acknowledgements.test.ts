@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { Acknowledgements } from "../../src/client/acknowledgements.ts";
+import { Acknowledgements } from "../../../client/src/document/acknowledgements.ts";
 
 it("settles exactly the edits before the first one that has not been echoed, in any order of echoes", () => {
   const edits = fc.array(fc.record({ deletes: fc.boolean(), at: fc.nat(), rank: fc.nat() }), { maxLength: 30 });

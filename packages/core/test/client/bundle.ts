@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { build } from "vite";
 
-const CLIENT = join(import.meta.dirname, "../../src/client/index.ts");
+const CLIENT = join(import.meta.dirname, "../../../client/src/index.ts");
 
 /** Returns the minified code. Imports that match `external` are left in it. */
 export async function bundleClient(external: RegExp[] = [], entry = CLIENT): Promise<string> {

@@ -6,8 +6,8 @@ import * as Y from "yjs";
 import { sweep } from "../../../../scripts/test/rounds.ts";
 import type { Authorize } from "../../src/api/auth.ts";
 import type { Peer } from "../../src/api/peer.ts";
-import type { Deletion } from "../../src/client/index.ts";
-import { COMPACT_ROWS } from "../../src/client/limits.ts";
+import type { Deletion } from "../../../client/src/index.ts";
+import { COMPACT_ROWS } from "../../../client/src/wire/limits.ts";
 import { startLine, startPeer, until } from "../peers.ts";
 import {
   TRANSPORTS,

@@ -5,8 +5,8 @@ import { connect as connectTcp, createServer } from "node:net";
 import type { AddressInfo, Socket } from "node:net";
 import { beforeEach, onTestFinished, vi } from "vitest";
 import type { Peer } from "../../src/api/peer.ts";
-import { connect } from "../../src/client/index.ts";
-import type { Client, ClientDocument, ClientOptions } from "../../src/client/index.ts";
+import { connect } from "../../../client/src/index.ts";
+import type { Client, ClientDocument, ClientOptions } from "../../../client/src/index.ts";
 import { until } from "../peers.ts";
 
 export const TRANSPORTS = ["websocket", "http"] as const;

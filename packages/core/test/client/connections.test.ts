@@ -10,9 +10,9 @@ import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
 import { LONG, sweep } from "../../../../scripts/test/rounds.ts";
 import type { Authorize } from "../../src/api/auth.ts";
-import { HttpSocket } from "../../src/client/extras.ts";
-import { HttpTransport } from "../../src/client/http-transport.ts";
-import type { ClientDocument } from "../../src/client/index.ts";
+import { HttpSocket } from "../../../client/src/extras.ts";
+import { HttpTransport } from "../../../client/src/net/http-transport.ts";
+import type { ClientDocument } from "../../../client/src/index.ts";
 import { startLine, startPeer, until } from "../peers.ts";
 import { TRANSPORTS, Wire, openConnected, startClient, storedText, textOf } from "./clients.ts";
 import { startHttpProxy } from "./http-proxy.ts";
@@ -322,7 +322,7 @@ it.each(TRANSPORTS)(
     wire.refusesUpgrades = transport === "http";
     const program = `
     import "fake-indexeddb/auto";
-    import { connect } from "../../src/client/index.ts";
+    import { connect } from "../../../client/src/index.ts";
     const client = connect({ peers: ["${wire.url}"], offline: "ann" });
     const [note, list] = [client.open("note"), client.list()];
     note.doc.getText("body").insert(0, "script");

@@ -9,7 +9,7 @@ import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import type { Peer } from "../../src/api/peer.ts";
 import { seeds } from "../../../../scripts/test/rounds.ts";
-import type { ClientDocument } from "../../src/client/index.ts";
+import type { ClientDocument } from "../../../client/src/index.ts";
 import { startPeer, until } from "../peers.ts";
 import { TRANSPORTS, Wire, startClient, storedText, textOf, useTransport } from "./clients.ts";
 import { useIndexedDb } from "../indexed-db.ts";

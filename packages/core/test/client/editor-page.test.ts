@@ -9,7 +9,7 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import * as Y from "yjs";
 import { launchBrowser } from "../../../../scripts/browser.ts";
-import type { ClientDocument, ClientOptions } from "../../src/client/index.ts";
+import type { ClientDocument, ClientOptions } from "../../../client/src/index.ts";
 import { startPeer } from "../peers.ts";
 import { Wire, openConnected } from "./clients.ts";
 
@@ -29,7 +29,7 @@ const SCRIPT = `
   import { flushSync } from "react-dom";
   import { createRoot } from "react-dom/client";
   import * as Y from "yjs";
-  import { connect } from "../../src/client/index.ts";
+  import { connect } from "../../../client/src/index.ts";
   ${example("editors.md", "## Lexical")}
   ${example("client.md", "To warn before")}
   const client = connect(JSON.parse(decodeURIComponent(location.search.slice(1))));

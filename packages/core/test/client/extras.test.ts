@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { expect, it } from "vitest";
 import type { Authorize } from "../../src/api/auth.ts";
-import { createFetch, sendOfflineEdits } from "../../src/client/extras.ts";
+import { createFetch, sendOfflineEdits } from "../../../client/src/extras.ts";
 import { startPeer, until } from "../peers.ts";
 import { Wire, startClient, storedText, textOf } from "./clients.ts";
 import { useIndexedDb } from "../indexed-db.ts";

@@ -1,8 +1,8 @@
 /** Transcripts of the client's connection state machine. Each line is an event and the effects that it causes. */
 import { describe, expect, it } from "vitest";
-import { Failover } from "../../src/client/failover.ts";
-import type { FailoverEffect, FailoverEvent, Location } from "../../src/client/failover.ts";
-import { clientError } from "../../src/client/store.ts";
+import { Failover } from "../../../client/src/document/failover.ts";
+import type { FailoverEffect, FailoverEvent, Location } from "../../../client/src/document/failover.ts";
+import { clientError } from "../../../client/src/base/store.ts";
 
 const URLS = ["ws://a", "ws://b"];
 

@@ -1,6 +1,6 @@
 /** The slots for long polls, with Node's Web Locks and the globals of a page. */
 import { expect, it, onTestFinished, vi } from "vitest";
-import { longPoll } from "../../src/client/long-poll.ts";
+import { longPoll } from "../../../client/src/net/long-poll.ts";
 
 it.each([
   ["a visible tab", { document: { hidden: false } }, 4],

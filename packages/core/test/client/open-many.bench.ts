@@ -10,7 +10,7 @@ import type { AddressInfo, Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { launchBrowser } from "../../../../scripts/browser.ts";
-import type * as library from "../../src/client/index.ts";
+import type * as library from "../../../client/src/index.ts";
 import { createPeer } from "../../src/index.ts";
 import { bundleClient } from "./bundle.ts";
 

@@ -8,7 +8,7 @@ import * as Y from "yjs";
 import { sweep } from "../../../../scripts/test/rounds.ts";
 import type { Authorize } from "../../src/api/auth.ts";
 import type { Peer } from "../../src/api/peer.ts";
-import type { Client, ClientDocument, ClientOptions } from "../../src/client/index.ts";
+import type { Client, ClientDocument, ClientOptions } from "../../../client/src/index.ts";
 import { useIndexedDb } from "../indexed-db.ts";
 import { startLine, startPeer, until } from "../peers.ts";
 import { TRANSPORTS, Wire, startClient, storedText, textOf, useTransport } from "./clients.ts";

@@ -7,9 +7,9 @@ import * as Y from "yjs";
 import { createApplicationKey } from "../../src/auth/application-key.ts";
 import { signToken } from "../../src/auth/sign-token.ts";
 import { authorizeByToken } from "../../src/auth/token-authorize.ts";
-import { PUSH_RESPONSE_BYTES } from "../../src/client/collection-limits.ts";
-import { collection } from "../../src/client/collection.ts";
-import { HELD_POLLS_MAX } from "../../src/client/limits.ts";
+import { PUSH_RESPONSE_BYTES } from "../../../client/src/wire/collection-limits.ts";
+import { collection } from "../../../client/src/collection.ts";
+import { HELD_POLLS_MAX } from "../../../client/src/wire/limits.ts";
 import { Wire, startClient, useTransport } from "../client/clients.ts";
 import { rootsEqual, startLine, startPeer, until } from "../peers.ts";
 import {

@@ -2,9 +2,9 @@
 import * as Y from "yjs";
 import type { Authorize } from "../../src/api/auth.ts";
 import type { Peer } from "../../src/api/peer.ts";
-import { collection } from "../../src/client/collection.ts";
-import type { Collection } from "../../src/client/collection.ts";
-import type { ClientOptions } from "../../src/client/index.ts";
+import { collection } from "../../../client/src/collection.ts";
+import type { Collection } from "../../../client/src/collection.ts";
+import type { ClientOptions } from "../../../client/src/index.ts";
 import { Wire, startClient } from "../client/clients.ts";
 import { until } from "../peers.ts";
 

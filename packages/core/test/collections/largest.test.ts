@@ -1,7 +1,7 @@
 /** A collection at its limit. */
 import { expect, it } from "vitest";
 import { LONG } from "../../../../scripts/test/rounds.ts";
-import { RECORDS_MAX } from "../../src/client/collection-limits.ts";
+import { RECORDS_MAX } from "../../../client/src/wire/collection-limits.ts";
 import { startPeer, until } from "../peers.ts";
 import { authorize, fill, openPumps } from "./collections.ts";
 

@@ -1,8 +1,8 @@
 /** Collections with an offline store: reloads, tabs, open documents and a full store. A new client is a new page. */
 import { IDBObjectStore } from "fake-indexeddb";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { sendOfflineEdits } from "../../src/client/extras.ts";
-import { listCopies, namespaceOf } from "../../src/client/offline-copy.ts";
+import { sendOfflineEdits } from "../../../client/src/extras.ts";
+import { listCopies, namespaceOf } from "../../../client/src/document/offline-copy.ts";
 import { useIndexedDb } from "../indexed-db.ts";
 import { startPeer, until } from "../peers.ts";
 import { authorize, goOffline, loadPumps, openPumps, put, shown, stored } from "./collections.ts";

@@ -2,7 +2,7 @@
 import { StrictMode, createElement, useEffect } from "react";
 import { renderToString } from "react-dom/server";
 import { expect, it } from "vitest";
-import { useCollection, useDocument } from "../../src/client/react.ts";
+import { useCollection, useDocument } from "../../../client/src/react.ts";
 import { Wire, startClient } from "../client/clients.ts";
 import { emulateDom } from "../emulated-dom.ts";
 import { startPeer, until } from "../peers.ts";

@@ -4,8 +4,8 @@ import { create, oneOf, uint32 } from "lib0/prng";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
 import { rounds } from "../../../../scripts/test/rounds.ts";
-import { readRoot } from "../../src/client/collection-reader.ts";
-import { load, valueOf } from "../../src/client/collection-table.ts";
+import { readRoot } from "../../../client/src/collection/reader.ts";
+import { load, valueOf } from "../../../client/src/collection/table.ts";
 
 const KEYS = ["a", "b", "größe", "7", ""];
 const PLAIN = ["ok", "", 'a longer "text"\n', "naïve 🙂", 1, -2.5, true, null, [1, ["x"]], { z: 1, y: { x: "é" } }];

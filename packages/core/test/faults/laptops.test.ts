@@ -5,7 +5,7 @@
 import { randomUUID } from "node:crypto";
 import { expect, it } from "vitest";
 import { IS_FULL_RUN } from "../../../../scripts/test/rounds.ts";
-import { sendOfflineEdits } from "../../src/client/extras.ts";
+import { sendOfflineEdits } from "../../../client/src/extras.ts";
 import { Wire, keptTexts, startClient, storedText, textOf } from "../client/clients.ts";
 import { useIndexedDb } from "../indexed-db.ts";
 import { startPeer, until } from "../peers.ts";

@@ -2,8 +2,8 @@
 import { randomUUID } from "node:crypto";
 import { IDBObjectStore } from "fake-indexeddb";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { collection } from "../../src/client/collection.ts";
-import { addFile, fileUrl, uploads } from "../../src/client/files.ts";
+import { collection } from "../../../client/src/collection.ts";
+import { addFile, fileUrl, uploads } from "../../../client/src/files.ts";
 import { FILE_BYTES_MAX } from "../../src/files/limits.ts";
 import { Wire, startClient, textOf } from "../client/clients.ts";
 import { put } from "../collections/collections.ts";

@@ -1,18 +1,20 @@
 /** The routes of `@yarrow/core/client/collection`. `client/collection-protocol.ts` explains their JSON. */
-import { YarrowError, isAlive } from "@yarrow/protocol";
-import { z } from "zod";
-import { messageOf } from "../../base/error-message.ts";
-import { ADMIN_WAIT_MAX_MS } from "../../base/limits.ts";
-import { DELETED_RECORDS_MAX, PULL_CHANGES, RECORDS_MAX } from "../../client/collection-limits.ts";
 import {
+  DELETED_RECORDS_MAX,
+  DIGEST_LENGTH,
+  PULL_CHANGES,
   PULL_CURSORS_MAX,
   PUSH_BYTES_MAX,
   PUSH_RESPONSE_BYTES,
   PUSH_WRITES_MAX,
-} from "../../client/collection-limits.ts";
-import { DIGEST_LENGTH, WRITE_OUTCOMES } from "../../client/collection-protocol.ts";
-import type { PeerRecord, PullLine, PullRequest, PushResponse } from "../../client/collection-protocol.ts";
-import type { Write, WriteResult } from "../../client/collection-protocol.ts";
+  RECORDS_MAX,
+  WRITE_OUTCOMES,
+} from "@yarrow/client/wire";
+import type { PeerRecord, PullLine, PullRequest, PushResponse, Write, WriteResult } from "@yarrow/client/wire";
+import { YarrowError, isAlive } from "@yarrow/protocol";
+import { z } from "zod";
+import { messageOf } from "../../base/error-message.ts";
+import { ADMIN_WAIT_MAX_MS } from "../../base/limits.ts";
 import { digestOf, listRows, readRecords } from "../../collections/read-records.ts";
 import { writeRecord } from "../../collections/write-record.ts";
 import { OTHER_OPERATIONS } from "../../scopes/operations.ts";

@@ -1,0 +1,45 @@
+/**
+ * Completes the compiler's output in dist/, which is published as separate ES modules for the application's bundler.
+ *
+ * - By default, it replaces each module that imports another package of this repository with a bundle.
+ * - With `--mode cjs`, it adds the entry points as CommonJS.
+ */
+import { readFileSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { defaultServerConditions, defineConfig } from "vite";
+import manifest from "./package.json" with { type: "json" };
+
+const sources = join(import.meta.dirname, "src");
+const libraries = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies });
+const entryPoints = ["index", ...Object.keys(manifest.typesVersions["*"])];
+/** These must import no state from the rest of the client, because a bundle would have a second copy of it. */
+const borrowers = readdirSync(sources, { recursive: true, encoding: "utf8" })
+  .filter((path) => path.endsWith(".ts") && readFileSync(join(sources, path), "utf8").includes('from "@yarrow/'))
+  .map((path) => path.slice(0, -".ts".length));
+
+export default defineConfig(({ mode }) => {
+  const [names, extension] = mode === "cjs" ? [entryPoints, "cjs"] : [borrowers, "js"];
+  return {
+    root: import.meta.dirname,
+    build: {
+      ssr: true,
+      target: "node22",
+      emptyOutDir: false,
+      minify: false,
+      reportCompressedSize: false,
+      license: mode !== "cjs" && { fileName: "LICENSES.md" },
+      rolldownOptions: {
+        input: Object.fromEntries(names.map((name) => [name, join(sources, `${name}.ts`)])),
+        external: (id) => libraries.includes(id.split("/")[0]),
+        output: {
+          format: mode === "cjs" ? "cjs" : "es",
+          entryFileNames: `[name].${extension}`,
+          chunkFileNames: `chunks/[name].${extension}`,
+          comments: false,
+          dynamicImportInCjs: false,
+        },
+      },
+    },
+    ssr: { noExternal: true, resolve: { conditions: ["yarrow-src", ...defaultServerConditions] } },
+  };
+});

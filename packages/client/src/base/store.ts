@@ -1,0 +1,51 @@
+/** Observable state, events and errors, shared by documents and lists. */
+import type { ClientError, Subscribable } from "./api.ts";
+
+/** An event emitter. It uses `EventTarget`, so a listener that throws is reported without interrupting the client. */
+export class Emitter {
+  readonly #target = new EventTarget();
+
+  on(event: string, listener: (detail: never) => void): () => void {
+    const handle = (fired: Event): void => listener((fired as CustomEvent).detail as never);
+    this.#target.addEventListener(event, handle);
+    return () => this.#target.removeEventListener(event, handle);
+  }
+
+  emit(event: string, detail?: unknown): void {
+    this.#target.dispatchEvent(new CustomEvent(event, { detail }));
+  }
+}
+
+export class Store<State extends object> extends Emitter implements Subscribable<State> {
+  declare state: State;
+  readonly getState = (): State => this.state;
+  // Pass the latest state, because an earlier listener may have changed it again.
+  readonly subscribe = (listener: (state: State) => void): (() => void) => this.on("state", () => listener(this.state));
+
+  constructor(state: State) {
+    super();
+    this.state = Object.freeze(state);
+  }
+
+  set(changes: Partial<State>): void {
+    if (Object.entries(changes).every(([key, value]) => this.state[key as keyof State] === value)) return;
+    this.state = Object.freeze({ ...this.state, ...changes });
+    this.emit("state");
+  }
+}
+
+export function clientError(code: ClientError["code"], message: string, cause?: unknown): ClientError {
+  return Object.assign(new Error(message, { cause }), { code });
+}
+
+/** Explains a failed `fetch` to another origin, for which a browser gives no reason. Empty for any other error. */
+export function corsHint(url: string, error: unknown): string {
+  const { location } = globalThis;
+  return location && error instanceof TypeError && new URL(url).host !== location.host
+    ? `the peer is unreachable, or does not allow the origin ${location.origin}`
+    : "";
+}
+
+export function stateError(code: "closed" | "deleted" | "read-only"): ClientError {
+  return clientError(code, `the document is ${code}`);
+}

@@ -1,0 +1,45 @@
+/** Public types of `@yarrow/client/collection`. */
+import type { ClientError, Connection, DocumentState, Subscribable } from "../base/api.ts";
+
+export interface Collection<Value = Record<string, unknown>> extends Subscribable<CollectionState<Value>> {
+  /**
+   * Applies a JSON merge patch to the root `data`, and creates the record if needed. Resolves once the change is applied
+   * on the device. Rejects with `invalid`, `too-large` or `closed`, and with `storage` if the change is only in memory.
+   */
+  readonly patch: (name: string, patch: MergePatch<Value>) => Promise<void>;
+  /** Deletes a record, which needs the right to manage it. Resolves and rejects like `patch`. */
+  readonly delete: (name: string) => Promise<void>;
+  /** Drops the unsaved changes of a record, for example after a peer has refused them. */
+  readonly discard: (name: string) => Promise<void>;
+  /** Resolves when all changes so far are on a peer's disk. Waits while offline. Rejects if one of them is refused. */
+  readonly saved: () => Promise<void>;
+  /** Releases the collection. If it has unsaved changes, it stays connected in the background until they are saved. */
+  readonly close: () => void;
+}
+
+export interface CollectionState<Value = Record<string, unknown>> {
+  /** Sorted by name, with the unsaved changes. A record is the same object until its value changes. */
+  readonly records: readonly CollectionRecord<Value>[];
+  /** Whether all records have arrived from a peer, now or before a reload. */
+  readonly loaded: boolean;
+  /** Whether every change on this device is on a peer's disk. */
+  readonly saved: boolean;
+  readonly connection: Exclude<Connection, "deleted">;
+  /** The offline store. `failed` means that it is full or forbidden, so some records or changes are only in memory. */
+  readonly storage: DocumentState["storage"];
+  /** Why the collection is not connected, a change is not saved, or the offline store has failed. */
+  readonly error: ClientError | undefined;
+}
+
+export interface CollectionRecord<Value = Record<string, unknown>> {
+  readonly name: string;
+  /** The JSON of the root `data`. Do not change it. */
+  readonly value: Value;
+}
+
+/** Objects merge field by field, `null` removes a field, and any other value replaces it (RFC 7396). */
+export type MergePatch<Value> = Value extends readonly unknown[]
+  ? Value
+  : Value extends object
+    ? { readonly [Key in keyof Value]?: MergePatch<Value[Key]> | null }
+    : Value;

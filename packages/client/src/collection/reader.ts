@@ -1,0 +1,160 @@
+/**
+ * Reads a root of a small document straight from its update. A Y.Doc for each record would leave so much garbage that a
+ * first sync doubles the page's heap.
+ *
+ * It takes only maps, arrays and JSON in which each item was written after the last one of its key or array. Their order
+ * is then given, and whatever needs Yjs to decide an order is left to Yjs.
+ */
+import { Decoder, peekUint8, readAny, readUint8, readVarString, readVarUint } from "lib0/decoding";
+import { RECORD_DIRECT_BYTES_MAX, RECORD_DIRECT_ITEMS_MAX } from "../wire/collection-limits.ts";
+
+interface Id {
+  readonly client: number;
+  readonly clock: number;
+}
+
+interface Item extends Id {
+  length: number;
+  /** An item names either its predecessor, or its parent and key. A root is named by a string. */
+  origin: Id | undefined;
+  parent: Id | string | undefined;
+  key: string | undefined;
+  /** Empty if the item is deleted. */
+  values: readonly unknown[];
+  next: Item | undefined;
+}
+
+/** A shared type, with the first item of each key. The elements of an array have no key. */
+class Container extends Map<string | undefined, Item> {
+  isArray = false;
+}
+
+/** The bits of an item's first byte, and the kinds of content, in Yjs's update format. */
+const [HAS_ORIGIN, HAS_RIGHT_ORIGIN, HAS_KEY, KIND] = [0x80, 0x40, 0x20, 0x1f];
+const [COLLECTED, DELETED, TYPE, ANY] = [0, 1, 7, 8];
+const [ARRAY_TYPE, MAP_TYPE] = [0, 1];
+/** The first byte of a string in lib0's encoding of values. */
+const STRING = 119;
+const NONE: readonly unknown[] = [];
+
+/** Returns the root with a `Map` for each Y.Map, or undefined if it takes a Y.Doc. `state` must be a whole document. */
+export function readRoot(state: Uint8Array, name: string): unknown {
+  if (state.length > RECORD_DIRECT_BYTES_MAX) return undefined;
+  const decoder = new StringDecoder(state);
+  const items = readItems(decoder);
+  if (!items || !applyDeletions(decoder, items)) return undefined;
+  const root = new Container();
+  for (const item of items) {
+    const { origin, parent, key } = item;
+    if (origin) {
+      const previous = endingAt(items, origin);
+      if (!previous || previous.next) return undefined;
+      previous.next = item;
+    } else if (parent === name || typeof parent === "object") {
+      const container = typeof parent === "string" ? root : endingAt(items, parent)?.values[0];
+      if (!(container instanceof Container)) continue;
+      if (container.has(key)) return undefined;
+      container.set(key, item);
+    }
+  }
+  return root.has(undefined) ? undefined : resolve(root);
+}
+
+/** Cuts ASCII strings out of one text. In a browser, each call of `TextDecoder` leaves garbage outside the heap too. */
+class StringDecoder extends Decoder {
+  readonly #text = String.fromCharCode.apply(undefined, this.arr as unknown as number[]);
+
+  string(): string {
+    const before = this.pos;
+    const length = readVarUint(this);
+    const start = this.pos;
+    while (this.pos < start + length && this.arr[this.pos]! < 0x80) this.pos++;
+    if (this.pos === start + length) return this.#text.slice(start, this.pos);
+    this.pos = before;
+    return readVarString(this);
+  }
+
+  any(): unknown {
+    if (peekUint8(this) !== STRING) return readAny(this);
+    this.pos++;
+    return this.string();
+  }
+}
+
+function readItems(decoder: StringDecoder): Item[] | undefined {
+  const items: Item[] = [];
+  for (let clients = readVarUint(decoder); clients > 0; clients--) {
+    const count = readVarUint(decoder);
+    const client = readVarUint(decoder);
+    if (readVarUint(decoder) !== 0 || items.length + count > RECORD_DIRECT_ITEMS_MAX) return undefined;
+    for (let index = 0, clock = 0; index < count; index++) {
+      const item = readItem(decoder, client, clock);
+      if (!item) return undefined;
+      items.push(item);
+      clock += item.length;
+    }
+  }
+  return items;
+}
+
+function readItem(decoder: StringDecoder, client: number, clock: number): Item | undefined {
+  const info = readUint8(decoder);
+  const kind = info & KIND;
+  if (info & HAS_RIGHT_ORIGIN) return undefined;
+  const origin = info & HAS_ORIGIN ? readId(decoder) : undefined;
+  const hasParent = !origin && kind !== COLLECTED;
+  const parent = hasParent ? (readVarUint(decoder) === 1 ? decoder.string() : readId(decoder)) : undefined;
+  const key = hasParent && info & HAS_KEY ? decoder.string() : undefined;
+  const item: Item = { client, clock, length: 1, origin, parent, key, values: NONE, next: undefined };
+  if (kind === TYPE) {
+    const type = readVarUint(decoder);
+    if (type !== ARRAY_TYPE && type !== MAP_TYPE) return undefined;
+    item.values = [Object.assign(new Container(), { isArray: type === ARRAY_TYPE })];
+  } else if (kind === ANY) {
+    item.length = readVarUint(decoder);
+    item.values = item.length === 1 ? [decoder.any()] : Array.from({ length: item.length }, () => decoder.any());
+  } else if (kind === DELETED || kind === COLLECTED) item.length = readVarUint(decoder);
+  else return undefined;
+  return item;
+}
+
+function readId(decoder: Decoder): Id {
+  return { client: readVarUint(decoder), clock: readVarUint(decoder) };
+}
+
+/** Returns false if only a part of an item is deleted. */
+function applyDeletions(decoder: Decoder, items: readonly Item[]): boolean {
+  for (let clients = readVarUint(decoder); clients > 0; clients--) {
+    const client = readVarUint(decoder);
+    for (let ranges = readVarUint(decoder); ranges > 0; ranges--) {
+      const start = readVarUint(decoder);
+      const end = start + readVarUint(decoder);
+      for (const item of items) {
+        if (item.client !== client || item.clock >= end || item.clock + item.length <= start) continue;
+        if (item.clock < start || item.clock + item.length > end) return false;
+        item.values = NONE;
+      }
+    }
+  }
+  return true;
+}
+
+function endingAt(items: readonly Item[], { client, clock }: Id): Item | undefined {
+  return items.find((item) => item.client === client && item.clock + item.length - 1 === clock);
+}
+
+function resolve(value: unknown): unknown {
+  if (!(value instanceof Container)) return value;
+  if (value.isArray) {
+    const parts: (readonly unknown[])[] = [];
+    for (let item = value.get(undefined); item; item = item.next) parts.push(item.values);
+    return parts.flat().map(resolve);
+  }
+  const fields = new Map<string, unknown>();
+  value.forEach((first, key) => {
+    let last = first;
+    while (last.next) last = last.next;
+    if (key !== undefined && last.values.length) fields.set(key, resolve(last.values.at(-1)));
+  });
+  return fields;
+}

@@ -1,0 +1,217 @@
+/**
+ * Keeps a collection's table in IndexedDB. All collections of a user share one database, so their prefixes may overlap.
+ *
+ * Invariants
+ *
+ * 1. Edits are written in transactions of their own, so records that do not fit cannot keep an edit out.
+ * 2. Every such transaction has all changes to edits that are not known to be stored. An edit is therefore never removed
+ *    without the one that replaces it.
+ * 3. A failure loses nothing in memory. Whatever was not stored is written again until it is.
+ * 4. A prefix is marked as complete only together with, or after, all its rows.
+ */
+import { openDB, rtop } from "lib0/indexeddb";
+import { STORE_RETRY_MS } from "../wire/collection-limits.ts";
+import type { Edit, RecordTable, Row } from "./table.ts";
+import { inTurn, privateDatabase } from "../document/offline-copy.ts";
+
+export interface StoredCollection {
+  readonly rows: readonly Row[];
+  readonly edits: readonly Edit[];
+  /** Whether the rows are those of a finished sync. */
+  readonly isComplete: boolean;
+}
+
+export interface StoreOwner {
+  /** Called whenever the database has been opened. */
+  loaded(stored: StoredCollection): void;
+  /** `failure` has changed. */
+  changed(): void;
+}
+
+const [ROWS, EDITS, COMPLETE] = ["rows", "edits", "complete"];
+/** Sorts after the rest of any name. */
+const HIGHEST = "\uffff".repeat(257);
+
+export class RecordStore {
+  readonly #name: string;
+  readonly #prefix: string;
+  readonly #table: RecordTable;
+  readonly #owner: StoreOwner;
+  #database: IDBDatabase | undefined;
+  /** The ids of the edits that were added or removed, each with the number of the transaction that will write it. */
+  readonly #edits = new Map<string, number>();
+  #editTransactions = 0;
+  #nextEdits: Promise<boolean> | undefined;
+  /** The transaction that `close` has started. */
+  #lastEdits: Promise<boolean> | undefined;
+  readonly #rows = new Set<string>();
+  #mustMarkComplete = false;
+  #lastRows: Promise<unknown> = Promise.resolve();
+  readonly #failures = new Map<string, unknown>();
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #isClosed = false;
+
+  constructor(namespace: string, prefix: string, table: RecordTable, owner: StoreOwner) {
+    this.#name = privateDatabase(namespace, "records");
+    this.#prefix = prefix;
+    this.#table = table;
+    this.#owner = owner;
+    void this.#open();
+  }
+
+  /** Why something is only in memory, or undefined if nothing has failed. */
+  get failure(): unknown {
+    return this.#failures.values().next().value;
+  }
+
+  /** Stores those of the edits that the table has, and removes the others. Resolves to whether that has worked. */
+  saveEdits(ids: readonly string[]): Promise<boolean> {
+    for (const id of ids) this.#edits.set(id, this.#editTransactions + 1);
+    return (this.#nextEdits ??= Promise.resolve().then(() => {
+      this.#nextEdits = undefined;
+      return this.#writeEdits();
+    }));
+  }
+
+  /** The same for rows. It resolves after all earlier calls, and never rejects. */
+  saveRows(names: Iterable<string>, isComplete = false): Promise<unknown> {
+    for (const name of names) this.#rows.add(name);
+    this.#mustMarkComplete ||= isComplete;
+    // After a failure, only the timer tries again, because each attempt writes all rows that are still missing.
+    return (this.#lastRows = this.#lastRows.then(() => (this.#failures.has(ROWS) ? undefined : this.#writeRows())));
+  }
+
+  /** The changes so far are still written, because a database closes only after its transactions. */
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+    void this.#writeRows();
+    this.#lastEdits = this.#writeEdits();
+    this.#database?.close();
+    this.#database = undefined;
+  }
+
+  async #open(): Promise<void> {
+    await this.#attempt("database", async () => {
+      const database = (await inTurn(this.#name, () => openDB(this.#name, createStores))) as IDBDatabase;
+      if (this.#isClosed) return database.close();
+      database.onclose = database.onversionchange = () => {
+        database.close();
+        this.#database = undefined;
+        this.#report("database", new Error("the browser has closed the database"));
+      };
+      const stored = await read(database, this.#prefix).catch((error: unknown) => {
+        database.close();
+        throw error;
+      });
+      if (this.#isClosed) return database.close();
+      // The user may have cleared the site's data, so whatever is in memory is written again.
+      const { rows, edits } = this.#table;
+      for (const name of rows.keys()) this.#rows.add(name);
+      for (const id of edits.keys()) this.#edits.set(id, 0);
+      this.#database = database;
+      // An edit that has been removed in memory must not come back.
+      this.#owner.loaded({ ...stored, edits: stored.edits.filter(({ id }) => !this.#edits.has(id)) });
+    });
+    await this.#writeAll();
+  }
+
+  async #writeAll(): Promise<void> {
+    await this.#writeEdits();
+    await (this.#lastRows = this.#lastRows.then(() => this.#writeRows()));
+  }
+
+  async #writeEdits(): Promise<boolean> {
+    if (!this.#database) return this.#lastEdits ?? false;
+    const number = ++this.#editTransactions;
+    const write = (transaction: IDBTransaction): void =>
+      copy(this.#edits.keys(), this.#table.edits, transaction.objectStore(EDITS));
+    if (this.#edits.size && !(await this.#transact([EDITS], "strict", write))) return false;
+    for (const [id, due] of this.#edits) if (due <= number) this.#edits.delete(id);
+    return true;
+  }
+
+  async #writeRows(): Promise<void> {
+    const [names, marks] = [[...this.#rows], this.#mustMarkComplete];
+    if (!this.#database || (!names.length && !marks)) return;
+    this.#rows.clear();
+    this.#mustMarkComplete = false;
+    const isWritten = await this.#transact([ROWS, COMPLETE], "relaxed", (transaction) => {
+      copy(names, this.#table.rows, transaction.objectStore(ROWS));
+      if (marks && !this.#isClosed) transaction.objectStore(COMPLETE).put(true, this.#prefix);
+    });
+    if (isWritten) return;
+    for (const name of names) this.#rows.add(name);
+    this.#mustMarkComplete ||= marks;
+  }
+
+  #transact(
+    stores: string[],
+    durability: IDBTransactionDurability,
+    write: (transaction: IDBTransaction) => void,
+  ): Promise<boolean> {
+    return this.#attempt(stores[0]!, () => {
+      const transaction = this.#database!.transaction(stores, "readwrite", { durability });
+      try {
+        write(transaction);
+      } catch (error) {
+        transaction.abort();
+        throw error;
+      }
+      // A reload would abort a transaction that is still open.
+      transaction.commit();
+      return new Promise((resolve, reject) => {
+        const onabort = (): void => reject(transaction.error ?? new Error("the transaction was aborted"));
+        Object.assign(transaction, { oncomplete: resolve, onabort });
+      });
+    });
+  }
+
+  async #attempt(part: string, work: () => Promise<unknown>): Promise<boolean> {
+    try {
+      await work();
+    } catch (error) {
+      this.#report(part, error);
+      return false;
+    }
+    if (this.#failures.delete(part)) this.#owner.changed();
+    return true;
+  }
+
+  #report(part: string, error: unknown): void {
+    if (this.#isClosed) return;
+    this.#failures.set(part, error);
+    this.#timer ??= setTimeout(() => {
+      this.#timer = undefined;
+      void (this.#database ? this.#writeAll() : this.#open());
+    }, STORE_RETRY_MS);
+    this.#owner.changed();
+  }
+}
+
+function createStores(database: IDBDatabase): void {
+  for (const name of [ROWS, EDITS, COMPLETE]) database.createObjectStore(name);
+}
+
+async function read(database: IDBDatabase, prefix: string): Promise<StoredCollection> {
+  const transaction = database.transaction([ROWS, EDITS, COMPLETE], "readonly");
+  const requests = [
+    transaction.objectStore(ROWS).getAll(globalThis.IDBKeyRange?.bound(prefix, prefix + HIGHEST)),
+    transaction.objectStore(EDITS).getAll(),
+    transaction.objectStore(COMPLETE).getAllKeys(),
+  ];
+  const [rows, edits, complete] = (await Promise.all(requests.map(rtop))) as [Row[], Edit[], string[]];
+  const isOwn = ({ name }: Row | Edit): boolean => name.startsWith(prefix);
+  return {
+    rows: rows.filter(isOwn),
+    edits: edits.filter(isOwn),
+    isComplete: complete.some((other) => prefix.startsWith(other)),
+  };
+}
+
+function copy(keys: Iterable<string>, from: ReadonlyMap<string, unknown>, to: IDBObjectStore): void {
+  for (const key of keys) {
+    if (from.has(key)) to.put(from.get(key), key);
+    else to.delete(key);
+  }
+}

@@ -1,0 +1,236 @@
+/**
+ * Runs `failover.ts` for one stock provider: turns the provider's events into those of the state machine, and performs
+ * its effects.
+ *
+ * Invariants
+ *
+ * 1. Only the effect `open` connects the provider. `shouldConnect` is cleared at every close, which disables the
+ *    provider's own retries, and its `connect` method only tells the state machine.
+ * 2. Effects run the application's listeners, which may cause events. Those wait until the current effects are done.
+ */
+import type { WebsocketProvider } from "y-websocket";
+import type { ClientError, DocumentState } from "../base/api.ts";
+import {
+  CLOSE_DELETED,
+  CLOSE_DENIED,
+  CLOSE_TOKEN_EXPIRED,
+  MESSAGE_QUERY_AWARENESS,
+  MESSAGE_SYNC,
+  SYNC_STEP_1,
+} from "../wire/codes.ts";
+import type { Channel, Connection } from "../net/connections.ts";
+import { Failover } from "./failover.ts";
+import type { FailoverEffect, FailoverEvent, Location } from "./failover.ts";
+import { RENAME_MS } from "../wire/limits.ts";
+import { request } from "../net/peers.ts";
+import type { Peers } from "../net/peers.ts";
+import type { Token } from "../net/token.ts";
+
+export type ConnectionState = Pick<DocumentState, "connection" | "error" | "peer" | "transport">;
+
+/** What the driver needs of its document. */
+interface Owner {
+  readonly name: string;
+  readonly provider: WebsocketProvider;
+  /** Whether the document has edits that no peer has acknowledged, or has taken in a hand-over. */
+  readonly hasEdits: boolean;
+  /**
+   * Whether a peer has had any of the content. If none has, a rejection only means that the document began from the same
+   * template as one that had the name before, and it must not follow that one.
+   */
+  readonly isKnownToPeers: boolean;
+  connectionChanged(state: ConnectionState): void;
+  /** A peer has closed the document as deleted or renamed, with this reason. */
+  evicted(reason: string): void;
+  /** The document has been renamed. */
+  follow(name: string): void;
+}
+
+/** The Yjs client ids that a lookup may carry. */
+const LOOKUP_CLIENTS_MAX = 16;
+
+export class ProviderDriver {
+  readonly #owner: Owner;
+  readonly #peers: Peers;
+  readonly #token: Token;
+  readonly #failover: Failover;
+  readonly #connect: () => void;
+  readonly #events: FailoverEvent[] = [];
+  /** Counts drops, so that a token or response that arrives for an earlier attempt is ignored. */
+  #attempt = 0;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #lastToken: string | undefined;
+  /** The provider's channel in the last attempt. */
+  #channel: Channel | undefined;
+  /** The `progress` of its shared connection at the last tick. */
+  #progress: Connection["progress"] | undefined;
+  /** The channel that is checking a more preferred peer. */
+  #check: Channel | undefined;
+
+  constructor(owner: Owner, peers: Peers, token: Token) {
+    const { provider } = owner;
+    this.#owner = owner;
+    this.#peers = peers;
+    this.#token = token;
+    this.#failover = new Failover(peers, Math.random);
+    this.#connect = provider.connect.bind(provider);
+    const channel = (): Channel | undefined => this.#channel;
+    // The provider calls this with `new`, which an arrow function does not allow.
+    provider._WS = function () {
+      return channel();
+    } as never;
+    provider.on("connection-close", (event) => {
+      provider.shouldConnect = false;
+      // The provider has not finished with the socket yet.
+      this.#await(Promise.resolve(), () => this.#closed(event?.code ?? 0, event?.reason ?? ""));
+    });
+    provider.on("sync", (isSynced) => {
+      if (!isSynced) return;
+      token.accepted();
+      // Other clients ignore an awareness state with a clock that they have already seen.
+      provider.awareness.setLocalState(provider.awareness.getLocalState());
+      this.handle({ type: "synced" });
+    });
+  }
+
+  handle(event: FailoverEvent): void {
+    // Invariant 2.
+    if (this.#events.push(event) > 1) return;
+    try {
+      for (const next of this.#events) for (const effect of this.#failover.step(next)) this.#perform(effect);
+    } finally {
+      this.#events.length = 0;
+    }
+  }
+
+  tick(isWaiting: boolean): void {
+    const progress = this.#channel?.connection?.progress;
+    if (progress !== this.#progress) this.handle({ type: "heard" });
+    this.#progress = progress;
+    this.handle({ type: "tick", isWaiting });
+  }
+
+  #perform(effect: FailoverEffect): void {
+    const { provider } = this.#owner;
+    switch (effect.type) {
+      case "drop":
+        clearTimeout(this.#timer);
+        this.#check?.close();
+        // Close the socket without waiting for the peer, and without clearing the awareness state.
+        provider.ws?.onclose?.(null as never);
+        // This also discards the close event that the line above has caused.
+        this.#attempt++;
+        return;
+      case "wait":
+        this.#timer = setTimeout(() => this.handle({ type: "due" }), effect.delayMs);
+        return;
+      case "fetch-token":
+        return this.#await(
+          this.#token.get().catch((error: ClientError) => error),
+          (result) => {
+            if (typeof result === "object" && result) return { type: "token", error: result };
+            this.#lastToken = result;
+            return { type: "token" };
+          },
+        );
+      case "open":
+        provider.serverUrl = this.#peers.urls[effect.peer]!;
+        this.#channel = this.#open(effect.peer, effect.hasOwnSpace);
+        return this.#connect();
+      case "check":
+        return this.#checkPeer(effect.peer, effect.hasOwnSpace);
+      case "probe":
+        // Browsers cannot send WebSocket pings, but a peer always answers this query.
+        return this.#channel!.send(Uint8Array.of(MESSAGE_QUERY_AWARENESS));
+      case "retire":
+        return retire(this.#channel);
+      case "prefer":
+        this.#peers.current = effect.peer;
+        return;
+      case "locate":
+        return this.#await(this.#locate(), (location) => ({
+          type: "located",
+          location,
+          hasEdits: this.#owner.hasEdits && this.#owner.isKnownToPeers,
+        }));
+      case "follow":
+        return this.#owner.follow(effect.to);
+      case "report": {
+        const isConnected = effect.connection === "connected";
+        return this.#owner.connectionChanged({
+          connection: effect.connection,
+          error: effect.error,
+          peer: isConnected ? provider.serverUrl : undefined,
+          transport: isConnected ? (this.#channel!.connection?.transport ?? "websocket") : undefined,
+        });
+      }
+    }
+  }
+
+  /** Turns a result into an event, unless the attempt has been dropped meanwhile. */
+  #await<Result>(pending: Promise<Result>, toEvent: (result: Result) => FailoverEvent): void {
+    const attempt = this.#attempt;
+    void pending.then((result) => attempt === this.#attempt && this.handle(toEvent(result)));
+  }
+
+  #open(peer: number, hasOwnSpace: boolean): Channel {
+    const { name } = this.#owner;
+    const space = hasOwnSpace ? name.split("/")[0] : undefined;
+    return this.#peers.connections.open(this.#peers.urls[peer]!, name, this.#lastToken, space);
+  }
+
+  #closed(code: number, reason: string): FailoverEvent {
+    if (code === CLOSE_DELETED) this.#owner.evicted(reason);
+    if (code !== CLOSE_DENIED && code !== CLOSE_TOKEN_EXPIRED) return { type: "closed", code, reason };
+    // Without a token, the peer judges by the cookies that opened the connection, and the page may have newer ones.
+    if (!this.#lastToken) retire(this.#channel);
+    return { type: "closed", code, reason, wasTokenOld: this.#token.discard() };
+  }
+
+  async #locate(): Promise<Location> {
+    const { doc, serverUrl, roomname } = this.#owner.provider;
+    // The name may have had several documents. Some of its writers identify this one. Each attempt takes another
+    // sample, because a document that was imported again may lack only a few of them.
+    const clients = [...doc.store.clients.keys()].sort(() => Math.random() - 0.5).slice(0, LOOKUP_CLIENTS_MAX);
+    if (!clients.length || !this.#owner.isKnownToPeers) return "deleted";
+    try {
+      const body = await request(
+        `${serverUrl}/rename/${roomname}`,
+        await this.#token.get(),
+        { clients },
+        {
+          // Without a token, a cookie may identify the user, as it does on the connection.
+          ...(!this.#lastToken && { credentials: "include" }),
+          signal: AbortSignal.timeout(RENAME_MS),
+        },
+      );
+      const { to, pending } = JSON.parse(body) as { to?: string | null; pending?: boolean };
+      return to ? { to } : pending ? "pending" : "deleted";
+    } catch (failure) {
+      const { code, cause } = failure as ClientError;
+      if (code === "denied") this.#token.discard();
+      // An earlier release has no such route, and shares no connection. If CORS hides its response, a page gets the same
+      // error as for a lost request.
+      const mayBeHidden = !this.#channel!.connection && globalThis.location && cause instanceof TypeError;
+      return code === "token" || (code === "unavailable" && !mayBeHidden) ? "pending" : "rejected";
+    }
+  }
+
+  /** Opens the document on a more preferred peer, and reports when that peer starts to sync. */
+  #checkPeer(peer: number, hasOwnSpace: boolean): void {
+    // An earlier check that is still open has had no answer.
+    if (this.#check && this.#check.readyState < 2) retire(this.#check);
+    this.#check?.close();
+    const check = (this.#check = this.#open(peer, hasOwnSpace));
+    // The last two bytes are the empty state vector.
+    check.onopen = () => check.send(Uint8Array.of(MESSAGE_SYNC, SYNC_STEP_1, 1, 0));
+    // A peer that is still joining its cluster accepts the session, but sends nothing. One that is loading the
+    // document sends only awareness messages.
+    check.onmessage = ({ data }) => new Uint8Array(data)[0] === MESSAGE_SYNC && this.handle({ type: "checked", peer });
+  }
+}
+
+/** The fault may lie with this document alone, so the other documents keep their channels. */
+function retire(channel: Channel | undefined): void {
+  if (channel?.connection) channel.connection.isRetired = true;
+}

@@ -1,0 +1,30 @@
+/** Public types of `@yarrow/client/files`. */
+import type { ClientError, Subscribable } from "../base/api.ts";
+
+export interface Uploads extends Subscribable<UploadsState> {
+  /** Resolves when a peer has all files that were added so far. Waits while offline. Rejects if one is refused. */
+  saved(): Promise<void>;
+  /** Gives up a file that has not been sent, and deletes it from the device. */
+  discard(id: string): Promise<void>;
+}
+
+export interface UploadsState {
+  /** The files that no peer has yet, oldest first. */
+  readonly pending: readonly PendingFile[];
+  /** Whether no file is pending. False until the offline store has been read. */
+  readonly saved: boolean;
+  /** The offline store. `failed` means that it is full or forbidden, so that some pending files are only in memory. */
+  readonly storage: "off" | "loading" | "ready" | "failed";
+}
+
+export interface PendingFile {
+  /** The document's name. */
+  readonly name: string;
+  readonly id: string;
+  readonly filename: string;
+  readonly bytes: number;
+  /** Whether it is in the offline store, and so outlives the page. */
+  readonly stored: boolean;
+  /** Why the last attempt failed. Any code but `unavailable` and `token` is a refusal, which is retried only rarely. */
+  readonly error: ClientError | undefined;
+}

@@ -1,0 +1,156 @@
+/**
+ * Keeps a user's files in IndexedDB: those that wait for a peer, and copies of those that a peer has.
+ *
+ * Invariants
+ *
+ * 1. A file's content has one row in `blobs`, and the same key is in either `unsent` or `kept`.
+ * 2. Only copies are removed to make space.
+ */
+import { openDB, rtop } from "lib0/indexeddb";
+import { KEPT_BYTES_MAX, KEPT_FILES_MAX } from "./limits.ts";
+import { inTurn, privateDatabase } from "../document/offline-copy.ts";
+
+/** Its key is its id, which is random, and so identifies it under any name of its document. */
+export interface UnsentFile {
+  readonly name: string;
+  readonly id: string;
+  readonly filename: string;
+  readonly bytes: number;
+  readonly addedAt: number;
+  /** Some Yjs client ids of the document, which tell it from other documents of that name. */
+  readonly writers: readonly number[];
+  /** The application had that document when it added the file. Otherwise the ids may be from an outdated offline copy. */
+  readonly isCertain?: boolean;
+  /** The writers of an earlier document of the name, which the device had deleted without a peer's confirmation. */
+  readonly replaced?: readonly number[];
+}
+
+export interface Content {
+  readonly blob: Blob;
+  /** Undefined until a peer has the file. */
+  readonly etag: string | undefined;
+}
+
+interface KeptFile {
+  readonly key: string;
+  readonly name: string;
+  readonly etag: string | undefined;
+  readonly bytes: number;
+  readonly shownAt: number;
+}
+
+type Stores = Record<(typeof STORES)[number], IDBObjectStore>;
+
+const STORES = ["blobs", "unsent", "kept"] as const;
+
+/** Every method rejects if storage fails, and then changes nothing. */
+export class FileStore {
+  readonly #name: string;
+  #database: Promise<IDBDatabase> | undefined;
+  #isClosed = false;
+
+  constructor(namespace: string) {
+    this.#name = privateDatabase(namespace, "files");
+  }
+
+  listUnsent(): Promise<UnsentFile[]> {
+    return this.#run("readonly", ({ unsent }) => rtop(unsent.getAll()) as Promise<UnsentFile[]>);
+  }
+
+  async addUnsent(file: UnsentFile, blob: Blob): Promise<void> {
+    const add = ({ blobs, unsent }: Stores): void => {
+      blobs.put(blob, file.id);
+      unsent.put(file, file.id);
+    };
+    try {
+      await this.#run("readwrite", add);
+    } catch {
+      await this.removeKept(() => true);
+      await this.#run("readwrite", add);
+    }
+  }
+
+  /** Does nothing if another tab has sent or discarded the file. */
+  updateUnsent(file: UnsentFile): Promise<void> {
+    return this.#run("readwrite", async ({ unsent }) => {
+      if (await rtop(unsent.get(file.id))) unsent.put(file, file.id);
+    });
+  }
+
+  read(key: string): Promise<Content | undefined> {
+    return this.#run("readonly", async ({ blobs, kept }) => {
+      const [blob, file] = (await Promise.all([rtop(blobs.get(key)), rtop(kept.get(key))])) as [Blob?, KeptFile?];
+      return blob && { blob, etag: file?.etag };
+    });
+  }
+
+  /** Keeps a copy of a file that a peer has, as the most recently shown one. */
+  keep(key: string, name: string, { blob, etag }: Content): Promise<void> {
+    return this.#run("readwrite", async (stores) => {
+      const { blobs, unsent, kept } = stores;
+      const [wasUnsent, all] = (await Promise.all([rtop(unsent.get(key)), rtop(kept.getAll())])) as [
+        unknown,
+        KeptFile[],
+      ];
+      if (!wasUnsent && !all.some((file) => file.key === key && file.etag === etag)) blobs.put(blob, key);
+      unsent.delete(key);
+      kept.put({ key, name, etag, bytes: blob.size, shownAt: Date.now() } satisfies KeptFile, key);
+      let bytes = blob.size;
+      const others = all.filter((file) => file.key !== key).sort((a, b) => b.shownAt - a.shownAt);
+      for (const [index, file] of others.entries())
+        if ((bytes += file.bytes) > KEPT_BYTES_MAX || index + 1 >= KEPT_FILES_MAX) remove(stores, file.key);
+    });
+  }
+
+  remove(key: string): Promise<void> {
+    return this.#run("readwrite", (stores) => remove(stores, key));
+  }
+
+  removeKept(matches: (file: KeptFile) => boolean): Promise<void> {
+    return this.#run("readwrite", async (stores) => {
+      for (const file of (await rtop(stores.kept.getAll())) as KeptFile[]) if (matches(file)) remove(stores, file.key);
+    });
+  }
+
+  /** Calls that were made earlier still finish, because a database closes only after its transactions. */
+  close(): void {
+    this.#isClosed = true;
+    this.#database?.then((database) => database.close()).catch(() => {});
+  }
+
+  async #run<Result>(mode: "readonly" | "readwrite", task: (stores: Stores) => Result): Promise<Awaited<Result>> {
+    // A database that was opened now would outlive a logout.
+    if (this.#isClosed) throw new Error("the client is closed");
+    const transaction = (await (this.#database ??= this.#open())).transaction(STORES, mode, { durability: "strict" });
+    const done = new Promise((oncomplete, onabort) => Object.assign(transaction, { oncomplete, onabort }));
+    const stores = Object.fromEntries(STORES.map((name) => [name, transaction.objectStore(name)])) as Stores;
+    const attempt = async (): Promise<Awaited<Result>> => {
+      try {
+        return await task(stores);
+      } catch (error) {
+        transaction.abort();
+        throw error;
+      }
+    };
+    return (await Promise.all([attempt(), done]))[0];
+  }
+
+  async #open(): Promise<IDBDatabase> {
+    const create = (database: IDBDatabase): void => STORES.forEach((name) => database.createObjectStore(name));
+    try {
+      const database = (await inTurn(this.#name, () => openDB(this.#name, create))) as IDBDatabase;
+      database.onclose = database.onversionchange = () => {
+        database.close();
+        this.#database = undefined;
+      };
+      return database;
+    } catch (error) {
+      this.#database = undefined;
+      throw error;
+    }
+  }
+}
+
+function remove(stores: Stores, key: string): void {
+  for (const name of STORES) stores[name].delete(key);
+}

@@ -1,0 +1,179 @@
+/** `@yarrow/client`: a client for web pages and Node.js, with failover, offline copies and a saved state. */
+import type * as Y from "yjs";
+import type {
+  Client,
+  ClientDocument,
+  ClientOptions,
+  DocumentList,
+  ListState,
+  OpenOptions,
+  Rename,
+} from "./base/api.ts";
+import { OpenDocument } from "./document/document.ts";
+import type { HandOver } from "./document/document.ts";
+import { LiveList } from "./list.ts";
+import { deleteCopies, namespaceOf } from "./document/offline-copy.ts";
+import { Peers } from "./net/peers.ts";
+import { Emitter, clientError, stateError } from "./base/store.ts";
+import { openChannel } from "./document/tabs.ts";
+import type { TabSync } from "./document/tabs.ts";
+import { Token } from "./net/token.ts";
+import type { SharedToken } from "./net/token.ts";
+
+export type * from "./base/api.ts";
+
+/** Creates a client. It connects when a document or list is opened, and reports problems in their states. */
+export function connect(options: ClientOptions): Client {
+  return new PeerClient(options);
+}
+
+/** A message to the user's other tabs. Earlier releases send no id, and other forms for a deletion or rename. */
+type TabMessage = "logout" | readonly [name: string, news: TabNews | string | number, id?: string];
+
+interface TabNews extends TabSync {
+  readonly renamedTo?: string;
+  readonly isDeleted?: true;
+  readonly handOver?: HandOver;
+}
+
+/** The global object is an event target in pages and workers, but not in Node.js. */
+const page = globalThis as Partial<EventTarget>;
+
+class PeerClient extends Emitter implements Client {
+  // `extras.ts` reads these three fields.
+  declare readonly peers: Peers;
+  declare readonly token: ClientOptions["token"];
+  /** The prefix of the names of this user's offline copies. */
+  declare readonly offline: string | undefined;
+  readonly #tabs: InstanceType<typeof BroadcastChannel> | undefined;
+  readonly sharedToken: SharedToken = {};
+  readonly #documents = new Set<OpenDocument>();
+  /** A name can have several documents until the peer has said what became of each. The latest comes last. */
+  readonly #named = new Map<string, OpenDocument[]>();
+  readonly #lists = new Set<LiveList>();
+  #isClosed = false;
+
+  constructor({ peers, token, offline }: ClientOptions) {
+    super();
+    this.peers = new Peers(peers);
+    this.token = token;
+    page.addEventListener?.("online", this.#wake);
+    if (!offline) return;
+    this.offline = namespaceOf(offline);
+    this.#tabs = openChannel(this.offline);
+    if (!this.#tabs) return;
+    this.#tabs.onmessage = ({ data }) => this.#receive(data as TabMessage);
+    // In Node.js, the channel would keep the process alive.
+    (this.#tabs as { unref?: () => void }).unref?.();
+  }
+
+  open(name: string, options?: OpenOptions): ClientDocument {
+    this.#assertOpen();
+    const doc = options?.doc;
+    const found = doc ? OpenDocument.find(doc, name, this) : this.#named.get(name)?.findLast((open) => !open.isHidden);
+    const document = found ?? this.#create(name, undefined, doc);
+    document.users++;
+    return document;
+  }
+
+  list(prefix = "", listener?: (state: ListState) => void): DocumentList {
+    this.#assertOpen();
+    const list = new LiveList(prefix, this.peers, new Token(this.token, { prefix }), this.offline);
+    this.#lists.add(list);
+    list.on("closed", () => this.#lists.delete(list));
+    if (listener) list.subscribe(listener);
+    return list;
+  }
+
+  /** For collections. Calls `opened` with each document, now and until the returned function is called. */
+  watch(opened: (document: OpenDocument) => void): () => void {
+    this.#assertOpen();
+    this.#documents.forEach(opened);
+    return this.on("opened", opened);
+  }
+
+  logout(): Promise<void> {
+    this.close();
+    if (this.offline) {
+      // Use a new channel, because the client may have been closed earlier.
+      const tabs = openChannel(this.offline);
+      // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a BroadcastChannel has no target origin
+      tabs?.postMessage("logout");
+      tabs?.close();
+    }
+    return this.#clear();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    page.removeEventListener?.("online", this.#wake);
+    this.#documents.forEach((document) => document.end());
+    this.#tabs?.close();
+    this.#lists.forEach((list) => list.close());
+    this.emit("closed");
+  }
+
+  #create(name: string, displacedId?: string, doc?: Y.Doc): OpenDocument {
+    const document = new OpenDocument(name, this, displacedId, doc);
+    const post = (about: string, news: TabNews): void => {
+      // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a BroadcastChannel has no target origin
+      if (this.#documents.has(document)) this.#tabs?.postMessage([about, news, document.id]);
+    };
+    const remember = (): unknown =>
+      this.#named.set(document.name, [...(this.#named.get(document.name) ?? []), document]);
+    const forget = (known: string): void => {
+      const others = this.#named.get(known)!.filter((other) => other !== document);
+      if (others.length) this.#named.set(known, others);
+      else this.#named.delete(known);
+    };
+    this.#documents.add(document);
+    remember();
+    this.emit("opened", document);
+    document.on("local", () => this.#lists.forEach((list) => list.add(document.name)));
+    document.on("tabs", (news: TabNews) => post(document.name, news));
+    document.on("displaced", (id: string) => {
+      if (![...this.#documents].some((other) => other.id === id)) this.#create(document.name, id);
+    });
+    document.on("renamed", ({ from }: Rename) => {
+      forget(from);
+      remember();
+    });
+    document.on("closed", (isDeleted) => {
+      if (isDeleted) post(document.name, { isDeleted, handOver: document.handOver });
+      forget(document.name);
+      this.#documents.delete(document);
+    });
+    return document;
+  }
+
+  /** Every tab does this after closing its documents, because it may have created a copy since another tab looked. */
+  async #clear(): Promise<void> {
+    try {
+      if (this.offline) await deleteCopies(this.offline);
+    } finally {
+      this.emit("logout");
+    }
+  }
+
+  #receive(message: TabMessage): void {
+    if (message === "logout") {
+      this.close();
+      return void this.#clear();
+    }
+    const [name, news, id] = message;
+    const document = this.#named.get(name)?.findLast((open) => (id ? open.id === id : !open.isDisplaced));
+    if (!document || typeof news !== "object") return;
+    if (news.renamedTo) return document.followTab(news.renamedTo);
+    if (!news.isDeleted) return document.receiveFromTab?.(news);
+    document.handOver = news.handOver;
+    document.end(stateError("deleted"));
+  }
+
+  #assertOpen(): void {
+    if (this.#isClosed) throw clientError("closed", "the client is closed");
+  }
+
+  readonly #wake = (): void => {
+    this.#documents.forEach((document) => document.wake());
+  };
+}

@@ -1,0 +1,139 @@
+/** A live list of documents: reads the list once, then long-polls the change feed. */
+import type { ClientError, DocumentList, ListState, ListedDocument } from "./base/api.ts";
+import { PAUSE_MS, POLL_MS, RESPONSE_MS, SHORT_POLL_MS_MAX } from "./wire/limits.ts";
+import { longPoll } from "./net/long-poll.ts";
+import { listCopies } from "./document/offline-copy.ts";
+import { backoffMs, request } from "./net/peers.ts";
+import type { Peers } from "./net/peers.ts";
+import { Store } from "./base/store.ts";
+import type { Token } from "./net/token.ts";
+
+interface Page {
+  readonly documents: readonly Required<ListedDocument>[];
+  readonly next: string | null;
+}
+
+/** A line of the change feed. The last line has only a cursor. */
+interface Line {
+  readonly cursor: string;
+  readonly kind?: "update" | "delete";
+  readonly name: string;
+  readonly at: string;
+}
+
+export class LiveList extends Store<ListState> implements DocumentList {
+  readonly #prefix: string;
+  readonly #peers: Peers;
+  readonly #token: Token;
+  readonly #abort = new AbortController();
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #documents = new Map<string, ListedDocument>();
+  #index: number;
+  #failures = 0;
+  /** Consecutive peers that have rejected the request. */
+  #rejections = 0;
+
+  constructor(prefix: string, peers: Peers, token: Token, namespace: string | undefined) {
+    super({ connection: peers.error ? "refused" : "connecting", documents: [], error: peers.error });
+    this.#prefix = prefix;
+    this.#peers = peers;
+    this.#token = token;
+    this.#index = peers.current;
+    if (!peers.error) this.#start();
+    if (!namespace) return;
+    // If a peer answers first, its list replaces this map.
+    const documents = this.#documents;
+    void listCopies(namespace + prefix).then((keys) => {
+      for (const key of keys) {
+        const name = key.slice(namespace.length);
+        documents.set(name, { name });
+      }
+      this.#publish();
+    });
+  }
+
+  /** Lists a document that has been created here, because no peer may be reachable to report it. */
+  add(name: string): void {
+    if (this.#documents.has(name) || !name.startsWith(this.#prefix)) return;
+    this.#documents.set(name, { name });
+    this.#publish();
+  }
+
+  close(): void {
+    this.#abort.abort();
+    clearTimeout(this.#timer);
+    this.emit("closed");
+    this.set({ connection: "closed" });
+  }
+
+  #start(): void {
+    this.#follow().catch((error: ClientError) => {
+      if (this.#abort.signal.aborted) return;
+      const { length } = this.#peers.urls;
+      const isDenied = error.code === "denied";
+      const hadOldToken = isDenied && this.#token.discard();
+      if (!hadOldToken) this.#index = (this.#index + 1) % length;
+      // Another peer may host the space or serve the HTTP API.
+      this.#rejections = error.code === "invalid" ? this.#rejections + 1 : 0;
+      const isRefused = isDenied ? !hadOldToken : this.#rejections >= length;
+      // A refusal may pass too, so only the delay differs.
+      const failures = this.#failures++;
+      this.#timer = setTimeout(
+        () => this.#start(),
+        Math.random() * backoffMs(isRefused ? (failures + 1) * length : failures, length),
+      );
+      this.set({ connection: isRefused ? "refused" : failures < length ? "connecting" : "offline", error });
+    });
+  }
+
+  /** Runs until a request fails. A cursor is valid only on the peer that issued it, so every run starts afresh. */
+  async #follow(): Promise<void> {
+    // Take the cursor first, so that the feed repeats every change that happens while the pages are read.
+    let lines = await this.#get<Line>("changes", { updates: false, waitMs: 0 });
+    const documents = new Map<string, ListedDocument>();
+    let page: Page | undefined;
+    do {
+      [page] = await this.#get<Page>("documents", page ? { after: page.next } : {});
+      for (const { name, changedAt } of page!.documents) documents.set(name, { name, changedAt });
+    } while (page!.next);
+    this.#documents = documents;
+    let waitMs = POLL_MS;
+    while (!this.#abort.signal.aborted) {
+      for (const { kind, name, at } of lines) {
+        if (kind === "delete") documents.delete(name);
+        // Peers of release 0.1.0 do not filter the feed.
+        else if (kind && name.startsWith(this.#prefix)) documents.set(name, { name, changedAt: at });
+      }
+
+      if (this.state.connection !== "connected" || lines.length > 1)
+        this.#publish({ connection: "connected", error: undefined });
+      await new Promise((resolve) => setTimeout(resolve, waitMs || lines.length > 1 ? PAUSE_MS : SHORT_POLL_MS_MAX));
+      lines = await longPoll(this.#peers.urls[this.#index]!, (mayHold) => {
+        waitMs = mayHold ? POLL_MS : 0;
+        return this.#get<Line>("changes", { updates: false, waitMs, since: lines.at(-1)!.cursor }, waitMs);
+      });
+      this.#failures = this.#rejections = 0;
+    }
+  }
+
+  #publish(changes?: Partial<ListState>): void {
+    this.set({
+      ...changes,
+      documents: Object.freeze([...this.#documents.values()].sort((a, b) => (a.name < b.name ? -1 : 1))),
+    });
+  }
+
+  /** Returns the JSON lines of a response. */
+  async #get<Result>(route: string, query: object, waitMs = 0): Promise<Result[]> {
+    const { urls } = this.#peers;
+    const token = await this.#token.get();
+    const timeout = AbortSignal.timeout(waitMs + RESPONSE_MS * (1 + Math.floor(this.#failures / urls.length)));
+    const text = await request(
+      `${urls[this.#index]}/${route}`,
+      token,
+      { ...query, prefix: this.#prefix },
+      { signal: AbortSignal.any([this.#abort.signal, timeout]) },
+    );
+    return text.match(/[^\n]+/g)!.map((line) => JSON.parse(line) as Result);
+  }
+}

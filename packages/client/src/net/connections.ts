@@ -1,0 +1,229 @@
+/**
+ * A client's connections: one per peer, shared by all documents. Each document gets a channel, which looks like a
+ * WebSocket to its provider. A connection uses a WebSocket if it can, and otherwise HTTP requests.
+ *
+ * Invariants
+ *
+ * 1. A connection never reopens a channel. It reports the close, and the document's `Failover` decides what follows.
+ * 2. A connection ends with its last channel, so a client with nothing open holds no socket.
+ */
+import { CLOSE_REOPEN } from "../wire/codes.ts";
+import { HttpTransport } from "./http-transport.ts";
+import type { Transport } from "./http-transport.ts";
+import { FALLBACK_MS, REDIAL_MS, UPGRADE_MS, UPGRADE_MS_MAX } from "../wire/limits.ts";
+import {
+  ACK,
+  CHANNELS_MAX,
+  CHANNELS_SUBPROTOCOL,
+  CLOSE,
+  HEADER_BYTES,
+  MESSAGE,
+  Multiplexer,
+  OPEN,
+  concat,
+} from "../wire/multiplexer.ts";
+
+const SESSION_SUBPROTOCOL = "yarrow.v1";
+
+/** The part of the WebSocket interface that y-websocket uses. */
+export interface Channel {
+  /** Undefined for a real WebSocket, which is used with a peer that accepts no channels. */
+  readonly connection?: Connection;
+  readonly OPEN: number;
+  readyState: number;
+  onopen?: (() => void) | null;
+  onmessage?: ((event: { data: ArrayBuffer }) => void) | null;
+  onclose?: ((event: { code: number; reason?: string }) => void) | null;
+  send(message: Uint8Array): void;
+  close(): void;
+}
+
+export class Connections {
+  /** When a peer may next be dialled. Many documents that retry at random times would otherwise dial it all the time. */
+  readonly dialAt = new Map<string, number>();
+  /** Until when a peer is assumed to accept no channels. It may be upgraded later. */
+  readonly #unsharedUntil = new Map<string, number>();
+  readonly #latest = new Map<string, Connection>();
+
+  /** Opens a channel. Documents with different values of `space` do not share a connection. */
+  open(peer: string, name: string, token: string | undefined, space = ""): Channel {
+    const path = encodeURIComponent(name);
+    const now = performance.now();
+    if (now < this.#unsharedUntil.get(peer)!) return openWebSocket(`${peer}/${path}?client=yarrow`, token);
+    let connection = this.#latest.get(`${peer} ${space}`);
+    if (!connection || connection.isRetired) {
+      // The URL names the first document, by which a router finds its space. A bad name must not stop the others.
+      const url = `${peer}/${/^[^.].{0,767}$/.test(path) ? path : "-"}?client=yarrow`;
+      connection = new Connection(url, Math.max(this.dialAt.get(peer) ?? 0, now) - now, (code) => {
+        if (code === CLOSE_REOPEN) this.#unsharedUntil.set(peer, performance.now() + UPGRADE_MS_MAX);
+        else this.dialAt.set(peer, performance.now() + REDIAL_MS);
+      });
+      this.#latest.set(`${peer} ${space}`, connection);
+    }
+    return connection.open(name, token);
+  }
+}
+
+export class Connection {
+  transport: "websocket" | "http" | undefined;
+  /** Counts received frames that show a transfer in progress. A document that waits behind it is not being ignored. */
+  progress = 0;
+  /** Set when the connection has ended, is full or may be dead. New channels then get a new one. */
+  isRetired = false;
+  readonly #url: string;
+  readonly #failed: (code: number) => void;
+  readonly #channels = new Map<number, [channel: Channel, request: Uint8Array, ...parts: Uint8Array[]]>();
+  #lastId = 0;
+  #multiplexer: Multiplexer | undefined;
+  #webSocket: WebSocket | undefined;
+  #http: Transport | undefined;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #upgrades = 0;
+
+  /** Connects after `delayMs`. `failed` is called if that fails, with the code that the channels are closed with. */
+  constructor(url: string, delayMs: number, failed: (code: number) => void) {
+    this.#url = url;
+    this.#failed = failed;
+    this.#after(delayMs, () => this.#dial());
+  }
+
+  open(name: string, token: string | undefined): Channel {
+    const id = ++this.#lastId;
+    const request = new TextEncoder().encode(JSON.stringify([name, token ?? ""]));
+    const channel: Channel = {
+      connection: this,
+      OPEN: 1,
+      readyState: 0,
+      send: (message) => channel.readyState === 1 && this.#multiplexer!.send(id, MESSAGE, message),
+      close: () => {
+        channel.readyState = 3;
+        if (!this.#channels.delete(id)) return;
+        this.#multiplexer?.close(id);
+        if (!this.#channels.size) this.#end();
+      },
+    };
+    if (this.#channels.set(id, [channel, request]).size === CHANNELS_MAX) this.isRetired = true;
+    this.#multiplexer?.send(id, OPEN, request);
+    return channel;
+  }
+
+  /** Tries a WebSocket, and then HTTP too. While HTTP is in use, it tries again at growing intervals. */
+  #dial(): void {
+    this.#closeWebSocket();
+    if (this.#http) this.#dialLater();
+    else this.#after(FALLBACK_MS, () => this.#fallBack());
+    try {
+      // A peer of an earlier release selects the first subprotocol.
+      const webSocket = (this.#webSocket = new WebSocket(this.#url, [SESSION_SUBPROTOCOL, CHANNELS_SUBPROTOCOL]));
+      webSocket.binaryType = "arraybuffer";
+      webSocket.onopen = () => webSocket.protocol === CHANNELS_SUBPROTOCOL || this.#end(CLOSE_REOPEN);
+      webSocket.onmessage = ({ data }) => this.#receive("websocket", webSocket, data as ArrayBuffer);
+      // Some runtimes report a failed handshake only as an error.
+      webSocket.onerror = webSocket.onclose = () => {
+        this.#closeWebSocket();
+        if (this.transport === "websocket") this.#end(1006);
+        else this.#fallBack();
+      };
+    } catch {
+      // For example, an https page may not open a ws: URL.
+      this.#fallBack();
+    }
+  }
+
+  #dialLater(): void {
+    this.#after(Math.min(UPGRADE_MS * 2 ** this.#upgrades++, UPGRADE_MS_MAX), () => this.#dial());
+  }
+
+  #fallBack(): void {
+    if (this.#http) return;
+    this.#dialLater();
+    this.#http = new HttpTransport(
+      this.#url,
+      (data) => this.#receive("http", this.#http!, data),
+      (reason) => {
+        this.#http = undefined;
+        // A slow WebSocket may still open. Its documents decide how long to wait for it.
+        if (this.transport || !this.#webSocket) this.#end(1006, reason);
+      },
+    );
+  }
+
+  #receive(kind: "websocket" | "http", transport: Transport, data: ArrayBuffer): void {
+    if (this.transport === kind) return void (this.#multiplexer!.receive(new Uint8Array(data)) || this.#end(1006));
+    // The peer begins with an empty frame. Only that shows that a proxy passes data, and did not answer by itself.
+    if (data.byteLength !== HEADER_BYTES) return this.#end(1006);
+    if (kind === "websocket") {
+      this.#http?.close();
+      // The documents reopen their channels before this check.
+      this.#after(REDIAL_MS, () => this.#channels.size || this.#end());
+      if (this.transport) this.#closeChannels(CLOSE_REOPEN);
+    }
+    this.transport = kind;
+    this.#multiplexer = new Multiplexer(
+      (bytes) => transport.send(bytes),
+      // A listener that throws must not cost other documents the rest of the batch.
+      (...frame) => queueMicrotask(() => this.#handle(...frame)),
+    );
+    for (const [id, [, request]] of this.#channels) this.#multiplexer.send(id, OPEN, request);
+  }
+
+  #handle(id: number, kind: number, payload: Uint8Array): void {
+    // Edits and awareness do not count, because the peer may serve one document while another one hangs.
+    if (kind !== MESSAGE || (payload[0] === 0 && payload[1] !== 2)) this.progress++;
+    const entry = this.#channels.get(id);
+    if (!entry || kind === ACK) return;
+    const [channel] = entry;
+    if (kind === OPEN) {
+      channel.readyState = 1;
+      channel.onopen?.();
+    } else if (kind === CLOSE) {
+      const [code, reason] = JSON.parse(new TextDecoder().decode(payload)) as [number, string];
+      channel.close();
+      channel.onclose?.({ code, reason });
+    } else {
+      entry.push(payload);
+      if (kind === MESSAGE) channel.onmessage?.({ data: concat(entry.splice(2) as Uint8Array[]).buffer });
+    }
+  }
+
+  /** Without a code, the last channel has been closed. */
+  #end(code?: number, reason = ""): void {
+    this.isRetired = true;
+    clearTimeout(this.#timer);
+    this.#closeWebSocket();
+    this.#http?.close();
+    if (code && !this.transport) this.#failed(code);
+    this.#closeChannels(code!, reason);
+  }
+
+  #closeChannels(code: number, reason = ""): void {
+    const entries = [...this.#channels.values()];
+    this.#channels.clear();
+    for (const [channel] of entries) {
+      channel.readyState = 3;
+      channel.onclose?.({ code, reason });
+    }
+  }
+
+  #closeWebSocket(): void {
+    const webSocket = this.#webSocket;
+    if (!webSocket) return;
+    this.#webSocket = undefined;
+    webSocket.onopen = webSocket.onmessage = webSocket.onerror = webSocket.onclose = () => {};
+    webSocket.close();
+  }
+
+  #after(delayMs: number, action: () => unknown): void {
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(action, delayMs);
+  }
+}
+
+/** Opens a WebSocket for one document. The token is in the URL only if a subprotocol may not hold its characters. */
+function openWebSocket(url: string, token: string | undefined): Channel {
+  const fits = !token || /^[\w.~+|-]+$/.test(token);
+  return new WebSocket(
+    fits ? url : `${url}&token=${encodeURIComponent(token)}`,
+    fits && token ? [SESSION_SUBPROTOCOL, `token.${token}`] : [],
+  ) as unknown as Channel;
+}

@@ -1,0 +1,5 @@
+/** `@yarrow/client/wire`: the formats and limits that the peer shares with the client. It is not for applications. */
+export * from "./wire/codes.ts";
+export * from "./wire/collection-limits.ts";
+export * from "./wire/collection-protocol.ts";
+export * from "./wire/multiplexer.ts";
