@@ -1,0 +1,2 @@
+/** `@yarrow/core/client/files` is another name for this module. */
+export * from "@yarrow/client/files";
