@@ -12,10 +12,12 @@ import type {
 import { OpenDocument } from "./document/document.ts";
 import type { HandOver } from "./document/document.ts";
 import { LiveList } from "./list.ts";
-import { deleteCopies, namespaceOf } from "./document/offline-copy.ts";
+import { deleteDatabases, namespaceOf } from "./storage/database.ts";
 import { Peers } from "./net/peers.ts";
 import { Emitter, clientError, stateError } from "./base/store.ts";
-import { openChannel } from "./document/tabs.ts";
+import { openChannel } from "./storage/tabs.ts";
+import type { TabChannel } from "./storage/tabs.ts";
+import type { ClientInternals } from "./document/internals.ts";
 import type { TabSync } from "./document/tabs.ts";
 import { Token } from "./net/token.ts";
 import type { SharedToken } from "./net/token.ts";
@@ -39,19 +41,18 @@ interface TabNews extends TabSync {
 /** The global object is an event target in pages and workers, but not in Node.js. */
 const page = globalThis as Partial<EventTarget>;
 
-class PeerClient extends Emitter implements Client {
-  // `extras.ts` reads these three fields.
+class PeerClient extends Emitter implements ClientInternals {
   declare readonly peers: Peers;
   declare readonly token: ClientOptions["token"];
-  /** The prefix of the names of this user's offline copies. */
   declare readonly offline: string | undefined;
-  readonly #tabs: InstanceType<typeof BroadcastChannel> | undefined;
+  readonly #tabs: TabChannel<TabMessage> | undefined;
   readonly sharedToken: SharedToken = {};
   readonly #documents = new Set<OpenDocument>();
   /** A name can have several documents until the peer has said what became of each. The latest comes last. */
   readonly #named = new Map<string, OpenDocument[]>();
   readonly #lists = new Set<LiveList>();
-  #isClosed = false;
+  readonly #shared = new Map<string, unknown>();
+  isClosed = false;
 
   constructor({ peers, token, offline }: ClientOptions) {
     super();
@@ -60,11 +61,7 @@ class PeerClient extends Emitter implements Client {
     page.addEventListener?.("online", this.#wake);
     if (!offline) return;
     this.offline = namespaceOf(offline);
-    this.#tabs = openChannel(this.offline);
-    if (!this.#tabs) return;
-    this.#tabs.onmessage = ({ data }) => this.#receive(data as TabMessage);
-    // In Node.js, the channel would keep the process alive.
-    (this.#tabs as { unref?: () => void }).unref?.();
+    this.#tabs = openChannel(this.offline, (message: TabMessage) => this.#receive(message));
   }
 
   open(name: string, options?: OpenOptions): ClientDocument {
@@ -85,7 +82,11 @@ class PeerClient extends Emitter implements Client {
     return list;
   }
 
-  /** For collections. Calls `opened` with each document, now and until the returned function is called. */
+  shared<Value>(key: string, create: () => Value): Value {
+    if (!this.#shared.has(key)) this.#shared.set(key, create());
+    return this.#shared.get(key) as Value;
+  }
+
   watch(opened: (document: OpenDocument) => void): () => void {
     this.#assertOpen();
     this.#documents.forEach(opened);
@@ -97,15 +98,14 @@ class PeerClient extends Emitter implements Client {
     if (this.offline) {
       // Use a new channel, because the client may have been closed earlier.
       const tabs = openChannel(this.offline);
-      // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a BroadcastChannel has no target origin
-      tabs?.postMessage("logout");
-      tabs?.close();
+      tabs.post("logout");
+      tabs.close();
     }
     return this.#clear();
   }
 
   close(): void {
-    this.#isClosed = true;
+    this.isClosed = true;
     page.removeEventListener?.("online", this.#wake);
     this.#documents.forEach((document) => document.end());
     this.#tabs?.close();
@@ -116,8 +116,7 @@ class PeerClient extends Emitter implements Client {
   #create(name: string, displacedId?: string, doc?: Y.Doc): OpenDocument {
     const document = new OpenDocument(name, this, displacedId, doc);
     const post = (about: string, news: TabNews): void => {
-      // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a BroadcastChannel has no target origin
-      if (this.#documents.has(document)) this.#tabs?.postMessage([about, news, document.id]);
+      if (this.#documents.has(document)) this.#tabs?.post([about, news, document.id]);
     };
     const remember = (): unknown =>
       this.#named.set(document.name, [...(this.#named.get(document.name) ?? []), document]);
@@ -149,7 +148,7 @@ class PeerClient extends Emitter implements Client {
   /** Every tab does this after closing its documents, because it may have created a copy since another tab looked. */
   async #clear(): Promise<void> {
     try {
-      if (this.offline) await deleteCopies(this.offline);
+      if (this.offline) await deleteDatabases(this.offline);
     } finally {
       this.emit("logout");
     }
@@ -170,7 +169,7 @@ class PeerClient extends Emitter implements Client {
   }
 
   #assertOpen(): void {
-    if (this.#isClosed) throw clientError("closed", "the client is closed");
+    if (this.isClosed) throw clientError("closed", "the client is closed");
   }
 
   readonly #wake = (): void => {

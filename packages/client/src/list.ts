@@ -2,8 +2,8 @@
 import type { ClientError, DocumentList, ListState, ListedDocument } from "./base/api.ts";
 import { PAUSE_MS, POLL_MS, RESPONSE_MS, SHORT_POLL_MS_MAX } from "./wire/limits.ts";
 import { longPoll } from "./net/long-poll.ts";
-import { listCopies } from "./document/offline-copy.ts";
-import { backoffMs, request } from "./net/peers.ts";
+import { listCopies } from "./storage/database.ts";
+import { Requester, notFromPeer } from "./net/requester.ts";
 import type { Peers } from "./net/peers.ts";
 import { Store } from "./base/store.ts";
 import type { Token } from "./net/token.ts";
@@ -23,22 +23,15 @@ interface Line {
 
 export class LiveList extends Store<ListState> implements DocumentList {
   readonly #prefix: string;
-  readonly #peers: Peers;
-  readonly #token: Token;
+  readonly #requester: Requester;
   readonly #abort = new AbortController();
   #timer: ReturnType<typeof setTimeout> | undefined;
   #documents = new Map<string, ListedDocument>();
-  #index: number;
-  #failures = 0;
-  /** Consecutive peers that have rejected the request. */
-  #rejections = 0;
 
   constructor(prefix: string, peers: Peers, token: Token, namespace: string | undefined) {
     super({ connection: peers.error ? "refused" : "connecting", documents: [], error: peers.error });
     this.#prefix = prefix;
-    this.#peers = peers;
-    this.#token = token;
-    this.#index = peers.current;
+    this.#requester = new Requester(peers, token, RESPONSE_MS, this.#abort.signal);
     if (!peers.error) this.#start();
     if (!namespace) return;
     // If a peer answers first, its list replaces this map.
@@ -69,20 +62,9 @@ export class LiveList extends Store<ListState> implements DocumentList {
   #start(): void {
     this.#follow().catch((error: ClientError) => {
       if (this.#abort.signal.aborted) return;
-      const { length } = this.#peers.urls;
-      const isDenied = error.code === "denied";
-      const hadOldToken = isDenied && this.#token.discard();
-      if (!hadOldToken) this.#index = (this.#index + 1) % length;
-      // Another peer may host the space or serve the HTTP API.
-      this.#rejections = error.code === "invalid" ? this.#rejections + 1 : 0;
-      const isRefused = isDenied ? !hadOldToken : this.#rejections >= length;
-      // A refusal may pass too, so only the delay differs.
-      const failures = this.#failures++;
-      this.#timer = setTimeout(
-        () => this.#start(),
-        Math.random() * backoffMs(isRefused ? (failures + 1) * length : failures, length),
-      );
-      this.set({ connection: isRefused ? "refused" : failures < length ? "connecting" : "offline", error });
+      const { delayMs, ...state } = this.#requester.failed(error);
+      this.#timer = setTimeout(() => this.#start(), delayMs);
+      this.set(state);
     });
   }
 
@@ -108,11 +90,11 @@ export class LiveList extends Store<ListState> implements DocumentList {
       if (this.state.connection !== "connected" || lines.length > 1)
         this.#publish({ connection: "connected", error: undefined });
       await new Promise((resolve) => setTimeout(resolve, waitMs || lines.length > 1 ? PAUSE_MS : SHORT_POLL_MS_MAX));
-      lines = await longPoll(this.#peers.urls[this.#index]!, (mayHold) => {
+      lines = await longPoll(this.#requester.url, (mayHold) => {
         waitMs = mayHold ? POLL_MS : 0;
         return this.#get<Line>("changes", { updates: false, waitMs, since: lines.at(-1)!.cursor }, waitMs);
       });
-      this.#failures = this.#rejections = 0;
+      this.#requester.succeeded();
     }
   }
 
@@ -125,15 +107,13 @@ export class LiveList extends Store<ListState> implements DocumentList {
 
   /** Returns the JSON lines of a response. */
   async #get<Result>(route: string, query: object, waitMs = 0): Promise<Result[]> {
-    const { urls } = this.#peers;
-    const token = await this.#token.get();
-    const timeout = AbortSignal.timeout(waitMs + RESPONSE_MS * (1 + Math.floor(this.#failures / urls.length)));
-    const text = await request(
-      `${urls[this.#index]}/${route}`,
-      token,
-      { ...query, prefix: this.#prefix },
-      { signal: AbortSignal.any([this.#abort.signal, timeout]) },
-    );
-    return text.match(/[^\n]+/g)!.map((line) => JSON.parse(line) as Result);
+    const lines: Result[] = [];
+    for await (const line of this.#requester.lines<Result>(route, {
+      query: { ...query, prefix: this.#prefix },
+      waitMs,
+    }))
+      lines.push(line);
+    if (!lines.length) throw notFromPeer(this.#requester.url);
+    return lines;
   }
 }

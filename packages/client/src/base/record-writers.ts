@@ -11,23 +11,26 @@ export interface RecordWriters {
   readonly replaced: readonly number[];
 }
 
+interface Sharing {
+  shared<Value>(key: string, create: () => Value): Value;
+}
+
 type Source = (name: string) => RecordWriters | undefined;
 
 /** The most client ids that a peer takes in a request. */
 const WRITERS_MAX = 16;
 
-const sources = new WeakMap<object, Set<Source>>();
+const sourcesOf = (client: Sharing): Set<Source> => client.shared("writers", () => new Set());
 
 /** Returns the function that removes the source. */
-export function addWriterSource(client: object, source: Source): () => void {
-  const all = sources.get(client) ?? new Set();
-  sources.set(client, all.add(source));
+export function addWriterSource(client: Sharing, source: Source): () => void {
+  const all = sourcesOf(client).add(source);
   return () => void all.delete(source);
 }
 
 /** Undefined unless an open collection of the client has the record. */
-export function recordWriters(client: object, name: string): RecordWriters | undefined {
-  return [...(sources.get(client) ?? [])].map((source) => source(name)).find((writers) => writers?.own.length);
+export function recordWriters(client: Sharing, name: string): RecordWriters | undefined {
+  return [...sourcesOf(client)].map((source) => source(name)).find((writers) => writers?.own.length);
 }
 
 /** Leaves out the ids that unrelated documents share: those of nested objects, and 0, which templates commonly use. */

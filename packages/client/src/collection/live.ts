@@ -10,7 +10,7 @@
  * 3. Any tab may send any edit, but only the tab that has made an edit stores or replaces it.
  */
 import * as Y from "yjs";
-import type { ClientError, ClientOptions } from "../base/api.ts";
+import type { ClientError } from "../base/api.ts";
 import type { Collection, CollectionState } from "./api.ts";
 import { DocumentBridge } from "./documents.ts";
 import { RECORDS_MAX, STORE_LOAD_MS } from "../wire/collection-limits.ts";
@@ -21,22 +21,14 @@ import type { StoredCollection } from "./store.ts";
 import { RecordSync } from "./sync.ts";
 import { EMPTY_UPDATE, ROOT, RecordTable, load, record, valueOf, writersOf } from "./table.ts";
 import type { Edit, Row } from "./table.ts";
-import type { OpenDocument } from "../document/document.ts";
+import type { ClientInternals } from "../document/internals.ts";
 import { newCopyId } from "../document/offline-copy.ts";
-import type { Peers } from "../net/peers.ts";
+import { openChannel } from "../storage/tabs.ts";
+import type { TabChannel } from "../storage/tabs.ts";
 import { addWriterSource, identifying } from "../base/record-writers.ts";
 import type { RecordWriters } from "../base/record-writers.ts";
 import { Store, clientError } from "../base/store.ts";
-import type { Emitter } from "../base/store.ts";
 import { Token } from "../net/token.ts";
-
-/** What `connect` returns, beyond its public type. */
-export interface CollectionClient extends Emitter {
-  readonly peers: Peers;
-  readonly token: ClientOptions["token"];
-  readonly offline: string | undefined;
-  watch(opened: (document: OpenDocument) => void): () => void;
-}
 
 /** A message to the user's other collections, in this tab and others. */
 interface TabMessage {
@@ -66,7 +58,7 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
   readonly #table = new RecordTable();
   readonly #sync: RecordSync;
   readonly #store: RecordStore | undefined;
-  readonly #tabs: InstanceType<typeof BroadcastChannel> | undefined;
+  readonly #tabs: TabChannel<TabMessage> | undefined;
   readonly #bridge: DocumentBridge;
   readonly #own = new Map<string, OwnEdit>();
   readonly #cleanups: (() => void)[] = [];
@@ -83,7 +75,7 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
   #isReleased = false;
   #hasEnded = false;
 
-  constructor(client: CollectionClient, prefix: string) {
+  constructor(client: ClientInternals, prefix: string) {
     const { peers, offline: namespace } = client;
     super({
       records: [],
@@ -114,10 +106,7 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
       return;
     }
     this.#early = [];
-    this.#tabs = new BroadcastChannel(`${namespace}records`);
-    this.#tabs.onmessage = ({ data }) => this.#receiveFromTab(data as TabMessage);
-    // In Node.js, the channel would keep the process alive.
-    (this.#tabs as { unref?: () => void }).unref?.();
+    this.#tabs = openChannel(`${namespace}records`, (message: TabMessage) => this.#receiveFromTab(message));
     // Storage that hangs must not keep the page offline.
     const timer = setTimeout(() => this.#start(), STORE_LOAD_MS);
     this.#cleanups.push(() => clearTimeout(timer));
@@ -318,8 +307,7 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
   }
 
   #post(message: TabMessage): void {
-    // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a BroadcastChannel has no target origin
-    if (!this.#hasEnded) this.#tabs?.postMessage(message);
+    this.#tabs?.post(message);
   }
 
   #receiveFromTab(message: TabMessage): void {

@@ -9,10 +9,9 @@
  * 3. A failure loses nothing in memory. Whatever was not stored is written again until it is.
  * 4. A prefix is marked as complete only together with, or after, all its rows.
  */
-import { openDB, rtop } from "lib0/indexeddb";
 import { STORE_RETRY_MS } from "../wire/collection-limits.ts";
 import type { Edit, RecordTable, Row } from "./table.ts";
-import { inTurn, privateDatabase } from "../document/offline-copy.ts";
+import { inTurn, openDatabase, privateDatabase, resultOf, transact } from "../storage/database.ts";
 
 export interface StoredCollection {
   readonly rows: readonly Row[];
@@ -28,7 +27,8 @@ export interface StoreOwner {
   changed(): void;
 }
 
-const [ROWS, EDITS, COMPLETE] = ["rows", "edits", "complete"];
+const [ROWS, EDITS, COMPLETE] = ["rows", "edits", "complete"] as const;
+const SCHEMA = { [ROWS]: {}, [EDITS]: {}, [COMPLETE]: {} };
 /** Sorts after the rest of any name. */
 const HIGHEST = "\uffff".repeat(257);
 
@@ -93,13 +93,12 @@ export class RecordStore {
 
   async #open(): Promise<void> {
     await this.#attempt("database", async () => {
-      const database = (await inTurn(this.#name, () => openDB(this.#name, createStores))) as IDBDatabase;
-      if (this.#isClosed) return database.close();
-      database.onclose = database.onversionchange = () => {
-        database.close();
+      const lost = (): void => {
         this.#database = undefined;
         this.#report("database", new Error("the browser has closed the database"));
       };
+      const database = await inTurn(this.#name, () => openDatabase(this.#name, SCHEMA, lost));
+      if (this.#isClosed) return database.close();
       const stored = await read(database, this.#prefix).catch((error: unknown) => {
         database.close();
         throw error;
@@ -150,21 +149,13 @@ export class RecordStore {
     durability: IDBTransactionDurability,
     write: (transaction: IDBTransaction) => void,
   ): Promise<boolean> {
-    return this.#attempt(stores[0]!, () => {
-      const transaction = this.#database!.transaction(stores, "readwrite", { durability });
-      try {
+    return this.#attempt(stores[0]!, () =>
+      transact(this.#database!, stores, durability, (_, transaction) => {
         write(transaction);
-      } catch (error) {
-        transaction.abort();
-        throw error;
-      }
-      // A reload would abort a transaction that is still open.
-      transaction.commit();
-      return new Promise((resolve, reject) => {
-        const onabort = (): void => reject(transaction.error ?? new Error("the transaction was aborted"));
-        Object.assign(transaction, { oncomplete: resolve, onabort });
-      });
-    });
+        // A reload would abort a transaction that is still open.
+        transaction.commit();
+      }),
+    );
   }
 
   async #attempt(part: string, work: () => Promise<unknown>): Promise<boolean> {
@@ -189,18 +180,14 @@ export class RecordStore {
   }
 }
 
-function createStores(database: IDBDatabase): void {
-  for (const name of [ROWS, EDITS, COMPLETE]) database.createObjectStore(name);
-}
-
 async function read(database: IDBDatabase, prefix: string): Promise<StoredCollection> {
-  const transaction = database.transaction([ROWS, EDITS, COMPLETE], "readonly");
-  const requests = [
-    transaction.objectStore(ROWS).getAll(globalThis.IDBKeyRange?.bound(prefix, prefix + HIGHEST)),
-    transaction.objectStore(EDITS).getAll(),
-    transaction.objectStore(COMPLETE).getAllKeys(),
-  ];
-  const [rows, edits, complete] = (await Promise.all(requests.map(rtop))) as [Row[], Edit[], string[]];
+  const [rows, edits, complete] = await transact(database, [ROWS, EDITS, COMPLETE], "readonly", (stores) =>
+    Promise.all([
+      resultOf<Row[]>(stores.rows.getAll(globalThis.IDBKeyRange?.bound(prefix, prefix + HIGHEST))),
+      resultOf<Edit[]>(stores.edits.getAll()),
+      resultOf<string[]>(stores.complete.getAllKeys()),
+    ]),
+  );
   const isOwn = ({ name }: Row | Edit): boolean => name.startsWith(prefix);
   return {
     rows: rows.filter(isOwn),

@@ -35,7 +35,6 @@ import {
   TICK_MS,
 } from "../wire/limits.ts";
 import { OfflineCopy, newCopyId, releaseCopy } from "./offline-copy.ts";
-import { request } from "../net/peers.ts";
 import type { Peers } from "../net/peers.ts";
 import { followPage } from "./presence.ts";
 import { ProviderDriver } from "./provider-driver.ts";
@@ -44,8 +43,8 @@ import { Store, clientError, stateError } from "../base/store.ts";
 import { Subdocuments, keepOwnClientId, tellParent } from "./subdocuments.ts";
 import { joinTabs } from "./tabs.ts";
 import type { TabSync } from "./tabs.ts";
-import { Token } from "../net/token.ts";
-import type { SharedToken } from "../net/token.ts";
+import { documentToken } from "../net/token.ts";
+import type { SharedToken, Token } from "../net/token.ts";
 
 /** What a document needs of its client. */
 interface Owner {
@@ -145,16 +144,7 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
     this.#hasCopyId = this.isHidden = this.isDisplaced = !!displacedId;
     this.#peers = peers;
     this.#namespace = namespace;
-    const readName = (): string => ((sharedToken.readsName = true), this.name);
-    this.#token = new Token(
-      token,
-      {
-        get name() {
-          return readName();
-        },
-      },
-      sharedToken,
-    );
+    this.#token = documentToken(token, sharedToken, () => this.name);
     if (given) {
       this.#givenName = name;
       this.#adopt();
@@ -318,19 +308,18 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
     await this.#until(() => this.state.connection === "connected", signal);
     const sent = this.#acknowledgements.queued;
     // Writing the content again changes nothing, but the response waits until other peers have all of it.
-    await request(
-      `${this.state.peer}/documents/${encodeURIComponent(this.name)}`,
-      await this.#token.get(),
-      { copies, timeoutMs },
-      {
+    await this.#driver
+      .request("documents", {
         method: "POST",
+        query: { copies, timeoutMs },
         headers: { "content-type": "application/octet-stream" },
         body: Y.encodeStateAsUpdate(this.doc) as Uint8Array<ArrayBuffer>,
+        waitMs: timeoutMs,
         signal: signal ?? AbortSignal.timeout(COPIES_TIMEOUT_MS),
-      },
-    ).catch((cause: Error) => {
-      throw clientError("copies", cause.message, cause);
-    });
+      })
+      .catch((cause: ClientError) => {
+        throw cause.code === "token" ? cause : clientError("copies", cause.message, cause);
+      });
     return sent;
   }
 

@@ -10,12 +10,12 @@
  * 1. Every row ends with the id of its copy, and is applied only to a Y.Doc with that id. Yjs ignores such trailing
  *    bytes. A row without them was written by an earlier release, and belongs to the current copy.
  * 2. A row is removed only in a transaction that has applied it, because another tab may have written it.
- * 3. Within a page, a database is opened, released and deleted in the order of the calls.
- * 4. Content that a peer has is stored and read together with acknowledgements. A copy without any counts as a document
+ * 3. Content that a peer has is stored and read together with acknowledgements. A copy without any counts as a document
  *    that no peer has seen, whose edits cannot follow a rename or be kept after a deletion.
  */
-import { deleteDB, openDB, rtop } from "lib0/indexeddb";
 import * as Y from "yjs";
+import { deleteDatabase, inTurn, openDatabase, resultOf, transact } from "../storage/database.ts";
+import type { Task } from "../storage/database.ts";
 import type { Acknowledgements, RangeSet } from "./acknowledgements.ts";
 import { COMPACT_ROWS } from "../wire/limits.ts";
 import { concat } from "../wire/multiplexer.ts";
@@ -39,7 +39,6 @@ interface CopyOwner extends CopyContent {
 }
 
 interface Stores {
-  readonly transaction: IDBTransaction;
   readonly updates: IDBObjectStore;
   /** Holds `CURRENT`, and the acknowledgements of each copy under its id. */
   readonly custom: IDBObjectStore;
@@ -51,48 +50,16 @@ interface Row {
   readonly update: Uint8Array;
 }
 
+const SCHEMA = { updates: { autoIncrement: true }, custom: {} };
 const CURRENT = "current";
 /** Where earlier releases store their acknowledgements. */
 const UNTAGGED_ACKNOWLEDGEMENTS = "saved";
 const ID = /^copy:[0-9a-f]{16}$/;
 const ID_BYTES = 21;
 
-/** The last operation on each database that has one under way. */
-const turns = new Map<string, Promise<unknown>>();
-
-/** The prefix of a user's database and channel names. The id is encoded, so no user's prefix starts with another's. */
-export function namespaceOf(user: string): string {
-  return `yarrow/${encodeURIComponent(user)}/`;
-}
-
-/** The name of a database that holds no copy. A logout deletes it too. No document's name has this character. */
-export function privateDatabase(namespace: string, purpose: string): string {
-  return `${namespace}\0${purpose}`;
-}
-
 export function newCopyId(): string {
   const digits = [...crypto.getRandomValues(new Uint8Array(16))].map((byte) => (byte % 16).toString(16));
   return `copy:${digits.join("")}`;
-}
-
-/** The names of the databases with a prefix that hold copies. */
-export async function listCopies(prefix: string): Promise<string[]> {
-  return (await listDatabases(prefix)).filter((name) => !name.includes("\0"));
-}
-
-/** Empty if storage is unavailable. */
-async function listDatabases(prefix: string): Promise<string[]> {
-  try {
-    return (await indexedDB.databases()).map(({ name }) => name!).filter((name) => name.startsWith(prefix));
-  } catch {
-    return [];
-  }
-}
-
-/** Deletes the databases with a prefix, including those that are still being opened. */
-export async function deleteCopies(prefix: string): Promise<void> {
-  const names = new Set([...turns.keys(), ...(await listDatabases(prefix))].filter((name) => name.startsWith(prefix)));
-  await Promise.all([...names].map((name) => inTurn(name, () => deleteDB(name))));
 }
 
 /** Loads a copy into the owner's Y.Doc, and stores all its changes. */
@@ -130,11 +97,11 @@ export class OfflineCopy {
   };
 
   /** Runs a transaction. Any error ends the copy. */
-  #write(task: (stores: Stores) => unknown): void {
-    if (!this.#isClosed) void (async () => task(begin(this.#database!)))().catch(this.#fail);
+  #write(task: Task<keyof Stores, unknown>): void {
+    if (!this.#isClosed) write(this.#database!, task).catch(this.#fail);
   }
 
-  /** Invariant 4. A tab that has no acknowledgements must not overwrite those of another tab. */
+  /** Invariant 3. A tab that has no acknowledgements must not overwrite those of another tab. */
   #remember({ custom }: Stores): void {
     const { ranges } = this.#owner.acknowledgements;
     this.#hasAcknowledgements = ranges.size > 0;
@@ -156,11 +123,11 @@ export class OfflineCopy {
   readonly #append = (update: Uint8Array, origin: unknown, _: Y.Doc, { local }: Y.Transaction): void => {
     if (origin === this.#name) return;
     const id = this.#id;
-    this.#write(async (appending) => {
-      const { transaction, updates, custom } = appending;
+    this.#write(async (appending, transaction) => {
+      const { updates, custom } = appending;
       updates.add(tagged(update, id));
       if (!this.#hasAcknowledgements) this.#remember(appending);
-      const current = local && !this.#owner.isDisplaced ? rtop(custom.get(CURRENT)) : id;
+      const current = local && !this.#owner.isDisplaced ? resultOf(custom.get(CURRENT)) : id;
       // A reload would abort transactions that are still queued, and lose the last keystrokes.
       transaction.commit();
       if (++this.#rowCount === COMPACT_ROWS) this.#write((stores) => this.#compact(stores));
@@ -175,26 +142,27 @@ export class OfflineCopy {
     const { doc } = owner;
     const isAbandoned = (): boolean => this.#isClosed && !owner.mustKeep();
     if (isAbandoned()) return;
-    const database = (this.#database = await openDatabase(this.#name));
-    // A full disk aborts a transaction. The other events close the database.
-    database.onabort = database.onclose = database.onversionchange = this.#fail;
-    const stores = begin(database);
-    // This waits for the transaction.
-    if (this.#isClosed) database.close();
-    const { rows, current } = await readRows(stores);
-    if (isAbandoned()) return;
-    const id = (this.#id = owner.identify(current));
-    const own = rows.filter((row) => row.id === id);
-    this.#rowCount = Math.min(own.length, COMPACT_ROWS - 1);
-    if (doc.store.clients.size) stores.updates.add(tagged(Y.encodeStateAsUpdate(doc), id));
-    if (!owner.isDisplaced) stores.custom.put(id, CURRENT);
-    const restored = restore(stores, id, owner.acknowledgements);
-    this.#remember(stores);
-    if (!this.#isClosed) doc.on("update", this.#append);
-    applyRows(doc, own, this.#name);
+    const database = (this.#database = await openDatabase(this.#name, SCHEMA, this.#fail));
     // The copy is ready only once the Y.Doc's present content is written, which fails if storage is still full.
-    await Promise.all([restored, completion(stores)]);
-    if (!this.#isClosed) owner.ready([...new Set(rows.map((row) => row.id))].filter((other) => other !== id));
+    const others = await write(database, async (stores) => {
+      if (this.#isClosed) database.close();
+      const { rows, current } = await readRows(stores);
+      if (isAbandoned()) return [];
+      const id = (this.#id = owner.identify(current));
+      const own = rows.filter((row) => row.id === id);
+      this.#rowCount = Math.min(own.length, COMPACT_ROWS - 1);
+      if (doc.store.clients.size) stores.updates.add(tagged(Y.encodeStateAsUpdate(doc), id));
+      if (!owner.isDisplaced) stores.custom.put(id, CURRENT);
+      const restored = restore(stores, id, owner.acknowledgements);
+      // An observer may throw below, which aborts this request too.
+      restored.catch(() => {});
+      this.#remember(stores);
+      if (!this.#isClosed) doc.on("update", this.#append);
+      applyRows(doc, own, this.#name);
+      await restored;
+      return [...new Set(rows.map((row) => row.id))].filter((other) => other !== id);
+    });
+    if (!this.#isClosed) owner.ready(others);
   }
 }
 
@@ -204,54 +172,33 @@ export class OfflineCopy {
  */
 export function releaseCopy(name: string, id: string, content: CopyContent, mayRemove: () => boolean): void {
   inTurn(name, async () => {
-    const database = await openDatabase(name);
-    const stores = begin(database);
-    // This waits for the transaction.
-    database.close();
-    await restore(stores, id, content.acknowledgements);
-    const { rows, current = id } = await readRows(stores);
-    const own = rows.filter((row) => row.id === id);
-    applyRows(content.doc, own, name);
-    const removes = mayRemove();
-    if (current === id) stores.custom.delete(CURRENT);
-    if (removes) {
-      for (const { key } of own) stores.updates.delete(key);
-      stores.custom.delete(id);
-    }
-    await completion(stores);
-    if (current === id && rows.length === (removes ? own.length : 0)) await deleteDB(name);
+    const database = await openDatabase(name, SCHEMA);
+    const isEmpty = await write(database, async (stores) => {
+      database.close();
+      await restore(stores, id, content.acknowledgements);
+      const { rows, current = id } = await readRows(stores);
+      const own = rows.filter((row) => row.id === id);
+      applyRows(content.doc, own, name);
+      const removes = mayRemove();
+      if (current === id) stores.custom.delete(CURRENT);
+      if (removes) {
+        for (const { key } of own) stores.updates.delete(key);
+        stores.custom.delete(id);
+      }
+      return current === id && rows.length === (removes ? own.length : 0);
+    });
+    if (isEmpty) await deleteDatabase(name);
   }).catch(() => {});
 }
 
-/** Invariant 3. */
-export function inTurn(name: string, task: () => Promise<unknown>): Promise<unknown> {
-  const turn = (turns.get(name) ?? Promise.resolve()).then(task, task).finally(() => {
-    if (turns.get(name) === turn) turns.delete(name);
-  });
-  turns.set(name, turn);
-  return turn;
-}
-
-function openDatabase(name: string): Promise<IDBDatabase> {
-  return openDB(name, (database: IDBDatabase) => {
-    database.createObjectStore("updates", { autoIncrement: true });
-    database.createObjectStore("custom");
-  }) as Promise<IDBDatabase>;
-}
-
-function begin(database: IDBDatabase): Stores {
-  const transaction = database.transaction(["updates", "custom"], "readwrite");
-  return { transaction, updates: transaction.objectStore("updates"), custom: transaction.objectStore("custom") };
-}
-
-function completion({ transaction }: Stores): Promise<unknown> {
-  return new Promise((resolve, reject) => Object.assign(transaction, { oncomplete: resolve, onabort: reject }));
+function write<Result>(database: IDBDatabase, task: Task<keyof Stores, Result>): Promise<Result> {
+  return transact(database, ["updates", "custom"], "default", task);
 }
 
 /** Reads the rows of all copies, and gives an id to those that have none (invariant 1). */
 async function readRows({ updates, custom }: Stores): Promise<{ rows: Row[]; current: string | undefined }> {
   const requests = [updates.getAllKeys(), updates.getAll(), custom.get(CURRENT), custom.get(UNTAGGED_ACKNOWLEDGEMENTS)];
-  const [keys, values, stored, acknowledged] = (await Promise.all(requests.map(rtop))) as [
+  const [keys, values, stored, acknowledged] = (await Promise.all(requests.map(resultOf))) as [
     IDBValidKey[],
     Uint8Array[],
     string | undefined,
@@ -274,7 +221,7 @@ async function readRows({ updates, custom }: Stores): Promise<{ rows: Row[]; cur
 }
 
 async function restore({ custom }: Stores, id: string, acknowledgements: Acknowledgements): Promise<void> {
-  acknowledgements.restore((await rtop(custom.get(id))) as RangeSet | undefined);
+  acknowledgements.restore(await resultOf<RangeSet | undefined>(custom.get(id)));
 }
 
 /** The database's name is the origin of the transaction, so that the rows are not stored there again. */

@@ -22,7 +22,8 @@ import type { Channel, Connection } from "../net/connections.ts";
 import { Failover } from "./failover.ts";
 import type { FailoverEffect, FailoverEvent, Location } from "./failover.ts";
 import { RENAME_MS } from "../wire/limits.ts";
-import { request } from "../net/peers.ts";
+import { Requester } from "../net/requester.ts";
+import type { Call, RequestError } from "../net/requester.ts";
 import type { Peers } from "../net/peers.ts";
 import type { Token } from "../net/token.ts";
 
@@ -110,6 +111,14 @@ export class ProviderDriver {
     this.handle({ type: "tick", isWaiting });
   }
 
+  /** Calls a route of the HTTP API for this document, at the peer that it has connected to last. */
+  async request<Body>(route: string, call: Call): Promise<Body> {
+    const { serverUrl, roomname } = this.#owner.provider;
+    const requester = new Requester(this.#peers, this.#token, RENAME_MS);
+    requester.peer = this.#peers.urls.indexOf(serverUrl);
+    return requester.json(await requester.send(`${route}/${roomname}`, call));
+  }
+
   #perform(effect: FailoverEffect): void {
     const { provider } = this.#owner;
     switch (effect.type) {
@@ -188,27 +197,20 @@ export class ProviderDriver {
   }
 
   async #locate(): Promise<Location> {
-    const { doc, serverUrl, roomname } = this.#owner.provider;
+    const { doc } = this.#owner.provider;
     // The name may have had several documents. Some of its writers identify this one. Each attempt takes another
     // sample, because a document that was imported again may lack only a few of them.
     const clients = [...doc.store.clients.keys()].sort(() => Math.random() - 0.5).slice(0, LOOKUP_CLIENTS_MAX);
     if (!clients.length || !this.#owner.isKnownToPeers) return "deleted";
     try {
-      const body = await request(
-        `${serverUrl}/rename/${roomname}`,
-        await this.#token.get(),
-        { clients },
-        {
-          // Without a token, a cookie may identify the user, as it does on the connection.
-          ...(!this.#lastToken && { credentials: "include" }),
-          signal: AbortSignal.timeout(RENAME_MS),
-        },
-      );
-      const { to, pending } = JSON.parse(body) as { to?: string | null; pending?: boolean };
+      // Without a token, a cookie may identify the user, as it does on the connection.
+      const call: Call = { query: { clients }, ...(!this.#lastToken && { credentials: "include" }) };
+      const { to, pending } = await this.request<{ to?: string | null; pending?: boolean }>("rename", call);
       return to ? { to } : pending ? "pending" : "deleted";
     } catch (failure) {
-      const { code, cause } = failure as ClientError;
-      if (code === "denied") this.#token.discard();
+      const { code, cause, status } = failure as RequestError;
+      // A server that embeds a peer may not pass this route on, and then answers by itself.
+      if (status === 404 || status === 405 || status === 426) return "rejected";
       // An earlier release has no such route, and shares no connection. If CORS hides its response, a page gets the same
       // error as for a lost request.
       const mayBeHidden = !this.#channel!.connection && globalThis.location && cause instanceof TypeError;

@@ -13,15 +13,6 @@ export interface TabSync {
   readonly awareness?: Uint8Array;
 }
 
-/** Returns undefined where the browser forbids the channel, as Firefox does when it blocks storage. */
-export function openChannel(name: string): InstanceType<typeof BroadcastChannel> | undefined {
-  try {
-    return new BroadcastChannel(name);
-  } catch {
-    return undefined;
-  }
-}
-
 /** Starts to post the document's changes. Returns the function that handles messages from other tabs. */
 export function joinTabs(
   provider: WebsocketProvider,

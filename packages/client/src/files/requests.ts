@@ -1,23 +1,13 @@
 /** Uploads and downloads one file, at the first peer that can do it. An upload has an id, so repeating it is safe. */
-import type { Client, ClientError, ClientOptions } from "../base/api.ts";
-import type { OpenDocument } from "../document/document.ts";
+import type { ClientError } from "../base/api.ts";
+import type { ClientInternals } from "../document/internals.ts";
 import { ANSWER_MS, UPLOAD_MS_PER_KIB } from "./limits.ts";
 import type { Content, UnsentFile } from "./store.ts";
-import { fetchAsUser } from "../net/peers.ts";
-import type { Peers } from "../net/peers.ts";
+import { fetchAsUser } from "../net/requester.ts";
 import { clientError } from "../base/store.ts";
 import { Token } from "../net/token.ts";
-import type { SharedToken } from "../net/token.ts";
 
-/** What `connect` returns, beyond its public type. */
-export interface ClientInternals extends Client {
-  readonly peers: Peers;
-  readonly token: ClientOptions["token"];
-  readonly sharedToken: SharedToken;
-  readonly offline: string | undefined;
-  watch(opened: (document: OpenDocument) => void): () => void;
-  on(event: "logout" | "closed", listener: () => void): () => void;
-}
+export type { ClientInternals };
 
 export type UploadResult =
   | { readonly state: "sent"; readonly etag: string }

@@ -6,9 +6,8 @@
  * 1. A file's content has one row in `blobs`, and the same key is in either `unsent` or `kept`.
  * 2. Only copies are removed to make space.
  */
-import { openDB, rtop } from "lib0/indexeddb";
 import { KEPT_BYTES_MAX, KEPT_FILES_MAX } from "./limits.ts";
-import { inTurn, privateDatabase } from "../document/offline-copy.ts";
+import { LazyDatabase, privateDatabase, resultOf } from "../storage/database.ts";
 
 /** Its key is its id, which is random, and so identifies it under any name of its document. */
 export interface UnsentFile {
@@ -39,22 +38,18 @@ interface KeptFile {
   readonly shownAt: number;
 }
 
-type Stores = Record<(typeof STORES)[number], IDBObjectStore>;
+type Stores = Record<keyof typeof SCHEMA, IDBObjectStore>;
 
-const STORES = ["blobs", "unsent", "kept"] as const;
+const SCHEMA = { blobs: {}, unsent: {}, kept: {} };
 
 /** Every method rejects if storage fails, and then changes nothing. */
-export class FileStore {
-  readonly #name: string;
-  #database: Promise<IDBDatabase> | undefined;
-  #isClosed = false;
-
-  constructor(namespace: string) {
-    this.#name = privateDatabase(namespace, "files");
+export class FileStore extends LazyDatabase<keyof Stores> {
+  constructor(namespace: string, lost?: () => void) {
+    super(privateDatabase(namespace, "files"), SCHEMA, lost);
   }
 
   listUnsent(): Promise<UnsentFile[]> {
-    return this.#run("readonly", ({ unsent }) => rtop(unsent.getAll()) as Promise<UnsentFile[]>);
+    return this.transact("readonly", ({ unsent }) => resultOf(unsent.getAll()) as Promise<UnsentFile[]>);
   }
 
   async addUnsent(file: UnsentFile, blob: Blob): Promise<void> {
@@ -63,32 +58,35 @@ export class FileStore {
       unsent.put(file, file.id);
     };
     try {
-      await this.#run("readwrite", add);
+      await this.transact("strict", add);
     } catch {
       await this.removeKept(() => true);
-      await this.#run("readwrite", add);
+      await this.transact("strict", add);
     }
   }
 
   /** Does nothing if another tab has sent or discarded the file. */
   updateUnsent(file: UnsentFile): Promise<void> {
-    return this.#run("readwrite", async ({ unsent }) => {
-      if (await rtop(unsent.get(file.id))) unsent.put(file, file.id);
+    return this.transact("strict", async ({ unsent }) => {
+      if (await resultOf(unsent.get(file.id))) unsent.put(file, file.id);
     });
   }
 
   read(key: string): Promise<Content | undefined> {
-    return this.#run("readonly", async ({ blobs, kept }) => {
-      const [blob, file] = (await Promise.all([rtop(blobs.get(key)), rtop(kept.get(key))])) as [Blob?, KeptFile?];
+    return this.transact("readonly", async ({ blobs, kept }) => {
+      const [blob, file] = (await Promise.all([resultOf(blobs.get(key)), resultOf(kept.get(key))])) as [
+        Blob?,
+        KeptFile?,
+      ];
       return blob && { blob, etag: file?.etag };
     });
   }
 
   /** Keeps a copy of a file that a peer has, as the most recently shown one. */
   keep(key: string, name: string, { blob, etag }: Content): Promise<void> {
-    return this.#run("readwrite", async (stores) => {
+    return this.transact("strict", async (stores) => {
       const { blobs, unsent, kept } = stores;
-      const [wasUnsent, all] = (await Promise.all([rtop(unsent.get(key)), rtop(kept.getAll())])) as [
+      const [wasUnsent, all] = (await Promise.all([resultOf(unsent.get(key)), resultOf(kept.getAll())])) as [
         unknown,
         KeptFile[],
       ];
@@ -103,54 +101,17 @@ export class FileStore {
   }
 
   remove(key: string): Promise<void> {
-    return this.#run("readwrite", (stores) => remove(stores, key));
+    return this.transact("strict", (stores) => remove(stores, key));
   }
 
   removeKept(matches: (file: KeptFile) => boolean): Promise<void> {
-    return this.#run("readwrite", async (stores) => {
-      for (const file of (await rtop(stores.kept.getAll())) as KeptFile[]) if (matches(file)) remove(stores, file.key);
+    return this.transact("strict", async (stores) => {
+      for (const file of (await resultOf(stores.kept.getAll())) as KeptFile[])
+        if (matches(file)) remove(stores, file.key);
     });
-  }
-
-  /** Calls that were made earlier still finish, because a database closes only after its transactions. */
-  close(): void {
-    this.#isClosed = true;
-    this.#database?.then((database) => database.close()).catch(() => {});
-  }
-
-  async #run<Result>(mode: "readonly" | "readwrite", task: (stores: Stores) => Result): Promise<Awaited<Result>> {
-    // A database that was opened now would outlive a logout.
-    if (this.#isClosed) throw new Error("the client is closed");
-    const transaction = (await (this.#database ??= this.#open())).transaction(STORES, mode, { durability: "strict" });
-    const done = new Promise((oncomplete, onabort) => Object.assign(transaction, { oncomplete, onabort }));
-    const stores = Object.fromEntries(STORES.map((name) => [name, transaction.objectStore(name)])) as Stores;
-    const attempt = async (): Promise<Awaited<Result>> => {
-      try {
-        return await task(stores);
-      } catch (error) {
-        transaction.abort();
-        throw error;
-      }
-    };
-    return (await Promise.all([attempt(), done]))[0];
-  }
-
-  async #open(): Promise<IDBDatabase> {
-    const create = (database: IDBDatabase): void => STORES.forEach((name) => database.createObjectStore(name));
-    try {
-      const database = (await inTurn(this.#name, () => openDB(this.#name, create))) as IDBDatabase;
-      database.onclose = database.onversionchange = () => {
-        database.close();
-        this.#database = undefined;
-      };
-      return database;
-    } catch (error) {
-      this.#database = undefined;
-      throw error;
-    }
   }
 }
 
 function remove(stores: Stores, key: string): void {
-  for (const name of STORES) stores[name].delete(key);
+  for (const store of Object.values(stores)) store.delete(key);
 }

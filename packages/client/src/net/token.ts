@@ -9,6 +9,17 @@ export interface SharedToken {
   value?: Promise<string | undefined> | undefined;
 }
 
+/** Notes whether the token function reads the document's name. */
+export function documentToken(source: ClientOptions["token"], shared: SharedToken, nameOf: () => string): Token {
+  const scope = {
+    get name(): string {
+      shared.readsName = true;
+      return nameOf();
+    },
+  };
+  return new Token(source, scope, shared);
+}
+
 /** The cached access token of one document or list. */
 export class Token {
   readonly #source: ClientOptions["token"];

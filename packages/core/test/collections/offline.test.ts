@@ -2,7 +2,7 @@
 import { IDBObjectStore } from "fake-indexeddb";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { sendOfflineEdits } from "../../../client/src/extras.ts";
-import { listCopies, namespaceOf } from "../../../client/src/document/offline-copy.ts";
+import { listCopies, namespaceOf } from "../../../client/src/storage/database.ts";
 import { useIndexedDb } from "../indexed-db.ts";
 import { startPeer, until } from "../peers.ts";
 import { authorize, goOffline, loadPumps, openPumps, put, shown, stored } from "./collections.ts";

@@ -1,0 +1,26 @@
+/** What the outbox needs of documents, collections and files. */
+import type { ClientError } from "./api.ts";
+
+export interface OutboxItem {
+  /** A `record` is a change in a collection, and a `deletion` is that of a record. */
+  readonly kind: "document" | "record" | "deletion" | "file";
+  /** The document's name. */
+  readonly name: string;
+  /** For a file: its id, its size, and how many of its bytes a peer has confirmed. */
+  readonly id?: string;
+  readonly bytes?: number;
+  readonly sent?: number;
+  /** Set while waiting for the network cannot help: a peer refuses the item, or the device cannot read it. */
+  readonly error: ClientError | undefined;
+}
+
+/** One kind of unsent work. It sends what it finds until it is closed. */
+export interface UnsentSource {
+  /** Whether storage has been read. */
+  readonly isLoaded: boolean;
+  items(): readonly OutboxItem[];
+  /** Reads storage again, to find the work of other tabs. It never rejects. */
+  refresh(): Promise<void>;
+  discard(item: OutboxItem): Promise<void>;
+  close(): void;
+}

@@ -1,0 +1,20 @@
+/** What `connect` returns, beyond its public type. The other entry points build on it. */
+import type { Client, ClientOptions } from "../base/api.ts";
+import type { Emitter } from "../base/store.ts";
+import type { Peers } from "../net/peers.ts";
+import type { SharedToken } from "../net/token.ts";
+import type { OpenDocument } from "./document.ts";
+
+/** It emits `closed` after it has ended its documents. */
+export interface ClientInternals extends Omit<Client, "on">, Emitter {
+  readonly peers: Peers;
+  readonly token: ClientOptions["token"];
+  readonly sharedToken: SharedToken;
+  /** The prefix of the names of this user's databases and channels. */
+  readonly offline: string | undefined;
+  readonly isClosed: boolean;
+  /** Calls `opened` with each document, now and until the returned function is called. Errors: closed. */
+  watch(opened: (document: OpenDocument) => void): () => void;
+  /** State that exists once per client, even if a page has loaded a module twice. */
+  shared<Value>(key: string, create: () => Value): Value;
+}

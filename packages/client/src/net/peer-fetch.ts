@@ -1,0 +1,65 @@
+/** The application's own requests. It gets each response as it is, and a write never goes to a second peer. */
+import { clientError } from "../base/store.ts";
+import type { Peers } from "./peers.ts";
+import { Requester } from "./requester.ts";
+import type { Token } from "./token.ts";
+
+/** How long a peer may take to answer the readiness check. */
+const READY_TIMEOUT_MS = 2_000;
+/** How long a request without a signal of its own may take. */
+const REQUEST_TIMEOUT_MS = 60_000;
+
+export async function fetchFromPeers(peers: Peers, token: Token, path: string, init: RequestInit): Promise<Response> {
+  // Any other path would become part of the host name, and the token would be sent there.
+  if (!path.startsWith("/")) throw clientError("config", `the path must start with "/", got ${JSON.stringify(path)}`);
+  const requester = new Requester(peers, token, REQUEST_TIMEOUT_MS);
+  const first = requester.peer;
+  const headers = new Headers(init.headers);
+  const response = await requester.withToken([401], (value) => {
+    try {
+      if (value) headers.set("authorization", `Bearer ${value}`);
+    } catch (cause) {
+      // It is probably an error message from the token's route, so the next request fetches another.
+      token.discard();
+      throw clientError("token", "the token has characters that an HTTP header cannot hold", cause);
+    }
+    return sendToReadyPeer(requester, path, { ...init, headers });
+  });
+  if (requester.peer !== first) peers.current = requester.peer;
+  return response;
+}
+
+async function sendToReadyPeer(requester: Requester, path: string, init: RequestInit): Promise<Response> {
+  const isRead = /^(GET|HEAD)$/i.test(init.method ?? "GET");
+  let cause: unknown;
+  for (const isLast of requester.eachPeer()) {
+    const base = requester.url.replace("ws", "http");
+    let isSent = false;
+    try {
+      await checkReady(base, init.signal);
+      isSent = true;
+      const response = await fetch(base + path, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS), ...init });
+      if (isLast || !(await lacksSpace(response))) return response;
+    } catch (failure) {
+      init.signal?.throwIfAborted();
+      cause = failure;
+      if (isSent && !isRead) break;
+    }
+  }
+  throw clientError("unavailable", `no peer answered ${path}: ${String(cause)}`, cause);
+}
+
+/** Whether the peer refused because it does not serve the space. It has then changed nothing, even for a write. */
+async function lacksSpace(response: Response): Promise<boolean> {
+  if (response.status !== 421 && response.status !== 503) return false;
+  return /"code": ?"YARROW_SPACE_/.test(await response.clone().text());
+}
+
+/** Detects a dead or frozen peer before the request is sent. Afterwards, a write could not safely go to another peer. */
+async function checkReady(base: string, signal: AbortSignal | null | undefined): Promise<void> {
+  const signals = [AbortSignal.timeout(READY_TIMEOUT_MS), ...(signal ? [signal] : [])];
+  // This route has no CORS headers. A page on another origin sees status 0, and learns only that the peer answers.
+  const response = await fetch(`${base}/readyz`, { method: "HEAD", mode: "no-cors", signal: AbortSignal.any(signals) });
+  // A service that embeds a peer may not have this route. Its 404 shows that it is running.
+  if (response.status >= 500) throw new Error(`${base} is not ready (HTTP ${response.status})`);
+}

@@ -1,0 +1,226 @@
+/**
+ * Sends the client's requests to the HTTP API. It owns their tokens, timeouts, error codes, failover and backoff.
+ *
+ * Invariants
+ *
+ * 1. Only JSON with `error` is a peer's refusal. Any other failure, such as a proxy's page, is an outage. The exception
+ *    is the status 413, which a proxy would give again.
+ * 2. Only the time spent waiting for the peer counts, so a long transfer or a busy page causes no timeout.
+ */
+import type { ClientError } from "../base/api.ts";
+import { clientError, corsHint } from "../base/store.ts";
+import { backoffMs } from "./peers.ts";
+import type { Peers } from "./peers.ts";
+import type { Token } from "./token.ts";
+
+export interface Call extends RequestInit {
+  readonly query?: object;
+  /** How much longer the answer may take to begin, because the peer holds the request or must receive its body. */
+  readonly waitMs?: number;
+}
+
+export interface Answer extends Pick<Response, "status" | "headers"> {
+  readonly chunks: AsyncIterable<Uint8Array<ArrayBuffer>>;
+}
+
+export interface RequestError extends ClientError {
+  /** Undefined if there was no response. */
+  readonly status?: number;
+  /** The body of the response, if that is a peer's. */
+  readonly reply?: { readonly error: string; readonly code?: string; readonly [field: string]: unknown };
+}
+
+export interface Setback {
+  readonly connection: "connecting" | "offline" | "refused";
+  readonly error: ClientError;
+  readonly delayMs: number;
+}
+
+const DENIED = [401, 403];
+/** By the peer's error code, or else by its status. Anything else is `unavailable`. */
+const CODES: Readonly<Record<string, ClientError["code"]>> = {
+  YARROW_FOLLOWER: "read-only",
+  400: "invalid",
+  401: "denied",
+  403: "denied",
+  404: "invalid",
+  405: "invalid",
+  413: "too-large",
+  415: "invalid",
+  421: "invalid",
+  426: "invalid",
+};
+
+/** The origins of the peers that have let this page read a response to a request with cookies. */
+const allowsCookies = new Set<string>();
+
+/** One series of requests, which stays with a peer until that fails. */
+export class Requester {
+  /** The index of the peer to ask. */
+  peer: number;
+  /** Since the last success. */
+  failures = 0;
+  readonly #peers: Peers;
+  readonly #token: Token;
+  readonly #silenceMs: number;
+  readonly #closed: AbortSignal | undefined;
+  /** Consecutive peers that have rejected the request. */
+  #rejections = 0;
+
+  /** A peer may be silent for `silenceMs`, and for as much more whenever all peers have failed. */
+  constructor(peers: Peers, token: Token, silenceMs: number, closed?: AbortSignal) {
+    this.peer = peers.current;
+    this.#peers = peers;
+    this.#token = token;
+    this.#silenceMs = silenceMs;
+    this.#closed = closed;
+  }
+
+  /** The peer's WebSocket URL. */
+  get url(): string {
+    return this.#peers.urls[this.peer]!;
+  }
+
+  /** Resolves when a successful answer begins. `path` has no leading slash. Errors: a {@link RequestError}. */
+  async send(path: string, { query, waitMs = 0, ...init }: Call = {}): Promise<Answer> {
+    const url = `${this.url}/${path}`;
+    const abort = new AbortController();
+    const signal = AbortSignal.any([abort.signal, this.#closed ?? [], init.signal ?? []].flat());
+    const silenceMs = this.#silenceMs * (1 + Math.floor(this.failures / this.#peers.urls.length));
+    const inTime = async <Result>(pending: Promise<Result>, extraMs = 0): Promise<Result> => {
+      const timer = setTimeout(() => abort.abort(new Error("timeout")), silenceMs + extraMs);
+      try {
+        return await pending;
+      } catch (cause) {
+        throw clientError("unavailable", `${url}: ${corsHint(url, cause) || String(cause)}`, cause);
+      } finally {
+        clearTimeout(timer);
+      }
+    };
+    const response = await this.withToken(DENIED, (token) => {
+      const params = new URLSearchParams(query as never);
+      const headers = new Headers(init.headers);
+      // Proxies log URLs, so the token goes there only if a header cannot hold its characters.
+      if (token && /[^ -~]/.test(token.trim())) params.set("token", token);
+      else if (token) headers.set("authorization", `Bearer ${token.trim()}`);
+      return inTime(fetchAsUser(`http${url.slice(2)}?${String(params)}`, { ...init, headers, signal }), waitMs);
+    });
+    const { status, headers, body } = response;
+    if (status >= 400) throw refusal(url, status, await inTime(response.text()));
+    async function* chunks(): AsyncGenerator<Uint8Array<ArrayBuffer>> {
+      const reader = body?.getReader();
+      if (!reader) return;
+      try {
+        for (let part; !(part = await inTime(reader.read())).done;) yield part.value;
+      } finally {
+        abort.abort();
+      }
+    }
+    return { status, headers, chunks: chunks() };
+  }
+
+  /** Yields the lines of an answer in NDJSON. */
+  async *lines<Line>(path: string, call?: Call): AsyncGenerator<Line> {
+    const decoder = new TextDecoder();
+    let rest = "";
+    for await (const chunk of (await this.send(path, call)).chunks) {
+      const lines = decoder.decode(chunk, { stream: true }).split("\n");
+      lines[0] = rest + lines[0]!;
+      rest = lines.pop()!;
+      for (const line of lines) yield this.#parse(line) as Line;
+    }
+    if (rest) yield this.#parse(rest) as Line;
+  }
+
+  /** Reads an answer that is one JSON object. */
+  async json<Body>(answer: Answer): Promise<Body> {
+    const decoder = new TextDecoder();
+    let text = "";
+    for await (const chunk of answer.chunks) text += decoder.decode(chunk, { stream: true });
+    return this.#parse(text) as Body;
+  }
+
+  /** Repeats a request with a new token if an old one gets such a status. It has then changed nothing. Errors: token. */
+  async withToken(rejections: number[], send: (token: string | undefined) => Promise<Response>): Promise<Response> {
+    for (let isRepeat = false; ; isRepeat = true) {
+      const response = await send(await this.#token.get());
+      if (!rejections.includes(response.status) || !this.#token.discard() || isRepeat) return response;
+      response.body?.cancel().catch(() => {});
+    }
+  }
+
+  /** For a single task: selects each peer in turn, and yields whether it is the last one. Errors: config. */
+  *eachPeer(): Generator<boolean> {
+    const { urls, error } = this.#peers;
+    if (error) throw error;
+    for (let left = urls.length; left--; this.peer = (this.peer + 1) % urls.length) yield !left;
+  }
+
+  succeeded(): void {
+    this.failures = this.#rejections = 0;
+    this.#peers.emit("reached");
+  }
+
+  /** For a task without end: selects the next peer. A refusal may pass too, so it only makes the delay longer. */
+  failed(error: ClientError): Setback {
+    const { length } = this.#peers.urls;
+    this.peer = (this.peer + 1) % length;
+    // Another peer may host the space, or run a later release.
+    this.#rejections = error.code === "invalid" ? this.#rejections + 1 : 0;
+    const isRefused = error.code === "denied" || error.code === "too-large" || this.#rejections >= length;
+    const failures = ++this.failures;
+    return {
+      connection: isRefused ? "refused" : failures < length ? "connecting" : "offline",
+      error,
+      delayMs: Math.random() * backoffMs(isRefused ? failures * length : failures, length),
+    };
+  }
+
+  /** The login page of a captive portal has the status 200 too. */
+  #parse(text: string): unknown {
+    const value = parseJson(text);
+    if (value) return value;
+    throw notFromPeer(this.url);
+  }
+}
+
+export function notFromPeer(url: string): ClientError {
+  return clientError("unavailable", `${url}: the response is not a peer's`);
+}
+
+/** Invariant 1. */
+function refusal(url: string, status: number, text: string): RequestError {
+  const body = parseJson(text) as RequestError["reply"];
+  const reply = typeof body?.error === "string" ? body : undefined;
+  const code = reply || status === 413 ? (CODES[reply?.code ?? ""] ?? CODES[status]) : undefined;
+  const message = `${url}: ${status} ${reply ? text.trim() : "from a server that is not a peer"}`;
+  return Object.assign(clientError(code ?? "unavailable", message), { status, reply });
+}
+
+function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Repeats a request without a token with cookies, if a peer on another origin refuses it. They are not sent at once,
+ * because the browser would hide every response of a peer that does not allow them.
+ */
+export async function fetchAsUser(url: string, init: RequestInit & { readonly headers: Headers }): Promise<Response> {
+  if (init.credentials || init.headers.has("authorization")) return fetch(url, init);
+  const { origin } = new URL(url);
+  const first = allowsCookies.has(origin) ? undefined : await fetch(url, init);
+  if (first && !(first.type === "cors" && DENIED.includes(first.status))) return first;
+  try {
+    const response = await fetch(url, { ...init, credentials: "include" });
+    allowsCookies.add(origin);
+    return response;
+  } catch (error) {
+    allowsCookies.delete(origin);
+    if (first) return first;
+    throw error;
+  }
+}
