@@ -21,6 +21,7 @@ import type { HostPort } from "./base/host-port.ts";
 import { hashClusterName } from "./base/cluster-name.ts";
 import { SESSIONS_MAX } from "./base/limits.ts";
 import { nearestName } from "./base/nearest-name.ts";
+import { LinkProxy } from "./links/link-proxy.ts";
 import { readKeyFile } from "./members/key-file.ts";
 import { checkOwner } from "./members/owner-option.ts";
 import { checkPeerName } from "./members/peer-names.ts";
@@ -45,6 +46,9 @@ export interface CheckedOptions {
   readonly folder: string;
   readonly name: string;
   readonly listen: HostPort | undefined;
+  /** Whether the port serves only peer TLS and health checks, because others can reach it and clients are not checked. */
+  readonly isForPeersOnly: boolean;
+  readonly linkProxy: LinkProxy | undefined;
   readonly admin: HostPort | undefined;
   readonly metricsListen: HostPort | undefined;
   readonly peers: readonly string[];
@@ -136,6 +140,7 @@ const OPTIONS: { readonly [option in keyof Required<PeerOptions>]: true } = {
   behindProxy: true,
   insecure: true,
   insecureLinks: true,
+  linkProxy: true,
   limits: true,
   backups: true,
   archive: true,
@@ -191,7 +196,8 @@ export function checkOptions(options: PeerOptions): CheckedOptions {
   return {
     folder: checkFolder("data", options.data),
     name: checkPeerName(options.name),
-    listen: checkListen(options),
+    ...checkListen(options),
+    linkProxy: options.linkProxy === undefined ? undefined : new LinkProxy(options.linkProxy),
     admin: checkAdmin(options),
     metricsListen: checkMetricsListen(options),
     peers: checkUrls("peers", options.peers ?? []),
@@ -320,22 +326,26 @@ export function checkRole(role: PeerOptions["role"], option = "role"): Role | un
   throw invalid(`${option} must be writer or follower, not "${String(role)}"`);
 }
 
-function checkListen(options: PeerOptions): HostPort | undefined {
-  if (options.listen === undefined) return undefined;
+function checkListen(options: PeerOptions): Pick<CheckedOptions, "listen" | "isForPeersOnly"> {
+  if (options.listen === undefined) return { listen: undefined, isForPeersOnly: false };
   const address = parseHostPort(options.listen, "listen");
+  const forAll = { listen: address, isForPeersOnly: false };
   const hasProxy = (options.behindProxy ?? []).length > 0;
   // A loopback listener behind a proxy is reachable from other machines, so it needs protection too.
-  if ((isLoopback(address.host) && !hasProxy) || options.insecure === true) return address;
+  if ((isLoopback(address.host) && !hasProxy) || options.insecure === true) return forAll;
   const signsIn = options.authorize !== undefined;
   const isEncrypted = options.tls?.cert !== undefined || hasProxy;
-  if (signsIn && isEncrypted) return address;
+  if (signsIn && isEncrypted) return forAll;
+  const checksKeys = (options.trust ?? options.key) !== undefined;
+  // Peer TLS does not pass through a reverse proxy, so a port for peers would be of no use behind one.
+  if (checksKeys && !signsIn && !hasProxy) return { listen: address, isForPeersOnly: true };
   const danger = signsIn
     ? "and without TLS, tokens and documents would cross the network in plain text"
     : "and without authentication, any caller could read and write every document";
   const hint = signsIn
     ? "Set a certificate with --tls-cert (option tls), or name the proxy that terminates TLS with --behind-proxy (option behindProxy). " +
       "If a hosting platform terminates TLS at unknown private addresses, use --behind-proxy uniquelocal."
-    : `${hasProxy ? "Turn" : "Listen on 127.0.0.1, or turn"} on authentication with --auth (option authorize). On a trusted network, you can pass --insecure (option insecure).`;
+    : `${hasProxy ? "Turn" : "Listen on 127.0.0.1, or turn"} on authentication with --auth (option authorize). ${hasProxy ? "" : "For a port that serves only other peers, use --trust (option trust). "}On a trusted network, you can pass --insecure (option insecure).`;
   throw new YarrowError("YARROW_LISTEN_INSECURE", `${formatHostPort(address)} can be reached by others, ${danger}`, {
     hint,
   });

@@ -42,6 +42,7 @@ import { BridgeEndpoint } from "./sessions/bridge-endpoint.ts";
 import type { PeerCredentials } from "./members/credentials.ts";
 import { LinkGuard } from "./links/link-guard.ts";
 import { LinkSockets } from "./links/link-sockets.ts";
+import type { LinkSocketsOptions } from "./links/link-sockets.ts";
 import { StuckLinks } from "./links/stuck-links.ts";
 import { ServedNames } from "./scopes/served-names.ts";
 import type { Hosting } from "./server/hosting.ts";
@@ -147,9 +148,8 @@ export class PeerServices {
       hosting?.authentication ??
       createAuthentication(options, { sessions: this.sessions, counters, isKnown: this.isKnown });
     this.problems = new Problems(options.log);
-    const { authorities } = options;
-    const guard = (this.guard = new LinkGuard(options, parts.credentials, this.problems));
-    this.links = new LinkSockets({ submit, receive, counters, guard, credentials: parts.credentials, authorities });
+    this.guard = new LinkGuard(options, parts.credentials, this.problems);
+    this.links = this.#createLinks({ submit, receive, counters });
     this.requests = new Requests(submit);
     this.handleHost = this.#createHandleHost();
     this.#targets = this.#createTargets();
@@ -279,6 +279,12 @@ export class PeerServices {
         this.listeners.emit("session-closed", session);
       },
     });
+  }
+
+  #createLinks(engine: Pick<LinkSocketsOptions, "submit" | "receive" | "counters">): LinkSockets {
+    const { options, credentials } = this.#parts;
+    const { authorities, linkProxy: proxy } = options;
+    return new LinkSockets({ ...engine, guard: this.guard, problems: this.problems, credentials, authorities, proxy });
   }
 
   #createLoop(): Loop {

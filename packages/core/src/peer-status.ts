@@ -38,7 +38,11 @@ function describe(running: PeerContext, status: ReplicaStatus): PeerStatus {
     root: services.root(),
     documents: { alive, deleted, pending, quarantined },
     conflicts: services.features.conflicts.total,
-    links: status.links.map((link) => ({ ...withAdvice(link), name: services.peerNames.of(link.peerId) })),
+    links: status.links.map((link) => ({
+      ...withAdvice(link),
+      ...services.links.traffic.of(link.peerId, link.url),
+      name: services.peerNames.of(link.peerId),
+    })),
     gossip: status.gossip,
     membership: status.membership,
     sessions: services.sessions.size,
@@ -77,7 +81,7 @@ function stateOf({ lifecycle, parts }: PeerContext, status: ReplicaStatus): Peer
   return parts.store.full ? "read-only" : "ready";
 }
 
-function withAdvice(link: ReplicaStatus["links"][number]): Omit<LinkStatus, "name"> {
+function withAdvice(link: ReplicaStatus["links"][number]): Omit<LinkStatus, "name" | "sentBytes" | "receivedBytes"> {
   const { trouble } = link;
   return trouble === undefined ? link : { ...link, trouble: { ...trouble, hint: adviceFor(trouble.code) } };
 }

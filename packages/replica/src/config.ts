@@ -79,7 +79,7 @@ export interface ReplicaConfig {
    * detected later.
    */
   readonly linkSilentMs: number;
-  /** Timeout for the other peer's handshake. Lower: peers on slow networks cannot link. */
+  /** The longest wait for the other peer's handshake. Lower: peers on slow networks cannot link. */
   readonly helloTimeoutMs: number;
   /** Concurrent peer links. Further ones are rejected with YARROW_LINK_LIMIT. */
   readonly linksMax: number;
@@ -289,7 +289,7 @@ export const REPLICA_DEFAULTS: ReplicaConfig = {
 
   pingIntervalMs: 5_000,
   linkSilentMs: 15_000,
-  helloTimeoutMs: 5_000,
+  helloTimeoutMs: 60_000,
   linksMax: 64,
   redialMinMs: 250,
   redialMaxMs: 15_000,

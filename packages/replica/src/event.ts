@@ -38,6 +38,7 @@ export type Event =
   | LinkClosed
   | LinkCongested
   | LinkDrained
+  | DialConnected
   | DialFailed
   | PauseLinks
   | LimitLink
@@ -213,6 +214,18 @@ export interface LinkOpened {
   readonly key?: Uint8Array | undefined;
   /** If set, the other end must prove one of these public keys in the handshake. */
   readonly expectedKeys?: readonly Uint8Array[] | undefined;
+  /** Whether the other end has proved that it is a peer on this machine, connected without a forwarder or proxy. */
+  readonly local?: boolean | undefined;
+  /** Whether the connection leaves this machine or passes through a proxy. A link may be neither local nor remote. */
+  readonly remote?: boolean | undefined;
+  /** How long the dial took. */
+  readonly setupMs?: number | undefined;
+}
+
+/** A dial has a TCP connection, and goes on with TLS and the WebSocket upgrade. */
+interface DialConnected {
+  readonly type: "dial-connected";
+  readonly url: string;
 }
 
 export interface LinkFrame {

@@ -331,6 +331,8 @@ export class Replica {
       case "link-congested":
       case "link-drained":
         return this.#parts.publisher.congestion(event.link, event.type === "link-congested", now);
+      case "dial-connected":
+        return this.#parts.directory.connected(event.url, now);
       case "dial-failed":
         this.#parts.membership.dialFailed(event.url);
         return this.#parts.links.dialFailed(event.url, now, { code: event.code, detail: event.reason });

@@ -72,6 +72,7 @@ function addNetworkOptions(command: Command): void {
     .addOption(setting("owner", "<public-key>"))
     .addOption(setting("trust", "<file>"))
     .addOption(new Option("--insecure-links [yes|no]", describe("insecure-links")))
+    .addOption(setting("link-proxy", "<url>"))
     .addOption(setting("tls-ca", "<file>"));
 }
 

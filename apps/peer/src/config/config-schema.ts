@@ -219,6 +219,12 @@ export const configSchema = z.object({
   "insecure-links": flag.describe("With --auth, accept peer links that have no credential, even through a proxy").meta({
     more: "Any caller can then read and write every document. See [peer authentication](../guides/peer-authentication.md).",
   }),
+  // `createPeer` checks the URL, without quoting its password.
+  "link-proxy": parsedBy((value) => ({ value }))
+    .describe("Dial other peers through the HTTP proxy at this URL")
+    .meta({
+      more: "As in `http://USER:PASSWORD@HOST:PORT`. Hosts in `NO_PROXY` are dialled directly. See [clusters](../guides/clusters.md#link-through-an-http-proxy).",
+    }),
   "log-level": choice(["debug", "info", "warn", "error"], {
     trace: "debug",
     verbose: "debug",

@@ -123,6 +123,7 @@ function optionsFor(config: ServeConfig, { log, problems }: Around, metrics: Pee
     maxSessions: config["max-sessions"],
     hocuspocus: config.hocuspocus ?? true,
     insecure: config.insecure,
+    linkProxy: config["link-proxy"],
     insecureLinks: config["insecure-links"] ?? false,
     ...(config["allow-origin"] === undefined ? {} : { allowOrigins: config["allow-origin"] }),
     ...(config["behind-proxy"] === undefined ? {} : { behindProxy: config["behind-proxy"] }),

@@ -32,6 +32,10 @@ const PARTS: Readonly<Record<string, readonly [title: string, remedy: string]>> 
     "Recent edits may be missing",
     "Linked peers and open tabs resend what they have. Copy a running peer only with `yarrow backup`.",
   ],
+  encryption: [
+    "A link is not encrypted",
+    "Upgrade both peers, give both `--trust`, and link to a peer's own port or to a `wss://` address.",
+  ],
   files: ["Too many files are open", "Raise `ulimit -n` or `LimitNOFILE`."],
   kept: ["Edits to a deleted document were kept", "Run `yarrow versions kept`, and restore or remove each version."],
   limit: [

@@ -185,6 +185,11 @@ export interface PeerOptions<Doc = Y.Doc> {
    * can then read and write every document. Has no effect with `trust`, or once the cluster has an owner.
    */
   readonly insecureLinks?: boolean;
+  /**
+   * Dials other peers through this HTTP proxy, as in `http://user:password@proxy:3128`, except for the hosts in the
+   * environment variable `NO_PROXY`. Default: links are direct, even if `HTTPS_PROXY` is set.
+   */
+  readonly linkProxy?: string | undefined;
   /** Overrides the engine's limits and intervals, for tests and unusual networks. */
   readonly limits?: Partial<ReplicaConfig>;
   /** Takes scheduled backups and keeps the newest ones. Default: none. */

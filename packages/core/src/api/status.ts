@@ -166,6 +166,12 @@ export interface LinkStatus {
   /** Whether both peers had the same documents at the last comparison. */
   readonly equal: boolean;
   readonly rttMs: number | undefined;
+  /**
+   * Bytes exchanged with the other peer since this peer started, across reconnections. They include TLS and handshakes,
+   * but not TCP and IP headers.
+   */
+  readonly sentBytes: number;
+  readonly receivedBytes: number;
   /** The bandwidth limit for sending to this peer, in bytes per second. Undefined if there is none. */
   readonly limit: number | undefined;
   /**

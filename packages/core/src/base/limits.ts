@@ -11,10 +11,10 @@ const MIB = 1024 * KIB;
 export const SESSIONS_MAX = 10_000;
 
 /**
- * Concurrent peer sockets, including those still in the handshake. Counted separately so that clients cannot crowd out
- * peers.
+ * Incoming links whose other end is not authenticated yet. Beyond this, the oldest from the address with the most is
+ * disconnected. Links that have proved an admitted key in peer TLS do not count.
  */
-export const LINK_SOCKETS_MAX = 128;
+export const LINK_HANDSHAKES_MAX = 256;
 
 /** Timeout for the `authorize` hook, including time in the queue. After it the client is rejected and may retry. */
 export const AUTHORIZE_TIMEOUT_MS = 10_000;
@@ -59,8 +59,10 @@ export const UNAUTHENTICATED_BUFFER_BYTES_MAX = 128 * KIB;
 /** Size of a stateless message that is forwarded to other peers. A larger one reaches only this peer's pages. */
 export const STATELESS_BYTES_MAX = 1 * MIB;
 
-/** TCP connections allowed in addition to sessions: peer links, health checks and rejections. */
-export const OTHER_CONNECTIONS_MAX = LINK_SOCKETS_MAX + 256;
+/** TCP connections allowed in addition to sessions and open links: handshakes, health checks and rejections. */
+export const OTHER_CONNECTIONS_MAX = LINK_HANDSHAKES_MAX + 256;
+/** When the port is full, a connection that has sent no complete request for this long makes way for a new one. */
+export const REQUEST_GRACE_MS = 1_000;
 /** How long an idle HTTP connection from a named proxy stays open. Common load balancers reuse one for up to 600 s. */
 export const PROXY_IDLE_MS = 620_000;
 
@@ -106,9 +108,19 @@ export const LINK_CONGESTED_BYTES = 8 * MIB;
  */
 export const LINK_BUFFER_BYTES_MAX = 64 * MIB;
 
-/** Timeout for opening a WebSocket to another peer. */
-export const DIAL_TIMEOUT_MS = 5_000;
-/** When a host name has several addresses, the connection timeout for each but the last. */
+/**
+ * Timeout for the TCP connection to another peer. Its first answer may take three times as long. Both double after a
+ * dial has timed out.
+ */
+export const DIAL_TIMEOUT_MS = 6_000;
+/** The most to which that timeout grows. Higher: a peer notices later that an outage has ended. */
+export const DIAL_TIMEOUT_MS_MAX = 20_000;
+/** Timeout for TLS and the WebSocket upgrade once the other end has begun to send. */
+export const LINK_SETUP_MS_MAX = 60_000;
+/** Time after which peer TLS is tried again beside a plaintext link to a trusted key. It doubles up to the maximum. */
+export const PEER_TLS_RETRY_MS = 2_000;
+export const PEER_TLS_RETRY_MS_MAX = 3_600_000;
+/** When a host name has several addresses, the connection timeout for each but the last, unless dials are slow. */
 export const DIAL_ADDRESS_TIMEOUT_MS = 1_000;
 
 /** Time that the other side has to answer a close frame before the socket is destroyed. */

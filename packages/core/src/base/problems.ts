@@ -16,6 +16,7 @@ const MESSAGES = {
   consumer: "a consumer is failing or behind; its events are kept until it recovers",
   disk: "the disk is not responding; edits are waiting",
   edits: "recent edits may be missing",
+  encryption: "a link to a trusted peer is not encrypted",
   files: "too many open files; rejecting new connections",
   kept: "a deleted document had edits that the deletion had not seen; they were kept as a version",
   limit: "a document is close to a limit",
@@ -38,7 +39,7 @@ export function isProblemMessage(message: string): boolean {
 }
 
 /** The problems that are logged as warnings. The others are errors. */
-const WARNINGS: ReadonlySet<Part> = new Set(["kept", "limit", "links", "unreachable"] as const);
+const WARNINGS: ReadonlySet<Part> = new Set(["encryption", "kept", "limit", "links", "unreachable"] as const);
 
 export class Problems {
   readonly #log: (line: LogLine) => void;
@@ -95,6 +96,7 @@ export interface Problem {
    * - `consumer`: a handler given to `peer.consume` keeps failing or is too slow.
    * - `disk`: a disk sync has not returned for several seconds.
    * - `edits`: recent edits may be missing, because the database came without its write-ahead log.
+   * - `encryption`: a link to a peer on the list of trusted keys is plaintext.
    * - `files`: the open file limit.
    * - `kept`: edits that a deletion had not seen were recently kept as a version.
    * - `limit`: a document uses 80 % or more of a limit, such as that on its size or its versions.
@@ -123,6 +125,7 @@ export interface Problem {
     | "consumer"
     | "disk"
     | "edits"
+    | "encryption"
     | "files"
     | "kept"
     | "limit"

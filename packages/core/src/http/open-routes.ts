@@ -42,8 +42,9 @@ const API_OFF = {
 };
 
 /** Health checks reveal only whether the peer is usable, so they need neither authentication nor TLS. */
-export function isHealthCheck(request: IncomingMessage): boolean {
-  return ["/healthz", "/readyz"].includes(withoutLastSlash(targetOf(request).path));
+export function isHealthCheck(request: IncomingMessage, ofSpaceToo = false): boolean {
+  const { path } = targetOf(request);
+  return ["/healthz", "/readyz"].includes(withoutLastSlash(ofSpaceToo ? splitSpacePath(path).path : path));
 }
 
 /** Lets an allowed origin read a refusal. Cookies are harmless, because the refusal is the same for every user. */

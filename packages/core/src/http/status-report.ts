@@ -60,6 +60,8 @@ export const linkReport: z.ZodType<LinkReport> = z.object({
   version: z.string().nullable().describe("The other peer's Yarrow version. Null without a link, and for 0.1.0."),
   unansweredMs: unknownAmount.describe("How long a ping has been waiting while nothing was received, or 0."),
   name: z.string().nullable().describe("The name that the other peer last told. Null if it has told none."),
+  sentBytes: amount.describe("Bytes sent to the other peer since this one started, with TLS and handshakes."),
+  receivedBytes: amount,
 });
 
 const backupProgress = z.object({

@@ -9,6 +9,16 @@ export interface DialFailure {
   readonly reason: string;
 }
 
+/** Carries a failure that is already described. */
+export class DialError extends Error {
+  readonly failure: DialFailure;
+
+  constructor(failure: DialFailure) {
+    super(failure.reason);
+    this.failure = failure;
+  }
+}
+
 export const TIMED_OUT: DialFailure = { code: "ETIMEDOUT", reason: "the connection timed out (ETIMEDOUT)" };
 
 /** The response of a peer that requires peer TLS, and the failure code of a dial that receives it. */
@@ -45,6 +55,8 @@ const REASONS: Readonly<Record<string, string>> = {
 
 /** OpenSSL's messages for a response that is not TLS. */
 const NO_TLS = /wrong version number|packet length too long|unknown protocol/i;
+/** The alerts with which a TLS server that is not a peer turns down the server name or the version of peer TLS. */
+const TLS_DECLINED = /unrecognized name|alert (handshake failure|protocol version)/i;
 
 /**
  * When a name has several addresses, these errors are the least informative: they are typical of an unusable address
@@ -52,8 +64,14 @@ const NO_TLS = /wrong version number|packet length too long|unknown protocol/i;
  */
 const LEAST_TELLING = ["ENETUNREACH", "EADDRNOTAVAIL", "EHOSTUNREACH", "ETIMEDOUT"];
 
+/** Whether a TLS handshake failed because of the server's answer, and not because of the line. */
+export function rejectsTls({ message }: Error): boolean {
+  return NO_TLS.test(message) || TLS_DECLINED.test(message);
+}
+
 /** Describes an error from a socket or from the WebSocket library. */
 export function describeFailure(error: Error): DialFailure {
+  if (error instanceof DialError) return error.failure;
   const errors = error instanceof AggregateError ? (error.errors as Error[]) : [error];
   const telling = errors.find((one) => !LEAST_TELLING.includes(codeOf(one) ?? "")) ?? errors[0] ?? error;
   const code = codeOf(telling);

@@ -27,7 +27,7 @@ const ADVICE: Readonly<Record<string, string>> = {
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: CERTIFICATE,
   EMFILE: "Raise the open file limit of this process (ulimit -n, LimitNOFILE).",
   TLS_DEMANDED:
-    "Connect directly to that peer's own port. Peer TLS does not pass through an HTTP proxy or an embedding program's server.",
+    "Connect directly to that peer's own port. Peer TLS does not pass through a reverse proxy or an embedding program's server.",
   NOT_YARROW: "Correct the host and port. If the remote peer uses TLS, write wss:// instead of ws://.",
   YARROW_CLUSTER_MISMATCH: "Correct the address or --cluster. A peer stays in the cluster that it first joined.",
   YARROW_CLUSTER_UNDECIDED:
@@ -44,6 +44,11 @@ const ADVICE: Readonly<Record<string, string>> = {
 };
 
 const HTTP_ADVICE: readonly (readonly [RegExp, string])[] = [
+  [/^PROXY_HTTP_40[17]$/, "Give the proxy's user name and password in --link-proxy: http://USER:PASSWORD@HOST:PORT."],
+  [/^PROXY_HTTP_40[35]$/, "Allow CONNECT to that host and port in the proxy. Many proxies allow only port 443."],
+  [/^PROXY_HTTP_5/, "The proxy cannot reach the remote peer. Check that peer's address, and that it is running."],
+  [/^PROXY_.*(CERT|SIGNATURE)/, CERTIFICATE],
+  [/^PROXY_/, "Check the address in --link-proxy (option linkProxy), and that the proxy can reach the remote peer."],
   [/^HTTP_3/, "Use the address from the redirect, with ws:// or wss://."],
   [
     /^HTTP_403$/,
@@ -58,7 +63,22 @@ const HTTP_ADVICE: readonly (readonly [RegExp, string])[] = [
   [/^HTTP_/, "Correct the host, port and path. A proxy must forward WebSocket upgrades to the peer."],
 ];
 
+/** The failures of a direct connection that a firewall can cause. */
+const BLOCKED = /^(ECONNREFUSED|ECONNRESET|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|ETIMEDOUT|EACCES|EPERM)$/;
+const PROXY_VARIABLES = ["HTTPS_PROXY", "https_proxy", "HTTP_PROXY", "http_proxy"];
+/** Names that one message lists. */
+const LISTED_MAX = 5;
+
 /** Returns undefined if there is no hint for the code. */
 export function adviceFor(code: string): string | undefined {
-  return Object.hasOwn(ADVICE, code) ? ADVICE[code] : HTTP_ADVICE.find(([pattern]) => pattern.test(code))?.[1];
+  const advice = Object.hasOwn(ADVICE, code) ? ADVICE[code] : HTTP_ADVICE.find(([pattern]) => pattern.test(code))?.[1];
+  const variable = BLOCKED.test(code) ? PROXY_VARIABLES.find((name) => process.env[name]) : undefined;
+  if (variable === undefined) return advice;
+  return `${advice ?? NETWORK} ${variable} does not apply to links; they use a proxy only with --link-proxy (option linkProxy).`;
+}
+
+/** Keeps a message readable when it concerns hundreds of peers. */
+export function listSome(names: readonly string[]): string {
+  const more = names.length > LISTED_MAX ? ` and ${names.length - LISTED_MAX} more` : "";
+  return names.slice(0, LISTED_MAX).join(", ") + more;
 }

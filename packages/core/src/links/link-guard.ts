@@ -13,7 +13,7 @@ import { isLoopback } from "../base/host-port.ts";
 import type { LogLine } from "../base/log.ts";
 import type { Problems } from "../base/problems.ts";
 import type { PeerCredentials } from "../members/credentials.ts";
-import { LOCAL_PROOF_HEADER, LocalProofs, NO_EVIDENCE } from "../members/local-proof.ts";
+import { isLocalConnection, LOCAL_PROOF_HEADER, LocalProofs, NO_EVIDENCE } from "../members/local-proof.ts";
 import type { LocalEvidence } from "../members/local-proof.ts";
 
 export interface LinkGuardOptions {
@@ -34,6 +34,14 @@ export interface LinkVerdict {
   readonly expectedKeys?: readonly Uint8Array[] | undefined;
   /** This peer's own proof header, for the response to an incoming link. */
   readonly reply?: string | undefined;
+  /** Whether the other end has proved that it is a peer on this machine, connected without a forwarder. */
+  readonly local?: boolean;
+  /** Whether the connection leaves this machine or passes through a proxy. */
+  readonly remote?: boolean;
+  /** Whether the link has no TLS, either here or at a reverse proxy, although this peer checks keys. */
+  readonly isExposed?: boolean;
+  /** The address that an incoming link comes from. */
+  readonly source?: string | undefined;
 }
 
 export type IncomingEndpoint = "listener" | "embedded" | "single-document";
@@ -96,19 +104,23 @@ export class LinkGuard {
     }
     // The header names the data folder, so only a peer of the same user gets it.
     const reply = evidence.proof === "same-user" ? this.#proofs.write(request.socket, "acceptor") : undefined;
-    return { expectedKeys: admission === "local-key" ? evidence.keys : undefined, reply };
+    const verdict = verdictOf(admission, evidence, source === "proxy" || request.socket instanceof TLSSocket);
+    const remote = !verdict.local && (source === "proxy" || !isLocalConnection(request.socket));
+    return { ...verdict, reply, remote, source: this.#options.proxies.clientOf(request) };
   }
 
   /** Judges the upgrade response to a dial. Never rejects. */
-  async outgoing(url: string, response: IncomingMessage): Promise<LinkVerdict> {
+  async outgoing(url: string, response: IncomingMessage, isProxied = false): Promise<LinkVerdict> {
     const { socket } = response;
     const connection: Connection = {
       kind: "link",
       endpoint: this.#peers.includes(url) ? "configured" : "discovered",
-      source: isLoopback(socket.remoteAddress ?? "") ? "loopback" : "network",
+      source: isProxied ? "proxy" : isLoopback(socket.remoteAddress ?? "") ? "loopback" : "network",
       proof: socket instanceof TLSSocket && socket.authorized ? "certificate" : "none",
     };
-    const { admission, evidence } = await this.#judge(connection, response);
+    const { admission, evidence } = isProxied
+      ? { admission: admit(connection, this.settings()), evidence: NO_EVIDENCE }
+      : await this.#judge(connection, response);
     if (admission === "refused") return { refusal: `the peer at this discovered address has no credential; ${REMEDY}` };
     // A connection that closed during the check could not be identified, and will carry nothing.
     if (connection.endpoint === "configured" && !socket.destroyed) {
@@ -116,7 +128,8 @@ export class LinkGuard {
       else this.#unverified.delete(url);
       this.#report();
     }
-    return { expectedKeys: admission === "local-key" ? evidence.keys : undefined };
+    const remote = isProxied || !isLocalConnection(socket);
+    return { ...verdictOf(admission, evidence, socket instanceof TLSSocket), remote };
   }
 
   async #judge(
@@ -158,4 +171,12 @@ export class LinkGuard {
     const fields = { reason, address: this.#options.proxies.clientOf(request) };
     this.#options.log({ level: "warn", message: "rejected a peer link", fields });
   }
+}
+
+function verdictOf(admission: Admission, { proof, keys }: LocalEvidence, hasTls: boolean): LinkVerdict {
+  return {
+    expectedKeys: admission === "local-key" ? keys : undefined,
+    local: proof !== "none",
+    isExposed: admission === "trusted-key" && !hasTls,
+  };
 }

@@ -2,21 +2,25 @@
  * The transport for peer links, dialled or accepted. It moves bytes and reports backpressure. The replica interprets
  * the messages and decides which links stay open.
  */
-import type { IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
 import type { Event, Fact, LinkId, LinkOpened } from "@yarrow/replica";
-import type { Authorities } from "../base/trusted-authorities.ts";
 import type { WebSocket } from "ws";
 import type { Counters } from "../base/counters.ts";
-import type { PeerCredentials } from "../members/credentials.ts";
-import { dial } from "./dial.ts";
-import type { LinkGuard } from "./link-guard.ts";
+import { PendingConnections } from "../base/pending-connections.ts";
+import type { Problems } from "../base/problems.ts";
+import { PROXIED } from "./address-resolver.ts";
+import { Dials } from "./dials.ts";
+import type { DialsOptions, OpenedDial } from "./dials.ts";
+import type { LinkGuard, LinkVerdict } from "./link-guard.ts";
+import { LinkTraffic } from "./link-traffic.ts";
+import { PlainLinks } from "./plain-links.ts";
 import { peerKeyOf } from "../members/peer-tls.ts";
 import {
   CLOSE_TIMEOUT_MS,
   LINK_BUFFER_BYTES_MAX,
   LINK_CONGESTED_BYTES,
   LINK_HANDSHAKE_BYTES_MAX,
+  LINK_HANDSHAKES_MAX,
 } from "../base/limits.ts";
 import { truncateReason } from "../base/web-sockets.ts";
 
@@ -25,41 +29,52 @@ const CLOSE_GOING_AWAY = 1001;
 const CLOSE_TOO_LARGE = 1009;
 const CLOSE_TRY_LATER = 1013;
 
-/** Addresses whose dial count is remembered. */
-const TURNS_MAX = 1_024;
-
 interface Link {
   readonly id: LinkId;
   readonly webSocket: WebSocket;
   readonly socket: Socket;
   congested: boolean;
   state: "open" | "closing";
+  /** See `LinkVerdict`. */
+  isExposed?: boolean | undefined;
   /** Lifts the size limit of an incoming link's handshake. */
   liftLimit?: () => void;
 }
 
-export interface LinkSocketsOptions {
+export interface LinkSocketsOptions extends Pick<DialsOptions, "authorities" | "credentials" | "proxy"> {
   readonly submit: (event: Event) => void;
   readonly receive: (event: Event, bytes: number) => void;
   readonly counters: Counters;
   readonly guard: Pick<LinkGuard, "requestHeaders" | "outgoing">;
-  /** See `DialOptions`. */
-  readonly authorities?: Authorities | undefined;
-  /** If absent, links never use peer TLS. */
-  readonly credentials?: Pick<PeerCredentials, "tls" | "roleOf"> | undefined;
+  readonly problems: Problems;
 }
 
 export class LinkSockets {
+  readonly traffic: LinkTraffic = new LinkTraffic();
   readonly #options: LinkSocketsOptions;
   readonly #links = new Map<LinkId, Link>();
-  /** The cancel functions of the dials in progress. */
-  readonly #dialling = new Set<() => void>();
-  readonly #turns = new Map<string, number>();
+  readonly #dials: Dials;
+  readonly #plain: PlainLinks;
+  /** Incoming links that have proved nothing yet. */
+  readonly #strangers = new PendingConnections<Link>();
   #nextLink: LinkId = 1;
   #closed = false;
 
   constructor(options: LinkSocketsOptions) {
     this.#options = options;
+    this.#dials = new Dials({
+      ...options,
+      headers: (socket) => options.guard.requestHeaders(socket),
+      connected: (url, socket) => {
+        this.traffic.charge(socket, url);
+        options.submit({ type: "dial-connected", url });
+      },
+    });
+    this.#plain = new PlainLinks({
+      problems: options.problems,
+      offersPeerTls: (url) => this.#dials.offersPeerTls(url),
+      close: (link, reason) => this.close(link, reason),
+    });
   }
 
   get size(): number {
@@ -69,35 +84,38 @@ export class LinkSockets {
   /** Submits exactly one of `link-opened` and `dial-failed`, always asynchronously. */
   dial(url: string): void {
     if (this.#closed) return;
-    const { credentials, authorities, guard } = this.#options;
-    const turn = this.#turns.get(url) ?? 0;
-    if (this.#turns.size >= TURNS_MAX) this.#turns.clear();
-    this.#turns.set(url, turn + 1);
-    const giveUp = dial(url, {
-      turn,
-      tls: credentials?.tls,
-      authorities,
-      trusts: credentials?.roleOf !== undefined,
-      headers: (socket) => guard.requestHeaders(socket),
-      opened: (webSocket, response, key) => {
-        this.#dialling.delete(giveUp);
-        void this.#admitDialled(url, webSocket, response, key);
-      },
-      failed: (failure) => {
-        this.#dialling.delete(giveUp);
-        this.#options.submit({ type: "dial-failed", url, ...failure });
-      },
+    void this.#dials.open(url).then(async (result) => {
+      if ("code" in result) this.#options.submit({ type: "dial-failed", url, ...result });
+      else await this.#admitDialled(url, result);
     });
-    this.#dialling.add(giveUp);
   }
 
   /** Takes over an incoming link after its WebSocket upgrade. */
-  accept(webSocket: WebSocket, socket: Socket, expectedKeys?: LinkOpened["expectedKeys"]): void {
-    this.#limitHandshake(this.#open(webSocket, socket, { dialled: undefined, key: peerKeyOf(socket), expectedKeys }));
+  accept(
+    webSocket: WebSocket,
+    socket: Socket,
+    { expectedKeys, local, remote, isExposed, source }: LinkVerdict = {},
+  ): void {
+    const key = peerKeyOf(socket);
+    const link = this.#open(webSocket, socket, { dialled: undefined, key, expectedKeys, local, remote });
+    link.isExposed = isExposed;
+    this.#limitHandshake(link);
+    if (key !== undefined && this.#options.credentials?.roleOf?.(key) !== undefined) return;
+    this.#strangers.add(link, source);
+    if (this.#strangers.size <= LINK_HANDSHAKES_MAX) return;
+    const evicted = this.#strangers.evict()!;
+    this.#endLink(evicted, CLOSE_TRY_LATER, "too many links are in their handshake");
+    evicted.webSocket.terminate();
   }
 
   observe(fact: Fact): void {
-    if (fact.kind === "link-up") this.#links.get(fact.link)?.liftLimit?.();
+    if (fact.kind !== "link-up") return;
+    const link = this.#links.get(fact.link);
+    if (link === undefined) return;
+    link.liftLimit?.();
+    this.#strangers.delete(link);
+    this.traffic.charge(link.socket, fact.peerId);
+    if (link.isExposed) this.#plain.opened(link.id, fact.peerId, fact.url);
   }
 
   send(id: LinkId, frames: readonly Uint8Array[]): void {
@@ -130,7 +148,7 @@ export class LinkSockets {
 
   async closeAll(): Promise<void> {
     this.#closed = true;
-    for (const giveUp of this.#dialling) giveUp();
+    this.#dials.stop();
     const closed = [...this.#links.values()].map(
       ({ webSocket }) => new Promise<void>((resolve) => webSocket.once("close", () => resolve())),
     );
@@ -140,32 +158,25 @@ export class LinkSockets {
 
   terminateAll(): void {
     this.#closed = true;
-    for (const giveUp of this.#dialling) giveUp();
+    this.#dials.stop();
     for (const { webSocket } of this.#links.values()) webSocket.terminate();
   }
 
   /** Holds back everything the other end sends until the guard has admitted it. */
-  async #admitDialled(
-    url: string,
-    webSocket: WebSocket,
-    response: IncomingMessage,
-    key: LinkOpened["key"],
-  ): Promise<void> {
+  async #admitDialled(url: string, { webSocket, response, setupMs, isProxied }: OpenedDial): Promise<void> {
     const { guard, submit } = this.#options;
-    const giveUp = (): void => webSocket.terminate();
-    webSocket.on("error", giveUp).pause();
-    this.#dialling.add(giveUp);
-    const { refusal, expectedKeys } = await guard.outgoing(url, response);
-    this.#dialling.delete(giveUp);
-    if (webSocket.readyState !== webSocket.OPEN) {
-      giveUp();
+    const { socket } = response;
+    const { refusal, expectedKeys, local, remote, isExposed } = await guard.outgoing(url, response, isProxied);
+    if (this.#closed || webSocket.readyState !== webSocket.OPEN) {
+      webSocket.terminate();
       submit({ type: "dial-failed", url, code: "CLOSED", reason: "the connection closed before the handshake" });
     } else if (refusal === undefined) {
-      const address = response.socket.remoteAddress;
-      this.#open(webSocket.off("error", giveUp), response.socket, { dialled: url, address, key, expectedKeys });
+      const address = isProxied ? PROXIED : socket.remoteAddress;
+      const from = { dialled: url, address, key: peerKeyOf(socket), expectedKeys, local, remote, setupMs };
+      this.#open(webSocket, socket, from).isExposed = isExposed;
       webSocket.resume();
     } else {
-      giveUp();
+      webSocket.terminate();
       submit({ type: "dial-failed", url, code: "YARROW_CREDENTIAL_REFUSED", reason: refusal });
     }
   }
@@ -199,6 +210,8 @@ export class LinkSockets {
     webSocket.on("error", (error) => (failure = error.message));
     webSocket.on("close", (code: number, reason: Buffer) => {
       this.#links.delete(link.id);
+      this.#strangers.delete(link);
+      this.#plain.closed(link.id);
       const detail = reason.length > 0 ? reason.toString() : (failure ?? `closed with code ${code}`);
       this.#options.submit({ type: "link-closed", link: link.id, reason: detail });
     });

@@ -111,7 +111,8 @@ export class LocalProofs {
   }
 }
 
-function isLocalConnection({ remoteAddress, localAddress }: Socket): boolean {
+/** Whether the TCP connection ends on this machine, at a peer or at a forwarder. */
+export function isLocalConnection({ remoteAddress, localAddress }: Socket): boolean {
   return remoteAddress !== undefined && (isLoopback(remoteAddress) || remoteAddress === localAddress);
 }
 

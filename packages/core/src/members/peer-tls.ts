@@ -6,10 +6,10 @@ import type { KeyObject } from "node:crypto";
 import type { Socket } from "node:net";
 import { createSecureContext, createServer, TLSSocket } from "node:tls";
 import type { SecureContext, Server } from "node:tls";
+import { LINK_SETUP_MS_MAX } from "../base/limits.ts";
 import { publicBytes } from "./public-key.ts";
 import { isPeerCertificate, peerCertificate, PEER_SERVER_NAME } from "./peer-certificate.ts";
 
-const HANDSHAKE_MS = 10_000;
 /** No authority signs peer certificates. The link handshake checks the key against the members or the trusted keys. */
 const COMMON = { minVersion: "TLSv1.3", rejectUnauthorized: false } as const;
 
@@ -40,7 +40,7 @@ export class PeerTls {
     return createServer({
       ...COMMON,
       requestCert: true,
-      handshakeTimeout: HANDSHAKE_MS,
+      handshakeTimeout: LINK_SETUP_MS_MAX,
       // Load the certificate on the first connection, so that start-up does not wait for it.
       SNICallback: (_name, answer) => {
         this.#shown().then(

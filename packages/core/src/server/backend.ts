@@ -5,7 +5,7 @@ import { isEncrypted } from "../base/http-messages.ts";
 import type { Problems } from "../base/problems.ts";
 import type { BridgeUpgrade } from "../http/control-server.ts";
 import type { Api } from "../http/respond.ts";
-import type { LinkGuard } from "../links/link-guard.ts";
+import type { IncomingEndpoint, LinkGuard } from "../links/link-guard.ts";
 import type { LinkSockets } from "../links/link-sockets.ts";
 import type { PeerCredentials } from "../members/credentials.ts";
 import { peerKeyOf } from "../members/peer-tls.ts";
@@ -34,7 +34,7 @@ export interface Backend {
 }
 
 interface LinkParts {
-  readonly options: { readonly tls: unknown; readonly trust: unknown };
+  readonly options: { readonly tls: unknown; readonly trust: unknown; readonly isForPeersOnly: boolean };
   readonly credentials: PeerCredentials;
   readonly guard: LinkGuard;
   readonly links: LinkSockets;
@@ -42,13 +42,12 @@ interface LinkParts {
 
 /** Admits incoming links for one peer. */
 export function createLinkTargets({ options, credentials, guard, links }: LinkParts): LinkTargets {
-  const needsPeerTls = (socket: Socket): boolean => {
+  const needsPeerTls = (socket: Socket, endpoint: IncomingEndpoint): boolean => {
     if (peerKeyOf(socket) !== undefined) return false;
-    if (credentials.demandsTls()) return true;
+    if (credentials.demandsTls() || (options.isForPeersOnly && endpoint === "listener")) return true;
     return options.tls !== undefined && options.trust === undefined && !isEncrypted(socket);
   };
   return {
-    links: () => links.size,
     admitLink: (request, endpoint) => guard.incoming(request, endpoint),
     openLink: (...link) => links.accept(...link),
     needsPeerTls,

@@ -4,6 +4,8 @@
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { YarrowError } from "@yarrow/protocol";
+import { REPLICA_DEFAULTS } from "@yarrow/replica";
+import type { ReplicaConfig } from "@yarrow/replica";
 import type { Authorize } from "../api/auth.ts";
 import type { PeerStatus } from "../api/status.ts";
 import { ClientGuard } from "../auth/admission-guard.ts";
@@ -35,6 +37,8 @@ interface EndpointOptions {
   readonly allowOrigins: readonly string[] | undefined;
   readonly insecure: boolean;
   readonly insecureLinks: boolean;
+  readonly isForPeersOnly: boolean;
+  readonly config: Partial<ReplicaConfig>;
   readonly proxies: Proxies;
   readonly tls: Certificate | undefined;
   readonly maxSessions: number;
@@ -86,7 +90,9 @@ export class Endpoints {
     const backend = this.#backend;
     const { problems, authentication, router } = backend;
     const { log, proxies } = options;
-    listener.limitSessions(new SessionLimit({ ...options, clock }), router === undefined ? 0 : SPACE_LINKS_MAX);
+    const links = (options.config.linksMax ?? REPLICA_DEFAULTS.linksMax) + (router === undefined ? 0 : SPACE_LINKS_MAX);
+    listener.limitSessions(new SessionLimit({ ...options, clock }), links);
+    if (options.isForPeersOnly) listener.reserveForPeers(log);
     this.#openTls();
     const own = this.#guards("listener", backend.isOpenToPages);
     // The first release had no embedded endpoints, so its data folders need no exception from the origin check there.

@@ -18,7 +18,9 @@ import type { HostPort } from "../base/host-port.ts";
 import type { LogLine } from "../base/log.ts";
 import { refuseUnreadable } from "../http/http.ts";
 import { answerJson, isEncrypted } from "../base/http-messages.ts";
-import { OTHER_CONNECTIONS_MAX, PROXY_IDLE_MS } from "../base/limits.ts";
+import { OTHER_CONNECTIONS_MAX, PROXY_IDLE_MS, REQUEST_GRACE_MS } from "../base/limits.ts";
+import { PendingConnections } from "../base/pending-connections.ts";
+import { tcpOf } from "../links/tcp.ts";
 import { corsOfRefusal, isHealthCheck, respondOpen } from "../http/open-routes.ts";
 import type { OpenTargets } from "../http/open-routes.ts";
 import { SessionLimit } from "../sessions/session-limit.ts";
@@ -47,6 +49,13 @@ export class Listener {
    * whole burst of connections is open before the first one sends its request.
    */
   readonly #late = new WeakSet<Socket>();
+  /** Connections that have not sent a complete request yet. */
+  readonly #pending = new PendingConnections<Socket>();
+  #connections = 0;
+  /** Node's `maxConnections` would drop a new connection before it could take the place of a pending one. */
+  #connectionsMax = 0;
+  readonly #onClose: (this: Socket) => void;
+  #isForPeersOnly = false;
   /** Whether clients must use TLS. Only health checks are then served without it. */
   #demandsTls = false;
   #targets: ListenerTargets | undefined;
@@ -56,6 +65,12 @@ export class Listener {
   constructor(address: HostPort | undefined, files = new FileLimit()) {
     this.#address = address;
     this.#files = files;
+    const listener = this;
+    // One function serves all sockets, which saves a closure per client.
+    this.#onClose = function () {
+      listener.#connections--;
+      listener.#pending.delete(this);
+    };
     this.#server = createServer((request, response) => this.#onRequest(request, response));
     this.#tls = new ProtocolSniffer(this.#server);
     this.limitSessions(new SessionLimit());
@@ -74,6 +89,12 @@ export class Listener {
   openTls(to: "peers" | "others", server: TlsServer): void {
     this.#tls.open(to, server);
     if (to === "others") this.#demandsTls = true;
+  }
+
+  /** Refuses everything on the port but links and health checks. Loopback is no exception, since it may be a forwarder. */
+  reserveForPeers(log: (line: LogLine) => void): void {
+    this.#isForPeersOnly = true;
+    log({ level: "info", message: PEERS_ONLY, fields: {} });
   }
 
   /** The bound address. Undefined before {@link listen}, or if the peer has no port. */
@@ -103,7 +124,7 @@ export class Listener {
   /** Overrides the default session limit. Call it before {@link serve}. `others` allows further connections. */
   limitSessions(limit: SessionLimit, others = 0): void {
     this.#upgrades.limitSessions(limit);
-    this.#server.maxConnections = limit.max + HELD_MAX + OTHER_CONNECTIONS_MAX + others;
+    this.#connectionsMax = limit.max + HELD_MAX + OTHER_CONNECTIONS_MAX + others;
   }
 
   serve(targets: ListenerTargets): void {
@@ -159,13 +180,18 @@ export class Listener {
 
   #onConnection(socket: Socket): void {
     const admitted = this.#files.admits();
+    const isFull = ++this.#connections > this.#connectionsMax || admitted === "nobody";
+    if (isFull) (this.#pending.evict(REQUEST_GRACE_MS) ?? socket).destroy();
+    this.#pending.add(socket.on("close", this.#onClose), socket.remoteAddress);
     if (admitted === "everybody") return;
     this.#late.add(socket);
     this.#targets?.crowded?.(this.#files.description);
-    if (admitted === "nobody") socket.destroy();
   }
 
   #onRequest(request: IncomingMessage, response: ServerResponse): void {
+    this.#pending.delete(tcpOf(request.socket));
+    if (this.#isForPeersOnly && !isHealthCheck(request, this.#targets?.hasSpaces))
+      return answerJson(response, 403, { error: PEERS_ONLY }, corsOfRefusal(request, this.#targets));
     const { remoteAddress } = request.socket;
     if (remoteAddress !== undefined && this.#targets?.isProxy?.(remoteAddress)) keepAliveForProxy(request, response);
     if (this.#lacksTls(request) && !isHealthCheck(request)) {
@@ -181,9 +207,10 @@ export class Listener {
   }
 
   #onUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
+    this.#pending.delete(tcpOf(request.socket));
     this.#upgrades.handle(request, socket, head, {
       endpoint: "listener",
-      clientRefusal: this.#lacksTls(request) ? TLS_REQUIRED : undefined,
+      clientRefusal: this.#isForPeersOnly ? PEERS_ONLY : this.#lacksTls(request) ? TLS_REQUIRED : undefined,
       isCrowded: (tcp) => this.isCrowded(tcp),
     });
   }
@@ -204,4 +231,6 @@ function keepAliveForProxy({ socket }: IncomingMessage, response: ServerResponse
 
 const HIDDEN =
   "the listen host name resolves to a loopback address, which other machines cannot reach; use this machine's IP address or 0.0.0.0";
+const PEERS_ONLY =
+  "this port serves only other peers and health checks, because clients are not authenticated; to serve clients, add --auth and --tls-cert (options authorize, tls)";
 const TLS_REQUIRED = "this address requires TLS; use https:// or wss://";

@@ -35,7 +35,7 @@ export class ProtocolSniffer {
 
   /**
    * Routes connections to a TLS server that does not listen itself, and serves the HTTP inside them as usual. Until
-   * this is called, TLS connections are treated as malformed HTTP.
+   * this is called, clients' TLS is treated as malformed HTTP.
    */
   open(to: "peers" | "others", tls: TlsServer): void {
     tls.on("secureConnection", this.#accept);
@@ -49,13 +49,14 @@ export class ProtocolSniffer {
   }
 
   #take(socket: Socket): void {
-    if (this.#tls.size === 0) return this.#accept(socket);
     this.#held.add(socket);
     socket.once("close", () => this.#held.delete(socket));
     detect(socket, (protocol) => {
       if (protocol === undefined) return void socket.destroy();
       if (protocol === "websocket") return this.#acceptInTurn(socket);
       const tls = this.#tls.get(protocol);
+      // An HTTP error from a peer that is still starting would tell the other peer to go on without TLS.
+      if (tls === undefined && protocol === "peers") return void socket.destroy();
       if (tls === undefined) {
         this.#held.delete(socket);
         return this.#accept(socket);

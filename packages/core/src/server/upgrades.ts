@@ -20,7 +20,7 @@ import {
   ignoreSocketError,
   targetOf,
 } from "../base/http-messages.ts";
-import { LINK_SOCKETS_MAX, LINK_SOCKET_FRAME_BYTES_MAX, SESSION_FRAME_BYTES_MAX } from "../base/limits.ts";
+import { LINK_SOCKET_FRAME_BYTES_MAX, SESSION_FRAME_BYTES_MAX } from "../base/limits.ts";
 import type { AskingRequest } from "../api/auth.ts";
 import { inTurn } from "../base/turns.ts";
 import { readToken, SESSION_SUBPROTOCOL } from "../auth/authorize.ts";
@@ -51,11 +51,10 @@ import type { SessionSockets } from "../sessions/session-sockets.ts";
 
 /** The parts of a peer that admit links and take them over. */
 export interface LinkTargets {
-  readonly links: () => number;
   readonly admitLink: (request: IncomingMessage, endpoint: IncomingEndpoint) => Promise<LinkVerdict>;
-  readonly openLink: (webSocket: WebSocket, socket: Socket, expectedKeys: LinkVerdict["expectedKeys"]) => void;
+  readonly openLink: (webSocket: WebSocket, socket: Socket, verdict: LinkVerdict) => void;
   /** Whether a link must use peer TLS but this socket does not. */
-  readonly needsPeerTls?: (socket: Socket) => boolean;
+  readonly needsPeerTls?: (socket: Socket, endpoint: IncomingEndpoint) => boolean;
 }
 
 /** Decides which documents a client connection can reach, on a peer with spaces. */
@@ -244,15 +243,15 @@ export class Upgrades {
   ): Promise<void> {
     const targets = all.linkTargets(request, via);
     if (typeof targets === "string") return refuseLinkForNow(request, socket, targets);
-    const { refusal, expectedKeys, reply } = await targets.admitLink(request, via.endpoint);
+    const verdict = await targets.admitLink(request, via.endpoint);
+    const { refusal, reply } = verdict;
     if (this.#targets === undefined) return refuseForNow(request, socket, "the peer is stopping");
     if (refusal !== undefined) return refuseLink(request, socket, refusal);
-    if (targets.links() >= LINK_SOCKETS_MAX) return refuseForNow(request, socket, "too many links");
-    if (targets.needsPeerTls?.(socket) === true) return demandTls(request, socket);
+    if (targets.needsPeerTls?.(socket, via.endpoint) === true) return demandTls(request, socket);
     if (reply !== undefined) this.#replies.set(request, reply);
     this.#links.handleUpgrade(request, socket, head, (webSocket) => {
       socket.off("error", ignoreSocketError);
-      targets.openLink(webSocket, socket, expectedKeys);
+      targets.openLink(webSocket, socket, verdict);
     });
   }
 

@@ -1,13 +1,12 @@
 /** The TLS server for clients. It uses the operator's certificate, and reloads it when the files change. */
 import { createServer } from "node:tls";
 import type { Server } from "node:tls";
+import { LINK_SETUP_MS_MAX } from "../base/limits.ts";
 import type { LogLine } from "../base/log.ts";
 import type { Problems } from "../base/problems.ts";
 import type { Certificate } from "../base/certificate.ts";
 import { followFiles } from "../base/watch-files.ts";
 
-/** The time limit for a TLS handshake. */
-const HANDSHAKE_MS = 10_000;
 /** How often the certificate's expiry is checked. */
 const LOOK_MS = 60_000;
 
@@ -19,7 +18,7 @@ export function serveWebTls(
   certificate: Certificate,
   { problems, log }: { readonly problems: Problems; readonly log: (line: LogLine) => void },
 ): { readonly server: Server; readonly stop: () => void } {
-  const server = createServer({ ...certificate.shown, handshakeTimeout: HANDSHAKE_MS });
+  const server = createServer({ ...certificate.shown, handshakeTimeout: LINK_SETUP_MS_MAX });
   /** Why the current files could not be loaded. */
   let refused: string | undefined;
   const look = (): void => {

@@ -3,13 +3,14 @@
  * reserve for storage and peer links. Further clients are told to retry, and the peer logs a warning.
  */
 import { readOpenFilesMax } from "../base/file-limit.ts";
-import { LINK_SOCKETS_MAX, SESSIONS_MAX } from "../base/limits.ts";
+import { SESSIONS_MAX } from "../base/limits.ts";
 import type { LogLine } from "../base/log.ts";
 
 /**
- * Descriptors reserved for links, commands, the store, threads and rejected connections. `FileLimit` tracks real use.
+ * Descriptors reserved for handshakes, commands, the store, threads and rejected connections. Open links take theirs as
+ * they come, and `FileLimit`, which tracks real use, then turns clients away first.
  */
-const OTHER_FILES = LINK_SOCKETS_MAX + 128;
+const OTHER_FILES = 256;
 /** Sessions get at least this share of a low file limit, because most of the reserve is then unused. */
 const SESSIONS_SHARE_MIN = 1 / 2;
 /** Minimum interval between warnings, since rejections come in bursts. */

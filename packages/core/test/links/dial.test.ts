@@ -5,12 +5,14 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createServer as createWebServer } from "node:http";
 import { createServer as createSecureServer } from "node:https";
-import { createServer } from "node:net";
+import { createServer, Socket } from "node:net";
 import type { AddressInfo, Server } from "node:net";
 import { join } from "node:path";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { WebSocketServer } from "ws";
-import { dial, inTurn, overTls } from "../../src/links/dial.ts";
+import { dial } from "../../src/links/dial.ts";
+import { nextTimeoutMs } from "../../src/links/dials.ts";
+import { endpointOf, inTurn } from "../../src/links/tcp.ts";
 import type { DialFailure } from "../../src/links/dial-failure.ts";
 import { PeerTls } from "../../src/members/peer-tls.ts";
 import { temporaryFolder } from "../peers.ts";
@@ -24,18 +26,13 @@ async function listen(server: Server): Promise<number> {
 }
 
 /** Who trusts others by their keys first speaks TLS with his own, and hears the same in the end. */
-async function failureOf(url: string): Promise<DialFailure> {
+async function failureOf(url: string, timeoutMs?: number): Promise<DialFailure> {
   const tls = new PeerTls(temporaryFolder(), generateKeyPairSync("ed25519").privateKey);
   const [failure, whoTrusts] = await Promise.all(
-    [false, true].map(
-      (trusts) =>
-        new Promise<DialFailure>((resolve, reject) => {
-          dial(url, { turn: 0, tls, trusts, opened: () => reject(new Error("it was opened")), failed: resolve });
-        }),
-    ),
+    [false, true].map((trusts) => dial(url, { turn: 0, tls, trusts, timeoutMs })),
   );
   expect(whoTrusts).toEqual(failure);
-  return failure!;
+  return failure as DialFailure;
 }
 
 /** A port at which nobody listens any more. */
@@ -111,11 +108,13 @@ describe("a failed dial", () => {
   it("a silent or trickling server times out", async () => {
     const silent = await listen(createServer((socket) => void socket.on("error", () => {})));
     const dripping = createServer((socket) => {
-      const timer = setInterval(() => socket.write("HTTP/1.1 101 Switching"[0]!), 500);
+      const timer = setInterval(() => socket.write("HTTP/1.1 101 Switching"[0]!), 20);
       socket.on("error", () => {}).on("close", () => clearInterval(timer));
     });
     const failures = await Promise.all(
-      [silent, await listen(dripping)].map((port) => failureOf(`ws://127.0.0.1:${port}`)),
+      [silent, await listen(dripping)].map((port) =>
+        failureOf(`ws://127.0.0.1:${port}`, port === silent ? 50 : undefined),
+      ),
     );
     expect(failures[0]?.code).toBe("ETIMEDOUT");
   });
@@ -127,13 +126,55 @@ describe("a failed dial", () => {
 });
 
 it.each([
-  ["ws://b", "wss://b:80/"],
-  ["ws://b:4321", "wss://b:4321/"],
-  ["ws://b:443", "wss://b/"],
-  ["wss://b/path", "wss://b/path"],
-])("peers speak TLS at the port of %s", (url, secure) => {
-  expect(overTls(url)).toBe(secure);
+  ["ws://b", 80],
+  ["ws://b:4321", 4321],
+  ["ws://b:443", 443],
+  ["wss://b/path", 443],
+])("peers speak TLS at the port of %s", (url, port) => {
+  expect(endpointOf(new URL(url))).toEqual({ host: "b", port });
 });
+
+it.each<[string, (socket: Socket) => unknown, string[]]>([
+  ["silence", () => undefined, ["TLS"]],
+  ["a reset", (socket) => socket.resetAndDestroy(), ["TLS"]],
+  ["a closed connection", (socket) => socket.end(), ["TLS"]],
+  ["half of a TLS record", (socket) => socket.end(Buffer.from("160303007a02", "hex")), ["TLS"]],
+  ["HTTP 400", (socket) => socket.end("HTTP/1.1 400 Bad Request\r\n\r\n"), ["TLS", "plaintext"]],
+])(
+  "[NET1] a peer that checks keys sends plaintext only after a definite answer: %s",
+  async (what, answer, expected) => {
+    const seen: string[] = [];
+    const server = createServer((socket) => {
+      socket
+        .on("error", () => undefined)
+        .once("data", (first) => {
+          seen.push(first[0] === 0x16 ? "TLS" : "plaintext");
+          answer(socket);
+        });
+    });
+    const tls = new PeerTls(temporaryFolder(), generateKeyPairSync("ed25519").privateKey);
+    const url = `ws://127.0.0.1:${await listen(server)}`;
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+    onTestFinished(() => void vi.useRealTimers());
+    if (what === "silence")
+      server.on("connection", (socket) => socket.once("data", () => vi.advanceTimersByTime(60_000)));
+    await dial(url, { turn: 0, tls, trusts: true });
+    expect(seen).toEqual(expected);
+  },
+);
+
+it.each([
+  [6_000, 6_000, "ETIMEDOUT", 12_000],
+  [12_000, 36_000, "PROXY_ETIMEDOUT", 20_000],
+  [20_000, 15_000, undefined, 15_000],
+  [20_000, 3, undefined, 6_000],
+  [20_000, 3, "ECONNREFUSED", 6_000],
+])(
+  "[NET3] after a limit of %i ms and a dial of %i ms with the failure %s, the limit is %i ms",
+  (last, took, code, next) => {
+    expect(nextTimeoutMs(last, took, code)).toBe(next);
+  },
+);
 
 describe("the addresses of one name", () => {
   const addresses = ["10.0.0.2", "10.0.0.1", "fd00::1"].map((address) => ({ address, family: 4 }));

@@ -6,7 +6,8 @@ import type { Event } from "@yarrow/replica";
 import { afterEach, describe, expect, it } from "vitest";
 import type { WebSocket } from "ws";
 import { createCounters } from "../../src/base/counters.ts";
-import { LINK_BUFFER_BYTES_MAX, LINK_CONGESTED_BYTES } from "../../src/base/limits.ts";
+import { LINK_BUFFER_BYTES_MAX, LINK_CONGESTED_BYTES, LINK_HANDSHAKES_MAX } from "../../src/base/limits.ts";
+import { Problems } from "../../src/base/problems.ts";
 import { LinkSockets } from "../../src/links/link-sockets.ts";
 import { Listener } from "../../src/server/listener.ts";
 
@@ -19,7 +20,13 @@ class End {
   constructor() {
     const submit = (event: Event): void => void this.events.push(event);
     const guard = { requestHeaders: () => ({}), outgoing: async () => ({}) };
-    this.sockets = new LinkSockets({ submit, receive: submit, guard, counters: createCounters() });
+    this.sockets = new LinkSockets({
+      submit,
+      receive: submit,
+      guard,
+      problems: new Problems(() => undefined),
+      counters: createCounters(),
+    });
   }
 
   /** The first event of a kind, once it has happened. */
@@ -59,7 +66,6 @@ async function createPair(): Promise<{
     admitLink: async () => ({}),
     clientOf: ({ socket }) => socket.remoteAddress,
     sessionSockets: { size: 0, receive: () => undefined, end: () => undefined, open: () => 1 },
-    links: () => 0,
     writers: () => ({}),
     openLink: (webSocket, socket) => {
       farSocket ??= webSocket;
@@ -91,6 +97,14 @@ describe("LinkSockets", () => {
     expect([...(await near.next("link-frame")).bytes]).toEqual([9]);
     const frames = () => far.events.flatMap((event) => (event.type === "link-frame" ? [[...event.bytes]] : []));
     await expect.poll(frames).toEqual([[1], [2, 3]]);
+  });
+
+  it("[LNK10] beyond the limit of handshakes, closes the oldest of them and no open link", async () => {
+    const { near, far, farId, url } = await createPair();
+    for (let dials = 0; dials <= LINK_HANDSHAKES_MAX; dials++) near.sockets.dial(url);
+    expect((await near.next("link-closed")).reason).toBe("too many links are in their handshake");
+    expect((await far.next("link-closed")).link).toBe(farId + 1);
+    expect(far.sockets.size).toBe(1 + LINK_HANDSHAKES_MAX);
   });
 
   it("tells both ends of a close, with the reason", async () => {

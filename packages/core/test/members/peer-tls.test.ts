@@ -12,6 +12,7 @@ import type { PeerOptions } from "../../src/api/options.ts";
 import { formatKey, readPublicKey } from "../../src/members/credentials.ts";
 import { peerCertificate } from "../../src/members/peer-certificate.ts";
 import { PeerTls } from "../../src/members/peer-tls.ts";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { TestOwner } from "./owner.ts";
 import { rootsEqual, startPeer, temporaryFolder, until } from "../peers.ts";
 
@@ -55,12 +56,12 @@ function passOn(one: Socket, other: Socket): void {
 }
 
 /** Passes on every byte, and keeps them; once told so, not those of TLS. */
-async function relay(to: Peer): Promise<{ url: string; bytes: () => Buffer; refuseTls: () => void }> {
+async function relay(to: Peer): Promise<{ url: string; bytes: () => Buffer; refuseTls: (refuses?: boolean) => void }> {
   const seen: Buffer[] = [];
   let refusesTls = false;
   const server = createServer((socket) => {
     socket.once("data", (first) => {
-      if (refusesTls && first[0] === 0x16) return socket.destroy();
+      if (refusesTls && first[0] === 0x16) return socket.end("HTTP/1.1 400 Bad Request\r\n\r\n");
       const onwards = connect(Number(new URL(to.url!).port), "127.0.0.1");
       for (const side of [socket, onwards]) side.on("data", (bytes: Buffer) => seen.push(bytes));
       seen.push(first);
@@ -72,7 +73,11 @@ async function relay(to: Peer): Promise<{ url: string; bytes: () => Buffer; refu
     });
     socket.on("error", () => undefined);
   });
-  return { url: await listen(server), bytes: () => Buffer.concat(seen), refuseTls: () => (refusesTls = true) };
+  return {
+    url: await listen(server),
+    bytes: () => Buffer.concat(seen),
+    refuseTls: (refuses = true) => (refusesTls = refuses),
+  };
 }
 
 function isLinked(peer: Peer): boolean {
@@ -102,6 +107,36 @@ describe("traffic between two peers", () => {
     await until(() => b.documents().length === 1 && rootsEqual([a, b]));
     expect(bytes().includes(TEXT)).toBe(isReadable);
   });
+});
+
+it("[NET2] both peers report a plaintext link between trusted keys, until peer TLS replaces it", LONG, async () => {
+  const [first, second] = twoPeers("each other by a list");
+  const a = await startPeer(first);
+  const { url, refuseTls } = await relay(a);
+  refuseTls();
+  const b = await startPeer({ ...second, peers: [url], discovery: false });
+  const problems = () => [a, b].flatMap((peer) => peer.status().problems.map(({ part }) => part));
+  await expect.poll(problems).toEqual(["encryption", "encryption"]);
+  refuseTls(false);
+  await until(() => b.status().links[0]?.protection === "peers");
+  await expect.poll(problems).toEqual([]);
+});
+
+it("[NET10] a link's byte counts equal what crossed the line, with TLS and across reconnections", async () => {
+  const [first, second] = twoPeers("each other by a list");
+  const a = await startPeer(first);
+  const { url, bytes } = await relay(a);
+  const b = await startPeer({ ...second, peers: [url], discovery: false });
+  await until(() => isLinked(b));
+  const before = a.status().links[0]!.receivedBytes;
+  await b.pauseLinks(true);
+  await until(() => !isLinked(a));
+  await b.pauseLinks(false);
+  await until(() => isLinked(b));
+  const counted = () => b.status().links.reduce((sum, link) => sum + link.sentBytes + link.receivedBytes, 0);
+  // The last bytes of a closing connection may be sent and never read.
+  await expect.poll(() => counted() / bytes().length).toBeCloseTo(1, 1);
+  expect(a.status().links[0]!.receivedBytes).toBeGreaterThan(1.5 * before);
 });
 
 describe("a man in the middle between two peers that trust each other", () => {

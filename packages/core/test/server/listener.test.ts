@@ -5,7 +5,7 @@ import type { Socket } from "node:net";
 import { LINK_SUBPROTOCOL } from "@yarrow/protocol";
 import { afterEach, describe, expect, it } from "vitest";
 import { WebSocket } from "ws";
-import { LINK_SOCKETS_MAX, SESSIONS_MAX, SIGN_IN_FAILURES_MAX } from "../../src/base/limits.ts";
+import { SESSIONS_MAX, SIGN_IN_FAILURES_MAX } from "../../src/base/limits.ts";
 import { Authorizer } from "../../src/auth/authorize.ts";
 import type { Authorize, UserLimitOptions } from "../../src/api/auth.ts";
 import { createCounters } from "../../src/base/counters.ts";
@@ -57,7 +57,6 @@ async function startListener(
       ...NO_SESSIONS,
       open: (webSocket, _socket, name) => opened.push({ kind: "session", name, webSocket }),
     },
-    links: () => 0,
     writers: () => ({}),
     openLink: (webSocket) => opened.push({ kind: "link", webSocket }),
     ...overrides,
@@ -279,12 +278,6 @@ describe("Listener", () => {
     expect(await sendRaw(port, upgradeRequest("/notes"))).toMatch(/^HTTP\/1.1 503 [^]*too many sessions/);
     await once(dial(`ws://127.0.0.1:${port}`, LINK_SUBPROTOCOL), "open");
     expect(opened.map(({ kind }) => kind)).toEqual(["link"]);
-  });
-
-  it("[LNK10] answers 503 beyond the limit of links", async () => {
-    const { port } = await startListener({ links: () => LINK_SOCKETS_MAX });
-    const link = dial(`ws://127.0.0.1:${port}`, LINK_SUBPROTOCOL);
-    expect(String((await once(link, "error"))[0])).toContain("503");
   });
 
   it.each([

@@ -114,7 +114,7 @@ export class Handshaker {
     if (!link.weDialled) return this.#open(link, hello, now);
     this.#options.directory.met(link.dialled!, hello.peerId, hello.processId);
     this.#options.answered(link.dialled!, hello, now);
-    link.state = { kind: "asking", hello, until: now + this.#options.config.helloTimeoutMs };
+    link.state = { kind: "asking", hello, until: now + link.helloTimeoutMs };
   }
 
   #open(link: Link, hello: Hello, now: number): void {
@@ -125,6 +125,11 @@ export class Handshaker {
     link.state = { kind: "open", hello, since: now };
     if (this.#links.isPaused(link)) return this.#links.refuse(link, "YARROW_LINK_PAUSED", LINKS_PAUSED, now);
     if (!this.#winsOverOthers(link, hello, now)) return;
+    // Only open links count, so that strangers in their handshake cannot use up the limit.
+    if (this.#links.open().length > config.linksMax) {
+      const detail = `this peer has reached its limit of ${config.linksMax} links`;
+      return this.#links.refuse(link, "YARROW_LINK_LIMIT", detail, now);
+    }
     if (!link.weDialled && !admits(link, now)) {
       return this.#links.refuse(link, "YARROW_VIEW_FULL", "this peer already has enough links", now);
     }

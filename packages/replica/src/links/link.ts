@@ -85,6 +85,12 @@ export class Link {
   key: Uint8Array | undefined;
   /** If set, the other peer must prove one of these public keys in the handshake. */
   expectedKeys: readonly Uint8Array[] | undefined;
+  /** Whether the other peer has proved that it runs on this machine. */
+  local = false;
+  /** Whether the connection is known to leave this machine, or passes through a proxy. */
+  remote = false;
+  /** The time limit for the hello and proof, and again for the answer. */
+  readonly helloTimeoutMs: number;
   /** Whether the other peer has proved the key in its hello. */
   proved = false;
   /** The statements that the other peer presented about itself. They count once it has proved its key. */
@@ -98,6 +104,8 @@ export class Link {
   pingDueAt: number;
   /** When a fragment was last received or acknowledged. */
   pieceAt = Number.NEGATIVE_INFINITY;
+  /** When data from or for this link was last stored, or kept for the next link. */
+  progressAt = Number.NEGATIVE_INFINITY;
   #pingSequence = 0;
   #pingSentAt = 0;
   /** When the oldest ping that is still unanswered was sent. */
@@ -124,6 +132,7 @@ export class Link {
     this.id = id;
     this.dialled = dialled;
     this.#own = own;
+    this.helloTimeoutMs = helloTimeoutMs;
     this.lag = new LinkLag(now);
     this.state = { kind: "handshaker", until: now + helloTimeoutMs };
     this.heardAt = now;

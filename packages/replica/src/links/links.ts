@@ -90,22 +90,22 @@ export class Links {
     return this.#links.get(id);
   }
 
-  linkOpened({ link: id, dialled, address, key, expectedKeys }: LinkOpened, now: number): void {
+  linkOpened(opened: LinkOpened, now: number): void {
+    const { link: id, dialled, address, key, expectedKeys, local = false, remote = false, setupMs = 0 } = opened;
     if (this.#links.has(id)) return;
-    const { config } = this.#options;
+    if (dialled !== undefined) this.#options.directory.connected(dialled, now);
     const role = this.#options.role();
     const own = { role, follows: role === "follower" && this.#isConfigured(dialled) };
     const wish = dialled === undefined ? "low" : this.#options.wish(dialled);
-    const link = new Link(id, dialled, { ...own, wish }, now, config.helloTimeoutMs);
+    const link = new Link(id, dialled, { ...own, wish }, now, this.#helloTimeoutMs(dialled, setupMs));
+    link.local = local;
+    link.remote = remote;
     link.address = address;
     link.key = key;
     link.expectedKeys = expectedKeys;
     this.#links.set(id, link);
     if (dialled !== undefined && this.#abandoned.delete(dialled))
       return this.refuse(link, "YARROW_ROLE_CHANGED", PEERS_CHANGED, now);
-    if (this.#links.size > config.linksMax) {
-      return this.refuse(link, "YARROW_LINK_LIMIT", `this peer has reached its limit of ${config.linksMax} links`, now);
-    }
     // Refuse before sending a hello. Otherwise the other peer would see a link open and then fail unexpectedly.
     if (this.#pauses.all) return this.refuse(link, "YARROW_LINK_PAUSED", LINKS_PAUSED, now);
     // When probing a known address, wait for the other peer's hello. Sending ours first would replace the existing
@@ -269,6 +269,14 @@ export class Links {
     for (const link of this.open()) this.#send(link, []);
   }
 
+  /** Only the side that dials can try again with more time, so the other side always waits the longest. */
+  #helloTimeoutMs(dialled: string | undefined, setupMs: number): number {
+    const { config, directory } = this.#options;
+    if (dialled === undefined || directory.get(dialled)?.trouble?.code === "YARROW_LINK_SILENT")
+      return config.helloTimeoutMs;
+    return Math.min(config.helloTimeoutMs, config.linkSilentMs + Math.round(setupMs));
+  }
+
   #isConfigured(dialled: string | undefined): boolean {
     return dialled !== undefined && this.#options.directory.get(dialled)?.configured === true;
   }
@@ -373,7 +381,7 @@ export class Links {
   #wakeLink(link: Link, now: number, config: ReplicaConfig): void {
     if ("until" in link.state && now >= link.state.until) {
       const missing = MISSING[link.state.kind];
-      this.refuse(link, "YARROW_LINK_SILENT", `no ${missing} within ${config.helloTimeoutMs} ms`, now);
+      this.refuse(link, "YARROW_LINK_SILENT", `no ${missing} within ${link.helloTimeoutMs} ms`, now);
     }
     if (link.state.kind !== "open") return;
     if (link.outgoing.takeDrained()) this.#options.drained(link, now);

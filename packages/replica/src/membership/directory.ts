@@ -42,6 +42,8 @@ export interface Target {
   /** The failures reported since this address last had a link. */
   readonly told: { readonly codes: Set<string>; last: string | undefined; at: number };
   dueAt: number;
+  /** When the latest dial got its connection. Undefined if it has none. */
+  connectedAt?: number | undefined;
   /** The entry is removed once its current dial or link has ended. */
   isForgotten: boolean;
 }
@@ -158,6 +160,7 @@ export class Directory {
         target.dueAt = now + this.#config.redialMaxMs * (0.5 + this.#random() / 2);
       } else {
         target.state = may === "look" || target.state === "self" ? "looking" : "dialling";
+        target.connectedAt = undefined;
         due.push(target.url);
       }
     }
@@ -176,6 +179,12 @@ export class Directory {
       if (!isOut(target) && target.dueAt < next && among(target)) next = target.dueAt;
     }
     return next;
+  }
+
+  /** Records that a dial has a connection, on which the handshakes are now running. */
+  connected(url: string, now: number): void {
+    const target = this.#targets.get(url);
+    if (target !== undefined) target.connectedAt ??= now;
   }
 
   /** Records which peer answered at an address, whether or not a link results. */

@@ -37,6 +37,8 @@ const HURRY_MS = 1_000;
 const LOOKS_ENOUGH = 3;
 /** Interval between probes. It is short so that peers started together become ready quickly. */
 const LOOK_MS = 100;
+/** A handshake that has run this long extends the wait. Quick refusals, which repeat, must not. */
+const SLOW_HANDSHAKE_MS = 1_000;
 
 type End = Extract<Fact, { kind: "filled" | "not-filled" }>;
 
@@ -71,6 +73,7 @@ export class Filling {
   readonly #startedAt: number;
   #stage: Stage;
   #hasCluster = false;
+  #hasLinked = false;
   /** When a filled peer was last reachable (`reachedAt`), and when data last arrived (`movedAt`). */
   #reachedAt: number;
   #movedAt: number;
@@ -113,6 +116,9 @@ export class Filling {
     this.#neighbours.set(link.id, { stage, since: now, heldAsOf: Number.NEGATIVE_INFINITY });
     // Our stage may have changed since we sent the handshake.
     if (stageIn(link.sentHello?.features ?? 0) !== this.#stage) this.#tell(link);
+    // On a slow line, the first handshake may have used up most of the time that data has to arrive.
+    if (!this.#hasLinked) this.#movedAt = now;
+    this.#hasLinked = true;
     // Other peers may have just started too, so redial now.
     this.#hurryAt = now;
   }
@@ -194,7 +200,9 @@ export class Filling {
     this.#committed = own;
     // A large document arrives in fragments before anything is committed.
     for (const { pieceAt } of open) this.#movedAt = Math.max(this.#movedAt, pieceAt);
-    if (this.#isReceiving(open)) this.#reachedAt = now;
+    const isShakingHands = ({ state, connectedAt = now }: Target): boolean =>
+      state === "dialling" && now - connectedAt >= SLOW_HANDSHAKE_MS;
+    if (this.#isReceiving(open) || this.#parts.directory.targets().some(isShakingHands)) this.#reachedAt = now;
   }
 
   #endOf(open: readonly Link[], now: number): Pick<End, "kind" | "because"> | undefined {

@@ -228,7 +228,7 @@ describe("links", () => {
     const cluster = new Cluster();
     const a = cluster.add();
     cluster.step(a, { type: "link-opened", link: 900, dialled: undefined });
-    cluster.run(4_900);
+    cluster.run(59_900);
     expect(a.of("close-link")).toEqual([]);
     cluster.run(200);
     expect(a.of("close-link")).toMatchObject([{ link: 900, code: "YARROW_LINK_SILENT" }]);
@@ -298,7 +298,7 @@ describe("links", () => {
     for (let i = 0; i < 3; i++) cluster.add({ peers: [a.url], discovery: false });
     cluster.run(500);
     expect(linked(cluster, a).length).toBe(2);
-    expect(new Set(a.of("close-link").map(({ code }) => code))).toEqual(new Set(["YARROW_LINK_LIMIT"]));
+    expect(new Set(a.facts("link-refused").map(({ code }) => code))).toEqual(new Set(["YARROW_LINK_LIMIT"]));
   });
 });
 
