@@ -1,6 +1,7 @@
 /** Finding, describing and restoring content that a merge has hidden. It loads no Markdown parser. */
 export { assemble } from "./conflicts/assemble.ts";
 export type { HiddenContent, Run } from "./conflicts/assemble.ts";
+export { currentIn } from "./conflicts/current.ts";
 export { describeHidden } from "./conflicts/describe.ts";
 export type { Described } from "./conflicts/describe.ts";
 export { decodeFinding, encodeFinding, idsOf } from "./conflicts/finding.ts";

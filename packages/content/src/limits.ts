@@ -41,3 +41,6 @@ export const LINK_CHARACTERS_MAX = 2 * CONTENT_BYTES_MAX;
 
 /** Warnings in the result of one write. One more gives the number of those that are left out. */
 export const WARNINGS_MAX = 10_000;
+
+/** The JSON of the present value that is listed with a conflict. A larger one is left out. */
+export const CONFLICT_VALUE_CHARACTERS_MAX = 16 * 1024;

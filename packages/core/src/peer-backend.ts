@@ -127,6 +127,7 @@ function createSources(running: PeerContext): Sources {
       ...parts,
       writer,
       pool: services.pool,
+      conflicts: services.features.conflicts,
       staleEdits: services.features.staleEdits,
       users: services.authentication?.users,
       assertMayDelete: services.bridge.assertMayDelete,

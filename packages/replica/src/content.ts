@@ -9,6 +9,7 @@ export { isReservedName } from "./document/reserved-names.ts";
 export { loadDoc } from "./document/load-doc.ts";
 export { prepareSeed } from "./document/seed.ts";
 export { doWork } from "./work/do-work.ts";
+export { inferKind, nestedKind } from "./document/infer-kind.ts";
 export type { RootKind } from "./document/infer-kind.ts";
 export type { RootValue } from "./document/read-roots.ts";
 export { jsonValue, readRoots, rootKinds, rootValue } from "./document/read-roots.ts";

@@ -51,7 +51,11 @@ export function findPosition(root: SharedType, clues: readonly Clue[]): TextPosi
 
 /** All text that a document shows. */
 export function visibleText(doc: Y.Doc): string {
-  return [...doc.share.values()].flatMap((root) => textsIn(root).map(charactersOf)).join("\n");
+  return [...doc.share.values()].map(visibleTextIn).join("\n");
+}
+
+export function visibleTextIn(root: SharedType): string {
+  return textsIn(root).map(charactersOf).join("\n");
 }
 
 /** The polynomial hash of every prefix, from which that of any substring follows in constant time. */

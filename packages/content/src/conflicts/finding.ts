@@ -12,6 +12,8 @@ import { idSetOf } from "../model/id-sets.ts";
 import type { IdSet } from "../model/id-sets.ts";
 import type { SharedType } from "../model/items.ts";
 
+export type Path = readonly (string | number)[];
+
 export type Id = readonly [client: number, clock: number];
 
 /** What one Yjs client has written at one place, and one search has found hidden. */
@@ -36,7 +38,7 @@ export interface Place {
 /** A place inside a plain JSON value. */
 export interface Field {
   /** It begins with the value's key or index in the container. */
-  readonly path: readonly (string | number)[];
+  readonly path: Path;
   /** The value's id fields, by which it is found again in an array. */
   readonly identity: string;
   /** The Yjs item that held the field. */
@@ -50,6 +52,8 @@ export interface Step {
   readonly at: string | number;
   /** The attributes of an XML element, such as the level of a heading. */
   readonly attributes: Readonly<Record<string, unknown>>;
+  /** The id fields of a map that has some. */
+  readonly identity?: string | undefined;
 }
 
 /** A run of text with consecutive clocks, or one value, or one shared type without its content. */

@@ -2,11 +2,10 @@
 import { createHash } from "node:crypto";
 import { jsonValue } from "@yarrow/replica/content";
 import * as Y from "yjs";
-import { ID_FIELDS } from "../diff/edit-json.ts";
 import type { OverwrittenValue } from "../merge/plain-values.ts";
 import { itemsOf, offsetId, typeIn } from "../model/items.ts";
 import type { SharedType } from "../model/items.ts";
-import { canonicalJson, isObject } from "../model/nodes.ts";
+import { ID_FIELDS, canonicalJson, isObject } from "../model/nodes.ts";
 import type { Tree } from "./assemble.ts";
 import { shapeOf } from "./finding.ts";
 import type { Field, Finding, Step } from "./finding.ts";

@@ -16,12 +16,9 @@ import { elementsOf, shapedLike, similarEntries } from "./edit-json-shape.ts";
 import type { Examples } from "./edit-json-shape.ts";
 import { copyContent, itemsOf, typeIn } from "../model/items.ts";
 import type { SharedType } from "../model/items.ts";
-import { canonicalJson, invalidContent, isObject } from "../model/nodes.ts";
+import { ID_FIELDS, canonicalJson, invalidContent, isObject } from "../model/nodes.ts";
 
 export type JsonDraft = Pick<Draft, "transaction" | "containers" | "guarded" | "set" | "onCopy">;
-
-/** Fields that identify an object. */
-export const ID_FIELDS: ReadonlySet<string> = new Set(["id", "_id", "uuid"]);
 
 /** Applies a JSON merge patch (RFC 7396). */
 export function mergePatch(target: unknown, patch: unknown): unknown {

@@ -7,11 +7,10 @@
  */
 import { jsonValue } from "@yarrow/replica/content";
 import * as Y from "yjs";
-import { ID_FIELDS } from "../diff/edit-json.ts";
 import type { Draft } from "../model/draft.ts";
 import { counterpart, findItem, itemsOf, offsetId, parentOf, typeIn } from "../model/items.ts";
 import type { IdRange, SharedType } from "../model/items.ts";
-import { canonicalJson, isObject } from "../model/nodes.ts";
+import { ID_FIELDS, canonicalJson, isObject } from "../model/nodes.ts";
 import type { CarryPlan } from "./carry-edits.ts";
 import type { ConcurrentEdits } from "./concurrent-edits.ts";
 

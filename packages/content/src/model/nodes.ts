@@ -120,3 +120,6 @@ function joinRuns(content: readonly RichNode[]): RichNode[] {
 function withAttrs(attrs: Attrs): { readonly attrs?: Attrs } {
   return Object.keys(attrs).length > 0 ? { attrs } : {};
 }
+
+/** Fields that identify an object. */
+export const ID_FIELDS: ReadonlySet<string> = new Set(["id", "_id", "uuid"]);

@@ -47,6 +47,8 @@ export interface Conflict {
   readonly path: readonly (string | number)[] | null;
   /** The hidden content as JSON. With `version`, it is a list of `{ root, path, value }`. */
   readonly value: unknown;
+  /** The value at `path` now. Absent if there is none, if its JSON exceeds 16 KiB, or if the document was deleted. */
+  readonly current?: unknown;
   /** The hidden content as plain text. */
   readonly text: string;
   /** The user who wrote it. */

@@ -1,6 +1,7 @@
 /** The parts of a peer that serve collections. The code that uses them loads with the HTTP API. */
 import type { Replica } from "@yarrow/replica";
 import type { UserLimits } from "../auth/user-limits.ts";
+import type { PeerConflicts } from "../conflicts/peer-conflicts.ts";
 import type { Writer } from "../documents/writer.ts";
 import type { WorkerPool } from "../engine/worker-pool.ts";
 import type { StaleEditsPort } from "../sessions/hand-over.ts";
@@ -12,6 +13,7 @@ export interface CollectionParts {
   readonly clock: () => number;
   readonly pool: WorkerPool;
   readonly writer: Writer;
+  readonly conflicts: PeerConflicts;
   readonly staleEdits: StaleEditsPort;
   /** Undefined if authentication is off. */
   readonly users: UserLimits | undefined;

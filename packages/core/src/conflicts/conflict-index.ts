@@ -1,4 +1,5 @@
 /** Knows which documents have open conflicts, and reports each new one. It is a handler of the queue of names. */
+import { isDeepStrictEqual } from "node:util";
 import type { Conflict } from "../api/conflicts.ts";
 import { isLedger, ledgerRecord } from "../companions/conflict-ledger.ts";
 import { incarnationOf } from "../companions/read-stored.ts";
@@ -13,6 +14,14 @@ export interface IndexParts {
   readonly onConflict: (conflict: Conflict) => void;
 }
 
+/** What the index remembers of a conflict. */
+export interface Summary extends Pick<Conflict, "id" | "by"> {
+  /** That of its text, which grows if its author writes more. */
+  readonly length: number;
+  /** The key of an overwritten value. */
+  readonly field: string | number | undefined;
+}
+
 /** How long a record waits for its document to arrive. */
 const WAIT_MAX_MS = 600_000;
 
@@ -20,8 +29,7 @@ export class ConflictIndex implements Handler {
   readonly due: DueNames;
   readonly #parts: IndexParts;
   readonly #list: (name: string) => Promise<Conflict[]>;
-  /** For each document, the ids of its open conflicts and the length of their text. */
-  readonly #open = new Map<string, Map<string, number>>();
+  readonly #open = new Map<string, readonly Summary[]>();
   readonly #withLedger = new Set<string>();
   /** Documents whose conflicts were there before this process started, and are not reported again. */
   readonly #old = new Set<string>();
@@ -42,12 +50,13 @@ export class ConflictIndex implements Handler {
     return this.#open.keys();
   }
 
-  count(name: string): number {
-    return this.#open.get(name)?.size ?? 0;
+  of(name: string): readonly Summary[] {
+    return this.#open.get(name) ?? [];
   }
 
-  onChanged(listener: (name: string, count: number) => void): void {
+  onChanged(listener: (name: string, count: number) => void): () => void {
     this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
   }
 
   hasLedger(name: string): boolean {
@@ -83,13 +92,13 @@ export class ConflictIndex implements Handler {
     if (incarnationOf(store, ledgerRecord(name)) > 0) this.#withLedger.add(name);
     const isOld = this.#old.delete(name);
     const conflicts = await this.#list(name);
-    const before = this.#open.get(name) ?? new Map<string, number>();
-    this.#total += conflicts.length - before.size;
-    if (conflicts.length === 0) this.#open.delete(name);
-    else this.#open.set(name, new Map(conflicts.map(({ id, text }) => [id, text.length])));
-    if (conflicts.length !== before.size || conflicts.some(({ id, text }) => before.get(id) !== text.length))
-      for (const listener of this.#listeners) listener(name, conflicts.length);
-    for (const conflict of conflicts) if (!isOld && !before.has(conflict.id)) onConflict(conflict);
+    const [before, after] = [this.of(name), conflicts.map(summaryOf)];
+    this.#total += after.length - before.length;
+    if (after.length === 0) this.#open.delete(name);
+    else this.#open.set(name, after);
+    if (!isDeepStrictEqual(before, after)) for (const listener of this.#listeners) listener(name, after.length);
+    const known = new Set(before.map(({ id }) => id));
+    for (const conflict of conflicts) if (!isOld && !known.has(conflict.id)) onConflict(conflict);
     return true;
   }
 
@@ -97,4 +106,8 @@ export class ConflictIndex implements Handler {
     const key = ownerKeyOf(reserved);
     return key && this.#parts.store.readDocumentByKey(key)?.name;
   }
+}
+
+function summaryOf({ id, by, kind, path, text }: Conflict): Summary {
+  return { id, by, length: text.length, field: kind === "overwritten" ? path?.at(-1) : undefined };
 }

@@ -41,6 +41,7 @@ function prepareRestore(store: Store, name: string, id: string, schema: string |
   if (conflict === undefined) throw conflictNotFound(name, id);
   const { version, ids } = conflict;
   if (version?.waiting !== undefined) throw unrestorable(name, id, "some of its edits still wait for missing updates");
+  if (conflict.isFormer) throw unrestorable(name, id, "it belongs to a deleted document that had this name");
   const resolution = resolve(store, name, ids, version?.id);
   const present = readAlive(store, name);
   if (present !== undefined)
@@ -56,7 +57,7 @@ function prepareRestore(store: Store, name: string, id: string, schema: string |
 function prepareKeptRestore(store: Store, name: string, id: string, schema: string | undefined): PreparedRestore {
   const receipt = idSetOf([{ id: Y.createID(RECEIPTS + Number.parseInt(id.slice(1, 13), 16), 0), length: 1 }]);
   const present = readAlive(store, name);
-  const conflict = readOpen(store, name).find((open) => open.id === id && open.kind === "deleted");
+  const conflict = readOpen(store, name).find((open) => open.id === id && open.kind === "deleted" && !open.isFormer);
   if (conflict?.version?.unseen === undefined || conflict.version.waiting !== undefined) {
     const wasAdded = difference(receipt, readRecorded(store, name).resolved).clients.size === 0;
     return wasAdded && present !== undefined ? { resolution: [] } : { version: id, resolution: [] };

@@ -1,6 +1,7 @@
 /** Reads the open conflicts of a document from its ledgers and kept versions, in the worker thread. */
 import {
   assemble,
+  currentIn,
   decodeFinding,
   decodeIdSet,
   describeHidden,
@@ -9,20 +10,22 @@ import {
 } from "@yarrow/content/conflicts";
 import { idSetOf, idsOf, intersection, pathOf, rangesOf, textOf, union, valueOf } from "@yarrow/content/conflicts";
 import type { Finding, HiddenContent, IdSet } from "@yarrow/content/conflicts";
-import { isAlive } from "@yarrow/protocol";
+import { YarrowError, isAlive } from "@yarrow/protocol";
 import { loadDoc } from "@yarrow/replica";
-import type { ArrivalSequence, Store } from "@yarrow/replica";
+import type { ArrivalSequence, Origin, Store } from "@yarrow/replica";
 import * as Y from "yjs";
 import type { Conflict } from "../api/conflicts.ts";
 import { attributionsIn, readAttributions } from "../authors/authorship.ts";
 import { addEntries, readLedgers, removeEntries } from "../companions/conflict-ledger.ts";
 import type { Entries, Ledger } from "../companions/conflict-ledger.ts";
-import { incarnationOf } from "../companions/read-stored.ts";
+import { incarnationOf, loadAlive } from "../companions/read-stored.ts";
 import { fenceOf, keptRecord } from "../companions/records.ts";
 import type { NamedIncarnation } from "../companions/records.ts";
-import { readVersion, scopeOf, versionSizes } from "../companions/stored-version.ts";
+import { holderOf, readVersion, scopeOf, versionSizes } from "../companions/stored-version.ts";
 import type { StoredVersion } from "../companions/stored-version.ts";
 import type { StateWrite } from "../documents/writer.ts";
+import { LineageReader } from "../lineage/destinations.ts";
+import { ownershipOf } from "../lineage/file-owners.ts";
 import { ownIdentity } from "../lineage/identity.ts";
 import { removalOf } from "../versions/removal.ts";
 
@@ -45,12 +48,16 @@ export interface OpenConflict {
   readonly parts: readonly HiddenContent[];
   readonly ids: IdSet;
   readonly version?: KeptVersion | undefined;
+  /** Whether it arose in a deleted document, and another has the name now. */
+  readonly isFormer?: boolean;
 }
 
 /** The label of the versions that hold late typing. Release 0.3.0 marks them in no other way. */
 export const LATE_LABEL = "Edits in blocks that a write had moved or deleted";
 
 export const NO_IDS: IdSet = idSetOf([]);
+
+const FORMER = { kind: "deleted", isFormer: true } as const;
 
 export function readRecorded(store: Store, name: string): Recorded {
   const ledgers = readLedgers(store, name);
@@ -68,8 +75,12 @@ export function readKept(store: Store, name: string): KeptVersion[] {
   });
 }
 
+/**
+ * The conflicts of an earlier document of the name are listed as `deleted`. Their paths mean nothing in the present
+ * one, unless that was restored from it.
+ */
 export function readOpen(store: Store, name: string): OpenConflict[] {
-  const { findings, resolved } = readRecorded(store, name);
+  const { ledgers, resolved } = readRecorded(store, name);
   const open: OpenConflict[] = [];
   const versions = readKept(store, name).filter(({ conflict }) => conflict !== "none");
   // Peers may each keep a state of a deleted document. What several of them have is listed with the largest.
@@ -81,10 +92,25 @@ export function readOpen(store: Store, name: string): OpenConflict[] {
     taken = union(taken, ids);
     const kind = version.conflict ?? (version.label === LATE_LABEL ? "orphaned" : "deleted");
     const parts = partsOf(doc, version, version.unseen && ids);
-    open.push({ id: version.id, kind: kind as Conflict["kind"], atMs: version.atMs, parts, ids, version });
+    const former = kind !== "deleted" && isOfFormer(store, name, holderOf(version), version.origins) && FORMER;
+    open.push({ id: version.id, kind: kind as Conflict["kind"], atMs: version.atMs, parts, ids, version, ...former });
   }
-  for (const part of assemble(findings, taken))
-    open.push({ id: part.id, kind: part.place.kind, atMs: part.atMs, parts: [part], ids: difference(part.ids, taken) });
+  for (const [isFormer, own] of Map.groupBy(ledgers, ({ holder, origins }) =>
+    isOfFormer(store, name, holder, origins),
+  )) {
+    const findings = own.flatMap((ledger) => ledger.findings.map(decodeFinding));
+    for (const part of assemble(findings, taken)) {
+      const { id, place, atMs } = part;
+      open.push({
+        id,
+        kind: place.kind,
+        atMs,
+        parts: [part],
+        ids: difference(part.ids, taken),
+        ...(isFormer && FORMER),
+      });
+    }
+  }
   return open.sort((left, right) => left.atMs - right.atMs || (left.id < right.id ? -1 : 1));
 }
 
@@ -96,6 +122,8 @@ export function listOpen(store: Store, name: string, recordedThrough: ArrivalSeq
     ({ client }) => client,
   );
   const [fence, holders] = [fenceOf(store.readDocument(name)), readLedgers(store, name).map(({ holder }) => holder)];
+  const present = open.some(({ kind }) => kind !== "deleted") ? loadPresent(store, name) : undefined;
+  const currentOf = present && currentIn(present);
   return open.map(({ id, kind, atMs, parts, version }) => {
     const scopes = version === undefined ? holders.map(String) : [scopeOf(version)];
     const authors = parts.map((part) => {
@@ -109,7 +137,10 @@ export function listOpen(store: Store, name: string, recordedThrough: ArrivalSeq
     const [by = null, ...others] = new Set(version?.by === undefined ? authors.flat() : [version.by]);
     const shown = parts.map((part) => ({ root: part.place.root, path: pathOf(part), value: valueOf(part) }));
     const text = parts.map(textOf).join("\n");
-    const content = version === undefined ? shown[0]! : { root: null, path: null, value: shown };
+    const content =
+      version === undefined
+        ? { ...shown[0]!, ...(kind !== "deleted" && currentOf?.(parts[0]!)) }
+        : { root: null, path: null, value: shown };
     const conflict = { id, name, kind, ...content, text, by: others.length === 0 ? by : null, at: new Date(atMs) };
     return version === undefined ? conflict : { ...conflict, version: version.id };
   });
@@ -151,6 +182,23 @@ export function addTo(store: Store, place: NamedIncarnation, entries: Partial<En
 
 export function encodeResolved(ids: IdSet): Uint8Array {
   return Buffer.from(encodeIdSet(ids), "base64");
+}
+
+function isOfFormer(store: Store, name: string, incarnation: number, origins: readonly Origin[] = []): boolean {
+  const current = incarnationOf(store, name);
+  if (incarnation >= current - 1) return false;
+  const { owners } = ownershipOf(new LineageReader(store), { name, incarnation, origins });
+  return !owners.some((owner) => owner.name === name && owner.incarnation >= current - 1);
+}
+
+/** The conflicts of a damaged document can still be listed. */
+function loadPresent(store: Store, name: string): Y.Doc | undefined {
+  try {
+    return loadAlive(store, name);
+  } catch (error) {
+    if (error instanceof YarrowError && error.code === "YARROW_DOCUMENT_QUARANTINED") return undefined;
+    throw error;
+  }
 }
 
 function decodeResolved(entry: Uint8Array): IdSet {

@@ -21,6 +21,8 @@ import type { IndexParts } from "./conflict-index.ts";
 import type { TASKS } from "./conflict-tasks.ts";
 import { Searcher } from "./searcher.ts";
 import type { SearcherParts } from "./searcher.ts";
+import { visibleTo } from "./visibility.ts";
+import type { Viewer } from "./visibility.ts";
 
 export interface PeerConflictsParts extends SearcherParts, IndexParts {
   readonly tasks: TaskRunner;
@@ -61,8 +63,15 @@ export class PeerConflicts {
   }
 
   /** Calls the listener whenever the open conflicts of a document have changed on this peer. */
-  onChanged(listener: (name: string, count: number) => void): void {
-    this.#index.onChanged(listener);
+  onChanged(listener: (name: string, count: number) => void): () => void {
+    return this.#index.onChanged(listener);
+  }
+
+  /** The number of conflicts found so far that a user may see, for each document under a prefix that has any. */
+  counts(prefix: string, viewer: Viewer): Map<string, number> {
+    const names = [...this.#index.names].filter((name) => name.startsWith(prefix) && this.#parts.names.has(name));
+    const counts = names.map((name) => [name, visibleTo(viewer, this.#index.of(name)).length] as const);
+    return new Map(counts.filter(([, count]) => count > 0));
   }
 
   /** Once `hurry` has aborted, this counts only the conflicts that have been found so far. */
@@ -72,7 +81,7 @@ export class PeerConflicts {
       await unlessAborted(this.#settle([name]), hurry).catch((error: unknown) => {
         if (!hurry.aborted) throw error;
       });
-    return this.#index.count(name);
+    return this.#index.of(name).length;
   }
 
   /** See `Peer.conflicts`. */

@@ -2,11 +2,13 @@
 import { YarrowError } from "@yarrow/protocol";
 import type { Conflict } from "../api/conflicts.ts";
 
+export interface Viewer {
+  readonly user: string | undefined;
+  readonly history?: boolean | undefined;
+}
+
 /** A user without `history` sees only their own. */
-export function visibleTo(
-  viewer: { readonly user: string | undefined; readonly history?: boolean | undefined },
-  conflicts: readonly Conflict[],
-): Conflict[] {
+export function visibleTo<One extends Pick<Conflict, "by">>(viewer: Viewer, conflicts: readonly One[]): One[] {
   return conflicts.filter(({ by }) => viewer.history !== false || by === viewer.user);
 }
 

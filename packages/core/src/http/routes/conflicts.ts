@@ -18,6 +18,7 @@ const conflict = z.object({
     .nullable()
     .describe("Keys and indexes from the root. Null if it is unknown."),
   value: z.unknown().describe("The hidden content. With `version`, a list of `{ root, path, value }`."),
+  current: z.unknown().describe("The value at `path` now, if there is one of at most 16 KiB.").optional(),
   text: z.string().describe("The hidden content as plain text."),
   by: z.string().nullable().describe("The user who wrote it, if known."),
   at: z.iso.datetime(),

@@ -1,0 +1,98 @@
+/** Finds the place of a conflict in the present document, in which its containers may have moved or been replaced. */
+import { jsonValue } from "@yarrow/replica/content";
+import * as Y from "yjs";
+import { findItem, itemsOf, offsetId, parentOf, typeIn } from "../model/items.ts";
+import type { SharedType } from "../model/items.ts";
+import { NO_ATTRS, canonicalJson } from "../model/nodes.ts";
+import { shapeOf } from "./finding.ts";
+import type { Path, Place, Step } from "./finding.ts";
+import { NO_IDENTITY, identityOf, isPlainObject } from "./identity.ts";
+
+/** A value at its key or index. */
+export interface Slot {
+  readonly at: string | number;
+  readonly value: unknown;
+  /** Undefined inside a plain value. */
+  readonly id?: Y.ID | undefined;
+}
+
+export interface Located {
+  /** The innermost shared type that was found. */
+  readonly parent: SharedType;
+  /** The plain values that the route leads through from there. */
+  readonly plain: readonly Slot[];
+  /** The steps that were not found. */
+  readonly gone: readonly Step[];
+  readonly path: Path;
+}
+
+/** The steps to the container of a conflict's content, including those inside a plain value. */
+export function stepsOf({ route, field }: Place): readonly Step[] {
+  const inside = (field?.path ?? []).slice(0, -1).map((at, depth): Step => {
+    const identity = depth === 0 && field!.identity !== NO_IDENTITY ? field!.identity : undefined;
+    return { id: [0, Infinity], shape: { type: "map", name: "" }, at, attributes: NO_ATTRS, identity };
+  });
+  return [...(route ?? []), ...inside];
+}
+
+/** An object is the same if it is the same shared type or has the same key, and in a list if it has the same id. */
+export function locate(root: SharedType, steps: readonly Step[]): Located {
+  let [parent, value]: [SharedType, unknown] = [root, root];
+  const [found, plain]: [Slot[], Slot[]] = [[], []];
+  for (const step of steps) {
+    const slot = follow(value, step);
+    if (slot === undefined) break;
+    found.push(slot);
+    ({ value } = slot);
+    if (value instanceof Y.AbstractType) parent = value as SharedType;
+    else plain.push(slot);
+  }
+  const gone = steps.slice(found.length);
+  return { parent, plain, gone, path: [...found, ...gone].map(({ at }) => at) };
+}
+
+/** The value of a key in a shared type or a plain object. */
+export function entryOf(holder: unknown, at: string): Slot | undefined {
+  if (isPlainObject(holder)) return Object.hasOwn(holder, at) ? { at, value: holder[at] } : undefined;
+  const item = holder instanceof Y.AbstractType ? holder._map.get(at) : undefined;
+  return item?.deleted === false ? { at, value: item.content.getContent().at(-1), id: item.lastId } : undefined;
+}
+
+export function elementsOf(holder: unknown): Slot[] {
+  if (Array.isArray(holder)) return holder.map((value: unknown, at) => ({ at, value }));
+  const slots: Slot[] = [];
+  for (const { deleted, countable, content, id } of holder instanceof Y.AbstractType ? itemsOf(holder) : [])
+    for (const [offset, value] of (countable && !deleted ? (content.getContent() as unknown[]) : []).entries())
+      slots.push({ at: slots.length, value, id: offsetId(id, offset) });
+  return slots;
+}
+
+export function liveTypeOf(root: SharedType, { id }: Step): SharedType | undefined {
+  const item = findItem(root.doc!, Y.createID(...id));
+  return item?.deleted === false ? typeIn(item) : undefined;
+}
+
+/** The JSON of a stored value, in which equal values have equal text. */
+export function jsonTextOf(value: unknown): string {
+  return canonicalJson(jsonValue(value instanceof Y.AbstractType ? value.toJSON() : value));
+}
+
+function follow(holder: unknown, step: Step): Slot | undefined {
+  const { at, identity, shape } = step;
+  const fits = ({ value }: Slot): boolean => {
+    if (identity !== undefined && identityOf(value) !== identity) return false;
+    if (value instanceof Y.AbstractType) return shapeOf(value as SharedType).type === shape.type;
+    return shape.type === "map" ? isPlainObject(value) : shape.type === "array" && Array.isArray(value);
+  };
+  if (typeof at === "string") return [entryOf(holder, at) ?? []].flat().find(fits);
+  const same = holder instanceof Y.AbstractType ? liveTypeOf(holder, step) : undefined;
+  if (same !== undefined && parentOf(same) === holder && fits({ at, value: same }))
+    return { at: indexOf(same._item!), value: same };
+  return identity === undefined ? undefined : elementsOf(holder).find(fits);
+}
+
+function indexOf(item: Y.Item): number {
+  let index = 0;
+  for (let { left } = item; left !== null; { left } = left) if (left.countable && !left.deleted) index += left.length;
+  return index;
+}
