@@ -498,6 +498,21 @@ importers:
       '@blocknote/core':
         specifier: 0.57.0
         version: 0.57.0(@lezer/common@1.5.5)(@lezer/highlight@1.2.5)(@types/hast@3.0.5)(@y/y@14.0.0-rc.28)(y-prosemirror@1.3.7(prosemirror-model@1.25.13)(prosemirror-state@1.4.4)(prosemirror-view@1.44.4)(y-protocols@1.0.7(yjs@13.6.33))(yjs@13.6.33))(y-protocols@1.0.7(yjs@13.6.33))(yjs@13.6.33)
+      '@lexical/headless':
+        specifier: 0.53.0
+        version: 0.53.0(typescript@7.0.2)
+      '@lexical/link':
+        specifier: 0.53.0
+        version: 0.53.0(typescript@7.0.2)
+      '@lexical/list':
+        specifier: 0.53.0
+        version: 0.53.0(typescript@7.0.2)
+      '@lexical/rich-text':
+        specifier: 0.53.0
+        version: 0.53.0(typescript@7.0.2)
+      '@lexical/yjs':
+        specifier: 0.53.0
+        version: 0.53.0(typescript@7.0.2)(yjs@13.6.33)
       '@tiptap/core':
         specifier: 3.35.3
         version: 3.35.3(@tiptap/pm@3.35.3)
@@ -522,6 +537,9 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
+      lexical:
+        specifier: 0.53.0
+        version: 0.53.0(typescript@7.0.2)
       prosemirror-markdown:
         specifier: 1.13.9
         version: 1.13.9
