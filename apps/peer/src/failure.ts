@@ -5,26 +5,30 @@
 import { YarrowError, messageOf } from "@yarrow/core/command";
 import { EXIT_CODES } from "./exit-code.ts";
 import type { ExitCode } from "./exit-code.ts";
-import { paint } from "./terminal/paint.ts";
+import { paint, printable } from "./terminal/paint.ts";
 
 /** Returns the text for an error, ending in a newline. `debug` adds the stack and the causes. */
 export function describeFailure(error: unknown, debug: boolean): string {
   const lines: string[] = [];
   if (error instanceof YarrowError) {
-    lines.push(`${paint("yarrow:", "bold")} ${paint(error.code, "red")} ${error.message}`);
-    if (error.hint !== undefined) lines.push(`  ${paint("hint:", "cyan")} ${error.hint}`);
+    lines.push(`${paint("yarrow:", "bold")} ${paint(error.code, "red")} ${asText(error.message)}`);
+    if (error.hint !== undefined) lines.push(`  ${paint("hint:", "cyan")} ${asText(error.hint)}`);
   } else {
-    const message = messageOf(error);
+    const message = asText(messageOf(error));
     lines.push(`${paint("yarrow:", "bold")} ${paint("unexpected error:", "red")} ${message}`);
     if (!debug)
       lines.push(`  ${paint("hint:", "cyan")} Run the command again with YARROW_DEBUG=1 to see the stack trace.`);
   }
   if (debug) {
     for (let cause: unknown = error; cause instanceof Error; cause = cause.cause)
-      lines.push(cause.stack ?? cause.message);
+      lines.push(asText(cause.stack ?? cause.message));
   }
-  // A carriage return inside a quoted value would overwrite the line.
-  return `${withoutSecrets(lines.join("\n")).replaceAll("\r", String.raw`\r`)}\n`;
+  return `${withoutSecrets(lines.join("\n"))}\n`;
+}
+
+/** A message may quote names that users chose, so its control characters are escaped, except line feeds and tabs. */
+function asText(message: string): string {
+  return message.replaceAll("\r", String.raw`\r`).replaceAll(/[^\n\t]+/g, printable);
 }
 
 /**

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createPeer } from "@yarrow/core";
@@ -21,6 +21,10 @@ test("[ATT1] files on the command line", async () => {
   expect((await run("get", "pump", "seal")).stdout === content).toBe(true);
   expect(await run("add", "missing", path)).toMatchObject({ code: 1, stderr: expect.stringContaining("no document") });
   expect(await run("add", "pump", folder)).toMatchObject({ code: 2, stderr: expect.stringContaining("a folder") });
+  truncateSync(path, 3 * 2 ** 30);
+  for (const huge of [path, "/dev/zero"])
+    expect(await run("add", "pump", huge)).toMatchObject({ code: 1, stderr: expect.stringContaining("104857600") });
+  expect((await run("get", "pump\u001b[2J\u202e", "seal")).stderr).toContain(String.raw`pump\u{1b}[2J\u{202e} has no`);
   expect((await run("remove", "pump", "seal")).code).toBe(0);
   for (const verb of ["remove", "get"])
     expect(await run(verb, "pump", "seal")).toMatchObject({ code: 1, stderr: expect.stringContaining("no file") });

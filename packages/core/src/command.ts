@@ -29,6 +29,8 @@ export {
   spaceOf,
   UNLISTED,
 } from "./scopes/space-name.ts";
+export { fileTooLarge } from "./files/errors.ts";
+export { FILE_BYTES_MAX } from "./files/limits.ts";
 export { shellQuote } from "./base/shell-quote.ts";
 export type { Access } from "./api/auth.ts";
 export type { ControlClient } from "./http/control-client.ts";

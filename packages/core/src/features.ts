@@ -28,8 +28,9 @@ import { OlderPeers } from "./documents/older-peers.ts";
 import { Seeds } from "./documents/seed-document.ts";
 import { Writer } from "./documents/writer.ts";
 import { NameQueue } from "./engine/name-queue.ts";
-import type { PeerFiles } from "./files/peer-files.ts";
+import type { PeerFiles, PeerFilesParts } from "./files/peer-files.ts";
 import { UnfinishedUploads } from "./files/unfinished-uploads.ts";
+import { UploadFolder } from "./files/upload-folder.ts";
 import { Loader } from "./loading/loader.ts";
 import { Revocations } from "./revocations/revocations.ts";
 import type { RevocationsParts } from "./revocations/revocations.ts";
@@ -83,8 +84,6 @@ export class Features {
   readonly seeds: Seeds;
   readonly copier: DocumentCopier;
   readonly erasures: Erasures;
-  /** Loads its code on the first call. */
-  readonly files: () => Promise<PeerFiles>;
   readonly kept: KeptEdits;
   readonly staleEdits: StaleEdits;
   /** Undefined without the `load` option. */
@@ -95,6 +94,8 @@ export class Features {
   readonly #closing = new AbortController();
   readonly #tasks: TaskRunner;
   readonly #olderPeers: OlderPeers;
+  readonly #forFiles: PeerFilesParts;
+  #files: Promise<PeerFiles> | undefined;
 
   constructor(parts: FeatureParts) {
     const { options, store, replica, clock, host, pool, assertOpen } = parts;
@@ -135,9 +136,8 @@ export class Features {
     this.revocations = new Revocations(shared);
     const isCatchingUp = (): boolean => replica.status(clock()).catchingUp !== undefined;
     const unfinished = new UnfinishedUploads({ ...shared, isCatchingUp });
-    const forFiles = { ...shared, unfinished, closing: this.#closing.signal };
-    let files: Promise<PeerFiles> | undefined;
-    this.files = () => (files ??= import("./files/peer-files.ts").then(({ PeerFiles }) => new PeerFiles(forFiles)));
+    const uploadFolder = new UploadFolder(store.folder);
+    this.#forFiles = { ...shared, unfinished, uploadFolder, closing: this.#closing.signal };
     this.copier = new DocumentCopier({
       ...shared,
       read: (name) => replica.read(name, clock()),
@@ -149,6 +149,7 @@ export class Features {
       log: options.log,
       reachOf: (name) => reachOf(store, name),
       filesOf: (name) => erasedFilesOf(store, name),
+      sweepUploads: () => this.#sweepUploads(),
       settle: (names) => finisher.settle(names),
     });
     const finisher = new Finisher({
@@ -167,6 +168,10 @@ export class Features {
     };
   }
 
+  /** Loads its code on the first call. */
+  readonly files = (): Promise<PeerFiles> =>
+    (this.#files ??= import("./files/peer-files.ts").then(({ PeerFiles }) => PeerFiles.load(this.#forFiles)));
+
   readonly rename = (from: string, to: string, options?: CopyOptions): Promise<CopyResult> =>
     rename(this.#shared, from, to, options);
 
@@ -184,6 +189,8 @@ export class Features {
     this.erasures.start();
     this.authors.start();
     this.queue.start();
+    // A sweep that fails is repeated by its timer.
+    this.#sweepUploads().catch(() => undefined);
   }
 
   observe(fact: Fact): void {
@@ -221,5 +228,10 @@ export class Features {
     this.loader?.close(reason);
     this.revocations.close();
     await Promise.all([this.#tasks.close(), this.erasures.close(reason), this.queue.close()]);
+    await (await this.#files?.catch(() => undefined))?.resumable.close();
+  }
+
+  async #sweepUploads(): Promise<void> {
+    if (this.#files !== undefined || this.#forFiles.uploadFolder.exists) await (await this.files()).resumable.sweep();
   }
 }

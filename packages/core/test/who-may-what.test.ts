@@ -12,6 +12,7 @@ import { sweep } from "../../../scripts/test/rounds.ts";
 import { createApplicationKey } from "../src/auth/application-key.ts";
 import { signToken } from "../src/auth/sign-token.ts";
 import { authorizeByToken } from "../src/auth/token-authorize.ts";
+import { TUS } from "./files/tus.ts";
 import { startSharedPeer, until } from "./peers.ts";
 
 const [visitors, machine] = tablesOf(readFileSync(new URL("../../../SECURITY.md", import.meta.url), "utf8"));
@@ -91,11 +92,24 @@ async function bySession(peer, name, token) {
 async function savesRecord(ask, name, fields) {
   const writes = [{ name, incarnation: 1, base: "AAA=", ...fields }];
   let text = "";
-  const status = await ask("POST", `/documents?prefix=${name}`, { writes }, (chunk) => (text += chunk));
+  const status = await ask("POST", `/documents?prefix=${name}`, { writes }, { onData: (chunk) => (text += chunk) });
   if (status !== 200) return false;
   const [{ outcome }] = JSON.parse(text).results;
   expect(["saved", "denied"]).toContain(outcome);
   return outcome === "saved";
+}
+
+/** The statuses of the four requests of a resumable upload. */
+async function uploadInParts(ask, name) {
+  let location = "?upload=none";
+  const extra = {
+    headers: { ...TUS, "upload-length": 5, "upload-offset": 0 },
+    onHeaders: (headers) => (location = headers.location ?? location),
+  };
+  const statuses = [await ask("POST", `/uploads/${name}`, undefined, extra)];
+  for (const [method, body] of [["HEAD"], ["PATCH", "bytes"], ["DELETE"]])
+    statuses.push(await ask(method, `/uploads/${name}${location}`, body, extra));
+  return statuses;
 }
 
 /** The operations of a column, as requests. */
@@ -115,6 +129,7 @@ const REQUESTS = {
     expect(await ask("PUT", `/documents/${name}?root=page&format=markdown`, "# put")).toBe(status);
     expect(await savesRecord(ask, name, { update: "AAA=" })).toBe(status === 200);
     expect(await ask("POST", `/files/${name}?file=added`, "bytes")).toBe(status);
+    expect(await uploadInParts(ask, name)).toEqual(status === 200 ? [201, 200, 204, 204] : Array(4).fill(status));
     expect(await ask("DELETE", `/conflicts/${name}?conflict=none`)).toBe(status);
     expect(await ask("POST", `/conflicts/${name}?conflict=none`)).toBe(status === 200 ? 404 : status);
     expect(await ask("PATCH", `/documents/${name}?root=meta`, { patched: true })).toBe(status);
@@ -187,13 +202,14 @@ const WITHIN_PREFIX = {
 
 /** Where is `{ port }` or `{ socketPath }`; resolves to the status. */
 function sender({ base = "", ...where }, token) {
-  return (method, path, body, onData = () => {}) =>
+  return (method, path, body, { headers: more, onHeaders, onData = () => {} } = {}) =>
     new Promise((resolve, reject) => {
       const type = typeof body === "string" ? "text/plain" : "application/json";
       const headers = { "content-type": type, ...(token === undefined ? {} : { authorization: `Bearer ${token}` }) };
       const asked = request(
-        { host: "127.0.0.1", ...where, method, path: base + path, headers, agent: false },
+        { host: "127.0.0.1", ...where, method, path: base + path, headers: { ...headers, ...more }, agent: false },
         (response) => {
+          onHeaders?.(response.headers);
           response.on("data", onData).once("end", () => resolve(response.statusCode));
         },
       );

@@ -1,8 +1,8 @@
 /** `yarrow files`: adds, lists, downloads and removes the files of a document. */
-import { readFile, stat } from "node:fs/promises";
+import { createReadStream } from "node:fs";
+import { stat } from "node:fs/promises";
 import { basename, extname } from "node:path";
-import { buffer } from "node:stream/consumers";
-import { YarrowError } from "@yarrow/core/command";
+import { FILE_BYTES_MAX, YarrowError, fileTooLarge } from "@yarrow/core/command";
 import { Option } from "commander";
 import type { Command } from "commander";
 import { withPeer } from "../control.ts";
@@ -103,7 +103,7 @@ export function defineFiles(command: Command, end: (code: ExitCode) => void): vo
 }
 
 async function add(name: string, path: string, options: AddOptions): Promise<ExitCode> {
-  const body = path === "-" ? await buffer(process.stdin) : await readInput(path);
+  const body = path === "-" ? await readWithinLimit(process.stdin) : await readInput(path);
   const { id, filename = path === "-" ? undefined : basename(path) } = options;
   const type = options.type ?? TYPES[extname(filename ?? "").toLowerCase()] ?? "application/octet-stream";
   if (/[^ -~]/.test(type)) throw usageError(`--type must be a media type such as image/png, not "${printable(type)}"`);
@@ -118,11 +118,26 @@ async function add(name: string, path: string, options: AddOptions): Promise<Exi
 
 async function readInput(path: string): Promise<Uint8Array> {
   try {
-    if ((await stat(path)).isDirectory()) throw new Error("it is a folder");
-    return await readFile(path);
+    const found = await stat(path);
+    if (found.isDirectory()) throw new Error("it is a folder");
+    if (found.size > FILE_BYTES_MAX) throw fileTooLarge();
+    return await readWithinLimit(createReadStream(path));
   } catch (error) {
+    if (error instanceof YarrowError) throw error;
     throw usageError(`${printable(path)} cannot be read: ${(error as Error).message}`);
   }
+}
+
+/** A pipe or a device has no size to check beforehand. */
+async function readWithinLimit(input: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
+  const chunks: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const chunk of input) {
+    bytes += chunk.length;
+    if (bytes > FILE_BYTES_MAX) throw fileTooLarge();
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
 }
 
 async function list(name: string, options: FileOptions): Promise<ExitCode> {

@@ -3,6 +3,7 @@ import { createServer, ServerResponse } from "node:http";
 import type { IncomingMessage, Server } from "node:http";
 import type { Socket } from "node:net";
 import { TLSSocket } from "node:tls";
+import { LINGER_IDLE_MS, LINGER_MAX_MS } from "./limits.ts";
 
 export interface Target {
   /** Exactly as in the request, without percent-decoding or resolving dot segments. */
@@ -132,5 +133,22 @@ function answer(
   const length = Buffer.byteLength(body);
   const common = { "content-type": contentType, "content-length": length, "cache-control": "no-store" };
   response.writeHead(status, { ...common, ...headers });
-  response.end(body);
+  endResponse(response, body);
+}
+
+/**
+ * Sends a whole body. After a refusal, the connection stays open until the request has arrived. Many clients read only
+ * after they have sent everything, and closing earlier would show them a broken pipe instead (RFC 9112, section 9.6).
+ */
+export function endResponse(response: ServerResponse, body: string | Uint8Array): void {
+  const { req: request } = response;
+  const hasBody = Number(request.headers["content-length"]) > 0 || request.headers["transfer-encoding"] !== undefined;
+  const isArriving = hasBody && !request.complete && !request.destroyed;
+  if (response.statusCode < 400 || !isArriving || response.shouldKeepAlive) return void response.end(body);
+  response.write(body);
+  const idle = setTimeout(() => response.destroy(), LINGER_IDLE_MS).unref();
+  const total = setTimeout(() => response.destroy(), LINGER_MAX_MS).unref();
+  request.on("data", () => idle.refresh()).once("end", () => response.end());
+  request.resume();
+  response.once("close", () => [idle, total].forEach(clearTimeout));
 }

@@ -65,6 +65,11 @@ export const OTHER_CONNECTIONS_MAX = LINK_HANDSHAKES_MAX + 256;
 export const REQUEST_GRACE_MS = 1_000;
 /** How long an idle HTTP connection from a named proxy stays open. Common load balancers reuse one for up to 600 s. */
 export const PROXY_IDLE_MS = 620_000;
+/** A request has five minutes to arrive. Each time an authorized one grows by this much, they start again. */
+export const REQUEST_PROGRESS_BYTES = 16 * KIB;
+/** How long the peer goes on reading a refused upload before it closes the connection: after its last byte, and in all. */
+export const LINGER_IDLE_MS = 10_000;
+export const LINGER_MAX_MS = 300_000;
 
 /** Interval between pings to a client. A client that has not responded by the next ping is disconnected. */
 export const SESSION_HEARTBEAT_MS = 30_000;

@@ -10,7 +10,7 @@
  * `lineage/file-owners.ts` works out where that document is now. They lie outside the family of its companions, because
  * erasing a former name erases that family.
  */
-import { createHash } from "node:crypto";
+import { createHash, randomBytes } from "node:crypto";
 import type { DocumentKey, Incarnation } from "@yarrow/protocol";
 import { PIECE_PREFIX as PIECES, RESERVED_PREFIX, documentKey } from "@yarrow/replica";
 import type { DocumentRow, Origin, Store } from "@yarrow/replica";
@@ -24,6 +24,8 @@ export const PIECE_BYTES = 256 * 1024;
 
 const DESCRIPTIONS = `${RESERVED_PREFIX}f/`;
 const UNFINISHED = `${RESERVED_PREFIX}u/`;
+/** How the name of a resent upload begins. */
+const RESENT = "0".repeat(12);
 const ROOT = "file";
 const KEY = "value";
 /** Origins in a home, so that names stay within their limit. */
@@ -37,7 +39,7 @@ export interface Home extends NamedIncarnation {
 export interface Upload {
   /** `<home>/<upload>`. */
   readonly path: string;
-  /** 24 random hex digits, which an export keeps. */
+  /** 24 hex digits from {@link newUploadName}, which an export keeps. */
   readonly upload: string;
   readonly idHash: string;
   readonly bytes: number;
@@ -95,6 +97,18 @@ export function listUploads(store: Lister, home: Home): (Upload & { readonly inc
     const [upload = "", idHash = "", bytes] = name.slice(prefix.length).split(/[/-]/);
     return { path: uploadPath(home, upload), upload, idHash, bytes: Number(bytes), incarnation };
   });
+}
+
+export function newUploadName(resent: boolean): string {
+  return resent ? RESENT + randomBytes(6).toString("hex") : randomBytes(12).toString("hex");
+}
+
+/**
+ * Whether a device sent this copy again because a peer lacked the file. That peer may also have lacked the file's
+ * removal, so the copy counts only while no other one has been removed.
+ */
+export function isResent({ upload }: Upload): boolean {
+  return upload.startsWith(RESENT);
 }
 
 export function uploadPath(home: Home, upload: string): string {

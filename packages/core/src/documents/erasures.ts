@@ -40,6 +40,8 @@ interface ErasuresParts {
   readonly reachOf: (name: string) => Reach;
   /** The parts of the files that an erasure of this name covers, whether or not they have been erased yet. */
   readonly filesOf: (name: string) => DocumentRow[];
+  /** Removes the resumable uploads of erased documents, which lie outside the database. */
+  readonly sweepUploads: () => Promise<void>;
   /** Finishes the erasure under these names; see `lineage/finisher.ts`. */
   readonly settle: (names: readonly string[]) => Promise<void>;
   readonly log: (line: LogLine) => void;
@@ -225,12 +227,13 @@ export class Erasures {
   }
 
   async #run(): Promise<void> {
-    const { store, queries, log } = this.#parts;
+    const { store, queries, sweepUploads, log } = this.#parts;
     const { signal } = this.#closing;
     for (let projected = 0; !signal.aborted;) {
       if (projected !== this.#erased) {
         projected = this.#erased;
         await queries.wipe();
+        await sweepUploads();
         continue;
       }
       const began = performance.now();

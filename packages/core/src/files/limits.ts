@@ -17,3 +17,17 @@ export const FILE_TYPE_MAX = 255;
 export const FILE_MEMORY_BYTES = 1 * MIB;
 /** Pieces of one file that may wait for replica acknowledgements. Lower: slower uploads with distant replicas. */
 export const PIECES_UNCONFIRMED_MAX = 16;
+
+/** How long a resumable upload is kept after its last progress. */
+export const RESUMABLE_IDLE_MS = 24 * 60 * 60 * 1_000;
+/** Number and total declared size of one user's unfinished resumable uploads, at one peer and in one space. */
+export const RESUMABLE_PER_USER_MAX = 100;
+export const RESUMABLE_PER_USER_BYTES_MAX = 2048 * MIB;
+/** Unfinished resumable uploads of all users, at one peer and in one space. */
+export const RESUMABLE_MAX = 10_000;
+/** Finished resumable uploads that a peer remembers. A client that asks about an older one sends its file again. */
+export const RESUMABLE_FINISHED_MAX = 1_000;
+/** A resumable upload is synced to disk after each request, and after this many bytes within one. */
+export const RESUMABLE_SYNC_BYTES = 4 * MIB;
+/** Characters in the Upload-Metadata header of a resumable upload. */
+export const RESUMABLE_METADATA_MAX = 4_096;

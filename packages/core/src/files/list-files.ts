@@ -5,9 +5,17 @@ import type { Incarnation } from "@yarrow/protocol";
 import type { Store } from "@yarrow/replica";
 import type { FileInfo, FileOptions } from "../api/files.ts";
 import { incarnationOf } from "../companions/read-stored.ts";
-import { PIECE_BYTES, hashId, listPieces, listUploads, readFileDescription } from "../companions/stored-file.ts";
+import {
+  PIECE_BYTES,
+  hashId,
+  isResent,
+  listPieces,
+  listUploads,
+  readFileDescription,
+} from "../companions/stored-file.ts";
 import type { FileDescription, Upload } from "../companions/stored-file.ts";
-import { homesOf } from "../lineage/file-owners.ts";
+import { LineageReader } from "../lineage/destinations.ts";
+import { homesBefore, homesOf } from "../lineage/file-owners.ts";
 
 export interface FileStore {
   readonly store: Store;
@@ -30,7 +38,7 @@ interface Described {
   readonly complete: boolean;
 }
 
-type OwnedUpload = Upload & { readonly owner: Incarnation };
+type OwnedUpload = Upload & { readonly owner: Incarnation; readonly incarnation: Incarnation };
 
 /** Descriptions that are read in one turn of the event loop. */
 const READS_PER_TURN = 32;
@@ -44,13 +52,29 @@ export function latestIncarnation(store: Store, name: string): Incarnation {
 }
 
 /** It reads no descriptions. */
-export function uploadsOf(store: Store, name: string, { deleted }: FileOptions = {}): OwnedUpload[] {
+export function uploadsOf(store: Store, name: string, options: FileOptions = {}): OwnedUpload[] {
+  const all = uploadsEverOf(store, name, options);
+  const removed = new Set(all.flatMap(({ incarnation, idHash }) => (isAlive(incarnation) ? [] : idHash)));
+  return all.filter((upload) => isAlive(upload.incarnation) && !(isResent(upload) && removed.has(upload.idHash)));
+}
+
+/** Includes the uploads of removed files. */
+export function uploadsEverOf(store: Store, name: string, { deleted }: FileOptions = {}): OwnedUpload[] {
   const latest = latestIncarnation(store, name);
   return homesOf(store, name)
     .filter(({ incarnation }) => deleted === true || incarnation === latest)
-    .flatMap(({ home, incarnation: owner }) =>
-      listUploads(store, home).flatMap((upload) => (isAlive(upload.incarnation) ? { ...upload, owner } : [])),
-    );
+    .flatMap(({ home, incarnation: owner }) => listUploads(store, home).map((upload) => ({ ...upload, owner })));
+}
+
+/**
+ * Whether a file with this id was ever added under this name or a former one. Without `history`, the answer does not
+ * depend on the files that other documents of those names still have.
+ */
+export function hasTrace(store: Store, name: string, id: string, history: boolean): boolean {
+  const wanted = hashId(id.split(SUFFIX, 1)[0]!);
+  const everywhere = homesBefore(store, new LineageReader(store), name).flatMap((home) => listUploads(store, home));
+  const counted = everywhere.filter(({ incarnation }) => history || !isAlive(incarnation));
+  return [...counted, ...uploadsOf(store, name)].some(({ idHash }) => idHash === wanted);
 }
 
 /** Oldest first. */

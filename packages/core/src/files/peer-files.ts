@@ -1,14 +1,22 @@
 /** The files of documents on a running peer. It is loaded on first use; see the README for the design. */
-import { randomBytes, randomUUID } from "node:crypto";
+import { randomUUID } from "node:crypto";
 import { Readable } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { YarrowError, lastErasure } from "@yarrow/protocol";
+import { YarrowError, isAlive, lastErasure } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
 import type { WriteOptions } from "../api/documents.ts";
 import type { AddFileOptions, FileInfo, FileOptions } from "../api/files.ts";
 import { NameLocks } from "../base/name-locks.ts";
 import { incarnationOf } from "../companions/read-stored.ts";
-import { PIECE_BYTES, descriptionName, hashId, pieceNames, readPiece, uploadPath } from "../companions/stored-file.ts";
+import {
+  PIECE_BYTES,
+  descriptionName,
+  hashId,
+  newUploadName,
+  pieceNames,
+  readPiece,
+  uploadPath,
+} from "../companions/stored-file.ts";
 import type { FileDescription, Home, Upload } from "../companions/stored-file.ts";
 import type { FilesCopy } from "../documents/copy.ts";
 import { CopiesMissingError } from "../documents/document-handle.ts";
@@ -19,44 +27,62 @@ import { ownIdentity } from "../lineage/identity.ts";
 import { matchCopy } from "../lineage/match-copy.ts";
 import { hasEnded } from "../lineage/renamed-to.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
-import { FILENAME_MAX, FILES_BYTES_MAX, FILES_MAX, FILE_ID_MAX, FILE_TYPE_MAX } from "./limits.ts";
-import { filesWithId, latestIncarnation, listFiles, uploadsOf } from "./list-files.ts";
+import { ErasedError, fileExists, fileIncomplete, fileNotFound, fileTooLarge } from "./errors.ts";
+import { FILENAME_MAX, FILES_BYTES_MAX, FILES_MAX, FILE_BYTES_MAX, FILE_ID_MAX, FILE_TYPE_MAX } from "./limits.ts";
+import { filesWithId, hasTrace, latestIncarnation, listFiles, uploadsEverOf, uploadsOf } from "./list-files.ts";
 import type { FileStore, FoundFile } from "./list-files.ts";
+import { ResumableUploads } from "./resumable-uploads.ts";
 import { Spool } from "./spool.ts";
 import type { FileSource } from "./spool.ts";
 import type { UnfinishedUploads } from "./unfinished-uploads.ts";
+import type { UploadFolder } from "./upload-folder.ts";
 import { writeFile } from "./write-file.ts";
+import type { FileTarget } from "./write-file.ts";
 
 export interface PeerFilesParts {
   readonly store: SqliteStore;
   readonly writer: Writer;
   readonly unfinished: UnfinishedUploads;
+  readonly uploadFolder: UploadFolder;
   readonly settled: () => Promise<void>;
   readonly assertOpen: () => void;
   /** Aborted when the peer closes. */
   readonly closing: AbortSignal;
 }
 
-/** What the HTTP API knows about the caller of an upload. */
-export interface Uploader {
+/** The options of a new file, including those that only the HTTP API has. */
+export interface Addition extends AddFileOptions {
+  /** The declared size. */
+  readonly bytes?: number | undefined;
+  readonly resent?: boolean | undefined;
   /** Yjs client ids of the document that the caller means. */
   readonly clients?: readonly number[] | undefined;
   /** False if the caller has no right to history. */
   readonly history?: boolean | undefined;
 }
 
+type SizedFile = Pick<Upload, "idHash" | "bytes">;
+
 const ID = new RegExp(`^[\\w.-]{1,${FILE_ID_MAX}}$`);
 /** A media type with optional parameters, which is safe as the value of a header. */
 const TYPE = /^[\w!#$&^.+-]+\/[\w!#$&^.+-]+(?: *;[ -~]*)?$/;
 
 export class PeerFiles {
+  readonly resumable: ResumableUploads;
   readonly #parts: PeerFilesParts & FileStore;
   /** One lock for each id of each document. */
   readonly #locks = new NameLocks();
   /** The uploads that are being written, with their documents' names. They already count towards the limits. */
   readonly #writing = new Map<Upload, string>();
 
-  constructor(parts: PeerFilesParts) {
+  static async load(parts: PeerFilesParts): Promise<PeerFiles> {
+    parts.closing.throwIfAborted();
+    const files = new PeerFiles(parts);
+    await files.resumable.loaded;
+    return files;
+  }
+
+  private constructor(parts: PeerFilesParts) {
     const ready = async (): Promise<void> => {
       parts.assertOpen();
       await parts.settled();
@@ -64,48 +90,78 @@ export class PeerFiles {
       parts.assertOpen();
     };
     this.#parts = { ...parts, ready };
+    this.resumable = new ResumableUploads({
+      folder: parts.uploadFolder,
+      peerId: parts.store.readPeerId(),
+      closing: parts.closing,
+      // Unlike a request, the sweep after an erasure goes on while the peer drains.
+      ready: () => parts.store.syncs.synced().then(() => parts.closing.throwIfAborted()),
+      check: (target, bytes) => this.#checkAddition(target, bytes),
+      isErased: ({ home }) => {
+        const { owners, isIncomplete } = ownershipOf(new LineageReader(parts.store), home);
+        return owners.length === 0 && !isIncomplete;
+      },
+      isStored: ({ home, id }) =>
+        uploadsOf(parts.store, (this.#ownerOf(home) ?? home).name, { deleted: true }).some(hasId(id)),
+      commit: (target, source, signal) => this.#commit(target, source, signal),
+    });
+  }
+
+  /** Tells clusters apart without revealing their ids. Undefined until the peer has joined one. */
+  get cluster(): string | undefined {
+    const id = this.#parts.store.readClusterId();
+    return id && hashId(`files of ${id}`);
   }
 
   /** See `Peer.addFile`. */
-  async add(
-    name: string,
-    content: unknown,
-    options: AddFileOptions = {},
-    { clients = [], history = true }: Uploader = {},
-  ): Promise<FileInfo> {
-    const { store, writer, ready, closing } = this.#parts;
+  async add(name: string, content: unknown, options: AddFileOptions = {}): Promise<FileInfo> {
+    const { id, filename, type, deleted, principal, copies, timeoutMs, signal } = options;
+    const target = await this.prepare(name, { id, filename, type, deleted, principal, copies, timeoutMs, signal });
+    return this.receive(target, content, { signal });
+  }
+
+  /** Chooses the document that gets a file, and makes the checks that do not need the content. */
+  async prepare(name: string, addition: Addition): Promise<FileTarget> {
+    const { bytes, clients = [], history = true, resent = false, copies, timeoutMs } = addition;
     checkName(name);
-    const chosen = checkChoices(options);
-    writer.check(name, options);
-    await ready();
-    // Chosen before the bytes arrive, because another document may take the name meanwhile.
-    const home = this.#homeFor(name, options.deleted === true, clients);
+    const chosen = checkChoices(addition);
+    if ((bytes ?? 0) > FILE_BYTES_MAX) throw fileTooLarge();
+    this.#parts.writer.check(name, addition);
+    await this.#parts.ready();
+    const home = this.#homeFor(name, addition.deleted === true, clients);
+    const target = { ...chosen, by: addition.principal || undefined, home, history, resent, copies, timeoutMs };
+    const taken = bytes === undefined ? [] : await this.#filesWithIdOf(target);
+    if (taken.length > 0 && !taken.some(({ info }) => info.bytes === bytes)) throw fileExists(name, chosen.id);
+    return target;
+  }
+
+  /** Adds a file whose content arrives in one stream. */
+  async receive(
+    target: FileTarget,
+    content: unknown,
+    { bytes, signal }: Pick<Addition, "bytes" | "signal">,
+  ): Promise<FileInfo> {
+    const { store, closing } = this.#parts;
+    if (bytes !== undefined) this.#checkAddition(target, bytes);
     const spool = new Spool(store.folder);
     try {
-      await spool.fill(content, AbortSignal.any([closing, ...(options.signal ? [options.signal] : [])]));
-      const { id } = chosen;
-      return await this.#locks.hold(`${id} ${name}`, options.signal, async () => {
-        const description = { ...chosen, sha256: spool.sha256, by: options.principal || undefined, atMs: Date.now() };
-        await ready();
-        const owner = this.#ownerOf(home);
-        const isLatest = owner !== undefined && owner.incarnation === latestIncarnation(store, owner.name);
-        const found = isLatest ? await filesWithId(this.#parts, owner.name, id, {}) : [];
-        // Without the right to history, the answer must not depend on the files of a deleted document.
-        const taken = found.filter(({ isDeleted }) => history || !isDeleted);
-        const same = taken.find(({ info }) => info.sha256 === spool.sha256);
-        if (same !== undefined) {
-          const write = { name, upload: same.uploads[0]!, description: same.description, source: spool };
-          await writeFile(this.#parts, write, options);
-          return { ...same.info, complete: true };
-        }
-        if (taken.length > 0) throw fileExists(name, id);
-        await this.#store(home, description, spool, options);
-        const { atMs, ...rest } = description;
-        return { ...rest, bytes: spool.bytes, at: new Date(atMs), complete: true };
-      });
+      await spool.fill(content, AbortSignal.any([closing, ...(signal ? [signal] : [])]));
+      if (bytes !== undefined && bytes !== spool.bytes) {
+        const message = `the body has ${spool.bytes} bytes, but \`bytes\` declares ${bytes}; nothing was stored`;
+        throw new YarrowError("YARROW_CONFIG_INVALID", message);
+      }
+      return await this.#commit(target, spool, signal);
     } finally {
       await spool.close();
     }
+  }
+
+  /** Whether the document has not ended and has no trace of this id. A device with the file then sends it again. */
+  async isUnknown(name: string, id: string, history: boolean): Promise<boolean> {
+    const { store, ready } = this.#parts;
+    await ready();
+    const current = incarnationOf(store, name);
+    return (current === 0 || isAlive(current)) && !hasTrace(store, name, id, history);
   }
 
   list(name: string, options: FileOptions = {}): Promise<FoundFile[]> {
@@ -160,7 +216,7 @@ export class PeerFiles {
       for (const file of files) {
         const source = { ...file.info, piece: (index: number) => this.#readPiece(from, file, index) };
         try {
-          await this.#store(home, file.description, source, missing ? { copies: 0 } : options, false);
+          await this.#store(home, file.description, source, missing ? { copies: 0 } : options, "copied");
         } catch (error) {
           if (!(error instanceof CopiesMissingError)) throw error;
           missing = error;
@@ -190,7 +246,8 @@ export class PeerFiles {
       });
     }
     const match = hasEnded(store, name, clients) ? matchCopy(store, name, clients) : undefined;
-    if (match === "erased" || (typeof match !== "object" && current === lastErasure(current))) throw erased(name);
+    if (match === "erased" || (typeof match !== "object" && current === lastErasure(current)))
+      throw new ErasedError(name);
     if (typeof match === "string")
       throw new YarrowError("YARROW_DOCUMENT_DELETED", `your copy of ${name} belongs to a document that has ended`);
     const place = { name, incarnation: match?.incarnation ?? latestIncarnation(store, name) };
@@ -202,7 +259,7 @@ export class PeerFiles {
     // The caller's right to write this name says nothing about the new one.
     if (isIncomplete || owners.some((owner) => owner.incarnation === incarnationOf(store, owner.name)))
       throw new YarrowError("YARROW_DOCUMENT_DELETED", `${name} has been renamed`, { hint: "Use its new name." });
-    if (owners.length === 0) throw erased(name);
+    if (owners.length === 0) throw new ErasedError(name);
     if (mayBeDeleted) return home;
     throw new YarrowError("YARROW_DOCUMENT_DELETED", `${name} has been deleted`, {
       hint: "Set `deleted` to keep the file with the deleted document.",
@@ -212,8 +269,43 @@ export class PeerFiles {
   /** Undefined while a rename is still arriving. Errors: YARROW_DOCUMENT_DELETED if the document has been erased. */
   #ownerOf(home: Home): Omit<Home, "origins"> | undefined {
     const { owners, isIncomplete } = ownershipOf(new LineageReader(this.#parts.store), home);
-    if (owners.length === 0 && !isIncomplete) throw erased(home.name);
+    if (owners.length === 0 && !isIncomplete) throw new ErasedError(home.name);
     return owners[0];
+  }
+
+  /** The files that already have the target's id. Errors: YARROW_DOCUMENT_DELETED. */
+  async #filesWithIdOf({ home, id, history, resent }: FileTarget): Promise<FoundFile[]> {
+    const { store, ready } = this.#parts;
+    await ready();
+    const owner = this.#ownerOf(home);
+    if (owner === undefined || owner.incarnation !== latestIncarnation(store, owner.name)) return [];
+    const earlier = resent ? uploadsEverOf(store, owner.name).filter(hasId(id)) : [];
+    if (earlier.some(({ incarnation }) => !isAlive(incarnation)))
+      throw new YarrowError("YARROW_DOCUMENT_DELETED", `the file ${id} of ${home.name} has been removed`);
+    // Without the right to history, the answer must not depend on the files of a deleted document.
+    return (await filesWithId(this.#parts, owner.name, id, {})).filter(({ isDeleted }) => history || !isDeleted);
+  }
+
+  #commit(target: FileTarget, source: FileSource, signal: AbortSignal | undefined): Promise<FileInfo> {
+    const { home, id, filename, type, by, copies, timeoutMs } = target;
+    const [{ name }, { sha256, bytes }] = [home, source];
+    const options = { copies, timeoutMs, signal };
+    return this.#locks.hold(`${id} ${name}`, signal, async () => {
+      const taken = await this.#filesWithIdOf(target);
+      const same = taken.find(({ info }) => info.sha256 === sha256);
+      if (same !== undefined) {
+        await writeFile(
+          this.#parts,
+          { name, upload: same.uploads[0]!, description: same.description, source },
+          options,
+        );
+        return { ...same.info, complete: true };
+      }
+      if (taken.length > 0) throw fileExists(name, id);
+      const [described, atMs] = [{ id, filename, type, sha256, by }, Date.now()];
+      await this.#store(home, { ...described, atMs }, source, options, target.resent ? "resent" : "added");
+      return { ...described, bytes, at: new Date(atMs), complete: true };
+    });
   }
 
   async #store(
@@ -221,15 +313,15 @@ export class PeerFiles {
     description: FileDescription,
     source: FileSource,
     options: WriteOptions,
-    isLimited = true,
+    how: "added" | "resent" | "copied",
   ): Promise<void> {
-    const random = randomBytes(12).toString("hex");
+    const random = newUploadName(how === "resent");
     const path = uploadPath(home, random);
     const upload = { path, upload: random, idHash: hashId(description.id), bytes: source.bytes };
     const owner = this.#ownerOf(home) ?? home;
     this.#writing.set(upload, owner.name);
     try {
-      if (isLimited) this.#checkLimits(owner, home.name);
+      if (how !== "copied") this.#checkLimits(owner, home.name);
       await this.#parts.unfinished.during(path, (marker) =>
         writeFile(this.#parts, { name: home.name, upload, description, source, marker }, options),
       );
@@ -238,15 +330,31 @@ export class PeerFiles {
     }
   }
 
+  /** Throws unless a file of this size could be committed now. */
+  #checkAddition({ home, id }: FileTarget, bytes: number): void {
+    const { store, writer } = this.#parts;
+    writer.check(home.name);
+    const owner = this.#ownerOf(home) ?? home;
+    // A repeated upload adds nothing, and must succeed even if disconnected sites have exceeded the limits.
+    if (!uploadsOf(store, owner.name).some(hasId(id)))
+      this.#checkLimits(owner, home.name, [{ idHash: hashId(id), bytes }]);
+  }
+
   /** `shown` is the name that the caller knows. Errors: YARROW_FILE_LIMIT. */
-  #checkLimits({ name, incarnation }: Omit<Home, "origins">, shown: string): void {
+  #checkLimits({ name, incarnation }: Omit<Home, "origins">, shown: string, planned: readonly SizedFile[] = []): void {
     const writing = [...this.#writing].flatMap(([upload, owner]) => (owner === name ? upload : []));
     const stored = uploadsOf(this.#parts.store, name, { deleted: true }).filter(({ owner }) => owner === incarnation);
     const all = [...stored, ...writing];
     // The copies of a file count once, except in a deleted document, which can take an id any number of times.
-    const isAlive = incarnation === incarnationOf(this.#parts.store, name);
-    const keyOf = ({ idHash, bytes, path }: Upload): string => (isAlive ? `${idHash} ${bytes}` : path);
-    const sizes = [...new Map(all.map((upload) => [keyOf(upload), upload.bytes])).values()];
+    const isLiving = incarnation === incarnationOf(this.#parts.store, name);
+    const keyOf = ({ idHash, bytes }: SizedFile): string => `${idHash} ${bytes}`;
+    const counted = new Map(all.map((upload) => [isLiving ? keyOf(upload) : upload.path, upload.bytes]));
+    const arriving = this.resumable.unfinished
+      .filter(({ target: { home } }) => home.name === name && home.incarnation === incarnation)
+      .map(({ target, bytes }) => ({ idHash: hashId(target.id), bytes }));
+    const begun = new Set(all.map(keyOf));
+    for (const file of [...arriving, ...planned]) if (!begun.has(keyOf(file))) counted.set(keyOf(file), file.bytes);
+    const sizes = [...counted.values()];
     if (sizes.length <= FILES_MAX && sizes.reduce((sum, size) => sum + size, 0) <= FILES_BYTES_MAX) return;
     const limit = sizes.length > FILES_MAX ? `${FILES_MAX} files` : `${FILES_BYTES_MAX} bytes of files`;
     throw new YarrowError("YARROW_FILE_LIMIT", `${shown} would exceed the limit of ${limit}; nothing was stored`, {
@@ -255,28 +363,9 @@ export class PeerFiles {
   }
 }
 
-export function fileNotFound(name: string, id: unknown): YarrowError {
-  const shown = JSON.stringify(String(id).slice(0, FILE_ID_MAX));
-  return new YarrowError("YARROW_FILE_NOT_FOUND", `${name} has no file with the id ${shown} on this peer`, {
-    hint: "List the document's files to get their ids. A file that was added on another peer may not have arrived yet.",
-  });
-}
-
-function fileIncomplete(name: string, id: string): YarrowError {
-  return new YarrowError("YARROW_FILE_INCOMPLETE", `this peer does not have all of the file ${id} of ${name}`, {
-    hint: "Try again later, or use the peer where the file was added.",
-  });
-}
-
-function fileExists(name: string, id: string): YarrowError {
-  return new YarrowError("YARROW_FILE_EXISTS", `${name} already has a file with the id ${id} and different content`, {
-    hint: "Files cannot be changed. Choose another id.",
-  });
-}
-
-/** The client recognizes this message, and then discards the file. */
-function erased(name: string): YarrowError {
-  return new YarrowError("YARROW_DOCUMENT_DELETED", `${name} has been erased`);
+function hasId(id: string): (upload: Upload) => boolean {
+  const wanted = hashId(id);
+  return ({ idHash }) => idHash === wanted;
 }
 
 /** Errors: YARROW_CONFIG_INVALID. */

@@ -10,6 +10,7 @@ import { isUint8Array } from "node:util/types";
 import { YarrowError } from "@yarrow/protocol";
 import { unlessAborted } from "../base/unless-aborted.ts";
 import { PIECE_BYTES } from "../companions/stored-file.ts";
+import { fileTooLarge, rethrowDiskError } from "./errors.ts";
 import { FILE_BYTES_MAX, FILE_MEMORY_BYTES } from "./limits.ts";
 
 /** The content of a file that is about to be written. */
@@ -37,18 +38,7 @@ export class Spool implements FileSource {
 
   /** Errors: YARROW_FILE_TOO_LARGE, YARROW_CONFIG_INVALID, YARROW_STORE_FULL, the stream's, and the signal's reason. */
   async fill(content: unknown, signal: AbortSignal): Promise<void> {
-    const chunks = chunksOf(content);
-    try {
-      for (;;) {
-        signal.throwIfAborted();
-        const next = await unlessAborted(chunks.next(), signal);
-        if (next.done === true) break;
-        await this.#take(next.value);
-      }
-    } finally {
-      // A stream that has stalled does not answer, so this is not awaited.
-      chunks.return(undefined).catch(() => undefined);
-    }
+    for await (const chunk of chunksOf(content, signal)) await this.#take(chunk);
     if (this.bytes % PIECE_BYTES > 0) await this.#flush(this.bytes % PIECE_BYTES);
     this.sha256 = this.#hash.digest("hex");
   }
@@ -63,8 +53,7 @@ export class Spool implements FileSource {
     await this.#file?.close();
   }
 
-  async #take(chunk: unknown): Promise<void> {
-    if (!isUint8Array(chunk)) throw notBytes();
+  async #take(chunk: Uint8Array): Promise<void> {
     if (this.bytes + chunk.length > FILE_BYTES_MAX) throw fileTooLarge();
     for (let at = 0; at < chunk.length;) {
       const offset = this.bytes % PIECE_BYTES;
@@ -83,8 +72,7 @@ export class Spool implements FileSource {
     try {
       await (this.#file ?? (await this.#open())).writeFile(piece);
     } catch (cause) {
-      if (!["ENOSPC", "EDQUOT"].includes((cause as NodeJS.ErrnoException).code ?? "")) throw cause;
-      throw new YarrowError("YARROW_STORE_FULL", "the disk has no space for the file; nothing was stored", { cause });
+      rethrowDiskError(cause);
     }
   }
 
@@ -97,12 +85,24 @@ export class Spool implements FileSource {
   }
 }
 
-export function fileTooLarge(): YarrowError {
-  const message = `the file is larger than the limit of ${FILE_BYTES_MAX} bytes; nothing was stored`;
-  return new YarrowError("YARROW_FILE_TOO_LARGE", message);
+/** Reads bytes or a stream of bytes. The signal also ends the wait for a stream that has stalled. */
+export async function* chunksOf(content: unknown, signal: AbortSignal): AsyncGenerator<Uint8Array, void> {
+  const values = valuesOf(content);
+  try {
+    for (;;) {
+      signal.throwIfAborted();
+      const next = await unlessAborted(values.next(), signal);
+      if (next.done === true) return;
+      if (!isUint8Array(next.value)) throw notBytes();
+      yield next.value;
+    }
+  } finally {
+    // A stream that has stalled does not answer, so this is not awaited.
+    values.return(undefined).catch(() => undefined);
+  }
 }
 
-async function* chunksOf(content: unknown): AsyncGenerator<unknown, void> {
+async function* valuesOf(content: unknown): AsyncGenerator<unknown, void> {
   if (isUint8Array(content)) yield content;
   else if (Symbol.asyncIterator in Object(content)) yield* content as AsyncIterable<unknown>;
   else throw notBytes();

@@ -3,13 +3,24 @@ import { YarrowError } from "@yarrow/protocol";
 import type { WriteOptions } from "../api/documents.ts";
 import { incarnationOf } from "../companions/read-stored.ts";
 import { descriptionName, encodeFilePart, pieceNames } from "../companions/stored-file.ts";
-import type { FileDescription, Upload } from "../companions/stored-file.ts";
+import type { FileDescription, Home, Upload } from "../companions/stored-file.ts";
 import { CopiesMissingError } from "../documents/document-handle.ts";
 import { EMPTY_STATE } from "../documents/writer.ts";
 import type { Writer } from "../documents/writer.ts";
 import { PIECES_UNCONFIRMED_MAX } from "./limits.ts";
 import type { FileStore } from "./list-files.ts";
 import type { FileSource } from "./spool.ts";
+
+/** All that is decided about a file before its bytes arrive. A resumable upload stores it as JSON. */
+export interface FileTarget
+  extends Omit<FileDescription, "sha256" | "atMs">, Pick<WriteOptions, "copies" | "timeoutMs"> {
+  /** It is chosen first, because another document may take the name meanwhile. */
+  readonly home: Home;
+  /** False if the caller has no right to history. */
+  readonly history: boolean;
+  /** See `isResent`. */
+  readonly resent: boolean;
+}
 
 export interface FileWrite {
   /** The document's name. */

@@ -14,6 +14,7 @@ import { CONSOLE_PATH, isConsolePath, serveConsole } from "./console-page.ts";
 import { refuseUnreadable, serve } from "./http.ts";
 import { targetOf } from "../base/http-messages.ts";
 import { HttpError, errorReply } from "./error-reply.ts";
+import { unlessProgressing } from "./request-timeout.ts";
 import { respond } from "./api.ts";
 import type { Api } from "./respond.ts";
 import type { Guard, HttpRequest } from "./guard.ts";
@@ -56,7 +57,7 @@ export async function startAdminServer(
     });
   });
   server.maxConnections = ADMIN_CONNECTIONS_MAX;
-  server.on("clientError", refuseUnreadable);
+  server.on("clientError", unlessProgressing(server, refuseUnreadable));
   const binding = await bind(server, address, " (admin)");
   const close = async (): Promise<void> => {
     const stopped = binding.stop();

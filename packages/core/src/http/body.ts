@@ -16,6 +16,8 @@ export interface Sender {
   readonly handled: Promise<unknown>;
   /** Throws if the sender has lost access. A streamed body calls it at its end. */
   readonly confirm?: () => Promise<void>;
+  /** Set only for an authorized sender. */
+  readonly progressed?: HttpRequest["progressed"];
 }
 
 const AHEAD = "Mount the peer's handler ahead of middleware that reads bodies, such as express.json().";
@@ -35,7 +37,7 @@ export async function readBody(
   const [given = "", ...parameters] = (request.header("content-type") ?? "").split(";");
   const named = given.trim().toLowerCase();
   // JSON must be declared explicitly. A cross-site form cannot send that content type without a CORS preflight.
-  const takesDefault = streaming !== undefined || (named === "" && schema === undefined);
+  const takesDefault = streaming === undefined ? named === "" && schema === undefined : types[0] === "*/*";
   const type = takesDefault ? types[0] : types.find((one) => one === named);
   if (type === undefined) {
     const hint = named === "" ? "" : `, not ${named}`;
@@ -53,9 +55,11 @@ export async function readBody(
   if (streaming !== undefined) {
     // Storing a form as it is would give the user a file with the form's boundaries in it.
     if (named === "multipart/form-data") throw new HttpError(415, "send the bytes themselves as the body, not a form");
-    if (Number(request.header("content-length") ?? 0) > bytesMax) throw streaming.tooLarge();
+    const length = request.header("content-length");
+    const bytes = length === undefined ? undefined : Number(length);
+    if ((bytes ?? 0) > bytesMax) throw streaming.tooLarge();
     const chunks = streamChunks(request, streaming, { sender, signal, received });
-    return { type: request.header("content-type"), chunks } satisfies StreamedBody;
+    return { type: request.header("content-type"), bytes, chunks } satisfies StreamedBody;
   }
   const tooLarge =
     schema === undefined
@@ -85,7 +89,7 @@ export async function readWithinBudget(
 /** Only the first `memoryBytes` count towards the budget. */
 async function* chunksWithinBudget(
   { body }: Pick<HttpRequest, "body">,
-  { user, handled }: Sender,
+  { user, handled, progressed }: Sender,
   signal: AbortSignal,
   memoryBytes = Number.POSITIVE_INFINITY,
 ): AsyncGenerator<Uint8Array, void> {
@@ -103,6 +107,7 @@ async function* chunksWithinBudget(
       const next = chunks && (await unlessAborted(chunks.next(), ended));
       if (next === undefined || next.done === true) break;
       length += next.value.length;
+      progressed?.(next.value.length);
       yield next.value;
       if (!upload.grow(length, memoryBytes))
         await unlessAborted(new Promise<void>((resolve) => (resume = resolve)), ended);

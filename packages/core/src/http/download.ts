@@ -48,7 +48,8 @@ function contentHeaders({ type, filename }: FileInfo): Record<string, string> {
     "content-type": type.includes(",") ? essence : type,
     "content-disposition": `${isInline ? "inline" : "attachment"}; filename="${plain}"; filename*=UTF-8''${encoded}`,
     "x-content-type-options": "nosniff",
-    "content-security-policy": "sandbox",
+    // A browser's player fetches the file again, which fails from an opaque origin. Scripts stay forbidden.
+    "content-security-policy": isInline && !essence.startsWith("image/") ? "sandbox allow-same-origin" : "sandbox",
   };
 }
 

@@ -2,6 +2,7 @@
 import { YarrowError } from "@yarrow/protocol";
 import type { YarrowErrorCode } from "@yarrow/protocol";
 import { messageOf } from "../base/error-message.ts";
+import { ErasedError } from "../files/errors.ts";
 import { Reply } from "./reply.ts";
 
 /** An error with an HTTP status. Any caller may see its message, so it must not name paths or other documents. */
@@ -141,6 +142,7 @@ export interface ErrorBody {
   readonly error: string;
   readonly code?: string;
   readonly hint?: string;
+  readonly erased?: true;
 }
 
 /** Whether an application user is told nothing about the cause, which must then be logged for the operator. */
@@ -157,7 +159,12 @@ export function errorBody(error: unknown, isUser: boolean): ErrorBody {
     return { error: (code && FIXED_MESSAGES[code]) ?? INTERNAL_ERROR, ...coded };
   const hint = error instanceof YarrowError || error instanceof HttpError ? error.hint : undefined;
   const message = messageOf(error);
-  return { error: message, ...(hint === undefined ? {} : { hint }), ...coded };
+  return {
+    error: message,
+    ...(hint === undefined ? {} : { hint }),
+    ...coded,
+    ...(error instanceof ErasedError && { erased: true }),
+  };
 }
 
 export function errorReply(error: unknown, body: ErrorBody = errorBody(error, false)): Reply {

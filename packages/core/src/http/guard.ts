@@ -22,6 +22,8 @@ export interface HttpRequest {
   header(name: string): string | undefined;
   /** Throws, instead of ending, if the body is cut off. */
   readonly body: AsyncIterable<Uint8Array> | undefined;
+  /** Reports bytes of an authorized body, so that the server does not time the request out. */
+  readonly progressed?: ((bytes: number) => void) | undefined;
   /** Whether the embedding program has taken some or all of the body. */
   wasRead(): boolean;
   /** The parts of the request that are passed to `authorize`. */

@@ -4,10 +4,9 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import type { HttpRequest } from "./guard.ts";
 import type { Reply } from "./reply.ts";
-import { targetOf } from "../base/http-messages.ts";
-
-/** How long a refused upload may continue before its connection is closed. */
-const LINGER_MS = 10_000;
+import { progressCounter } from "./request-timeout.ts";
+import { endResponse, targetOf } from "../base/http-messages.ts";
+import { LINGER_IDLE_MS } from "../base/limits.ts";
 
 /** Routes without a document name also match with a trailing slash. */
 export function withoutLastSlash(path: string): string {
@@ -34,19 +33,9 @@ export async function serve(
   } catch {
     response.destroy();
   }
-  // Drain an unread body, so that it does not block the next request on this connection.
-  if (!message.complete) message.resume();
-}
-
-/**
- * Sends a whole response, but keeps its connection open until the request has arrived. Many clients read only after
- * they have sent everything, and closing earlier would show them a broken pipe instead (RFC 9112, section 9.6).
- */
-async function linger(response: ServerResponse, body: string | Uint8Array, done: AbortSignal): Promise<void> {
-  response.write(body);
-  const timer = setTimeout(() => response.destroy(), LINGER_MS).unref();
-  await once(response.req.resume(), "end", { signal: done }).finally(() => clearTimeout(timer));
-  response.end();
+  // Drain an unread body, so that it does not block the next request on this connection. The listener also
+  // makes it flow after a read that is still pending.
+  if (!message.complete) message.on("data", () => undefined).resume();
 }
 
 async function send(response: ServerResponse, { status, headers, body }: Reply, done: AbortSignal): Promise<void> {
@@ -54,10 +43,7 @@ async function send(response: ServerResponse, { status, headers, body }: Reply, 
     // Content-Length lets HEAD report the size, and spares old clients chunked encoding.
     const length = status === 204 || status === 304 ? {} : { "content-length": Buffer.byteLength(body) };
     response.writeHead(status, { ...headers, ...length });
-    const isCutShort = status === 413 && !response.req.complete && !response.shouldKeepAlive;
-    if (isCutShort) await linger(response, body, done);
-    else response.end(body);
-    return;
+    return endResponse(response, body);
   }
   response.writeHead(status, headers);
   for await (const part of body) if (!response.write(part)) await once(response, "drain", { signal: done });
@@ -75,6 +61,7 @@ function requestOf(message: IncomingMessage): HttpRequest {
       return Array.isArray(value) ? value.join(", ") : value;
     },
     body: bodyOf(message),
+    progressed: progressCounter(message),
     // After `setEncoding` the stream yields decoded text, from which the original bytes cannot be recovered.
     wasRead: () => message.readableDidRead || message.readableEncoding !== null,
     source: message,
@@ -123,4 +110,6 @@ export function refuseUnreadable(error: Error & { readonly code?: string }, sock
   const body = `${JSON.stringify({ error: reason })}\n`;
   const head = ["Connection: close", "Content-Type: application/json", `Content-Length: ${Buffer.byteLength(body)}`];
   socket.end(`HTTP/1.1 ${status}\r\n${head.join("\r\n")}\r\n\r\n${body}`);
+  // A client that never closes its side would otherwise keep the connection.
+  setTimeout(() => socket.destroy(), LINGER_IDLE_MS).unref();
 }

@@ -31,7 +31,17 @@ const OBJECT = { type: "object", additionalProperties: true };
 const REFUSAL = { $ref: "#/components/schemas/Refusal" };
 
 const SCHEMAS = {
-  Refusal: { type: "object", required: ["error"], properties: { error: STRING, code: STRING, hint: STRING } },
+  Refusal: {
+    type: "object",
+    required: ["error"],
+    properties: {
+      error: STRING,
+      code: STRING,
+      hint: STRING,
+      erased: { const: true, description: "A file was refused because its document has been erased." },
+      unknown: { const: true, description: "This peer has never heard of the requested file." },
+    },
+  },
   Delta: {
     type: "object",
     required: ["ops"],
@@ -113,12 +123,17 @@ export function describeRoutes(routes: Readonly<Record<string, Route>>, hasSpace
 }
 
 function describeRoute(key: string, route: Route, hasSpaces: boolean): object {
-  const { summary, right, body } = route;
+  const { summary, right, body, emptyStatus, responseHeaders = {} } = route;
   const bodyTypes = body?.types.map((type) => [
     type,
     { schema: body.schema === undefined ? rawSchema(type) : schemaOf(body.schema, "input") },
   ]);
-  const success = { description: "Success.", content: responseContent(route) };
+  const headers = Object.entries(responseHeaders).map(([name, description]) => [name, header(description)] as const);
+  const success = {
+    description: "Success.",
+    ...(emptyStatus === undefined && { content: responseContent(route) }),
+    ...(headers.length > 0 && { headers: Object.fromEntries(headers) }),
+  };
   return {
     operationId: operationId(key),
     summary,
@@ -132,7 +147,7 @@ function describeRoute(key: string, route: Route, hasSpaces: boolean): object {
       }),
       ...(STATE_ROUTES.has(key)
         ? { 200: { ...success, headers: STATE_HEADERS }, 304: NOT_MODIFIED }
-        : { 200: success }),
+        : { [emptyStatus ?? 200]: success }),
       default: { $ref: "#/components/responses/Refused" },
     },
   };
@@ -166,7 +181,7 @@ function progressLine(result: object): object {
   };
 }
 
-function parametersOf(key: string, { query, conditional }: Route): Parameter[] {
+function parametersOf(key: string, { query, conditional, requestHeaders = {} }: Route): Parameter[] {
   const parameters: Parameter[] = [];
   if (key.endsWith("{name}")) {
     const description = "The document name, percent-encoded. Slashes need no encoding.";
@@ -183,6 +198,8 @@ function parametersOf(key: string, { query, conditional }: Route): Parameter[] {
   const conditions = conditional ? CONDITIONS : STATE_ROUTES.has(key) ? READ_CONDITIONS : {};
   for (const [name, description] of Object.entries<string>(conditions))
     parameters.push({ name, in: "header", required: false, description, schema: { type: "string" } });
+  for (const [name, description] of Object.entries(requestHeaders))
+    parameters.push({ name, in: "header", required: true, description, schema: STRING });
   return parameters;
 }
 

@@ -6,6 +6,7 @@ import { NAME_BYTES_MAX, YarrowError } from "@yarrow/protocol";
 import type { z } from "zod";
 import { OPERATIONS, operationOfRoute } from "../scopes/operations.ts";
 import type { Operation } from "../scopes/operations.ts";
+import { spaceOf } from "../scopes/space-name.ts";
 import { markRevoking } from "../auth/revoker.ts";
 import { readBody } from "./body.ts";
 import { conditionalRead, expectationOf } from "./conditions.ts";
@@ -19,6 +20,7 @@ import type { HostSources, RequestContext, Route, Scope, Sources } from "./route
 import { findRoute, ROUTES } from "./route-list.ts";
 import { splitSpacePath } from "./space-path.ts";
 import { LatestProgress, NDJSON, NDJSON_HEADERS, progressLines, streamLines } from "./streaming.ts";
+import { TUS_PATH, tusHeaders, tusTarget } from "./tus.ts";
 
 export type { HttpRequest } from "./guard.ts";
 
@@ -67,16 +69,22 @@ const PATHS = [...new Set(Object.keys(ROUTES).map((key) => key.slice(key.indexOf
 export async function respond(request: HttpRequest, guard: Guard, api: Api, done: AbortSignal): Promise<Reply> {
   const { promise: handled, resolve } = Promise.withResolvers<void>();
   const access = new RequestAccess(guard, done);
-  const exchange = { request, guard, api, access, progress: new LatestProgress(), handled };
-  const reply = await dispatch(exchange).catch((error: unknown) => errorReply(error, describe(exchange, error)));
+  const { path, space } = withoutSpace(api, request.method, request.path);
+  const isTus = path.startsWith(TUS_PATH);
+  const target = isTus ? tusTarget(request, path) : { method: request.method, path };
+  const progress = new LatestProgress();
+  const exchange = { request: { ...request, method: target.method }, guard, api, access, progress, handled };
+  const reply = await dispatch(exchange, target.path, space).catch((error: unknown) =>
+    errorReply(error, describe(exchange, error)),
+  );
   resolve();
-  const common = { "cache-control": "no-store", ...guard.corsHeaders?.(request) };
+  const cors = guard.corsHeaders?.(request) ?? {};
+  const common = { "cache-control": "no-store", ...(isTus ? tusHeaders(cors) : cors) };
   return new Reply(reply.status, { ...common, ...reply.headers }, reply.body);
 }
 
-async function dispatch(exchange: Exchange): Promise<Reply> {
+async function dispatch(exchange: Exchange, path: string, space: string | undefined): Promise<Reply> {
   const { method, path: whole, search } = exchange.request;
-  const { path, space } = withoutSpace(exchange.api, method, whole);
   const found = findRoute(method, path);
   // After a failed preflight, a page would get a network error instead of the 404.
   if (found === undefined && method === "OPTIONS" && exchange.request.header("access-control-request-method"))
@@ -96,7 +104,11 @@ function withoutSpace(api: Exchange["api"], method: string, whole: string): Retu
   const [split, unsplit] = [splitSpacePath(whole), { path: whole, space: undefined }];
   if (!("select" in api) || split.space === undefined) return unsplit;
   if (findRoute(method, whole) === undefined) return split;
-  return api.lists(split.space) && findRoute(method, split.path) !== undefined ? split : unsplit;
+  const inSpace = api.lists(split.space) ? findRoute(method, split.path) : undefined;
+  if (inSpace === undefined) return unsplit;
+  // `/uploads/files/a` is about the document `files/a`, because `a` is no document of the space `uploads`.
+  const isOutside = inSpace.encodedName && spaceOf(inSpace.encodedName.replace(/%2f/i, "/")) !== split.space;
+  return isOutside && api.lists(spaceOf(split.path.slice(1)) ?? "") ? unsplit : split;
 }
 
 /** A request that is ready for its handler. */
@@ -148,6 +160,7 @@ async function prepare(
     isOperator: caller.user === undefined,
     handled,
     confirm: () => access.confirm(),
+    progressed: request.progressed,
   };
   const body = await (early ?? readBody(request, route.body, signal, countBytes, sender));
   // Status, health and metrics read nothing that is unsynced, and must answer while the disk hangs.
@@ -215,7 +228,7 @@ async function run(exchange: Exchange, route: Route, { context, handle, countSen
   if (typeof body !== "string" && !(body instanceof Uint8Array)) return reply;
   // The body counts even if a precondition discards it, because it had to be built.
   countSent(body.length);
-  return isRead ? conditionalRead(request, reply) : reply;
+  return isRead && status !== 404 ? conditionalRead(request, reply) : reply;
 }
 
 /** Builds the error body for this caller, and logs a cause that the caller is not shown. */

@@ -12,6 +12,7 @@ import { memberRoutes } from "./routes/members.ts";
 import { collectionRoutes } from "./routes/collections.ts";
 import { conflictRoutes } from "./routes/conflicts.ts";
 import { fileRoutes } from "./routes/files.ts";
+import { uploadRoutes } from "./routes/uploads.ts";
 import { authorRoutes } from "./routes/authors.ts";
 import { versionRoutes } from "./routes/versions.ts";
 import { historyRoutes } from "./routes/history.ts";
@@ -50,6 +51,7 @@ export const ROUTES = {
   ...versionRoutes,
   ...conflictRoutes,
   ...fileRoutes,
+  ...uploadRoutes,
   ...authorRoutes,
   ...revokeRoutes,
   ...maintenanceRoutes,
@@ -87,12 +89,13 @@ for (const [key, route] of Object.entries(ROUTES) as [string, Route][]) {
  * document.
  */
 export function findRoute(method: string, path: string): Found | undefined {
-  const asked = method === "HEAD" ? "GET" : method;
+  const routeIn = (methods: Methods): Route | undefined =>
+    methods.get(method) ?? (method === "HEAD" ? methods.get("GET") : undefined);
   const methods = fixed.get(path);
-  if (methods !== undefined) return { route: methods.get(asked), encodedName: undefined, allow: allowOf(methods) };
+  if (methods !== undefined) return { route: routeIn(methods), encodedName: undefined, allow: allowOf(methods) };
   const end = path.indexOf("/", 1) + 1;
   const group = named.get(path.slice(0, end));
-  if (group !== undefined) return { route: group.get(asked), encodedName: path.slice(end), allow: allowOf(group) };
+  if (group !== undefined) return { route: routeIn(group), encodedName: path.slice(end), allow: allowOf(group) };
   // Routes without a document name also match with a trailing slash.
   return path.length > 1 && path.endsWith("/") ? findRoute(method, path.slice(0, -1)) : undefined;
 }

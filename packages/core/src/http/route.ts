@@ -144,6 +144,8 @@ export interface RawBody {
 export interface StreamedBody {
   /** The Content-Type header as it was sent. */
   readonly type: string | undefined;
+  /** The Content-Length, if the request has one. */
+  readonly bytes: number | undefined;
   /** It ends normally only if the body is complete and the caller still has access. */
   readonly chunks: AsyncIterable<Uint8Array>;
 }
@@ -178,7 +180,16 @@ export function rawBody(types: readonly string[], bytesMax: number): BodySpec<Ra
   return { types, bytesMax, schema: undefined };
 }
 
-export interface Route<Query = unknown, Body = unknown, Result = unknown> {
+/** What the OpenAPI document says about a route, beyond its schemas. Headers map to their descriptions. */
+interface Described {
+  /** The status of a success, if that has no body. */
+  readonly emptyStatus?: number;
+  /** The headers that a request must have. */
+  readonly requestHeaders?: Readonly<Record<string, string>>;
+  readonly responseHeaders?: Readonly<Record<string, string>>;
+}
+
+export interface Route<Query = unknown, Body = unknown, Result = unknown> extends Described {
   readonly summary: string;
   readonly right: Right;
   /** Whether applications are refused, whatever their rights, because the answer reveals the activity of other users. */
@@ -214,7 +225,13 @@ export interface Route<Query = unknown, Body = unknown, Result = unknown> {
 
 type Handled<Kind, Result> = Kind extends "lines" ? AsyncIterable<Result> : Promise<Result | Reply> | Result | Reply;
 
-interface RouteSpec<Shape extends z.core.$ZodLooseShape, Body, Result, Kind extends Route["kind"], Parts = Sources> {
+interface RouteSpec<
+  Shape extends z.core.$ZodLooseShape,
+  Body,
+  Result,
+  Kind extends Route["kind"],
+  Parts = Sources,
+> extends Described {
   readonly summary: string;
   readonly right: Right;
   readonly isForOperators?: true;

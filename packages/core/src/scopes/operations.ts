@@ -62,7 +62,7 @@ export const OPERATIONS = {
   openVersion: { scope: "name" },
   restoreVersion: { scope: "name" },
   removeVersion: { scope: "name", routes: ["DELETE /versions/{name}"] },
-  addFile: { scope: "name", routes: ["POST /files/{name}"] },
+  addFile: { scope: "name", routes: ["POST /files/{name}", "POST /uploads/{name}"] },
   files: { scope: "name", skipsLoad: true, routes: ["GET /files/{name}"] },
   readFile: { scope: "name", skipsLoad: true },
   removeFile: { scope: "name", skipsLoad: true, routes: ["DELETE /files/{name}"] },
@@ -115,6 +115,11 @@ export const OTHER_OPERATIONS = {
   /** Merges an update, or appends a line. */
   edit: { scope: "name", routes: ["POST /documents/{name}"] },
   collection: { scope: "prefix", routes: ["POST /changes", "POST /documents"] },
+  resumeUpload: {
+    scope: "name",
+    skipsLoad: true,
+    routes: ["HEAD /uploads/{name}", "PATCH /uploads/{name}", "DELETE /uploads/{name}"],
+  },
   openPast: { scope: "name", routes: ["GET /past/{name}"] },
   conflictsOfName: { scope: "name", skipsLoad: true, routes: ["GET /conflicts/{name}"] },
   links: { scope: "replica", combine: combineLists, routes: ["GET /links"] },

@@ -23,6 +23,7 @@ import { PendingConnections } from "../base/pending-connections.ts";
 import { tcpOf } from "../links/tcp.ts";
 import { corsOfRefusal, isHealthCheck, respondOpen } from "../http/open-routes.ts";
 import type { OpenTargets } from "../http/open-routes.ts";
+import { unlessProgressing } from "../http/request-timeout.ts";
 import { SessionLimit } from "../sessions/session-limit.ts";
 import { ProtocolSniffer } from "./protocol-sniffer.ts";
 import { Upgrades } from "./upgrades.ts";
@@ -76,7 +77,7 @@ export class Listener {
     this.limitSessions(new SessionLimit());
     this.#server.on("connection", (socket) => this.#onConnection(socket));
     this.#server.on("upgrade", (request, socket, head) => this.#onUpgrade(request, socket, head));
-    this.#server.on("clientError", refuseUnreadable);
+    this.#server.on("clientError", unlessProgressing(this.#server, refuseUnreadable));
   }
 
   /** Binds the port. Requests get 503 until {@link serve} is called. Errors: YARROW_LISTEN_FAILED. */

@@ -65,10 +65,13 @@ it("[VER3] companion documents cannot be reached through any route, method or so
       "POST /conflicts/{name}": "?conflict=c",
       "DELETE /conflicts/{name}": "?conflict=c",
     };
-    const query = "at" in shape ? "?at=-1" : "to" in shape ? "?to=b" : (others[key] ?? "");
+    const query =
+      "at" in shape ? "?at=-1" : "to" in shape ? "?to=b" : "upload" in shape ? "?upload=u" : (others[key] ?? "");
     const body = key === "POST /import/{name}" ? '{"incarnation":2}' : '{"label":"x"}';
     const request = route.body === undefined ? {} : { type: route.body.types[0], body };
-    const { json } = await call(peer, method, path + query, request);
+    // The response to a real HEAD request would have no body.
+    const more = { "x-http-method-override": method };
+    const { json } = await call(peer, method === "HEAD" ? "POST" : method, path + query, { ...request, more });
     expect([key, json.code]).toEqual([key, "YARROW_NAME_INVALID"]);
   }
 

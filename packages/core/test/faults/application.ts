@@ -52,6 +52,12 @@ export class Application {
     return this.#rows.get(name);
   }
 
+  /** The headers of a request by a user who may write. */
+  async headersOf(user) {
+    const token = await signToken({ ...this.#key, user, documents: { "*": "write" }, forMs: 86_400_000 });
+    return { authorization: `Bearer ${token}` };
+  }
+
   async signIn() {
     const user = `user${this.#users++}`;
     return { user, token: await signToken({ ...this.#key, user, documents: { "*": "read" }, forMs: 86_400_000 }) };

@@ -1,8 +1,41 @@
 /** Files in the fault test. A file's content is its id, repeated, so a search of the disk finds its bytes. */
 import { buffer } from "node:stream/consumers";
+import { YarrowError } from "@yarrow/protocol";
 import { PIECE_BYTES } from "../../src/companions/stored-file.ts";
+import { TUS } from "../files/tus.ts";
 
-export function addFile({ name, user, group, random, ledger }) {
+export const addFile = (context) =>
+  prepareFile(context, (peer, id, content) => peer.addFile(context.name, content, { id, principal: context.user }));
+
+/** A retry continues the upload if it reaches the same peer. Some users give up after the first part. */
+export function uploadFile(context) {
+  const { name, user, random, application } = context;
+  const givesUp = random.chance(0.2);
+  let location;
+  return prepareFile(context, async (peer, id, content) => {
+    const common = { ...TUS, ...(await application.headersOf(user)) };
+    const send = async (method, query, headers?, body?) => {
+      const init = { method: "POST", body, headers: { ...common, ...headers, "x-http-method-override": method } };
+      const response = await peer.fetch(new Request(`http://localhost/uploads/${name}${query}`, init));
+      if (response.ok) return response.headers;
+      // An upload that is not found has been erased with its document.
+      const { error, code = response.status === 404 ? "YARROW_DOCUMENT_DELETED" : "" } = await response.json();
+      throw new YarrowError(code, error);
+    };
+    let state = location && (await send("HEAD", location).catch(() => undefined));
+    state ??= await send("POST", `?file=${id}`, { "upload-length": content.length });
+    location = state.get("location") ?? location;
+    for (let offset; (offset = Number(state.get("upload-offset"))) < content.length;) {
+      if (givesUp && offset > 0) return false;
+      const part = content.subarray(offset, offset + content.length / 2);
+      state = await send("PATCH", location, { "upload-offset": offset }, part);
+    }
+    return true;
+  });
+}
+
+/** `add` resolves to false if the file was not acknowledged. */
+function prepareFile({ user, group, random, ledger }, add) {
   const id = `file-number-${ledger.files.size}-`;
   const content = Buffer.alloc(random.chance(0.3) ? PIECE_BYTES + 100 : 100, id);
   const file = { group, user, content, attempts: 0 };
@@ -10,8 +43,7 @@ export function addFile({ name, user, group, random, ledger }) {
   return async (peer) => {
     // A retry at another site may find a different document under the name, or come after a removal.
     file.mayBeTwice ||= ++file.attempts > 1;
-    await peer.addFile(name, content, { id, principal: user });
-    file.isAcknowledged = true;
+    if (await add(peer, id, content)) file.isAcknowledged = true;
   };
 }
 

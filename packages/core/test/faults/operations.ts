@@ -11,7 +11,7 @@ import { APPLICATION_OPERATIONS } from "./application.ts";
 import { hideTyping } from "./conflicts.ts";
 import { createBlocks, moveTyping, typeLate, typeLateAndRename, writeOften } from "./content.ts";
 import { editRecords } from "./device.ts";
-import { addFile, removeFile } from "./files.ts";
+import { addFile, removeFile, uploadFile } from "./files.ts";
 import { textAt, textOfVersion, wordsIn } from "./ledger.ts";
 import { createAtTwoSites } from "./same-name.ts";
 import { createSameObject } from "./shared-fields.ts";
@@ -42,6 +42,7 @@ export const OPERATIONS = [
   { name: "type in a deleted block and restore it", weight: 2, group: "plain", prepare: hideTyping },
   { name: "create one object at several sites", weight: 2, group: "plain", prepare: createSameObject },
   { name: "add a file", weight: 4, canRetry: true, prepare: addFile },
+  { name: "upload a file in parts", weight: 3, canRetry: true, needsApplication: true, prepare: uploadFile },
   { name: "remove a file", weight: 1, canRetry: true, prepare: removeFile },
   ...APPLICATION_OPERATIONS,
   { name: "rename with a pending update", weight: 0, ...withPending(rename) },

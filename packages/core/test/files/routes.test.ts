@@ -1,13 +1,14 @@
 /** The HTTP routes for files. `who-may-what.test.ts` has the rights that they need. */
 import { once } from "node:events";
 import { request } from "node:http";
-import { expect, it } from "vitest";
+import { connect } from "node:net";
+import { expect, it, onTestFinished } from "vitest";
 import { uploads } from "../../src/base/upload-budget.ts";
 import { PIECE_BYTES } from "../../src/companions/stored-file.ts";
 import { FILE_BYTES_MAX, FILE_MEMORY_BYTES } from "../../src/files/limits.ts";
 import { until } from "../peers.ts";
-import { append } from "../versions/helpers.ts";
-import { contentOf, startWithDocument } from "./helpers.ts";
+import { append, synced } from "../versions/helpers.ts";
+import { contentOf, idsOf, startWithDocument } from "./helpers.ts";
 
 const PHOTO = contentOf("photo");
 
@@ -76,7 +77,7 @@ it("[ATT11] a browser shows only raster images, audio and video, and a file's na
       "content-type": sent,
       "content-disposition": `${disposition}; filename="_____.x"; filename*=UTF-8''%C3%A9%22%3B%27%2F.x`,
       "x-content-type-options": "nosniff",
-      "content-security-policy": "sandbox",
+      "content-security-policy": type.startsWith("video/mp4") ? "sandbox allow-same-origin" : "sandbox",
     });
   }
 });
@@ -133,3 +134,81 @@ it("[ATT5] uploads and copies count towards the user's bytes per hour", async ()
   expect((await call("POST", "/copy/a?to=b", { user: "bob" })).status).toBe(200);
   expect((await call("POST", "/files/a", { user: "bob", body: "x" })).status).toBe(429);
 });
+
+it("[TUS6] content that differs from its declared size is refused", async () => {
+  const { peer, call } = await startServer();
+  for (const body of ["", "four", "longer"])
+    expect((await call("POST", "/files/a?file=p&bytes=5", { body })).status, body).toBe(400);
+  expect((await call("POST", `/files/a?bytes=${FILE_BYTES_MAX + 1}`)).status).toBe(413);
+  expect(await idsOf(peer, "a")).toEqual([]);
+  expect((await call("POST", "/files/a?file=p&bytes=5", { body: "exact" })).status).toBe(200);
+});
+
+it("[TUS7] a missing file is unknown only if it was neither removed nor erased", async () => {
+  const { peer, call } = await startServer();
+  const isUnknown = async (name, id, user?) => {
+    const response = await call("GET", `/files/${name}?file=${id}`, { user, headers: { "if-none-match": "*" } });
+    const { code, unknown = false } = await response.json();
+    expect([response.status, code]).toEqual([404, "YARROW_FILE_NOT_FOUND"]);
+    return unknown;
+  };
+  for (const id of ["removed", "kept"]) await peer.addFile("a", PHOTO, { id });
+  await peer.removeFile("a", "removed");
+  await peer.rename("a", "b");
+  expect(await isUnknown("b", "new")).toBe(true);
+  expect(await isUnknown("never-created", "new")).toBe(true);
+  expect(await isUnknown("b", "removed")).toBe(false);
+  expect(await isUnknown("a", "new")).toBe(false);
+
+  await peer.addFile("b", PHOTO, { id: "late" });
+  await peer.delete("b");
+  await append(peer, "b", "unrelated");
+  expect(await isUnknown("b", "kept")).toBe(false);
+  expect(await isUnknown("b", "kept", "guest")).toBe(await isUnknown("b", "new", "guest"));
+  await peer.erase("b");
+  const refusal = await (await call("POST", "/files/b", { body: "x" })).json();
+  expect(refusal).toEqual({ error: "b has been erased", code: "YARROW_DOCUMENT_DELETED", erased: true });
+  await append(peer, "b", "after the erasure");
+  for (const id of ["kept", "late"]) expect(await isUnknown("b", id, "guest"), id).toBe(false);
+});
+
+it("[TUS7] a file that is sent again does not undo its removal at another site", async () => {
+  const limits = { redialMinMs: 20, redialMaxMs: 200, digestSettleMs: 20 };
+  const office = await startServer({ limits });
+  const ship = await startServer({ limits, peers: [office.peer.url] });
+  await synced(office.peer, ship.peer);
+  await ship.peer.pauseLinks(true);
+  await until(() => ship.peer.status().links.every(({ state }) => state !== "open"));
+  const added = await office.call("POST", "/files/a?file=removed", { body: "x" });
+  await office.peer.removeFile("a", "removed");
+  const clusterOf = async ({ call }) => (await call("GET", "/files/a?file=removed")).headers.get("yarrow-cluster");
+  expect(await clusterOf(ship)).toBe(added.headers.get("yarrow-cluster"));
+  expect(await clusterOf(await startServer({ cluster: "other" }))).not.toBe(await clusterOf(ship));
+
+  const resend = async (id) => (await ship.call("POST", `/files/a?file=${id}&resent=true`, { body: "x" })).status;
+  expect([await resend("removed"), await resend("lost")]).toEqual([200, 200]);
+  await ship.peer.pauseLinks(false);
+  await synced(office.peer, ship.peer);
+  for (const { peer } of [office, ship]) expect(await idsOf(peer, "a")).toEqual(["lost"]);
+  expect(await resend("removed")).toBe(410);
+  await ship.peer.addFile("a", PHOTO, { id: "removed" });
+  expect(await idsOf(ship.peer, "a")).toEqual(["lost", "removed"]);
+});
+
+it.each([
+  [401, "a", { authorize: () => false }],
+  [404, "missing", {}],
+  [405, "a", { authorize: undefined }],
+])(
+  "[TUS8] a client that reads only after it has sent its whole body gets the refusal %i",
+  async (status, name, options) => {
+    const { peer } = await startServer(options);
+    const socket = connect(Number(new URL(peer.url).port), "127.0.0.1").on("error", () => undefined);
+    onTestFinished(() => void socket.destroy());
+    const body = Buffer.alloc(20 * 2 ** 20);
+    const headers = `host: localhost\r\nauthorization: Bearer ann\r\nconnection: close\r\ncontent-length: ${body.length}`;
+    socket.write(`POST /files/${name} HTTP/1.1\r\n${headers}\r\n\r\n`);
+    expect(await new Promise((resolve) => socket.write(body, resolve))).toBeFalsy();
+    expect((await socket.toArray()).join("")).toMatch(`HTTP/1.1 ${status}`);
+  },
+);

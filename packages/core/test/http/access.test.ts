@@ -168,7 +168,11 @@ describe("a user limited to one prefix", () => {
       const [method, path] = key.split(" ");
       const texts = [];
       for (const name of ["other", "absent"]) {
-        const response = await embedded("ann", method, path.replace("{name}", name));
+        // The response to a real HEAD request would have no body.
+        const headers = { "x-http-method-override": method };
+        const response = await embedded("ann", method === "HEAD" ? "POST" : method, path.replace("{name}", name), {
+          headers,
+        });
         texts.push([key, response.ok, await response.text()]);
       }
       expect(texts).toEqual(Array.from({ length: 2 }, () => [key, false, '{"error":"not for this document"}\n']));

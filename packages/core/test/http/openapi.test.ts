@@ -26,6 +26,7 @@ const PATHS: Readonly<Record<string, string>> = {
 };
 const BODIES: Readonly<Record<string, object | string>> = {
   "POST /files/{name}": "bytes",
+  "PATCH /uploads/{name}": "bytes",
   "POST /query": { sql: "SELECT name, length(name) AS long FROM documents", timeoutMs: 60_000 },
   "POST /backup": {},
   "POST /changes": {},
@@ -37,6 +38,12 @@ const BODIES: Readonly<Record<string, object | string>> = {
   "PUT /documents/{name}": "text",
   "PATCH /documents/{name}": { title: "Plan" },
   "POST /documents/{name}": "more",
+};
+const TUS = {
+  "tus-resumable": "1.0.0",
+  "upload-length": "5",
+  "upload-offset": "0",
+  "content-type": "application/offset+octet-stream",
 };
 /** These routes leave no document, or no peer, for the others. */
 const LAST = ["DELETE /documents/{name}", "POST /erase/{name}", "POST /stop"];
@@ -103,13 +110,19 @@ it.each(sweep(["application/json", NDJSON]))(
       "POST /files/{name}": "/files/hidden?file=photo",
       "GET /files/{name}": "/files/hidden",
       "DELETE /files/{name}": "/files/hidden?file=photo",
+      "POST /uploads/{name}": "/uploads/hidden",
       [FORGET]: "/links/forget?peer=unknown",
     };
     const first = ["GET /backup/{name}"];
     for (const key of new Set([...first, ...Object.keys(ROUTES).filter((one) => !LAST.includes(one)), ...LAST])) {
       const path = paths[key] ?? key.split(" ")[1].replace("{name}", "a");
-      const { status, text } = await call(key, path, BODIES[key], { accept });
-      expect(status === 200 || key === FORGET, `${key}: ${text}`).toBe(true);
+      const { status, text, headers } = await call(key, path, BODIES[key], {
+        accept,
+        ...(key.includes("/uploads/") && TUS),
+      });
+      expect(status === (ROUTES[key].emptyStatus ?? 200) || key === FORGET, `${key}: ${text}`).toBe(true);
+      if (headers.location !== undefined)
+        for (const method of ["HEAD", "PATCH", "DELETE"]) paths[`${method} /uploads/{name}`] = path + headers.location;
     }
   },
 );

@@ -36,12 +36,12 @@ export function storedNames(folder) {
 export const anyUser = ({ token }) => (token ? { user: token, access: "manage" } : undefined);
 
 /** Sends an HTTP request to a URL, or to the control socket of a folder. */
-export async function ask(to, method, path, { token = "ann", body } = {}) {
+export async function ask(to, method, path, { token = "ann", body, headers: more } = {}) {
   const { hostname, port } = to.startsWith("/") ? {} : new URL(to);
   const target = to.startsWith("/") ? { socketPath: join(to, "control.sock") } : { hostname, port };
   const type = typeof body === "object" ? "application/json" : "text/plain";
   const headers = { ...(token && { authorization: `Bearer ${token}` }), ...(body && { "content-type": type }) };
-  const sent = request({ ...target, method, path, headers, agent: false });
+  const sent = request({ ...target, method, path, headers: { ...headers, ...more }, agent: false });
   sent.end(typeof body === "object" ? JSON.stringify(body) : body);
   const [response] = await once(sent, "response");
   const text = (await response.toArray()).join("");

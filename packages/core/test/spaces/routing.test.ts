@@ -76,7 +76,7 @@ describe("sockets", () => {
 describe("HTTP", () => {
   it("[SPC1] no space can have the name of a route", () => {
     // These routes are newer than spaces, so a space may already have the name.
-    const allowed = ["revoke", "conflicts", "top", "files"];
+    const allowed = ["revoke", "conflicts", "top", "files", "uploads"];
     const segments = Object.keys(ROUTES)
       .map((key) => key.split("/")[1])
       .filter((segment) => !allowed.includes(segment));
@@ -115,9 +115,16 @@ describe("HTTP", () => {
     for (const [key] of named) {
       const [method, path] = key.split(" ");
       const outcome = async (to, before, name) => {
-        const { status, json } = await ask(to, method, before + path.replace("{name}", name), {
-          body: method === "GET" || method === "DELETE" ? undefined : "x",
-        });
+        const { status, json } = await ask(
+          to,
+          method === "HEAD" ? "POST" : method,
+          before + path.replace("{name}", name),
+          {
+            // The response to a real HEAD request would have no body.
+            headers: { "x-http-method-override": method },
+            body: method === "GET" || method === "DELETE" ? undefined : "x",
+          },
+        );
         return `${key} ${status} ${json.code}`;
       };
       expect(await outcome(host.url, "/shop-7", "shop-8/a")).toBe(`${key} 400 YARROW_SPACE_MISMATCH`);

@@ -34,8 +34,8 @@ export async function tab(peer, name, user, doc = new Y.Doc()) {
   return { doc, provider, body: doc.getText("body") };
 }
 
-export async function call(peer, method, path, { user = "ann", body, type = "application/json" } = {}) {
-  const headers = { authorization: `Bearer ${user}`, "content-type": type };
+export async function call(peer, method, path, { user = "ann", body, type = "application/json", more } = {}) {
+  const headers = { authorization: `Bearer ${user}`, "content-type": type, ...more };
   const response = await peer.fetch(new Request(`http://localhost${path}`, { method, headers, body }));
   return { status: response.status, json: await response.json() };
 }

@@ -1,13 +1,14 @@
 /** Routes that add, list, download and remove files. The files of a deleted document need the right to history. */
 import { z } from "zod";
 import type { FileInfo } from "../../api/files.ts";
+import { fileNotFound, fileTooLarge } from "../../files/errors.ts";
 import { FILE_BYTES_MAX, FILE_MEMORY_BYTES } from "../../files/limits.ts";
 import type { FoundFile } from "../../files/list-files.ts";
-import { fileNotFound } from "../../files/peer-files.ts";
-import { fileTooLarge } from "../../files/spool.ts";
+import type { Addition, PeerFiles } from "../../files/peer-files.ts";
 import { downloadReply } from "../download.ts";
+import { errorBody, jsonReply } from "../error-reply.ts";
 import { flag, list, route, streamedBody, text, waiting, whole } from "../route.ts";
-import type { Caller } from "../route.ts";
+import type { Caller, RequestContext } from "../route.ts";
 import { clientIds } from "./lineage.ts";
 
 const file = z.object({
@@ -24,37 +25,45 @@ const file = z.object({
 const deleted = flag().describe("Include the files of deleted documents that had this name before.").optional();
 const asksForDeleted = (search: URLSearchParams): boolean => search.get("deleted") === "true";
 
+export const CLUSTER_HEADER = { "Yarrow-Cluster": "An opaque value that is the same on all peers of a cluster." };
+
+/** The parameters of a new file, however its bytes arrive. */
+export const additionQuery = {
+  file: text().describe("The id. Repeating a request with the same id is safe. Default: a random one.").optional(),
+  filename: text().describe("A name for people. Default: the id.").optional(),
+  bytes: whole(0, Number.MAX_SAFE_INTEGER)
+    .describe("The size of the file. Content of any other size is refused.")
+    .optional(),
+  resent: flag()
+    .describe(
+      "The file was added before, and this peer lacks it. A removal on any peer then also applies to this copy.",
+    )
+    .optional(),
+  deleted: flag().describe("If the document has been deleted, keep the file with it.").optional(),
+  clients: clientIds
+    .describe("Yjs client ids from your copy. A later document of the name then does not get the file.")
+    .optional(),
+  copies: whole(0, 1_000).describe("Wait until this many other peers have the file.").optional(),
+  timeoutMs: waiting.describe("How long to wait for each piece, in milliseconds.").optional(),
+  principal: text()
+    .describe("The user to record. Ignored for authenticated users, who write under their own name.")
+    .optional(),
+};
+
 export const fileRoutes = {
   "POST /files/{name}": route({
     summary: "Add the request body to a document as a file, with the media type in Content-Type",
     right: "write",
-    query: {
-      file: text().describe("The id. Repeating a request with the same id is safe. Default: a random one.").optional(),
-      filename: text().describe("A name for people. Default: the id.").optional(),
-      deleted: flag().describe("If the document has been deleted, keep the file with it.").optional(),
-      clients: clientIds
-        .describe("Yjs client ids from your copy. A later document of the name then does not get the file.")
-        .optional(),
-      copies: whole(0, 1_000).describe("Wait until this many other peers have the file.").optional(),
-      timeoutMs: waiting.describe("How long to wait for each piece, in milliseconds.").optional(),
-      principal: text()
-        .describe("The user to record. Ignored for authenticated users, who write under their own name.")
-        .optional(),
-    },
+    query: additionQuery,
     body: streamedBody(FILE_BYTES_MAX, { memoryBytes: FILE_MEMORY_BYTES, tooLarge: fileTooLarge }),
     result: file,
-    handle: async ({
-      files,
-      name,
-      query: { file: id, clients, ...query },
-      body: { type, chunks },
-      caller,
-      principal,
-      signal,
-    }) => {
-      const options = { ...query, id, type, principal, signal };
-      const uploader = { clients: clients?.split(",").map(Number), history: caller.history };
-      return asJson(await (await files()).add(name, chunks, options, uploader));
+    responseHeaders: CLUSTER_HEADER,
+    handle: async (context) => {
+      const { name, query, body, headers, signal } = context;
+      const files = await context.files();
+      const target = await files.prepare(name, { ...additionOf(context), type: body.type });
+      Object.assign(headers, clusterHeader(files));
+      return asJson(await files.receive(target, body.chunks, { bytes: query.bytes, signal }));
     },
   }),
 
@@ -63,11 +72,12 @@ export const fileRoutes = {
     right: "read",
     history: asksForDeleted,
     query: {
-      file: text().describe("The id of the file to download. Range and If-None-Match apply.").optional(),
+      file: text().describe("The id of the file to download. Range, If-Range and If-None-Match apply.").optional(),
       deleted,
     },
     result: z.object({ files: list(file) }),
     otherTypes: ["*/*"],
+    responseHeaders: CLUSTER_HEADER,
     handle: async (context) => {
       const { name, query, caller } = context;
       const files = await context.files();
@@ -76,8 +86,14 @@ export const fileRoutes = {
         return { files: all.flatMap((one) => shownTo(caller, one) ?? []).map(({ info }) => asJson(info)) };
       }
       const found = shownTo(caller, await files.find(name, query.file, query));
-      if (found === undefined) throw fileNotFound(name, query.file);
-      return downloadReply(context, found.info, (start, end) => files.read(name, found, start, end));
+      Object.assign(context.headers, clusterHeader(files));
+      if (found !== undefined)
+        return downloadReply(context, found.info, (start, end) => files.read(name, found, start, end));
+      const isUnknown = await files.isUnknown(name, query.file, caller.history !== false);
+      return jsonReply(404, {
+        ...errorBody(fileNotFound(name, query.file), true),
+        ...(isUnknown && { unknown: true }),
+      });
     },
   }),
 
@@ -94,6 +110,18 @@ export const fileRoutes = {
     },
   }),
 };
+
+export function additionOf({
+  query: { file: id, clients, ...query },
+  caller: { history },
+  principal,
+}: RequestContext<z.output<z.ZodObject<typeof additionQuery>>, unknown>): Addition {
+  return { ...query, id, principal, history, clients: clients?.split(",").map(Number) };
+}
+
+export function clusterHeader({ cluster }: PeerFiles): Record<string, string> {
+  return cluster === undefined ? {} : { "yarrow-cluster": cluster };
+}
 
 function shownTo(caller: Caller, found: FoundFile | undefined): FoundFile | undefined {
   return found?.isDeleted === true && caller.history === false ? undefined : found;
