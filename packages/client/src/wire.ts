@@ -3,3 +3,4 @@ export * from "./wire/codes.ts";
 export * from "./wire/collection-limits.ts";
 export * from "./wire/collection-protocol.ts";
 export * from "./wire/multiplexer.ts";
+export * from "./wire/removed-container.ts";

@@ -16,4 +16,5 @@ export { ONLINE_MS, Replay } from "./conflicts/replay.ts";
 export type { Hidden, Row } from "./conflicts/replay.ts";
 export { restoreHidden } from "./conflicts/restore.ts";
 export { decodeIdSet, difference, encodeIdSet, idSetOf, intersection, rangesOf, union } from "./model/id-sets.ts";
+export { deletionOf } from "./model/id-sets.ts";
 export type { IdSet } from "./model/id-sets.ts";

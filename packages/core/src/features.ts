@@ -92,7 +92,7 @@ export class Features {
   readonly #shared: RenameParts & Pick<FeatureParts, "host">;
   readonly #roleChanges = new NameLocks();
   readonly #closing = new AbortController();
-  readonly #tasks: TaskRunner;
+  readonly tasks: TaskRunner;
   readonly #olderPeers: OlderPeers;
   readonly #forFiles: PeerFilesParts;
   #files: Promise<PeerFiles> | undefined;
@@ -100,7 +100,7 @@ export class Features {
   constructor(parts: FeatureParts) {
     const { options, store, replica, clock, host, pool, assertOpen } = parts;
     const settled = (): Promise<void> => host.settled();
-    const tasks = (this.#tasks = new TaskRunner({ folder: options.folder, pool, settled, assertOpen }));
+    const tasks = (this.tasks = new TaskRunner({ folder: options.folder, pool, settled, assertOpen }));
     this.#olderPeers = new OlderPeers(replica, clock);
     const writer = (this.writer = new Writer(host, options.copies));
     const queue = (this.queue = new NameQueue(store, parts.problems));
@@ -227,7 +227,7 @@ export class Features {
     this.authors.stop();
     this.loader?.close(reason);
     this.revocations.close();
-    await Promise.all([this.#tasks.close(), this.erasures.close(reason), this.queue.close()]);
+    await Promise.all([this.tasks.close(), this.erasures.close(reason), this.queue.close()]);
     await (await this.#files?.catch(() => undefined))?.resumable.close();
   }
 

@@ -3,6 +3,7 @@ import { lastErasure } from "@yarrow/protocol";
 import { HandOvers } from "./backup/hand-over.ts";
 import { describeDocument } from "./documents/document-detail.ts";
 import { importUpdate } from "./documents/import-update.ts";
+import { ConflictCounts } from "./collections/conflict-counts.ts";
 import { CursorCipher } from "./http/prefix-cursors.ts";
 import type { Sources } from "./http/route.ts";
 import { addressesToDial } from "./members/inviter.ts";
@@ -128,6 +129,8 @@ function createSources(running: PeerContext): Sources {
       writer,
       pool: services.pool,
       conflicts: services.features.conflicts,
+      tasks: services.features.tasks,
+      counts: new ConflictCounts(services.features.conflicts),
       staleEdits: services.features.staleEdits,
       users: services.authentication?.users,
       assertMayDelete: services.bridge.assertMayDelete,

@@ -282,6 +282,13 @@ export class Replica {
     };
   }
 
+  /** Whether another peer may have changes that this one lacks: a link is missing, or its two ends differ. */
+  mayLag(now: number): boolean {
+    const links = this.status(now).links.filter(({ trouble }) => trouble?.code !== "YARROW_LINK_SELF");
+    const linked = new Set(links.map(({ peerId }) => peerId));
+    return links.some(({ equal }) => !equal) || this.#parts.highWater.met().some((peerId) => !linked.has(peerId));
+  }
+
   /** Why clients must wait, or undefined if they are accepted. Embedded handles do not wait for the initial sync. */
   notYet(): string | undefined {
     if (this.#clusterId === undefined) return "this peer has not joined its cluster yet";

@@ -12,6 +12,29 @@ export const PULL_CHANGES = 5_000;
 export const PULL_CURSORS_MAX = 8;
 /** Writes in one request. */
 export const PUSH_WRITES_MAX = 100;
+/** Edits of one record that a device joins into one write. */
+export const JOINED_EDITS_MAX = 256;
+/** A record up to this size always travels whole. Of a larger one, only the changes do. */
+export const RECORD_WHOLE_BYTES_MAX = 768;
+/** The state vector and delete set with which a device describes a record, and the size up to which it always does. */
+export const EXTENT_BYTES_MAX = 16_384;
+export const EXTENT_SMALL_BYTES = 256;
+/** How long a device waits for the response to its own write, before it asks for the record that a poll has announced. */
+export const OWN_WRITE_MS = 1_000;
+/** The memory in which a process remembers the states of large records that it has served. */
+export const KNOWN_STATES_BYTES = 8 * 1024 * 1024;
+/** Conflict counts that a peer remembers, so that it can send devices only those that have changed. */
+export const KNOWN_COUNTS_MAX = 200_000;
+/** States of one record that a device keeps apart, because each has content from a different cut-off peer. */
+export const ROW_PARTS_MAX = 8;
+/** Saved or discarded edits that a tab remembers, so that a late message cannot bring them back. */
+export const REMOVED_EDITS_MAX = 10_000;
+/** Prefixes for which the outbox sends records at the same time. */
+export const OUTBOX_PREFIXES_MAX = 4;
+/** How long patches wait for the first records of a first sync, before they are shown and stored without them. */
+export const FIRST_RECORDS_MS = 1_000;
+/** After a reload, such a patch still replaces the values of its record up to this age. An older one is concurrent. */
+export const EARLY_PATCH_MS = 60_000;
 /** A line of records, or a request with writes, is complete once it has this size. */
 export const RECORD_BATCH_BYTES = 262_144;
 /** The body of a request with writes. It holds the largest document in Base64. */

@@ -3,10 +3,20 @@
  * Earlier releases know both paths, so they pass a browser's preflight request and then answer with 405.
  *
  * Yjs updates are in Base64. An odd incarnation is a document that exists, and 0 is a name that was never written.
+ *
+ * Fields that are marked as extensions are unknown to peers of 0.4.0, which answer a request that has one with 400. A peer
+ * that takes them has `cluster` in its responses.
  */
 
 /** The characters of a digest. */
 export const DIGEST_LENGTH = 11;
+
+/** The state of a large record that a device has. */
+export interface Known {
+  readonly digest: string;
+  /** For a peer that does not remember the digest: the state vector, and an update that has only the delete set. */
+  readonly extent?: { readonly vector: string; readonly deletes: string } | undefined;
+}
 
 /** With `since`, the request waits for changes. Otherwise it asks for the records whose digests it does not list. */
 export interface PullRequest {
@@ -14,11 +24,21 @@ export interface PullRequest {
   readonly since?: readonly string[] | undefined;
   /** Concatenated. */
   readonly digests?: string | undefined;
+  /** Extension: large records are only announced. */
+  readonly announce?: boolean | undefined;
+  /** Extension, instead of all other fields: asks for records that were announced. */
+  readonly wanted?: readonly { readonly name: string; readonly known?: Known | undefined }[] | undefined;
+  /** Extension: the tag of the conflict counts that the device has. A change of the counts then ends the wait. */
+  readonly conflicts?: string | undefined;
 }
 
 export interface PullLine {
   readonly records: readonly PeerRecord[];
-  /** Only in the last line. */
+  /** An opaque name of the peer's cluster. */
+  readonly cluster?: string | undefined;
+  /** With `cursor`, unless the device has these counts. */
+  readonly conflicts?: CountChanges | undefined;
+  /** Only in the last line. It is empty in the answer to `wanted`. */
   readonly cursor?: string | undefined;
   /** With `cursor`: the position of the one in `since` that it replaces. */
   readonly replaces?: number | undefined;
@@ -26,13 +46,23 @@ export interface PullLine {
   readonly unmatched?: readonly number[] | undefined;
 }
 
+/** The numbers of conflicts that the user may see. */
+export interface CountChanges {
+  readonly tag: string;
+  /** Whether all records that are not listed have none. Otherwise they are unchanged. */
+  readonly all: boolean;
+  readonly counts: readonly { readonly name: string; readonly count: number }[];
+}
+
 export interface PeerRecord {
   readonly name: string;
   readonly incarnation: number;
   /** Equal on all peers of a cluster that have the same state under this name. */
   readonly digest: string;
-  /** The whole document without deleted content. Missing if the document is deleted. */
+  /** The whole document without deleted content. Missing if the document is deleted, or only announced. */
   readonly state?: string | undefined;
+  /** Instead of `state`: the part of it that the request's `known` lacks. */
+  readonly difference?: string | undefined;
 }
 
 /** An edit, a deletion, or only content that the peer lacks. Sending a write again changes nothing. */
@@ -40,11 +70,17 @@ export interface Write {
   readonly name: string;
   /** The incarnation that the device had. It is even if the device is creating the record. */
   readonly incarnation: number;
-  /** The whole document as the device had it before. */
-  readonly base: string;
+  /** The whole document as the device had it before. An edit may leave it out if `known` includes all of it. */
+  readonly base?: string | undefined;
+  /** Extension. */
+  readonly known?: Known | undefined;
+  /** Extension: the cluster from which the device has the base. It also says that no merge has added deletions to it. */
+  readonly cluster?: string | undefined;
   readonly update?: string | undefined;
   /** The Yjs client id of the user's own insertions in `update`. */
   readonly client?: number | undefined;
+  /** Extension: all such ids, if the update joins the edits of several tabs or page loads. */
+  readonly clients?: readonly number[] | undefined;
   /** The Yjs client id of the patch that has created the record, until a peer has confirmed the creation. */
   readonly creator?: number | undefined;
   readonly delete?: boolean | undefined;
@@ -53,12 +89,14 @@ export interface Write {
 /**
  * - `later`: another peer, or this one later, may take the write.
  * - `skipped`: send it again. An earlier write of the request to the same name was not saved, or the response is full.
+ * - `needs-base`: send it again with its base.
  * - `outdated`: a document has had the name and ended since the device created the record, which must be written again.
  */
 export const WRITE_OUTCOMES = [
   "saved",
   "later",
   "skipped",
+  "needs-base",
   "outdated",
   "denied",
   "too-large",
@@ -76,6 +114,7 @@ export interface PushResponse {
   readonly results: readonly WriteResult[];
   /** The written names as they are now. */
   readonly records: readonly PeerRecord[];
+  readonly cluster?: string | undefined;
 }
 
 /** The incarnation to which a write belongs: the one that exists, or else the next. */

@@ -237,6 +237,8 @@ export const ADMIN_CHANGES_MAX = 10_000;
 /** Default and maximum time that `GET /changes` waits for a first change. */
 export const ADMIN_WAIT_MS = 30_000;
 export const ADMIN_WAIT_MAX_MS = 300_000;
+/** Values in the JSON parameters of an HTTP request. It does not apply to the content of a document. */
+export const JSON_VALUES_MAX = 65_536;
 
 /** Default backup read rate: a gigabyte in under ten seconds, while leaving disk bandwidth for commits. */
 export const BACKUP_BYTES_PER_SECOND = 128 * MIB;

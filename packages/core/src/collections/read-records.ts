@@ -2,14 +2,19 @@
 import { hash } from "node:crypto";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { DIGEST_LENGTH, PULL_RECORDS, RECORD_BATCH_BYTES, RECORD_INLINE_BYTES_MAX } from "@yarrow/client/wire";
-import type { PeerRecord } from "@yarrow/client/wire";
+import { RECORD_WHOLE_BYTES_MAX } from "@yarrow/client/wire";
+import type { Known, PeerRecord } from "@yarrow/client/wire";
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import { encodeCopy, listVisible } from "@yarrow/replica";
 import type { DocumentRow, ReplicaDocument } from "@yarrow/replica";
+import { covers, differenceFrom, extentOf, extentOfKnown, rememberServed, toBase64 } from "./known-states.ts";
 import type { CollectionParts } from "./parts.ts";
 
+/** How large records are sent: not at all, or as the difference from what the device has of each name. */
+export type Shortening = "announce" | ReadonlyMap<string, Known | undefined> | undefined;
+
 export function digestOf({ name, incarnation, fingerprint }: DocumentRow): string {
-  return hash("sha256", `${incarnation} ${base64(fingerprint)} ${name}`, "base64url").slice(0, DIGEST_LENGTH);
+  return hash("sha256", `${incarnation} ${toBase64(fingerprint)} ${name}`, "base64url").slice(0, DIGEST_LENGTH);
 }
 
 /** Lists the names with a prefix, including deleted ones. Edits get a turn between the pages. */
@@ -30,6 +35,7 @@ export async function* listRows({ store, synced }: CollectionParts, prefix: stri
 export async function* readRecords(
   parts: CollectionParts,
   names: Iterable<string>,
+  shortening: Shortening,
   failed: (name: string, error: unknown) => void,
 ): AsyncGenerator<PeerRecord[]> {
   let batch: PeerRecord[] = [];
@@ -41,33 +47,49 @@ export async function* readRecords(
       await nextTurn();
     }
     await parts.synced();
-    const record = await readRecord(parts, name).catch((error: unknown) => {
+    const record = await readRecord(parts, name, shortening).catch((error: unknown) => {
       failed(name, error);
       return undefined;
     });
     if (record !== undefined) batch.push(record);
-    bytes += record?.state?.length ?? 0;
+    bytes += record === undefined ? 0 : contentLength(record);
   }
   yield batch;
 }
 
-async function readRecord(parts: CollectionParts, name: string): Promise<PeerRecord | undefined> {
+export function contentLength({ state, difference }: PeerRecord): number {
+  return (state ?? difference ?? "").length;
+}
+
+async function readRecord(
+  parts: CollectionParts,
+  name: string,
+  shortening: Shortening,
+): Promise<PeerRecord | undefined> {
   const document = parts.replica.read(name, parts.clock());
   if (document === undefined) return undefined;
   const { incarnation } = document.row;
   const record = { name, incarnation, digest: digestOf(document.row) };
-  return isAlive(incarnation) ? { ...record, state: base64(await encodeState(parts, document)) } : record;
+  if (!isAlive(incarnation)) return record;
+  if (shortening === "announce" && storedBytes(document) > RECORD_INLINE_BYTES_MAX) return record;
+  const state = await encodeState(parts, document);
+  if (state.length <= RECORD_WHOLE_BYTES_MAX) return { ...record, state: toBase64(state) };
+  if (shortening === "announce") return record;
+  const [extent, known] = [extentOf(state), extentOfKnown(name, shortening?.get(name))];
+  rememberServed(name, record.digest, extent);
+  if (known === undefined || !covers(extent, known)) return { ...record, state: toBase64(state) };
+  return { ...record, difference: toBase64(differenceFrom(known, state, extent.deletes)) };
 }
 
 /** Deleted content is always left out, so a user needs no right to history. */
-async function encodeState({ pool }: CollectionParts, { parts, deleteSet }: ReplicaDocument): Promise<Uint8Array> {
-  const bytes = parts.reduce((sum, part) => sum + part.length, deleteSet.length);
-  if (bytes <= RECORD_INLINE_BYTES_MAX) return encodeCopy(parts, deleteSet, false);
+async function encodeState({ pool }: CollectionParts, document: ReplicaDocument): Promise<Uint8Array> {
+  const { parts, deleteSet } = document;
+  if (storedBytes(document) <= RECORD_INLINE_BYTES_MAX) return encodeCopy(parts, deleteSet, false);
   const result = await pool.run({ kind: "describe", parts, deleteSet, keepDeleted: false, as: undefined });
   if (result.kind === "describe") return result.update;
   throw new YarrowError("YARROW_DOCUMENT_QUARANTINED", result.kind === "failed" ? result.detail : "no content");
 }
 
-function base64({ buffer, byteOffset, length }: Uint8Array): string {
-  return Buffer.from(buffer, byteOffset, length).toString("base64");
+function storedBytes({ parts, deleteSet }: ReplicaDocument): number {
+  return parts.reduce((sum, part) => sum + part.length, deleteSet.length);
 }

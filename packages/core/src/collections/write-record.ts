@@ -6,19 +6,27 @@
  * 2. A deletion ends only the incarnation that the device had, and marks only the device's content as seen. Every peer
  *    then keeps the other edits, as after a deletion at a disconnected site. It follows the renames that this peer knows.
  * 3. Nothing is written to an incarnation that is older than the device's.
+ * 4. A base adds what this peer lacks, but never content of another cluster, which a recovery may have removed on purpose.
+ * 5. A base deletes only what a user has deleted. Content that a merge has hidden must be found as a conflict.
  */
 import { targetOf } from "@yarrow/client/wire";
 import type { Write, WriteResult } from "@yarrow/client/wire";
 import { YarrowError } from "@yarrow/protocol";
-import { MERGED_LIMITS, contributionOf, encodeStateVector, endingMarks } from "@yarrow/replica";
-import { mergeUpdates, scanUpdate } from "@yarrow/replica";
-import type { Contribution, Sender } from "@yarrow/replica";
+import { MERGED_LIMITS, appliesTo, encodeStateVector, endingMarks } from "@yarrow/replica";
+import { mergeUpdates, scanUpdate, withoutContainers } from "@yarrow/replica";
+import type { InspectedDocument, Sender } from "@yarrow/replica";
 import { COPIES_TIMEOUT_MS } from "../base/limits.ts";
 import { incarnationOf, readAlive } from "../companions/read-stored.ts";
 import { fenceOf } from "../companions/records.ts";
 import type { NamedIncarnation } from "../companions/records.ts";
+import { EMPTY_UPDATE } from "../documents/writer.ts";
+import type { RunTask } from "../engine/tasks.ts";
 import { LineageReader } from "../lineage/destinations.ts";
 import { narrow, sharesHistory } from "../lineage/identity.ts";
+import { clusterTag } from "./cluster-tag.ts";
+import type { TASKS } from "./collection-tasks.ts";
+import { covers, differenceFrom, extentOf, extentOfKnown, fromBase64 } from "./known-states.ts";
+import type { Extent } from "./known-states.ts";
 import type { CollectionParts } from "./parts.ts";
 
 /** A user who has been found to have the right to this write. */
@@ -32,6 +40,17 @@ export interface RecordWriter {
 const SAVED: WriteResult = { outcome: "saved" };
 const MOVED: WriteResult = { outcome: "later", message: "the record was created or deleted during the write" };
 const RENAMING: WriteResult = { outcome: "later", message: "a rename has not fully reached this peer yet" };
+const NEEDS_BASE: WriteResult = { outcome: "needs-base" };
+const LAGGING: WriteResult = {
+  outcome: "later",
+  message: "this peer has not received an earlier deletion of the name yet",
+};
+const ROLLED_BACK: WriteResult = {
+  outcome: "deleted",
+  message:
+    "the change was made to a version of the record that this peer's cluster does not have, as after a restore from a " +
+    "backup; discard the change and make it again",
+};
 /** A base has the edits of other users, so it gets no author. */
 const UNKNOWN_SENDER: Sender = { client: undefined, isSync: true };
 
@@ -45,26 +64,35 @@ class RecordWrite {
   readonly #write: Write;
   readonly #writer: RecordWriter;
   readonly #base: Uint8Array;
-  readonly #content: Contribution;
+  /** What the device had. It is empty if the write has no base and the peer does not know its digest. */
+  readonly #content: Extent;
+  readonly #edit: Uint8Array | undefined;
+  readonly #run: RunTask<typeof TASKS>;
 
   constructor(parts: CollectionParts, write: Write, writer: RecordWriter) {
     this.#parts = parts;
     this.#write = write;
     this.#writer = writer;
-    this.#base = decode(write.base);
-    this.#content = contributionOf(scanUpdate(this.#base, MERGED_LIMITS));
+    const { name, base, known, update } = write;
+    this.#base = base === undefined ? EMPTY_UPDATE : fromBase64(base);
+    this.#content = (base === undefined ? extentOfKnown(name, known) : undefined) ?? extentOf(this.#base);
+    this.#edit = update === undefined ? undefined : fromBase64(update);
+    this.#run = parts.tasks.of("collections");
   }
 
   async run(): Promise<WriteResult> {
-    const { name, incarnation, update, client, creator } = this.#write;
+    const { name, incarnation, base, creator, cluster } = this.#write;
     const { store, synced } = this.#parts;
-    const target = targetOf(incarnation);
+    const [target, edit] = [targetOf(incarnation), this.#edit];
     await synced();
+    if (base === undefined) return this.#runWithoutBase(target);
     const present = incarnationOf(store, name);
-    if (present < target - 1)
-      return { outcome: "later", message: "this peer has not received an earlier deletion of the name yet" };
+    if (present < target - 1) return this.#mayLag() ? LAGGING : ROLLED_BACK;
+    // An edit brings its base along to a name that was never written, where that can undo nothing.
+    const mayUndo = this.#content.clocks.size > 0 && (present > 0 || edit === undefined);
+    if (mayUndo && cluster !== undefined && cluster !== clusterTag(store)) return this.#runFromOtherCluster(target);
     const hasEnded = present > target;
-    if (update === undefined) {
+    if (edit === undefined) {
       if (hasEnded) return this.#write.delete ? this.#deleteRenamed({ name, incarnation: target }) : SAVED;
       if (!(await this.#addBase(target))) return MOVED;
       return this.#write.delete ? this.#delete({ name, incarnation: target }) : SAVED;
@@ -72,16 +100,65 @@ class RecordWrite {
     // The ids of its nested objects are derived from the incarnation, so they would pass for those of the ended document.
     if (hasEnded && creator !== undefined && !fenceOf(store.readDocument(name)).has(creator))
       return { outcome: "outdated" };
-    const [edit, latest] = [decode(update), targetOf(present)];
-    if ((await this.#addBase(latest)) && (await this.#submit(edit, { client, isSync: false }, latest))) return SAVED;
+    const latest = targetOf(present);
+    if ((await this.#addBase(latest)) && (await this.#submitEdit(edit, latest))) return SAVED;
     return this.#handOver(edit);
+  }
+
+  /** Saves an edit of a living document that has all of the base. Anything else takes the base itself. */
+  async #runWithoutBase(target: number): Promise<WriteResult> {
+    const { name } = this.#write;
+    const [living, edit] = [readAlive(this.#parts.store, name), this.#edit];
+    if (edit === undefined || this.#content.clocks.size === 0 || living?.row.incarnation !== target) return NEEDS_BASE;
+    if (!living.covers(this.#content) || !appliesTo(living.clocks, scanUpdate(edit))) return NEEDS_BASE;
+    // The device has checked the edit against the deletions that it knows.
+    const knowsDeletions = covers(this.#content, { clocks: new Map(), deletes: living.deletes });
+    if (!knowsDeletions && (await this.#run("isInRemovedContainer", name, edit))) return NEEDS_BASE;
+    return (await this.#submitEdit(edit, target)) ? SAVED : NEEDS_BASE;
+  }
+
+  /** Rule 4. */
+  async #runFromOtherCluster(target: number): Promise<WriteResult> {
+    const { name, client, clients = [client] } = this.#write;
+    const [living, edit] = [readAlive(this.#parts.store, name), this.#edit];
+    if (edit === undefined && (!this.#write.delete || living === undefined)) return SAVED;
+    if (living?.row.incarnation !== target || !this.#isSameDocument(living)) return ROLLED_BACK;
+    if (edit === undefined) return this.#delete({ name, incarnation: target });
+    const scanned = scanUpdate(edit);
+    const added = scanned.sections.filter((one) => one.end > (living.clocks.get(one.client) ?? 0));
+    const isOwn = withoutContainers(added.map((one) => one.client)).every((one) => clients.includes(one));
+    return isOwn && appliesTo(living.clocks, scanned) && (await this.#submitEdit(edit, target)) ? SAVED : ROLLED_BACK;
   }
 
   /** The peer may lag behind the one from which the device has its base. */
   async #addBase(target: number): Promise<boolean> {
+    const { name, cluster } = this.#write;
     if (this.#content.clocks.size === 0) return true;
-    if (readAlive(this.#parts.store, this.#write.name)?.covers(this.#content)) return true;
-    return this.#submit(this.#base, UNKNOWN_SENDER, target);
+    const living = readAlive(this.#parts.store, name);
+    if (living === undefined) return this.#submit(this.#base, UNKNOWN_SENDER, target);
+    if (living.covers(this.#content)) return true;
+    let { deletes } = this.#content;
+    // Rule 5.
+    if (cluster === undefined) {
+      const { deletions, losesContent } = await this.#run("examineBase", name, this.#base);
+      const isNeeded = this.#edit !== undefined && !appliesTo(living.clocks, scanUpdate(this.#edit));
+      if (!isNeeded && (losesContent === "yes" || (losesContent === "perhaps" && this.#mayLag()))) return true;
+      ({ deletes } = extentOf(deletions));
+    }
+    return this.#submit(differenceFrom(living, this.#base, deletes), UNKNOWN_SENDER, target);
+  }
+
+  #mayLag(): boolean {
+    return this.#parts.replica.mayLag(this.#parts.clock());
+  }
+
+  #isSameDocument({ clocks }: InspectedDocument): boolean {
+    return sharesHistory(this.#content.clocks, (client) => clocks.get(client) ?? 0);
+  }
+
+  #submitEdit(edit: Uint8Array, target: number): Promise<boolean> {
+    const { client, clients } = this.#write;
+    return this.#submit(edit, { client, clients, isSync: false }, target);
   }
 
   /** Resolves to false if the fence rejects the content, or `target` has ended. */
@@ -99,7 +176,7 @@ class RecordWrite {
 
   async #handOver(edit: Uint8Array): Promise<WriteResult> {
     const { store, staleEdits, synced } = this.#parts;
-    const { name, client } = this.#write;
+    const { name, client, clients } = this.#write;
     scanUpdate(edit);
     const whole = mergeUpdates([this.#base, edit]);
     await synced();
@@ -108,7 +185,7 @@ class RecordWrite {
     if (!sections.some((one) => fence.has(one.client) && !living?.clocks.has(one.client))) return MOVED;
     const seen = await staleEdits.seen(name);
     if (seen === "refused") throw new YarrowError("YARROW_FOLLOWER", `${name}: this peer takes no writes`);
-    const verdict = seen === "erased" ? seen : await staleEdits.take({ ...this.#writer, name, client }, whole);
+    const verdict = seen === "erased" ? seen : await staleEdits.take({ ...this.#writer, name, client, clients }, whole);
     if (verdict === "saved" || verdict === "erased") return SAVED;
     if (verdict === "later") return RENAMING;
     return { outcome: "deleted", message: "the record was deleted, and the peer cannot keep this edit as a conflict" };
@@ -125,7 +202,7 @@ class RecordWrite {
     // Another site may have created and renamed a different document of this name and incarnation.
     const places = found.filter(({ name, isAlive }) => {
       const living = isAlive && clocks.size > 0 && readAlive(store, name);
-      return living && sharesHistory(clocks, (client) => living.clocks.get(client) ?? 0);
+      return living && this.#isSameDocument(living);
     });
     for (const { name } of places) {
       if (await this.#writer.mayDelete(name)) continue;
@@ -149,9 +226,4 @@ class RecordWrite {
     await writer.merge({ name, incarnation: incarnation + 1, fence }, { signal: this.#writer.signal });
     return SAVED;
   }
-}
-
-/** The replica keeps the bytes, so they must not be a view of Node's shared pool. */
-function decode(base64: string): Uint8Array {
-  return new Uint8Array(Buffer.from(base64, "base64"));
 }

@@ -63,11 +63,14 @@ export class ChangeFeed {
   /**
    * A long poll: yields the changes that are available, or waits for the first, and then the cursor to continue from.
    * That cursor also passes rows that do not match, so it stays within the history window while a prefix is quiet.
+   * Aborting `late` ends the wait early.
    */
-  async *poll(options: PollOptions): AsyncGenerator<Change | { readonly cursor: string }, void> {
+  async *poll(
+    options: PollOptions,
+    late: AbortController = new AbortController(),
+  ): AsyncGenerator<Change | { readonly cursor: string }, void> {
     const { limit, waitMs, signal } = options;
     const reader = readerAt(this.#startOf(options), options, this.#names);
-    const late = new AbortController();
     const timer = setTimeout(() => late.abort(), waitMs);
     const ended = signal === undefined ? late.signal : AbortSignal.any([signal, late.signal]);
     try {

@@ -34,7 +34,15 @@ export class TaskRunner {
     const { pool } = parts;
     const history = new WorkerPool(pool.runInline, { kind: "history" });
     const content = new WorkerPool(pool.runInline, { kind: "content" });
-    this.#pools = { copy: pool, history, versions: history, lineage: history, conflicts: history, content };
+    this.#pools = {
+      copy: pool,
+      history,
+      versions: history,
+      lineage: history,
+      collections: history,
+      conflicts: history,
+      content,
+    };
   }
 
   /** `failed` builds the error for any other failure, such as unreadable content or a thread that died. */

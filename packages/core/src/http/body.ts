@@ -2,6 +2,7 @@
 import { TextDecoder } from "node:util";
 import { YarrowError } from "@yarrow/protocol";
 import type { z } from "zod";
+import { JSON_VALUES_MAX } from "../base/limits.ts";
 import { unlessAborted } from "../base/unless-aborted.ts";
 import { uploads } from "../base/upload-budget.ts";
 import type { UploadRefusal } from "../base/upload-budget.ts";
@@ -20,6 +21,7 @@ export interface Sender {
   readonly progressed?: HttpRequest["progressed"];
 }
 
+const [QUOTE, BACKSLASH, COMMA, BRACKET, BRACE] = Buffer.from('"\\,[{');
 const AHEAD = "Mount the peer's handler ahead of middleware that reads bodies, such as express.json().";
 
 /** `received` gets the size of the body before it is parsed, so that invalid bodies also count against quotas. */
@@ -68,7 +70,7 @@ export async function readBody(
   signal.throwIfAborted();
   const bytes = await readBytes(request, { bytesMax, tooLarge, sender, signal });
   received(bytes.length);
-  if (schema !== undefined) return readJson(bytes, schema);
+  if (schema !== undefined) return readJson(bytes, schema, spec.valuesMax);
   const charset = /charset="?([^"\s]+)/i.exec(parameters.join(";"))?.[1] ?? "utf-8";
   return { type, bytes, text: () => decodeText(bytes, charset) } satisfies RawBody;
 }
@@ -197,7 +199,9 @@ async function readBytes(request: HttpRequest, { bytesMax, tooLarge, sender, sig
   return bytes;
 }
 
-function readJson(bytes: Uint8Array, schema: z.ZodType): unknown {
+function readJson(bytes: Uint8Array, schema: z.ZodType, valuesMax = JSON_VALUES_MAX): unknown {
+  if (hasMoreValues(bytes, valuesMax))
+    throw new HttpError(400, `the request has more than this route's limit of ${valuesMax} JSON values`);
   let body: unknown;
   try {
     body = JSON.parse(new TextDecoder().decode(bytes));
@@ -209,6 +213,16 @@ function readJson(bytes: Uint8Array, schema: z.ZodType): unknown {
   const [issue] = read.error.issues;
   const where = issue === undefined || issue.path.length === 0 ? "the request" : issue.path.join(".");
   throw new HttpError(400, `${where}: ${issue?.message ?? "is invalid"}`);
+}
+
+/** Counts the separators outside strings, because parsing and validating take memory and time for each value. */
+function hasMoreValues(bytes: Uint8Array, valuesMax: number): boolean {
+  for (let at = 0, values = 0; at < bytes.length; at++) {
+    const byte = bytes[at];
+    if (byte === QUOTE) for (at++; at < bytes.length && bytes[at] !== QUOTE;) at += bytes[at] === BACKSLASH ? 2 : 1;
+    else if ((byte === COMMA || byte === BRACKET || byte === BRACE) && ++values > valuesMax) return true;
+  }
+  return false;
 }
 
 function decodeText(bytes: Uint8Array, charset: string): string {

@@ -163,6 +163,8 @@ export interface BodySpec<Body> {
   readonly bytesMax: number;
   /** A lower limit for some media types, parameters or callers. */
   readonly bytesMaxOf?: (type: string, search: URLSearchParams, isOperator: boolean) => number;
+  /** The most values that a JSON body may have, if that is not `JSON_VALUES_MAX`. */
+  readonly valuesMax?: number;
   /** The schema of a JSON body; undefined for a raw body. */
   readonly schema: z.ZodType<Body> | undefined;
   readonly streaming?: Streaming;

@@ -115,7 +115,8 @@ export class StaleEdits implements StaleEditsPort {
   async #forward(stale: StaleWriter, { name, incarnation, update, whole }: Forward): Promise<Forwarded> {
     const { writer, names } = this.#parts;
     if (!names.has(name) || !(await stale.mayWrite(name))) return "refused";
-    const edit = { update, incarnation, stateVector: EMPTY_STATE, sender: { client: stale.client, isSync: true } };
+    const sender = { client: stale.client, clients: stale.clients, isSync: true };
+    const edit = { update, incarnation, stateVector: EMPTY_STATE, sender };
     try {
       const { state } = await writer.submit(name, edit, { principal: stale.user, timeoutMs: COPIES_TIMEOUT_MS });
       if (state === "saved") return state;
@@ -128,8 +129,9 @@ export class StaleEdits implements StaleEditsPort {
     }
   }
 
-  async #keep({ user, client }: StaleWriter, kept: NonNullable<StalePlan["kept"]>): Promise<Verdict> {
+  async #keep(stale: StaleWriter, kept: NonNullable<StalePlan["kept"]>): Promise<Verdict> {
     const { store, writer, recorder, assertOpen, log } = this.#parts;
+    const { user } = stale;
     const { place, id, unseen } = kept;
     await store.syncs.synced();
     assertOpen();
@@ -142,12 +144,11 @@ export class StaleEdits implements StaleEditsPort {
       return "refused";
     }
     await Promise.all(writes.map((write) => writer.merge(write, {}, place.name)));
-    const [, from = 0, to = 0] = unseen?.find(([one]) => one === client) ?? [];
-    if (recorder.isEnabled && user !== "" && from < to) {
-      const minute = Math.floor(Date.now() / MINUTE_MS);
-      const attribution = { client: client!, from, to, minute, user, scope: String(place.incarnation) };
-      await recorder.write({ ...place, attributions: [attribution] });
-    }
+    const [minute, scope] = [Math.floor(Date.now() / MINUTE_MS), String(place.incarnation)];
+    const attributions = (unseen ?? [])
+      .filter(([client, from, to]) => from < to && (client === stale.client || stale.clients?.includes(client)))
+      .map(([client, from, to]) => ({ client, from, to, minute, user, scope }));
+    if (recorder.isEnabled && user !== "" && attributions.length > 0) await recorder.write({ ...place, attributions });
     return "saved";
   }
 }

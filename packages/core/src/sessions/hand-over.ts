@@ -24,6 +24,8 @@ export interface StaleWriter {
   readonly user: string;
   /** The Yjs client id that the tab has announced as its own. */
   readonly client: number | undefined;
+  /** See `Sender`. */
+  readonly clients?: readonly number[] | undefined;
   /** Whether the user may write to a document now. It is false once the session has been closed. */
   mayWrite(name: string): Promise<boolean>;
 }

@@ -12,6 +12,7 @@ const MODULES: Record<TaskModule, () => Promise<{ readonly TASKS: Tasks }>> = {
   history: () => import("../history/history-jobs.ts"),
   versions: () => import("../versions/version-tasks.ts"),
   lineage: () => import("../lineage/plan.ts"),
+  collections: () => import("../collections/collection-tasks.ts"),
   conflicts: () => import("../conflicts/conflict-tasks.ts"),
   content: () => import("../content/content-jobs.ts"),
 };

@@ -450,7 +450,7 @@ describe("access", () => {
         write("pumps/3"),
       ),
     ).toEqual(["invalid", "skipped", "invalid", "invalid", "saved"]);
-    expect(await outcomes(write("pumps/4"), write("pumps/3", { incarnation: 5 }))).toEqual(["later", "later"]);
+    expect(await outcomes(write("pumps/4"), write("pumps/3", { incarnation: 5 }))).toEqual(["later", "deleted"]);
     expect((await post(peer, "/documents?prefix=pumps/", { writes: [write("valves/1")] })).status).toBe(400);
     expect((await post(peer, "/changes", { digests: "short" })).status).toBe(400);
     expect((await post(peer, "/changes", { since: ["0.1"] })).status).toBe(410);

@@ -97,6 +97,12 @@ export function absorbedByEmpty(update: ScannedUpdate): { contribution: Contribu
   return { contribution, isWhole: resolution.blocked === 0 && waiting.size === 0 };
 }
 
+/** Whether a document with these clocks has everything that an update depends on or deletes. */
+export function appliesTo(clocks: ReadonlyMap<number, number>, update: ScannedUpdate): boolean {
+  const { resolution, waiting } = examine(clocks, update);
+  return resolution.blocked === 0 && waiting.size === 0;
+}
+
 /** Everything an update contains, whether or not it can be integrated yet. */
 export function contributionOf(update: ScannedUpdate): Contribution {
   const contribution = new Contribution();

@@ -12,6 +12,8 @@ import type { LogSegment } from "../store.ts";
 export interface Sender {
   /** The Yjs client id that the sender announced as its own in awareness, if it did. */
   readonly client: number | undefined;
+  /** All ids of the sender, if the edit joins several of theirs. */
+  readonly clients?: readonly number[] | undefined;
   /** The edit is the sender's reply to a state vector, which holds everything it has, and not a live change. */
   readonly isSync: boolean;
 }
@@ -22,24 +24,29 @@ export function isOwn({ sections }: ScannedUpdate, sender: Sender | undefined): 
   if (sections.length > 1) return false;
   // Deletions carry no client id, so for them, as for a sender without an id, only a live change counts.
   if (sections.length === 0 || sender.client === undefined) return !sender.isSync;
-  return sections[0]!.client === sender.client;
+  return isSenders(sections[0]!.client, sender);
 }
 
 /**
  * The log segments for a part of `offered`. If the sender wrote only some of it, the part is stored whole and without a
- * name. A second segment then repeats the sender's own insertions under their name; applying it changes nothing.
+ * name. Further segments then repeat the sender's own insertions under their name; applying them changes nothing.
  */
 export function attribute(segment: LogSegment, offered: ScannedUpdate, sender: Sender | undefined): LogSegment[] {
   if (sender === undefined || segment.principal === "") return [segment];
   const scanned = segment.update === offered.bytes ? offered : scanUpdate(segment.update, MERGED_LIMITS);
   if (isOwn(scanned, sender)) return [segment];
-  const unnamed = { ...segment, principal: "" };
-  const own = scanned.sections.find(({ client }) => client === sender.client);
-  if (own === undefined) return [unnamed];
-  const update = encoding.encode((encoder) => {
-    for (const number of [1, own.structs, own.client, own.start]) encoding.writeVarUint(encoder, number);
-    encoding.writeUint8Array(encoder, scanned.bytes.subarray(own.byteStart, own.byteEnd));
-    encoding.writeVarUint(encoder, 0);
+  const own = scanned.sections.filter(({ client }) => isSenders(client, sender));
+  const repeated = own.map(({ structs, client, start, byteStart, byteEnd }) => {
+    const update = encoding.encode((encoder) => {
+      for (const number of [1, structs, client, start]) encoding.writeVarUint(encoder, number);
+      encoding.writeUint8Array(encoder, scanned.bytes.subarray(byteStart, byteEnd));
+      encoding.writeVarUint(encoder, 0);
+    });
+    return { ...segment, update };
   });
-  return [unnamed, { ...segment, update }];
+  return [{ ...segment, principal: "" }, ...repeated];
+}
+
+function isSenders(client: number, sender: Sender): boolean {
+  return client === sender.client || sender.clients?.includes(client) === true;
 }

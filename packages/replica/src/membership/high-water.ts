@@ -70,6 +70,11 @@ export class HighWater {
     return [...this.#alarms.values()];
   }
 
+  /** The peers with which this process has had a link. */
+  met(): PeerId[] {
+    return [...this.#seen].flatMap(([peerId, { processId }]) => (processId === undefined ? [] : peerId));
+  }
+
   /** Call after each commit. */
   committed(): void {
     this.#own = this.#parts.store.lastSequence();

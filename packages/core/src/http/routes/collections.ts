@@ -2,8 +2,10 @@
 import {
   DELETED_RECORDS_MAX,
   DIGEST_LENGTH,
+  JOINED_EDITS_MAX,
   PULL_CHANGES,
   PULL_CURSORS_MAX,
+  PULL_RECORDS,
   PUSH_BYTES_MAX,
   PUSH_RESPONSE_BYTES,
   PUSH_WRITES_MAX,
@@ -12,10 +14,14 @@ import {
 } from "@yarrow/client/wire";
 import type { PeerRecord, PullLine, PullRequest, PushResponse, Write, WriteResult } from "@yarrow/client/wire";
 import { YarrowError, isAlive } from "@yarrow/protocol";
+import { checkName } from "@yarrow/replica";
 import { z } from "zod";
 import { messageOf } from "../../base/error-message.ts";
 import { ADMIN_WAIT_MAX_MS } from "../../base/limits.ts";
-import { digestOf, listRows, readRecords } from "../../collections/read-records.ts";
+import { clusterTag } from "../../collections/cluster-tag.ts";
+import { joinWrites } from "../../collections/join-writes.ts";
+import { contentLength, digestOf, listRows, readRecords } from "../../collections/read-records.ts";
+import type { Shortening } from "../../collections/read-records.ts";
 import { writeRecord } from "../../collections/write-record.ts";
 import { OTHER_OPERATIONS } from "../../scopes/operations.ts";
 import { HttpError, errorBody, errorReply, isInternal } from "../error-reply.ts";
@@ -43,14 +49,29 @@ const record = z.object({
   name: z.string(),
   incarnation: z.number(),
   digest: z.string(),
-  state: z.base64().describe("The whole document as a Yjs update. Missing if it is deleted.").optional(),
+  state: z.base64().describe("The whole document as a Yjs update. Missing if it is deleted or announced.").optional(),
+  difference: z.base64().describe("Instead of `state`: the part of it that `known` lacks.").optional(),
 });
+const cluster = z.string().describe("An opaque name of the cluster that the content is from.").optional();
+const known = z
+  .strictObject({
+    digest: z.string().length(DIGEST_LENGTH),
+    extent: z
+      .strictObject({ vector: z.string().max(PULL_BYTES_MAX), deletes: z.string().max(PULL_BYTES_MAX) })
+      .describe("Its state vector, and an update with its delete set, in Base64.")
+      .optional(),
+  })
+  .describe("The state of the record that the device has.")
+  .optional();
 const write = z.strictObject({
   name: z.string(),
   incarnation: count.describe("The incarnation that the device had."),
-  base: z.string().describe("The whole document before the write, as a Yjs update in Base64."),
+  base: z.string().describe("The whole document before the write, as a Yjs update in Base64.").optional(),
+  known,
+  cluster,
   update: z.string().describe("The edit, as a Yjs update in Base64.").optional(),
   client: count.describe("The Yjs client id of the edit.").optional(),
+  clients: z.array(count).max(JOINED_EDITS_MAX).describe("All of them, if it joins several edits.").optional(),
   creator: count.describe("The Yjs client id of the unconfirmed edit that has created the record.").optional(),
   delete: z.boolean().describe("Delete the record. It applies only without `update`.").optional(),
 });
@@ -72,11 +93,23 @@ export const collectionRoutes = {
           .describe("Cursors of earlier responses. The peer uses the first that it has issued.")
           .optional(),
         digests: z.string().describe("Without `since`: the digests that the device has, concatenated.").optional(),
+        announce: z.boolean().describe("Leave out the state of large records.").optional(),
+        wanted: z
+          .array(z.strictObject({ name: z.string(), known }))
+          .max(PULL_RECORDS)
+          .describe("Read only these records.")
+          .optional(),
+        conflicts: z.string().max(DIGEST_LENGTH).describe("The tag of the device's conflict counts.").optional(),
       }),
       PULL_BYTES_MAX,
     ),
     result: z.object({
       records: list(record),
+      cluster,
+      conflicts: z
+        .object({ tag: z.string(), all: z.boolean(), counts: list(z.object({ name: z.string(), count: z.number() })) })
+        .describe("The conflict counts that have changed, or all that are not 0.")
+        .optional(),
       cursor: z.string().describe("Only in the last line.").optional(),
       replaces: z.number().describe("The position in `since` of the cursor that was used.").optional(),
       unmatched: list(z.number()).describe("The positions of the digests that this peer does not have.").optional(),
@@ -94,6 +127,7 @@ export const collectionRoutes = {
     result: z.object({
       results: list(z.object({ outcome: z.enum(WRITE_OUTCOMES), message: z.string().optional() })),
       records: list(record),
+      cluster,
     }),
     handle: push,
   }),
@@ -102,11 +136,30 @@ export const collectionRoutes = {
 async function* pull(context: Context<PullRequest>): AsyncGenerator<PullLine> {
   assertReady(context);
   countSession(context);
-  const { since, digests = "" } = context.body;
-  yield* since === undefined ? compare(context, digests) : follow(context, since);
+  const { collections, body } = context;
+  const { since, wanted, digests = "" } = body;
+  await collections.synced();
+  const cluster = clusterTag(collections.store);
+  const lines = wanted ? readWanted(context, wanted) : since ? follow(context, since) : compare(context, digests);
+  for await (const line of lines)
+    yield { ...line, cluster, conflicts: line.cursor ? countChanges(context) : undefined };
 }
 
-async function* compare(context: Context, digests: string): AsyncGenerator<PullLine> {
+function countChanges({ collections, body, query, caller }: Context<PullRequest>): PullLine["conflicts"] {
+  // A client of 0.4.0 sends no tag, and would get all counts with every poll.
+  if (body.since !== undefined && body.conflicts === undefined) return undefined;
+  return collections.counts.changesSince(body.conflicts, query.prefix ?? "", caller);
+}
+
+async function* readWanted(context: Context, wanted: NonNullable<PullRequest["wanted"]>): AsyncGenerator<PullLine> {
+  assertInPrefix(context, wanted);
+  for (const { name } of wanted) checkName(name);
+  const known = new Map(wanted.filter(({ name }) => context.names.has(name)).map((one) => [one.name, one.known]));
+  for await (const records of read(context, known.keys(), known)) yield { records };
+  yield { records: [], cursor: "" };
+}
+
+async function* compare(context: Context<PullRequest>, digests: string): AsyncGenerator<PullLine> {
   const { collections, feed, cursors, names, query } = context;
   const { prefix = "" } = query;
   if (digests.length % DIGEST_LENGTH !== 0)
@@ -127,20 +180,26 @@ async function* compare(context: Context, digests: string): AsyncGenerator<PullL
   const unseen = new Set(given);
   for await (const rows of listRows(collections, prefix)) {
     const changed = rows.filter((row) => names.has(row.name) && !unseen.delete(digestOf(row))).map(({ name }) => name);
-    for await (const records of read(context, changed)) yield { records };
+    for await (const records of readChanged(context, changed)) yield { records };
   }
   yield { records: [], cursor, unmatched: given.flatMap((digest, index) => (unseen.has(digest) ? index : [])) };
 }
 
-async function* follow(context: Context, given: readonly string[]): AsyncGenerator<PullLine> {
-  const { feed, cursors, query, signal } = context;
+async function* follow(context: Context<PullRequest>, given: readonly string[]): AsyncGenerator<PullLine> {
+  const { feed, cursors, query, signal, body, collections, caller } = context;
   const { prefix = "", waitMs = 0 } = query;
   const changed = new Set<string>();
   const replaces = given.findIndex((cursor) => isOwnCursor(context, cursor));
   let last = "";
+  const counted = new AbortController();
+  const unwatch =
+    body.conflicts === undefined
+      ? undefined
+      : collections.counts.watch(body.conflicts, prefix, caller, () => counted.abort());
+  const options = { prefix, updates: false, limit: PULL_CHANGES, waitMs, signal };
   try {
     const since = cursors.decrypt(given[replaces] ?? "");
-    for await (const line of feed.poll({ since, prefix, updates: false, limit: PULL_CHANGES, waitMs, signal })) {
+    for await (const line of feed.poll({ ...options, since }, counted)) {
       if ("name" in line) changed.add(line.name);
       last = line.cursor;
     }
@@ -150,8 +209,10 @@ async function* follow(context: Context, given: readonly string[]): AsyncGenerat
     throw new YarrowError(error.code, "the cursor is too old or was not issued by this peer", {
       hint: "Compare the digests again.",
     });
+  } finally {
+    unwatch?.();
   }
-  for await (const records of read(context, changed)) if (records.length > 0) yield { records };
+  for await (const records of readChanged(context, changed)) if (records.length > 0) yield { records };
   yield { records: [], cursor: cursors.encrypt(last), replaces };
 }
 
@@ -168,34 +229,35 @@ function isOwnCursor({ cursors }: Context, cursor: string): boolean {
 async function push(context: Context<{ readonly writes: readonly Write[] }>): Promise<PushResponse> {
   const { writes } = context.body;
   const { prefix = "" } = context.query;
-  const foreign = writes.find(({ name }) => !name.startsWith(prefix));
-  if (foreign !== undefined)
-    throw new HttpError(400, `${JSON.stringify(foreign.name.slice(0, 80))} does not start with the prefix`);
+  assertInPrefix(context, writes);
   assertReady(context);
   context.collections.writer.check(prefix);
   const results = new Map<Write, WriteResult>();
   const changed = new Set<string>();
   const saveInOrder = async (own: readonly Write[]): Promise<void> => {
-    for (const one of own) {
+    for (const { write: one, sources } of joinWrites(own)) {
       const result = await save(context, one).catch((error: unknown) => failureOf(context, error));
-      results.set(one, result);
-      if (result.outcome === "saved" || result.outcome === "outdated") changed.add(one.name);
+      for (const source of sources) results.set(source, result);
+      if (["saved", "outdated", "deleted"].includes(result.outcome)) changed.add(one.name);
       if (result.outcome !== "saved") return;
     }
   };
   await Promise.all([...Map.groupBy(writes, ({ name }) => name).values()].map(saveInOrder));
   const records: PeerRecord[] = [];
   let bytes = 0;
-  for await (const batch of read(context, changed)) {
+  const known = new Map(writes.flatMap((one) => (one.known ? [[one.name, one.known]] : [])));
+  for await (const batch of read(context, changed, known)) {
     records.push(...batch);
-    bytes += batch.reduce((sum, { state = "" }) => sum + state.length, 0);
+    bytes += batch.reduce((sum, one) => sum + contentLength(one), 0);
     if (bytes < PUSH_RESPONSE_BYTES) continue;
     // A device drops an edit that is saved, so it must get the record in the same response.
     for (const { name } of records) changed.delete(name);
     for (const one of writes) if (changed.has(one.name)) results.delete(one);
     break;
   }
-  return { results: writes.map((one) => results.get(one) ?? { outcome: "skipped" }), records };
+  await context.collections.synced();
+  const cluster = clusterTag(context.collections.store);
+  return { results: writes.map((one) => results.get(one) ?? { outcome: "skipped" }), records, cluster };
 }
 
 /** A grant for a prefix vouches only for reading, so each name is authorized by itself. */
@@ -227,11 +289,25 @@ function failureOf({ caller, signal, log }: Context, error: unknown): WriteResul
   return { outcome: REFUSALS[errorReply(error).status] ?? "later", message };
 }
 
-function read({ collections, log }: Context, names: Iterable<string>): AsyncGenerator<PeerRecord[]> {
-  return readRecords(collections, names, (name, error) => {
+function readChanged(context: Context<PullRequest>, names: Iterable<string>): AsyncGenerator<PeerRecord[]> {
+  return read(context, names, context.body.announce ? "announce" : undefined);
+}
+
+function read(
+  { collections, log }: Context,
+  names: Iterable<string>,
+  shortening: Shortening,
+): AsyncGenerator<PeerRecord[]> {
+  return readRecords(collections, names, shortening, (name, error) => {
     const message = "left a document out of a collection, because it cannot be read";
     log({ level: "warn", message, fields: { name, error: messageOf(error) } });
   });
+}
+
+function assertInPrefix({ query: { prefix = "" } }: Context, named: readonly { readonly name: string }[]): void {
+  const foreign = named.find(({ name }) => !name.startsWith(prefix));
+  if (foreign !== undefined)
+    throw new HttpError(400, `${JSON.stringify(foreign.name.slice(0, 80))} does not start with the prefix`);
 }
 
 /** A peer in its initial sync lacks most records, and devices would upload them. */

@@ -1,6 +1,7 @@
 /** The route behind `yarrow import` for the lines of a full export. */
 import { DOCUMENT_BYTES_MAX, FENCE_IDS_MAX } from "@yarrow/protocol";
 import { z } from "zod";
+import { JSON_VALUES_MAX } from "../../base/limits.ts";
 import { flag, jsonBody, route, waiting, whole } from "../route.ts";
 
 /**
@@ -38,6 +39,7 @@ export const importRoutes = {
     },
     body: {
       ...jsonBody(body, bodyBytes(IMPORTED_BYTES_MAX)),
+      valuesMax: FENCE_IDS_MAX + JSON_VALUES_MAX,
       bytesMaxOf: (_type, _search, isOperator) => bodyBytes(isOperator ? IMPORTED_BYTES_MAX : DOCUMENT_BYTES_MAX),
     },
     result: z.object({

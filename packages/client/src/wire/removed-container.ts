@@ -1,0 +1,12 @@
+/** The one case in which a peer that has all of an edit's base still needs that base. */
+import * as Y from "yjs";
+
+/** Whether an edit writes into a shared type that `doc` has removed. Only the base can then say where that was. */
+export function isInRemovedContainer({ store }: Y.Doc, edit: Uint8Array): boolean {
+  const structAt = (id: unknown): Y.Item | Y.GC | undefined =>
+    id instanceof Y.ID && id.clock < Y.getState(store, id.client) ? Y.getItem(store, id) : undefined;
+  return Y.decodeUpdate(edit).structs.some((item) => {
+    if (!(item instanceof Y.Item)) return false;
+    return structAt(item.parent)?.deleted || structAt(item.origin ?? item.rightOrigin) instanceof Y.GC;
+  });
+}

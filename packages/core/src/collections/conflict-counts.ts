@@ -1,0 +1,67 @@
+/**
+ * Tells devices how many conflicts their records have. The counts depend on the user, so they are not part of the digests.
+ * A device sends a hash of the counts that it has, and gets the changes since then if the peer remembers that hash.
+ */
+import { hash } from "node:crypto";
+import { DIGEST_LENGTH, KNOWN_COUNTS_MAX } from "@yarrow/client/wire";
+import type { CountChanges } from "@yarrow/client/wire";
+import type { PeerConflicts } from "../conflicts/peer-conflicts.ts";
+import { Recent } from "./recent.ts";
+
+type Viewer = Parameters<PeerConflicts["counts"]>[1];
+
+interface Counted {
+  readonly counts: ReadonlyMap<string, number>;
+  readonly tag: string;
+  readonly version: number;
+}
+
+export class ConflictCounts {
+  readonly #conflicts: PeerConflicts;
+  /** By scope for the latest counts, and by scope and tag for those that devices may have. */
+  readonly #counted = new Recent<Counted>(KNOWN_COUNTS_MAX);
+  readonly #watchers = new Set<(name: string) => void>();
+  /** The number of changes so far. */
+  #version = 0;
+
+  constructor(conflicts: PeerConflicts) {
+    this.#conflicts = conflicts;
+    conflicts.onChanged((name) => {
+      this.#version++;
+      for (const watcher of this.#watchers) watcher(name);
+    });
+  }
+
+  /** Undefined if the counts are still those with the tag `known`. */
+  changesSince(known: string | undefined, prefix: string, viewer: Viewer): CountChanges | undefined {
+    const scope = JSON.stringify([prefix, viewer.history === false && viewer.user]);
+    const { counts, tag } = this.#count(scope, prefix, viewer);
+    if (tag === known) return undefined;
+    const before = known ? this.#counted.get(scope + known)?.counts : undefined;
+    const names = new Set([...counts.keys(), ...(before?.keys() ?? [])]);
+    const changed = [...names].filter((name) => counts.get(name) !== before?.get(name));
+    return { tag, all: before === undefined, counts: changed.map((name) => ({ name, count: counts.get(name) ?? 0 })) };
+  }
+
+  /** Calls `wake` once the counts differ from those with the tag `known`. Returns the function that stops watching. */
+  watch(known: string, prefix: string, viewer: Viewer, wake: () => void): () => void {
+    const watcher = (name: string): void => {
+      if (!name.startsWith(prefix) || this.changesSince(known, prefix, viewer) === undefined) return;
+      this.#watchers.delete(watcher);
+      wake();
+    };
+    this.#watchers.add(watcher);
+    watcher(prefix);
+    return () => void this.#watchers.delete(watcher);
+  }
+
+  #count(scope: string, prefix: string, viewer: Viewer): Counted {
+    const latest = this.#counted.get(scope);
+    if (latest?.version === this.#version) return latest;
+    const counts = this.#conflicts.counts(prefix, viewer);
+    const text = JSON.stringify([...counts].map(([name, count]) => `${count} ${name}`).sort());
+    const counted = { counts, tag: hash("sha256", text, "base64url").slice(0, DIGEST_LENGTH), version: this.#version };
+    for (const key of [scope, scope + counted.tag]) this.#counted.set(key, counted, key.length + counts.size);
+    return counted;
+  }
+}

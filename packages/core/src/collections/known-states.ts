@@ -1,0 +1,71 @@
+/**
+ * Tells which part of a large record a device has, so that only the rest travels.
+ *
+ * A device can always say so with a state vector and a delete set, but those grow with the record's past. The peer
+ * therefore remembers them for the digests that it has recently served. Forgetting one only costs a longer exchange.
+ */
+import { KNOWN_STATES_BYTES } from "@yarrow/client/wire";
+import type { Known } from "@yarrow/client/wire";
+import { MERGED_LIMITS, Ranges, contributionOf, decodeStateVector, encodeDeleteSet } from "@yarrow/replica";
+import { encodeDifference, encodeStateVector, scanUpdate } from "@yarrow/replica";
+import type { Contribution } from "@yarrow/replica";
+import { Recent } from "./recent.ts";
+
+/** A state's clocks, and the deletions that its delete set lists. */
+export type Extent = Pick<Contribution, "clocks" | "deletes">;
+
+/** The memory of a cache entry besides its text. */
+const ENTRY_BYTES = 256;
+/** All spaces share it, because a digest depends on the cluster. */
+const served = new Recent<NonNullable<Known["extent"]>>(KNOWN_STATES_BYTES);
+
+export function rememberServed(name: string, digest: string, { clocks, deletes }: Extent): void {
+  const extent = {
+    vector: toBase64(encodeStateVector(clocks)),
+    deletes: toBase64(Buffer.concat([Uint8Array.of(0), encodeDeleteSet(deletes)])),
+  };
+  served.set(`${digest} ${name}`, extent, ENTRY_BYTES + name.length + extent.vector.length + extent.deletes.length);
+}
+
+/** Undefined if the device's state is unknown here, or is described wrongly. */
+export function extentOfKnown(name: string, known: Known | undefined): Extent | undefined {
+  const extent = known && (served.get(`${known.digest} ${name}`) ?? known.extent);
+  if (extent === undefined) return undefined;
+  try {
+    const { deletes } = extentOf(fromBase64(extent.deletes));
+    return { clocks: decodeStateVector(fromBase64(extent.vector)), deletes };
+  } catch {
+    return undefined;
+  }
+}
+
+/** A served state also lacks the content that a merge has hidden, but no user has deleted that. */
+export function extentOf(state: Uint8Array): Extent {
+  return contributionOf({ ...scanUpdate(state, MERGED_LIMITS), implied: [] });
+}
+
+export function covers(whole: Extent, part: Extent): boolean {
+  return (
+    [...part.clocks].every(([client, clock]) => clock <= (whole.clocks.get(client) ?? 0)) &&
+    [...part.deletes].every(([client, ranges]) => whole.deletes.get(client)?.containsAll(ranges))
+  );
+}
+
+/** The structs of `state`, and those of `deletes`, that `known` lacks. */
+export function differenceFrom(known: Extent, state: Uint8Array, deletes: Extent["deletes"]): Uint8Array {
+  const added = new Map<number, Ranges>();
+  for (const [client, ranges] of deletes) {
+    const rest = ranges.minus(known.deletes.get(client) ?? Ranges.empty());
+    if (rest.length > 0) added.set(client, Ranges.from(rest));
+  }
+  return encodeDifference([state], encodeStateVector(known.clocks), encodeDeleteSet(added));
+}
+
+export function toBase64({ buffer, byteOffset, length }: Uint8Array): string {
+  return Buffer.from(buffer, byteOffset, length).toString("base64");
+}
+
+/** The replica keeps the bytes, so they must not be a view of Node's shared pool. */
+export function fromBase64(text: string): Uint8Array {
+  return new Uint8Array(Buffer.from(text, "base64"));
+}
