@@ -2,7 +2,7 @@
 import { useMemo, useSyncExternalStore } from "react";
 import type * as Y from "yjs";
 import type { Client, ClientDocument, DocumentState } from "./base/api.ts";
-import { ROOT, jsonOf } from "./collection/table.ts";
+import { ROOT, jsonOf } from "./collection/values.ts";
 import { collection } from "./collection.ts";
 import type { Collection, CollectionState } from "./collection.ts";
 

@@ -18,7 +18,7 @@ export interface Collection<Value = Record<string, unknown>> extends Subscribabl
 }
 
 export interface CollectionState<Value = Record<string, unknown>> {
-  /** Sorted by name, with the unsaved changes. A record is the same object until its value changes. */
+  /** Sorted by name, with the unsaved changes. A record is the same object until it changes. */
   readonly records: readonly CollectionRecord<Value>[];
   /** Whether all records have arrived from a peer, now or before a reload. */
   readonly loaded: boolean;
@@ -33,8 +33,10 @@ export interface CollectionState<Value = Record<string, unknown>> {
 
 export interface CollectionRecord<Value = Record<string, unknown>> {
   readonly name: string;
-  /** The JSON of the root `data`. Do not change it. */
+  /** The JSON of the root `data`. It is a copy, so changing it saves nothing. */
   readonly value: Value;
+  /** The number of open conflicts that the user may see, as a peer has last reported it. Absent if there are none. */
+  readonly conflicts?: number;
 }
 
 /** Objects merge field by field, `null` removes a field, and any other value replaces it (RFC 7396). */

@@ -6,9 +6,12 @@
  * 1. Content passes only between a record and a Y.Doc that have a writer in common, or of which one is new. Whether any
  *    others are the same document is left to the peer.
  * 2. A document's unsaved edits are captured before it is given other content, which could hide some of them.
+ * 3. A document is not given a merge that hides content, because it would send that content as deleted.
  */
 import * as Y from "yjs";
-import { ROOT, load, record, writersOf } from "./table.ts";
+import { absorb, covers, hidesContent, load, writersOf } from "./updates.ts";
+import { ROOT } from "./values.ts";
+import { isSameDocument } from "./table.ts";
 import type { Edit, RecordTable, View } from "./table.ts";
 import type { OpenDocument } from "../document/document.ts";
 
@@ -79,6 +82,7 @@ export class DocumentBridge {
   }
 
   #openAs(name: string): OpenDocument[] {
+    if (this.#table.hasEarlyPatches(name)) return [];
     return [...this.#documents.keys()].filter((one) => one.name === name && one.state.storage !== "loading");
   }
 
@@ -91,7 +95,7 @@ export class DocumentBridge {
       // While a peer answers, its word on the name is better than the collection's.
       const isCutOff = connection === "offline" || (connection === "connecting" && error);
       if (!isCutOff || storage === "loading" || !document.name.startsWith(this.#prefix)) return;
-      if (!this.#documents.has(document)) return;
+      if (!this.#documents.has(document) || this.#table.hasEarlyPatches(document.name)) return;
       if (!document.state.saved) this.#takeFrom(document);
       this.#giveTo(document);
     });
@@ -106,19 +110,25 @@ export class DocumentBridge {
     if (state.readOnly || isDeletedHere || (isKnownToPeers && !belongs)) return;
     const copy = load(view.state);
     const update = Y.encodeStateAsUpdate(doc, Y.encodeStateVector(copy));
-    if (record(copy, () => Y.applyUpdate(copy, update))) this.#capture(name, view, update, doc.clientID);
+    if (absorb(copy, update)) this.#capture(name, view, update, doc.clientID);
   }
 
   #giveTo(document: OpenDocument): void {
     const { name, doc, state: documentState, isKnownToPeers } = document;
-    const { state, incarnation } = this.#table.view(name);
+    const view = this.#table.view(name);
+    const { state } = view;
     if (!state || (isKnownToPeers && !sharesWriter(document, state))) return;
     // Such a document has had content from a peer, and sends its edits as they were written.
     if (isKnownToPeers && !documentState.saved) return;
-    const copy = load(Y.encodeStateAsUpdate(doc));
-    if (!record(copy, () => Y.applyUpdate(copy, state))) return;
+    const own = Y.encodeStateAsUpdate(doc);
+    if (covers(own, state)) return;
     const row = this.#table.rows.get(name);
-    document.adopt(state, row?.incarnation === incarnation ? row.state : undefined);
+    const fromPeers = row?.state && isSameDocument(row, view) ? row : undefined;
+    const isMerge = doc.store.clients.size > 0 || state !== row?.state || row.parts;
+    if (!isMerge || !hidesContent([own, state])) return document.adopt(state, fromPeers?.state);
+    // Invariant 3. A document without content starts from the latest state of a peer instead.
+    const latest = fromPeers?.parts?.at(-1) ?? fromPeers?.state;
+    if (!doc.store.clients.size) document.adopt(latest ?? state, latest);
   }
 }
 

@@ -1,44 +1,33 @@
 /**
- * A collection: connects its table, the peers, the offline store, the user's other tabs and the open documents to one
- * state.
+ * A collection: connects its table, the peers and the open documents to one state.
  *
  * Invariants
  *
- * 1. A write waits until the device has the records, or knows that it cannot get them. It would otherwise be concurrent
- *    with values that the user means to replace.
+ * 1. A write applies to the record that a peer has, unless the device cannot get it. It would otherwise be concurrent with
+ *    values that the user means to replace. Until the record arrives, a deletion waits, and a patch is an early patch.
  * 2. A Yjs client id is continued only on a state that has all its clocks, and only under one name.
- * 3. Any tab may send any edit, but only the tab that has made an edit stores or replaces it.
  */
 import * as Y from "yjs";
 import type { ClientError } from "../base/api.ts";
-import type { Collection, CollectionState } from "./api.ts";
-import { DocumentBridge } from "./documents.ts";
-import { RECORDS_MAX, STORE_LOAD_MS } from "../wire/collection-limits.ts";
-import { applyPatch } from "./patch.ts";
-import { targetOf } from "../wire/collection-protocol.ts";
-import { RecordStore } from "./store.ts";
-import type { StoredCollection } from "./store.ts";
-import { RecordSync } from "./sync.ts";
-import { EMPTY_UPDATE, ROOT, RecordTable, load, record, valueOf, writersOf } from "./table.ts";
-import type { Edit, Row } from "./table.ts";
-import type { ClientInternals } from "../document/internals.ts";
-import { newCopyId } from "../document/offline-copy.ts";
-import { openChannel } from "../storage/tabs.ts";
-import type { TabChannel } from "../storage/tabs.ts";
 import { addWriterSource, identifying } from "../base/record-writers.ts";
 import type { RecordWriters } from "../base/record-writers.ts";
 import { Store, clientError } from "../base/store.ts";
+import type { ClientInternals } from "../document/internals.ts";
+import { newCopyId } from "../document/offline-copy.ts";
 import { Token } from "../net/token.ts";
-
-/** A message to the user's other collections, in this tab and others. */
-interface TabMessage {
-  readonly added?: Edit;
-  /** The id of the edit that `added` includes. */
-  readonly replaced?: string | undefined;
-  /** The ids of edits that were saved or discarded. */
-  readonly removed?: readonly string[];
-  readonly rows?: readonly Row[];
-}
+import { FIRST_RECORDS_MS, RECORDS_MAX } from "../wire/collection-limits.ts";
+import type { Collection, CollectionState } from "./api.ts";
+import { DocumentBridge } from "./documents.ts";
+import { changeOf } from "./edits.ts";
+import type { Change } from "./edits.ts";
+import { LocalRecords } from "./local.ts";
+import type { Waiting } from "./local.ts";
+import { RecordPuller } from "./pull.ts";
+import { RecordPusher } from "./push.ts";
+import { Requests } from "./requests.ts";
+import { ShownRecords } from "./shown.ts";
+import type { Edit, RecordTable, Row } from "./table.ts";
+import { EMPTY_UPDATE, joinUpdates, load, writersOf } from "./updates.ts";
 
 /** This collection's last edit of a name. */
 interface OwnEdit {
@@ -51,27 +40,26 @@ interface OwnEdit {
 }
 
 const NAME_BYTES_MAX = 256;
-const page = globalThis as Partial<EventTarget>;
 
 export class LiveCollection extends Store<CollectionState<unknown>> implements Collection<unknown> {
   readonly #prefix: string;
-  readonly #table = new RecordTable();
-  readonly #sync: RecordSync;
-  readonly #store: RecordStore | undefined;
-  readonly #tabs: TabChannel<TabMessage> | undefined;
+  readonly #local: LocalRecords;
+  readonly #table: RecordTable;
+  readonly #shown: ShownRecords;
+  readonly #puller: RecordPuller;
+  readonly #pusher: RecordPusher;
   readonly #bridge: DocumentBridge;
   readonly #own = new Map<string, OwnEdit>();
   readonly #cleanups: (() => void)[] = [];
   readonly #configError: ClientError | undefined;
-  /** Until the offline store has answered: the messages of other tabs, which are newer than its content. */
-  #early: TabMessage[] | undefined;
   #storageError: ClientError | undefined;
   /** The calls that wait because of invariant 1. */
-  readonly #waiting: (() => void)[] = [];
+  readonly #waiting: (Waiting & { run(): void })[] = [];
   /** Set while those calls run, so that the state is published once, after them. */
   #isRunning = false;
-  #hasStore = false;
-  #isLoaded = false;
+  #hasStarted = false;
+  /** Whether patches no longer wait for the first records. */
+  #hasWaited = false;
   #isReleased = false;
   #hasEnded = false;
 
@@ -86,65 +74,61 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
       error: peers.error,
     });
     if (typeof prefix !== "string") throw clientError("config", `the prefix must be a string, got ${String(prefix)}`);
+    if (client.isClosed) throw clientError("closed", "the client is closed");
     this.#prefix = prefix;
     this.#configError = peers.error;
-    this.#bridge = new DocumentBridge(prefix, this.#table, (name, view, update, writer) => {
-      void this.#add({ ...view, name, base: view.state ?? EMPTY_UPDATE, update, client: writer });
+    const local = (this.#local = new LocalRecords(client, prefix, {
+      changed: (names, added) => this.#changed(names, added),
+      errorOf: (name) => this.#pusher.errorOf(name),
+      waiting: this.#waiting,
+      discard: this.discard,
+    }));
+    const table = (this.#table = local.table);
+    const token = new Token(client.token, { prefix });
+    this.#shown = new ShownRecords(table);
+    this.#pusher = new RecordPusher(new Requests(peers, token, prefix), local, () => table.editedNames());
+    this.#puller = new RecordPuller(new Requests(peers, token, prefix), local, this.#pusher);
+    this.#bridge = new DocumentBridge(prefix, table, (name, { state, ...view }, update, writer) => {
+      void this.#add({ ...view, name, base: state ?? EMPTY_UPDATE, update, client: writer });
     });
-    this.#cleanups.push(client.watch((document) => this.#bridge.add(document)));
-    this.#cleanups.push(addWriterSource(client, (name) => this.#writersOf(name)));
-    this.#sync = new RecordSync(prefix, peers, new Token(client.token, { prefix }), this.#table, {
-      received: (names, isComplete) => this.#received(names, isComplete),
-      saved: (edits, names) => void this.#remove(edits, names),
-      outdated: (edit) => this.#rewrite(edit),
-      changed: () => this.#publish(),
-    });
-    page.addEventListener?.("online", this.#sync.wake);
-    this.#cleanups.push(client.on("closed", () => this.#end()));
-    if (!namespace) {
-      this.#start();
-      return;
-    }
-    this.#early = [];
-    this.#tabs = openChannel(`${namespace}records`, (message: TabMessage) => this.#receiveFromTab(message));
-    // Storage that hangs must not keep the page offline.
-    const timer = setTimeout(() => this.#start(), STORE_LOAD_MS);
-    this.#cleanups.push(() => clearTimeout(timer));
-    this.#store = new RecordStore(namespace, prefix, this.#table, {
-      loaded: (stored) => this.#restore(stored),
-      changed: () => this.#start(),
-    });
+    this.#cleanups.push(
+      client.watch((document) => this.#bridge.add(document)),
+      addWriterSource(client, (name) => this.#writersOf(name)),
+      client.on("closed", () => this.#end()),
+    );
+    if (local.hasStarted) this.#changed();
   }
 
   readonly patch = async (name: string, patch: unknown): Promise<void> => {
     this.#checkName(name);
     if (typeof patch !== "object" || patch === null || Array.isArray(patch))
       throw clientError("invalid", `${name}: a patch must be an object`);
-    const fixed = this.#isReady ? patch : copyOf(patch);
-    await this.#write(name, () => this.#patch(name, fixed));
+    const fixed = this.#local.isComplete && !this.#waiting.length && !this.#isRunning ? patch : copyOf(patch);
+    await this.#write(name, "record", () => this.#patch(name, fixed));
   };
 
   readonly delete = async (name: string): Promise<void> => {
     this.#checkName(name);
-    await this.#write(name, () => {
-      const view = this.#table.view(name);
-      if (view.state) return this.#add({ ...view, name, base: view.state, update: undefined, client: undefined });
-      if (this.#isLoaded || view.incarnation) return undefined;
+    await this.#write(name, "deletion", () => {
+      const { state, ...view } = this.#table.view(name);
+      if (state) return this.#add({ ...view, name, base: state, update: undefined, client: undefined });
+      if (this.#local.isComplete || view.incarnation) return undefined;
       throw clientError("unavailable", `${name} cannot be deleted before it has been loaded`, this.state.error);
     });
   };
 
   readonly discard = async (name: string): Promise<void> => {
     this.#checkName(name);
-    const isStored = await this.#whenReady(() => {
-      this.#sync.refusals.delete(name);
-      return this.#remove(this.#table.editsOf(name), []);
+    const isStored = await this.#whenReady({ name }, () => {
+      // The page may have changed its copy of the value.
+      this.#table.changed.add(name);
+      return this.#local.remove(this.#table.editsOf(name));
     });
     if (!isStored) throw this.#notStored(`the changes to ${name} are still in the offline store`);
   };
 
   readonly saved = async (): Promise<void> => {
-    if (!this.state.saved) await this.#untilSaved(await this.#whenReady(() => this.#table.lastOrder));
+    if (!this.state.saved) await this.#untilSaved(await this.#whenReady({}, () => this.#table.lastOrder));
   };
 
   readonly close = (): void => {
@@ -152,8 +136,16 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
     this.#publish();
   };
 
-  get #isReady(): boolean {
-    return !this.#early && (this.#isLoaded || !!this.#configError || this.#sync.connection !== "connecting");
+  /** Whether the first sync may be about to bring this record. */
+  #isOnItsWay(name: string): boolean {
+    const table = this.#table;
+    if (table.editsOf(name).length) return table.hasEarlyPatches(name);
+    const isSyncing = !this.#local.isComplete && !this.#configError && this.#puller.connection === "connecting";
+    return isSyncing && !table.rows.has(name);
+  }
+
+  #isReady({ name, kind }: Waiting): boolean {
+    return !kind || !this.#isOnItsWay(name!) || (kind === "record" && (this.#hasWaited || this.#table.rows.size > 0));
   }
 
   #checkName(name: string): void {
@@ -164,29 +156,43 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
   }
 
   #writersOf(name: string): RecordWriters | undefined {
+    if (this.#table.hasEarlyPatches(name)) return undefined;
     const { state } = this.#table.view(name);
     const deleted = this.#table.editsOf(name).findLast(({ update }) => !update)?.base ?? EMPTY_UPDATE;
     return state && { own: identifying(writersOf(state)), replaced: identifying(writersOf(deleted)) };
   }
 
-  /** Runs the calls in order, and synchronously if it can. */
-  #whenReady<Result>(call: () => Result | Promise<Result>): Promise<Result> {
+  /** Runs the calls for each name in order, and synchronously if it can. */
+  #whenReady<Result>(waiting: Waiting, call: () => Result | Promise<Result>): Promise<Result> {
     return new Promise((resolve, reject) => {
-      this.#waiting.push(() => {
+      const run = (): void => {
         try {
           if (this.#hasEnded) throw closedError();
           resolve(call());
         } catch (error) {
           reject(error);
         }
-      });
+      };
+      this.#waiting.push({ ...waiting, run });
       this.#publish();
     });
   }
 
-  async #write(name: string, change: () => Promise<boolean> | undefined): Promise<void> {
+  #runWaiting(): void {
+    const blocked = new Set<string | undefined>();
+    let kept = 0;
+    // A call may append others.
+    for (const call of this.#waiting) {
+      const isInTurn = call.name === undefined ? !kept : !blocked.has(call.name);
+      if (this.#hasEnded || (isInTurn && this.#isReady(call))) call.run();
+      else blocked.add((this.#waiting[kept++] = call).name);
+    }
+    this.#waiting.length = kept;
+  }
+
+  async #write(name: string, kind: "record" | "deletion", change: () => Promise<boolean> | undefined): Promise<void> {
     if (this.#isReleased) throw closedError();
-    const isStored = await this.#whenReady(() => {
+    const isStored = await this.#whenReady({ name, kind }, () => {
       this.#bridge.beforeWrite(name);
       return change() ?? true;
     });
@@ -199,144 +205,71 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
     });
   }
 
-  /** `order` is given if the patch takes the place of other edits. */
-  #patch(name: string, patch: object, order?: number): Promise<boolean> | undefined {
+  #patch(name: string, patch: object): Promise<boolean> | undefined {
     const view = this.#table.view(name);
-    if (!view.state && !order && this.#table.records().length >= RECORDS_MAX)
+    if (!view.state && this.#shown.size >= RECORDS_MAX)
       throw clientError("too-large", `${name}: a collection can have at most ${RECORDS_MAX} records`);
     const doc = load(view.state);
     const own = this.#own.get(name);
     // Invariant 2.
     if (own?.clock && Y.getState(doc.store, own.client!) === own.clock) doc.clientID = own.client!;
-    const isKnown = this.#isLoaded || view.incarnation > 0;
-    const update = record(doc, () => {
-      try {
-        applyPatch(doc, patch, isKnown ? { name, incarnation: targetOf(view.incarnation) } : undefined);
-      } catch (cause) {
-        const isTooLarge = (cause as { code?: string }).code === "YARROW_UPDATE_TOO_LARGE";
-        throw clientError(isTooLarge ? "too-large" : "invalid", `${name}: ${(cause as Error).message}`, cause);
-      }
-      if (view.state || doc.store.clients.has(doc.clientID)) return;
-      // A record needs an item of its creator, even if it has no fields.
-      doc.getMap(ROOT).set("", null);
-      doc.getMap(ROOT).delete("");
-    });
-    if (!update) return this.#table.editsOf(name).length ? this.#store?.saveEdits([]) : undefined;
-    const { clientID: client } = doc;
-    const creator = view.state ? view.creator : client;
-    const edit = { name, incarnation: view.incarnation, base: view.state ?? EMPTY_UPDATE, update, client, creator };
-    return this.#add(edit, Y.getState(doc.store, client), order);
+    const change = changeOf(name, view, doc, [patch], this.#local.isComplete || view.incarnation > 0);
+    const earlyPatch = this.#isOnItsWay(name) ? JSON.stringify(patch) : undefined;
+    if (change.update !== EMPTY_UPDATE || earlyPatch)
+      return this.#add({ ...change, earlyPatch }, Y.getState(doc.store, doc.clientID));
+    return this.#table.editsOf(name).length ? this.#local.store?.saveEdits([]) : undefined;
   }
 
   /** Resolves to whether the edit is as durable as this client can make it. `clock` is given for a patch. */
-  #add(change: Omit<Edit, "id" | "order">, clock = 0, place?: number): Promise<boolean> {
-    const table = this.#table;
-    const { name, incarnation, base, update, client, creator } = change;
+  #add(change: Change, clock = 0): Promise<boolean> {
+    const [table, { sending, setback }] = [this.#table, this.#pusher];
+    const { name, base, update, client, earlyPatch } = change;
     const [own, row, last] = [this.#own.get(name), table.rows.get(name), table.editsOf(name).at(-1)];
     // Consecutive edits become one, so that each does not store another base. The base must still be all they need.
     const joins = last?.update && update && last.id === own?.id && last.client === client && own.row === row;
-    // An edit that is being sent stays as it is, or a steady stream of edits would never be confirmed.
-    const replaced = joins && !this.#sync.sending.has(last) ? last : undefined;
+    // While requests succeed, an edit that is being sent stays as it is, or a stream of edits would never be confirmed.
+    const replaced = joins && !earlyPatch && (setback || !sending.has(last)) ? last : undefined;
     const id = newCopyId();
-    const order = place ?? Math.max(Date.now(), table.lastOrder + 1);
     const added = replaced
-      ? { ...replaced, id, update: Y.mergeUpdates([replaced.update!, update!]) }
-      : { id, order, name, incarnation, base, update, client, creator };
-    if (replaced) table.removeEdit(replaced.id);
-    table.addEdit(added);
+      ? { ...replaced, id, update: joinUpdates(replaced.base, [replaced.update!, update!]) }
+      : { ...change, id, order: Math.max(Date.now(), table.lastOrder + 1), prefix: this.#prefix };
     this.#own.set(name, { id, client, clock, row });
-    this.#post({ added, replaced: replaced?.id });
-    const stored = this.#store?.saveEdits(replaced ? [replaced.id, id] : [id]);
+    const stored = this.#local.add(added, replaced);
     this.#bridge.afterWrite({ ...added, base, update });
-    this.#sync.push();
-    this.#publish();
-    return stored ?? Promise.resolve(true);
+    this.#changed();
+    return stored;
   }
 
-  /** Removes edits that are saved or discarded. `names` are those of the rows that have changed with them. */
-  #remove(edits: readonly Edit[], names: readonly string[]): Promise<boolean> {
-    const removed = edits.map(({ id }) => id);
-    for (const id of removed) this.#table.removeEdit(id);
-    const rows = [...new Set([...names, ...edits.map(({ name }) => name)])].flatMap(
-      (name) => this.#table.rows.get(name) ?? [],
-    );
-    this.#post({ removed, rows });
-    void this.#received(names, false);
-    return this.#store?.saveEdits(removed) ?? Promise.resolve(true);
-  }
-
-  /** Recreates a record that was created for an incarnation which has ended meanwhile. */
-  #rewrite({ id, order, name, incarnation }: Edit): void {
-    if (!this.#table.edits.has(id)) return;
-    const edits = this.#table.editsOf(name);
-    const outdated = edits.filter((edit) => targetOf(edit.incarnation) === targetOf(incarnation));
-    const { state } = this.#table.view(name, outdated);
-    // The removal must not be published alone, because the collection would look saved.
-    this.#waiting.push(() => {
-      void this.#remove(outdated, []);
-      if (state) void this.#patch(name, valueOf(state), order);
-    });
-    this.#publish();
-  }
-
-  async #received(names: readonly string[], isComplete: boolean): Promise<void> {
-    const stored = this.#store?.saveRows(names, isComplete);
-    this.#bridge.changed(names);
-    this.#publish();
-    await stored;
-    this.#isLoaded ||= isComplete;
-  }
-
-  #restore({ rows, edits, isComplete }: StoredCollection): void {
-    for (const row of rows) this.#table.accept(row);
-    for (const edit of edits) this.#table.addEdit(edit);
-    if (this.#isLoaded) void this.#store!.saveRows([], true);
-    this.#isLoaded ||= isComplete;
-    this.#hasStore = true;
-    this.#start();
-  }
-
-  #start(): void {
-    const early = this.#early ?? [];
-    this.#early = undefined;
-    for (const message of early) this.#receiveFromTab(message);
-    this.#bridge.start();
-    if (!this.#configError) this.#sync.start();
-    this.#sync.push();
-    this.#publish();
-  }
-
-  #post(message: TabMessage): void {
-    this.#tabs?.post(message);
-  }
-
-  #receiveFromTab(message: TabMessage): void {
-    if (this.#early) return void this.#early.push(message);
-    const table = this.#table;
-    const { added, replaced, removed = [], rows = [] } = message;
-    const isOwn = ({ name }: Row | Edit): boolean => name.startsWith(this.#prefix);
-    const names = rows.filter((row) => isOwn(row) && table.accept(row) !== "same").map(({ name }) => name);
-    // This tab may be storing such an edit just now, after the other one has removed it.
-    const known = removed.filter((id) => table.edits.has(id));
-    for (const id of known) table.removeEdit(id);
-    if (known.length) void this.#store!.saveEdits(known);
-    if (added && isOwn(added)) {
-      if (replaced) table.removeEdit(replaced);
-      table.addEdit(added);
+  #changed(names: readonly string[] = [], added?: Edit): void {
+    if (this.#hasEnded || !this.#local.hasStarted) return;
+    if (!this.#hasStarted) this.#start();
+    if (added) {
       // The next edit here may depend on this one, so it needs a base of its own.
       const own = this.#own.get(added.name);
       if (own) this.#own.set(added.name, { ...own, id: "" });
       this.#bridge.afterWrite(added);
-      this.#sync.push();
     }
-    void this.#received(names, false);
+    this.#bridge.changed(names);
+    if (!this.#configError) this.#pusher.push();
+    this.#publish();
+  }
+
+  #start(): void {
+    this.#hasStarted = true;
+    const timer = setTimeout(() => {
+      this.#hasWaited = true;
+      this.#publish();
+    }, FIRST_RECORDS_MS);
+    this.#cleanups.push(() => clearTimeout(timer));
+    this.#bridge.start();
+    if (!this.#configError) void this.#puller.run();
   }
 
   /** Waits for the edits up to `order`. With `name`, it waits only for that record, and only while connected. */
   #untilSaved(order: number, name?: string): Promise<void> {
     return new Promise((resolve, reject) => {
       const check = (): void => {
-        const { refusals, writeSetback } = this.#sync;
+        const { refusals, setback: writeSetback } = this.#pusher;
         const edits = name ? this.#table.editsOf(name) : [...this.#table.edits.values()];
         const open = edits.filter((edit) => edit.order <= order);
         const { connection, error } = this.state;
@@ -354,30 +287,30 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
   }
 
   #notStored(message: string): ClientError {
-    return clientError("storage", message, this.#store?.failure);
+    return clientError("storage", message, this.#local.store?.failure);
   }
 
   #publish(): void {
     if (this.#isRunning) return;
     this.#isRunning = true;
-    while (this.#waiting.length && (this.#isReady || this.#hasEnded)) this.#waiting.shift()!();
+    if (this.#hasStarted || this.#hasEnded) this.#runWaiting();
     this.#isRunning = false;
+    for (const outbox of this.#local.partners) outbox.owner.changed();
     if (this.#hasEnded) return;
-    const { connection, readError, writeSetback, refusals } = this.#sync;
-    const failure = this.#store?.failure;
+    const [{ connection, error: readError }, { setback: writeSetback, refusals }] = [this.#puller, this.#pusher];
+    const failure = this.#local.store?.failure;
     if (failure !== this.#storageError?.cause)
       this.#storageError = failure ? this.#notStored(`the offline store has failed: ${messageOf(failure)}`) : undefined;
-    for (const name of refusals.keys()) if (!this.#table.editsOf(name).length) refusals.delete(name);
     const hasEdits = this.#table.edits.size > 0;
     const [refusal] = refusals.values();
     const blocked = this.#configError ?? (connection === "refused" ? readError : undefined);
     const writeError = hasEdits ? writeSetback?.error : undefined;
     this.set({
-      records: this.#table.records(),
-      loaded: this.#isLoaded,
-      saved: !hasEdits && !this.#waiting.length && !this.#early,
+      records: this.#shown.records,
+      loaded: this.#local.isComplete,
+      saved: !hasEdits && !this.#waiting.length && this.#hasStarted,
       connection: blocked ? "refused" : connection,
-      storage: failure ? "failed" : this.#hasStore ? "ready" : this.state.storage,
+      storage: failure ? "failed" : this.#local.hasStore ? "ready" : this.state.storage,
       error: blocked ?? refusal ?? this.#storageError ?? readError ?? writeError,
     });
     this.emit("update");
@@ -386,7 +319,7 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
 
   /** Whether waiting may still save an edit. Those that are refused stay in the offline store. */
   #canSave(): boolean {
-    const { refusals, writeSetback } = this.#sync;
+    const { refusals, setback: writeSetback } = this.#pusher;
     const names = [...this.#table.editedNames()];
     if (names.length && this.#storageError) return true;
     if (this.#configError || writeSetback?.connection === "refused") return false;
@@ -397,11 +330,7 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
     if (this.#hasEnded) return;
     this.#hasEnded = true;
     for (const cleanup of this.#cleanups) cleanup();
-    page.removeEventListener?.("online", this.#sync.wake);
-    this.#sync.close();
-    this.#bridge.close();
-    this.#store?.close();
-    this.#tabs?.close();
+    for (const part of [this.#puller, this.#pusher, this.#bridge, this.#local]) part.close();
     this.#publish();
     this.set({ connection: "closed", error: closedError() });
     this.emit("update");

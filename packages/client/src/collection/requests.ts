@@ -1,4 +1,4 @@
-/** The requests of one direction of a collection. */
+/** The requests of one direction of a collection, and the delays between them. */
 import type { Peers } from "../net/peers.ts";
 import { Requester } from "../net/requester.ts";
 import type { RequestError } from "../net/requester.ts";
@@ -10,26 +10,80 @@ export type { RequestError, Setback } from "../net/requester.ts";
 const UNSUPPORTED = "this peer does not serve collections, which need release 0.4.0 or later with the HTTP API";
 
 export class Requests extends Requester {
+  readonly token: Token;
   readonly #prefix: string;
+  readonly #closed: AbortController;
+  readonly #sleepers = new Set<() => void>();
+  /** The index of a peer that runs 0.4.0. */
+  #oldPeer: number | undefined;
 
-  constructor(peers: Peers, token: Token, prefix: string, closed: AbortSignal) {
-    super(peers, token, SILENCE_MS, closed);
+  constructor(peers: Peers, token: Token, prefix: string, closed = new AbortController()) {
+    super(peers, token, SILENCE_MS, closed.signal);
+    this.token = token;
     this.#prefix = prefix;
+    this.#closed = closed;
+    globalThis.addEventListener?.("online", this.wake, { signal: closed.signal });
+  }
+
+  get isClosed(): boolean {
+    return this.#closed.signal.aborted;
+  }
+
+  /** Whether to use the protocol's extensions. A peer that names its cluster takes them. */
+  mayExtend({ cluster }: { readonly cluster: string | undefined }): boolean {
+    return !!cluster && this.#oldPeer !== this.peer;
+  }
+
+  /** Takes the error of a request with extensions. Returns whether to repeat it without them. */
+  fallsBack({ status }: RequestError): boolean {
+    if (status === 400) this.#oldPeer = this.peer;
+    return status === 400;
+  }
+
+  sleep(delayMs: number): Promise<void> {
+    return new Promise((resolve) => {
+      const wake = (): void => {
+        clearTimeout(timer);
+        this.#sleepers.delete(wake);
+        resolve();
+      };
+      const timer = setTimeout(wake, this.isClosed ? 0 : delayMs);
+      this.#sleepers.add(wake);
+    });
+  }
+
+  /** Skips the rest of any delay, because the network is back. */
+  readonly wake = (): void => this.#sleepers.forEach((wake) => wake());
+
+  close(): void {
+    this.#closed.abort();
+    this.wake();
   }
 
   /** Yields the JSON lines of the response. The peer may take `waitMs` to begin. Errors: a {@link RequestError}. */
-  async *post<Line>(route: string, query: object, content: object, waitMs: number): AsyncGenerator<Line> {
+  async *post<Line extends { readonly cluster?: string | undefined }>(
+    route: string,
+    query: object,
+    content: object,
+    waitMs: number,
+  ): AsyncGenerator<Line> {
     const body = JSON.stringify(content);
     try {
-      yield* this.lines<Line>(route, {
+      const lines = this.lines<Line>(route, {
         method: "POST",
         query: { ...query, prefix: this.#prefix },
         headers: { "content-type": "application/json" },
         body,
         waitMs: waitMs + body.length / UPLOAD_BYTES_PER_MS,
       });
+      for await (const line of lines) {
+        this.#oldPeer = line.cluster ? undefined : this.peer;
+        yield line;
+      }
     } catch (failure) {
       const error = failure as RequestError;
+      // The peer may come back with another release.
+      if (!error.reply) this.#oldPeer = undefined;
       if (error.status === 404 || error.status === 405) error.message = `${UNSUPPORTED}: ${error.message}`;
       throw error;
     }

@@ -16,12 +16,12 @@ import { inTurn, openDatabase, privateDatabase, resultOf, transact } from "../st
 export interface StoredCollection {
   readonly rows: readonly Row[];
   readonly edits: readonly Edit[];
-  /** Whether the rows are those of a finished sync. */
-  readonly isComplete: boolean;
+  /** The prefixes whose rows are those of a finished sync, sorted. */
+  readonly complete: readonly string[];
 }
 
 export interface StoreOwner {
-  /** Called whenever the database has been opened. */
+  /** Called whenever the database has been read. */
   loaded(stored: StoredCollection): void;
   /** `failure` has changed. */
   changed(): void;
@@ -34,7 +34,8 @@ const HIGHEST = "\uffff".repeat(257);
 
 export class RecordStore {
   readonly #name: string;
-  readonly #prefix: string;
+  /** Without one, it reads all edits, and only the rows of their names. */
+  readonly #prefix: string | undefined;
   readonly #table: RecordTable;
   readonly #owner: StoreOwner;
   #database: IDBDatabase | undefined;
@@ -51,7 +52,7 @@ export class RecordStore {
   #timer: ReturnType<typeof setTimeout> | undefined;
   #isClosed = false;
 
-  constructor(namespace: string, prefix: string, table: RecordTable, owner: StoreOwner) {
+  constructor(namespace: string, prefix: string | undefined, table: RecordTable, owner: StoreOwner) {
     this.#name = privateDatabase(namespace, "records");
     this.#prefix = prefix;
     this.#table = table;
@@ -79,6 +80,16 @@ export class RecordStore {
     this.#mustMarkComplete ||= isComplete;
     // After a failure, only the timer tries again, because each attempt writes all rows that are still missing.
     return (this.#lastRows = this.#lastRows.then(() => (this.#failures.has(ROWS) ? undefined : this.#writeRows())));
+  }
+
+  /** Reads the database again if it has edits that the table lacks. It never rejects. */
+  async refresh(): Promise<void> {
+    const database = this.#database;
+    if (!database) return;
+    await this.#attempt("reading", async () => {
+      const ids = await transact(database, [EDITS], "readonly", ({ edits }) => resultOf<string[]>(edits.getAllKeys()));
+      if (ids.some((id) => !this.#table.edits.has(id))) this.#load(await read(database, this.#prefix));
+    });
   }
 
   /** The changes so far are still written, because a database closes only after its transactions. */
@@ -109,10 +120,15 @@ export class RecordStore {
       for (const name of rows.keys()) this.#rows.add(name);
       for (const id of edits.keys()) this.#edits.set(id, 0);
       this.#database = database;
-      // An edit that has been removed in memory must not come back.
-      this.#owner.loaded({ ...stored, edits: stored.edits.filter(({ id }) => !this.#edits.has(id)) });
+      this.#load(stored);
     });
     await this.#writeAll();
+  }
+
+  #load(stored: StoredCollection): void {
+    // An edit that has been removed in memory must not come back.
+    if (!this.#isClosed)
+      this.#owner.loaded({ ...stored, edits: stored.edits.filter(({ id }) => !this.#edits.has(id)) });
   }
 
   async #writeAll(): Promise<void> {
@@ -124,7 +140,7 @@ export class RecordStore {
     if (!this.#database) return this.#lastEdits ?? false;
     const number = ++this.#editTransactions;
     const write = (transaction: IDBTransaction): void =>
-      copy(this.#edits.keys(), this.#table.edits, transaction.objectStore(EDITS));
+      copy(this.#edits.keys(), (id) => this.#table.edits.get(id), transaction.objectStore(EDITS));
     if (this.#edits.size && !(await this.#transact([EDITS], "strict", write))) return false;
     for (const [id, due] of this.#edits) if (due <= number) this.#edits.delete(id);
     return true;
@@ -136,12 +152,17 @@ export class RecordStore {
     this.#rows.clear();
     this.#mustMarkComplete = false;
     const isWritten = await this.#transact([ROWS, COMPLETE], "relaxed", (transaction) => {
-      copy(names, this.#table.rows, transaction.objectStore(ROWS));
+      copy(names, (name) => this.#storedRow(name), transaction.objectStore(ROWS));
       if (marks && !this.#isClosed) transaction.objectStore(COMPLETE).put(true, this.#prefix);
     });
     if (isWritten) return;
     for (const name of names) this.#rows.add(name);
     this.#mustMarkComplete ||= marks;
+  }
+
+  #storedRow(name: string): Row | undefined {
+    const [row, conflicts] = [this.#table.rows.get(name), this.#table.conflicts.get(name)];
+    return row && row.conflicts !== conflicts ? { ...row, conflicts } : row;
   }
 
   #transact(
@@ -180,25 +201,21 @@ export class RecordStore {
   }
 }
 
-async function read(database: IDBDatabase, prefix: string): Promise<StoredCollection> {
-  const [rows, edits, complete] = await transact(database, [ROWS, EDITS, COMPLETE], "readonly", (stores) =>
-    Promise.all([
-      resultOf<Row[]>(stores.rows.getAll(globalThis.IDBKeyRange?.bound(prefix, prefix + HIGHEST))),
-      resultOf<Edit[]>(stores.edits.getAll()),
-      resultOf<string[]>(stores.complete.getAllKeys()),
-    ]),
-  );
-  const isOwn = ({ name }: Row | Edit): boolean => name.startsWith(prefix);
-  return {
-    rows: rows.filter(isOwn),
-    edits: edits.filter(isOwn),
-    isComplete: complete.some((other) => prefix.startsWith(other)),
-  };
+function read(database: IDBDatabase, prefix: string | undefined): Promise<StoredCollection> {
+  const isOwn = (entry: Row | Edit | undefined): boolean => !!entry?.name.startsWith(prefix ?? "");
+  return transact(database, [ROWS, EDITS, COMPLETE], "readonly", async (stores) => {
+    const edits = (await resultOf<Edit[]>(stores.edits.getAll())).filter(isOwn);
+    const rows = await (prefix === undefined
+      ? Promise.all([...new Set(edits.map(({ name }) => name))].map((name) => resultOf<Row>(stores.rows.get(name))))
+      : resultOf<Row[]>(stores.rows.getAll(globalThis.IDBKeyRange?.bound(prefix, prefix + HIGHEST))));
+    return { rows: rows.filter(isOwn), edits, complete: await resultOf<string[]>(stores.complete.getAllKeys()) };
+  });
 }
 
-function copy(keys: Iterable<string>, from: ReadonlyMap<string, unknown>, to: IDBObjectStore): void {
+function copy(keys: Iterable<string>, get: (key: string) => object | undefined, to: IDBObjectStore): void {
   for (const key of keys) {
-    if (from.has(key)) to.put(from.get(key), key);
+    const value = get(key);
+    if (value) to.put(value, key);
     else to.delete(key);
   }
 }

@@ -5,7 +5,8 @@ import { expect, it } from "vitest";
 import * as Y from "yjs";
 import { rounds } from "../../../../scripts/test/rounds.ts";
 import { readRoot } from "../../../client/src/collection/reader.ts";
-import { load, valueOf } from "../../../client/src/collection/table.ts";
+import { load } from "../../../client/src/collection/updates.ts";
+import { valueOf } from "../../../client/src/collection/values.ts";
 
 const KEYS = ["a", "b", "größe", "7", ""];
 const PLAIN = ["ok", "", 'a longer "text"\n', "naïve 🙂", 1, -2.5, true, null, [1, ["x"]], { z: 1, y: { x: "é" } }];

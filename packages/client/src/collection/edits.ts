@@ -1,0 +1,65 @@
+/** Turns merge patches into edits. */
+import { digest } from "lib0/hash/sha256";
+import { encodeUtf8 } from "lib0/string";
+import type * as Y from "yjs";
+import { clientError } from "../base/store.ts";
+import { targetOf } from "../wire/collection-protocol.ts";
+import { applyPatch } from "./patch.ts";
+import type { Edit, RecordTable, View } from "./table.ts";
+import { EMPTY_UPDATE, load, record } from "./updates.ts";
+import { ROOT, valueOf } from "./values.ts";
+
+export type Change = Omit<Edit, "id" | "order">;
+
+/**
+ * Patches `doc`, which holds the view's state. The update is `EMPTY_UPDATE` if nothing has changed. `isKnown`: a peer has
+ * confirmed the view's incarnation. Errors: invalid, too-large.
+ */
+export function changeOf(name: string, view: View, doc: Y.Doc, patches: readonly object[], isKnown: boolean): Change {
+  const { incarnation, cluster, state } = view;
+  const update = record(doc, () => {
+    try {
+      for (const patch of patches)
+        applyPatch(doc, patch, isKnown ? { name, incarnation: targetOf(incarnation) } : undefined);
+    } catch (cause) {
+      const isTooLarge = (cause as { code?: string }).code === "YARROW_UPDATE_TOO_LARGE";
+      throw clientError(isTooLarge ? "too-large" : "invalid", `${name}: ${(cause as Error).message}`, cause);
+    }
+    if (state || doc.store.clients.has(doc.clientID)) return;
+    // A record needs an item of its creator, even if it has no fields. No other writer uses this key.
+    const key = `~${doc.clientID}`;
+    doc.getMap(ROOT).set(key, null);
+    doc.getMap(ROOT).delete(key);
+  });
+  const { clientID: client } = doc;
+  const creator = state ? view.creator : client;
+  return { name, incarnation, cluster, base: state ?? EMPTY_UPDATE, update: update ?? EMPTY_UPDATE, client, creator };
+}
+
+/**
+ * Creates a record again, because the incarnation for which `edits` created it has ended. The user has not seen a
+ * document that has the name now, so the new edit is concurrent with all of that.
+ */
+export function recreate(table: RecordTable, edits: readonly Edit[]): Edit | undefined {
+  const { name } = edits[0]!;
+  const [{ state }, { incarnation, cluster }] = [table.view(name, edits), table.view(name, [])];
+  const unseen = { incarnation: targetOf(incarnation) - 1, cluster, creator: undefined, state: undefined };
+  return state && remake(edits, unseen, [valueOf(state)]);
+}
+
+/** Applies early patches to their record, now that a peer has sent it or has none. Errors: invalid. */
+export function reapply(table: RecordTable, edits: readonly Edit[]): Edit | undefined {
+  const patches = edits.map(({ earlyPatch }) => JSON.parse(earlyPatch!) as object);
+  return remake(edits, table.view(edits[0]!.name, []), patches);
+}
+
+/** Several tabs may do this at once. The ids are a hash of the input, so that they all make the same edit. */
+function remake(edits: readonly Edit[], view: View, patches: readonly object[]): Edit | undefined {
+  const { name, order, prefix } = edits[0]!;
+  const input = [edits.map(({ id }) => id), view.incarnation, digest(view.state ?? EMPTY_UPDATE)].join();
+  const hash = new Uint32Array(digest(encodeUtf8(input)).buffer);
+  const doc = load(view.state);
+  doc.clientID = hash[0]!;
+  const change = changeOf(name, view, doc, patches, true);
+  return change.update === EMPTY_UPDATE ? undefined : { ...change, id: hash.join(""), order, prefix };
+}

@@ -1,0 +1,213 @@
+/**
+ * Keeps a table in step with the rest of the device: the offline store, the user's other tabs, and the outbox. A
+ * collection has the table for its prefix. The outbox has one with the edits of all prefixes, and only their rows.
+ *
+ * Invariants
+ *
+ * 1. Any tab may send any edit, but only the tab that has made an edit joins later ones to it.
+ * 2. An edit leaves the table only on word that it was saved, replaced or discarded, and does not return afterwards.
+ */
+import type { ClientError } from "../base/api.ts";
+import type { ClientInternals } from "../document/internals.ts";
+import { openChannel } from "../storage/tabs.ts";
+import type { TabChannel } from "../storage/tabs.ts";
+import { EARLY_PATCH_MS, STORE_LOAD_MS } from "../wire/collection-limits.ts";
+import { targetOf } from "../wire/collection-protocol.ts";
+import { reapply, recreate } from "./edits.ts";
+import { RecordStore } from "./store.ts";
+import type { StoredCollection } from "./store.ts";
+import { RecordTable } from "./table.ts";
+import type { Edit, Row } from "./table.ts";
+
+export interface LocalOwner {
+  /** Anything may have changed. `names` are those of changed rows, and `added` is an edit that the owner has not made. */
+  changed(names?: readonly string[], added?: Edit): void;
+  /** Why a peer refuses the edits of a name. */
+  errorOf(name: string): ClientError | undefined;
+  /** Of a collection: the calls that have not made their edits yet, and `Collection.discard`, which covers them too. */
+  readonly waiting?: readonly Waiting[];
+  discard?(name: string): Promise<void>;
+}
+
+export interface Waiting {
+  /** Undefined if the call follows all earlier ones. */
+  readonly name?: string;
+  /** Undefined if the call is no write. */
+  readonly kind?: "record" | "deletion";
+}
+
+/** A message to the user's other tables. Tabs of 0.4.0 send and receive it too. */
+interface Message {
+  readonly added?: Edit | undefined;
+  /** The id of the edit that `added` includes. */
+  readonly replaced?: string | undefined;
+  /** The ids of edits that were saved or discarded. */
+  readonly removed?: readonly string[];
+  readonly rows?: readonly Row[];
+}
+
+export class LocalRecords {
+  readonly table = new RecordTable();
+  /** Undefined for the outbox. */
+  readonly prefix: string | undefined;
+  readonly owner: LocalOwner;
+  readonly store: RecordStore | undefined;
+  /** Whether the offline store has been read. */
+  hasStore = false;
+  /** Whether the table has every record of the prefix. */
+  isComplete = false;
+  /** The prefixes of which the offline store has every record. */
+  completePrefixes: readonly string[] = [];
+  /** All tables of the client. */
+  readonly #all: Set<LocalRecords>;
+  readonly #tabs: TabChannel<Message> | undefined;
+  readonly #timer: ReturnType<typeof setTimeout> | undefined;
+  /** Until the offline store has answered: the messages of other tabs, which are newer than its content. */
+  #early: Message[] | undefined;
+
+  constructor(client: ClientInternals, prefix: string | undefined, owner: LocalOwner) {
+    this.prefix = prefix;
+    this.owner = owner;
+    this.#all = client.shared("records", () => new Set<LocalRecords>()).add(this);
+    for (const { table } of this.partners)
+      for (const edit of table.edits.values()) if (this.#isOwn(edit)) this.table.addEdit(edit);
+    const { offline: namespace } = client;
+    if (!namespace) return;
+    this.#early = [];
+    this.#tabs = openChannel(`${namespace}records`, (message: Message) => {
+      if (this.#early) this.#early.push(message);
+      else this.receive(message);
+    });
+    // Storage that hangs must not keep the page offline.
+    this.#timer = setTimeout(() => this.#start(), STORE_LOAD_MS);
+    this.store = new RecordStore(namespace, prefix, this.table, {
+      loaded: (stored) => this.#restore(stored),
+      changed: () => this.#start(),
+    });
+  }
+
+  /** Whether the offline store has answered, has failed, or has taken too long. */
+  get hasStarted(): boolean {
+    return !this.#early;
+  }
+
+  /** A client's collections and outboxes hear of each other's changes at once, and also without a channel. */
+  get partners(): LocalRecords[] {
+    return [...this.#all].filter((other) => other !== this && [this.prefix, other.prefix].includes(undefined));
+  }
+
+  /** Adds an edit of the owner. Resolves to whether it is as durable as this client can make it. */
+  add(added: Edit, replaced: Edit | undefined): Promise<boolean> {
+    if (replaced) this.table.removeEdit(replaced.id);
+    this.table.addEdit(added);
+    const stored = this.#saveEdits(replaced ? [replaced.id, added.id] : [added.id]);
+    this.#post({ added, replaced: replaced?.id });
+    return stored;
+  }
+
+  /** Removes edits that are saved or discarded, or that `added` stands for. The rows of `names` have changed with them. */
+  remove(edits: readonly Edit[], names: readonly string[] = [], added?: Edit): Promise<boolean> {
+    const { table } = this;
+    const removed = edits.map(({ id }) => id);
+    for (const id of removed) table.removeEdit(id);
+    if (added) table.addEdit(added);
+    const rows = [...new Set([...names, ...edits.map(({ name }) => name)])].flatMap(
+      (name) => table.rows.get(name) ?? [],
+    );
+    void this.store?.saveRows(names);
+    const stored = this.#saveEdits(added ? [...removed, added.id] : removed);
+    this.#post({ removed, rows, added });
+    this.owner.changed(names, added);
+    return stored;
+  }
+
+  /** Peers have changed these rows. Resolves once they are stored. `isComplete`: the table now has every record. */
+  async received(names: readonly string[], isComplete: boolean): Promise<void> {
+    const stored = this.store?.saveRows(names, isComplete);
+    for (const name of isComplete ? [...this.table.editedNames()] : names) this.applyEarlyPatches(name);
+    this.owner.changed(names);
+    await stored;
+    this.isComplete ||= isComplete;
+  }
+
+  /** See `recreate`. */
+  recreate({ id, name, incarnation }: Edit): void {
+    if (!this.table.edits.has(id)) return;
+    const outdated = this.table.editsOf(name).filter((edit) => targetOf(edit.incarnation) === targetOf(incarnation));
+    void this.remove(outdated, [], recreate(this.table, outdated));
+  }
+
+  /** A peer has sent the record of this name, or has none. */
+  applyEarlyPatches(name: string): void {
+    if (!this.table.hasEarlyPatches(name)) return;
+    const edits = this.table.editsOf(name);
+    let added: Edit | undefined;
+    try {
+      added = reapply(this.table, edits);
+    } catch {
+      // The patches do not fit the record, and their caller can no longer be told.
+      return this.keepEarlyPatches(name);
+    }
+    void this.remove(edits, [], added);
+  }
+
+  /** The record is not coming soon, so its early patches become ordinary offline edits. */
+  keepEarlyPatches(name: string): void {
+    if (!this.table.hasEarlyPatches(name)) return;
+    for (const edit of this.table.editsOf(name))
+      void this.add({ ...edit, id: `${edit.id}+`, earlyPatch: undefined }, edit);
+  }
+
+  receive({ added: given, replaced, removed = [], rows = [] }: Message): void {
+    const { table, store } = this;
+    const wanted = this.prefix === undefined ? [] : rows.filter((row) => this.#isOwn(row));
+    const names = wanted.filter((row) => table.accept(row) !== "same").map(({ name }) => name);
+    // This tab may be storing such an edit just now, after the other one has removed it.
+    const known = removed.filter((id) => table.edits.has(id));
+    for (const id of replaced ? [...removed, replaced] : removed) table.removeEdit(id);
+    if (known.length) void store?.saveEdits(known);
+    if (names.length) void store?.saveRows(names);
+    this.owner.changed(names, given && this.#isOwn(given) && table.addEdit(given) ? given : undefined);
+  }
+
+  close(): void {
+    clearTimeout(this.#timer);
+    this.#all.delete(this);
+    this.store?.close();
+    this.#tabs?.close();
+  }
+
+  #isOwn({ name }: Row | Edit): boolean {
+    return name.startsWith(this.prefix ?? "");
+  }
+
+  #saveEdits(ids: readonly string[]): Promise<boolean> {
+    return this.store?.saveEdits(ids) ?? Promise.resolve(true);
+  }
+
+  #restore({ rows, edits, complete }: StoredCollection): void {
+    const { table, prefix } = this;
+    for (const row of rows) table.restore(row);
+    const found = edits.filter((edit) => table.addEdit(edit));
+    for (const partner of this.partners) for (const added of found) partner.receive({ added });
+    for (const { name, order } of edits) if (order < Date.now() - EARLY_PATCH_MS) this.keepEarlyPatches(name);
+    if (this.isComplete) void this.store!.saveRows([], true);
+    this.isComplete ||= complete.some((other) => prefix?.startsWith(other));
+    this.completePrefixes = complete;
+    this.hasStore = true;
+    this.#start([...rows, ...edits].map(({ name }) => name));
+  }
+
+  #start(names?: readonly string[]): void {
+    clearTimeout(this.#timer);
+    for (const message of this.#early ?? []) this.receive(message);
+    this.#early = undefined;
+    this.owner.changed(names);
+  }
+
+  #post(message: Message): void {
+    // A tab of 0.4.0 would send an early patch as it is.
+    if (!message.added?.earlyPatch) this.#tabs?.post(message);
+    for (const partner of this.partners) partner.receive(message);
+  }
+}

@@ -1,0 +1,194 @@
+/**
+ * Sends the edits under one prefix. It fails over apart from the reads, so a device can read from a follower while its
+ * edits wait for a writer.
+ *
+ * Invariants
+ *
+ * 1. An edit counts as saved only when a peer has answered so.
+ * 2. The edits of a name are sent in order, and none is sent behind one that was refused.
+ */
+import type { ClientError } from "../base/api.ts";
+import { clientError } from "../base/store.ts";
+import { PUSH_WRITES_MAX, RECORD_BATCH_BYTES, REFUSED_RETRY_MS } from "../wire/collection-limits.ts";
+import { targetOf } from "../wire/collection-protocol.ts";
+import type { PushResponse, WriteResult } from "../wire/collection-protocol.ts";
+import { COPIES_TIMEOUT_MS } from "../wire/limits.ts";
+import type { LocalRecords } from "./local.ts";
+import { acceptRecords } from "./peer-rows.ts";
+import type { RequestError, Requests, Setback } from "./requests.ts";
+import type { Edit } from "./table.ts";
+import { editSteps, stateWrites } from "./writes.ts";
+import type { Form, Step } from "./writes.ts";
+
+export class RecordPusher {
+  readonly requests: Requests;
+  /** Why no edit can be sent now. */
+  setback: Setback | undefined;
+  /** The names whose first edit a peer has refused, starting with the one that was tried longest ago. */
+  readonly refusals = new Map<string, ClientError>();
+  /** The names that a peer could not take. They come last, so that they cannot hold up the others. */
+  readonly postponed = new Set<string>();
+  /** The edits that wait for a response, and the end of that wait. */
+  readonly sending = new Set<Edit>();
+  answered: Promise<unknown> | undefined;
+  /** The names of which the device has more than its peer. The peer that sent the rest may be lost. */
+  readonly ahead = new Set<string>();
+  readonly #local: LocalRecords;
+  readonly #names: () => Iterable<string>;
+  readonly #needBase = new Set<string>();
+  /** The refused name that is being tried again. */
+  #retried: string | undefined;
+  #retryTimer: ReturnType<typeof setInterval> | undefined;
+  #isPushing = false;
+
+  /** `names` gives the names whose edits it sends. */
+  constructor(requests: Requests, local: LocalRecords, names: () => Iterable<string>) {
+    this.requests = requests;
+    this.#local = local;
+    this.#names = names;
+  }
+
+  /** Sends the table's edits. Those of one turn of the event loop share a request. */
+  push(): void {
+    for (const names of [this.refusals, this.postponed])
+      for (const name of names.keys()) if (!this.#local.table.editsOf(name).length) names.delete(name);
+    if (this.#isPushing || this.requests.isClosed) return;
+    this.#retryTimer ??= setInterval(() => this.#retryRefused(), REFUSED_RETRY_MS);
+    this.#isPushing = true;
+    queueMicrotask(() => void this.#keepPushing());
+  }
+
+  errorOf(name: string): ClientError | undefined {
+    return this.refusals.get(name) ?? (this.setback?.connection === "refused" ? this.setback.error : undefined);
+  }
+
+  close(): void {
+    this.requests.close();
+    clearInterval(this.#retryTimer);
+  }
+
+  async #keepPushing(): Promise<void> {
+    const { requests } = this;
+    while (!requests.isClosed) {
+      const isExtended = requests.mayExtend(this.#local.table);
+      const batch = this.#nextBatch(isExtended);
+      if (!batch.length) break;
+      try {
+        await (this.answered = this.#push(batch));
+        requests.succeeded();
+        this.setback = undefined;
+      } catch (error) {
+        this.sending.clear();
+        if (isExtended && requests.fallsBack(error as RequestError)) continue;
+        const setback = requests.failed(error as ClientError);
+        // Content that the device only passes on is not worth an error. After a refusal, the next comparison finds it.
+        if (batch.some(({ edits }) => edits.length)) this.setback = setback;
+        else if (setback.connection !== "connecting" && (error as RequestError).reply) this.ahead.clear();
+        // A collection's reads may still bring the records, but the outbox has none.
+        if (setback.connection !== "connecting" && !requests.isClosed && this.#local.prefix === undefined)
+          for (const name of [...this.#names()]) this.#local.keepEarlyPatches(name);
+        this.#local.owner.changed();
+        await requests.sleep(setback.delayMs);
+      }
+      this.#local.owner.changed();
+    }
+    this.#isPushing = false;
+  }
+
+  #nextBatch(isExtended: boolean): Step[] {
+    const batch: Step[] = [];
+    let [count, characters] = [0, 0];
+    for (const step of this.#steps(isExtended)) {
+      count += step.writes.length;
+      for (const { base = "", update = "", known } of step.writes)
+        characters += base.length + update.length + JSON.stringify(known ?? 0).length;
+      // A large write travels alone, so that a proxy's limit on requests affects no other.
+      if (batch.length && (count > PUSH_WRITES_MAX || characters > RECORD_BATCH_BYTES)) {
+        // A peer can join the writes to a name only within one request.
+        return batch[0]!.name === step.name ? batch : batch.filter(({ name }) => name !== step.name);
+      }
+      batch.push(step);
+    }
+    return batch;
+  }
+
+  *#steps(isExtended: boolean): Generator<Step> {
+    const { table } = this.#local;
+    const formOf = (name: string): Form => (isExtended ? (this.#needBase.has(name) ? "long" : "short") : "plain");
+    const fresh = [...this.#names()].filter((name) => !this.postponed.has(name));
+    for (const name of [...fresh, ...this.postponed])
+      if (!this.refusals.has(name) || name === this.#retried) yield* editSteps(table, name, formOf(name));
+    for (const name of this.ahead) {
+      const row = table.rows.get(name);
+      if (row?.state) yield { name, edits: [], writes: stateWrites(row, formOf(name)) };
+      else this.ahead.delete(name);
+    }
+  }
+
+  async #push(batch: readonly Step[]): Promise<void> {
+    const local = this.#local;
+    const { table } = local;
+    for (const { edits } of batch) for (const edit of edits) this.sending.add(edit);
+    const asked = new Map(batch.map(({ name }) => [name, table.rows.get(name)]));
+    const response = await this.#send(batch);
+    const names = acceptRecords(table, response, asked);
+    const results = [...response.results];
+    const [saved, later]: [Edit[], (() => void)[]] = [[], []];
+    let delay: ClientError | undefined;
+    for (const { name, writes, edits, isProbe } of batch) {
+      const own = results.splice(0, writes.length);
+      const { outcome, message } = own.find((result) => result.outcome !== "saved") ?? own[0]!;
+      if (outcome === "skipped") continue;
+      if (outcome === "needs-base") this.#needBase.add(name);
+      if (!edits.length) this.ahead.delete(name);
+      if (!edits.length || outcome === "needs-base") continue;
+      this.postponed.delete(name);
+      this.#needBase.delete(name);
+      const wasRefused = this.refusals.delete(name);
+      if (name === this.#retried) this.#retried = undefined;
+      const hasEnded = (table.rows.get(name)?.incarnation ?? 0) > targetOf(edits[0]!.incarnation);
+      if (outcome === "saved") {
+        if (isProbe) later.push(() => local.applyEarlyPatches(name));
+        else saved.push(...edits);
+        if (wasRefused) this.refusals.clear();
+      } else if (outcome === "outdated" && hasEnded) later.push(() => local.recreate(edits[0]!));
+      else if (outcome === "later" || outcome === "outdated") {
+        this.postponed.add(name);
+        delay = clientError("unavailable", `${name}: ${message ?? outcome}`);
+      } else this.refusals.set(name, clientError(outcome, `${name}: ${message}`));
+      if (outcome !== "deleted" || !response.cluster) continue;
+      // Once the edit is discarded, the user must see the record that the peer has, even if that is an older one.
+      table.forget(name);
+      acceptRecords(table, { ...response, records: response.records.filter((one) => one.name === name) }, asked);
+      names.push(name);
+    }
+    this.sending.clear();
+    void local.remove(saved, names);
+    for (const call of later) call();
+    if (delay && !saved.length) throw delay;
+  }
+
+  async #send(batch: readonly Step[]): Promise<PushResponse> {
+    const writes = batch.flatMap((step) => step.writes);
+    try {
+      for await (const response of this.requests.post<PushResponse>("documents", {}, { writes }, COPIES_TIMEOUT_MS))
+        if (response.results?.length === writes.length) return response;
+    } catch (error) {
+      const { code, message } = error as ClientError;
+      if (code !== "too-large") throw error;
+      const results = writes.map((_, index): WriteResult => ({ outcome: index ? "skipped" : code, message }));
+      return { results, records: [] };
+    }
+    throw clientError("unavailable", "the peer's response was cut off");
+  }
+
+  /** One name at a time, because a peer counts each denial as a failed attempt to authenticate. */
+  #retryRefused(): void {
+    const [oldest] = this.refusals;
+    if (!oldest) return;
+    // The user may have been given the right since the token was issued.
+    if (oldest[1].code === "denied") this.requests.token.discard();
+    [this.#retried] = oldest;
+    this.push();
+  }
+}

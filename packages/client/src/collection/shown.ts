@@ -1,0 +1,87 @@
+/**
+ * The records that the application sees. They are copies which the collection never relies on, so a page that sorts the
+ * array or binds a form to a value changes nothing else. Freezing them would make such a page throw.
+ */
+import type { CollectionRecord } from "./api.ts";
+import type { RecordTable } from "./table.ts";
+
+type Shown = CollectionRecord<unknown>;
+
+interface Entry {
+  readonly name: string;
+  /** The value of which the record has a copy. */
+  source: object;
+  readonly record: Shown;
+}
+
+export class ShownRecords {
+  readonly #table: RecordTable;
+  /** Sorted by name. */
+  readonly #entries: Entry[] = [];
+  #records: readonly Shown[] | undefined;
+
+  constructor(table: RecordTable) {
+    this.#table = table;
+  }
+
+  get size(): number {
+    this.#update();
+    return this.#entries.length;
+  }
+
+  /** The array and each record keep their identity until they change. */
+  get records(): readonly Shown[] {
+    this.#update();
+    return (this.#records ??= this.#entries.map(({ record }) => record));
+  }
+
+  #update(): void {
+    const [table, entries] = [this.#table, this.#entries];
+    for (const name of table.changed) {
+      const [source, conflicts, position] = [table.jsonOf(name), table.conflicts.get(name), this.#positionOf(name)];
+      const before = entries[position]?.name === name ? entries[position] : undefined;
+      const wanted = { name, value: source, ...(conflicts && { conflicts }) };
+      if (source && before && isEqual(source, before.source) && isEqual(wanted, before.record)) before.source = source;
+      else if (source || before) {
+        entries.splice(position, before ? 1 : 0, ...(source ? [{ name, source, record: copyOf(wanted) }] : []));
+        this.#records = undefined;
+      }
+    }
+    table.changed.clear();
+  }
+
+  /** Binary search: the number of records whose names sort before `name`. */
+  #positionOf(name: string): number {
+    let low = 0;
+    for (let high = this.#entries.length; low < high;) {
+      const middle = (low + high) >> 1;
+      if (this.#entries[middle]!.name < name) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+}
+
+/** Unlike `structuredClone`, it shares the strings, which are most of a record's memory. */
+function copyOf<Value>(json: Value): Value {
+  if (!isObject(json)) return json;
+  if (Array.isArray(json)) return json.map(copyOf) as Value;
+  const copy: Record<string, unknown> = { ...json };
+  for (const key of Object.keys(copy)) if (isObject(copy[key])) copy[key] = copyOf(copy[key]);
+  return copy as Value;
+}
+
+/** The page may have put anything into `other`, even a cycle. */
+function isEqual(json: unknown, other: unknown): boolean {
+  if (json === other) return true;
+  if (!isObject(json) || !isObject(other) || Array.isArray(json) !== Array.isArray(other)) return false;
+  const keys = Object.keys(json);
+  return (
+    keys.length === Object.keys(other).length &&
+    keys.every((key) => Object.hasOwn(other, key) && isEqual(json[key], other[key]))
+  );
+}
+
+function isObject(value: unknown): value is Record<string, unknown> {
+  return typeof value === "object" && value !== null;
+}

@@ -1,0 +1,126 @@
+/** The records and deletions in the outbox. An open collection sends its own, and the rest are sent without one. */
+import type { ClientError } from "../base/api.ts";
+import { clientError } from "../base/store.ts";
+import type { OutboxItem, UnsentSource } from "../base/unsent.ts";
+import type { ClientInternals } from "../document/internals.ts";
+import { Token } from "../net/token.ts";
+import { OUTBOX_PREFIXES_MAX } from "../wire/collection-limits.ts";
+import { LocalRecords } from "./local.ts";
+import { RecordPusher } from "./push.ts";
+import { Requests } from "./requests.ts";
+
+export function unsentRecords(client: ClientInternals, changed: () => void): UnsentSource {
+  return new UnsentRecords(client, changed);
+}
+
+class UnsentRecords implements UnsentSource {
+  readonly #client: ClientInternals;
+  readonly #changed: () => void;
+  readonly #local: LocalRecords;
+  /** Both by prefix, for the names that no open collection has. */
+  readonly #names = new Map<string, string[]>();
+  readonly #pushers = new Map<string, RecordPusher>();
+  readonly #started: Promise<void>;
+  #start!: () => void;
+  #isDue = false;
+  #isClosed = false;
+
+  constructor(client: ClientInternals, changed: () => void) {
+    this.#client = client;
+    this.#changed = changed;
+    this.#started = new Promise((resolve) => (this.#start = resolve));
+    this.#local = new LocalRecords(client, undefined, {
+      changed: () => this.#schedule(),
+      errorOf: (name) => this.#errorOf(name),
+    });
+    queueMicrotask(() => this.#schedule());
+  }
+
+  /** Storage that hangs may hold anything, while storage that has failed holds nothing that can be sent. */
+  get isLoaded(): boolean {
+    const { store, hasStore } = this.#local;
+    return !store || hasStore || !!store.failure;
+  }
+
+  items(): OutboxItem[] {
+    const { table, partners } = this.#local;
+    const kinds = new Map<string, OutboxItem["kind"]>();
+    for (const name of table.editedNames()) kinds.set(name, table.editsOf(name).at(-1)!.update ? "record" : "deletion");
+    for (const { owner } of partners)
+      for (const { name, kind } of owner.waiting ?? []) if (kind) kinds.set(name!, kind);
+    return [...kinds].map(([name, kind]) => ({ kind, name, error: this.#errorOf(name) }));
+  }
+
+  async refresh(): Promise<void> {
+    await (this.#local.hasStarted ? this.#local.store?.refresh() : this.#started);
+  }
+
+  async discard({ name }: OutboxItem): Promise<void> {
+    const local = this.#local;
+    await this.refresh();
+    await this.#collectionOf(name)?.owner.discard?.(name);
+    if (await local.remove(local.table.editsOf(name))) return;
+    throw clientError("storage", `the changes to ${name} are still in the offline store`, local.store?.failure);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#start();
+    this.#local.close();
+    for (const pusher of this.#pushers.values()) pusher.close();
+  }
+
+  /** The first change of a turn is reported at once, so that nothing looks saved, and the others together. */
+  #schedule(): void {
+    if (this.#isDue || this.#isClosed) return;
+    this.#isDue = true;
+    this.#changed();
+    queueMicrotask(() => {
+      this.#isDue = false;
+      if (this.#isClosed) return;
+      if (this.#local.hasStarted) this.#start();
+      if (this.#local.hasStarted && !this.#client.peers.error) this.#send();
+      this.#changed();
+    });
+  }
+
+  #send(): void {
+    const [{ peers, token }, local] = [this.#client, this.#local];
+    local.table.changed.clear();
+    this.#names.clear();
+    for (const name of local.table.editedNames()) {
+      if (this.#collectionOf(name)) continue;
+      const prefix = this.#prefixOf(name);
+      if (!this.#names.get(prefix)?.push(name)) this.#names.set(prefix, [name]);
+    }
+    let busy = 0;
+    for (const [prefix, pusher] of this.#pushers) {
+      const names = this.#names.get(prefix);
+      if (!names) {
+        pusher.close();
+        this.#pushers.delete(prefix);
+      } else if (!pusher.setback && names.some((name) => !pusher.refusals.has(name))) busy++;
+    }
+    for (const prefix of this.#names.keys()) {
+      if (this.#pushers.has(prefix) || busy++ >= OUTBOX_PREFIXES_MAX) continue;
+      const requests = new Requests(peers, new Token(token, { prefix }), prefix);
+      this.#pushers.set(prefix, new RecordPusher(requests, local, () => this.#names.get(prefix) ?? []));
+    }
+    for (const pusher of this.#pushers.values()) pusher.push();
+  }
+
+  #collectionOf(name: string): LocalRecords | undefined {
+    return this.#local.partners.find(({ prefix }) => prefix !== undefined && name.startsWith(prefix));
+  }
+
+  /** A token is for a prefix, which 0.4.0 did not store with its edits. */
+  #prefixOf(name: string): string {
+    const { table, completePrefixes } = this.#local;
+    return table.editsOf(name).at(-1)?.prefix ?? completePrefixes.findLast((prefix) => name.startsWith(prefix)) ?? name;
+  }
+
+  #errorOf(name: string): ClientError | undefined {
+    const sender = this.#collectionOf(name)?.owner ?? this.#pushers.get(this.#prefixOf(name));
+    return this.#client.peers.error ?? sender?.errorOf(name);
+  }
+}
