@@ -155,6 +155,7 @@ function assemble(options: CheckedOptions, opened: Opened): RunningPeer {
     peerName: options.name,
     peers: addressesToDial(options, credentials.statements, store),
     discovery: options.discovery,
+    metered: options.metered,
     catchUp: options.catchUp && !options.apart ? createAddressResolver(options.linkProxy) : undefined,
     role: options.role ?? givenRole ?? "writer",
     credentials,

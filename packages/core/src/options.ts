@@ -53,6 +53,7 @@ export interface CheckedOptions {
   readonly metricsListen: HostPort | undefined;
   readonly peers: readonly string[];
   readonly discovery: boolean;
+  readonly metered: boolean;
   /** Undefined when none was given. */
   readonly role: Role | undefined;
   readonly advertise: readonly string[] | undefined;
@@ -113,6 +114,7 @@ const OPTIONS: { readonly [option in keyof Required<PeerOptions>]: true } = {
   peers: true,
   role: true,
   discovery: true,
+  metered: true,
   advertise: true,
   cluster: true,
   spaces: true,
@@ -155,6 +157,7 @@ const OPTIONS: { readonly [option in keyof Required<PeerOptions>]: true } = {
 /** The boolean options. */
 const FLAGS = [
   "discovery",
+  "metered",
   "apart",
   "catchUp",
   "keepDeleted",
@@ -202,6 +205,7 @@ export function checkOptions(options: PeerOptions): CheckedOptions {
     metricsListen: checkMetricsListen(options),
     peers: checkUrls("peers", options.peers ?? []),
     discovery: options.discovery ?? true,
+    metered: options.metered ?? false,
     role: checkRole(options.role),
     advertise: options.advertise === undefined ? undefined : checkUrls("advertise", options.advertise),
     cluster: options.cluster === undefined ? undefined : hashClusterName(checkText("cluster", options.cluster)),

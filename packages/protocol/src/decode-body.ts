@@ -26,6 +26,7 @@ import {
   VERIFY_PAGE_MAX,
 } from "./limits.ts";
 import type { Beat, DocumentDifference, DocumentSummary, Message, NodeContent } from "./message.ts";
+import { decodeMetered } from "./metered-message.ts";
 import type { Reader } from "./reader.ts";
 import type { OrdinalRange } from "./tree-message.ts";
 
@@ -69,6 +70,8 @@ export const TYPE_CODES: { readonly [T in Message["type"]]: number } = {
   features: 37,
   statements: 38,
   name: 39,
+  "beat-ask": 40,
+  "interest-offer": 41,
 };
 
 const TYPES = new Map(Object.entries(TYPE_CODES).map(([type, code]) => [code, type as Message["type"]]));
@@ -82,6 +85,7 @@ export function decodeBody(code: number, reader: Reader): Message | undefined {
         decodeLive(type, reader) ??
         decodePresence(type, reader) ??
         decodeLag(type, reader) ??
+        decodeMetered(type, reader) ??
         decodeMembership(type, reader) ??
         decodeRepair(type, reader) ??
         decodeVerify(type, reader));

@@ -15,6 +15,8 @@ import type {
   NodesAsk,
   VerifyEntry,
 } from "./message.ts";
+import type { MeteredMessage } from "./metered-message.ts";
+import { encodeMetered } from "./metered-message.ts";
 import { fromHex } from "./reader.ts";
 import type { TreeMessage } from "./tree-message.ts";
 
@@ -73,6 +75,9 @@ export function encodeBody(encoder: Encoder, message: Message): void {
     case "presence":
     case "interest":
       return encodePresence(encoder, message);
+    case "beat-ask":
+    case "interest-offer":
+      return encodeMetered(encoder, message);
     case "neighbour":
     case "disconnect":
     case "forward-join":
@@ -134,6 +139,7 @@ type RepairMessage = Exclude<
       | "presence"
       | TreeMessage["type"]
       | "interest"
+      | MeteredMessage["type"]
       | MembershipMessage["type"];
   }
 >;

@@ -17,6 +17,7 @@ export {
   LINK_FRAME_BYTES,
   LINK_FRAME_BYTES_MAX,
   LINK_MESSAGE_BYTES_MAX,
+  METERED_HOPS_MAX,
   NAME_BYTES_MAX,
   NODES_PER_MESSAGE_MAX,
   NONCE_BYTES,
@@ -36,9 +37,12 @@ export {
 export {
   EXPRESS_ROUND,
   FEATURE_EXPRESS_REPAIR,
+  FEATURE_METERED,
+  FEATURE_METERING,
   FEATURE_PIECES_LAST,
   FINGERPRINT_VERSION,
   LINK_SUBPROTOCOL,
+  METERED_SINCE_VERSION,
   PROTOCOL_VERSION,
   PROTOCOL_VERSION_MIN,
 } from "./version.ts";
@@ -84,6 +88,7 @@ export type {
   VerifyPage,
 } from "./message.ts";
 export { FILLINGS } from "./message.ts";
+export type { BeatAsk, InterestOffer } from "./metered-message.ts";
 export type { Gone, Graft, Have, OrdinalRange, OriginRanges, Prune } from "./tree-message.ts";
 export type {
   Disconnect,

@@ -95,3 +95,6 @@ export const COPIES_MAX = 64;
 
 /** Length of a peer's name, in UTF-16 code units. Part of the wire format, which allows three bytes for each. */
 export const PEER_NAME_LENGTH_MAX = 64;
+
+/** Metered links in a row that awareness and the measurement of lag cross. Edits cross any number. */
+export const METERED_HOPS_MAX = 7;

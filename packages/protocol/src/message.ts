@@ -4,6 +4,7 @@
  */
 import type { ClusterId, DocumentKey, Incarnation, PeerId, ProcessId } from "./ids.ts";
 import type { MembershipMessage, LinkPriority } from "./membership-message.ts";
+import type { MeteredMessage } from "./metered-message.ts";
 import type { TreeMessage } from "./tree-message.ts";
 
 export type Message =
@@ -22,6 +23,7 @@ export type Message =
   | CoverAsk
   | Presence
   | Interest
+  | MeteredMessage
   | Digest
   | Recall
   | NodesAsk

@@ -4,7 +4,7 @@
  */
 
 /** The newest version that this release supports. */
-export const PROTOCOL_VERSION = 5;
+export const PROTOCOL_VERSION = 6;
 
 /** The oldest version that this release supports. */
 export const PROTOCOL_VERSION_MIN = 3;
@@ -23,6 +23,13 @@ export const FEATURE_PIECES_LAST = 8;
 
 /** The round number of anti-entropy messages that belong to no round. Rounds are numbered from 1. */
 export const EXPRESS_ROUND = 0;
+
+/** The feature bits of a peer that agrees to meter this link, and of one that asks for it. */
+export const FEATURE_METERING = 64;
+export const FEATURE_METERED = 128;
+
+/** The first version that knows of metered links. */
+export const METERED_SINCE_VERSION = 6;
 
 /** The WebSocket subprotocol that marks a connection as a link between peers. */
 export const LINK_SUBPROTOCOL = "yarrow.peer.1";

@@ -112,6 +112,15 @@ const FIELDS: { readonly [T in Message["type"]]: { readonly [field: string]: fc.
     behind,
     writers: list(fc.record({ peerId, behindMs: known, silentMs: uint })),
   },
+  "beat-ask": { hops: uint, maxLagMs: uint },
+  "interest-offer": {
+    hops: uint,
+    origin: origin.origin,
+    relays: flag,
+    everything: flag,
+    added: list(key),
+    removed: list(key),
+  },
   "lag-report": { lagMs: known, behind },
   recall: { sequence: uint },
   interest: {

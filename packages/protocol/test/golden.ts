@@ -37,6 +37,8 @@ export const GOLDEN: { readonly [T in Message["type"]]: string } = {
   proof:
     "16808182838485868788898a8b8c8d8e8f909192939495969798999a9b9c9d9e9fa0a1a2a3a4a5a6a7a8a9aaabacadaeafb0b1b2b3b4b5b6b7b8b9babbbcbdbebf",
   beat: "1888270100c801a84604ac0202a0a1a2a3a4a5a6a7a8a9aaabacadaeaf80010ca0a1a2a3a4a5a6a7a8a9aaabacadaeaf0000",
+  "beat-ask": "2810f403",
+  "interest-offer": "29020102030405060708010001111213141516171800",
   "lag-report": "192a00",
   recall: "1af0a204",
   interest: "24b0b1b2b3b4b5b6b7070600010123456789abcdef020123456789abcdef0123456789abcdef",

@@ -159,6 +159,16 @@ export const SAMPLES: { readonly [T in Message["type"]]: Extract<Message, { type
       { peerId: PEER, behindMs: undefined, silentMs: 0 },
     ],
   },
+  "beat-ask": { type: "beat-ask", hops: 16, maxLagMs: 500 },
+  "interest-offer": {
+    type: "interest-offer",
+    hops: 2,
+    origin: "0102030405060708" as ProcessId,
+    relays: true,
+    everything: false,
+    added: ["1112131415161718" as DocumentKey],
+    removed: [],
+  },
   "lag-report": { type: "lag-report", lagMs: 41, behind: undefined },
   interest: {
     type: "interest",

@@ -79,6 +79,11 @@ export interface ReplicaConfig {
    * detected later.
    */
   readonly linkSilentMs: number;
+  /**
+   * Interval of the one exchange on an idle metered link. Lower: more traffic. Higher: proxies and NAT routers close the
+   * connection as idle.
+   */
+  readonly meteredIdleMs: number;
   /** The longest wait for the other peer's handshake. Lower: peers on slow networks cannot link. */
   readonly helloTimeoutMs: number;
   /** Concurrent peer links. Further ones are rejected with YARROW_LINK_LIMIT. */
@@ -289,6 +294,7 @@ export const REPLICA_DEFAULTS: ReplicaConfig = {
 
   pingIntervalMs: 5_000,
   linkSilentMs: 15_000,
+  meteredIdleMs: 50_000,
   helloTimeoutMs: 60_000,
   linksMax: 64,
   redialMinMs: 250,
@@ -372,6 +378,7 @@ const AT_LEAST_ONE = [
   "probeMs",
   "refreshMs",
   "pingIntervalMs",
+  "meteredIdleMs",
   "roundTimeoutMs",
   "copiesQuestionsMax",
   "haveIntervalMs",

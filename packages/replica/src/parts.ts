@@ -65,6 +65,7 @@ export interface PartsOptions {
   readonly peerName?: string;
   readonly peers: readonly string[];
   readonly discovery: boolean;
+  readonly metered?: boolean | undefined;
   readonly catchUp?: Resolve | undefined;
   readonly credentials?: Credentials | undefined;
   readonly now: number;
@@ -116,6 +117,7 @@ export function assembleParts(options: PartsOptions) {
     role,
     askDigest,
     timed: (link) => lag.timed(link),
+    exchange: (link) => options.later((at) => sendPeriodic(link, { reconciler, lag }, at)),
     drained: (link, at) => publisher.drained(link, at),
     followed: (link) => {
       lag.followed(link);
@@ -125,7 +127,7 @@ export function assembleParts(options: PartsOptions) {
   const links: Links = linking.links;
   const { filling } = linking;
   const lag: Lag = new Lag({ config, links, peerId, role, suspect });
-  const freshReads = new FreshReads({ ...options, catalog, lagMs: (at) => lag.lagMs(at) });
+  const freshReads = new FreshReads({ ...options, catalog, lag });
   const spreading = assembleGossip(options, documents, links, { suspect, subscribers: () => subscribers });
   const subscribers: Subscribers = new Subscribers({
     ...options,
@@ -137,6 +139,7 @@ export function assembleParts(options: PartsOptions) {
   const replication = new Replication({ ...options, ...documents, ...spreading, role });
 
   const equal = (link: Link, at: number): void => {
+    link.meter?.rest();
     repairs.equal(link, at);
     merges.equal(link, at);
     spreading.express.equal(link);
@@ -167,6 +170,12 @@ export function assembleParts(options: PartsOptions) {
     repairs,
     quarantine,
   };
+}
+
+/** Sends what a metered link carries only with its periodic ping. */
+function sendPeriodic(link: Link, { reconciler, lag }: { reconciler: Reconciler; lag: Lag }, now: number): void {
+  reconciler.sendDigest(link, true);
+  if (link.beatsIn) lag.report(link, now);
 }
 
 /** All parts with timers, in the order in which a step wakes them. A part that is missing here is never woken. */
@@ -203,7 +212,9 @@ export function timedParts(parts: Parts): readonly Waking[] {
 function assembleLinks(
   options: PartsOptions,
   documents: ReturnType<typeof assembleDocuments>,
-  hooks: Pick<LinksOptions, "role" | "timed" | "drained" | "followed"> & { readonly askDigest: (link: Link) => void },
+  hooks: Pick<LinksOptions, "role" | "timed" | "exchange" | "drained" | "followed"> & {
+    readonly askDigest: (link: Link) => void;
+  },
 ) {
   const { now } = options;
   const directory = createDirectory(options);

@@ -58,6 +58,8 @@ export interface ReplicaOptions {
   readonly peers: readonly string[];
   /** Learn more addresses from other peers, and dial them. */
   readonly discovery: boolean;
+  /** Asks for links to other machines to be metered. */
+  readonly metered?: boolean | undefined;
   /** Turns on catch-up readiness, and resolves the host names in `peers` for it. */
   readonly catchUp?: ((url: string) => readonly string[]) | undefined;
   /** How this peer authenticates itself and other peers. If omitted, links are not authenticated. */
@@ -425,7 +427,7 @@ export class Replica {
     this.#parts.membership.linkOpened(link, now);
     this.#parts.highWater.linkOpened(link, this.#parts.links.open(), now);
     this.#parts.lag.hurry();
-    this.#parts.interest.linkOpened(link);
+    this.#parts.interest.linkOpened(link, now);
     this.#parts.express.linkOpened(link, now);
     this.#parts.filling.linkOpened(link, now);
     this.#later.push((then) => {

@@ -61,6 +61,7 @@ export interface ReplicaLinkStatus {
   readonly follower: LinkLagStatus["follower"];
   /** Bytes per second at which this peer may send to that one; undefined = no limit. */
   readonly limit: number | undefined;
+  readonly metered: boolean;
   /** True while live updates are dropped because the send queue is full. Anti-entropy repairs them later. */
   readonly congested: boolean;
   /** Set while most documents are being fetched over this link. */
@@ -198,6 +199,7 @@ function describeLinks({ links, lag, directory, membership, reconciler, now }: S
     ...lag.describeLink(link, link.peerId, now),
     ...(link.beatsIn ? {} : { lagMs: equalLagMs(link, now) }),
     limit: link.outgoing.rate,
+    metered: link.metered,
     congested: link.congested,
     catchUp: reconciler.catchUp(link.id, now),
     differing: reconciler.remaining(link.id),
@@ -227,6 +229,7 @@ function describeLinks({ links, lag, directory, membership, reconciler, now }: S
       rttMs: undefined,
       ...lag.describeLink(undefined, target.peerId, now),
       limit: links.rateLimits.of([target.url, target.peerId]),
+      metered: false,
       congested: false,
       catchUp: undefined,
       differing: 0,

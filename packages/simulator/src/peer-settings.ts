@@ -10,6 +10,7 @@ export interface PeerSettings {
   /** The addresses to dial. */
   readonly peers: readonly string[];
   readonly discovery: boolean;
+  readonly metered?: boolean;
   /** The initial role. */
   readonly role: Role;
   /** The replica acknowledgements that an edit waits for. */

@@ -173,6 +173,7 @@ export class SimulatedPeer {
       addresses: [this.settings.url],
       peers: this.settings.peers,
       discovery: this.settings.discovery,
+      metered: this.settings.metered,
       config: replicaConfig,
       copies: this.settings.copies ?? {},
       role: this.settings.role,

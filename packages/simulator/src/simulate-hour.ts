@@ -89,7 +89,12 @@ function runHour(
 ): { readonly followers: boolean; readonly hostile: boolean } {
   const drawRoles = new Generator(seed, 3);
   const roles = rolesOf(drawRoles, peers ?? draw.pick([3, 3, 3, 3, 4, 5]));
-  addPeers(cluster, roles, { draw, drawCopies: new Generator(seed, 2), drawRoles });
+  addPeers(cluster, roles, {
+    draw,
+    drawCopies: new Generator(seed, 2),
+    drawRoles,
+    drawMetered: new Generator(seed, 20),
+  });
   const changes = roles.includes("follower") ? new RoleChanges(cluster, drawRoles.fork(), lengthMs) : undefined;
   const spells = new Spells(new Generator(seed, 5), lengthMs);
   const workload = new Workload(cluster, spells, lengthMs);
@@ -161,20 +166,22 @@ function drawGossip(draw: Random): Partial<ReplicaConfig> {
 function addPeers(
   cluster: Cluster,
   roles: readonly Role[],
-  { draw, drawCopies, drawRoles }: { readonly draw: Random; readonly drawCopies: Random; readonly drawRoles: Random },
+  { draw, drawCopies, drawRoles, drawMetered }: Record<"draw" | "drawCopies" | "drawRoles" | "drawMetered", Random>,
 ): void {
   const count = roles.length;
   const url = (index: number): string => `ws://peer-${index}:1`;
   const drawn = draw.pick(["mesh", "mesh", "first", "line"]);
   const shape = roles.includes("follower") ? drawRoles.pick(["mesh", "first", "line", "line"]) : drawn;
   const unsynced = draw.between(0, Math.round(count * 1.3));
+  const meteredShare = drawMetered.pick([0, 0, 0, 0.4, 1]);
   for (const [index, role] of roles.entries()) {
     const mesh = Array.from({ length: count }, (_, other) => url(other)).filter((_, other) => other !== index);
     const peers = shape === "mesh" ? mesh : index === 0 ? [] : [url(shape === "first" ? 0 : index - 1)];
     const durability = index === unsynced ? "normal" : "full";
     const copies = drawPolicy(drawCopies);
     const discovery = shape !== "line";
-    cluster.addPeer({ peers, discovery, durability, role, ...(copies === undefined ? {} : { copies }) });
+    const metered = drawMetered.chance(meteredShare);
+    cluster.addPeer({ peers, discovery, metered, durability, role, ...(copies === undefined ? {} : { copies }) });
   }
 }
 

@@ -66,6 +66,7 @@ function addNetworkOptions(command: Command): void {
     )
     .option("--no-discovery", "link only with the listed peers, for a fixed topology")
     .addOption(new Option("--discovery <yes|no>").hideHelp())
+    .addOption(new Option("--metered [yes|no]", describe("metered")))
     .addOption(new Option("--apart", describe("apart")))
     .addOption(new Option("--catch-up [yes|no]", describe("catch-up")))
     .addOption(setting("key", "<file>"))

@@ -203,9 +203,9 @@ export function formatLinks({ links, paused, apart }: Pick<StatusReport, "links"
   return notice + table + formatTroubles(links) + formatCatchUps(links);
 }
 
-function formatLinkState({ state, congested }: StatusReport["links"][number]): string {
+function formatLinkState({ state, congested, metered }: StatusReport["links"][number]): string {
   if (state !== "open") return ink(state, "yellow");
-  return congested ? ink("open, congested", "yellow") : ink("open", "green");
+  return congested ? ink("open, congested", "yellow") : ink(metered ? "open, metered" : "open", "green");
 }
 
 function noticeOf(apart: boolean): string {

@@ -76,6 +76,9 @@ export const configSchema = z.object({
   discovery: flag
     .describe("Discover more peers through connected ones")
     .meta({ more: "With `--no-discovery`, the peer connects only to the listed addresses." }),
+  metered: flag
+    .describe("Save traffic on idle links to other machines, for a line that is paid by the byte")
+    .meta({ more: "One end of a link is enough. See [metered networks](../guides/slow-networks.md)." }),
   name: text
     .describe("Show this name beside the peer's id, here and on linked peers; the default is the host name")
     .meta({ more: "1 to 64 characters. It is only a label, and is told only to peers that have been admitted." }),

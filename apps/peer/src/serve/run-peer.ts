@@ -111,6 +111,7 @@ function optionsFor(config: ServeConfig, { log, problems }: Around, metrics: Pee
     owner: config.owner,
     catchUp: config["catch-up"],
     discovery: config.discovery,
+    metered: config.metered,
     durability: {
       synchronous: config.durability,
       copies: config.copies,

@@ -59,6 +59,11 @@ export interface PeerOptions<Doc = Y.Doc> {
   readonly role?: Role;
   /** Whether to discover more peers through connected ones and connect to them. Default true. */
   readonly discovery?: boolean;
+  /**
+   * Says that links to other machines cost money. While idle, they then carry one small exchange every 50 s. In return,
+   * an idle peer notices a dead link later, and an idle follower's lag reads up to a minute. Default false.
+   */
+  readonly metered?: boolean | undefined;
   /** URLs at which other peers can reach this one. Default: the listening address, unless it is a wildcard. */
   readonly advertise?: readonly string[];
   /** The cluster name, 1 to 64 characters. */

@@ -174,6 +174,8 @@ export interface LinkStatus {
   readonly receivedBytes: number;
   /** The bandwidth limit for sending to this peer, in bytes per second. Undefined if there is none. */
   readonly limit: number | undefined;
+  /** Whether the link saves traffic because one of its ends has the option `metered`. */
+  readonly metered: boolean;
   /**
    * Backpressure: live updates are being skipped because the send queue is full. They are repaired once it has drained.
    */

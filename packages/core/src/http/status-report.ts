@@ -47,6 +47,7 @@ export const linkReport: z.ZodType<LinkReport> = z.object({
   verifiedMs: unknownAmount,
   follower: behind.nullable(),
   limit: unknownAmount.describe("The bandwidth limit for sending, in bytes per second."),
+  metered: z.boolean().describe("Whether the link saves traffic because one of its ends is metered."),
   congested: z.boolean(),
   trouble: z.object({ code: z.string(), detail: z.string(), hint: z.string().nullable() }).nullable(),
   publicKey: z.string().nullable().describe("The other peer's authenticated public key."),

@@ -148,7 +148,7 @@ export class Gossip {
   ): { readonly links: number; readonly bytes: number } {
     const others = this.#links.open().filter((link) => link.id !== except);
     if (others.length === 0) return { links: 0, bytes: 0 };
-    const links = this.#choose(others, message);
+    const links = this.#choose(others, message, now);
     const inTree = message.type === "broadcast" && message.ordinal > 0;
     if (links.length === 0 && !inTree) return { links: 0, bytes: 0 };
     const encoded = encodeMessage(message);
@@ -157,7 +157,7 @@ export class Gossip {
     return { links: links.length, bytes: encoded.length * links.length };
   }
 
-  #choose(links: readonly Link[], message: Broadcast | CoverAsk | Presence): readonly Link[] {
+  #choose(links: readonly Link[], message: Broadcast | CoverAsk | Presence, now: number): readonly Link[] {
     const isEager = (link: Link): boolean => this.#trees.isEager(link, message.origin);
     switch (message.type) {
       case "broadcast":
@@ -165,12 +165,13 @@ export class Gossip {
       case "cover-ask":
         return links.filter((link) => message.sequence !== message.subject || isEager(link));
       case "presence":
-        return this.#interest.choose(links, message);
+        return this.#interest.choose(links, message, now);
     }
   }
 
   #push(link: Link, message: Broadcast | CoverAsk | Presence, encoded: Uint8Array, now: number): void {
     const traffic = trafficOf(message);
+    if (message.type !== "presence") link.meter?.pushed(now);
     if (!link.isFull(encoded.length, traffic))
       return message.type === "presence" ? link.pushPresence(encoded) : link.outgoing.push(encoded, traffic);
     if (message.type === "broadcast") {

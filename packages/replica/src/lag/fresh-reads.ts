@@ -10,6 +10,7 @@ import type { Entry } from "../catalog/entry.ts";
 import type { ReplicaConfig } from "../config.ts";
 import type { Effect } from "../effect.ts";
 import type { AwaitFresh, AwaitToken, RequestId } from "../event.ts";
+import type { Lag } from "./lag.ts";
 import { decodeToken } from "./token.ts";
 import type { Token } from "./token.ts";
 
@@ -23,7 +24,7 @@ export interface FreshReadsParts {
   readonly config: ReplicaConfig;
   readonly catalog: Catalog;
   readonly clusterId: () => ClusterId | undefined;
-  readonly lagMs: (now: number) => number | undefined;
+  readonly lag: Pick<Lag, "lagMs" | "metered">;
   readonly emit: (effect: Effect) => void;
 }
 
@@ -32,6 +33,8 @@ export class FreshReads {
   readonly #waits = new Map<RequestId, Wait>();
   readonly #byName = new Map<string, Set<RequestId>>();
   readonly #fresh = new Set<RequestId>();
+  /** When the waits for a low lag next ask for a beat, which a metered link does not send by itself. */
+  #askAt = 0;
 
   constructor(parts: FreshReadsParts) {
     this.#parts = parts;
@@ -66,6 +69,7 @@ export class FreshReads {
   startFresh({ request, maxLagMs, timeoutMs }: AwaitFresh, now: number): void {
     if (this.#isFresh(maxLagMs, now)) return this.#answer(request);
     if (this.#add(request, { deadline: now + timeoutMs, timeoutMs, until: { maxLagMs } })) this.#fresh.add(request);
+    this.#askAt = now;
   }
 
   cancel(request: RequestId): void {
@@ -84,11 +88,15 @@ export class FreshReads {
 
   /** Call after anything that may have reduced the lag. */
   wake(now: number): void {
+    const asks = now >= this.#askAt;
+    if (asks) this.#askAt = now + this.#parts.config.lagReportMs;
     for (const request of [...this.#fresh]) {
       const until = this.#waits.get(request)?.until;
-      if (until === undefined || !("maxLagMs" in until) || !this.#isFresh(until.maxLagMs, now)) continue;
-      this.#take(request);
-      this.#answer(request);
+      if (until === undefined || !("maxLagMs" in until)) continue;
+      if (this.#isFresh(until.maxLagMs, now)) {
+        this.#take(request);
+        this.#answer(request);
+      } else if (asks) this.#parts.lag.metered.ask(until.maxLagMs);
     }
     for (const [request, wait] of this.#waits) {
       if (now < wait.deadline) continue;
@@ -98,20 +106,20 @@ export class FreshReads {
   }
 
   nextDeadline(): number {
-    let next = Number.POSITIVE_INFINITY;
+    let next = this.#fresh.size > 0 ? this.#askAt : Number.POSITIVE_INFINITY;
     for (const { deadline } of this.#waits.values()) next = Math.min(next, deadline);
     return next;
   }
 
   #isFresh(maxLagMs: number, now: number): boolean {
-    const lagMs = this.#parts.lagMs(now);
+    const lagMs = this.#parts.lag.lagMs(now);
     return lagMs !== undefined && lagMs <= maxLagMs;
   }
 
   #describe({ until, timeoutMs }: Wait, now: number): string {
     if ("token" in until)
       return `the write to ${JSON.stringify(until.token.name)} did not reach this peer within ${timeoutMs} ms`;
-    const lagMs = this.#parts.lagMs(now);
+    const lagMs = this.#parts.lag.lagMs(now);
     const lag = lagMs === undefined ? "this peer's replication lag is unknown" : `this peer is ${lagMs} ms behind`;
     return `${lag} after ${timeoutMs} ms; the requested maximum is ${until.maxLagMs} ms`;
   }

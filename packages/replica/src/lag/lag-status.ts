@@ -1,6 +1,7 @@
 /** Replication lag as shown in the status: for this replica, for each link, and for its followers. */
 import type { PeerId } from "@yarrow/protocol";
-import type { LinkLag } from "./link-lag.ts";
+import type { ReplicaConfig } from "../config.ts";
+import type { Link } from "../links/link.ts";
 
 export interface LagStatus {
   /**
@@ -25,14 +26,16 @@ export interface LinkLagStatus {
 }
 
 /** The latest lag report of the follower at the other end of a link. */
-export function describeReport(lag: LinkLag, now: number, reportMs: number): LinkLagStatus["follower"] {
+export function describeReport({ lag, metered }: Link, now: number, config: ReplicaConfig): LinkLagStatus["follower"] {
   const said = lag.report;
   if (said === undefined) return undefined;
   const { lagMs, behind } = said.report;
   // Assume no change between reports. If a report is overdue, add the delay to the lag.
-  const overdueMs = Math.max(0, now - said.at - reportMs);
+  const overdueMs = Math.max(0, now - said.at - (metered ? config.meteredIdleMs : config.lagReportMs));
+  // Between the beats of a metered link, the follower's own figure grows.
+  const leastMs = metered ? Math.ceil(now - said.at) : 0;
   return {
-    lagMs: lagMs === undefined ? undefined : lagMs + overdueMs,
+    lagMs: lagMs === undefined ? undefined : Math.max(leastMs, lagMs + overdueMs),
     updatesBehind: behind?.updates,
     bytesBehind: behind?.bytes,
   };

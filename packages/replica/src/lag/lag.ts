@@ -11,6 +11,8 @@
  *    link (`link-lag.ts`), after everything sent before that beat is committed.
  * 2. A beat never touches the disk.
  * 3. A follower that receives no beats sends none, so its own followers see their lag grow.
+ * 4. The writers in a metered link's last beat count as heard while the link is open. Its follower sends beats as
+ *    often as a writer does, so that peers further down go on counting them.
  */
 import type { Beat, BeatWriter, LagReport, PeerId, Role } from "@yarrow/protocol";
 import { BEAT_WRITERS_MAX } from "@yarrow/protocol";
@@ -18,6 +20,7 @@ import type { ReplicaConfig } from "../config.ts";
 import type { LinkId } from "../event.ts";
 import type { Link } from "../links/link.ts";
 import type { Links } from "../links/links.ts";
+import { MeteredBeats } from "../metered/metered-beats.ts";
 import { describeReport, since } from "./lag-status.ts";
 import type { LagStatus, LinkLagStatus } from "./lag-status.ts";
 import type { LagMark } from "./link-lag.ts";
@@ -53,6 +56,7 @@ export interface LagParts {
 
 export class Lag {
   readonly #parts: LagParts;
+  readonly metered: MeteredBeats;
   /** Least recently heard first. */
   readonly #writers = new Map<PeerId, KnownWriter>();
   readonly #peers = new Map<PeerId, PeerLag>();
@@ -69,6 +73,7 @@ export class Lag {
 
   constructor(parts: LagParts) {
     this.#parts = parts;
+    this.metered = new MeteredBeats(parts.config);
   }
 
   /** Counts the changes committed on this peer. */
@@ -131,23 +136,33 @@ export class Lag {
   wake(now: number): void {
     const { links, role } = this.#parts;
     const intervalMs = this.#parts.config.beatIntervalMs;
-    const followers = links.open().filter((link) => link.beatsOut);
-    const originates = role() === "writer";
-    const passesOn = !originates && this.#heard && this.#isNews(intervalMs, now);
-    if (this.#heard) this.#reportToUpstreams(now);
+    const all = links.open().filter((link) => link.beatsOut);
+    const followers = all.filter((link) => !link.metered);
+    const upstreams = role() === "writer" ? [] : links.open().filter((link) => link.beatsIn);
+    if (all.length > followers.length) this.#beatMetered(all, now);
+    if (now >= this.metered.nextDeadline()) this.metered.sendAsk(upstreams, now);
+    const originates = role() === "writer" || upstreams.some((link) => link.metered);
+    const passesOn = role() !== "writer" && this.#heard && this.#isNews(intervalMs, now);
+    this.#reportToUpstreams(upstreams, now);
     if (followers.length === 0) {
       this.#heard = false;
       this.#beatDueAt = Number.POSITIVE_INFINITY;
     } else if (now >= this.#beatDueAt || passesOn) {
       this.#beat(followers, now);
       // A beat that was late does not make the next one late as well.
-      const next = Math.max(this.#beatDueAt, now - intervalMs / 2) + intervalMs;
+      const next = Math.max(Math.min(this.#beatDueAt, now), now - intervalMs / 2) + intervalMs;
       this.#beatDueAt = originates ? next : Number.POSITIVE_INFINITY;
     } else if (originates) this.#beatDueAt = Math.min(this.#beatDueAt, now + intervalMs);
   }
 
   nextDeadline(): number {
-    return this.#beatDueAt;
+    return Math.min(this.#beatDueAt, this.metered.nextDeadline());
+  }
+
+  /** Tells an upstream peer this follower's lag. */
+  report(link: Link, now: number): void {
+    link.lag.reportDueAt = now + this.#parts.config.lagReportMs;
+    link.send({ type: "lag-report", lagMs: this.lagMs(now), behind: this.#behind(now) });
   }
 
   /** An upper bound on this replica's lag. Undefined while unknown. */
@@ -179,7 +194,7 @@ export class Lag {
       updatesBehind: behind?.updates,
       bytesBehind: behind?.bytes,
       verifiedMs: since(peer?.verifiedAt, now),
-      follower: link === undefined ? undefined : describeReport(link.lag, now, this.#parts.config.lagReportMs),
+      follower: link === undefined ? undefined : describeReport(link, now, this.#parts.config),
     };
   }
 
@@ -204,7 +219,16 @@ export class Lag {
     this.#heard = false;
     this.#beatAt = now;
     this.#toldAsOf = this.#asOf(now);
+    this.#sendBeats(followers, this.#tellWriters(now), now);
+  }
+
+  #beatMetered(followers: readonly Link[], now: number): void {
     const writers = this.#tellWriters(now);
+    const metered = followers.filter((link) => link.metered && !link.socketCongested);
+    this.#sendBeats(this.metered.takeDue(metered, writers, this.lagMs(now), now), writers, now);
+  }
+
+  #sendBeats(followers: readonly Link[], writers: readonly BeatWriter[], now: number): void {
     const behind = this.#behind(now);
     for (const link of followers) {
       // The beat would only queue behind the backlog.
@@ -239,17 +263,13 @@ export class Lag {
     return told.sort((a, b) => rank(b) - rank(a)).slice(0, BEAT_WRITERS_MAX);
   }
 
-  #reportToUpstreams(now: number): void {
-    const { config, links } = this.#parts;
-    for (const link of links.open()) {
-      if (!link.beatsIn || now < link.lag.reportDueAt) continue;
-      link.lag.reportDueAt = now + config.lagReportMs;
-      const lagMs = this.lagMs(now);
-      link.send({
-        type: "lag-report",
-        lagMs,
-        behind: this.#behind(now),
-      });
+  #reportToUpstreams(upstreams: readonly Link[], now: number): void {
+    const isKnown = upstreams.some((link) => link.metered) && this.lagMs(now) !== undefined;
+    for (const link of upstreams) {
+      const isDue = link.metered
+        ? this.metered.takeReportDue(link, isKnown && link.lag.whole)
+        : this.#heard && now >= link.lag.reportDueAt;
+      if (isDue) this.report(link, now);
     }
   }
 
@@ -272,9 +292,11 @@ export class Lag {
     const lately = new Set<PeerId>();
     for (const link of links.open()) {
       if (!link.beatsIn) continue;
-      for (const { peerId } of link.lag.heard()?.beat.writers ?? []) {
-        const writer = this.#writers.get(peerId);
-        if (writer !== undefined && now - writer.heardAt < config.linkSilentMs) lately.add(peerId);
+      for (const told of link.lag.heard()?.beat.writers ?? []) {
+        const writer = this.#writers.get(told.peerId);
+        if (writer === undefined) continue;
+        if (link.metered) writer.heardAt = Math.max(writer.heardAt, now - this.metered.heldSilenceMs(told));
+        if (now - writer.heardAt < config.linkSilentMs) lately.add(told.peerId);
       }
     }
     this.#hearing = lately.size > 0;
@@ -304,7 +326,9 @@ export class Lag {
   #behindOn(link: Link, now: number): Behind | undefined {
     const heard = link.beatsIn ? link.lag.heard() : undefined;
     if (heard === undefined || link.peerId === undefined) return undefined;
-    if (now - heard.saidAt > BEATS_MISSING_MAX * this.#parts.config.beatIntervalMs) return undefined;
+    const { beatIntervalMs, meteredIdleMs, pingIntervalMs } = this.#parts.config;
+    const overdueMs = link.metered ? meteredIdleMs + pingIntervalMs : BEATS_MISSING_MAX * beatIntervalMs;
+    if (now - heard.saidAt > overdueMs) return undefined;
     return this.#peers.get(link.peerId)?.behind;
   }
 

@@ -75,6 +75,11 @@ export class LinkLag {
     return { stopwatchMs: this.stopwatchMs(now), gap: this.#gap, heldMs };
   }
 
+  /** Whether a beat would announce a gap, or that nothing is held any more. */
+  hasNews(held: boolean): boolean {
+    return !this.#gapTold || (!held && this.#heldSince !== undefined);
+  }
+
   hear(beat: Beat, now: number): void {
     this.#last = beat;
     this.#lastAt = now;

@@ -9,6 +9,8 @@
 import type { Hello, PeerId, Proof, Statements } from "@yarrow/protocol";
 import { FINGERPRINT_VERSION, normalPeerAddress, PROTOCOL_VERSION, PROTOCOL_VERSION_MIN } from "@yarrow/protocol";
 import type { Fact } from "../effect.ts";
+import { withoutLoopback } from "../membership/loopback.ts";
+import { isMetered, Meter, meterFeatures } from "../metered/meter.ts";
 import { asks, judgeCarrier, judgeCredential, judgeExpectedKey, notProved, proofStatement } from "./credentials.ts";
 import { judgeHello, newerLinkStays } from "./handshake.ts";
 import type { Link } from "./link.ts";
@@ -117,8 +119,10 @@ export class Handshaker {
     link.state = { kind: "asking", hello, until: now + link.helloTimeoutMs };
   }
 
-  #open(link: Link, hello: Hello, now: number): void {
+  #open(link: Link, said: Hello, now: number): void {
     const { processId, clusterId, adoptCluster, directory, peerId, peerName, config, admits } = this.#options;
+    if (isMetered(link.sentHello!, said)) link.meter = new Meter(config, link, now);
+    const hello = link.isOnOtherMachine ? { ...said, addresses: withoutLoopback(said.addresses) } : said;
     // Check again: this peer may have joined a cluster while it was waiting for the proof.
     const verdict = judgeHello({ processId, clusterId: clusterId() }, hello);
     if (verdict.kind === "refuse") return this.#links.refuse(link, verdict.code, verdict.detail, now);
@@ -185,7 +189,7 @@ export class Handshaker {
       protocolMin: PROTOCOL_VERSION_MIN,
       protocolMax: PROTOCOL_VERSION,
       fingerprintVersion: FINGERPRINT_VERSION,
-      features: features(),
+      features: features() | meterFeatures(this.#options.metered === true, link.local),
       clusterId: clusterId(),
       peerId,
       processId,

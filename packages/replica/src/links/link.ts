@@ -3,6 +3,7 @@ import type { Hello, Message, Pong, PeerId, ProcessId, Role, LinkPriority } from
 import { encodeMessage } from "@yarrow/protocol";
 import type { LinkId } from "../event.ts";
 import { LinkLag } from "../lag/link-lag.ts";
+import type { Meter } from "../metered/meter.ts";
 import { Incoming } from "./incoming.ts";
 import type { Traffic } from "./outgoing.ts";
 import { Outgoing } from "./outgoing.ts";
@@ -36,6 +37,7 @@ const URGENT: ReadonlySet<Message["type"]> = new Set([
   "fragment-taken",
   "acknowledge",
   "beat",
+  "beat-ask",
   "lag-report",
 ] as const);
 
@@ -98,10 +100,12 @@ export class Link {
   readonly outgoing = new Outgoing();
   readonly incoming = new Incoming();
   readonly lag: LinkLag;
+  /** Set when the link opens, if its traffic costs money. */
+  meter: Meter | undefined;
   /** The number of steps that have ended with the link open. */
   stepsOpen = 0;
   heardAt: number;
-  pingDueAt: number;
+  #pingDueAt = Number.POSITIVE_INFINITY;
   /** When a fragment was last received or acknowledged. */
   pieceAt = Number.NEGATIVE_INFINITY;
   /** When data from or for this link was last stored, or kept for the next link. */
@@ -136,7 +140,6 @@ export class Link {
     this.lag = new LinkLag(now);
     this.state = { kind: "handshaker", until: now + helloTimeoutMs };
     this.heardAt = now;
-    this.pingDueAt = Number.POSITIVE_INFINITY;
   }
 
   /** Whether the socket's send buffer is over its budget. */
@@ -167,6 +170,28 @@ export class Link {
   /** The id and addresses by which an operator may refer to the other peer. */
   get names(): string[] {
     return [this.peerId, this.dialled, ...(this.hello?.addresses ?? [])].filter((name) => name !== undefined);
+  }
+
+  get pingDueAt(): number {
+    return this.meter?.pingDueAt ?? this.#pingDueAt;
+  }
+
+  set pingDueAt(at: number) {
+    this.#pingDueAt = at;
+  }
+
+  /** Since when this peer has waited in vain for a byte. Infinite while a metered link is idle. */
+  get silentSince(): number {
+    return Math.max(this.heardAt, this.meter?.busySince ?? 0);
+  }
+
+  get metered(): boolean {
+    return this.meter !== undefined;
+  }
+
+  /** Whether the other peer's loopback addresses are useless here. A tunnel hides that, unless the link is metered. */
+  get isOnOtherMachine(): boolean {
+    return this.remote || this.metered;
   }
 
   get weDialled(): boolean {
@@ -267,8 +292,9 @@ export class Link {
     if (this.socketCongested) this.#answeredBytes += bytes;
   }
 
-  /** Sends an extra ping, unless one is unanswered or was sent a moment ago. */
+  /** Sends an extra ping, unless one is unanswered or was sent a moment ago, or the link is metered. */
   probe(now: number): void {
+    if (this.metered) return;
     if (this.#pongAwaitedSince === undefined && now >= this.#pingSentAt + PROBE_INTERVAL_MS_MIN) this.sendPing(now);
   }
 

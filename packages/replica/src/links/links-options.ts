@@ -14,6 +14,7 @@ export interface LinksOptions {
   readonly addresses: readonly string[];
   readonly release?: string;
   readonly peerName?: string;
+  readonly metered?: boolean | undefined;
   readonly role: () => Role;
   readonly clusterId: () => ClusterId | undefined;
   /** Returns the store's last arrival sequence number. */
@@ -48,6 +49,8 @@ export interface LinksOptions {
   readonly followed: (link: Link) => void;
   /** Called when a congested link has drained, so that dropped updates can be repaired. */
   readonly drained: (link: Link, now: number) => void;
+  /** Called when the periodic messages of a metered link are due, to leave with its ping. */
+  readonly exchange: (link: Link) => void;
   /** Called when a ping has been answered. */
   readonly timed: (link: Link) => void;
 }

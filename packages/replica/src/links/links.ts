@@ -251,7 +251,7 @@ export class Links {
     for (const link of this.#links.values()) {
       if ("until" in link.state) next = Math.min(next, link.state.until);
       if (link.state.kind !== "open") continue;
-      next = Math.min(next, link.pingDueAt, link.heardAt + config.linkSilentMs, link.outgoing.nextDeadline());
+      next = Math.min(next, link.pingDueAt, link.silentSince + config.linkSilentMs, link.outgoing.nextDeadline());
     }
     return next;
   }
@@ -302,6 +302,7 @@ export class Links {
       const first = link.state.kind === "handshaker" ? "hello" : "proof";
       return this.refuse(link, "YARROW_FRAME_INVALID", `${first} must come first`, now);
     }
+    link.meter?.heard(message, now);
     switch (message.type) {
       case "ping":
         return link.send({ type: "pong", sequence: message.sequence, stopwatchMs: link.lag.stopwatchMs(now) });
@@ -385,10 +386,11 @@ export class Links {
     }
     if (link.state.kind !== "open") return;
     if (link.outgoing.takeDrained()) this.#options.drained(link, now);
-    if (now >= link.heardAt + config.linkSilentMs) {
+    if (now >= link.silentSince + config.linkSilentMs) {
       this.refuse(link, "YARROW_LINK_SILENT", `nothing received for ${config.linkSilentMs} ms`, now);
     } else if (now >= link.pingDueAt) {
       link.sendPing(now);
+      if (link.meter?.pinged(now)) this.#options.exchange(link);
       link.pingDueAt = nextPeriod(now, link.pingWaitMs(config.pingIntervalMs));
     }
   }

@@ -47,6 +47,8 @@ export interface DiallerParts {
   readonly isLinked: (peerId: PeerId) => boolean;
   /** Whether no link is open. */
   readonly isAlone: () => boolean;
+  /** Whether dials cost money, so that a view that is large enough is neither topped up nor refreshed. */
+  readonly isSaving?: () => boolean;
 }
 
 export class Dialler {
@@ -164,7 +166,7 @@ export class Dialler {
     const cap = isAlone() ? most / ALONE_ROUNDS : most;
     this.#roundAt = now + this.#jittered(Math.min(cap, least * 2 ** this.#rounds));
     this.#rounds = Math.min(this.#rounds + 1, 10);
-    if (missing <= 0) return [];
+    if (missing <= 0 || (!few && this.#parts.isSaving?.())) return [];
     return this.#choose(now, mayDial, few && !isAlone() ? Math.min(missing, ROUND_DIALS_MAX) : 1);
   }
 
@@ -209,7 +211,7 @@ export class Dialler {
     }
     if (now >= this.#refreshAt) {
       this.#refreshAt = now + this.#jittered(config.refreshMs);
-      const due = this.#due(now, mayDial);
+      const due = this.#parts.isSaving?.() ? [] : this.#due(now, mayDial);
       const [swap] = this.#pick(
         due.filter((target) => target.configured || this.#isPassive(target, now)),
         1,

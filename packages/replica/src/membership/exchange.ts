@@ -8,6 +8,7 @@ import type { ReplicaConfig } from "../config.ts";
 import type { Link } from "../links/link.ts";
 import type { Links } from "../links/links.ts";
 import { nextPeriod } from "../links/periodic.ts";
+import { HeldMembers } from "../metered/held-members.ts";
 import type { Roster } from "./roster.ts";
 import type { Views } from "./views.ts";
 
@@ -42,11 +43,13 @@ export interface ExchangeParts {
 
 export class Exchange {
   readonly #parts: ExchangeParts;
+  readonly #held: HeldMembers;
   #tellAt: number;
   #shuffleAt: number;
 
   constructor(parts: ExchangeParts, now: number) {
     this.#parts = parts;
+    this.#held = new HeldMembers(parts.config);
     this.#tellAt = nextPeriod(now, parts.config.addressExchangeMs);
     this.#shuffleAt = now + parts.config.shuffleMs * (0.5 + parts.random());
   }
@@ -66,7 +69,9 @@ export class Exchange {
     this.#learn([{ ...hello, urls: [url], heardAt: this.#parts.roster.clock(now), reached: true, dialled: url }], now);
   }
 
-  linkEnded({ announced }: Link, now: number): void {
+  linkEnded(link: Link, now: number): void {
+    const { announced } = link;
+    this.#held.linkEnded(link);
     if (announced === undefined) return;
     this.#parts.roster.unlink(announced.peerId, now);
     this.#learn([{ ...announced, urls: [], heardAt: this.#parts.roster.clock(now), reached: false }], now);
@@ -80,6 +85,7 @@ export class Exchange {
   tell(link: Link, now: number, declined = false): void {
     const { roster, views, discovery } = this.#parts;
     if (!discovery) return;
+    if (link.metered && !declined) return this.#tellMetered([link], now);
     const { mesh } = views;
     // In a mesh, the list includes the receiver's own peer id, because another process may have the same id.
     const known = roster.shuffled(roster.tellable(mesh, now));
@@ -91,7 +97,7 @@ export class Exchange {
   }
 
   tellAll(now: number): void {
-    for (const link of this.#parts.links().open()) this.tell(link, now);
+    for (const link of this.#parts.links().open()) if (!link.metered) this.tell(link, now);
   }
 
   takeForwardJoin(link: Link, { peer, walk }: ForwardJoin, now: number): void {
@@ -127,6 +133,7 @@ export class Exchange {
   takeShuffleReply(link: Link, { path, peers }: ShuffleReply, now: number): void {
     if (!this.#parts.discovery) return;
     const back = path.at(-1);
+    if (back === undefined && link.metered) return this.#takeEntries(this.#held.take(link, peers), now, true);
     // A reply on a link that is not open yet comes from a peer that is about to decline, and has unconfirmed addresses.
     if (back === undefined) return this.#takeEntries(peers, now, link.state.kind === "open");
     const next = this.#parts
@@ -140,6 +147,12 @@ export class Exchange {
     const { config, views } = this.#parts;
     if (now >= this.#tellAt) {
       this.#tellAt = nextPeriod(now, config.addressExchangeMs);
+      for (const members of this.#held.lists()) this.#takeEntries(members, now, true);
+      const metered = this.#parts
+        .links()
+        .open()
+        .filter((link) => link.metered);
+      this.#tellMetered(metered, now);
       if (views.mesh) this.tellAll(now);
     }
     if (now >= this.#shuffleAt) {
@@ -150,6 +163,17 @@ export class Exchange {
 
   nextDeadline(): number {
     return Math.min(this.#tellAt, this.#shuffleAt);
+  }
+
+  #tellMetered(links: readonly Link[], now: number): void {
+    const { roster, views, discovery } = this.#parts;
+    if (links.length === 0 || !discovery) return;
+    const members = roster.shuffled(roster.tellable(views.mesh, now));
+    const all = new Map(members.map((member) => [member.peerId, roster.entry(member, now, views.mesh)]));
+    for (const link of links) {
+      const peers = this.#held.tell(link, all, now);
+      if (peers !== undefined) link.send({ type: "shuffle-reply", path: [], peers });
+    }
   }
 
   #shuffle(now: number): void {
@@ -176,7 +200,8 @@ export class Exchange {
     const member = roster.get(hello.peerId);
     if (member === undefined) return;
     const peer = roster.entry(member, now, true);
-    for (const other of views.links()) if (other !== link) other.send({ type: "forward-join", peer, walk: WALK });
+    for (const other of views.links())
+      if (other !== link && !other.metered) other.send({ type: "forward-join", peer, walk: WALK });
   }
 
   #takeEntries(peers: readonly MemberEntry[], now: number, reached: boolean): void {
@@ -201,10 +226,10 @@ export class Exchange {
     roster.trim(views.mesh, now);
   }
 
-  /** Picks a random neighbour that is not in `except`. */
+  /** Picks a random neighbour that is not in `except`. Random walks stay off metered links. */
   #choose(except: readonly (PeerId | undefined)[]): Link | undefined {
     const open = this.#parts.links().open();
-    const links = open.filter((link) => !except.includes(link.peerId));
+    const links = open.filter((link) => !link.metered && !except.includes(link.peerId));
     return links[Math.floor(this.#parts.random() * links.length)];
   }
 

@@ -2,18 +2,20 @@
  * Cluster membership: decides which peers this one links to. The rest of the replica treats `Links.open()` as its set
  * of neighbours. Start reading at `views.ts`.
  */
-import type { ClusterId, Hello, Message, PeerId, ProcessId, Role, LinkPriority } from "@yarrow/protocol";
+import type { ClusterId, Hello, MemberEntry, Message, PeerId, ProcessId, Role, LinkPriority } from "@yarrow/protocol";
 import { normalPeerAddress } from "@yarrow/protocol";
 import type { ReplicaConfig } from "../config.ts";
 import type { Effect } from "../effect.ts";
 import type { Link } from "../links/link.ts";
 import type { Links } from "../links/links.ts";
+import { MeteredDials } from "../metered/metered-dials.ts";
 import type { Store } from "../store.ts";
 import { AddressBook } from "./address-book.ts";
 import { Dialler } from "./dialler.ts";
 import type { Directory, MayDial } from "./directory.ts";
 import { isOut } from "./directory.ts";
 import { Exchange } from "./exchange.ts";
+import { withoutLoopback } from "./loopback.ts";
 import type { Member } from "./roster.ts";
 import { Roster } from "./roster.ts";
 import { Unreachable } from "./unreachable.ts";
@@ -35,6 +37,7 @@ export interface MembershipParts {
   readonly role: () => Role;
   readonly clusterId: () => ClusterId | undefined;
   readonly discovery: boolean;
+  readonly metered?: boolean | undefined;
   readonly isCatchingUp?: () => boolean;
   readonly addresses: readonly string[];
   readonly emit: (effect: Effect) => void;
@@ -62,6 +65,7 @@ export class Membership {
   readonly #exchange: Exchange;
   readonly #book: AddressBook;
   readonly #unreachable: Unreachable;
+  readonly #meteredDials: MeteredDials;
   #linked = new Set<PeerId>();
   #recountAt: number;
   #notedAt: number;
@@ -82,7 +86,12 @@ export class Membership {
     const views = this.#views;
     this.#book = new AddressBook(parts.store, roster);
     this.#unreachable = new Unreachable({ ...parts, roster, views });
-    this.#dialler = new Dialler({ ...parts, roster, views, isLinked, isAlone: () => this.#linked.size === 0 }, now);
+    this.#meteredDials = new MeteredDials(parts.metered === true);
+    const isSaving = (): boolean => this.#meteredDials.isSaving;
+    this.#dialler = new Dialler(
+      { ...parts, roster, views, isLinked, isSaving, isAlone: () => this.#linked.size === 0 },
+      now,
+    );
     const learned = (peerId: PeerId, fresh: readonly string[], at: number): void => this.#learned(peerId, fresh, at);
     this.#exchange = new Exchange({ ...parts, roster, views, learned, join: (url) => this.#dialler.join(url) }, now);
     // Count once before the first dial.
@@ -105,6 +114,7 @@ export class Membership {
     if (link.peerId !== undefined && this.#roster.get(link.peerId)?.urls.length === 0)
       this.#book.changed(link.peerId, this.#views.mesh, now);
     this.#dialler.linkOpened(now);
+    this.#meteredDials.linkOpened(link);
     this.#recount(now);
   }
 
@@ -113,6 +123,7 @@ export class Membership {
     this.#relink(now);
     this.#views.ended(now);
     this.#dialler.linkEnded(now);
+    this.#meteredDials.linkEnded(link, this.#linked.size > 0);
     this.#recount(now);
   }
 
@@ -190,7 +201,11 @@ export class Membership {
       admits: (link: Link, now: number): boolean => this.#admits(link, now),
       takeDials: (now: number, mayDial: MayDial): string[] => {
         if (now >= this.#recountAt) this.#recount(now);
-        return this.#dialler.take(now, mayDial);
+        // Catch-up must find every peer behind a name, whatever that costs.
+        const { isCatchingUp, directory } = this.#parts;
+        const urls = this.#dialler.take(now, isCatchingUp?.() ? mayDial : this.#meteredDials.restrict(mayDial, now));
+        for (const url of urls) this.#meteredDials.dialled(directory.get(url)!, now);
+        return urls;
       },
       dialDeadline: (): number => this.#dialler.nextDeadline(),
       answered: (url: string, hello: Hello, now: number): void => {
@@ -210,16 +225,18 @@ export class Membership {
     message: Extract<Message, { type: "disconnect" | "forward-join" | "shuffle" | "shuffle-reply" }>,
     now: number,
   ): void {
+    const usable = (member: MemberEntry): MemberEntry =>
+      link.isOnOtherMachine ? { ...member, urls: withoutLoopback(member.urls) } : member;
     switch (message.type) {
       case "disconnect":
         return this.#views.disconnect(link, message, now);
       case "forward-join":
-        return this.#exchange.takeForwardJoin(link, message, now);
+        return this.#exchange.takeForwardJoin(link, { ...message, peer: usable(message.peer) }, now);
       case "shuffle":
-        this.#exchange.takeShuffle(link, message, now);
+        this.#exchange.takeShuffle(link, { ...message, peers: message.peers.map(usable) }, now);
         return this.#recount(now);
       case "shuffle-reply":
-        this.#exchange.takeShuffleReply(link, message, now);
+        this.#exchange.takeShuffleReply(link, { ...message, peers: message.peers.map(usable) }, now);
         return this.#recount(now);
     }
   }

@@ -245,6 +245,8 @@ export class Filling {
   #isMet({ url, state, processId, looks }: Target, open: readonly Link[]): boolean {
     const { addresses } = this.#parts;
     if (addresses.includes(url) || open.some(({ hello }) => hello?.addresses.includes(url))) return true;
+    // The address of a metered link is not probed.
+    if (open.some((link) => link.metered && link.processId === processId)) return true;
     // The peer at this address does not advertise it, so the address may lead to other peers too.
     return looks >= LOOKS_ENOUGH && (state === "self" || open.some((link) => link.processId === processId));
   }

@@ -11,12 +11,13 @@
  * 1. When interest is unknown, awareness is sent. An overflow, a lost route or a changed route costs bandwidth, but
  *    never a cursor.
  * 2. A process that stops announcing itself is forgotten.
+ * 3. Announcements stay off metered links, which have routes of their own (`metered/metered-interest.ts`).
  *
  * Subscriptions per document and link would need state on every hop for every tab, and a rendezvous point per document
  * would be a special peer. The cost of this design: while a route is lost (up to 15 s in a sparse graph), the peer that
  * lost it sends awareness on all links.
  */
-import type { DocumentKey, Interest as InterestMessage, Presence, ProcessId } from "@yarrow/protocol";
+import type { DocumentKey, Interest as InterestMessage, InterestOffer, Presence, ProcessId } from "@yarrow/protocol";
 import { INTEREST_KEYS_MAX } from "@yarrow/protocol";
 import type { ReplicaConfig } from "../config.ts";
 import { documentKey } from "../document/keys.ts";
@@ -24,6 +25,8 @@ import type { Effect } from "../effect.ts";
 import type { LinkId } from "../event.ts";
 import type { Link } from "../links/link.ts";
 import type { Links } from "../links/links.ts";
+import { MeteredInterest } from "../metered/metered-interest.ts";
+import { processOf } from "../metered/stand-in.ts";
 import { InterestTable } from "./interest-table.ts";
 
 export interface InterestParts {
@@ -36,6 +39,7 @@ export interface InterestParts {
 export class Interest {
   readonly #parts: InterestParts;
   readonly #table: InterestTable;
+  readonly #metered: MeteredInterest;
   /** The documents that local sessions have open, by key. */
   readonly #own = new Map<DocumentKey, string>();
   #version = 0;
@@ -57,6 +61,15 @@ export class Interest {
   constructor(parts: InterestParts) {
     this.#parts = parts;
     this.#table = new InterestTable(parts.config);
+    this.#metered = new MeteredInterest({
+      ...parts,
+      table: this.#table,
+      own: () => ({ everything: this.#everything, keys: new Set(this.#own.keys()) }),
+      announce: (message, route, now) => {
+        if (this.#table.learn(message, route, now) === undefined) return this.#tellSoon();
+        for (const link of parts.links.open()) this.#send(link, message);
+      },
+    });
   }
 
   /** Records whether any local session has the document open. */
@@ -74,17 +87,20 @@ export class Interest {
    * Selects the links that lead to a process interested in the document. It visits each process once, regardless of the
    * number of links, because a thousand processes may share one document.
    */
-  choose(links: readonly Link[], { name, origin }: Presence): readonly Link[] {
-    if (this.#table.overflows) return links;
+  choose(links: readonly Link[], { name, origin }: Presence, now: number): readonly Link[] {
+    const key = documentKey(name);
     const direct = this.#direct();
     const ways = new Set<LinkId>();
-    for (const entry of this.#table.of(documentKey(name))) {
-      if (entry.origin === origin) continue;
+    this.#metered.addWays(ways, key, origin, now);
+    let floods = this.#table.overflows;
+    for (const entry of this.#table.of(key)) {
+      const process = processOf(entry);
+      if (process === origin || process === this.#parts.processId) continue;
       const route = direct.get(entry.origin) ?? entry.route;
-      if (route === undefined) return links;
-      ways.add(route);
+      if (route === undefined) floods = true;
+      else if (entry.origin === process || !this.#metered.reaches(process)) ways.add(route);
     }
-    return links.filter((link) => ways.has(link.id));
+    return links.filter((link) => ways.has(link.id) || (floods && !link.metered));
   }
 
   take(link: Link, message: InterestMessage, now: number): void {
@@ -94,18 +110,26 @@ export class Interest {
       if (link.processId !== known.origin || known.route !== undefined) return;
       // A known version, directly from its origin, restores the lost route.
       known.route = link.id;
+      this.#metered.changed(known.origin, now);
       return this.#want(known.keys);
     }
     const healed = known?.route === undefined;
     const entry = this.#table.learn(message, link.id, now);
     if (entry === undefined) return this.#tellSoon();
+    this.#metered.changed(processOf(entry), now);
     // A process that has become reachable again lacks our earlier states.
     this.#want(healed ? entry.keys : message.added);
     for (const other of this.#parts.links.open()) if (other !== link) this.#send(other, message);
   }
 
-  linkOpened(link: Link): void {
-    this.#tellAll(link);
+  takeOffer(link: Link, message: InterestOffer, now: number): void {
+    this.#metered.take(link, message, now);
+    this.#want(message.added);
+  }
+
+  linkOpened(link: Link, now: number): void {
+    this.#metered.linkOpened(link, now);
+    if (!link.metered) this.#tellAll(link);
     this.#tellSoon();
   }
 
@@ -113,6 +137,7 @@ export class Interest {
     this.#owed.delete(link.id);
     this.#told.delete(link.id);
     this.#table.linkEnded(link.id);
+    this.#metered.linkEnded(link, now);
     // Other peers' routes to us may have used this link.
     if (this.#saysAnything) this.#renewAt = Math.min(this.#renewAt, now + this.#parts.config.interestHealMs);
     this.#tellSoon();
@@ -128,6 +153,7 @@ export class Interest {
     }
     if (now >= this.#renewAt) this.#announce(true, now);
     else if (now >= this.#tellAt) this.#announce(this.#everything !== this.#toldAll || this.#toldAll, now);
+    this.#metered.wake(now);
     if (now < this.#wantedAt) return;
     this.#wantedAt = Number.POSITIVE_INFINITY;
     this.#toldWantedAt = now;
@@ -136,7 +162,13 @@ export class Interest {
   }
 
   nextDeadline(): number {
-    return Math.min(this.#tellAt, this.#renewAt, this.#wantedAt, this.#table.nextDeadline());
+    return Math.min(
+      this.#tellAt,
+      this.#renewAt,
+      this.#wantedAt,
+      this.#table.nextDeadline(),
+      this.#metered.nextDeadline(),
+    );
   }
 
   /** The number of processes with known interest, for tests and metrics. */
@@ -158,7 +190,8 @@ export class Interest {
   /** The direct link to each neighbour. It takes precedence over a learned route. */
   #direct(): Map<ProcessId, LinkId> {
     const direct = new Map<ProcessId, LinkId>();
-    for (const { processId, id } of this.#parts.links.open()) if (processId !== undefined) direct.set(processId, id);
+    for (const { processId, id, metered } of this.#parts.links.open())
+      if (processId !== undefined && !metered) direct.set(processId, id);
     return direct;
   }
 
@@ -183,6 +216,7 @@ export class Interest {
     const changed = this.#added.size > 0 || this.#removed.size > 0 || everything !== this.#toldAll;
     if (changed || (whole && this.#saysAnything)) {
       this.#version++;
+      this.#metered.changed(this.#parts.processId, now);
       this.#toldAt = now;
       // A full list replaces earlier versions, whereas a delta names the version that it applies to.
       const all = this.#whole();
@@ -234,6 +268,7 @@ export class Interest {
   }
 
   #send(link: Link, message: InterestMessage): void {
+    if (link.metered) return;
     if (!link.isFull()) return link.send(message);
     this.#owed.add(link.id);
   }

@@ -81,6 +81,8 @@ export class Inbox {
         return this.#later((then) => this.#aboutBroadcasts(link, message, then));
       case "interest":
         return interest.take(link, message, now);
+      case "interest-offer":
+        return interest.takeOffer(link, message, now);
       case "features":
         return filling.take(link, message, now);
       case "documents": {
@@ -176,6 +178,8 @@ export class Inbox {
     switch (message.type) {
       case "beat":
         return lag.takeBeat(link, message, now);
+      case "beat-ask":
+        return lag.metered.takeAsk(link, message);
       case "lag-report":
         return lag.takeReport(link, message, now);
       case "recall":

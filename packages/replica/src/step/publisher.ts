@@ -110,7 +110,7 @@ export class Publisher {
       for (const link of links.open()) reconciler.sendDigest(link, false);
     }
     if (now >= this.#digestAt) {
-      for (const link of links.open()) reconciler.sendDigest(link, true);
+      for (const link of links.open()) if (!link.metered) reconciler.sendDigest(link, true);
     }
     if (links.open().length === 0) this.#digestAt = Number.POSITIVE_INFINITY;
     else if (now >= this.#digestAt || this.#digestAt === Number.POSITIVE_INFINITY) {

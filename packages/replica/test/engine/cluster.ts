@@ -83,6 +83,9 @@ export class Cluster {
   stalls: (from: Peer, to: Peer) => boolean = () => false;
   readonly #stalled: { readonly to: Peer; readonly event: Event }[] = [];
 
+  /** What a peer knows of where the other end of a new link runs. */
+  locates: (peer: Peer, other: Peer) => { readonly local?: boolean; readonly remote?: boolean } = () => ({});
+
   /** Names that lead to one of several peers, as a load balancer does; undefined = nobody answers. */
   readonly names = new Map<string, () => Peer | undefined>();
 
@@ -101,6 +104,7 @@ export class Cluster {
     options: {
       readonly peers?: readonly string[];
       readonly discovery?: boolean;
+      readonly metered?: boolean;
       readonly store?: MemoryStore;
       readonly clusterId?: ClusterId | undefined;
       readonly config?: ConstructorParameters<typeof Replica>[0]["config"];
@@ -123,6 +127,7 @@ export class Cluster {
       addresses: options.reachable === false ? [] : [url],
       peers: options.peers ?? [],
       discovery: options.discovery ?? true,
+      metered: options.metered,
       config: options.config ?? {},
       copies: options.copies ?? {},
       role: options.role ?? "writer",
@@ -277,8 +282,8 @@ export class Cluster {
     const toLink = this.#nextLink++;
     this.#wires.push({ from: peer, to: other, fromLink, toLink, dialled: url });
     this.#wires.push({ from: other, to: peer, fromLink: toLink, toLink: fromLink, dialled: url });
-    peer.inbox.push({ type: "link-opened", link: fromLink, dialled: url });
-    other.inbox.push({ type: "link-opened", link: toLink, dialled: undefined });
+    peer.inbox.push({ type: "link-opened", link: fromLink, dialled: url, ...this.locates(peer, other) });
+    other.inbox.push({ type: "link-opened", link: toLink, dialled: undefined, ...this.locates(other, peer) });
   }
 
   #cut(wire: Wire): void {
