@@ -2,6 +2,7 @@
 import { cursor, flag, hexBlob, list, maybe, name, path, url, varUint } from "./decode-fields.ts";
 import { decodeMembership, decodeLinkPriority } from "./decode-membership.ts";
 import { decodePresence } from "./decode-presence.ts";
+import { decodeTransfer } from "./decode-transfer.ts";
 import type { ClusterId, DocumentKey, PeerId, ProcessId } from "./ids.ts";
 import {
   ADDRESSES_MAX,
@@ -25,8 +26,8 @@ import {
   STATEMENTS_MAX,
   VERIFY_PAGE_MAX,
 } from "./limits.ts";
-import type { Beat, DocumentDifference, DocumentSummary, Message, NodeContent } from "./message.ts";
 import { decodeMetered } from "./metered-message.ts";
+import type { Beat, DocumentDifference, DocumentSummary, Message, NodeContent, Postponed } from "./message.ts";
 import type { Reader } from "./reader.ts";
 import type { OrdinalRange } from "./tree-message.ts";
 
@@ -72,7 +73,13 @@ export const TYPE_CODES: { readonly [T in Message["type"]]: number } = {
   name: 39,
   "beat-ask": 40,
   "interest-offer": 41,
+  deflated: 42,
+  kept: 43,
+  remainder: 44,
 };
+
+/** The byte that introduces the optional last fields `mayPostpone` and `postponed`. */
+export const POSTPONEMENT_TAG = 6;
 
 const TYPES = new Map(Object.entries(TYPE_CODES).map(([type, code]) => [code, type as Message["type"]]));
 
@@ -88,6 +95,7 @@ export function decodeBody(code: number, reader: Reader): Message | undefined {
         decodeMetered(type, reader) ??
         decodeMembership(type, reader) ??
         decodeRepair(type, reader) ??
+        decodeTransfer(type, reader) ??
         decodeVerify(type, reader));
 }
 
@@ -262,6 +270,7 @@ function decodeRepair(type: Message["type"], reader: Reader): Message | undefine
         round: reader.varUint(),
         summaries: list(reader, 4, BATCH_DOCUMENTS_MAX, decodeSummary),
         keys: list(reader, 8, BATCH_DOCUMENTS_MAX, () => reader.hex(8) as DocumentKey),
+        ...decodeMayPostpone(reader),
       };
     case "documents":
       return {
@@ -270,6 +279,7 @@ function decodeRepair(type: Message["type"], reader: Reader): Message | undefine
         reply: flag(reader),
         documents: list(reader, 5, BATCH_DOCUMENTS_MAX * 2, decodeDifference),
         omitted: list(reader, 1, BATCH_DOCUMENTS_MAX * 2, name),
+        ...decodePostponed(reader),
       };
     case "stream-ask":
       return {
@@ -277,6 +287,7 @@ function decodeRepair(type: Message["type"], reader: Reader): Message | undefine
         round: reader.varUint(),
         after: cursor(reader),
         through: cursor(reader),
+        ...decodeMayPostpone(reader),
       };
     case "stream":
       return {
@@ -284,6 +295,7 @@ function decodeRepair(type: Message["type"], reader: Reader): Message | undefine
         round: reader.varUint(),
         documents: list(reader, 5, BATCH_DOCUMENTS_MAX, decodeDifference),
         next: cursor(reader),
+        ...decodePostponed(reader),
       };
     case "documents-taken":
       return { type, round: reader.varUint(), root: reader.take(16) };
@@ -299,6 +311,22 @@ function decodeRepair(type: Message["type"], reader: Reader): Message | undefine
     default:
       return undefined;
   }
+}
+
+/** Whether the optional field of version 6 follows. Other trailing bytes belong to a later version. */
+function hasExtension(reader: Reader): boolean {
+  return reader.remaining > 0 && reader.byte() === POSTPONEMENT_TAG;
+}
+
+function decodeMayPostpone(reader: Reader): { readonly mayPostpone?: boolean } {
+  return hasExtension(reader) ? { mayPostpone: true } : {};
+}
+
+function decodePostponed(reader: Reader): { readonly postponed?: Postponed[] } {
+  if (!hasExtension(reader)) return {};
+  return {
+    postponed: list(reader, 3, BATCH_DOCUMENTS_MAX * 2, () => ({ name: name(reader), bytes: reader.varUint() })),
+  };
 }
 
 function decodeVerify(type: Message["type"], reader: Reader): Message | undefined {
@@ -366,7 +394,7 @@ function decodeSummary(reader: Reader): DocumentSummary {
   };
 }
 
-function decodeDifference(reader: Reader): DocumentDifference {
+export function decodeDifference(reader: Reader): DocumentDifference {
   return {
     name: name(reader),
     incarnation: reader.varUint(),

@@ -1,7 +1,13 @@
 /** Decoders for the fields that several messages share, so that each is validated in one place. */
-import type { DocumentKey } from "./ids.ts";
-import { ADDRESS_BYTES_MAX, NAME_BYTES_MAX } from "./limits.ts";
+import type { DocumentKey, Incarnation } from "./ids.ts";
+import { ADDRESS_BYTES_MAX, FENCE_IDS_MAX, NAME_BYTES_MAX } from "./limits.ts";
 import type { Reader } from "./reader.ts";
+
+export interface DocumentHeader {
+  readonly name: string;
+  readonly incarnation: Incarnation;
+  readonly fence: readonly number[];
+}
 
 export function list<T>(reader: Reader, bytesEach: number, max: number, decodeItem: (reader: Reader) => T): T[] {
   const count = reader.count(bytesEach, max);
@@ -34,6 +40,10 @@ export function name(reader: Reader): string {
   const value = reader.text(NAME_BYTES_MAX);
   if (value.length === 0 || value.includes("\0")) reader.fail("document name empty or with NUL");
   return value;
+}
+
+export function documentHeader(reader: Reader): DocumentHeader {
+  return { name: name(reader), incarnation: reader.varUint(), fence: list(reader, 1, FENCE_IDS_MAX, varUint) };
 }
 
 export function path(reader: Reader): string {

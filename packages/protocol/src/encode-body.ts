@@ -1,12 +1,15 @@
 /** Encoder for message bodies. The counterpart is `decode-body.ts`. */
+import { POSTPONEMENT_TAG } from "./decode-body.ts";
 import { WISHES } from "./decode-membership.ts";
 import type { Encoder } from "./encode-fields.ts";
 import { blob, list, maybe, raw, text, uint } from "./encode-fields.ts";
 import { encodeMembership } from "./encode-membership.ts";
 import { encodePresence } from "./encode-presence.ts";
+import { encodeTransfer } from "./encode-transfer.ts";
 import type { MembershipMessage } from "./membership-message.ts";
 import type {
   Beat,
+  Broadcast,
   DocumentDifference,
   DocumentSummary,
   Hello,
@@ -18,6 +21,7 @@ import type {
 import type { MeteredMessage } from "./metered-message.ts";
 import { encodeMetered } from "./metered-message.ts";
 import { fromHex } from "./reader.ts";
+import type { TransferMessage } from "./transfer-message.ts";
 import type { TreeMessage } from "./tree-message.ts";
 
 export function encodeBody(encoder: Encoder, message: Message): void {
@@ -45,17 +49,7 @@ export function encodeBody(encoder: Encoder, message: Message): void {
       uint(encoder, message.sequence);
       return uint(encoder, message.stopwatchMs);
     case "broadcast":
-      raw(encoder, fromHex(message.origin));
-      uint(encoder, message.sequence);
-      text(encoder, message.name);
-      uint(encoder, message.incarnation);
-      list(encoder, message.fence, uint);
-      list(encoder, message.segments, (_, segment) => {
-        text(encoder, segment.principal);
-        blob(encoder, segment.update);
-      });
-      uint(encoder, message.ageMs);
-      return uint(encoder, message.ordinal);
+      return encodeBroadcast(encoder, message);
     case "have":
     case "graft":
     case "gone":
@@ -84,9 +78,28 @@ export function encodeBody(encoder: Encoder, message: Message): void {
     case "shuffle":
     case "shuffle-reply":
       return encodeMembership(encoder, message);
+    case "deflated":
+    case "kept":
+    case "remainder":
+      return encodeTransfer(encoder, message);
     default:
-      return encodeRepair(encoder, message);
+      encodeRepair(encoder, message);
+      return encodePostponement(encoder, message);
   }
+}
+
+function encodeBroadcast(encoder: Encoder, message: Broadcast): void {
+  raw(encoder, fromHex(message.origin));
+  uint(encoder, message.sequence);
+  text(encoder, message.name);
+  uint(encoder, message.incarnation);
+  list(encoder, message.fence, uint);
+  list(encoder, message.segments, (_, segment) => {
+    text(encoder, segment.principal);
+    blob(encoder, segment.update);
+  });
+  uint(encoder, message.ageMs);
+  uint(encoder, message.ordinal);
 }
 
 function encodeTree(encoder: Encoder, message: TreeMessage): void {
@@ -140,6 +153,7 @@ type RepairMessage = Exclude<
       | TreeMessage["type"]
       | "interest"
       | MeteredMessage["type"]
+      | TransferMessage["type"]
       | MembershipMessage["type"];
   }
 >;
@@ -210,6 +224,17 @@ function encodeRepair(encoder: Encoder, message: RepairMessage): void {
       list(encoder, message.entries, encodeEntry);
       return blob(encoder, fromHex(message.next));
   }
+}
+
+/** Appends the optional last field of an anti-entropy request or answer. */
+function encodePostponement(encoder: Encoder, message: RepairMessage): void {
+  if ("mayPostpone" in message && message.mayPostpone) uint(encoder, POSTPONEMENT_TAG);
+  if (!("postponed" in message) || !message.postponed?.length) return;
+  uint(encoder, POSTPONEMENT_TAG);
+  list(encoder, message.postponed, (_, { name, bytes }) => {
+    text(encoder, name);
+    uint(encoder, bytes);
+  });
 }
 
 function encodeEntry(encoder: Encoder, entry: VerifyEntry): void {

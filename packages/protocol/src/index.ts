@@ -14,6 +14,7 @@ export {
   PEER_NAME_LENGTH_MAX,
   FRAGMENTS_IN_FLIGHT_MAX,
   INTEREST_KEYS_MAX,
+  KEPT_UPDATES_MAX,
   LINK_FRAME_BYTES,
   LINK_FRAME_BYTES_MAX,
   LINK_MESSAGE_BYTES_MAX,
@@ -36,10 +37,12 @@ export {
 } from "./limits.ts";
 export {
   EXPRESS_ROUND,
+  FEATURE_COMPRESSION,
   FEATURE_EXPRESS_REPAIR,
   FEATURE_METERED,
   FEATURE_METERING,
   FEATURE_PIECES_LAST,
+  FEATURE_RESUMPTION,
   FINGERPRINT_VERSION,
   LINK_SUBPROTOCOL,
   METERED_SINCE_VERSION,
@@ -73,6 +76,7 @@ export type {
   NodesAsk,
   Ping,
   Pong,
+  Postponed,
   Presence,
   PresenceState,
   Proof,
@@ -99,6 +103,9 @@ export type {
   LinkPriority,
 } from "./membership-message.ts";
 export { decodeFrame, decodeMessage, decodePresenceFrame, encodeFrame, encodeMessage } from "./codec.ts";
+export type { PartialUpdate } from "./decode-partial.ts";
+export { decodePartial } from "./decode-partial.ts";
+export type { Deflated, Kept, KeptUpdate, Remainder } from "./transfer-message.ts";
 export type { PeerAddress } from "./peer-address.ts";
 export { normalPeerAddress, readPeerAddress } from "./peer-address.ts";
 export { Reader, equalBytes, fromHex, toHex } from "./reader.ts";

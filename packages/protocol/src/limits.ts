@@ -30,6 +30,9 @@ export const LINK_MESSAGE_BYTES_MAX = DOCUMENT_BYTES_MAX + 4 * MIB;
  */
 export const FRAGMENTS_IN_FLIGHT_MAX = 4;
 
+/** Interrupted updates whose beginning is kept for each peer. Part of the wire format. */
+export const KEPT_UPDATES_MAX = 8;
+
 /**
  * Documents and payload bytes in one anti-entropy batch. Higher: longer pauses and fewer round trips; 1,024 documents
  * did not speed up an initial sync.

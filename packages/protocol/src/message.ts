@@ -5,6 +5,7 @@
 import type { ClusterId, DocumentKey, Incarnation, PeerId, ProcessId } from "./ids.ts";
 import type { MembershipMessage, LinkPriority } from "./membership-message.ts";
 import type { MeteredMessage } from "./metered-message.ts";
+import type { TransferMessage } from "./transfer-message.ts";
 import type { TreeMessage } from "./tree-message.ts";
 
 export type Message =
@@ -35,6 +36,7 @@ export type Message =
   | DocumentsTaken
   | Fragment
   | FragmentTaken
+  | TransferMessage
   | VerifyAsk
   | VerifyPage
   | Beat
@@ -315,6 +317,15 @@ export interface DocumentsAsk {
   readonly round: number;
   readonly summaries: readonly DocumentSummary[];
   readonly keys: readonly DocumentKey[];
+  /** The answer may list large differences as {@link Postponed}. Since version 6. */
+  readonly mayPostpone?: boolean;
+}
+
+/** A large difference that an answer left out, so that small ones go first. The requester asks for it again by name. */
+export interface Postponed {
+  readonly name: string;
+  /** An estimate of the bytes that remain to be sent. */
+  readonly bytes: number;
 }
 
 /** The updates of one document that the receiver lacks. */
@@ -336,6 +347,7 @@ export interface Documents {
   readonly documents: readonly DocumentDifference[];
   /** Requested documents that did not fit into the batch and must be requested again. */
   readonly omitted: readonly string[];
+  readonly postponed?: readonly Postponed[];
 }
 
 /**
@@ -347,6 +359,8 @@ export interface StreamAsk {
   readonly after: DocumentKey | "";
   /** The last key requested; "" for the end. */
   readonly through: DocumentKey | "";
+  /** The answer may list large differences as {@link Postponed}. Since version 6. */
+  readonly mayPostpone?: boolean;
 }
 
 export interface Stream {
@@ -355,6 +369,7 @@ export interface Stream {
   readonly documents: readonly DocumentDifference[];
   /** The cursor for the next batch; "" after the last one. */
   readonly next: DocumentKey | "";
+  readonly postponed?: readonly Postponed[];
 }
 
 /** Confirms that a round's returned updates are committed, and reports the new root fingerprint. */

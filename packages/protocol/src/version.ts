@@ -21,6 +21,12 @@ export const FEATURE_EXPRESS_REPAIR = 4;
 /** The feature bit of a peer that wants only the names of file pieces at first, and then asks for them by name. */
 export const FEATURE_PIECES_LAST = 8;
 
+/** The feature bit of a peer that accepts `deflated`. */
+export const FEATURE_COMPRESSION = 16;
+
+/** The feature bit of a peer that accepts `kept` and `remainder`. */
+export const FEATURE_RESUMPTION = 32;
+
 /** The round number of anti-entropy messages that belong to no round. Rounds are numbered from 1. */
 export const EXPRESS_ROUND = 0;
 

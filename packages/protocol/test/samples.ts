@@ -179,6 +179,12 @@ export const SAMPLES: { readonly [T in Message["type"]]: Extract<Message, { type
     added: [KEY],
     removed: [KEY, KEY],
   },
+  deflated: { type: "deflated", transfer: 3, total: 300, length: 100, bytes: Uint8Array.of(1, 2) },
+  kept: {
+    type: "kept",
+    updates: [{ name: "a", incarnation: 1, total: 300, length: 100, digest: new Uint8Array(32).fill(7) }],
+  },
+  remainder: { type: "remainder", name: "a", incarnation: 1, fence: [5], offset: 100, bytes: Uint8Array.of(1, 2) },
   neighbour: { type: "neighbour" },
   disconnect: { type: "disconnect", neighbours: [PEER] },
   "forward-join": { type: "forward-join", peer: MEMBER, walk: 6 },

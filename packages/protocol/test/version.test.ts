@@ -10,7 +10,7 @@ const WIRE_FORMATS: { readonly [version: number]: string } = {
   3: "e8b00543e30b6b4c",
   4: "d9593df7311597c0",
   5: "7797d156519a1068",
-  6: "96304dbb4880b093",
+  6: "9596ef40787e271a",
 };
 
 it("the wire format cannot change without a new protocol version", () => {

@@ -1,0 +1,62 @@
+/** Reads the updates in the beginning of a message, whose other fragments are still in transit or were lost. */
+import { decodeDifference, TYPE_CODES } from "./decode-body.ts";
+import type { DocumentHeader } from "./decode-fields.ts";
+import { documentHeader, flag } from "./decode-fields.ts";
+import { YarrowError } from "./error.ts";
+import { BATCH_DOCUMENTS_MAX, DOCUMENT_BYTES_MAX, PRINCIPAL_BYTES_MAX, SEGMENTS_PER_MESSAGE_MAX } from "./limits.ts";
+import { Reader } from "./reader.ts";
+
+/** The bytes of an update from `offset` on, as far as they have arrived. They share memory with the message. */
+export interface PartialUpdate extends DocumentHeader {
+  readonly source: "broadcast" | "batch" | "remainder";
+  readonly offset: number;
+  /** The size of the whole update. */
+  readonly total: number;
+  readonly bytes: Uint8Array;
+}
+
+/** Only the last update can be incomplete. Reading stops at the first byte that is missing or malformed. */
+export function decodePartial(beginning: Uint8Array): PartialUpdate[] {
+  const updates: PartialUpdate[] = [];
+  try {
+    for (const update of readUpdates(new Reader(beginning))) updates.push(update);
+  } catch (error) {
+    if (!(error instanceof YarrowError)) throw error;
+  }
+  return updates;
+}
+
+function* readUpdates(reader: Reader): Generator<PartialUpdate> {
+  const code = reader.byte();
+  if (code === TYPE_CODES.remainder) {
+    yield readUpdate(reader, "remainder", documentHeader(reader), reader.varUint());
+  } else if (code === TYPE_CODES.broadcast) {
+    // Skip the origin and the sequence number.
+    reader.take(8);
+    reader.varUint();
+    const header = documentHeader(reader);
+    for (let left = reader.count(0, SEGMENTS_PER_MESSAGE_MAX); left > 0; left--) {
+      reader.blob(PRINCIPAL_BYTES_MAX);
+      yield readUpdate(reader, "broadcast", header, 0);
+    }
+  } else if (code === TYPE_CODES.documents || code === TYPE_CODES.stream) {
+    // Skip the round and the direction.
+    reader.varUint();
+    if (code === TYPE_CODES.documents) flag(reader);
+    for (let left = reader.count(0, BATCH_DOCUMENTS_MAX * 2); left > 0; left--) {
+      const ahead = new Reader(reader.bytes, reader.position);
+      yield readUpdate(ahead, "batch", documentHeader(ahead), 0);
+      decodeDifference(reader);
+    }
+  }
+}
+
+function readUpdate(
+  reader: Reader,
+  source: PartialUpdate["source"],
+  header: DocumentHeader,
+  offset: number,
+): PartialUpdate {
+  const length = reader.count(0, DOCUMENT_BYTES_MAX);
+  return { ...header, source, offset, total: offset + length, bytes: reader.take(Math.min(length, reader.remaining)) };
+}

@@ -1,0 +1,35 @@
+import { expect, it } from "vitest";
+import type { Message } from "../src/index.ts";
+import { decodeMessage, decodePartial, encodeMessage, toHex } from "../src/index.ts";
+import { SAMPLES } from "./samples.ts";
+
+const header = { name: "plan", incarnation: 3, fence: [7] };
+const updates = [Uint8Array.of(1, 2, 3), new Uint8Array(200).fill(4)];
+const documents = updates.map((update) => ({ ...header, update, summary: { ...header, clients: [] } }));
+
+it.each<Message>([
+  { ...SAMPLES.documents, documents },
+  { ...SAMPLES.stream, documents },
+  { ...SAMPLES.broadcast, ...header, segments: updates.map((update) => ({ principal: "ada", update })) },
+])("every beginning of a $type message yields a beginning of its updates", (message) => {
+  const encoded = encodeMessage(message);
+  const whole = updates.map(toHex).join();
+  for (let length = 0; length < encoded.length; length++) {
+    const found = decodePartial(encoded.subarray(0, length))
+      .map(({ bytes }) => toHex(bytes))
+      .join();
+    expect(found).toBe(whole.slice(0, found.length));
+  }
+  expect(decodePartial(encoded)).toMatchObject(updates.map((bytes) => ({ ...header, bytes, total: bytes.length })));
+});
+
+it.each([
+  ["documents-ask", { mayPostpone: true }, "06"],
+  ["stream-ask", { mayPostpone: true }, "06"],
+  ["documents", { postponed: [{ name: "a", bytes: 300 }] }, "06010161ac02"],
+  ["stream", { postponed: [{ name: "a", bytes: 300 }] }, "06010161ac02"],
+] as const)("postponement only appends to %s, so earlier releases ignore it", (type, field, hex) => {
+  const message = { ...SAMPLES[type], ...field };
+  expect(toHex(encodeMessage(message))).toBe(toHex(encodeMessage(SAMPLES[type])) + hex);
+  expect(decodeMessage(encodeMessage(message))).toEqual(message);
+});
