@@ -16,6 +16,7 @@ import { copyMembers, restoreMembers } from "./members/member-copy.ts";
 import { addressesToDial, rememberInviter } from "./members/inviter.ts";
 import { adoptOwner } from "./members/owner-option.ts";
 import { createAddressResolver } from "./links/address-resolver.ts";
+import { zlibCompression } from "./links/zlib-compression.ts";
 import { createClock } from "./base/clock.ts";
 import type { Clock } from "./base/clock.ts";
 import { SPACES_FOLDER } from "./scopes/space-name.ts";
@@ -159,6 +160,7 @@ function assemble(options: CheckedOptions, opened: Opened): RunningPeer {
     catchUp: options.catchUp && !options.apart ? createAddressResolver(options.linkProxy) : undefined,
     role: options.role ?? givenRole ?? "writer",
     credentials,
+    compression: options.compression ? zlibCompression : undefined,
     config: { ...replicaBudgets(), ...options.config },
     copies: options.copies,
     now: clock(),

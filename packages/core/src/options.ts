@@ -54,6 +54,7 @@ export interface CheckedOptions {
   readonly peers: readonly string[];
   readonly discovery: boolean;
   readonly metered: boolean;
+  readonly compression: boolean;
   /** Undefined when none was given. */
   readonly role: Role | undefined;
   readonly advertise: readonly string[] | undefined;
@@ -115,6 +116,7 @@ const OPTIONS: { readonly [option in keyof Required<PeerOptions>]: true } = {
   role: true,
   discovery: true,
   metered: true,
+  compression: true,
   advertise: true,
   cluster: true,
   spaces: true,
@@ -158,6 +160,7 @@ const OPTIONS: { readonly [option in keyof Required<PeerOptions>]: true } = {
 const FLAGS = [
   "discovery",
   "metered",
+  "compression",
   "apart",
   "catchUp",
   "keepDeleted",
@@ -206,6 +209,7 @@ export function checkOptions(options: PeerOptions): CheckedOptions {
     peers: checkUrls("peers", options.peers ?? []),
     discovery: options.discovery ?? true,
     metered: options.metered ?? false,
+    compression: options.compression ?? true,
     role: checkRole(options.role),
     advertise: options.advertise === undefined ? undefined : checkUrls("advertise", options.advertise),
     cluster: options.cluster === undefined ? undefined : hashClusterName(checkText("cluster", options.cluster)),

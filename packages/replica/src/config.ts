@@ -75,8 +75,8 @@ export interface ReplicaConfig {
   /** Interval of the keep-alive pings on a link, which also measure its round-trip time. */
   readonly pingIntervalMs: number;
   /**
-   * A link that receives nothing for this long is closed. Must exceed twice `pingIntervalMs`. Higher: dead links are
-   * detected later.
+   * A link that receives no byte for this long is closed; a long round trip extends it up to fourfold. Must exceed twice
+   * `pingIntervalMs`. Higher: dead links are detected later.
    */
   readonly linkSilentMs: number;
   /**
@@ -155,11 +155,14 @@ export interface ReplicaConfig {
   readonly catchUpMs: number;
   /** Concurrent waits for a consistency token or a lag bound. Further ones fail with YARROW_TIMEOUT. */
   readonly waitsMax: number;
-  /** Concurrent anti-entropy rounds. Higher: more memory and processor time while many links catch up. */
+  /**
+   * Concurrent anti-entropy rounds, not counting those that wait for the network. Higher: more memory and processor
+   * time while many links catch up.
+   */
   readonly roundsAtOnceMax: number;
   /**
-   * An anti-entropy round that receives nothing for this long is aborted. Lower: large documents never finish on slow
-   * networks.
+   * An anti-entropy round is aborted if it gets no answer for this long, and its link has stopped moving data. Lower:
+   * rounds with a busy peer start over.
    */
   readonly roundTimeoutMs: number;
   /** Backoff after a round without progress, doubling from the minimum to the maximum. */

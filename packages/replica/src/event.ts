@@ -35,6 +35,7 @@ export type Event =
   | AnnouncePresence
   | LinkOpened
   | LinkFrame
+  | LinkHeard
   | LinkClosed
   | LinkCongested
   | LinkDrained
@@ -232,6 +233,12 @@ export interface LinkFrame {
   readonly type: "link-frame";
   readonly link: LinkId;
   readonly bytes: Uint8Array;
+}
+
+/** Bytes have arrived that do not complete a frame. On a slow line, one frame can outlast the silence timeout. */
+interface LinkHeard {
+  readonly type: "link-heard";
+  readonly link: LinkId;
 }
 
 export interface LinkClosed {

@@ -84,3 +84,4 @@ export type { RoleRefusal } from "./roles.ts";
 export type { ReadableContent, RootKind, RootValue } from "./content.ts";
 export { ReadableDocument, contentDigest, doWork, readRoots } from "./content.ts";
 export type { CatchingUp } from "./phase/readiness.ts";
+export type { Compression } from "./links/compression.ts";

@@ -3,10 +3,11 @@
  * layer up.
  */
 import type { ClusterId, PeerId, ProcessId, Role } from "@yarrow/protocol";
-import { FEATURE_EXPRESS_REPAIR, FEATURE_PIECES_LAST } from "@yarrow/protocol";
+import { FEATURE_COMPRESSION, FEATURE_EXPRESS_REPAIR, FEATURE_PIECES_LAST, FEATURE_RESUMPTION } from "@yarrow/protocol";
 import { ExpressRepair } from "./anti-entropy/express-repair.ts";
 import { Reconciler } from "./anti-entropy/reconciler.ts";
 import { Responder } from "./anti-entropy/responder.ts";
+import { Resumption } from "./anti-entropy/resumption.ts";
 import { Surplus } from "./anti-entropy/surplus.ts";
 import { Catalog } from "./catalog/catalog.ts";
 import { mendDocument } from "./catalog/commit.ts";
@@ -25,6 +26,7 @@ import { Readiness } from "./phase/readiness.ts";
 import type { Resolve } from "./phase/readiness.ts";
 import { FolderPhase } from "./phase/folder-phase.ts";
 import { Gossip } from "./gossip/gossip.ts";
+import type { Compression } from "./links/compression.ts";
 import type { Credentials } from "./links/credentials.ts";
 import { Lag } from "./lag/lag.ts";
 import { FreshReads } from "./lag/fresh-reads.ts";
@@ -38,6 +40,7 @@ import { MergeRecords } from "./anti-entropy/merge-records.ts";
 import { Isolation } from "./quarantine/isolation.ts";
 import { Interest } from "./presence/interest.ts";
 import { Importer } from "./step/importer.ts";
+import { PartialMessages } from "./step/partial-messages.ts";
 import { Publisher } from "./step/publisher.ts";
 import { Quarantine } from "./quarantine/quarantine.ts";
 import { Repairs } from "./quarantine/repairs.ts";
@@ -68,6 +71,7 @@ export interface PartsOptions {
   readonly metered?: boolean | undefined;
   readonly catchUp?: Resolve | undefined;
   readonly credentials?: Credentials | undefined;
+  readonly compression?: Compression | undefined;
   readonly now: number;
   readonly olderThan?: ((ageMs: number) => number) | undefined;
   /** Applies until a role is set explicitly. */
@@ -119,6 +123,8 @@ export function assembleParts(options: PartsOptions) {
     timed: (link) => lag.timed(link),
     exchange: (link) => options.later((at) => sendPeriodic(link, { reconciler, lag }, at)),
     drained: (link, at) => publisher.drained(link, at),
+    arriving: (link, at) => partial.arriving(link, at),
+    interrupted: (link, at) => partial.interrupted(link, at),
     followed: (link) => {
       lag.followed(link);
       reconciler.sendDigest(link, false);
@@ -129,13 +135,7 @@ export function assembleParts(options: PartsOptions) {
   const lag: Lag = new Lag({ config, links, peerId, role, suspect });
   const freshReads = new FreshReads({ ...options, catalog, lag });
   const spreading = assembleGossip(options, documents, links, { suspect, subscribers: () => subscribers });
-  const subscribers: Subscribers = new Subscribers({
-    ...options,
-    ...documents,
-    ...spreading,
-    joining,
-    refusal,
-  });
+  const subscribers: Subscribers = new Subscribers({ ...options, ...documents, ...spreading, joining, refusal });
   const replication = new Replication({ ...options, ...documents, ...spreading, role });
 
   const equal = (link: Link, at: number): void => {
@@ -143,12 +143,14 @@ export function assembleParts(options: PartsOptions) {
     repairs.equal(link, at);
     merges.equal(link, at);
     spreading.express.equal(link);
+    documents.resumption.equal(link);
     surplus.settled(link);
     highWater.equal(link, at);
     lag.verified(link, link.lag.mark(), at);
     filling.held(link, at);
   };
   const reconciler: Reconciler = new Reconciler({ ...options, ...documents, equal, lag, filling });
+  const partial: PartialMessages = new PartialMessages({ ...documents, replication, reconciler });
   const publisher: Publisher = new Publisher({ ...options, ...spreading, catalog, links, reconciler, lag, role });
   const evict = (name: string, detail: string): void => subscribers.quarantine(name, detail);
   const maintenance = assembleMaintenance(options, documents, links);
@@ -212,7 +214,7 @@ export function timedParts(parts: Parts): readonly Waking[] {
 function assembleLinks(
   options: PartsOptions,
   documents: ReturnType<typeof assembleDocuments>,
-  hooks: Pick<LinksOptions, "role" | "timed" | "exchange" | "drained" | "followed"> & {
+  hooks: Pick<LinksOptions, "role" | "timed" | "exchange" | "drained" | "followed" | "arriving" | "interrupted"> & {
     readonly askDigest: (link: Link) => void;
   },
 ) {
@@ -221,12 +223,13 @@ function assembleLinks(
   const common = { ...options, ...hooks, directory };
   const isCatchingUp = (): boolean => readiness.isWaiting;
   const membership: Membership = new Membership({ ...common, isCatchingUp, links: () => links }, now);
+  const offered = FEATURE_EXPRESS_REPAIR | FEATURE_RESUMPTION | (options.compression ? FEATURE_COMPRESSION : 0);
   const links: Links = new Links({
     ...common,
     ...membership.linksOptions(),
     lastSequence: () => documents.highWater.own,
     // A new peer serves nothing until it has the files too, and streams them over several links at once.
-    features: () => filling.features | FEATURE_EXPRESS_REPAIR | (filling.isNew ? 0 : FEATURE_PIECES_LAST),
+    features: () => filling.features | offered | (filling.isNew ? 0 : FEATURE_PIECES_LAST),
     greeted: (link, hello) => readiness.greeted(link, hello),
     opened: options.linkOpened,
     ended: options.linkEnded,
@@ -254,11 +257,12 @@ function assembleDocuments({ config, store, peerId, emit, clusterId }: PartsOpti
   const workQueue = new WorkQueue(config, emit);
   const encoder = new Encoder({ store, config, workQueue, rebuild: (entry, damage) => catalog.rebuild(entry, damage) });
   const surplus = new Surplus({ roundsAlarm: config.stuckRoundsAlarm, emit });
-  const responder = new Responder({ store, catalog, encoder, tree, surplus, emit });
+  const resumption = new Resumption(store);
+  const responder = new Responder({ store, catalog, encoder, tree, surplus, resumption, emit });
   const highWater = new HighWater({ store, peerId, emit });
   const merges = new MergeRecords();
   const phase = new FolderPhase(store);
-  return { tree, catalog, isolation, workQueue, encoder, surplus, responder, highWater, merges, phase };
+  return { tree, catalog, isolation, workQueue, encoder, surplus, resumption, responder, highWater, merges, phase };
 }
 
 /** Builds the parts that spread changes and awareness. */
@@ -276,7 +280,9 @@ function assembleGossip(
     if (subscribers().isWatched(name)) express.want(link, name, now);
   };
   const interest = new Interest({ ...options, links });
-  const gossip = new Gossip({ ...options, links, interest, suspect, dropped });
+  const isInRepair = (link: Link, name: string): boolean =>
+    documents.resumption.missingBytes(link, name) !== undefined || link.largeSent.has(name);
+  const gossip = new Gossip({ ...options, links, interest, suspect, dropped, isInRepair });
   const copies = new CopyRequests({ ...options, gossip });
   const confirmations = new Confirmations({ ...options, gossip });
   return { interest, gossip, express, copies, confirmations };

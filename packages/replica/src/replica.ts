@@ -26,6 +26,7 @@ import type { Effect } from "./effect.ts";
 import type { AwaitCopies, DeleteDocument, Event, PauseLinks, SubscriberId } from "./event.ts";
 import { stageDeletion } from "./step/deleter.ts";
 import { Inbox } from "./step/inbox.ts";
+import type { Compression } from "./links/compression.ts";
 import type { Credentials } from "./links/credentials.ts";
 import { encodeToken, wholeState } from "./lag/token.ts";
 import type { Link } from "./links/link.ts";
@@ -64,6 +65,8 @@ export interface ReplicaOptions {
   readonly catchUp?: ((url: string) => readonly string[]) | undefined;
   /** How this peer authenticates itself and other peers. If omitted, links are not authenticated. */
   readonly credentials?: Credentials;
+  /** If omitted, links are not compressed in either direction. */
+  readonly compression?: Compression | undefined;
   readonly config?: Partial<ReplicaConfig>;
   /** The replica acknowledgements that an edit waits for. Default: only the local commit. */
   readonly copies?: Partial<CopiesPolicy>;
@@ -335,6 +338,8 @@ export class Replica {
         return this.#parts.links.frame(event.link, event.bytes, now, (link, message) =>
           this.#inbox.take(link, message, now),
         );
+      case "link-heard":
+        return this.#parts.links.heard(event.link, now);
       case "link-closed":
         return this.#parts.links.linkClosed(event.link, event.reason, now);
       case "link-congested":
@@ -428,6 +433,7 @@ export class Replica {
     this.#parts.highWater.linkOpened(link, this.#parts.links.open(), now);
     this.#parts.lag.hurry();
     this.#parts.interest.linkOpened(link, now);
+    this.#parts.resumption.linkOpened(link);
     this.#parts.express.linkOpened(link, now);
     this.#parts.filling.linkOpened(link, now);
     this.#later.push((then) => {

@@ -114,6 +114,8 @@ export interface ReplicaStatus {
   /** What anti-entropy recently merged from each peer. */
   readonly merged: readonly MergeRecord[];
   readonly rounds: number;
+  /** Those of them that do not wait for the network. */
+  readonly workingRounds: number;
   readonly work: number;
   readonly copies: CopiesStatus;
   readonly gossip: GossipStatus;
@@ -167,6 +169,7 @@ export function describeStatus(parts: StatusParts): ReplicaStatus {
     rolledBack: parts.highWater.list(),
     merged: parts.merges.list(),
     rounds: parts.reconciler.active,
+    workingRounds: parts.reconciler.working,
     work: parts.workQueue,
     copies: parts.confirmations.status(parts.now),
     gossip: parts.gossip.status(),

@@ -67,6 +67,8 @@ function addNetworkOptions(command: Command): void {
     .option("--no-discovery", "link only with the listed peers, for a fixed topology")
     .addOption(new Option("--discovery <yes|no>").hideHelp())
     .addOption(new Option("--metered [yes|no]", describe("metered")))
+    .option("--no-compression", "do not compress data on links to other peers")
+    .addOption(new Option("--compression <yes|no>").hideHelp())
     .addOption(new Option("--apart", describe("apart")))
     .addOption(new Option("--catch-up [yes|no]", describe("catch-up")))
     .addOption(setting("key", "<file>"))

@@ -7,6 +7,7 @@ export const CONFIG_DEFAULTS = {
   listen: "127.0.0.1:4321",
   peer: [],
   discovery: true,
+  compression: true,
   history: 86_400_000,
   "backup-every": 3_600_000,
   "backup-keep": 48,

@@ -79,6 +79,9 @@ export const configSchema = z.object({
   metered: flag
     .describe("Save traffic on idle links to other machines, for a line that is paid by the byte")
     .meta({ more: "One end of a link is enough. See [metered networks](../guides/slow-networks.md)." }),
+  compression: flag
+    .describe("Compress bulk data on links that are slow, distant or metered")
+    .meta({ more: "With `--no-compression`, the peer's links are uncompressed in both directions." }),
   name: text
     .describe("Show this name beside the peer's id, here and on linked peers; the default is the host name")
     .meta({ more: "1 to 64 characters. It is only a label, and is told only to peers that have been admitted." }),

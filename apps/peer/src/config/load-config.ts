@@ -151,6 +151,7 @@ function configError(problems: readonly string[]): YarrowError {
 function suggestKey(name: string): string {
   if (/^webhook[-_]?secret$/i.test(name)) return "; set the variable YARROW_WEBHOOK_SECRET instead";
   if (/^no[-_]?discovery$/i.test(name)) return "; write `discovery: false`";
+  if (/^no[-_]?compression$/i.test(name)) return "; write `compression: false`";
   const meant = CONFIG_KEYS.find((key) => key === settingCalled(name)) ?? nearestName(name, CONFIG_KEYS);
   return meant === undefined ? `; valid keys are ${CONFIG_KEYS.join(", ")}` : `; did you mean "${meant}"?`;
 }

@@ -112,6 +112,7 @@ function optionsFor(config: ServeConfig, { log, problems }: Around, metrics: Pee
     catchUp: config["catch-up"],
     discovery: config.discovery,
     metered: config.metered,
+    compression: config.compression,
     durability: {
       synchronous: config.durability,
       copies: config.copies,

@@ -64,6 +64,11 @@ export interface PeerOptions<Doc = Y.Doc> {
    * an idle peer notices a dead link later, and an idle follower's lag reads up to a minute. Default false.
    */
   readonly metered?: boolean | undefined;
+  /**
+   * Compress bulk data on links that are slow, distant or metered. Default true. If either peer of a link sets it to
+   * false, the link is uncompressed in both directions.
+   */
+  readonly compression?: boolean;
   /** URLs at which other peers can reach this one. Default: the listening address, unless it is a wildcard. */
   readonly advertise?: readonly string[];
   /** The cluster name, 1 to 64 characters. */

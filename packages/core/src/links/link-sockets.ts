@@ -11,6 +11,7 @@ import type { Problems } from "../base/problems.ts";
 import { PROXIED } from "./address-resolver.ts";
 import { Dials } from "./dials.ts";
 import type { DialsOptions, OpenedDial } from "./dials.ts";
+import { Arrivals } from "./arrivals.ts";
 import type { LinkGuard, LinkVerdict } from "./link-guard.ts";
 import { LinkTraffic } from "./link-traffic.ts";
 import { PlainLinks } from "./plain-links.ts";
@@ -57,6 +58,7 @@ export class LinkSockets {
   readonly #plain: PlainLinks;
   /** Incoming links that have proved nothing yet. */
   readonly #strangers = new PendingConnections<Link>();
+  readonly #arrivals = new Arrivals();
   #nextLink: LinkId = 1;
   #closed = false;
 
@@ -206,6 +208,7 @@ export class LinkSockets {
       this.#options.counters.linkReceivedBytes += message.length;
       this.#options.receive({ type: "link-frame", link: link.id, bytes: message }, message.length);
     });
+    this.#arrivals.watch(webSocket, socket, () => this.#options.submit({ type: "link-heard", link: link.id }));
     let failure: string | undefined;
     webSocket.on("error", (error) => (failure = error.message));
     webSocket.on("close", (code: number, reason: Buffer) => {

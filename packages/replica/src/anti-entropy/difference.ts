@@ -30,6 +30,10 @@ export function summaryBytes(summary: DocumentSummary): number {
   return SUMMARY_BYTES + summary.clients.length * CLIENT_BYTES + summary.fence.length * FENCED_BYTES;
 }
 
+export function differenceBytes({ update, summary }: DocumentDifference): number {
+  return update.length + (summary === undefined ? 0 : summaryBytes(summary));
+}
+
 /** The summary of a document that a replica has never heard of. */
 export function nothingOf(name: string): DocumentSummary {
   return { name, incarnation: 0, fence: [], clients: [] };

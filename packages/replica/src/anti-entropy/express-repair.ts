@@ -20,6 +20,8 @@ import { differenceFor, isNothing, summarise, summaryBytes } from "./difference.
 const EXPRESS_DIFFERENCE_BYTES_MAX = 16 * 1024;
 /** Bytes of summaries that are sent on a link in each {@link EXPRESS_INTERVAL_MS}. */
 const EXPRESS_ASK_BYTES = 8 * 1024;
+/** On a slow line, the summaries take at most this share of the bytes that the backlog has moved meanwhile. */
+const EXPRESS_ASK_SHARE = 1 / 8;
 /** How long a document waits for an express repair. A fast link has completed its round by then. */
 const EXPRESS_INTERVAL_MS = 500;
 /** Documents that wait for an express repair on one link. Further ones are left to the round. */
@@ -31,6 +33,8 @@ interface LinkState {
   /** Whether the documents that are open here still have to be added to `wanted`. */
   wantsOpen: boolean;
   askAt: number;
+  /** The line's `movedBytes` at the last request. */
+  movedBytes: number;
   /** Documents whose difference was too large, and when to compute it again. */
   readonly large: Map<string, number>;
 }
@@ -53,8 +57,14 @@ export class ExpressRepair {
 
   linkOpened(link: Link, now: number): void {
     // Earlier releases would answer with differences of any size.
-    if (((link.hello?.features ?? 0) & FEATURE_EXPRESS_REPAIR) === 0) return;
-    this.#links.set(link, { wanted: new Set(), wantsOpen: true, askAt: now + EXPRESS_INTERVAL_MS, large: new Map() });
+    if (!link.offers(FEATURE_EXPRESS_REPAIR)) return;
+    this.#links.set(link, {
+      wanted: new Set(),
+      wantsOpen: true,
+      askAt: now + EXPRESS_INTERVAL_MS,
+      movedBytes: 0,
+      large: new Map(),
+    });
   }
 
   linkEnded(link: Link): void {
@@ -82,6 +92,8 @@ export class ExpressRepair {
     const { config, catalog, encoder, isolation } = this.#parts;
     const large = this.#links.get(link)?.large;
     if (large === undefined || !link.takesOurs) return;
+    // A slow line leaves more to the round, which can resume a difference.
+    const bytesMax = Math.min(EXPRESS_DIFFERENCE_BYTES_MAX, link.line.isSlow ? link.outgoing.windowBytes : Infinity);
     for (const theirs of summaries) {
       const { name } = theirs;
       // A queued change would be part of the difference, and so be sent twice.
@@ -89,7 +101,7 @@ export class ExpressRepair {
       isolation.guard(name, now, () =>
         differenceFor(catalog.entry(name, now), theirs, encoder, (difference) => {
           if (difference === undefined || isNothing(difference)) return;
-          if (difference.update.length > EXPRESS_DIFFERENCE_BYTES_MAX) {
+          if (difference.update.length > bytesMax) {
             if (large.size >= EXPRESS_DOCUMENTS_MAX) large.clear();
             return void large.set(name, now + config.roundTimeoutMs);
           }
@@ -125,9 +137,11 @@ export class ExpressRepair {
       state.wantsOpen = false;
     }
     state.askAt = now + EXPRESS_INTERVAL_MS;
+    const bytesMax = Math.min(EXPRESS_ASK_BYTES, (link.line.movedBytes - state.movedBytes) * EXPRESS_ASK_SHARE);
+    state.movedBytes = link.line.movedBytes;
     let bytes = 0;
     for (const name of state.wanted) {
-      if (bytes >= EXPRESS_ASK_BYTES) return;
+      if (bytes >= bytesMax) return;
       if (link.outgoing.holds(name)) continue;
       state.wanted.delete(name);
       isolation.guard(name, now, () => {

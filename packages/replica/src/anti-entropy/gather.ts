@@ -3,7 +3,7 @@
  * lack.
  */
 import type { DocumentKey, DocumentSummary } from "@yarrow/protocol";
-import { BATCH_BYTES, BATCH_DOCUMENTS_MAX, isAlive } from "@yarrow/protocol";
+import { BATCH_BYTES, isAlive } from "@yarrow/protocol";
 import type { Catalog } from "../catalog/catalog.ts";
 import type { ReplicaConfig } from "../config.ts";
 import { isPieceName } from "../document/reserved-names.ts";
@@ -11,12 +11,10 @@ import type { Store } from "../store.ts";
 import { summarise, summaryBytes } from "./difference.ts";
 import type { Round } from "./round.ts";
 
-/** Pieces in one request. One full piece fills the answer, which must then list all the others as omitted. */
-const PIECES_PER_QUESTION = 8;
-
 export interface Question {
   readonly summaries: readonly DocumentSummary[];
   readonly keys: readonly DocumentKey[];
+  readonly mayPostpone: boolean;
 }
 
 /** Removes the requested documents from the round. Skips busy documents if the round allows it. */
@@ -30,7 +28,7 @@ export function gatherQuestion(
   const keys: DocumentKey[] = [];
   let bytes = 0;
   for (const key of round.differing) {
-    if (bytes >= BATCH_BYTES || summaries.length + keys.length >= BATCH_DOCUMENTS_MAX) break;
+    if (bytes >= BATCH_BYTES || summaries.length + keys.length >= round.width) break;
     round.differing.delete(key);
     const row = store.readDocumentByKey(key);
     if (row === undefined) {
@@ -50,16 +48,11 @@ export function gatherQuestion(
     summaries.push(summary);
     bytes += summaryBytes(summary);
   }
-  return { summaries, keys };
+  return { summaries, keys, mayPostpone: summaries.length + keys.length > 1 || round.hasMore };
 }
 
-/** Removes the requested pieces from the round. */
-export function gatherPieces(round: Round, catalog: Catalog, now: number): Question {
-  const summaries: DocumentSummary[] = [];
-  for (const name of round.pieces) {
-    if (summaries.length === PIECES_PER_QUESTION) break;
-    round.pieces.delete(name);
-    summaries.push(summarise(catalog.entry(name, now)));
-  }
-  return { summaries, keys: [] };
+/** Removes the requested documents from the round's backlog. */
+export function gatherBacklog(round: Round, catalog: Catalog, now: number): Question {
+  const summaries = round.backlog.take().map((name) => summarise(catalog.entry(name, now)));
+  return { summaries, keys: [], mayPostpone: false };
 }

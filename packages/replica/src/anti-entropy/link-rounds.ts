@@ -28,7 +28,11 @@ export interface LinkRounds {
   rootsBefore: string;
   /** The other side's last reported document count. */
   theirDocuments: number;
-  /** Set when streaming found nothing or left out pieces of files, so the next round compares instead. */
+  /** Its last reported root, in hex. */
+  theirRoot: string;
+  /** The longest wait for an answer since both sides were last equal. */
+  longestWaitMs: number;
+  /** Set when streaming found nothing or postponed documents, so the next round compares instead. */
   comparesOnly: boolean;
   /** When streaming started, and our document count then. Undefined once both sides are equal. */
   filling: { readonly since: number; readonly documents: number } | undefined;
@@ -56,6 +60,8 @@ export function createLinkRounds(link: Link, busySkips: number): LinkRounds {
     isAsked: false,
     rootsBefore: "",
     theirDocuments: 0,
+    theirRoot: "",
+    longestWaitMs: 0,
     comparesOnly: false,
     filling: undefined,
   };
@@ -89,4 +95,9 @@ export function awaitsTransfers(state: LinkRounds, silentMs: number, now: number
  */
 export function deadlineOf({ link, round }: LinkRounds, silentMs: number): number {
   return Math.max(round?.deadline ?? Number.POSITIVE_INFINITY, link.pieceAt + silentMs);
+}
+
+/** Whether the request or its answer may still be on its way, because pings or fragments are just as late. */
+export function isQueued({ link }: LinkRounds, silentMs: number, now: number): boolean {
+  return link.line.delayMs(now) > silentMs / 2 || link.outgoing.unfinished.length > 0;
 }

@@ -4,20 +4,20 @@
  * live push only makes it faster.
  *
  * Invariants
- * 1. Each link has at most one round, driven by one side (see `who-asks.ts`), and at most `roundsAtOnceMax` rounds run
- *    at once. One round repairs both directions. Key ranges that are almost empty here are streamed, each over one link
- *    (see `slices.ts`).
+ * 1. Each link has at most one round, driven by one side (see `who-asks.ts`), and at most `roundsAtOnceMax` rounds work
+ *    at once (see `round-slots.ts`). One round repairs both directions. Key ranges that are almost empty here are
+ *    streamed, each over one link (see `slices.ts`).
  * 2. Equal roots end a round in any phase, and cancel the next one. Otherwise another round follows: promptly if
  *    something changed, and with exponential backoff and jitter if not. Repeated rounds without progress raise an
  *    alarm, and so does one round in which the other side left out a document.
- * 3. All round state is discarded with its link. Nothing is remembered about the other side.
- * 4. A round transfers the pieces of files last, so that a backlog of files does not hold up documents.
+ * 3. All round state is discarded with its link. Nothing is remembered about the other side's documents.
+ * 4. A round transfers small differences first, then large ones, and the pieces of files last (see `backlog.ts`).
  *
  * A request includes the asker's own sums, so the answer can describe the level below the differing children. That
  * covers two tree levels per round trip for 256 extra bytes per node. A wider radix would need 350 KB for the second
  * level, with 100 differences among a million documents.
  */
-import type { DocumentDifference, Documents, Message, ProcessId, Stream } from "@yarrow/protocol";
+import type { DocumentDifference, Documents, Message, PeerId, ProcessId, Stream } from "@yarrow/protocol";
 import { BATCH_DOCUMENTS_MAX, equalBytes, toHex } from "@yarrow/protocol";
 import type { Catalog } from "../catalog/catalog.ts";
 import type { ReplicaConfig } from "../config.ts";
@@ -30,13 +30,14 @@ import type { Link } from "../links/link.ts";
 import type { SetTree } from "../set-tree/set-tree.ts";
 import type { Store } from "../store.ts";
 import { isAnnouncement, isNothing } from "./difference.ts";
-import { gatherPieces, gatherQuestion } from "./gather.ts";
+import { gatherBacklog, gatherQuestion } from "./gather.ts";
 import type { Question } from "./gather.ts";
 import type { CatchUp, LinkRounds } from "./link-rounds.ts";
-import { createLinkRounds, deadlineOf, describeCatchUp, awaitsTransfers } from "./link-rounds.ts";
+import { createLinkRounds, deadlineOf, describeCatchUp, awaitsTransfers, isQueued } from "./link-rounds.ts";
 import type { HighWater } from "../membership/high-water.ts";
 import type { Responder } from "./responder.ts";
 import { Round } from "./round.ts";
+import { outpaces, RoundSlots } from "./round-slots.ts";
 import { boundsOf, isLast, Slices } from "./slices.ts";
 import { isAsker } from "./who-asks.ts";
 
@@ -47,6 +48,10 @@ type RoundResult = Extract<Fact, { kind: "round-ended" }>["result"];
  * requested. With fewer, the sender would be idle at the end of each slice.
  */
 const STREAMS_MAX = 3;
+/** A lost round that had compared for this long, and for most of its time, makes the rounds with that peer narrow. */
+const NARROW_AFTER_MS = 1_000;
+/** Peers that are remembered to need narrow rounds. */
+const NARROW_PEERS_MAX = 1_024;
 
 export interface ReconcilerParts {
   readonly config: ReplicaConfig;
@@ -60,17 +65,26 @@ export interface ReconcilerParts {
   readonly emit: (effect: Effect) => void;
   readonly equal: (link: Link, now: number) => void;
   readonly lag: Pick<Lag, "verified">;
-  readonly filling: Pick<Filling, "needsRounds" | "held">;
+  readonly filling: Pick<Filling, "isNew" | "needsRounds" | "held">;
 }
 
 export class Reconciler {
   readonly #parts: ReconcilerParts;
   readonly #links = new Map<LinkId, LinkRounds>();
   readonly #slices = new Slices();
+  readonly #slots: RoundSlots;
+  /** Peers whose connections were too short for a whole comparison, since they were last equal to this one. */
+  readonly #narrow = new Set<PeerId | undefined>();
   #nextRound = 1;
 
   constructor(parts: ReconcilerParts) {
     this.#parts = parts;
+    this.#slots = new RoundSlots(parts.config.roundsAtOnceMax);
+  }
+
+  /** Rounds that count towards `roundsAtOnceMax`. */
+  get working(): number {
+    return this.#slots.used;
   }
 
   /** Rounds under way. */
@@ -83,7 +97,7 @@ export class Reconciler {
   /** Documents still known to differ, per link, for progress displays. */
   remaining(id: LinkId): number {
     const round = this.#links.get(id)?.round;
-    return round === undefined ? 0 : round.differing.size + round.pieces.size;
+    return round === undefined ? 0 : round.differing.size + round.backlog.size;
   }
 
   /** Streaming progress on a link. Undefined if it is not streaming. */
@@ -100,9 +114,17 @@ export class Reconciler {
   linkEnded(link: Link, now: number): void {
     const state = this.#links.get(link.id);
     this.#links.delete(link.id);
-    this.#slices.release(link.id);
-    if (state?.round !== undefined) this.#report(state, state.round, "aborted", now);
-    if (state !== undefined) this.#endAlarm(state);
+    if (state === undefined) return;
+    const { round } = state;
+    this.#release(state);
+    if (round !== undefined) {
+      this.#report(state, round, "aborted", now);
+      const { startedAt, transferAt = now } = round;
+      if (this.#narrow.size === NARROW_PEERS_MAX) this.#narrow.clear();
+      if (transferAt - startedAt > Math.max(NARROW_AFTER_MS, now - transferAt))
+        this.#narrow.add(link.announced?.peerId);
+    }
+    this.#endAlarm(state);
   }
 
   sendDigest(link: Link, answer: boolean): void {
@@ -129,6 +151,14 @@ export class Reconciler {
     if (state !== undefined) state.isAsked = true;
   }
 
+  /** Notes content that arrives ahead of the round's next answer, and how many documents it changed. */
+  receiving(link: Link, changed: number, now: number): void {
+    const round = this.#links.get(link.id)?.round;
+    if (round === undefined) return;
+    round.changed += changed;
+    round.transferAt ??= now;
+  }
+
   /** Content from this link could not be committed. On a full disk an immediate retry would fail again, so back off. */
   uncommitted(id: LinkId, now: number): void {
     const state = this.#links.get(id);
@@ -142,6 +172,7 @@ export class Reconciler {
     if (state === undefined) return;
     const { tree } = this.#parts;
     state.theirDocuments = message.documents;
+    state.theirRoot = toHex(message.root);
     if (message.answer) {
       state.isAsked = false;
       this.sendDigest(link, false);
@@ -168,12 +199,13 @@ export class Reconciler {
     const round = state?.round;
     if (state === undefined || round === undefined) return;
     round.changed += changed;
-    round.untold += Math.max(0, round.asked - message.documents.length - message.omitted.length);
+    const { omitted, postponed = [] } = message;
+    round.untold += Math.max(0, round.asked - message.documents.length - omitted.length - postponed.length);
     for (const difference of message.documents) {
-      round.bytes += difference.update.length;
+      round.transferred(difference.update.length, now);
       if (isNothing(difference)) round.ahead++;
     }
-    for (const name of message.omitted) this.#again(round, name, now);
+    this.#again(round, { omitted, postponed }, now);
     this.#return(state, round, message.documents, now);
   }
 
@@ -195,13 +227,21 @@ export class Reconciler {
     if (state?.round === undefined || asked === undefined) return;
     // Ignore a cursor that does not advance, and let the round time out. Otherwise it would hold its slice forever.
     if (message.next !== "" && message.next <= asked.after) return;
+    this.#keepWaiting(state, state.round, now);
+    // A faster link has taken over.
+    if (!this.#slices.holds(link.id, asked.path)) return this.#end(state, state.round, "progress", now);
     asked.after = message.next;
-    this.#keepWaiting(state.round, now);
     if (isLast(message, asked.through)) {
       if (state.round.streams.length < STREAMS_MAX) this.#streamNext(state, state.round, now);
       return;
     }
-    link.send({ type: "stream-ask", round: state.round.id, after: message.next, through: asked.through });
+    link.send({
+      type: "stream-ask",
+      round: state.round.id,
+      after: message.next,
+      through: asked.through,
+      mayPostpone: true,
+    });
   }
 
   takeStream(link: Link, message: Stream, changed: number, now: number): void {
@@ -211,35 +251,42 @@ export class Reconciler {
     if (state === undefined || round === undefined || taken === undefined) return;
     round.changed += changed;
     for (const difference of message.documents) {
-      round.bytes += difference.update.length;
+      round.transferred(difference.update.length, now);
       if (isAnnouncement(difference)) round.postpone(difference.name);
     }
+    for (const { name, bytes } of message.postponed ?? []) round.postpone(name, bytes);
     if (!isLast(message, taken.through)) return;
     round.streams.shift();
-    this.#slices.done(link.id, taken.path);
+    // Otherwise another link would find the postponed documents missing, and fetch them too.
+    if (!round.backlog.hasDocuments) this.#slices.done(link.id, taken.path);
     if (round.streams.length === 0) this.#advance(state, round, now);
   }
 
   /** Call when nothing is staged. */
   wake(now: number): void {
+    const { roundTimeoutMs, graftWaitMs } = this.#parts.config;
+    this.#slots.wake(now);
     for (const state of this.#links.values()) {
-      if (state.round !== undefined && now >= deadlineOf(state, this.#parts.config.roundTimeoutMs)) {
-        this.#end(state, state.round, "aborted", now);
+      if (state.round !== undefined && now >= deadlineOf(state, roundTimeoutMs)) {
+        if (isQueued(state, roundTimeoutMs, now)) state.round.deadline = now + roundTimeoutMs;
+        else this.#end(state, state.round, "aborted", now);
       }
-      if (state.round !== undefined || now < state.dueAt) continue;
-      if (this.active >= this.#parts.config.roundsAtOnceMax) continue;
-      if (this.#yields(state, now) || awaitsTransfers(state, this.#parts.config.roundTimeoutMs, now))
-        state.dueAt = now + this.#parts.config.graftWaitMs;
+      if (state.round !== undefined || now < state.dueAt || now < this.#slots.freeAt(state)) continue;
+      if (
+        this.#yields(state, now) ||
+        awaitsTransfers(state, roundTimeoutMs, now) ||
+        this.#slots.isRedundant(state, now)
+      )
+        state.dueAt = now + graftWaitMs;
       else this.#start(state, now);
     }
   }
 
   nextDeadline(): number {
     let next = Number.POSITIVE_INFINITY;
-    const full = this.active >= this.#parts.config.roundsAtOnceMax;
     for (const state of this.#links.values()) {
       if (state.round !== undefined) next = Math.min(next, deadlineOf(state, this.#parts.config.roundTimeoutMs));
-      else if (!full) next = Math.min(next, state.dueAt);
+      else if (state.dueAt < next) next = Math.min(next, Math.max(state.dueAt, this.#slots.freeAt(state)));
     }
     return next;
   }
@@ -264,10 +311,12 @@ export class Reconciler {
       phase: "descend",
       theirDocuments: state.comparesOnly ? 0 : state.theirDocuments,
       limits: config,
+      isNarrow: this.#narrow.has(link.peerId),
       // A follower with a gap counts as behind until it has everything, so it does not skip busy documents.
       skipBusy: state.busySkips < config.busySkipsMax && !(link.beatsIn && !link.lag.whole),
     });
     state.round = round;
+    this.#slots.started(state, state.theirDocuments > tree.documents);
     state.dueAt = Number.POSITIVE_INFINITY;
     emit({ type: "observe", fact: { kind: "round-started", link: link.id } });
     round.begin(tree);
@@ -277,9 +326,10 @@ export class Reconciler {
   /** Sends the round's next request. */
   #advance(state: LinkRounds, round: Round, now: number): void {
     const { config, tree } = this.#parts;
-    this.#keepWaiting(round, now);
-    round.compare(tree, BATCH_DOCUMENTS_MAX);
-    if (round.differing.size >= BATCH_DOCUMENTS_MAX || (round.differing.size > 0 && round.paths.length === 0)) {
+    this.#keepWaiting(state, round, now);
+    if (round.isBacklogDue) return this.#askBacklog(state, round, now);
+    round.compare(tree, round.width);
+    if (round.hasQuestion) {
       if (this.#yields(state, now)) return this.#end(state, round, "progress", now);
       if (this.#askDocuments(state.link, round, gatherQuestion(round, this.#parts, now))) return;
       return this.#advance(state, round, now);
@@ -287,17 +337,29 @@ export class Reconciler {
     if (this.#streamNext(state, round, now)) return;
     while (round.paths.length > 0) {
       const { id } = state.link;
-      const question = round.ask(config.nodesPerAskMax, tree, (path) => this.#slices.isElsewhere(id, path));
+      const question = round.ask(config.nodesPerAskMax, tree, (path) =>
+        this.#slices.isElsewhere(id, path, this.#outpaces(state, now)),
+      );
       if (question.paths.length === 0) continue;
       round.phase = "descend";
       state.link.send({ type: "nodes-ask", round: round.id, ...question });
       return;
     }
-    if (round.pieces.size === 0) return this.#verify(state, round, now);
-    // A stream repairs only one direction, so a round of comparisons follows it before any piece.
-    const mustCompare = round.streamed && !state.comparesOnly;
-    if (mustCompare || this.#yields(state, now)) return this.#end(state, round, "progress", now);
-    this.#askDocuments(state.link, round, gatherPieces(round, this.#parts.catalog, now));
+    if (round.backlog.size === 0) return this.#verify(state, round, now);
+    // A stream repairs only one direction, so a round of comparisons follows it before the backlog. A new peer has
+    // nothing to send.
+    const mustCompare = round.streamed && !state.comparesOnly && state.link.takesOurs && !this.#parts.filling.isNew;
+    if (mustCompare) this.#end(state, round, "progress", now);
+    else this.#askBacklog(state, round, now);
+  }
+
+  #askBacklog(state: LinkRounds, round: Round, now: number): void {
+    if (this.#yields(state, now)) this.#end(state, round, "progress", now);
+    else this.#askDocuments(state.link, round, gatherBacklog(round, this.#parts.catalog, now));
+  }
+
+  #outpaces(state: LinkRounds, now: number): (holder: LinkId) => boolean {
+    return (holder) => outpaces(state, this.#links.get(holder)!, now);
   }
 
   /** Requests the next sparse slice. Returns false if none is left that another link is not already streaming. */
@@ -306,7 +368,7 @@ export class Reconciler {
     for (;;) {
       const path = round.nextSparse(this.#parts.tree);
       if (path === undefined) return false;
-      if (!this.#slices.claim(link.id, path)) {
+      if (!this.#slices.claim(link.id, path, this.#outpaces(state, now))) {
         round.left++;
         continue;
       }
@@ -315,17 +377,19 @@ export class Reconciler {
       round.streams.push({ path, after, through });
       round.streamed = true;
       state.filling ??= { since: now, documents: this.#parts.tree.documents };
-      link.send({ type: "stream-ask", round: round.id, after, through });
+      link.send({ type: "stream-ask", round: round.id, after, through, mayPostpone: true });
       return true;
     }
   }
 
   /** Returns false if all remaining documents are pieces, or are busy and left to live push. */
-  #askDocuments(link: Link, round: Round, { summaries, keys }: Question): boolean {
+  #askDocuments(link: Link, round: Round, { summaries, keys, mayPostpone }: Question): boolean {
     if (summaries.length === 0 && keys.length === 0) return false;
     round.phase = "documents";
     round.asked = summaries.length + keys.length;
-    link.send({ type: "documents-ask", round: round.id, summaries, keys });
+    round.mayPostpone = mayPostpone;
+    round.width = Math.min(BATCH_DOCUMENTS_MAX, 2 * round.width);
+    link.send({ type: "documents-ask", round: round.id, summaries, keys, mayPostpone });
     return true;
   }
 
@@ -335,21 +399,35 @@ export class Reconciler {
     const wanted = documents.flatMap(({ summary }) => (summary === undefined || !takesOurs ? [] : [summary]));
     if (wanted.length === 0) return this.#advance(state, round, now);
     round.phase = "return";
-    this.#keepWaiting(round, now);
-    this.#parts.responder.collect(wanted, now, (differences, omitted) => {
-      if (state.round !== round) return;
-      round.changed += differences.length;
-      for (const difference of differences) round.bytes += difference.update.length;
-      for (const name of omitted) this.#again(round, name, now);
-      const bare = differences.map((difference) => ({ ...difference, summary: undefined }));
-      const message = { type: "documents", round: round.id, reply: false, documents: bare, omitted: [] } as const;
-      this.#parts.responder.send(state.link, message);
-    });
+    this.#keepWaiting(state, round, now);
+    const { responder } = this.#parts;
+    responder.collect(
+      { link: state.link, postponedMax: round.mayPostpone ? wanted.length : 0 },
+      wanted,
+      now,
+      (batch) => {
+        if (state.round !== round) return;
+        const { documents: differences, remainders, omitted, postponed } = batch;
+        this.#again(round, batch, now);
+        if (postponed.length === wanted.length) return this.#advance(state, round, now);
+        round.changed += differences.length + remainders.length;
+        for (const { update } of differences) round.transferred(update.length, now);
+        for (const { bytes } of remainders) round.transferred(bytes.length, now);
+        const bare = differences.map((difference) => ({ ...difference, summary: undefined }));
+        // A message without documents or names would mean that this peer cannot send what the other side lacks.
+        const content = { documents: bare, omitted: bare.length === 0 ? omitted : [] };
+        responder.send(state.link, { type: "documents", round: round.id, reply: false, ...content }, remainders);
+      },
+    );
   }
 
-  #again(round: Round, name: string, now: number): void {
-    if (isPieceName(name)) round.postpone(name);
-    else round.differing.add(this.#parts.catalog.entry(name, now).key);
+  /** Puts the documents that a batch left out back into the round. */
+  #again(round: Round, { omitted, postponed }: Required<Pick<Documents, "omitted" | "postponed">>, now: number): void {
+    for (const { name, bytes } of postponed) round.postpone(name, bytes);
+    for (const name of omitted) {
+      if (isPieceName(name) || !round.mayPostpone) round.postpone(name);
+      else round.differing.add(this.#parts.catalog.entry(name, now).key);
+    }
   }
 
   #verify(state: LinkRounds, round: Round, now: number): void {
@@ -362,7 +440,7 @@ export class Reconciler {
       this.#parts.filling.held(state.link, round.startedAt);
     }
     round.phase = "verify";
-    this.#keepWaiting(round, now);
+    this.#keepWaiting(state, round, now);
     this.sendDigest(state.link, true);
   }
 
@@ -393,12 +471,14 @@ export class Reconciler {
   /** Equal roots prove that nothing is missing, so cancel any running or scheduled round. */
   #settle(state: LinkRounds, now: number): void {
     const { round } = state;
-    state.round = undefined;
+    this.#release(state);
     state.filling = undefined;
     state.awaited = undefined;
     state.isAsked = false;
     state.comparesOnly = false;
-    this.#slices.release(state.link.id);
+    state.longestWaitMs = 0;
+    state.link.largeSent.clear();
+    this.#narrow.delete(state.link.peerId);
     state.dueAt = Number.POSITIVE_INFINITY;
     state.backoffMs = 0;
     state.fruitless = 0;
@@ -411,10 +491,9 @@ export class Reconciler {
   /** Ends a round without equal roots, and schedules the next one. */
   #end(state: LinkRounds, round: Round, result: "progress" | "ahead" | "stuck" | "aborted", now: number): void {
     const { config, random } = this.#parts;
-    state.round = undefined;
-    this.#slices.release(state.link.id);
+    this.#release(state);
     this.#report(state, round, result, now);
-    state.comparesOnly = round.streamed && (round.changed === 0 || round.pieces.size > 0);
+    state.comparesOnly = round.streamed && (round.changed === 0 || round.backlog.size > 0);
     state.busySkips = round.skipped > 0 ? state.busySkips + 1 : 0;
     if (result === "progress") {
       state.fruitless = 0;
@@ -427,6 +506,12 @@ export class Reconciler {
     const hasAll = round.phase === "verify" && round.isComplete && round.untold === 0;
     if (state.fruitless >= config.stuckRoundsAlarm) this.#raiseAlarm(state);
     else if (hasAll && state.fruitless === 0) this.#endAlarm(state);
+  }
+
+  #release(state: LinkRounds): void {
+    state.round = undefined;
+    this.#slots.ended(state);
+    this.#slices.release(state.link.id);
   }
 
   #raiseAlarm(state: LinkRounds): void {
@@ -454,7 +539,9 @@ export class Reconciler {
     return state?.round?.id === id && state.round.phase === phase ? state : undefined;
   }
 
-  #keepWaiting(round: Round, now: number): void {
+  #keepWaiting(state: LinkRounds, round: Round, now: number): void {
+    state.longestWaitMs = Math.max(state.longestWaitMs, now - round.askedAt);
+    round.askedAt = now;
     round.deadline = now + this.#parts.config.roundTimeoutMs;
   }
 }

@@ -11,6 +11,7 @@ import type {
   NodeContent,
   NodePath,
   NodesAsk,
+  Remainder,
   Stream,
   StreamAsk,
 } from "@yarrow/protocol";
@@ -35,10 +36,16 @@ import type { Link } from "../links/link.ts";
 import type { SetTree } from "../set-tree/set-tree.ts";
 import type { DocumentRow, Store } from "../store.ts";
 import type { Surplus } from "./surplus.ts";
-import { announcementOf, differenceFor, nothingOf, summaryBytes } from "./difference.ts";
+import type { BatchOptions } from "./batch.ts";
+import { Batch } from "./batch.ts";
+import { announcementOf, differenceBytes, differenceFor, nothingOf } from "./difference.ts";
+import type { Resumption } from "./resumption.ts";
 
-/** Approximate size of a difference without its update, for sizing batches. */
-const DIFFERENCE_OVERHEAD_BYTES = 64;
+/**
+ * Documents that one batch of a stream postpones, unless the line is known to be slow. Higher: a fast line fetches more
+ * documents outside the stream, without pipelining.
+ */
+const STREAM_POSTPONED_MAX = 8;
 /**
  * Documents up to this size are streamed directly from their rows. Larger ones go through the encoder and its workers.
  */
@@ -50,6 +57,7 @@ export class Responder {
   readonly #encoder: Encoder;
   readonly #tree: SetTree;
   readonly #surplus: Surplus;
+  readonly #resumption: Resumption;
   readonly #emit: (effect: Effect) => void;
 
   constructor(parts: {
@@ -58,6 +66,7 @@ export class Responder {
     readonly encoder: Encoder;
     readonly tree: SetTree;
     readonly surplus: Surplus;
+    readonly resumption: Resumption;
     readonly emit: (effect: Effect) => void;
   }) {
     this.#store = parts.store;
@@ -65,6 +74,7 @@ export class Responder {
     this.#encoder = parts.encoder;
     this.#tree = parts.tree;
     this.#surplus = parts.surplus;
+    this.#resumption = parts.resumption;
     this.#emit = parts.emit;
   }
 
@@ -107,14 +117,20 @@ export class Responder {
     for (const key of ask.keys) {
       const row = this.#store.readDocumentByKey(key);
       if (row === undefined) continue;
-      if (isPostponed(link, row)) pieces.push(row.name);
+      if (isLatePiece(link, row)) pieces.push(row.name);
       else summaries.push(nothingOf(row.name));
     }
-    this.collect(summaries, now, (differences, rest) => {
-      const omitted = [...rest, ...pieces];
-      const documents = link.feedsUs ? differences : this.#oneWay(link, round, differences);
-      this.#answer(link, { type: "documents", round, reply: true, documents, omitted });
-    });
+    const postponedMax = ask.mayPostpone ? summaries.length : 0;
+    this.collect(
+      { link, postponedMax },
+      summaries,
+      now,
+      ({ documents: differences, omitted: rest, postponed, remainders }) => {
+        const omitted = [...rest, ...pieces];
+        const documents = link.feedsUs ? differences : this.#oneWay(link, round, differences);
+        this.#answer(link, { type: "documents", round, reply: true, documents, omitted, postponed }, remainders);
+      },
+    );
   }
 
   stream(link: Link, ask: StreamAsk, now: number): void {
@@ -123,50 +139,54 @@ export class Responder {
     const rows = ask.through === "" ? listed : listed.filter(({ key }) => key <= ask.through);
     const wholes = this.#wholes(link, rows);
     const wanted = rows.map((row, i) => ({ ...nothingOf(row.name), whole: wholes[i] }));
-    this.collect(wanted, now, (documents, omitted) => {
+    const allowed = link.line.isSlow ? rows.length : STREAM_POSTPONED_MAX;
+    const options = { link, postponedMax: ask.mayPostpone ? allowed : 0, isStream: true };
+    this.collect(options, wanted, now, ({ documents, omitted, postponed }) => {
       const sent = rows.length - omitted.length;
       const complete = rows.length < BATCH_DOCUMENTS_MAX && omitted.length === 0;
       const next: DocumentKey | "" = complete ? "" : (rows[sent - 1]?.key ?? "");
-      this.#answer(link, { type: "stream", round: ask.round, documents, next });
+      this.#answer(link, { type: "stream", round: ask.round, documents, next, postponed }, []);
     });
   }
 
   /**
    * Computes differences for the summarized documents in order, until the batch is full. The remaining names are
-   * `omitted`. At least one document is always included. `done` may be called later if a worker is needed. A difference
+   * `omitted`. At least one document is always handled. `done` may be called later if a worker is needed. A difference
    * given as `whole` is sent unchanged.
    */
   collect(
+    options: BatchOptions,
     summaries: readonly (DocumentSummary & { readonly whole?: DocumentDifference | undefined })[],
     now: number,
-    done: (documents: DocumentDifference[], omitted: string[]) => void,
+    done: (batch: Batch) => void,
   ): void {
-    const documents: DocumentDifference[] = [];
-    let bytes = 0;
-    const add = (difference: DocumentDifference | undefined): void => {
-      if (difference === undefined) return;
-      documents.push(difference);
-      bytes += sizeOf(difference) + DIFFERENCE_OVERHEAD_BYTES;
-    };
+    const batch = new Batch(options, this.#resumption);
     const next = (index: number): void => {
       for (let i = index; i < summaries.length; i++) {
-        if (bytes >= BATCH_BYTES) return done(documents, namesOf(summaries.slice(i)));
-        const { whole } = summaries[i]!;
-        if (whole !== undefined) {
-          add(whole);
+        const theirs = summaries[i]!;
+        if (batch.isFull) {
+          batch.omitted.push(theirs.name);
           continue;
         }
+        if (theirs.whole !== undefined) {
+          batch.add(theirs.whole);
+          continue;
+        }
+        const entry = this.#catalog.entry(theirs.name, now);
+        if (batch.postpone(theirs.name, wholeBytes(entry.row, theirs))) continue;
         let inPlace = true;
         let answered = false;
-        differenceFor(this.#catalog.entry(summaries[i]!.name, now), summaries[i]!, this.#encoder, (difference) => {
+        differenceFor(entry, theirs, this.#encoder, (difference) => {
           answered = true;
-          add(difference);
+          if (difference !== undefined) batch.add(difference);
           if (!inPlace) next(i + 1);
         });
         inPlace = false;
         if (!answered) return;
       }
-      done(documents, []);
+      // The other side stores the documents of a slow batch as they arrive.
+      if (!options.isStream) batch.documents.sort((a, b) => a.update.length - b.update.length);
+      done(batch);
     };
     next(0);
   }
@@ -176,15 +196,16 @@ export class Responder {
    * ahead in parts that belong to no round, which every release applies. The message follows in the same lane, so the
    * other side has the whole document when its round moves on.
    */
-  send(link: Link, message: Documents | Stream): void {
+  send(link: Link, message: Documents | Stream, remainders: readonly Remainder[]): void {
+    for (const remainder of remainders) link.send(remainder);
     const documents = message.documents.flatMap((one) => (isOversized(one) ? (this.#sendAhead(link, one) ?? []) : one));
     link.send({ ...message, documents });
   }
 
   /** The parts of one answer may exceed the link's budget for answers, so it is checked only once. */
-  #answer(link: Link, message: Documents | Stream): void {
-    if (!message.documents.some(isOversized)) link.answer(message);
-    else if (link.takesAnswers) this.send(link, message);
+  #answer(link: Link, message: Documents | Stream, remainders: readonly Remainder[]): void {
+    if (remainders.length === 0 && !message.documents.some(isOversized)) link.answer(message);
+    else if (link.takesAnswers) this.send(link, message, remainders);
   }
 
   /** On a one-way link, do not request what we lack. A writer records it as surplus instead. */
@@ -221,7 +242,7 @@ export class Responder {
     let bytes = 0;
     return this.#store.transaction(() =>
       rows.map((row) => {
-        if (isPostponed(link, row)) return announcementOf(row.name);
+        if (isLatePiece(link, row)) return announcementOf(row.name);
         if (row.fence === undefined || bytes >= BATCH_BYTES) return undefined;
         const update = wholeDocument(this.#store, row, WHOLE_BYTES_MAX);
         if (update === undefined) return undefined;
@@ -233,25 +254,24 @@ export class Responder {
   }
 }
 
-function isPostponed(link: Link, { name, incarnation }: DocumentRow): boolean {
-  return ((link.hello?.features ?? 0) & FEATURE_PIECES_LAST) !== 0 && isPieceName(name) && isAlive(incarnation);
+function isLatePiece(link: Link, { name, incarnation }: DocumentRow): boolean {
+  return link.offers(FEATURE_PIECES_LAST) && isPieceName(name) && isAlive(incarnation);
 }
 
 function isOversized(difference: DocumentDifference): boolean {
-  return difference.update.length > 0 && sizeOf(difference) > DOCUMENT_BYTES_MAX;
+  return difference.update.length > 0 && differenceBytes(difference) > DOCUMENT_BYTES_MAX;
 }
 
-function sizeOf({ update, summary }: DocumentDifference): number {
-  return update.length + (summary === undefined ? 0 : summaryBytes(summary));
+/** The size of a document that the other side lacks entirely, which is known without encoding it. Otherwise 0. */
+function wholeBytes(row: DocumentRow | undefined, theirs: DocumentSummary): number {
+  return row !== undefined && isAlive(row.incarnation) && theirs.incarnation < row.incarnation
+    ? row.headBytes + row.tailBytes
+    : 0;
 }
 
 /** Approximate encoded size. */
 function contentBytes(content: NodeContent): number {
   return content.kind === "items" ? content.items.length * 24 : 16 * 16;
-}
-
-function namesOf(summaries: readonly DocumentSummary[]): string[] {
-  return summaries.map(nameOf);
 }
 
 function nameOf({ name }: { readonly name: string }): string {

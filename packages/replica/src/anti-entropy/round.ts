@@ -1,9 +1,10 @@
 /** The asker's state in one anti-entropy round: what is still to be compared. One request is outstanding at a time. */
 import type { DocumentKey, NodeContent, NodePath, TreeItem } from "@yarrow/protocol";
-import { equalBytes, toHex } from "@yarrow/protocol";
+import { BATCH_DOCUMENTS_MAX, equalBytes, toHex } from "@yarrow/protocol";
 import type { LinkId } from "../event.ts";
 import type { LagMark } from "../lag/link-lag.ts";
 import type { SetTree } from "../set-tree/set-tree.ts";
+import { Backlog } from "./backlog.ts";
 import type { SliceLimits } from "./slices.ts";
 import { isBare, isSparse, slicesOf } from "./slices.ts";
 
@@ -14,8 +15,8 @@ const KEY_DIGITS = 16;
  * grow without bound.
  */
 export const PATHS_IN_BREADTH_MAX = 4_096;
-/** Pieces of files that one round remembers, which is 16 GiB. The next round finds the rest. */
-const PIECES_MAX = 65_536;
+/** Documents in the first request of a narrow round. Each further request may hold twice as many. */
+const NARROW_DOCUMENTS = 16;
 
 export type RoundPhase = "descend" | "documents" | "return" | "stream" | "verify";
 
@@ -60,13 +61,24 @@ export class Round {
   readonly #local: LocalTask[] = [];
   /** Documents found to differ and not yet asked for. */
   readonly differing = new Set<DocumentKey>();
-  /** Names of the pieces of files that differ. They are asked for when nothing else is left. */
-  readonly pieces = new Set<string>();
+  readonly backlog = new Backlog();
+  /**
+   * A narrow round descends depth first and transfers each difference as soon as it finds it. That takes more round
+   * trips, but makes progress on connections that are too short to compare everything.
+   */
+  readonly isNarrow: boolean;
+  /** The most documents in the next request. */
+  width: number;
+  /** When the outstanding request was sent, and whether its differences may be postponed. */
+  askedAt: number;
+  mayPostpone = false;
+  /** When content was first sent or received. */
+  transferAt: number | undefined;
   /** Documents that changed on either side, and their payload. */
   changed = 0;
   bytes = 0;
   skipped = 0;
-  /** Number of slices left to other links, and of pieces left to the next round. */
+  /** Number of slices left to other links, and of postponed documents left to the next round. */
   left = 0;
   /** Number of documents in the outstanding request. */
   asked = 0;
@@ -83,6 +95,7 @@ export class Round {
     readonly now: number;
     readonly deadline: number;
     readonly phase: RoundPhase;
+    readonly isNarrow: boolean;
     readonly skipBusy: boolean;
     readonly theirDocuments: number;
     readonly limits: SliceLimits;
@@ -96,6 +109,31 @@ export class Round {
     this.skipBusy = options.skipBusy;
     this.theirDocuments = options.theirDocuments;
     this.#limits = options.limits;
+    this.isNarrow = options.isNarrow;
+    this.width = options.isNarrow ? NARROW_DOCUMENTS : BATCH_DOCUMENTS_MAX;
+    this.askedAt = options.now;
+  }
+
+  /** Whether anything is left besides the outstanding request. */
+  get hasMore(): boolean {
+    return this.differing.size + this.paths.length + this.sparse.length + this.#local.length + this.backlog.size > 0;
+  }
+
+  /** Whether to ask for the differing documents before comparing further. */
+  get hasQuestion(): boolean {
+    const { size } = this.differing;
+    return size >= this.width || (size > 0 && (this.isNarrow || this.paths.length === 0));
+  }
+
+  /** Whether to transfer postponed documents although smaller ones may still be found. */
+  get isBacklogDue(): boolean {
+    return this.isNarrow && this.backlog.size >= NARROW_DOCUMENTS / 2;
+  }
+
+  /** Counts the content that was sent or received. */
+  transferred(bytes: number, now: number): void {
+    this.bytes += bytes;
+    if (bytes > 0) this.transferAt ??= now;
   }
 
   /** True if nothing was left to live push or to other links, and everything that arrived was committed. */
@@ -113,20 +151,21 @@ export class Round {
    * `skip`.
    */
   ask(
-    count: number,
+    countMax: number,
     tree: SetTree,
     skip: (path: NodePath) => boolean,
   ): { readonly paths: NodePath[]; readonly sums: (Uint8Array[] | undefined)[] } {
     const paths: NodePath[] = [];
     const sums: (Uint8Array[] | undefined)[] = [];
     this.#asked.clear();
-    const from = this.paths.length > PATHS_IN_BREADTH_MAX ? Math.max(0, this.paths.length - count) : 0;
+    const count = this.isNarrow ? Math.min(countMax, this.width / NARROW_DOCUMENTS) : countMax;
+    const from = this.isNarrow || this.paths.length > PATHS_IN_BREADTH_MAX ? Math.max(0, this.paths.length - count) : 0;
     for (const path of this.paths.splice(from, count)) {
       if (skip(path)) {
         this.left++;
         continue;
       }
-      const own = tree.isSplit(path) ? tree.children(path) : undefined;
+      const own = !this.isNarrow && tree.isSplit(path) ? tree.children(path) : undefined;
       paths.push(path);
       sums.push(own);
       this.#asked.set(path, own !== undefined);
@@ -171,9 +210,8 @@ export class Round {
     }
   }
 
-  postpone(piece: string): void {
-    if (this.pieces.size < PIECES_MAX) this.pieces.add(piece);
-    else this.left++;
+  postpone(name: string, bytes = 0): void {
+    if (!this.backlog.add({ name, bytes })) this.left++;
   }
 
   get comparing(): boolean {
@@ -189,13 +227,12 @@ export class Round {
   }
 
   #add(path: NodePath, tree: SetTree): void {
-    if (isSparse(this.#limits, tree, path, this.theirDocuments))
-      this.sparse.push(...slicesOf(this.#limits, path, this.theirDocuments));
+    if (this.#isSparse(path, tree)) this.sparse.push(...slicesOf(this.#limits, path, this.theirDocuments));
     else this.paths.push(path);
   }
 
   #isSparse(path: NodePath, tree: SetTree): boolean {
-    return isSparse(this.#limits, tree, path, this.theirDocuments);
+    return !this.isNarrow && isSparse(this.#limits, tree, path, this.theirDocuments);
   }
 
   /** The next part that is to be streamed and is still sparse. */

@@ -22,18 +22,24 @@ export type SliceLimits = Pick<ReplicaConfig, "sliceDocumentsMin" | "sliceDocume
 export class Slices {
   readonly #links = new Map<NodePath, LinkId>();
 
-  /** Reserves a part of the key space for a link, unless some of it is reserved for another. */
-  claim(link: LinkId, path: NodePath): boolean {
-    for (const [other, id] of this.#links) {
-      if (id !== link && (path.startsWith(other) || other.startsWith(path))) return false;
-    }
+  /** Reserves a part of the key space for a link, unless some of it is reserved for one that it does not outpace. */
+  claim(link: LinkId, path: NodePath, outpaces: (holder: LinkId) => boolean = () => false): boolean {
+    const held = [...this.#links].filter(
+      ([other, id]) => id !== link && (path.startsWith(other) || other.startsWith(path)),
+    );
+    if (!held.every(([, id]) => outpaces(id))) return false;
+    for (const [other] of held) this.#links.delete(other);
     this.#links.set(path, link);
     return true;
   }
 
+  holds(link: LinkId, path: NodePath): boolean {
+    return this.#links.get(path) === link;
+  }
+
   /** A slice has been streamed completely. */
   done(link: LinkId, path: NodePath): void {
-    if (this.#links.get(path) === link) this.#links.delete(path);
+    if (this.holds(link, path)) this.#links.delete(path);
   }
 
   /** Releases all of a link's slices. */
@@ -41,9 +47,9 @@ export class Slices {
     for (const [path, id] of this.#links) if (id === link) this.#links.delete(path);
   }
 
-  /** True if another link is streaming all keys under a path. */
-  isElsewhere(link: LinkId, path: NodePath): boolean {
-    for (const [other, id] of this.#links) if (id !== link && path.startsWith(other)) return true;
+  /** True if another link is streaming all keys under a path, and this one does not outpace it. */
+  isElsewhere(link: LinkId, path: NodePath, outpaces: (holder: LinkId) => boolean = () => false): boolean {
+    for (const [other, id] of this.#links) if (id !== link && path.startsWith(other) && !outpaces(id)) return true;
     return false;
   }
 }

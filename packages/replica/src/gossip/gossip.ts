@@ -48,6 +48,7 @@ export class Gossip {
     readonly processId: ProcessId;
     readonly emit: (effect: Effect) => void;
     readonly suspect: (link: LinkId, now: number) => void;
+    readonly isInRepair: (link: Link, name: string) => boolean;
     /** Called when a change of a document is not pushed to a link. */
     readonly dropped: (link: Link, name: string, now: number) => void;
   }) {

@@ -54,6 +54,8 @@ export interface PlumtreeParts {
   readonly processId: ProcessId;
   readonly emit: (effect: Effect) => void;
   /** Schedules anti-entropy on a link for content that live push cannot deliver. */
+  /** Whether anti-entropy is sending or resuming a large update of the document, which a graft would send again. */
+  readonly isInRepair: (link: Link, name: string) => boolean;
   readonly suspect: (link: LinkId, now: number) => void;
   readonly push: (link: Link, message: Broadcast, encoded: Uint8Array, now: number) => void;
 }
@@ -156,7 +158,9 @@ export class Plumtree {
           // The broadcast was pushed before, and is still queued.
           if (message !== undefined && !wasLazy && link.outgoing.holds(message.name)) continue;
           const isComing =
-            message === undefined ? this.#mayCome(tree, origin, ordinal) : this.#resend(link, message, now);
+            message === undefined
+              ? this.#mayCome(tree, origin, ordinal)
+              : !this.#parts.isInRepair(link, message.name) && this.#resend(link, message, now);
           if (!isComing) gone.add(origin, ordinal);
         }
       }

@@ -233,6 +233,9 @@ export class Lag {
     for (const link of followers) {
       // The beat would only queue behind the backlog.
       if (link.socketCongested) continue;
+      const pace = link.beatPace.next(this.#parts.config.beatIntervalMs, now);
+      if (pace === "skip") continue;
+      if (pace === "probe") link.probe(now);
       const own = link.lag.tell(link.outgoing.waitingBytes > 0, now);
       const late = writers.map((writer) =>
         writer.behindMs === undefined ? writer : { ...writer, behindMs: writer.behindMs + own.heldMs },

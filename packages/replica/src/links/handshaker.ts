@@ -148,6 +148,9 @@ export class Handshaker {
     if (!link.weDialled) link.send({ type: "neighbour" });
     if (peerName !== undefined && hello.protocolMax >= NAMED_SINCE_VERSION) link.send({ type: "name", name: peerName });
     link.announced = hello;
+    // On either side, one round trip has passed since the WebSocket opened.
+    link.line.sample(link.lag.stopwatchMs(now));
+    if (this.#options.compression !== undefined) link.compressWith(this.#options.compression);
     this.#emitFact({ kind: "link-up", link: link.id, peerId: hello.peerId, url: link.dialled });
     if (link.key !== undefined) this.#options.credentials?.encrypted?.(link.key);
     this.#links.statements.opened(link);

@@ -1,18 +1,26 @@
 /** The state of one link, which is a connection to another peer. */
 import type { Hello, Message, Pong, PeerId, ProcessId, Role, LinkPriority } from "@yarrow/protocol";
-import { encodeMessage } from "@yarrow/protocol";
+import { encodeMessage, FEATURE_COMPRESSION } from "@yarrow/protocol";
 import type { LinkId } from "../event.ts";
+import { BeatPace } from "../lag/beat-pace.ts";
 import { LinkLag } from "../lag/link-lag.ts";
 import type { Meter } from "../metered/meter.ts";
+import type { Compression } from "./compression.ts";
+import { Deflater } from "./compression.ts";
 import { Incoming } from "./incoming.ts";
+import { Line } from "./line.ts";
 import type { Traffic } from "./outgoing.ts";
 import { Outgoing } from "./outgoing.ts";
 
 const FIRST_PING_WAIT_MS = 125;
 /** The shortest time between extra pings on a link, however often they are requested. */
 const PROBE_INTERVAL_MS_MIN = 200;
-/** A link counts as carrying bulk traffic for this long after a fragment. Fragments are far apart on slow links. */
+/** A link counts as carrying bulk traffic for this long after a fragment, plus two round trips. */
 const BACKLOG_MS = 2_000;
+/** On a fast line with a shorter round trip, compression takes more time than it saves. */
+const COMPRESSION_RTT_MS_MIN = 10;
+/** A longer round trip suggests a slow line, before its rate is known. */
+const STRAINED_RTT_MS = 150;
 
 /**
  * Bytes of replies that a congested socket still accepts. Without this allowance, a slow link that is always busy would
@@ -49,6 +57,7 @@ const REPAIR: ReadonlySet<Message["type"]> = new Set([
   "documents",
   "stream-ask",
   "stream",
+  "remainder",
 ] as const);
 
 export type LinkState =
@@ -97,29 +106,31 @@ export class Link {
   proved = false;
   /** The statements that the other peer presented about itself. They count once it has proved its key. */
   shown: readonly Uint8Array[] = [];
-  readonly outgoing = new Outgoing();
+  readonly line = new Line();
+  readonly beatPace = new BeatPace(this.line);
+  readonly outgoing = new Outgoing(this.line);
   readonly incoming = new Incoming();
   readonly lag: LinkLag;
   /** Set when the link opens, if its traffic costs money. */
   meter: Meter | undefined;
   /** The number of steps that have ended with the link open. */
   stepsOpen = 0;
+  /** When a byte last arrived. */
   heardAt: number;
   #pingDueAt = Number.POSITIVE_INFINITY;
-  /** When a fragment was last received or acknowledged. */
+  /** When a fragment was last acknowledged, or one was received in whole or in part. */
   pieceAt = Number.NEGATIVE_INFINITY;
   /** When data from or for this link was last stored, or kept for the next link. */
   progressAt = Number.NEGATIVE_INFINITY;
   #pingSequence = 0;
   #pingSentAt = 0;
-  /** When the oldest ping that is still unanswered was sent. */
-  #pongAwaitedSince: number | undefined;
-  rttMs: number | undefined;
   #socketCongested = false;
   /** Bytes of replies queued since the socket became congested. */
   #answeredBytes = 0;
   /** Whether live updates were dropped or rejected, so that only anti-entropy can bring the replicas back in sync. */
   dirty = false;
+  /** Documents of which anti-entropy has sent a large difference since the replicas were last equal. */
+  readonly largeSent = new Set<string>();
   /** When a push was last dropped. */
   droppedAt = Number.NEGATIVE_INFINITY;
   /** When the two replicas were last known to be equal. */
@@ -159,7 +170,33 @@ export class Link {
 
   /** Whether bulk traffic is crossing the link, in either direction. */
   isBacklogged(now: number): boolean {
-    return now - this.pieceAt < BACKLOG_MS;
+    return now - this.pieceAt < BACKLOG_MS + 2 * this.line.latestMs;
+  }
+
+  /** Whether the line seems slow and has documents to carry, so that another connection would delay them. */
+  isStrained(now: number): boolean {
+    return (
+      (this.line.isSlow || this.line.latestMs > STRAINED_RTT_MS) &&
+      (this.equalAt === undefined || this.isBacklogged(now))
+    );
+  }
+
+  get rttMs(): number | undefined {
+    return this.line.rttMs;
+  }
+
+  /** Whether the other peer's hello has this feature bit. */
+  offers(feature: number): boolean {
+    return ((this.hello?.features ?? 0) & feature) !== 0;
+  }
+
+  /** Call when the link has opened, if this peer offers compression. */
+  compressWith(compression: Compression): void {
+    const { line, incoming, outgoing } = this;
+    incoming.compression = compression;
+    const isWorthwhile = (): boolean =>
+      this.metered || line.isSlow || line.baseMs >= COMPRESSION_RTT_MS_MIN || outgoing.rate !== undefined;
+    if (this.offers(FEATURE_COMPRESSION)) outgoing.deflater = new Deflater(compression, isWorthwhile);
   }
 
   /** Whether a push of this size and kind has to be dropped. The default is a small control message. */
@@ -295,26 +332,26 @@ export class Link {
   /** Sends an extra ping, unless one is unanswered or was sent a moment ago, or the link is metered. */
   probe(now: number): void {
     if (this.metered) return;
-    if (this.#pongAwaitedSince === undefined && now >= this.#pingSentAt + PROBE_INTERVAL_MS_MIN) this.sendPing(now);
+    if (this.line.awaitedSince === undefined && now >= this.#pingSentAt + PROBE_INTERVAL_MS_MIN) this.sendPing(now);
   }
 
   /** How long a ping has been waiting while nothing at all was received; 0 if no ping is waiting. */
   unansweredMs(now: number): number {
-    return Math.max(0, now - Math.max(this.#pongAwaitedSince ?? now, this.heardAt));
+    return Math.max(0, now - Math.max(this.line.awaitedSince ?? now, this.heardAt));
   }
 
   sendPing(now: number): void {
-    this.#pongAwaitedSince ??= now;
     this.#pingSentAt = now;
     this.send({ type: "ping", sequence: ++this.#pingSequence });
+    this.line.pinged(this.#pingSequence, now);
   }
 
   takePong({ sequence, stopwatchMs }: Pong, now: number): void {
-    if (sequence !== this.#pingSequence) return;
-    this.#pongAwaitedSince = undefined;
-    this.outgoing.arrivedBefore(this.#pingSentAt);
-    this.rttMs = now - this.#pingSentAt;
-    this.lag.stopwatch.sample(this.#pingSentAt, stopwatchMs, now);
+    const sentAt = this.line.answered(sequence, now);
+    if (sentAt === undefined) return;
+    this.outgoing.arrivedBefore(sentAt);
+    this.beatPace.answered();
+    this.lag.stopwatch.sample(sentAt, stopwatchMs, now);
   }
 
   /**

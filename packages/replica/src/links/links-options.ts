@@ -3,6 +3,7 @@ import type { ClusterId, Hello, PeerId, ProcessId, Role, LinkPriority } from "@y
 import type { ReplicaConfig } from "../config.ts";
 import type { Effect } from "../effect.ts";
 import type { Directory, MayDial } from "../membership/directory.ts";
+import type { Compression } from "./compression.ts";
 import type { Credentials } from "./credentials.ts";
 import type { Link } from "./link.ts";
 
@@ -24,6 +25,7 @@ export interface LinksOptions {
   /** Returns false if the cluster id cannot be stored. */
   readonly adoptCluster: (id: ClusterId) => boolean;
   readonly credentials?: Credentials | undefined;
+  readonly compression?: Compression | undefined;
   readonly emit: (effect: Effect) => void;
   /** Returns the priority of a dial to this address. */
   readonly wish: (url: string) => LinkPriority;
@@ -44,6 +46,10 @@ export interface LinksOptions {
   /** Called when paused links are resumed. */
   readonly hurry: (now: number) => void;
   readonly opened: (link: Link, now: number) => void;
+  /** Called when a fragment has arrived that does not complete its message. It may stage changes. */
+  readonly arriving: (link: Link, now: number) => void;
+  /** Called just before an open link ends through no fault of the other peer. It may stage changes. */
+  readonly interrupted: (link: Link, now: number) => void;
   readonly ended: (link: Link, now: number) => void;
   /** Called when the other peer of an open link starts following this one. */
   readonly followed: (link: Link) => void;

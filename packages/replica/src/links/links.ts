@@ -12,7 +12,7 @@ import { decodeFrame, decodeMessage, YarrowError } from "@yarrow/protocol";
 import type { ReplicaConfig } from "../config.ts";
 import type { Fact } from "../effect.ts";
 import type { LinkId, LinkOpened } from "../event.ts";
-import type { Loss, MayDial, Trouble } from "../membership/directory.ts";
+import type { Loss, MayDial, Target, Trouble } from "../membership/directory.ts";
 import { asks, judgeCarrier, judgeCredential, notProved } from "./credentials.ts";
 import { Handshaker } from "./handshaker.ts";
 import { Link } from "./link.ts";
@@ -37,6 +37,13 @@ const REFUSED_THERE: { readonly [code: string]: Loss } = {
   YARROW_LINK_DUPLICATE: "passing",
   YARROW_VIEW_FULL: "declined",
 };
+
+/** Refusals that say nothing against the data of the link. They are all made before a step's commit. */
+const INTERRUPTIONS: ReadonlySet<string> = new Set([
+  "YARROW_LINK_SILENT",
+  "YARROW_LINK_DUPLICATE",
+  "YARROW_LINK_PAUSED",
+]);
 
 /** Whether the dial reached this peer itself, or one that is already linked. */
 function isMet(why: Loss | undefined): boolean {
@@ -130,11 +137,20 @@ export class Links {
     }
   }
 
+  /** Notes that a part of a frame has arrived. */
+  heard(id: LinkId, now: number): void {
+    const link = this.#links.get(id);
+    if (link?.state.kind !== "open") return;
+    link.heardAt = now;
+    link.pieceAt = now;
+  }
+
   linkClosed(id: LinkId, reason: string, now: number): void {
     const link = this.#links.get(id);
     if (link === undefined) return;
     this.#links.delete(id);
     if (link.state.kind === "closing") return;
+    this.#interrupt(link, now);
     // The loss of an open link is reported by `link-down`. The next dial reports whatever keeps it from coming back.
     const trouble = link.state.kind === "open" ? undefined : { code: "CLOSED", detail: reason };
     this.#end(link, reason, now, "ended", trouble);
@@ -146,7 +162,7 @@ export class Links {
     this.#abandoned.delete(url);
     directory.lost(url, now, "failed");
     // A failed probe of an address that already has a link is not worth reporting.
-    if (target !== undefined && this.#mayDial(target) !== "look") this.#troubled(url, trouble, now);
+    if (target !== undefined && !(target.configured && this.#linkTo(target))) this.#troubled(url, trouble, now);
   }
 
   pause(peer: string | undefined, paused: boolean, now: number): void {
@@ -226,6 +242,7 @@ export class Links {
   refuse(link: Link, code: YarrowErrorCode, detail: string, now: number): void {
     if (link.state.kind === "closing") return;
     const peerId = "hello" in link.state ? link.state.hello.peerId : undefined;
+    if (INTERRUPTIONS.has(code)) this.#interrupt(link, now);
     link.send({ type: "refuse", code, detail });
     const why = REFUSED_HERE[code] ?? "failed";
     const trouble = code === "YARROW_LINK_PAUSED" ? undefined : { code, detail };
@@ -242,7 +259,7 @@ export class Links {
     const { config, takeDials, emit } = this.#options;
     for (const link of this.all()) this.#wakeLink(link, now, config);
     if (this.#pauses.all) return;
-    for (const url of takeDials(now, this.#mayDial)) emit({ type: "dial", url });
+    for (const url of takeDials(now, (target) => this.#mayDial(target, now))) emit({ type: "dial", url });
   }
 
   nextDeadline(): number {
@@ -251,7 +268,12 @@ export class Links {
     for (const link of this.#links.values()) {
       if ("until" in link.state) next = Math.min(next, link.state.until);
       if (link.state.kind !== "open") continue;
-      next = Math.min(next, link.pingDueAt, link.silentSince + config.linkSilentMs, link.outgoing.nextDeadline());
+      next = Math.min(
+        next,
+        link.pingDueAt,
+        link.silentSince + link.line.silentMs(config.linkSilentMs),
+        link.outgoing.nextDeadline(),
+      );
     }
     return next;
   }
@@ -317,12 +339,16 @@ export class Links {
       case "fragment-taken":
         link.pieceAt = now;
         return link.outgoing.fragmentTaken(message.transfer, now);
+      case "deflated":
       case "fragment": {
         link.pieceAt = now;
+        link.line.movedBytes += message.bytes.length;
         const whole = link.incoming.take(message);
         link.send({ type: "fragment-taken", transfer: message.transfer });
-        const joined = whole === undefined ? undefined : decodeMessage(whole);
-        if (joined !== undefined && joined.type !== "fragment") this.#message(link, joined, now, take);
+        if (whole === undefined) return this.#options.arriving(link, now);
+        const joined = decodeMessage(whole);
+        if (joined !== undefined && joined.type !== "fragment" && joined.type !== "deflated")
+          this.#message(link, joined, now, take);
         return;
       }
       default:
@@ -332,6 +358,7 @@ export class Links {
 
   #takeRefusal(link: Link, code: string, detail: string, now: number): void {
     const { emit } = this.#options;
+    if (INTERRUPTIONS.has(code)) this.#interrupt(link, now);
     // The other peer was only probing this address and never sent a hello, so there is nothing to report.
     if (!link.weDialled && link.state.kind === "handshaker" && isMet(REFUSED_HERE[code]))
       link.state = { kind: "closing" };
@@ -344,6 +371,10 @@ export class Links {
       });
     }
     emit({ type: "close-link", link: link.id, code: code as YarrowErrorCode, detail: `refused: ${detail}` });
+  }
+
+  #interrupt(link: Link, now: number): void {
+    if (link.announced !== undefined) this.#options.interrupted(link, now);
   }
 
   /** Records the end of a dial, or of the link it opened. */
@@ -386,8 +417,9 @@ export class Links {
     }
     if (link.state.kind !== "open") return;
     if (link.outgoing.takeDrained()) this.#options.drained(link, now);
-    if (now >= link.silentSince + config.linkSilentMs) {
-      this.refuse(link, "YARROW_LINK_SILENT", `nothing received for ${config.linkSilentMs} ms`, now);
+    const silentMs = link.line.silentMs(config.linkSilentMs);
+    if (now >= link.silentSince + silentMs) {
+      this.refuse(link, "YARROW_LINK_SILENT", `nothing received for ${Math.round(silentMs)} ms`, now);
     } else if (now >= link.pingDueAt) {
       link.sendPing(now);
       if (link.meter?.pinged(now)) this.#options.exchange(link);
@@ -395,17 +427,22 @@ export class Links {
     }
   }
 
-  readonly #mayDial: MayDial = ({ url, peerId, processId, configured }) => {
-    if (this.isPausedByName(url) || this.isPausedByName(peerId)) return "no";
-    const isKnown = this.open().some(
+  #mayDial(target: Target, now: number): ReturnType<MayDial> {
+    if (this.isPausedByName(target.url) || this.isPausedByName(target.peerId)) return "no";
+    const link = this.#linkTo(target);
+    if (link === undefined) return "yes";
+    // The TLS handshake of a probe takes several kilobytes of the line that the link uses.
+    return target.configured && !link.isStrained(now) ? "look" : "no";
+  }
+
+  #linkTo({ url, processId }: Target): Link | undefined {
+    return this.open().find(
       (link) =>
         (processId !== undefined && link.processId === processId) ||
         link.dialled === url ||
         (link.hello?.addresses.includes(url) ?? false),
     );
-    if (!isKnown) return "yes";
-    return configured ? "look" : "no";
-  };
+  }
 
   #send(link: Link, frames: readonly Uint8Array[]): void {
     const presence = link.outgoing.takePresenceFrames();

@@ -25,7 +25,9 @@ import {
   LINK_FRAME_BYTES_MAX,
   LINK_MESSAGE_BYTES_MAX,
 } from "@yarrow/protocol";
+import type { Deflater } from "./compression.ts";
 import { Lane } from "./lane.ts";
+import { Line } from "./line.ts";
 import { SendWindow } from "./send-window.ts";
 import { TokenBucket } from "./token-bucket.ts";
 
@@ -37,6 +39,8 @@ export type Traffic = "urgent" | "control" | "repair" | { readonly name: string 
 
 /** A change up to this size is a live edit, which overtakes larger ones on a slow link. */
 export const LIVE_BYTES_MAX = 1024;
+/** A change up to this size overtakes a large transfer even on a line whose fragments are smaller. */
+const MEDIUM_BYTES_MIN = 3 * 1024;
 /** Leaves space for the fragment's header and length prefix. */
 const FRAGMENT_BYTES = LINK_FRAME_BYTES - 64;
 const MESSAGE_BYTES_UNCUT = LINK_FRAME_BYTES_MAX / 2;
@@ -58,6 +62,8 @@ const DRAINED_SHARE = 0.25;
 const PIECES_PER_SECOND = 4;
 
 export class Outgoing {
+  /** Set if both peers have offered compression. */
+  deflater: Deflater | undefined;
   /** Messages that leave with this step: those already packed into frames, then the others. */
   #frames: Uint8Array[] = [];
   #ready: Uint8Array[] = [];
@@ -68,13 +74,28 @@ export class Outgoing {
   readonly #bulk = new Lane();
   /** Fastest first. */
   readonly #lanes = [this.#live, this.#medium, this.#bulk];
-  readonly #window = new SendWindow();
+  readonly #window: SendWindow;
   /** Bytes of the slower lanes sent since the last fragment. The next fragment's acknowledgement covers them. */
   #uncoveredBytes = 0;
   #nextOrder = 1;
   #transfer = 0;
   #bucket: TokenBucket | undefined;
   #drained = false;
+
+  constructor(line: Line = new Line()) {
+    this.#window = new SendWindow(line);
+  }
+
+  /** About what the link carries in one round trip and half a second. */
+  get windowBytes(): number {
+    return Math.min(this.#window.bytes, this.rate ?? Number.POSITIVE_INFINITY);
+  }
+
+  /** The messages of which the other peer may have only a part. */
+  get unfinished(): Uint8Array[] {
+    const { head, sent } = this.#bulk;
+    return [...new Set([...this.#window.messages, ...(sent > 0 ? [head!.bytes] : [])])];
+  }
 
   /** Bytes that have not been sent yet. */
   get waitingBytes(): number {
@@ -211,7 +232,7 @@ export class Outgoing {
     if (typeof traffic === "string")
       return bytes > (this.#ratePieceBytes ?? MESSAGE_BYTES_UNCUT) ? this.#bulk : this.#live;
     if (bytes <= LIVE_BYTES_MAX) return this.#live;
-    return bytes <= this.#pieceBytes ? this.#medium : this.#bulk;
+    return bytes <= Math.max(MEDIUM_BYTES_MIN, this.#pieceBytes) ? this.#medium : this.#bulk;
   }
 
   /** The slowest lane that holds the message's document, if that is slower than its own. */
@@ -240,21 +261,7 @@ export class Outgoing {
 
   /** Sends a lane's next message or fragment, and returns its size. */
   #sendFrom(lane: Lane): number {
-    const total = lane.head!.bytes.length;
-    const isFirst = lane.sent === 0;
-    const isUnderway = this.#bulk.sent > 0;
-    const pieceBytes = this.#pieceBytes;
-    let bytes = lane.take(lane === this.#bulk ? pieceBytes : total);
-    if (lane !== this.#live) {
-      this.#uncoveredBytes += bytes.length;
-      // Only fragments are acknowledged. In a run of whole messages, one is sent as a fragment now and then.
-      if (bytes.length < total || (!isUnderway && this.#uncoveredBytes >= pieceBytes)) {
-        if (isFirst) this.#transfer++;
-        this.#window.sent(this.#transfer, this.#uncoveredBytes);
-        this.#uncoveredBytes = 0;
-        bytes = encodeMessage({ type: "fragment", transfer: this.#transfer, total, bytes });
-      }
-    }
+    const bytes = lane === this.#live ? lane.take(Number.POSITIVE_INFINITY) : this.#takeWindowed(lane);
     for (const other of this.#lanes) {
       other.passedBytes = other === lane || other.head === undefined ? 0 : other.passedBytes + bytes.length;
     }
@@ -262,6 +269,25 @@ export class Outgoing {
     // A frame is received whole, so a fragment ends its frame. Its acknowledgement would otherwise wait for later ones.
     if (lane !== this.#live && this.#uncoveredBytes === 0) this.#endFrame();
     return bytes.length;
+  }
+
+  /** Takes the next message or fragment of a lane that waits for the window. */
+  #takeWindowed(lane: Lane): Uint8Array {
+    const message = lane.head!.bytes;
+    const [offset, total, pieceBytes] = [lane.sent, message.length, this.#pieceBytes];
+    const mayFragment = lane === this.#bulk || this.#bulk.sent === 0;
+    const plainBytes = Math.min(FRAGMENT_BYTES, Math.floor(pieceBytes * (this.deflater?.ratio ?? 1)));
+    const bytes = lane.take(lane === this.#bulk ? plainBytes : total);
+    const deflated = mayFragment ? this.deflater?.deflate(message, offset, bytes.length) : undefined;
+    this.#uncoveredBytes += (deflated ?? bytes).length;
+    // Only fragments are acknowledged. In a run of whole messages, one is sent as a fragment now and then.
+    const isWhole = bytes.length === total && deflated === undefined;
+    if (!mayFragment || (isWhole && this.#uncoveredBytes < Math.max(MEDIUM_BYTES_MIN, pieceBytes))) return bytes;
+    const transfer = offset === 0 ? ++this.#transfer : this.#transfer;
+    this.#window.sent(message, transfer, this.#uncoveredBytes);
+    this.#uncoveredBytes = 0;
+    if (deflated === undefined) return encodeMessage({ type: "fragment", transfer, total, bytes });
+    return encodeMessage({ type: "deflated", transfer, total, length: bytes.length, bytes: deflated });
   }
 
   #endFrame(): void {

@@ -1,4 +1,5 @@
 /** The commit phase of a step: writes the staged changes, delivers those that committed, and rolls back the rest. */
+import type { Resumption } from "../anti-entropy/resumption.ts";
 import type { Catalog } from "../catalog/catalog.ts";
 import type { CommitOutcome } from "../catalog/commit.ts";
 import { commitChanges, isErasure } from "../catalog/commit.ts";
@@ -29,6 +30,7 @@ export interface CommitterParts {
   readonly lag: Lag;
   readonly highWater: HighWater;
   readonly freshReads: FreshReads;
+  readonly resumption: Resumption;
   readonly emit: (effect: Effect) => void;
 }
 
@@ -86,6 +88,7 @@ export class Committer {
     const { mayHide, isBulk, isLive } = change;
     if ((mayHide || isBulk || !isLive) && !isReservedName(entry.name))
       this.#observe({ kind: "merged", name: entry.name, mayHide, isBulk, isLive });
+    if (change.moved) this.#parts.resumption.moved(entry.name, entry.incarnation);
     if (isErasure(change)) this.#observe({ kind: "erased", name: entry.name });
     if (isReservedName(entry.name)) {
       if (change.moved && entry.alive) this.#observe({ kind: "reserved-created", name: entry.name });

@@ -55,7 +55,7 @@ export class Inbox {
   }
 
   take(link: Link, message: Message, now: number): void {
-    const { membership, replication, reconciler, tree, links, interest, filling } = this.#parts;
+    const { membership, replication, reconciler, tree, links, interest, filling, resumption } = this.#parts;
     if (isChange(message) && !link.feedsUs) {
       const detail = `this ${link.own.role} does not accept ${message.type} from a ${link.hello?.role ?? "peer"} that it does not follow`;
       return links.refuse(link, "YARROW_NOT_A_WRITER", detail, now);
@@ -93,9 +93,15 @@ export class Inbox {
           else {
             link.send({ type: "documents-taken", round: message.round, root: tree.root() });
             // The other side left out what we asked for. A round of our own finds out whether we still lack it.
-            if (message.documents.length === 0) reconciler.suspect(link.id, then);
+            if (message.documents.length + message.omitted.length === 0) reconciler.suspect(link.id, then);
           }
         });
+      }
+      case "kept":
+        return resumption.takeKept(link, message, now);
+      case "remainder": {
+        const whole = resumption.complete(link, message);
+        return reconciler.receiving(link, replication.differences(link, whole ? [whole] : [], true, now), now);
       }
       case "stream":
         return this.#queue(link, message, now);
@@ -217,6 +223,6 @@ function isCostly({ type }: Message): boolean {
 }
 
 /** Whether a message can change content, an incarnation or a fence. */
-function isChange(message: Message): boolean {
-  return message.type === "broadcast" || message.type === "documents" || message.type === "stream";
+function isChange({ type }: Message): boolean {
+  return type === "broadcast" || type === "documents" || type === "stream" || type === "remainder";
 }

@@ -282,7 +282,11 @@ export class Cluster {
     const toLink = this.#nextLink++;
     this.#wires.push({ from: peer, to: other, fromLink, toLink, dialled: url });
     this.#wires.push({ from: other, to: peer, fromLink: toLink, toLink: fromLink, dialled: url });
-    peer.inbox.push({ type: "link-opened", link: fromLink, dialled: url, ...this.locates(peer, other) });
+    const event = { type: "link-opened", link: fromLink, dialled: url, ...this.locates(peer, other) } as const;
+    // The dialling side learns of the link from the answer to its upgrade request.
+    const at = this.now + this.latencyMs;
+    if (this.latencyMs === 0) peer.inbox.push(event);
+    else this.#underway.splice(this.#underway.findLastIndex((other) => other.at <= at) + 1, 0, { at, to: peer, event });
     other.inbox.push({ type: "link-opened", link: toLink, dialled: undefined, ...this.locates(other, peer) });
   }
 
@@ -291,6 +295,10 @@ export class Cluster {
       (other) => other.fromLink === wire.fromLink || other.toLink === wire.fromLink,
     )) {
       this.#wires.splice(this.#wires.indexOf(one), 1);
+      const opening = this.#underway.findIndex(
+        ({ event }) => event.type === "link-opened" && event.link === one.toLink,
+      );
+      if (opening >= 0) one.to.inbox.push(this.#underway.splice(opening, 1)[0]!.event);
       one.to.inbox.push({ type: "link-closed", link: one.toLink, reason: "closed" });
     }
   }

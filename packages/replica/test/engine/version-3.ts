@@ -8,5 +8,6 @@ export function asVersion3(frame: Uint8Array): Uint8Array {
 }
 
 function withoutFields(message: Message): Message {
+  if ("mayPostpone" in message) return { ...message, mayPostpone: false };
   return message.type === "hello" ? { ...message, protocolMin: 1, protocolMax: 3, features: 0 } : message;
 }

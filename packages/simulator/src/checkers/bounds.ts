@@ -14,7 +14,7 @@ export function checkBounds(peer: SimulatedPeer): void {
   const counts = relay.counts();
   const limits: [what: string, size: number, limit: number][] = [
     ["bytes of cached entries", status.cache.bytes, config.entryCacheBytesMax + CACHE_SLACK_BYTES],
-    ["rounds at once", status.rounds, config.roundsAtOnceMax],
+    ["rounds at once", status.workingRounds, config.roundsAtOnceMax],
     ["links", status.links.filter(({ state }) => state === "open").length, config.linksMax],
     ["sessions of the relay", counts.sessions, peer.sessions + peer.waiting],
     ["subscribers of the replica", status.subscribers, counts.sessions + peer.handles + peer.waiting],

@@ -198,7 +198,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     name: "silent-links-stay",
     breaks: "a silent link never times out",
     file: "replica/src/links/links.ts",
-    from: "if (now >= link.silentSince + config.linkSilentMs) {",
+    from: "if (now >= link.silentSince + silentMs) {",
     to: "if (now < 0) {",
     checkers: ["rest"],
     severe: true,
