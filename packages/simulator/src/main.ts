@@ -1,7 +1,7 @@
 /**
  * The `npm run simulate` command. It simulates cluster-hours from consecutive seeds, backup and restore cycles
- * (`--backups`), long partitions (`--partitions`), or bugs planted in the production code that the checkers must
- * find (`--planted`).
+ * (`--backups`), long partitions (`--partitions`), poor lines (`--lines`), an office with its sites (`--star`), or bugs
+ * planted in the production code that the checkers must find (`--planted`).
  */
 import { execFileSync } from "node:child_process";
 import { addCounters, createCounters, shortfallsOfRun } from "./counters.ts";
@@ -13,6 +13,8 @@ import { runHours } from "./run-hours.ts";
 import type { HourOutcome } from "./run-hours.ts";
 import { simulateBackups } from "./simulate-backups.ts";
 import { simulateHour } from "./simulate-hour.ts";
+import type { LineOptions } from "./simulate-line.ts";
+import { simulateLine, simulateStar } from "./simulate-line.ts";
 import { simulatePartition } from "./simulate-partition.ts";
 
 process.exitCode = await main();
@@ -23,9 +25,12 @@ async function main(): Promise<number> {
     console.error(USAGE);
     return 2;
   }
-  const { hours, seed, peers, backups, severe, workers, only, planted, trace } = options;
+  const { hours, seed, peers, backups, severe, workers, only, planted, trace, star } = options;
   if (planted) return (await huntPlanted({ seed, only, workers })) ? 0 : 1;
-  if (options.partitions) return runPartitions(options);
+  if (options.partitions) return runSeeds(options, "long partitions", "--partitions 1", simulatePartition);
+  if (options.lines) return runSeeds(options, "poor lines", "--lines 1", simulateLine);
+  if (star !== undefined)
+    return runSeeds(options, "stars", `--star ${star}`, (run) => simulateStar({ ...run, sites: star }));
   if (trace) return runTraced(options);
   const startedAt = performance.now();
   let done = 0;
@@ -53,19 +58,24 @@ async function main(): Promise<number> {
   return failed.length === 0 && short.length === 0 ? 0 : 1;
 }
 
-function runPartitions({ seed: first, hours: count, trace }: Options): number {
+function runSeeds(
+  { seed: first, hours: count, trace }: Options,
+  what: string,
+  flag: string,
+  simulate: (run: LineOptions) => void,
+): number {
   const print = trace ? (line: string): void => console.log(line) : undefined;
   let passed = 0;
   for (let seed = first; seed < first + count; seed++) {
     try {
-      simulatePartition({ seed, print });
+      simulate({ seed, print });
       passed++;
     } catch (error) {
       console.log(`seed ${seed} at commit ${commit()}: ${String(error)}`);
-      console.log(`  replay: npm run simulate -- --partitions 1 --seed ${seed} --trace`);
+      console.log(`  replay: npm run simulate -- ${flag} --seed ${seed} --trace`);
     }
   }
-  console.log(`${passed} of ${count} long partitions passed all checks`);
+  console.log(`${passed} of ${count} ${what} passed all checks`);
   return passed === count ? 0 : 1;
 }
 

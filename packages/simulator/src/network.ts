@@ -9,6 +9,8 @@
 import { decodeFrame } from "@yarrow/protocol";
 import { Traffic } from "./checkers/traffic.ts";
 import type { Counters } from "./counters.ts";
+import type { LineSettings } from "./line.ts";
+import { Line } from "./line.ts";
 import type { Random } from "./random.ts";
 import type { Timeline } from "./timeline.ts";
 
@@ -19,6 +21,8 @@ export type HostName = string;
 export interface Listener {
   readonly frame: (bytes: Uint8Array, note: number) => void;
   readonly closed: (code: number) => void;
+  /** Called for each packet that does not complete its frame. */
+  readonly heard?: () => void;
   readonly congested?: () => void;
   readonly drained?: () => void;
 }
@@ -55,6 +59,7 @@ export class Network {
   /** One-way cuts: "from>to". */
   readonly #cuts = new Map<string, number>();
   readonly #delays = new Map<string, number>();
+  readonly #lines = new Map<string, Line>();
   readonly #connections = new Set<Connection>();
 
   constructor({ timeline, random, counters, adversarial }: NetworkOptions) {
@@ -68,6 +73,23 @@ export class Network {
     const connection = new Connection(this, from, to, betweenPeers);
     this.#connections.add(connection);
     return connection;
+  }
+
+  /** Makes all traffic between two hosts use a line with these settings. */
+  addLine(one: HostName, other: HostName, settings: LineSettings): Line {
+    const line = new Line(settings);
+    this.#lines.set(`${one}>${other}`, line).set(`${other}>${one}`, line);
+    return line;
+  }
+
+  line(from: HostName, to: HostName): Line | undefined {
+    return this.#lines.size === 0 ? undefined : this.#lines.get(`${from}>${to}`);
+  }
+
+  /** Breaks all connections on a line, including those that are being set up. */
+  dropLine(one: HostName, other: HostName): void {
+    this.line(one, other)?.drop();
+    for (const connection of this.between(one, other)) connection.break();
   }
 
   isCut(from: HostName, to: HostName): boolean {
@@ -190,7 +212,9 @@ export class Connection {
     if (this.#breaksInFrame) return this.#breakInFrame(way);
     const item = { bytes, note, code: 0 };
     const isDisturbed = (): boolean =>
-      adversarial && random.chance(0.02) && decodeFrame(bytes).every(({ type }) => type !== "fragment");
+      adversarial &&
+      random.chance(0.02) &&
+      decodeFrame(bytes).every(({ type }) => type !== "fragment" && type !== "deflated");
     this.#schedule(way, side, item, isDisturbed());
     if (isDisturbed()) {
       counters.framesDuplicated++;
@@ -260,7 +284,13 @@ export class Connection {
 
   #schedule(way: Way, side: 0 | 1, item: Item, outOfOrder: boolean): void {
     const { timeline, counters } = this.#network;
-    let arrival = timeline.now + this.#network.delay(way.from, way.to);
+    const packets = this.#network.line(way.from, way.to)?.carry(way.from, item.bytes?.length ?? 0, timeline.now) ?? [];
+    let arrival = packets.pop() ?? timeline.now + this.#network.delay(way.from, way.to);
+    for (const time of packets) {
+      timeline.at(time, () => {
+        if (!this.#broken && this.#passes(way)) way.listener?.heard?.();
+      });
+    }
     if (outOfOrder) {
       counters.framesReordered++;
       arrival += this.#network.random.between(1, 400);

@@ -12,6 +12,8 @@ export const USAGE = `Simulates hours of a cluster under faults, and checks its 
   npm run simulate -- --planted               check that planted bugs are detected
   npm run simulate -- --backups 1000          back up peers and restore them as new peers
   npm run simulate -- --partitions 20         keep sites apart for months, with seeds 1 to 20
+  npm run simulate -- --lines 50              catch up over slow lines that keep dropping, with seeds 1 to 50
+  npm run simulate -- --star 1000             link 1,000 sites with one office
   npm run simulate -- --features --hours 2    test renames, versions and authors on real peers for two hours
 
   --hours N   number of hours (default: 1)
@@ -19,13 +21,15 @@ export const USAGE = `Simulates hours of a cluster under faults, and checks its 
   --peers P   peers in the cluster (default: 3 to 5, depending on the seed)
   --backups N simulate N backups, ${CYCLES_PER_RUN} per run, instead of hours
   --partitions N simulate N long partitions instead of hours
+  --lines N   simulate N poor lines instead of hours
+  --star N    simulate an office with N sites instead of hours
   --severe    use severe faults in every hour (default: every third hour)
   --planted   plant each known bug and run seeds until it is detected; --only A,B selects bugs
   --workers N number of threads (default: one per core)
   --trace     print every event of a single run`;
 
 export interface Options {
-  /** The number of hours, backup runs or partitions. */
+  /** The number of hours, backup runs, partitions or lines. */
   readonly hours: number;
   readonly seed: number;
   readonly peers: number | undefined;
@@ -33,6 +37,10 @@ export interface Options {
   readonly backups: number | undefined;
   /** Whether the runs are long partitions. */
   readonly partitions: boolean;
+  /** Whether the runs are poor lines. */
+  readonly lines: boolean;
+  /** The number of sites, if the run is an office with its sites. */
+  readonly star: number | undefined;
   /** Undefined unless `--severe` was given. */
   readonly severe: true | undefined;
   readonly planted: boolean;
@@ -52,6 +60,8 @@ export function readOptions(): Options | undefined {
         peers: { type: "string" },
         backups: { type: "string" },
         partitions: { type: "string" },
+        lines: { type: "string" },
+        star: { type: "string" },
         severe: { type: "boolean", default: false },
         planted: { type: "boolean", default: false },
         only: { type: "string", default: "" },
@@ -61,16 +71,28 @@ export function readOptions(): Options | undefined {
     });
     const { planted, only, trace } = values;
     const severe = values.severe || undefined;
-    const hours = Number(values.partitions ?? values.hours);
+    const hours = Number(values.partitions ?? values.lines ?? values.hours);
     const seed = Number(values.seed);
     const workers = Number(values.workers);
     const peers = values.peers === undefined ? undefined : Number(values.peers);
     const total = values.backups === undefined ? undefined : Number(values.backups);
-    const sound = [hours, seed, workers, peers ?? 2, total ?? 1].every(
+    const star = values.star === undefined ? undefined : Number(values.star);
+    const sound = [hours, seed, workers, peers ?? 2, total ?? 1, star ?? 1].every(
       (count) => Number.isInteger(count) && count >= 0,
     );
     if (!sound || hours < 1 || workers < 1 || total === 0 || (peers !== undefined && peers < 2)) return undefined;
-    const common = { seed, peers, severe, planted, only, workers, trace, partitions: values.partitions !== undefined };
+    const common = {
+      seed,
+      peers,
+      severe,
+      planted,
+      only,
+      workers,
+      trace,
+      partitions: values.partitions !== undefined,
+      lines: values.lines !== undefined,
+      star,
+    };
     if (total === undefined) return { ...common, hours, backups: undefined };
     return { ...common, hours: Math.ceil(total / CYCLES_PER_RUN), backups: CYCLES_PER_RUN };
   } catch {

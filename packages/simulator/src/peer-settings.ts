@@ -11,6 +11,8 @@ export interface PeerSettings {
   readonly peers: readonly string[];
   readonly discovery: boolean;
   readonly metered?: boolean;
+  /** It is behind NAT, and announces no address. */
+  readonly dialsOnly?: boolean;
   /** The initial role. */
   readonly role: Role;
   /** The replica acknowledgements that an edit waits for. */

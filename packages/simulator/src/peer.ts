@@ -13,6 +13,7 @@ import { Replica, StoreFailedError, doWork } from "@yarrow/replica";
 import type { Effect, Event, SubscriberId } from "@yarrow/replica";
 import type { Exposed } from "./checkers/durability.ts";
 import { Clock } from "./clock.ts";
+import { compression } from "./compression.ts";
 import type { Disk } from "./disk.ts";
 import type { Connection, HostName } from "./network.ts";
 import type { PeerSettings } from "./peer-settings.ts";
@@ -170,7 +171,8 @@ export class SimulatedPeer {
       random: () => random.next(),
       processId: id,
       clusterId,
-      addresses: [this.settings.url],
+      addresses: this.settings.dialsOnly ? [] : [this.settings.url],
+      compression,
       peers: this.settings.peers,
       discovery: this.settings.discovery,
       metered: this.settings.metered,

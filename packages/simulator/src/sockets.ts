@@ -71,18 +71,19 @@ export class Sockets {
   }
 
   /** Adds a link to another peer. Side 0 is the caller. */
-  addLink(connection: Connection, side: 0 | 1, dialled: string | undefined): void {
+  addLink(connection: Connection, side: 0 | 1, dialled: string | undefined, setupMs = 0): void {
     const { world, place, submit, nextId } = this.#options;
     const { counters, trace, timeline } = world;
     const link = nextId();
     this.#links.set(link, { connection, side });
-    submit({ type: "link-opened", link, dialled });
+    submit({ type: "link-opened", link, dialled, setupMs });
     connection.listen(side, {
       frame: (bytes) => {
         counters.linkFrames++;
         trace.note(timeline.now, place, "link frame", bytes);
         submit({ type: "link-frame", link, bytes });
       },
+      heard: () => submit({ type: "link-heard", link }),
       closed: () => {
         this.#links.delete(link);
         submit({ type: "link-closed", link, reason: "the connection is gone" });
@@ -114,18 +115,30 @@ export class Sockets {
     const { world, place, random, submit } = this.#options;
     const { network, timeline, linkBudgetBytes } = world;
     const other = world.peerAt(url);
+    const line = other && network.line(place, other.place);
+    const drops = line?.drops;
     const unreachable = (): boolean =>
-      other === undefined || !other.running || network.isCut(place, other.place) || network.isCut(other.place, place);
-    const delay = other === undefined ? 1 : 2 * network.delay(place, other.place);
+      line?.drops !== drops ||
+      other === undefined ||
+      !other.running ||
+      network.isCut(place, other.place) ||
+      network.isCut(other.place, place);
+    const fail = (): void => submit({ type: "dial-failed", url, code: "ETIMEDOUT", reason: "nobody answers" });
+    const delay =
+      other === undefined
+        ? 1
+        : (line?.connect(place, other.place, timeline.now) ?? 2 * network.delay(place, other.place));
     timeline.after(unreachable() ? delay + random.between(1, 2_000) : delay, () => {
       if (this.#ended) return;
-      if (other === undefined || unreachable()) {
-        submit({ type: "dial-failed", url, code: "ETIMEDOUT", reason: "nobody answers" });
-        return;
-      }
+      if (other === undefined || unreachable()) return fail();
       const connection = network.connect(place, other.place, true);
       connection.budgetBytes = linkBudgetBytes;
-      this.addLink(connection, 0, url);
+      const open = (): void => (this.#ended ? connection.break(0) : this.addLink(connection, 0, url, delay));
+      if (line === undefined) open();
+      else {
+        // The dialling side learns of the link from the answer to its upgrade request.
+        timeline.after(Math.floor(line.settings.rttMs / 2), () => (connection.open ? open() : fail()));
+      }
       other.acceptLink(connection);
     });
   }

@@ -1,0 +1,180 @@
+/** Peers on slow, distant and dropping lines. All times are simulated. */
+import { decodeFrame } from "@yarrow/protocol";
+import { describe, expect, test } from "vitest";
+import { seeds, sweep } from "../../../scripts/test/rounds.ts";
+import type { SimulatedPeer } from "../src/peer.ts";
+import { simulateLine } from "../src/simulate-line.ts";
+import { FAST_LINE, Star } from "../src/star.ts";
+
+const HOUR_MS = 3_600_000;
+const SATELLITE = { kbit: 256, rttMs: 200 };
+
+function pair(settings = {}) {
+  const star = new Star(1);
+  const site = star.addSite(FAST_LINE, settings);
+  star.converge(10_000);
+  return { star, site, office: star.office, cluster: star.cluster, line: star.lineOf(site) };
+}
+
+const statusOf = (peer: SimulatedPeer) => peer.replica!.status(peer.now());
+const sizeOf = (peer: SimulatedPeer, name: string) => {
+  const row = peer.disk.store.readDocument(name);
+  return row === undefined ? 0 : row.headBytes + row.tailBytes;
+};
+const namesOf = (prefix: string, length: number) => Array.from({ length }, (_, index) => `${prefix}/${index}`);
+
+function msUntil({ cluster }: Star, condition: () => boolean): number {
+  const start = cluster.timeline.now;
+  while (!condition() && cluster.timeline.now - start < HOUR_MS) cluster.run(10);
+  return cluster.timeline.now - start;
+}
+
+describe("a steady line", () => {
+  test.each(
+    sweep([
+      { kbit: 2.4, rttMs: 5_000, role: "follower" },
+      { kbit: 2.4, rttMs: 5_000, role: "writer" },
+      { kbit: 2.4, rttMs: 20, role: "follower" },
+      { kbit: 2.4, rttMs: 300, role: "writer" },
+      { kbit: 7, rttMs: 300, role: "follower" },
+      { kbit: 16, rttMs: 1_800, role: "follower" },
+      { kbit: 32, rttMs: 5_000, role: "writer" },
+    ]),
+  )("[LINE1, LINE2] carries five minutes of content within ten, on one link: %o", ({ role, ...settings }) => {
+    const { star, site, office, cluster } = pair({ role });
+    star.outage(site, settings, () => star.write(office, "report", (settings.kbit * 300_000) / 8));
+    msUntil(star, () => statusOf(site).links[0]?.state === "open");
+    const [connection] = cluster.network.all();
+    expect(msUntil(star, () => star.isEqual)).toBeLessThan(600_000);
+    cluster.run(300_000);
+    for (const name of namesOf("note", 10)) {
+      cluster.run(7_000);
+      star.write(office, name, "short");
+      expect(msUntil(star, () => star.isEqual)).toBeLessThan(20_000);
+    }
+    expect(connection!.open).toBe(true);
+  });
+
+  test("[LINE1] keeps its link when it slows down so much that one fragment outlasts every timeout", () => {
+    const { star, site, cluster, line } = pair();
+    star.write(site, "first", 500_000);
+    cluster.run(600_000);
+    const [connection] = cluster.network.all();
+    line.settings = { kbit: 2.4, rttMs: 300 };
+    star.write(site, "second", 100_000);
+    star.converge(500_000);
+    expect(connection!.open).toBe(true);
+  });
+});
+
+describe.each(["site", "office"] as const)("a backlog at the %s", (holder) => {
+  function scene() {
+    const both = pair();
+    return { ...both, from: both[holder], to: holder === "site" ? both.office : both.site };
+  }
+
+  test("[LINE3] arrives smallest first", () => {
+    const { star, site, from, to } = scene();
+    const notes = namesOf("note", 300);
+    star.outage(site, SATELLITE, () => {
+      star.write(from, "survey", 400_000);
+      star.write(from, "chart", 100_000);
+      star.write(to, "manual", 400_000);
+      for (const name of notes) star.write(from, name, "short");
+    });
+    expect(msUntil(star, () => notes.every((name) => to.incarnationOf(name) > 0))).toBeLessThan(6_000);
+    msUntil(star, () => sizeOf(to, "chart") > 0);
+    expect([to.incarnationOf("survey"), from.incarnationOf("manual")]).toEqual([0, 0]);
+    star.converge(60_000);
+  });
+
+  test.each(sweep(["edited", "unchanged", "pushed", "pushed and edited", "restarted"]))(
+    "[LINE4] crosses a dropping line about once: one large value, %s",
+    (kind) => {
+      const { star, site, from, to, cluster, line } = scene();
+      const write = () => star.write(from, "survey", 1_000_000);
+      star.outage(site, SATELLITE, kind.includes("pushed") ? () => {} : write);
+      cluster.run(3_000);
+      if (kind.includes("pushed")) write();
+      for (let second = 1; second < 120 && sizeOf(to, "survey") < 1_000_000; second++) {
+        cluster.run(1_000);
+        if (kind.includes("edited")) star.write(from, "survey", "edit");
+        if (second % 10 !== 0) continue;
+        star.drop(site);
+        if (kind !== "restarted") continue;
+        from.crash(0);
+        from.start();
+      }
+      star.converge(20_000);
+      cluster.run(30_000);
+      expect(line.drops).toBeGreaterThan(3);
+      expect(line.bytes).toBeLessThan(1_300_000);
+    },
+  );
+
+  test.each([false, true])("[LINE5] is no longer kept once it is erased: %s", (isErased) => {
+    const { star, site, from, to, cluster } = scene();
+    star.write(from, "survey", "title");
+    star.converge(5_000);
+    star.outage(site, SATELLITE, () => star.write(from, "survey", 300_000));
+    cluster.run(6_000);
+    const types = new Set<string>();
+    cluster.network.overhear = (bytes) => decodeFrame(bytes).forEach(({ type }) => types.add(type));
+    star.outage(site, SATELLITE, () => {
+      if (isErased) to.submit({ type: "delete", request: to.nextId(), name: "survey", forGood: true });
+    });
+    star.converge(20_000);
+    expect(types.has("kept")).toBe(!isErased);
+  });
+});
+
+describe("slow links", () => {
+  test("[LINE6] do not delay the catch-up of a fast one", () => {
+    const [alone, beside] = [0, 4].map((count) => {
+      const star = new Star(1);
+      // The office drives the rounds with the sites that have a higher process id.
+      const [shop, ...ships] = Array.from({ length: 1 + count }, () => {
+        const site = star.addSite();
+        while (site.processId! < star.office.processId!) {
+          site.crash(0);
+          site.start();
+        }
+        return site;
+      });
+      star.converge(10_000);
+      for (const ship of ships) star.outage(ship, { kbit: 16, rttMs: 20 }, () => star.write(ship, ship.place, 200_000));
+      star.outage(shop!, FAST_LINE, () => star.write(shop!, "sale", "one lamp"));
+      expect(statusOf(star.office).rounds).toBe(count);
+      return msUntil(star, () => sizeOf(star.office, "sale") > 0);
+    });
+    expect(beside).toBeLessThanOrEqual(2 * alone!);
+  });
+
+  test("[LINE6] give up their key ranges to a fast one", () => {
+    const { star, site: neighbour, office, cluster } = pair({ dialsOnly: false });
+    for (const name of namesOf("order", 300)) star.write(office, name, 1_000);
+    const site = star.addSite({ kbit: 16, rttMs: 600 }, { discovery: false });
+    cluster.network.addLine(site.place, neighbour.place, FAST_LINE);
+    msUntil(star, () => statusOf(site).counts.alive > 0);
+    expect(star.isEqual).toBe(false);
+    site.submit({ type: "set-peers", peers: [office.settings.url, neighbour.settings.url] });
+    expect(msUntil(star, () => star.isEqual)).toBeLessThan(3_000);
+  });
+});
+
+test.each([
+  { kbit: 100_000, rttMs: 200, isCompressed: true },
+  { kbit: 256, rttMs: 0, isCompressed: true },
+  { ...FAST_LINE, isCompressed: false },
+])("[LINE7] only a slow or distant line is compressed: %o", ({ isCompressed, ...settings }) => {
+  const { star, site, office, line } = pair();
+  const text = namesOf("order", 20_000).join();
+  star.outage(site, settings, () => star.write(office, "orders", text));
+  star.converge(60_000);
+  if (isCompressed) expect(line.bytes).toBeLessThan(text.length / 3);
+  else expect(line.bytes).toBeGreaterThan(text.length);
+});
+
+test.each(seeds(10))("[LINE9] peers converge over connections that carry only a few fragments, seed %i", (seed) => {
+  expect(() => simulateLine({ seed })).not.toThrow();
+});
