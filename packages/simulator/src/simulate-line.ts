@@ -44,7 +44,7 @@ export function simulateLine({ seed, print }: LineOptions): void {
   const { cluster, office, random } = star;
   const line = { kbit: random.pick([2.4, 2.4, 9.6, 64, 256]), rttMs: random.pick([20, 600, 1_800, 5_000]) };
   const kind = random.pick(["download", "upload", "both", "follower", "new"] as const);
-  const site = star.addSite(FAST_LINE, { role: kind === "follower" ? "follower" : "writer" });
+  const site = star.addSite(FAST_LINE, { role: kind === "follower" ? "follower" : "writer", metered: seed % 3 === 0 });
   if (kind !== "new") star.converge(10_000);
   const writers = kind === "both" ? [office, site] : [kind === "upload" ? site : office];
   const sizes = random.pick(BACKLOGS).flatMap(([count, bytes]) => Array.from({ length: count }, () => bytes));

@@ -55,16 +55,19 @@ describe("a steady line", () => {
     expect(connection!.open).toBe(true);
   });
 
-  test("[LINE1] keeps its link when it slows down so much that one fragment outlasts every timeout", () => {
-    const { star, site, cluster, line } = pair();
-    star.write(site, "first", 500_000);
-    cluster.run(600_000);
-    const [connection] = cluster.network.all();
-    line.settings = { kbit: 2.4, rttMs: 300 };
-    star.write(site, "second", 100_000);
-    star.converge(500_000);
-    expect(connection!.open).toBe(true);
-  });
+  test.each([false, true])(
+    "[LINE1] keeps its link when one fragment suddenly outlasts every timeout (metered: %s)",
+    (metered) => {
+      const { star, site, cluster, line } = pair({ metered });
+      star.write(site, "first", 500_000);
+      cluster.run(600_000);
+      const [connection] = cluster.network.all();
+      line.settings = { kbit: 2.4, rttMs: 300 };
+      star.write(site, "second", 100_000);
+      star.converge(500_000);
+      expect(connection!.open).toBe(true);
+    },
+  );
 });
 
 describe.each(["site", "office"] as const)("a backlog at the %s", (holder) => {

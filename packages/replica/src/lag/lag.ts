@@ -219,7 +219,12 @@ export class Lag {
     this.#heard = false;
     this.#beatAt = now;
     this.#toldAsOf = this.#asOf(now);
-    this.#sendBeats(followers, this.#tellWriters(now), now);
+    const paced = followers.filter((link) => {
+      const pace = link.beatPace.next(this.#parts.config.beatIntervalMs, now);
+      if (pace === "probe") link.probe(now);
+      return pace !== "skip";
+    });
+    this.#sendBeats(paced, this.#tellWriters(now), now);
   }
 
   #beatMetered(followers: readonly Link[], now: number): void {
@@ -233,9 +238,6 @@ export class Lag {
     for (const link of followers) {
       // The beat would only queue behind the backlog.
       if (link.socketCongested) continue;
-      const pace = link.beatPace.next(this.#parts.config.beatIntervalMs, now);
-      if (pace === "skip") continue;
-      if (pace === "probe") link.probe(now);
       const own = link.lag.tell(link.outgoing.waitingBytes > 0, now);
       const late = writers.map((writer) =>
         writer.behindMs === undefined ? writer : { ...writer, behindMs: writer.behindMs + own.heldMs },

@@ -143,6 +143,8 @@ export class Links {
     if (link?.state.kind !== "open") return;
     link.heardAt = now;
     link.pieceAt = now;
+    // The sender hears nothing but our pings until its frame has arrived.
+    link.meter?.use(now);
   }
 
   linkClosed(id: LinkId, reason: string, now: number): void {
