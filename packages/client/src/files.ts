@@ -53,7 +53,7 @@ function start(client: ClientInternals): ClientFiles {
   const queue = new UploadQueue(client, requests, store, cache);
   client.watch((document) => {
     queue.follow(document);
-    document.on("closed", () => document.handOver === "erased" && cache.forgetDocument(document.name));
+    document.on("closed", () => document.exchange.handOver === "erased" && cache.forgetDocument(document.name));
   });
   client.on("closed", () => [queue, cache, requests, store].forEach((part) => part?.close()));
   return { queue, cache };

@@ -10,7 +10,7 @@ import type {
   Rename,
 } from "./base/api.ts";
 import { OpenDocument } from "./document/document.ts";
-import type { HandOver } from "./document/document.ts";
+import type { HandOver } from "./document/peer-exchange.ts";
 import { LiveList } from "./list.ts";
 import { deleteDatabases, namespaceOf } from "./storage/database.ts";
 import { Peers } from "./net/peers.ts";
@@ -138,7 +138,7 @@ class PeerClient extends Emitter implements ClientInternals {
       remember();
     });
     document.on("closed", (isDeleted) => {
-      if (isDeleted) post(document.name, { isDeleted, handOver: document.handOver });
+      if (isDeleted) post(document.name, { isDeleted, handOver: document.exchange.handOver });
       forget(document.name);
       this.#documents.delete(document);
     });
@@ -164,7 +164,7 @@ class PeerClient extends Emitter implements ClientInternals {
     if (!document || typeof news !== "object") return;
     if (news.renamedTo) return document.followTab(news.renamedTo);
     if (!news.isDeleted) return document.receiveFromTab?.(news);
-    document.handOver = news.handOver;
+    document.exchange.handOver = news.handOver;
     document.end(stateError("deleted"));
   }
 

@@ -40,9 +40,8 @@ interface Owner {
    * template as one that had the name before, and it must not follow that one.
    */
   readonly isKnownToPeers: boolean;
+  readonly exchange: { evicted(reason: string): void };
   connectionChanged(state: ConnectionState): void;
-  /** A peer has closed the document as deleted or renamed, with this reason. */
-  evicted(reason: string): void;
   /** The document has been renamed. */
   follow(name: string): void;
 }
@@ -189,7 +188,7 @@ export class ProviderDriver {
   }
 
   #closed(code: number, reason: string): FailoverEvent {
-    if (code === CLOSE_DELETED) this.#owner.evicted(reason);
+    if (code === CLOSE_DELETED) this.#owner.exchange.evicted(reason);
     if (code !== CLOSE_DENIED && code !== CLOSE_TOKEN_EXPIRED) return { type: "closed", code, reason };
     // Without a token, the peer judges by the cookies that opened the connection, and the page may have newer ones.
     if (!this.#lastToken) retire(this.#channel);

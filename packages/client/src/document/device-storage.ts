@@ -1,0 +1,119 @@
+/**
+ * Chooses a document's offline copy, moves it at a rename, and opens it again after storage has failed.
+ *
+ * Invariants
+ *
+ * 1. Within the device, content passes only between a Y.Doc, an offline copy and tabs that have the same id. Whether
+ *    two ids are the same document is left to the peer.
+ * 2. An offline copy is removed only when a peer has all its edits, when it is stored under a new name, or when the
+ *    document has been erased or discarded.
+ */
+import * as Y from "yjs";
+import { STORAGE_RETRY_TICKS } from "../wire/limits.ts";
+import type { OpenDocument } from "./document.ts";
+import { OfflineCopy, newCopyId, releaseCopy } from "./offline-copy.ts";
+
+export class DeviceStorage {
+  /** The id of the copy. Until storage has answered, it is the name with which the document was opened. */
+  id: string;
+  /** The id of the copy with which the Y.Doc was open before. */
+  earlierId: string | undefined;
+  readonly #document: OpenDocument;
+  readonly #namespace: string;
+  /** Former names under which the copy is stored until it is ready under the present one. */
+  readonly #formerNames = new Set<string>();
+  #copy: OfflineCopy | undefined;
+  #hasCopyId: boolean;
+  #mustRemember = false;
+
+  constructor(document: OpenDocument, namespace: string, displacedId: string | undefined) {
+    this.#document = document;
+    this.#namespace = namespace;
+    this.id = displacedId ?? document.name;
+    this.#hasCopyId = !!displacedId;
+  }
+
+  /** The next tick stores the acknowledgements. */
+  acknowledged(): void {
+    this.#mustRemember = true;
+  }
+
+  tick(ticks: number): void {
+    if (ticks % STORAGE_RETRY_TICKS === 0) this.open();
+    this.#remember();
+  }
+
+  renamed(from: string): void {
+    this.#copy = void this.#copy?.close();
+    this.#release(from, () => false);
+    this.#formerNames.add(from).delete(this.#document.name);
+    this.open();
+  }
+
+  close(): void {
+    this.#remember();
+    this.#copy?.close();
+  }
+
+  /** Frees the document's names from the closed copy, and removes that unless it has edits. */
+  release(): void {
+    for (const name of [this.#document.name, ...this.#formerNames]) this.#release(name, () => !this.#document.hasEdits);
+  }
+
+  /** Does nothing while the copy works. */
+  open(): void {
+    if (this.#copy) return;
+    const document = this.#document;
+    const settle = (storage: "ready" | "failed"): void => {
+      document.start();
+      document.publish({ storage, loaded: document.state.loaded || document.doc.store.clients.size > 0 });
+    };
+    this.#copy = new OfflineCopy(this.#namespace + document.name, {
+      doc: document.doc,
+      acknowledgements: document.acknowledgements,
+      isDisplaced: document.isDisplaced,
+      mustKeep: () => this.#hasCopyId && document.hasEdits,
+      identify: (current) => this.#identify(current),
+      ready: (others) => {
+        this.#copy!.save();
+        // Rows that only a former name has are stored here when they are applied, unless this copy is closed by then.
+        const mayRemove = (): boolean => (!!this.#copy && !document.hasEnded) || !document.hasEdits;
+        for (const former of this.#formerNames) this.#release(former, mayRemove);
+        this.#formerNames.clear();
+        if (!document.isDisplaced) for (const id of others) document.emit("displaced", id);
+        settle("ready");
+        if (document.isDisplaced && document.state.saved) document.end();
+      },
+      failed: () => {
+        this.#copy = undefined;
+        settle("failed");
+      },
+    });
+  }
+
+  /**
+   * A copy that loads after a peer has answered may be of an earlier document. Merging it could also hide its edits
+   * before any peer has seen them. It is displaced instead, and reaches this document through the peer.
+   */
+  #identify(current: string | undefined): string {
+    if (this.#hasCopyId) return this.id;
+    this.#hasCopyId = true;
+    const adopts = current !== undefined && (!this.#document.exchange.hasReceived || current === this.earlierId);
+    this.id = adopts ? current : newCopyId();
+    // The peer must check the copy before it answers.
+    if (adopts) this.#document.driver.handle({ type: "restart" });
+    if (this.#document.hasStarted)
+      this.#document.emit("tabs", { stateVector: Y.encodeStateVector(this.#document.doc) });
+    return this.id;
+  }
+
+  #release(name: string, mayRemove: () => boolean): void {
+    if (this.#hasCopyId) releaseCopy(this.#namespace + name, this.id, this.#document, mayRemove);
+  }
+
+  #remember(): void {
+    if (!this.#mustRemember || this.#document.state.storage !== "ready") return;
+    this.#mustRemember = false;
+    this.#copy?.save();
+  }
+}

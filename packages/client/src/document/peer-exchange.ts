@@ -1,0 +1,156 @@
+/**
+ * Reads the messages between a document's provider and its peer, to know which edits the peer has, and sends those that
+ * the provider would not send.
+ *
+ * Offline edits reach a peer as they were written. Merging the peer's content first could discard some, such as text in
+ * a paragraph that was deleted meanwhile, and the peer could then not report the conflict.
+ */
+import * as decoding from "lib0/decoding";
+import * as Y from "yjs";
+import {
+  AUTH_DENIED,
+  CLOSE_DELETED,
+  MESSAGE_AUTH,
+  MESSAGE_CONFLICTS,
+  MESSAGE_SYNC,
+  REASON_ERASED,
+  REASON_SAVED,
+  SYNC_STEP_1,
+} from "../wire/codes.ts";
+import { FORWARD_TICKS, ORIGINALS_BYTES_MAX } from "../wire/limits.ts";
+import type { OpenDocument } from "./document.ts";
+
+/** What a peer has taken when it closed a deleted or renamed document. After an erasure, nothing is to be kept. */
+export type HandOver = Y.Snapshot | "erased" | undefined;
+
+export class PeerExchange {
+  handOver: HandOver;
+  /** Whether content has come from a peer or another tab. */
+  hasReceived = false;
+  readonly #document: OpenDocument;
+  /** A deletion or rename has seen an edit of this Y.Doc. */
+  #wasSeen = false;
+  /** The content at the start of a hand-over. */
+  #offered: Y.Snapshot | undefined;
+  /** Unsaved updates as they were before they met the peer's content. */
+  readonly #originals: Uint8Array[] = [];
+  /** Set while an update from the peer is applied that cannot bring any other content into the document. */
+  #isApplying = false;
+  /** The peer's last state vector. */
+  #peerState: Uint8Array | undefined;
+  /** Counts down after an edit from another tab, which the provider does not send by itself. */
+  #ticksToForward = 0;
+  #conflictsChecksum = 0;
+
+  constructor(document: OpenDocument) {
+    this.#document = document;
+    this.#interceptMessages();
+  }
+
+  get isKnownToPeers(): boolean {
+    return this.#wasSeen || this.#document.acknowledgements.ranges.size > 0;
+  }
+
+  /** Whether a peer has every edit, in the document or from a hand-over. */
+  get isStored(): boolean {
+    const { handOver } = this;
+    if (this.#document.acknowledgements.isSaved) return true;
+    return !!handOver && handOver !== "erased" && Y.equalSnapshots(handOver, Y.snapshot(this.#document.doc));
+  }
+
+  tick(isWaiting: boolean): void {
+    // The other tab normally saves its own edits. This covers a tab that was closed or disconnected first.
+    if (--this.#ticksToForward === 0 && isWaiting) this.#forward();
+  }
+
+  connectionChanged(): void {
+    this.#offered = undefined;
+  }
+
+  /** A peer has closed the document as deleted or renamed, with this reason. */
+  evicted(reason: string): void {
+    if (reason.startsWith(REASON_ERASED)) this.handOver = "erased";
+    else if (reason.startsWith(REASON_SAVED)) this.handOver = this.#offered;
+  }
+
+  readonly changed = (transaction: Y.Transaction): void => {
+    const { queued } = this.#document.acknowledgements;
+    const isReceived = transaction.origin === this.#document.provider;
+    this.hasReceived ||= isReceived && transaction.afterState.size > 0;
+    this.#document.acknowledgements.track(transaction, isReceived && this.#isApplying);
+    if (this.#document.acknowledgements.queued === queued) return;
+    if (isReceived) this.#ticksToForward = FORWARD_TICKS;
+    // The first edit of an empty document creates it.
+    if (transaction.local && !transaction.beforeState.size) this.#document.emit("local");
+    this.#document.publish({ copies: 0 });
+  };
+
+  keepOriginal(update: Uint8Array): void {
+    const bytes = this.#originals.reduce((sum, { length }) => sum + length, update.length);
+    if (bytes <= ORIGINALS_BYTES_MAX) this.#originals.push(update);
+  }
+
+  #interceptMessages(): void {
+    const { provider } = this.#document;
+    provider.messageHandlers = provider.messageHandlers.map((handle, type) => (encoder, decoder) => {
+      const passOn = (): void => handle(encoder, decoder, provider, true, type);
+      this.#document.driver.handle({ type: "heard" });
+      if (type === MESSAGE_SYNC) this.#receiveSync(decoding.clone(decoder), passOn);
+      else if (type === MESSAGE_AUTH) this.#receiveRights(decoder);
+      else passOn();
+    });
+    provider.messageHandlers[MESSAGE_CONFLICTS] = (_, decoder) => this.#receiveConflicts(decoder);
+  }
+
+  #receiveRights(decoder: decoding.Decoder): void {
+    // Only the first release rejects unknown messages, and it announces no rights.
+    this.#document.provider.ws?.send(Uint8Array.of(MESSAGE_CONFLICTS));
+    this.#document.publish({ readOnly: decoding.readVarUint(decoder) === AUTH_DENIED });
+  }
+
+  #receiveConflicts(decoder: decoding.Decoder): void {
+    const conflicts = decoding.readVarUint(decoder);
+    const checksum = decoding.readVarUint(decoder);
+    if (checksum === this.#conflictsChecksum) return;
+    this.#conflictsChecksum = checksum;
+    this.#document.publish({ conflicts });
+    this.#document.emit("conflicts");
+  }
+
+  #receiveSync(decoder: decoding.Decoder, passOn: () => void): void {
+    const { acknowledgements, doc, driver, provider } = this.#document;
+    const { settled } = acknowledgements;
+    const isStep1 = decoding.readVarUint(decoder) === SYNC_STEP_1;
+    const body = decoding.readVarUint8Array(decoder);
+    // A peer that takes the edits of a deleted or renamed document adds a byte to its request.
+    if (isStep1 && decoding.hasContent(decoder)) {
+      // A first edit may have been stored without its acknowledgement arriving.
+      if (Y.decodeStateVector(body).has(doc.clientID)) this.#wasSeen = true;
+      if (!this.isKnownToPeers) return driver.handle({ type: "closed", code: CLOSE_DELETED });
+      this.#offered ??= Y.snapshot(doc);
+      return passOn();
+    }
+    if (isStep1) acknowledgements.addStateVector((this.#peerState = body));
+    else acknowledgements.addUpdate(body);
+    // Send unsaved edits as an update. A follower rejects that at once, whereas it holds a SyncStep2 for seconds.
+    if (isStep1 && !provider.synced && !acknowledgements.isSaved) this.keepOriginal(this.#forward());
+    else {
+      // Applying an update can delete more than it lists, such as the loser of two concurrent map writes. Such
+      // deletions follow from saved content. But the update may also release another tab's edits that waited for it.
+      this.#isApplying = !doc.store.pendingStructs && !doc.store.pendingDs;
+      passOn();
+      this.#isApplying = false;
+    }
+    if (acknowledgements.isSaved) this.#originals.length = 0;
+    const hasWorked = acknowledgements.isSaved || acknowledgements.settled > settled || this.#document.state.readOnly;
+    if (provider.synced && hasWorked) driver.handle({ type: "worked" });
+    this.#document.heardFromPeer();
+  }
+
+  /** Sends the peer everything that it lacked when it last sent its state vector. Does nothing while disconnected. */
+  #forward(): Uint8Array {
+    const update = Y.encodeStateAsUpdate(this.#document.doc, this.#peerState);
+    for (const one of [...this.#originals, update]) this.#document.provider._updateHandler(one, this);
+    return update;
+  }
+}

@@ -1,0 +1,76 @@
+/** `saved()` of a document: waits for acknowledgements, also those of its subdocuments, and then for copies. */
+import * as Y from "yjs";
+import type { ClientError, SavedOptions } from "../base/api.ts";
+import { clientError, stateError } from "../base/store.ts";
+import { COPIES_TIMEOUT_MS } from "../wire/limits.ts";
+import type { OpenDocument } from "./document.ts";
+
+export async function waitUntilSaved(document: OpenDocument, { copies = 0, timeoutMs }: SavedOptions): Promise<void> {
+  const signal = timeoutMs === undefined ? undefined : AbortSignal.timeout(timeoutMs);
+  await untilSaved(document, signal);
+  if (!copies) return;
+
+  // The user may have no right to write the other subdocuments.
+  const documents = [document, ...descendants(document).filter((part) => part.acknowledgements.queued)];
+  const sent = await Promise.all(documents.map((one) => requestCopies(one, copies, timeoutMs, signal)));
+  if (documents.every((one, index) => one.acknowledgements.queued === sent[index]))
+    for (const one of documents) one.set({ copies: Math.max(copies, one.state.copies) });
+}
+
+/** The open subdocuments at any depth. */
+function descendants(document: OpenDocument): OpenDocument[] {
+  return document.subdocuments.open.flatMap((part) => [part, ...descendants(part)]);
+}
+
+async function untilSaved(document: OpenDocument, signal: AbortSignal | undefined): Promise<void> {
+  const { acknowledgements } = document;
+  // The offline copy may have unsaved edits too.
+  await until(document, () => document.hasStarted, signal);
+  const { queued } = acknowledgements;
+  await until(document, () => acknowledgements.settled >= queued, signal);
+  document.subdocuments.assertSynced();
+  await Promise.all(document.subdocuments.open.map((part) => untilSaved(part, signal)));
+}
+
+/** Waits until other peers have the content. Returns the number of transactions that this covers. */
+async function requestCopies(
+  document: OpenDocument,
+  copies: number,
+  timeoutMs = COPIES_TIMEOUT_MS,
+  signal?: AbortSignal,
+): Promise<number> {
+  await until(document, () => document.state.connection === "connected", signal);
+  const sent = document.acknowledgements.queued;
+  // Writing the content again changes nothing, but the response waits until other peers have all of it.
+  await document.driver
+    .request("documents", {
+      method: "POST",
+      query: { copies, timeoutMs },
+      headers: { "content-type": "application/octet-stream" },
+      body: Y.encodeStateAsUpdate(document.doc) as Uint8Array<ArrayBuffer>,
+      waitMs: timeoutMs,
+      signal: signal ?? AbortSignal.timeout(COPIES_TIMEOUT_MS),
+    })
+    .catch((cause: ClientError) => {
+      throw cause.code === "token" ? cause : clientError("copies", cause.message, cause);
+    });
+  return sent;
+}
+
+/** Waits for a condition. Rejects if the document stops, or cannot save its edits, before the condition holds. */
+function until(document: OpenDocument, condition: () => boolean, signal: AbortSignal | undefined): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const check = (): void => {
+      const { connection, readOnly, error } = document.state;
+      if (connection !== "deleted" && condition()) resolve();
+      else if (document.hasEnded || connection === "refused") reject(error!);
+      else if (readOnly && connection === "connected") reject(stateError("read-only"));
+      else if (signal?.aborted) reject(clientError("timeout", "the document is not saved", error));
+      else return;
+      unsubscribe();
+    };
+    const unsubscribe = document.on("update", check);
+    signal?.addEventListener("abort", check);
+    check();
+  });
+}
