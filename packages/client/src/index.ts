@@ -14,7 +14,7 @@ import type { HandOver } from "./document/peer-exchange.ts";
 import { LiveList } from "./list.ts";
 import { deleteDatabases, namespaceOf } from "./storage/database.ts";
 import { Peers } from "./net/peers.ts";
-import { Emitter, clientError, stateError } from "./base/store.ts";
+import { Emitter, clientClosed, stateError } from "./base/store.ts";
 import { openChannel } from "./storage/tabs.ts";
 import type { TabChannel } from "./storage/tabs.ts";
 import type { ClientInternals } from "./document/internals.ts";
@@ -67,7 +67,7 @@ class PeerClient extends Emitter implements ClientInternals {
   open(name: string, options?: OpenOptions): ClientDocument {
     this.#assertOpen();
     const doc = options?.doc;
-    const found = doc ? OpenDocument.find(doc, name, this) : this.#named.get(name)?.findLast((open) => !open.isHidden);
+    const found = doc ? OpenDocument.find(doc, name, this) : this.find(name);
     const document = found ?? this.#create(name, undefined, doc);
     document.users++;
     return document;
@@ -80,6 +80,10 @@ class PeerClient extends Emitter implements ClientInternals {
     list.on("closed", () => this.#lists.delete(list));
     if (listener) list.subscribe(listener);
     return list;
+  }
+
+  find(name: string): OpenDocument | undefined {
+    return this.#named.get(name)?.findLast((open) => !open.isHidden);
   }
 
   shared<Value>(key: string, create: () => Value): Value {
@@ -169,7 +173,7 @@ class PeerClient extends Emitter implements ClientInternals {
   }
 
   #assertOpen(): void {
-    if (this.isClosed) throw clientError("closed", "the client is closed");
+    if (this.isClosed) throw clientClosed();
   }
 
   readonly #wake = (): void => {

@@ -39,3 +39,9 @@ export function identifying(clients: Iterable<number>): number[] {
     .filter((id) => id !== 0)
     .slice(0, WRITERS_MAX);
 }
+
+/** Whether two results of {@link identifying} are certainly of different documents. */
+export function areUnrelated(one: readonly number[], other: readonly number[]): boolean {
+  const areComplete = [one, other].every(({ length }) => length > 0 && length < WRITERS_MAX);
+  return areComplete && !one.some((writer) => other.includes(writer));
+}

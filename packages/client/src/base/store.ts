@@ -46,6 +46,10 @@ export function corsHint(url: string, error: unknown): string {
     : "";
 }
 
+export function clientClosed(): ClientError {
+  return clientError("closed", "the client is closed");
+}
+
 export function stateError(code: "closed" | "deleted" | "read-only"): ClientError {
   return clientError(code, `the document is ${code}`);
 }

@@ -15,6 +15,8 @@ export interface ClientInternals extends Omit<Client, "on">, Emitter {
   readonly isClosed: boolean;
   /** Calls `opened` with each document, now and until the returned function is called. Errors: closed. */
   watch(opened: (document: OpenDocument) => void): () => void;
+  /** The document that `open` would share. */
+  find(name: string): OpenDocument | undefined;
   /** State that exists once per client, even if a page has loaded a module twice. */
   shared<Value>(key: string, create: () => Value): Value;
 }

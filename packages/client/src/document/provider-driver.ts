@@ -114,7 +114,7 @@ export class ProviderDriver {
   async request<Body>(route: string, call: Call): Promise<Body> {
     const { serverUrl, roomname } = this.#owner.provider;
     const requester = new Requester(this.#peers, this.#token, RENAME_MS);
-    requester.peer = this.#peers.urls.indexOf(serverUrl);
+    requester.select(serverUrl);
     return requester.json(await requester.send(`${route}/${roomname}`, call));
   }
 

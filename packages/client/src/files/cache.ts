@@ -1,8 +1,17 @@
 /** Gives URLs for files, from memory, the offline store or a peer. */
-import { CONFIRM_MS, KEPT_BYTES_MAX, KEPT_FILES_MAX } from "./limits.ts";
-import { closedError } from "./requests.ts";
-import type { FileRequests } from "./requests.ts";
+import { areUnrelated } from "../base/record-writers.ts";
+import { clientClosed } from "../base/store.ts";
+import type { Downloader } from "./downloader.ts";
+import { CONFIRM_MS, SHOWN_BYTES_MAX, SHOWN_FILES_MAX } from "./limits.ts";
+import { isReadable } from "./requests.ts";
 import type { Content, FileStore } from "./store.ts";
+
+interface CacheOwner {
+  /** The writers of the document that the page has under this name, if it has one. */
+  writersOf(name: string): readonly number[] | undefined;
+  /** The cluster has lost a file that this device has added. */
+  giveBack(name: string, id: string, content: Content): void;
+}
 
 interface Held extends Content {
   readonly name: string;
@@ -13,15 +22,17 @@ interface Held extends Content {
 const PASSIVE = /^(?:image|audio|video)\/[\w.-]+$/;
 
 export class FileCache {
-  readonly #requests: FileRequests;
+  readonly #downloader: Downloader;
+  readonly #owner: CacheOwner;
   readonly #store: FileStore | undefined;
   /** Least recently shown first. The key is the id of a file that this device has added, or else id and name. */
   readonly #held = new Map<string, Held>();
   readonly #loading = new Map<string, Promise<string>>();
   #isClosed = false;
 
-  constructor(requests: FileRequests, store: FileStore | undefined) {
-    this.#requests = requests;
+  constructor(downloader: Downloader, store: FileStore | undefined, owner: CacheOwner) {
+    this.#downloader = downloader;
+    this.#owner = owner;
     this.#store = store;
   }
 
@@ -44,6 +55,14 @@ export class FileCache {
     await this.#store?.remove(key).catch(() => {});
   }
 
+  /** Notes the documents of the files that were shown before the page had those. */
+  identify(): void {
+    for (const [key, held] of [...this.#held]) {
+      const writers = held.etag && !held.writers?.length && this.#owner.writersOf(held.name);
+      if (writers) void this.keep(key, held.name, { ...held, writers });
+    }
+  }
+
   forgetDocument(name: string): void {
     for (const [key, held] of this.#held) if (held.name === name) this.#release(key);
     this.#store?.removeKept((file) => file.name === name).catch(() => {});
@@ -56,14 +75,19 @@ export class FileCache {
 
   async #load(name: string, id: string, unsent: Blob | undefined): Promise<string> {
     const own = unsent ? { blob: unsent, etag: undefined } : await this.#find(id);
+    if (own && own.etag === undefined) return this.#show(id, name, own);
     const key = own ? id : `${id} ${name}`;
-    const known = own ?? (await this.#find(key));
-    if (own && own.etag === undefined) return this.#show(key, name, own);
+    const known = own ?? (await this.#findCopy(name, id));
 
-    let isGone = false;
+    let isGone: boolean | undefined;
     const refresh = async (): Promise<Content> => {
-      const result = await this.#requests.download(name, id, known);
-      if ("content" in result) return this.keep(key, name, result.content).then(() => result.content);
+      const result = await this.#downloader.download(name, id, known);
+      if (this.#isClosed) throw clientClosed();
+      if ("blob" in result) {
+        const content = { ...result, writers: this.#owner.writersOf(name) ?? result.writers };
+        return this.keep(key, name, content).then(() => content);
+      }
+      if (own?.origin && own.origin.cluster === result.unknownIn) this.#owner.giveBack(name, id, own);
       ({ isGone } = result);
       if (isGone) await this.forget(key);
       throw result.error;
@@ -77,8 +101,28 @@ export class FileCache {
     return this.#show(key, name, content);
   }
 
+  /** Finds the copy that belongs to the document, and moves it here from the name that the document had then. */
+  async #findCopy(name: string, id: string): Promise<Content | undefined> {
+    const key = `${id} ${name}`;
+    const writers = this.#owner.writersOf(name);
+    const named = await this.#find(key);
+    if (!writers || (named && !areUnrelated(writers, named.writers ?? []))) return named;
+    const stored = (await this.#store?.listKept(id).catch(() => [])) ?? [];
+    const [former] =
+      [...this.#held, ...stored.map((file) => [file.key, file] as const)].find(
+        ([other, file]) => other.startsWith(`${id} `) && file.writers?.some((writer) => writers.includes(writer)),
+      ) ?? [];
+    const content = former === undefined ? undefined : await this.#find(former);
+    if (!content) return undefined;
+    await this.keep(key, name, content);
+    // A copied document has the same writers, and its original is still there.
+    if (!this.#owner.writersOf(former!.slice(id.length + 1))) await this.forget(former!);
+    return content;
+  }
+
   /** Another tab may have sent a file since it was shown here, so the store knows better about those. */
   async #find(key: string): Promise<Content | undefined> {
+    if (this.#held.has(key) && !(await isReadable(this.#held.get(key)!.blob))) this.#release(key);
     const held = this.#held.get(key);
     return held?.etag === undefined ? await this.#store?.read(key).catch(() => held) : held;
   }
@@ -88,7 +132,7 @@ export class FileCache {
     const type = blob.type.split(";", 1)[0]!.trim();
     // A data URL has no origin, so scripts in the picture cannot reach the page.
     if (type === "image/svg+xml") return `data:${type},${encodeURIComponent(await blob.text())}`;
-    if (this.#isClosed) throw closedError();
+    if (this.#isClosed) throw clientClosed();
     const held = this.#hold(key, name, content);
     const url =
       held.url ?? URL.createObjectURL(blob.slice(0, blob.size, PASSIVE.test(type) ? type : "application/octet-stream"));
@@ -96,15 +140,18 @@ export class FileCache {
     return url;
   }
 
-  #hold(key: string, name: string, { blob, etag }: Content): Held {
+  #hold(key: string, name: string, content: Content): Held {
+    const { blob, etag } = content;
     const earlier = this.#held.get(key);
     const isSame = earlier && (earlier.etag === undefined || etag === undefined || earlier.etag === etag);
-    const held = isSame ? { ...earlier, name, etag: etag ?? earlier.etag } : { name, blob, etag, url: undefined };
+    const held = isSame
+      ? { ...earlier, ...(etag && content), name, blob: earlier.blob, url: earlier.url }
+      : { ...content, name, url: undefined };
     if (isSame) this.#held.delete(key);
     else this.#release(key);
     let bytes = [...this.#held.values()].reduce((sum, other) => sum + other.blob.size, blob.size);
     for (const [oldest, other] of this.#held) {
-      if (bytes <= KEPT_BYTES_MAX && this.#held.size < KEPT_FILES_MAX) break;
+      if (bytes <= SHOWN_BYTES_MAX && this.#held.size < SHOWN_FILES_MAX) break;
       bytes -= other.blob.size;
       this.#release(oldest);
     }

@@ -7,18 +7,37 @@ export const UPLOADS_MAX = 10_000;
 /** Size and number of the files that a device keeps although a peer has them. The least recently shown go first. */
 export const KEPT_BYTES_MAX = 256 * 1024 * 1024;
 export const KEPT_FILES_MAX = 2_000;
+/** Size and number of the files for which a page has URLs. The URLs of the least recently shown are then revoked. */
+export const SHOWN_BYTES_MAX = 1024 * 1024 * 1024;
+export const SHOWN_FILES_MAX = 10_000;
+/** Size of the unsent files that a page keeps in memory too, in case the offline store is cleared. */
+export const SPARE_BYTES_MAX = 128 * 1024 * 1024;
+/** Interrupted downloads that a page keeps, to resume them. */
+export const PARTIAL_DOWNLOADS_MAX = 4;
+
+/** A file up to this size is first offered in one request. */
+export const SMALL_FILE_BYTES = 64 * 1024;
+/** Size of the parts of a larger file: the first one, the smallest and the largest. */
+export const PART_BYTES = 128 * 1024;
+export const PART_BYTES_MIN = 16 * 1024;
+export const PART_BYTES_MAX = 8 * 1024 * 1024;
+/** How long a part should take. */
+export const PART_MS = 3_000;
+/** Parts grow to at most this fraction of their file, because a browser or proxy may waste one when the line drops. */
+export const PART_SHARE_MAX = 0.125;
 
 /** Delay before an upload is tried again. It doubles up to the maximum. */
 export const UPLOAD_RETRY_MS = 250;
 export const UPLOAD_RETRY_MS_MAX = 10_000;
-/** Delay before a refused file is offered again. */
-export const REFUSED_RETRY_MS = 300_000;
+/** Delay before a refused file is offered again. It doubles up to the maximum. */
+export const REFUSED_RETRY_MS = 20_000;
+export const REFUSED_RETRY_MS_MAX = 300_000;
 /** Time between looks for the pending files of other tabs, and between attempts to use storage that has failed. */
 export const SCAN_MS = 5_000;
 
 /** How long a peer may take to begin its answer, or to send the next part of a download. */
 export const ANSWER_MS = 10_000;
-/** An upload gets this much more time for each KiB, because a page cannot see its progress. */
+/** An upload in one request gets this much more time for each KiB, because a page cannot see its progress. */
 export const UPLOAD_MS_PER_KIB = 250;
 /** How long a file on the device waits for a peer to confirm that it still exists and that the user may read it. */
 export const CONFIRM_MS = 1_000;

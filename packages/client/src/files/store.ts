@@ -22,18 +22,32 @@ export interface UnsentFile {
   readonly isCertain?: boolean;
   /** The writers of an earlier document of the name, which the device had deleted without a peer's confirmation. */
   readonly replaced?: readonly number[];
+  /** A peer has had the file before. It must not return if it has been removed since. */
+  readonly isResent?: boolean;
+  readonly unfinished?: UnfinishedUpload | undefined;
+}
+
+export interface UnfinishedUpload {
+  /** The peer's URL. */
+  readonly peer: string;
+  /** The document's name when the upload began. */
+  readonly name: string;
+  readonly id: string;
 }
 
 export interface Content {
   readonly blob: Blob;
   /** Undefined until a peer has the file. */
   readonly etag: string | undefined;
+  /** As in {@link UnsentFile}. They find a copy after a rename. */
+  readonly writers?: readonly number[] | undefined;
+  /** For a file that this device has added: what it needs to give the file back to a cluster that has lost it. */
+  readonly origin?: { readonly filename: string; readonly cluster: string } | undefined;
 }
 
-interface KeptFile {
+interface KeptFile extends Omit<Content, "blob"> {
   readonly key: string;
   readonly name: string;
-  readonly etag: string | undefined;
   readonly bytes: number;
   readonly shownAt: number;
 }
@@ -44,23 +58,31 @@ const SCHEMA = { blobs: {}, unsent: {}, kept: {} };
 
 /** Every method rejects if storage fails, and then changes nothing. */
 export class FileStore extends LazyDatabase<keyof Stores> {
-  constructor(namespace: string, lost?: () => void) {
-    super(privateDatabase(namespace, "files"), SCHEMA, lost);
+  constructor(namespace: string) {
+    super(privateDatabase(namespace, "files"), SCHEMA);
   }
 
   listUnsent(): Promise<UnsentFile[]> {
-    return this.transact("readonly", ({ unsent }) => resultOf(unsent.getAll()) as Promise<UnsentFile[]>);
+    return this.transact("readonly", ({ unsent }) => resultOf<UnsentFile[]>(unsent.getAll()));
+  }
+
+  /** The copies of the files with this id, in any document. */
+  listKept(id: string): Promise<KeptFile[]> {
+    return this.transact("readonly", ({ kept }) =>
+      resultOf<KeptFile[]>(kept.getAll(IDBKeyRange.bound(`${id} `, `${id}!`))),
+    );
   }
 
   async addUnsent(file: UnsentFile, blob: Blob): Promise<void> {
-    const add = ({ blobs, unsent }: Stores): void => {
+    const add = ({ blobs, unsent, kept }: Stores): void => {
+      kept.delete(file.id);
       blobs.put(blob, file.id);
       unsent.put(file, file.id);
     };
     try {
       await this.transact("strict", add);
     } catch {
-      await this.removeKept(() => true);
+      await this.removeKept(({ key }) => key !== file.id);
       await this.transact("strict", add);
     }
   }
@@ -78,12 +100,12 @@ export class FileStore extends LazyDatabase<keyof Stores> {
         Blob?,
         KeptFile?,
       ];
-      return blob && { blob, etag: file?.etag };
+      return blob && { blob, etag: file?.etag, writers: file?.writers, origin: file?.origin };
     });
   }
 
   /** Keeps a copy of a file that a peer has, as the most recently shown one. */
-  keep(key: string, name: string, { blob, etag }: Content): Promise<void> {
+  keep(key: string, name: string, { blob, etag, writers, origin }: Content): Promise<void> {
     return this.transact("strict", async (stores) => {
       const { blobs, unsent, kept } = stores;
       const [wasUnsent, all] = (await Promise.all([resultOf(unsent.get(key)), resultOf(kept.getAll())])) as [
@@ -92,7 +114,7 @@ export class FileStore extends LazyDatabase<keyof Stores> {
       ];
       if (!wasUnsent && !all.some((file) => file.key === key && file.etag === etag)) blobs.put(blob, key);
       unsent.delete(key);
-      kept.put({ key, name, etag, bytes: blob.size, shownAt: Date.now() } satisfies KeptFile, key);
+      kept.put({ key, name, etag, writers, origin, bytes: blob.size, shownAt: Date.now() } satisfies KeptFile, key);
       let bytes = blob.size;
       const others = all.filter((file) => file.key !== key).sort((a, b) => b.shownAt - a.shownAt);
       for (const [index, file] of others.entries())
@@ -106,8 +128,7 @@ export class FileStore extends LazyDatabase<keyof Stores> {
 
   removeKept(matches: (file: KeptFile) => boolean): Promise<void> {
     return this.transact("strict", async (stores) => {
-      for (const file of (await resultOf(stores.kept.getAll())) as KeptFile[])
-        if (matches(file)) remove(stores, file.key);
+      for (const file of await resultOf<KeptFile[]>(stores.kept.getAll())) if (matches(file)) remove(stores, file.key);
     });
   }
 }

@@ -1,110 +1,133 @@
 /**
- * The queue of files that wait for a peer. It sends one at a time, so that edits keep most of a slow network.
+ * The files that wait for a peer, in memory and in the offline store. `sender.ts` sends them.
  *
  * Invariants
  *
  * 1. A file leaves the queue only when a peer has it, its document has been erased, or the application discards it.
- * 2. A file's content stays in memory until the offline store has it.
- * 3. For a stored file, the store decides whether it is still pending, because all tabs of the user send from it.
+ * 2. A file's content stays in memory at least until the offline store has it.
+ * 3. All tabs of the user send from the store. A file that is missing there counts as sent only if a tab has recorded a
+ *    peer's answer, because the browser may have cleared the store.
  */
 import type { ClientError } from "../base/api.ts";
-import type { OpenDocument } from "../document/document.ts";
+import { identifying, recordWriters } from "../base/record-writers.ts";
+import { serially } from "../base/serially.ts";
+import { Store, clientClosed, clientError } from "../base/store.ts";
+import type { ClientInternals } from "../document/internals.ts";
+import { openChannel } from "../storage/tabs.ts";
+import type { TabChannel } from "../storage/tabs.ts";
 import type { Uploads, UploadsState } from "./api.ts";
 import type { FileCache } from "./cache.ts";
-import {
-  REFUSED_RETRY_MS,
-  SCAN_MS,
-  UPLOADS_MAX,
-  UPLOAD_BYTES_MAX,
-  UPLOAD_RETRY_MS,
-  UPLOAD_RETRY_MS_MAX,
-} from "./limits.ts";
-import { closedError } from "./requests.ts";
-import type { ClientInternals, FileRequests, UploadResult } from "./requests.ts";
-import type { FileStore, UnsentFile } from "./store.ts";
-import { identifying, recordWriters } from "../base/record-writers.ts";
-import { Store, clientError } from "../base/store.ts";
+import { SCAN_MS, SPARE_BYTES_MAX, UPLOADS_MAX, UPLOAD_BYTES_MAX } from "./limits.ts";
+import { isReadable } from "./requests.ts";
+import type { Content, FileStore, UnsentFile } from "./store.ts";
 
-interface Entry {
+export interface Entry {
   file: UnsentFile;
-  /** Undefined once it is stored. */
-  blob: Blob | undefined;
+  /** The content, if it is in memory. */
+  blob?: Promise<Blob> | undefined;
+  isStored: boolean;
   /** Set while it is being stored. */
   storing?: Promise<void> | undefined;
   hasFailedToStore?: boolean;
-  /** It was added in this visit, and no attempt has found the device offline since. */
-  isFresh?: boolean;
+  /** The bytes that a peer has confirmed. */
+  sent: number;
   error?: ClientError | undefined;
   isRefused?: boolean;
-  failures: number;
-  dueAt: number;
   /** Closes the document that was opened to identify it. */
   release?: (() => void) | undefined;
 }
 
-interface Locks {
-  request(name: string, options: object, task: (lock: unknown) => Promise<unknown>): Promise<unknown>;
-}
+/** A number is the progress of an upload. Tabs of release 0.4.0 post nothing. */
+type TabMessage = readonly [id: string, news: "stored" | "sent" | "discarded" | number];
 
-/** The global object is an event target in pages and workers, but not in Node.js. Insecure pages have no locks. */
-const page = globalThis as Partial<EventTarget> & { readonly navigator?: { readonly locks?: Locks } };
-
+/** Emits `update` after any change, and `added` and `discarded` with an entry. */
 export class UploadQueue extends Store<UploadsState> implements Uploads {
+  readonly entries = new Map<string, Entry>();
   readonly #client: ClientInternals;
-  readonly #requests: FileRequests;
   readonly #store: FileStore | undefined;
   readonly #cache: FileCache;
-  readonly #entries = new Map<string, Entry>();
+  readonly #tabs: TabChannel<TabMessage> | undefined;
   /** The ids that have left the queue while the store was being read. */
   readonly #finished = new Set<string>();
   #storage: UploadsState["storage"];
-  #timer: ReturnType<typeof setTimeout> | undefined;
   #scanTimer: ReturnType<typeof setTimeout> | undefined;
-  /** While no peer answers, the whole queue waits, and not each file by itself. */
-  #outage = { failures: 0, dueAt: 0 };
-  #isSending = false;
-  #isClosed = false;
+  /** Reads the store for the files of other tabs and earlier visits. */
+  readonly scan = serially(() => this.#scan());
 
-  constructor(client: ClientInternals, requests: FileRequests, store: FileStore | undefined, cache: FileCache) {
+  constructor(client: ClientInternals, store: FileStore | undefined, cache: FileCache) {
     super({ pending: [], saved: !store, storage: store ? "loading" : "off" });
     this.#client = client;
-    this.#requests = requests;
     this.#store = store;
     this.#cache = cache;
     this.#storage = this.state.storage;
-    page.addEventListener?.("online", this.#wake);
-    if (store) void this.#scan(store);
+    if (store) this.#tabs = openChannel(`${client.offline}files`, (message: TabMessage) => this.#receive(message));
+    void this.scan();
+  }
+
+  get isLoaded(): boolean {
+    return this.#storage !== "loading";
   }
 
   add(name: string, blob: Blob): string {
-    if (this.#isClosed) throw closedError();
+    if (this.#client.isClosed) throw clientClosed();
     if (typeof name !== "string" || !(blob instanceof Blob))
       throw clientError("config", "addFile takes a client, the name of a document, and a Blob or File");
     if (blob.size > UPLOAD_BYTES_MAX)
       throw clientError("too-large", `the file has ${blob.size} bytes, and the limit is ${UPLOAD_BYTES_MAX}`);
-    if (this.#entries.size >= UPLOADS_MAX)
+    if (this.entries.size >= UPLOADS_MAX)
       throw clientError("too-large", `${UPLOADS_MAX} files are waiting for a peer, which is the limit`);
     const id = [...crypto.getRandomValues(new Uint8Array(24))].map((byte) => (byte % 32).toString(32)).join("");
     const file = { name, id, filename: filenameOf(blob) || id, bytes: blob.size, addedAt: Date.now(), writers: [] };
-    const entry: Entry = { file, blob, isFresh: !this.#outage.failures, failures: 0, dueAt: 0 };
-    this.#entries.set(id, entry);
-    this.#save(entry);
+    const entry = this.#enter(file, blob);
     this.#identify(entry);
-    this.#changed();
+    this.emit("added", entry);
+    this.changed();
     return id;
   }
 
-  blobOf(id: string): Blob | undefined {
-    return this.#entries.get(id)?.blob;
+  /** Sends a file again, but only to the document that had it. */
+  giveBack(name: string, id: string, { blob, writers, origin }: Content): void {
+    if (this.entries.has(id) || !writers?.length) return;
+    this.#enter(
+      {
+        name,
+        id,
+        filename: origin!.filename,
+        bytes: blob.size,
+        addedAt: Date.now(),
+        writers,
+        isCertain: true,
+        isResent: true,
+      },
+      blob,
+    );
+    this.changed();
+  }
+
+  /** The content of a pending file, if it is in memory and can be read. */
+  async blobOf(id: string): Promise<Blob | undefined> {
+    const blob = await this.entries.get(id)?.blob;
+    return blob && (await isReadable(blob)) ? blob : undefined;
+  }
+
+  /** Undefined if the content is lost. It has an `etag` if another tab has sent it. Errors: storage. */
+  async contentOf({ file: { id }, isStored }: Entry): Promise<Content | undefined> {
+    const blob = await this.blobOf(id);
+    const stored = isStored
+      ? await this.#store!.read(id).catch((cause: unknown) => {
+          if (!blob) throw clientError("storage", `the offline store cannot be read: ${String(cause)}`, cause);
+        })
+      : undefined;
+    return blob ? { blob, etag: stored?.etag } : (stored ?? undefined);
   }
 
   saved(): Promise<void> {
     let ids: string[] | undefined;
     return new Promise((resolve, reject) => {
       const check = (): void => {
-        if (this.#storage !== "loading") ids ??= [...this.#entries.keys()];
-        const left = ids?.flatMap((id) => this.#entries.get(id) ?? []);
-        const error = this.#isClosed ? closedError() : left?.find((entry) => entry.isRefused)?.error;
+        if (this.#storage !== "loading") ids ??= [...this.entries.keys()];
+        const left = ids?.flatMap((id) => this.entries.get(id) ?? []);
+        const error = this.#client.isClosed ? clientClosed() : left?.find((entry) => entry.isRefused)?.error;
         if (left?.length === 0) resolve();
         else if (error) reject(error);
         else return;
@@ -116,41 +139,84 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
   }
 
   async discard(id: string): Promise<void> {
-    const entry = this.#entries.get(id);
+    const entry = this.entries.get(id);
     if (!entry) return;
-    await entry.storing;
-    await this.#cache.forget(id);
-    this.#finish(entry);
+    // This comes first, because a tab that has the content would store it again.
+    this.#tabs?.post([id, "discarded"]);
+    await this.#drop(entry);
   }
 
-  /** A document that has connected or saved shows that its files may get through now. */
-  follow(document: OpenDocument): void {
-    let wasReady = false;
-    document.subscribe(({ connection, saved }) => {
-      const isReady = connection === "connected" && saved;
-      if (isReady && !wasReady) this.#wake(document.name);
-      wasReady = isReady;
+  update(entry: Entry, changes: Partial<UnsentFile>): void {
+    entry.file = { ...entry.file, ...changes };
+    // Without this change, the next visit asks the peer about the old name again.
+    void Promise.resolve(entry.storing).then(() => this.#store?.updateUnsent(entry.file).catch(() => {}));
+  }
+
+  progressed(entry: Entry, bytes: number): void {
+    if (bytes > entry.sent) Object.assign(entry, { error: undefined, isRefused: false });
+    entry.sent = bytes;
+    this.#tabs?.post([entry.file.id, bytes]);
+    this.changed();
+  }
+
+  /** A peer has the file. Without `content`, the device keeps no copy of it. */
+  async sent(entry: Entry, content: Content | undefined): Promise<void> {
+    const { id, name } = entry.file;
+    await this.#stopStoring(entry);
+    await (content ? this.#cache.keep(id, name, content) : this.#cache.forget(id));
+    this.#tabs?.post([id, "sent"]);
+    this.finish(entry);
+  }
+
+  finish(entry: Entry): void {
+    entry.release?.();
+    this.entries.delete(entry.file.id);
+    if (this.#store) this.#finished.add(entry.file.id);
+    this.changed();
+  }
+
+  changed(): void {
+    const entries = [...this.entries.values()];
+    const earlier = this.state.pending;
+    const pending = entries.map(({ file: { name, id, filename, bytes }, isStored, error }) => {
+      return { name, id, filename, bytes, stored: isStored, error };
     });
+    const isSame = (now: (typeof pending)[number], index: number): boolean =>
+      (["id", "name", "stored", "error"] as const).every((key) => now[key] === earlier[index]![key]);
+    this.set({
+      pending: pending.length === earlier.length && pending.every(isSame) ? earlier : pending,
+      saved: !pending.length && this.#storage !== "loading",
+      storage: entries.some(({ hasFailedToStore }) => hasFailedToStore) ? "failed" : this.#storage,
+    });
+    this.emit("update");
   }
 
   close(): void {
-    this.#isClosed = true;
-    clearTimeout(this.#timer);
     clearTimeout(this.#scanTimer);
-    page.removeEventListener?.("online", this.#wake);
+    this.#tabs?.close();
     this.emit("update");
+  }
+
+  #enter(file: UnsentFile, blob: Blob): Entry {
+    const entry: Entry = { file, isStored: false, sent: 0 };
+    this.entries.set(file.id, entry);
+    const held = [...this.entries.values()].reduce((sum, other) => sum + (other.blob ? other.file.bytes : 0), 0);
+    const isSpare = held + blob.size <= SPARE_BYTES_MAX;
+    entry.blob = isSpare && blob instanceof File ? detach(blob) : Promise.resolve(blob);
+    this.#save(entry, blob, isSpare);
+    return entry;
   }
 
   /** Notes the document's writers as soon as it has content, which may be after the application has created it. */
   #identify(entry: Entry): void {
     const shown = recordWriters(this.#client, entry.file.name);
-    if (shown) return this.#update(entry, { writers: shown.own, replaced: shown.replaced, isCertain: true });
+    if (shown) return this.update(entry, { writers: shown.own, replaced: shown.replaced, isCertain: true });
     const document = this.#client.open(entry.file.name);
     const { doc } = document;
     const note = (isCertain: boolean): void => {
       const writers = identifying(doc.store.clients.keys());
       if (!writers.length) return;
-      this.#update(entry, { name: document.name, writers, isCertain });
+      this.update(entry, { name: document.name, writers, isCertain });
       entry.release?.();
     };
     const check = (): void => note(false);
@@ -163,135 +229,84 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
     note(true);
   }
 
-  #update(entry: Entry, changes: Partial<UnsentFile>): void {
-    entry.file = { ...entry.file, ...changes };
-    // Without this change, the next visit asks the peer about the old name again.
-    void Promise.resolve(entry.storing).then(() => this.#store?.updateUnsent(entry.file).catch(() => {}));
-  }
-
-  #save(entry: Entry): void {
-    if (!this.#store || !entry.blob || entry.storing) return;
+  #save(entry: Entry, blob: Blob, staysInMemory: boolean): void {
     const settle = (isStored: boolean): void => {
-      if (isStored) entry.blob = undefined;
-      entry.hasFailedToStore = !isStored;
-      entry.storing = undefined;
-      this.#changed();
+      if (isStored && !staysInMemory) entry.blob = undefined;
+      if (isStored) this.#tabs!.post([entry.file.id, "stored"]);
+      Object.assign(entry, { isStored, hasFailedToStore: !isStored, storing: undefined });
+      this.changed();
     };
-    entry.storing = this.#store.addUnsent(entry.file, entry.blob).then(
+    entry.storing ??= this.#store?.addUnsent(entry.file, blob).then(
       () => settle(true),
       () => settle(false),
     );
   }
 
-  async #scan(store: FileStore): Promise<void> {
-    const stored = [...this.#entries.values()].filter(({ blob }) => !blob);
+  /** Waits for the write that is under way, and prevents any other. */
+  async #stopStoring(entry: Entry): Promise<void> {
+    await entry.storing;
+    entry.storing = Promise.resolve();
+  }
+
+  async #drop(entry: Entry): Promise<void> {
+    this.emit("discarded", entry);
+    await this.#stopStoring(entry);
+    await this.#cache.forget(entry.file.id);
+    this.finish(entry);
+  }
+
+  #receive([id, news]: TabMessage): void {
+    const entry = this.entries.get(id);
+    if (news === "stored") void this.scan();
+    else if (typeof news === "number") {
+      if (entry) entry.sent = news;
+      this.emit("update");
+    } else if (!entry) this.#finished.add(id);
+    else if (news === "sent") this.finish(entry);
+    else void this.#drop(entry);
+  }
+
+  async #scan(): Promise<void> {
+    const store = this.#store;
+    if (!store) return;
+    const stored = [...this.entries.values()].filter(({ isStored }) => isStored);
     this.#finished.clear();
     const files = await store.listUnsent().catch(() => undefined);
-    if (this.#isClosed) return;
+    if (this.#client.isClosed) return;
+    for (const file of files?.sort((a, b) => a.addedAt - b.addedAt) ?? []) {
+      const entry = this.entries.get(file.id);
+      if (!entry && !this.#finished.has(file.id)) this.entries.set(file.id, { file, isStored: true, sent: 0 });
+      // Another tab may have identified the document, or begun the upload.
+      else if (entry && !entry.storing) {
+        entry.isStored = true;
+        entry.file = entry.file.writers.length ? { ...file, ...entry.file } : { ...entry.file, ...file };
+      }
+    }
     this.#storage = files ? "ready" : "failed";
     const ids = new Set(files?.map(({ id }) => id));
-    for (const { file } of stored) if (files && !ids.has(file.id)) this.#entries.delete(file.id);
-    for (const file of files?.sort((a, b) => a.addedAt - b.addedAt) ?? [])
-      if (!this.#entries.has(file.id) && !this.#finished.has(file.id))
-        this.#entries.set(file.id, { file, blob: undefined, failures: 0, dueAt: 0 });
-    for (const entry of this.#entries.values()) this.#save(entry);
-    this.#changed();
-    this.#scanTimer = setTimeout(() => void this.#scan(store), SCAN_MS);
+    // Invariant 3.
+    for (const entry of files ? stored.filter(({ file }) => !ids.has(file.id)) : []) {
+      if ((await store.read(entry.file.id).catch(() => undefined))?.etag) this.finish(entry);
+      else entry.isStored = false;
+    }
+    for (const entry of this.entries.values()) {
+      const blob = entry.isStored ? undefined : await entry.blob;
+      if (blob && !entry.isStored && this.entries.has(entry.file.id)) this.#save(entry, blob, !entry.hasFailedToStore);
+    }
+    this.changed();
+    clearTimeout(this.#scanTimer);
+    this.#scanTimer = setTimeout(this.scan, SCAN_MS);
     // In Node.js, the timer would keep the process alive.
     (this.#scanTimer as { unref?: () => void }).unref?.();
   }
-
-  readonly #wake = (name?: unknown): void => {
-    this.#outage.dueAt = 0;
-    for (const entry of this.#entries.values())
-      if (!entry.isRefused && (typeof name !== "string" || entry.file.name === name)) entry.dueAt = 0;
-    this.#schedule();
-  };
-
-  #schedule(): void {
-    clearTimeout(this.#timer);
-    if (this.#isClosed || this.#isSending || !this.#entries.size) return;
-    const next = [...this.#entries.values()].reduce((first, entry) => (entry.dueAt < first.dueAt ? entry : first));
-    const delayMs = Math.max(next.dueAt, this.#outage.dueAt) - performance.now();
-    this.#timer = setTimeout(() => void this.#sendAlone(next), Math.max(0, delayMs));
-  }
-
-  /** The lock only saves bandwidth. A peer stores a file once, however many tabs send it. */
-  async #sendAlone(entry: Entry): Promise<void> {
-    this.#isSending = true;
-    const locks = page.navigator?.locks;
-    const send = async (lock: unknown): Promise<void> => (lock ? this.#send(entry) : postpone(entry));
-    await (locks?.request(`yarrow/file/${entry.file.id}`, { ifAvailable: true }, send) ?? send(true)).catch(() =>
-      postpone(entry),
-    );
-    this.#isSending = false;
-    this.#changed();
-  }
-
-  async #send(entry: Entry): Promise<void> {
-    const { id } = entry.file;
-    const content = entry.blob ? { blob: entry.blob, etag: undefined } : await this.#store!.read(id);
-    if (!content || content.etag !== undefined) return this.#finish(entry);
-    const sent = this.#requests.upload(entry.file, content.blob, !!entry.isFresh);
-    const result = await sent.catch((error: ClientError): UploadResult => ({
-      state: error.code === "config" ? "refused" : "unreachable",
-      error,
-    }));
-    if (!this.#entries.has(id)) return;
-    const error = "error" in result ? result.error : undefined;
-    if (error?.message !== entry.error?.message) entry.error = error;
-    entry.isRefused = result.state === "refused";
-    if (result.state === "unreachable") {
-      for (const waiting of this.#entries.values()) waiting.isFresh = false;
-      // The fault may lie with this file or its token, so the next attempt takes another.
-      postpone(entry);
-      return postpone(this.#outage);
-    }
-    this.#outage = { failures: 0, dueAt: 0 };
-    switch (result.state) {
-      case "sent":
-        await entry.storing;
-        await this.#cache.keep(id, entry.file.name, { blob: content.blob, etag: result.etag });
-        return this.#finish(entry);
-      case "erased":
-        return this.discard(id);
-      case "renamed":
-        this.#update(entry, { name: result.to });
-        return postpone(entry);
-      case "waiting":
-        return postpone(entry);
-      case "refused":
-        entry.dueAt = performance.now() + REFUSED_RETRY_MS;
-    }
-  }
-
-  #finish(entry: Entry): void {
-    entry.release?.();
-    this.#entries.delete(entry.file.id);
-    if (this.#store) this.#finished.add(entry.file.id);
-    this.#changed();
-  }
-
-  #changed(): void {
-    const entries = [...this.#entries.values()];
-    const earlier = this.state.pending;
-    const pending = entries.map(({ file: { name, id, filename, bytes }, blob, error }) => {
-      return { name, id, filename, bytes, stored: !blob, error };
-    });
-    const isSame = (now: (typeof pending)[number], index: number): boolean =>
-      (["id", "name", "stored", "error"] as const).every((key) => now[key] === earlier[index]![key]);
-    this.set({
-      pending: pending.length === earlier.length && pending.every(isSame) ? earlier : pending,
-      saved: !pending.length && this.#storage !== "loading",
-      storage: entries.some(({ hasFailedToStore }) => hasFailedToStore) ? "failed" : this.#storage,
-    });
-    this.emit("update");
-    this.#schedule();
-  }
 }
 
-function postpone(retry: { failures: number; dueAt: number }): void {
-  retry.dueAt = performance.now() + Math.min(UPLOAD_RETRY_MS * 2 ** retry.failures++, UPLOAD_RETRY_MS_MAX);
+/** Copies a chosen file, which cannot be read once the user has changed or removed its original. */
+function detach(file: File): Promise<Blob> {
+  return file.arrayBuffer().then(
+    (bytes) => new Blob([bytes], { type: file.type }),
+    () => file,
+  );
 }
 
 /** Shortens and cleans the name of a `File`, which a peer would otherwise refuse long after the user has chosen it. */

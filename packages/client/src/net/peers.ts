@@ -4,7 +4,7 @@ import { Connections } from "./connections.ts";
 import { BACKOFF_MAX_MS, BACKOFF_MS, FAILOVER_MS } from "../wire/limits.ts";
 import { Emitter, clientError } from "../base/store.ts";
 
-/** Emits `reached` whenever a list or a collection has had an answer, which shows that the network is up. */
+/** Emits `reached` whenever a list or a collection has had an answer. */
 export class Peers extends Emitter {
   /** WebSocket URLs without a trailing slash. Empty if the configuration is invalid. */
   readonly urls: readonly string[] = [];

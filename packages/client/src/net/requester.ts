@@ -26,6 +26,7 @@ export interface Answer extends Pick<Response, "status" | "headers"> {
 export interface RequestError extends ClientError {
   /** Undefined if there was no response. */
   readonly status?: number;
+  readonly headers?: Headers;
   /** The body of the response, if that is a peer's. */
   readonly reply?: { readonly error: string; readonly code?: string; readonly [field: string]: unknown };
 }
@@ -39,6 +40,9 @@ export interface Setback {
 const DENIED = [401, 403];
 /** By the peer's error code, or else by its status. Anything else is `unavailable`. */
 const CODES: Readonly<Record<string, ClientError["code"]>> = {
+  YARROW_DOCUMENT_DELETED: "deleted",
+  YARROW_FILE_EXISTS: "too-large",
+  YARROW_FILE_LIMIT: "too-large",
   YARROW_FOLLOWER: "read-only",
   400: "invalid",
   401: "denied",
@@ -81,6 +85,13 @@ export class Requester {
     return this.#peers.urls[this.peer]!;
   }
 
+  /** Returns false, and changes nothing, unless the URL is that of one of the peers. */
+  select(url: string): boolean {
+    const peer = this.#peers.urls.indexOf(url);
+    if (peer >= 0) this.peer = peer;
+    return peer >= 0;
+  }
+
   /** Resolves when a successful answer begins. `path` has no leading slash. Errors: a {@link RequestError}. */
   async send(path: string, { query, waitMs = 0, ...init }: Call = {}): Promise<Answer> {
     const url = `${this.url}/${path}`;
@@ -106,7 +117,7 @@ export class Requester {
       return inTime(fetchAsUser(`http${url.slice(2)}?${String(params)}`, { ...init, headers, signal }), waitMs);
     });
     const { status, headers, body } = response;
-    if (status >= 400) throw refusal(url, status, await inTime(response.text()));
+    if (status >= 400) throw refusal(url, response, await inTime(response.text()));
     async function* chunks(): AsyncGenerator<Uint8Array<ArrayBuffer>> {
       const reader = body?.getReader();
       if (!reader) return;
@@ -189,12 +200,12 @@ export function notFromPeer(url: string): ClientError {
 }
 
 /** Invariant 1. */
-function refusal(url: string, status: number, text: string): RequestError {
+function refusal(url: string, { status, headers }: Response, text: string): RequestError {
   const body = parseJson(text) as RequestError["reply"];
   const reply = typeof body?.error === "string" ? body : undefined;
   const code = reply || status === 413 ? (CODES[reply?.code ?? ""] ?? CODES[status]) : undefined;
   const message = `${url}: ${status} ${reply ? text.trim() : "from a server that is not a peer"}`;
-  return Object.assign(clientError(code ?? "unavailable", message), { status, reply });
+  return Object.assign(clientError(code ?? "unavailable", message), { status, headers, reply });
 }
 
 function parseJson(text: string): unknown {
@@ -209,7 +220,7 @@ function parseJson(text: string): unknown {
  * Repeats a request without a token with cookies, if a peer on another origin refuses it. They are not sent at once,
  * because the browser would hide every response of a peer that does not allow them.
  */
-export async function fetchAsUser(url: string, init: RequestInit & { readonly headers: Headers }): Promise<Response> {
+async function fetchAsUser(url: string, init: RequestInit & { readonly headers: Headers }): Promise<Response> {
   if (init.credentials || init.headers.has("authorization")) return fetch(url, init);
   const { origin } = new URL(url);
   const first = allowsCookies.has(origin) ? undefined : await fetch(url, init);

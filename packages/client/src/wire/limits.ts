@@ -47,6 +47,11 @@ export const HIDDEN_HELD_POLLS_MAX = 2;
 export const SHORT_POLL_MS = 25;
 export const SHORT_POLL_MS_MAX = 2_000;
 
+/** The slots that transfers of files may take. No poll takes the first one, and the sixth connection stays for edits. */
+export const TRANSFER_SLOTS = [5, 1, 2];
+/** Time between looks for a slot that a poll or another tab has released. */
+export const TRANSFER_WAIT_MS = 100;
+
 // Retries and tokens
 
 /** Longest delay before the next peer is tried. It spreads the clients of a failed peer over time. */

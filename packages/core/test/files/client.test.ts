@@ -1,4 +1,4 @@
-/** `@yarrow/core/client/files` against real peers. A new client with the same user stands for a reload of the page. */
+/** `@yarrow/client/files` against real peers. A new client with the same user stands for a reload of the page. */
 import { randomUUID } from "node:crypto";
 import { IDBObjectStore } from "fake-indexeddb";
 import { expect, it, onTestFinished, vi } from "vitest";
@@ -19,8 +19,11 @@ const shown = async (client, name, id) => (await fetch(await fileUrl(client, nam
 const stored = (client) => until(() => uploads(client).state.pending.every((file) => file.stored));
 
 async function startDevice() {
-  const rights = { access: "write" };
-  const authorize = ({ token }) => token === "secret" && rights.access && { user: "ann", ...rights };
+  const rights = { access: "write", isLoggedIn: true };
+  const authorize = ({ token }) =>
+    token === "secret" &&
+    rights.isLoggedIn &&
+    (rights.access ? { user: "ann", access: rights.access } : { refusal: "not a member", forbidden: true });
   const { peer } = await startWithDocument({ authorize });
   const wire = await Wire.to(peer);
   const offline = randomUUID();

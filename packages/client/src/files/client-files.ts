@@ -1,0 +1,53 @@
+/** Joins the parts that handle a client's files. They start with the first call, and end with the client. */
+import { identifying, recordWriters } from "../base/record-writers.ts";
+import { clientClosed } from "../base/store.ts";
+import type { OpenDocument } from "../document/document.ts";
+import type { ClientInternals } from "../document/internals.ts";
+import { FileCache } from "./cache.ts";
+import { Downloader } from "./downloader.ts";
+import { FileRequests } from "./requests.ts";
+import { Sender } from "./sender.ts";
+import { FileStore } from "./store.ts";
+import { UploadQueue } from "./uploads.ts";
+
+interface ClientFiles {
+  readonly queue: UploadQueue;
+  readonly cache: FileCache;
+}
+
+/** Errors: closed. */
+export function filesOf(client: ClientInternals): ClientFiles {
+  return client.shared("files", () => start(client));
+}
+
+function start(client: ClientInternals): ClientFiles {
+  if (client.isClosed) throw clientClosed();
+  const store = client.offline === undefined ? undefined : new FileStore(client.offline);
+  const requests = new FileRequests(client);
+  const cache = new FileCache(new Downloader(requests), store, {
+    writersOf: (name) => {
+      const writers =
+        recordWriters(client, name)?.own ?? identifying(client.find(name)?.doc.store.clients.keys() ?? []);
+      return writers.length ? writers : undefined;
+    },
+    giveBack: (name, id, content) => queue.giveBack(name, id, content),
+  });
+  const queue: UploadQueue = new UploadQueue(client, store, cache);
+  const sender = new Sender(queue, requests);
+  client.peers.on("reached", () => cache.identify());
+  client.watch((document) => follow(document, sender, cache));
+  client.on("closed", () => [sender, queue, cache, requests, store].forEach((part) => part?.close()));
+  return { queue, cache };
+}
+
+function follow(document: OpenDocument, sender: Sender, cache: FileCache): void {
+  let [wasReady, wasLoaded] = [false, false];
+  document.subscribe(({ connection, saved, loaded }) => {
+    // A document that has connected or saved shows that its files may get through now.
+    const isReady = connection === "connected" && saved;
+    if (isReady && !wasReady) sender.wake(document.name);
+    if (loaded && !wasLoaded) cache.identify();
+    [wasReady, wasLoaded] = [isReady, loaded];
+  });
+  document.on("closed", () => document.exchange.handOver === "erased" && cache.forgetDocument(document.name));
+}

@@ -1,0 +1,105 @@
+/** Downloads a file from the first peer that has it, and resumes where the line has dropped. */
+import type { ClientError } from "../base/api.ts";
+import { clientError } from "../base/store.ts";
+import { notFromPeer } from "../net/requester.ts";
+import type { RequestError, Requester } from "../net/requester.ts";
+import { PARTIAL_DOWNLOADS_MAX } from "./limits.ts";
+import { isRefusal, pathOf } from "./requests.ts";
+import type { FileRequests } from "./requests.ts";
+import type { Content } from "./store.ts";
+
+export interface DownloadFailure {
+  readonly error: ClientError;
+  /** The user may not read the file, or no peer has it and one has seen it removed. */
+  readonly isGone?: boolean;
+  /** The cluster whose peers have all answered that they have no trace of the file. */
+  readonly unknownIn?: string | undefined;
+}
+
+interface Received {
+  etag: string;
+  parts: Uint8Array<ArrayBuffer>[];
+  bytes: number;
+}
+
+export class Downloader {
+  readonly #requests: FileRequests;
+  /** Oldest first. */
+  readonly #interrupted = new Map<string, Received>();
+
+  constructor(requests: FileRequests) {
+    this.#requests = requests;
+  }
+
+  /** `known` is returned if the peer has the same content. Errors: config. */
+  async download(name: string, id: string, known?: Content): Promise<Content | DownloadFailure> {
+    const key = `${id} ${name}`;
+    const received = this.#interrupted.get(key) ?? { etag: "", parts: [], bytes: 0 };
+    this.#interrupted.delete(key);
+    const requester = this.#requests.requesterFor(name);
+    const errors: RequestError[] = [];
+    for (const _ of requester.eachPeer()) {
+      try {
+        const read = (): Promise<Content> => readRest(requester, name, id, known, received);
+        return await this.#requests.transfer(requester, "download", () => whileProgressing(read, received));
+      } catch (failure) {
+        const error = failure as RequestError;
+        // A 401 says nothing about the user's rights.
+        if (isRefusal(error) || error.code === "token") return { error, isGone: error.status === 403 };
+        errors.push(error);
+      }
+    }
+    if (received.bytes && this.#interrupted.set(key, received).size > PARTIAL_DOWNLOADS_MAX)
+      this.#interrupted.delete(this.#interrupted.keys().next().value!);
+    const reason = errors.findLast(({ reply }) => reply)?.reply?.error ?? "no peer answered";
+    const error = clientError("unavailable", `cannot get the file ${id} of ${name}: ${reason}`, errors.at(-1));
+    if (errors.every(({ reply }) => reply?.unknown))
+      return { error, unknownIn: errors[0]!.headers!.get("yarrow-cluster") ?? undefined };
+    return { error, isGone: errors.every(({ reply }) => reply?.code === "YARROW_FILE_NOT_FOUND") };
+  }
+}
+
+async function whileProgressing(read: () => Promise<Content>, received: Received): Promise<Content> {
+  for (;;) {
+    const { bytes } = received;
+    try {
+      return await read();
+    } catch (error) {
+      if (received.bytes <= bytes) throw error;
+    }
+  }
+}
+
+async function readRest(
+  requester: Requester,
+  name: string,
+  id: string,
+  known: Content | undefined,
+  received: Received,
+): Promise<Content> {
+  const { status, headers, chunks } = await requester
+    .send(pathOf("files", name), {
+      query: { file: id },
+      headers: {
+        ...(known?.etag && { "if-none-match": known.etag }),
+        ...(received.bytes > 0 && { range: `bytes=${received.bytes}-`, "if-range": received.etag }),
+      },
+      // A copy in the browser's HTTP cache would outlive a logout.
+      cache: "no-store",
+    })
+    .catch((error: RequestError) => {
+      // The line has dropped after the last byte.
+      if (error.status === 416) received.bytes = 0;
+      throw error;
+    });
+  if (status === 304 && known) return known;
+  const etag = headers.get("etag") ?? "";
+  // The hash tells a file from the login page of a captive portal.
+  if (!/[0-9a-f]{64}/.test(etag)) throw notFromPeer(requester.url);
+  if (status !== 206) Object.assign(received, { etag, parts: [], bytes: 0 });
+  for await (const chunk of chunks) {
+    received.parts.push(chunk);
+    received.bytes += chunk.length;
+  }
+  return { blob: new Blob(received.parts, { type: headers.get("content-type") ?? "" }), etag };
+}

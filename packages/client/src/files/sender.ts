@@ -1,0 +1,159 @@
+/** Decides when each pending file is sent. It sends one at a time, so that edits keep most of a slow network. */
+import type { ClientError } from "../base/api.ts";
+import type { RequestError } from "../net/requester.ts";
+import { tryLock } from "../storage/tabs.ts";
+import { REFUSED_RETRY_MS, REFUSED_RETRY_MS_MAX, UPLOAD_RETRY_MS, UPLOAD_RETRY_MS_MAX } from "./limits.ts";
+import type { FileRequests } from "./requests.ts";
+import { terminate } from "./tus.ts";
+import { Uploader } from "./uploader.ts";
+import type { UploadResult } from "./uploader.ts";
+import type { Entry, UploadQueue } from "./uploads.ts";
+
+interface Retry {
+  failures: number;
+  dueAt: number;
+}
+
+/** What earlier attempts mean for a file's next one. See `Attempt`. */
+interface Plan extends Retry {
+  readonly cancel: AbortController;
+  refusals: number;
+  isFresh: boolean;
+  isDoubtful: boolean;
+}
+
+export class Sender {
+  readonly #queue: UploadQueue;
+  readonly #requests: FileRequests;
+  readonly #uploader: Uploader;
+  readonly #plans = new WeakMap<Entry, Plan>();
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  /** While no peer answers, or the login has expired, the whole queue waits, and not each file by itself. */
+  #outage: Retry = { failures: 0, dueAt: 0 };
+  #isSending = false;
+  #isClosed = false;
+
+  constructor(queue: UploadQueue, requests: FileRequests) {
+    this.#queue = queue;
+    this.#requests = requests;
+    this.#uploader = new Uploader(requests);
+    queue.on("update", () => this.#schedule());
+    queue.on("added", (entry: Entry) => (this.#planOf(entry).isFresh = !this.#outage.failures));
+    queue.on("discarded", (entry: Entry) => {
+      const { name, unfinished } = entry.file;
+      this.#planOf(entry).cancel.abort();
+      if (unfinished) terminate(requests.requesterFor(name), unfinished);
+    });
+    globalThis.addEventListener?.("online", this.wake);
+  }
+
+  /** Skips the delay of the files of one document, or of all, unless they are refused. */
+  readonly wake = (name?: unknown): void => {
+    this.#outage.dueAt = 0;
+    for (const entry of this.#queue.entries.values())
+      if (!entry.isRefused && (typeof name !== "string" || entry.file.name === name)) this.#planOf(entry).dueAt = 0;
+    this.#schedule();
+  };
+
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+    globalThis.removeEventListener?.("online", this.wake);
+  }
+
+  #planOf(entry: Entry): Plan {
+    if (!this.#plans.has(entry))
+      this.#plans.set(entry, {
+        cancel: new AbortController(),
+        failures: 0,
+        refusals: 0,
+        dueAt: 0,
+        isFresh: false,
+        isDoubtful: false,
+      });
+    return this.#plans.get(entry)!;
+  }
+
+  #schedule(): void {
+    clearTimeout(this.#timer);
+    const { entries } = this.#queue;
+    if (this.#isClosed || this.#isSending || !entries.size) return;
+    const dueAt = (entry: Entry): number => this.#planOf(entry).dueAt;
+    const next = [...entries.values()].reduce((first, entry) => (dueAt(entry) < dueAt(first) ? entry : first));
+    const delayMs = Math.max(dueAt(next), this.#outage.dueAt) - performance.now();
+    this.#timer = setTimeout(() => void this.#sendAlone(next), Math.max(0, delayMs));
+  }
+
+  /** The lock only saves bandwidth. A peer stores a file once, however many tabs send it. */
+  async #sendAlone(entry: Entry): Promise<void> {
+    this.#isSending = true;
+    const plan = this.#planOf(entry);
+    const unlock = await tryLock(`yarrow/file/${entry.file.id}`);
+    try {
+      if (unlock) await this.#send(entry, plan);
+      else postpone(plan);
+    } catch (error) {
+      this.#retry(entry, plan, { state: "refused", error: error as ClientError }, false);
+    }
+    unlock?.();
+    this.#isSending = false;
+    this.#queue.changed();
+  }
+
+  async #send(entry: Entry, plan: Plan): Promise<void> {
+    const queue = this.#queue;
+    const { blob, etag } = (await queue.contentOf(entry)) ?? {};
+    if (etag) return queue.finish(entry);
+    let wasCostly = false;
+    const { sent } = entry;
+    const result = await this.#uploader.upload({
+      requester: this.#requests.requesterFor(entry.file.name, plan.cancel.signal),
+      file: entry.file,
+      blob,
+      isFresh: plan.isFresh,
+      isDoubtful: plan.isDoubtful,
+      created: (unfinished) => queue.update(entry, { unfinished }),
+      progressed: (bytes) => queue.progressed(entry, bytes),
+      sendsWhole: () => (wasCostly = true),
+    });
+    if (plan.cancel.signal.aborted || !queue.entries.has(entry.file.id)) return postpone(plan);
+    if (result.state === "erased") return queue.discard(entry.file.id);
+    if (result.state === "sent") {
+      const { writers, filename } = entry.file;
+      const origin = result.cluster === undefined ? undefined : { filename, cluster: result.cluster };
+      this.#outage = { failures: 0, dueAt: 0 };
+      return queue.sent(entry, blob && { blob, etag: result.etag, writers, origin });
+    }
+    if (result.state === "renamed") queue.update(entry, { name: result.to });
+    const hasProgressed = entry.sent > sent;
+    if (hasProgressed) plan.failures = this.#outage.failures = 0;
+    this.#retry(entry, plan, result, wasCostly);
+    // Finishing one file is worth more than beginning many.
+    if (hasProgressed && !entry.isRefused) plan.dueAt = -1;
+  }
+
+  #retry(
+    entry: Entry,
+    plan: Plan,
+    { state, error }: { state: UploadResult["state"]; error?: RequestError },
+    wasCostly: boolean,
+  ): void {
+    if (error?.message !== entry.error?.message) entry.error = error;
+    entry.isRefused = state === "refused";
+    // The fault may lie with this file or its token, so the next attempt takes another.
+    postpone(plan);
+    if (state === "unreachable" || error?.status === 401) {
+      for (const waiting of this.#queue.entries.values()) this.#planOf(waiting).isFresh = false;
+      return postpone(this.#outage);
+    }
+    this.#outage = { failures: 0, dueAt: 0 };
+    plan.isDoubtful ||= !!error;
+    // The first attempt often comes just before its record.
+    if (entry.isRefused || (wasCostly && plan.failures > 1))
+      plan.dueAt = performance.now() + Math.min(REFUSED_RETRY_MS * 2 ** plan.refusals++, REFUSED_RETRY_MS_MAX);
+  }
+}
+
+function postpone(retry: Retry): void {
+  retry.dueAt = performance.now() + Math.min(UPLOAD_RETRY_MS * 2 ** retry.failures++, UPLOAD_RETRY_MS_MAX);
+}

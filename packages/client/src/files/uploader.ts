@@ -1,0 +1,172 @@
+/** Sends one file to the first peer that can take it. A file has an id, so repeating an upload is safe. */
+import { clientError } from "../base/store.ts";
+import { notFromPeer } from "../net/requester.ts";
+import type { Answer, RequestError, Requester } from "../net/requester.ts";
+import { SMALL_FILE_BYTES, UPLOAD_MS_PER_KIB } from "./limits.ts";
+import { isRefusal, pathOf } from "./requests.ts";
+import type { FileRequests } from "./requests.ts";
+import type { UnsentFile } from "./store.ts";
+import { TusSender, bytesOf } from "./tus.ts";
+import type { Upload } from "./tus.ts";
+
+export interface Attempt extends Omit<Upload, "blob"> {
+  /** Undefined if the device has lost the content. The peers are then only asked whether they have it. */
+  readonly blob: Blob | undefined;
+  /** The file has not had to wait for the network. */
+  readonly isFresh: boolean;
+  /** A peer has turned the file down before, so that even a small one should be announced before its bytes. */
+  readonly isDoubtful: boolean;
+  /** A large file is about to go in one request, which is costly to repeat. */
+  readonly sendsWhole: () => void;
+}
+
+export type UploadResult =
+  | { readonly state: "sent"; readonly etag: string; readonly cluster?: string | undefined }
+  | { readonly state: "renamed"; readonly to: string }
+  /** `waiting`: a peer has answered, but cannot take the file yet. */
+  | { readonly state: "refused" | "waiting" | "unreachable"; readonly error: RequestError }
+  | { readonly state: "erased" };
+
+interface PeerFile {
+  readonly id: string;
+  readonly sha256?: string;
+  readonly bytes: number;
+}
+
+export class Uploader {
+  readonly #requests: FileRequests;
+  readonly #tus: TusSender;
+
+  constructor(requests: FileRequests) {
+    this.#requests = requests;
+    this.#tus = new TusSender(requests);
+  }
+
+  async upload(attempt: Attempt): Promise<UploadResult> {
+    const { requester, file } = attempt;
+    let result: UploadResult = { state: "unreachable", error: clientError("unavailable", "no peer answered") };
+    if (file.unfinished) requester.select(file.unfinished.peer);
+    try {
+      for (const _ of requester.eachPeer()) {
+        const offsets = new Set<number>();
+        const progressed = (bytes: number): void => (offsets.add(bytes), attempt.progressed(bytes));
+        const outcome = await this.#uploadTo({ ...attempt, progressed }).catch(resultOf);
+        // Another peer would start from the first byte, so one that has just taken a part is asked again first.
+        if (!("error" in outcome) || outcome.error.code === "token" || offsets.size > 1) return outcome;
+        if (outcome.state === "refused" && attempt.blob) return outcome;
+        if (outcome.state !== "unreachable") result = outcome;
+      }
+    } catch (error) {
+      return resultOf(error as RequestError);
+    }
+    return result;
+  }
+
+  /**
+   * It first asks what became of the document. That finds a peer that hangs, or a rejected token, before the bytes are
+   * sent, and keeps the file from another document that has taken the name.
+   */
+  async #uploadTo(attempt: Attempt): Promise<UploadResult> {
+    const { requester, file, blob, isFresh } = attempt;
+    const { id, name, filename, writers, isCertain, replaced, isResent } = file;
+    if (replaced?.length && (await locate(requester, name, replaced)).pending !== false)
+      return waiting("the earlier record of this name is not deleted yet");
+    const isKnown = writers.length > 0;
+    const { to, pending } = await locate(requester, name, writers);
+    if (to && isKnown) return { state: "renamed", to };
+    if (!blob) return confirm(requester, file);
+
+    // An offline copy may be outdated, but it is all that a device without a network can have meant by the name.
+    const isBound = isKnown && (isCertain || !isFresh);
+    // While the answer is pending, the document is alive or has yet to arrive, and any deleted one is a different one.
+    const query = {
+      file: id,
+      filename,
+      deleted: !pending,
+      ...(isBound && { clients: writers }),
+      ...(isResent && { resent: true }),
+    };
+    try {
+      return await this.#sendBytes({ ...attempt, blob }, query);
+    } catch (error) {
+      const { status, reply } = error as RequestError;
+      if (status !== 410 || !reply) throw error;
+      if (isResent) return { state: "erased" };
+      if (to) return { state: "renamed", to };
+      if (pending) return waiting(reply.error);
+      // Peers of release 0.4.0 have only the message.
+      const isErased = reply.erased === true || reply.error.endsWith(" has been erased");
+      // A file that may have been meant for a later document of the name is reported instead of discarded.
+      if (isErased && isKnown && (isCertain || isFresh)) return { state: "erased" };
+      throw clientError("deleted", reply.error);
+    }
+  }
+
+  async #sendBytes(attempt: Attempt & Upload, query: object): Promise<UploadResult> {
+    const { requester, blob, isDoubtful } = attempt;
+    const isSmall = blob.size <= SMALL_FILE_BYTES;
+    if (isSmall && !isDoubtful) {
+      try {
+        return await this.#sendWhole(attempt, { ...query, bytes: blob.size });
+      } catch (error) {
+        // Either the body has not arrived whole, or the peer is of release 0.4.0 and does not know `bytes`.
+        if ((error as RequestError).status !== 400) throw error;
+      }
+    }
+    const answer = await this.#tus.send(attempt, query);
+    if (answer) return sent(requester, answer, answer.headers.get("etag"));
+    if (!isSmall) attempt.sendsWhole();
+    return this.#sendWhole(attempt, query);
+  }
+
+  async #sendWhole({ requester, file, blob }: Upload, query: object): Promise<UploadResult> {
+    const call = {
+      method: "POST",
+      query,
+      body: new Blob([await bytesOf(blob)], { type: blob.type }),
+      waitMs: (blob.size / 1024) * UPLOAD_MS_PER_KIB,
+    };
+    const answer = await this.#requests.transfer(requester, "upload", () =>
+      requester.send(pathOf("files", file.name), call),
+    );
+    const { sha256, bytes } = await requester.json<PeerFile>(answer);
+    if (!sha256 || bytes === blob.size) return sent(requester, answer, sha256 && `"${sha256}"`);
+    const message = `the peer has received ${bytes} of the file's ${blob.size} bytes; add the file again`;
+    return { state: "refused", error: clientError("invalid", message) };
+  }
+}
+
+async function locate(
+  requester: Requester,
+  name: string,
+  clients: readonly number[],
+): Promise<{ to?: string | null; pending?: boolean }> {
+  return requester.json(await requester.send(pathOf("rename", name), { query: clients.length ? { clients } : {} }));
+}
+
+async function confirm(requester: Requester, { name, id, bytes, filename }: UnsentFile): Promise<UploadResult> {
+  const { files } = await requester.send(pathOf("files", name)).then(
+    (answer) => requester.json<{ files?: PeerFile[] }>(answer),
+    (error: RequestError) =>
+      error.reply && [404, 410].includes(error.status!) ? { files: [] } : Promise.reject(error),
+  );
+  const found = files?.find((file) => file.id === id && file.bytes === bytes);
+  if (found) return { state: "sent", etag: `"${found.sha256}"` };
+  throw clientError("storage", `${filename} was removed from the device before a peer had it; add the file again`);
+}
+
+function sent({ url }: Requester, { headers }: Answer, etag: string | null | undefined): UploadResult {
+  if (!etag) throw notFromPeer(url);
+  return { state: "sent", etag, cluster: headers.get("yarrow-cluster") ?? undefined };
+}
+
+function waiting(reason: string): UploadResult {
+  return { state: "waiting", error: clientError("unavailable", reason) };
+}
+
+function resultOf(error: RequestError): UploadResult {
+  const { reply } = error;
+  if (!isRefusal(error)) return reply ? waiting(reply.error) : { state: "unreachable", error };
+  if (reply) error.message = reply.error;
+  return { state: "refused", error };
+}
