@@ -11,7 +11,7 @@
  */
 import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { delimiter, dirname, join, posix, relative } from "node:path";
+import { basename, delimiter, dirname, join, posix, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
@@ -28,6 +28,7 @@ const folders = {
 const programs = ["apps/peer", "apps/playground"];
 /** Code that only tests, simulations and benchmarks import. It is built but not published. */
 const leftOut = ["replica/memory", "core/client"];
+const CLIENT_IN_LIB = "lib/core/dist/client";
 const isClientOnly = process.argv.includes("--client");
 
 // With `--global`, npm 10 and 11 install a symlink to their temporary clone, delete the clone, and report success.
@@ -68,6 +69,7 @@ function build() {
 
 function assembleClient() {
   const folder = join(root, folders.client);
+  rmSync(join(folder, "dist/chunks"), { recursive: true, force: true });
   // The compiler leaves the output of deleted source files behind.
   for (const path of readdirSync(join(folder, "dist"), { recursive: true })) {
     const source = join(folder, "src", path.replace(/\.d\.ts$/, ".ts"));
@@ -76,19 +78,26 @@ function assembleClient() {
   }
   bundle(folders.client, ["esm", "cjs"]);
   declareCommonJs(folders.client);
+  mkdirSync(join(folder, "dist/require"), { recursive: true });
+  for (const file of readdirSync(join(root, folders.core, "require"))) {
+    const text = readFileSync(join(root, folders.core, "require", file), "utf8");
+    writeFileSync(join(folder, "dist/require", file), text.replaceAll("../dist/client/", "../"));
+  }
 }
 
 function assemble() {
   rmSync(join(root, "lib"), { recursive: true, force: true });
   for (const [name, folder] of Object.entries(folders)) {
+    if (name === "client") continue;
     // List the sources, because dist may still contain output of deleted source files.
     for (const source of readdirSync(join(root, folder, "src"), { recursive: true })) {
       if (!source.endsWith(".ts") || leftOut.includes(posix.join(name, dirname(source)))) continue;
       copyModule(folder, name, posix.join("dist", source.replace(/\.ts$/, ".d.ts")));
     }
   }
-  for (const file of readdirSync(join(root, folders.client)).filter((name) => /^dist$|^require-/.test(name)))
-    cpSync(join(root, folders.client, file), join(root, "lib/client", file), { recursive: true });
+  const filter = (path) => basename(path) !== "require";
+  cpSync(join(root, folders.client, "dist"), join(root, CLIENT_IN_LIB), { recursive: true, filter });
+  cpSync(join(root, folders.core, "require"), join(root, "lib/core/require"), { recursive: true });
   bundle(folders.core, ["esm", "cjs", "threads"]);
   declareCommonJs(".");
   for (const built of ["peer/bin", "peer/dist", "playground/dist"])
@@ -113,7 +122,8 @@ function copyModule(folder, name, path) {
   const text = readFileSync(join(root, folder, path), "utf8")
     .replace(/(?<=\b(?:from|import) ?\(?)"@yarrow\/(\w+)(\/[\w-]+)?"/g, (_, other, part = "") => {
       const entry = readManifest(folders[other]).exports[`.${part}`].default;
-      const found = posix.relative(posix.dirname(target), posix.join("lib", other, entry));
+      const published = posix.join("lib", other, entry).replace("lib/client/dist", CLIENT_IN_LIB);
+      const found = posix.relative(posix.dirname(target), published);
       return JSON.stringify(found.startsWith(".") ? found : `./${found}`);
     })
     .replace(/^\/\/# sourceMappingURL=.*\n?/m, "");

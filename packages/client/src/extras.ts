@@ -1,7 +1,9 @@
 /** `@yarrow/client/extras`: optional functions for a client. A page that does not import them does not load them. */
 import type { Client, Deletion, TokenScope } from "./base/api.ts";
 import type { OpenDocument } from "./document/document.ts";
-import { listCopies } from "./storage/database.ts";
+import { unsentRecords } from "./collection/unsent.ts";
+import { filesOf } from "./files/client-files.ts";
+import { releaseWhenLoaded, storedNames } from "./outbox/documents.ts";
 import type { ClientInternals } from "./document/internals.ts";
 import { fetchFromPeers } from "./net/peer-fetch.ts";
 import { Token } from "./net/token.ts";
@@ -22,42 +24,39 @@ export function createFetch(client: Client, scope: TokenScope = {}): PeerFetch {
 }
 
 /**
- * Sends the unsaved edits of all offline copies, including documents that the application does not open. Resolves when
- * every copy has been checked; those with unsaved edits stay connected until they are saved. If one of them turns out
- * to be deleted, `onDeleted` receives its content.
+ * Sends the documents, records and files that wait in the offline store, including those that the application does not
+ * open. Resolves when the store has been read; sending goes on until they are saved. If a document turns out to be
+ * deleted, `onDeleted` receives its content.
  */
 export async function sendOfflineEdits(
   client: Client,
   onDeleted?: (name: string, deletion: Deletion) => void,
 ): Promise<void> {
-  const { offline: namespace } = client as ClientInternals;
-  if (!namespace) return;
+  const internals = client as ClientInternals;
+  if (!internals.offline || internals.isClosed) return;
+  const others = Promise.all([sendRecords(internals), filesOf(internals).queue.scan()]);
   // Load one copy at a time, so that memory does not grow with the number of saved copies.
-  for (const key of await listCopies(namespace)) {
-    const name = key.slice(namespace.length);
-    let document: OpenDocument;
-    try {
-      document = client.open(name) as OpenDocument;
-    } catch {
-      // The client has been closed.
-      return;
-    }
+  for (const name of await storedNames(internals)) {
+    if (internals.isClosed) return;
+    const document = client.open(name) as OpenDocument;
     document.on("deleted", (deletion: Deletion) => onDeleted?.(document.name, deletion));
-    await untilLoaded(document);
-    document.close();
-    // End it now instead of at its next tick, before it connects.
-    if (document.users === 0 && document.state.saved) document.end();
+    await releaseWhenLoaded(document);
   }
+  await others;
 }
 
-function untilLoaded(document: OpenDocument): Promise<void> {
-  return new Promise((resolve) => {
-    const check = (): void => {
-      if (document.state.storage === "loading" && !document.state.error) return;
-      unsubscribe();
-      resolve();
-    };
-    const unsubscribe = document.subscribe(check);
-    check();
-  });
+/** Resolves when the store has been read, and goes on until only refused changes are left. */
+async function sendRecords(client: ClientInternals): Promise<void> {
+  let check: (() => void) | undefined;
+  const records = unsentRecords(client, () => check?.());
+  const close = (): void => {
+    check = undefined;
+    stopWatching();
+    records.close();
+  };
+  const stopWatching = client.on("closed", close);
+  await records.refresh();
+  if (client.isClosed) return;
+  check = () => records.isLoaded && records.items().every(({ error }) => error) && close();
+  check();
 }

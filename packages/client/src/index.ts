@@ -10,7 +10,6 @@ import type {
   Rename,
 } from "./base/api.ts";
 import { OpenDocument } from "./document/document.ts";
-import type { HandOver } from "./document/peer-exchange.ts";
 import { LiveList } from "./list.ts";
 import { deleteDatabases, namespaceOf } from "./storage/database.ts";
 import { Peers } from "./net/peers.ts";
@@ -18,7 +17,7 @@ import { Emitter, clientClosed, stateError } from "./base/store.ts";
 import { openChannel } from "./storage/tabs.ts";
 import type { TabChannel } from "./storage/tabs.ts";
 import type { ClientInternals } from "./document/internals.ts";
-import type { TabSync } from "./document/tabs.ts";
+import type { TabMessage, TabNews } from "./document/tabs.ts";
 import { Token } from "./net/token.ts";
 import type { SharedToken } from "./net/token.ts";
 
@@ -28,18 +27,6 @@ export type * from "./base/api.ts";
 export function connect(options: ClientOptions): Client {
   return new PeerClient(options);
 }
-
-/** A message to the user's other tabs. Earlier releases send no id, and other forms for a deletion or rename. */
-type TabMessage = "logout" | readonly [name: string, news: TabNews | string | number, id?: string];
-
-interface TabNews extends TabSync {
-  readonly renamedTo?: string;
-  readonly isDeleted?: true;
-  readonly handOver?: HandOver;
-}
-
-/** The global object is an event target in pages and workers, but not in Node.js. */
-const page = globalThis as Partial<EventTarget>;
 
 class PeerClient extends Emitter implements ClientInternals {
   declare readonly peers: Peers;
@@ -58,7 +45,7 @@ class PeerClient extends Emitter implements ClientInternals {
     super();
     this.peers = new Peers(peers);
     this.token = token;
-    page.addEventListener?.("online", this.#wake);
+    globalThis.addEventListener?.("online", this.#wake);
     if (!offline) return;
     this.offline = namespaceOf(offline);
     this.#tabs = openChannel(this.offline, (message: TabMessage) => this.#receive(message));
@@ -86,6 +73,10 @@ class PeerClient extends Emitter implements ClientInternals {
     return this.#named.get(name)?.findLast((open) => !open.isHidden);
   }
 
+  sendCopy(name: string, id: string): void {
+    if (![...this.#documents].some((other) => other.id === id)) this.#create(name, id);
+  }
+
   shared<Value>(key: string, create: () => Value): Value {
     if (!this.#shared.has(key)) this.#shared.set(key, create());
     return this.#shared.get(key) as Value;
@@ -110,7 +101,7 @@ class PeerClient extends Emitter implements ClientInternals {
 
   close(): void {
     this.isClosed = true;
-    page.removeEventListener?.("online", this.#wake);
+    globalThis.removeEventListener?.("online", this.#wake);
     this.#documents.forEach((document) => document.end());
     this.#tabs?.close();
     this.#lists.forEach((list) => list.close());
@@ -134,9 +125,7 @@ class PeerClient extends Emitter implements ClientInternals {
     this.emit("opened", document);
     document.on("local", () => this.#lists.forEach((list) => list.add(document.name)));
     document.on("tabs", (news: TabNews) => post(document.name, news));
-    document.on("displaced", (id: string) => {
-      if (![...this.#documents].some((other) => other.id === id)) this.#create(document.name, id);
-    });
+    document.on("displaced", (id: string) => this.sendCopy(document.name, id));
     document.on("renamed", ({ from }: Rename) => {
       forget(from);
       remember();
@@ -165,7 +154,9 @@ class PeerClient extends Emitter implements ClientInternals {
     }
     const [name, news, id] = message;
     const document = this.#named.get(name)?.findLast((open) => (id ? open.id === id : !open.isDisplaced));
-    if (!document || typeof news !== "object") return;
+    if (typeof news !== "object") return;
+    if (!document) return this.emit("elsewhere", message);
+    if (news.isDiscarded) return void document.discard();
     if (news.renamedTo) return document.followTab(news.renamedTo);
     if (!news.isDeleted) return document.receiveFromTab?.(news);
     document.exchange.handOver = news.handOver;

@@ -1,10 +1,20 @@
-/** `@yarrow/client/react`: hooks for documents and collections. They open nothing during server rendering. */
+/**
+ * `@yarrow/client/react`: hooks for documents, collections, files and the outbox. They open nothing during server
+ * rendering, or while the client is undefined. They report a closed client, because an error would unmount the page.
+ */
 import { useMemo, useSyncExternalStore } from "react";
-import type * as Y from "yjs";
-import type { Client, ClientDocument, DocumentState } from "./base/api.ts";
+import * as Y from "yjs";
+import type { Client, ClientDocument, ClientError, DocumentState } from "./base/api.ts";
+import { clientClosed, clientError } from "./base/store.ts";
 import { ROOT, jsonOf } from "./collection/values.ts";
 import { collection } from "./collection.ts";
 import type { Collection, CollectionState } from "./collection.ts";
+import type { ClientInternals } from "./document/internals.ts";
+import { fileUrl } from "./files.ts";
+import { REFUSED_RETRY_MS } from "./files/limits.ts";
+import { backoffMs } from "./net/peers.ts";
+import { outbox } from "./outbox.ts";
+import type { Outbox, OutboxState } from "./outbox.ts";
 
 export interface UseDocument<Value = Record<string, unknown>> extends DocumentState {
   /** The JSON of the root `data`. Undefined until the document is loaded or has content. */
@@ -16,6 +26,15 @@ export interface UseDocument<Value = Record<string, unknown>> extends DocumentSt
 
 export interface UseCollection<Value = Record<string, unknown>>
   extends CollectionState<Value>, Pick<Collection<Value>, "patch" | "delete" | "discard"> {}
+
+export interface UseOutbox extends OutboxState, Pick<Outbox, "discard"> {}
+
+export interface UseFileUrl {
+  /** Undefined until the file is on the device. */
+  readonly url: string | undefined;
+  /** Why the last attempt failed. */
+  readonly error: ClientError | undefined;
+}
 
 /** What `useSyncExternalStore` takes. */
 interface Source<Snapshot> {
@@ -41,29 +60,49 @@ const NO_DOCUMENT: UseDocument<never> = {
   doc: undefined,
 };
 
-/** By client and prefix, so that the components of a page share one copy of the records. */
-const collections = new WeakMap<Client, Map<string, SharedCollection>>();
+const NO_OUTBOX: OutboxState = { loaded: false, saved: false, items: [], persisted: false };
+const NO_URL: UseFileUrl = { url: undefined, error: undefined };
 
 /** Keeps a document open while the component is mounted, and renders it when its state or its root `data` changes. */
-export function useDocument<Value = Record<string, unknown>>(client: Client, name: string): UseDocument<Value> {
+export function useDocument<Value = Record<string, unknown>>(
+  client: Client | null | undefined,
+  name: string,
+): UseDocument<Value> {
   const { subscribe, read } = useMemo(() => documentSource(client, name), [client, name]);
   return useSyncExternalStore(subscribe, read, read) as UseDocument<Value>;
 }
 
 /** Keeps a collection open while the component is mounted. Its functions keep their identity between renders. */
-export function useCollection<Value = Record<string, unknown>>(client: Client, prefix: string): UseCollection<Value> {
+export function useCollection<Value = Record<string, unknown>>(
+  client: Client | null | undefined,
+  prefix: string,
+): UseCollection<Value> {
   const { subscribe, read } = useMemo(() => collectionSource(client, prefix), [client, prefix]);
   return useSyncExternalStore(subscribe, read, read) as UseCollection<Value>;
 }
 
-function documentSource(client: Client, name: string): Source<UseDocument<unknown>> {
+/** Sends the user's unsent work while the component is mounted, and renders what is left. */
+export function useOutbox(client: Client | null | undefined): UseOutbox {
+  const { subscribe, read } = useMemo(() => outboxSource(client), [client]);
+  return useSyncExternalStore(subscribe, read, read);
+}
+
+/** Gives a URL for a file, and keeps trying until it has one. Without an id, it does nothing. */
+export function useFileUrl(client: Client | null | undefined, name: string, id: string | null | undefined): UseFileUrl {
+  const { subscribe, read } = useMemo(() => fileSource(client, name, id), [client, name, id]);
+  return useSyncExternalStore(subscribe, read, read);
+}
+
+function documentSource(client: Client | null | undefined, name: string): Source<UseDocument<unknown>> {
   let snapshot: UseDocument<unknown> = NO_DOCUMENT;
   const subscribe = (changed: () => void): (() => void) => {
+    if (!isOpen(client)) return idle(client, (state) => ((snapshot = { ...snapshot, ...state }), changed()));
     const document = client.open(name);
     const { doc } = document;
     let json: string | undefined;
     const update = (): void => {
-      const next = document.state.loaded || doc.share.has(ROOT) ? jsonOf(doc) : undefined;
+      // Reading a root that does not exist would make it a map, and the application may want a list.
+      const next = doc.share.has(ROOT) ? jsonOfRoot(doc) : document.state.loaded ? "{}" : undefined;
       const value = next === json ? snapshot.value : (JSON.parse(next!) as unknown);
       json = next;
       snapshot = { ...document.state, value, document, doc };
@@ -84,10 +123,10 @@ function documentSource(client: Client, name: string): Source<UseDocument<unknow
   return { subscribe, read: () => snapshot };
 }
 
-function collectionSource(client: Client, prefix: string): Source<UseCollection<unknown>> {
+function collectionSource(client: Client | null | undefined, prefix: string): Source<UseCollection<unknown>> {
   /** A child's effect runs before this hook has subscribed, and a handler may run after the component is gone. */
   const use = async (call: (opened: Collection<unknown>) => Promise<void>): Promise<void> => {
-    const [opened, release] = acquire(client, prefix);
+    const [opened, release] = acquire(required(client), prefix);
     await call(opened).finally(release);
   };
   const actions: Pick<Collection<unknown>, "patch" | "delete" | "discard"> = {
@@ -97,6 +136,7 @@ function collectionSource(client: Client, prefix: string): Source<UseCollection<
   };
   let snapshot: UseCollection<unknown> = { ...OPENING, records: [], ...actions };
   const subscribe = (changed: () => void): (() => void) => {
+    if (!isOpen(client)) return idle(client, (state) => ((snapshot = { ...snapshot, ...state }), changed()));
     const [opened, release] = acquire(client, prefix);
     const update = (): void => {
       snapshot = { ...opened.state, ...actions };
@@ -112,10 +152,89 @@ function collectionSource(client: Client, prefix: string): Source<UseCollection<
   return { subscribe, read: () => snapshot };
 }
 
+function outboxSource(client: Client | null | undefined): Source<UseOutbox> {
+  const discard: Outbox["discard"] = async (item) => {
+    const box = outbox(required(client));
+    await box.discard(item).finally(box.close);
+  };
+  let snapshot: UseOutbox = { ...NO_OUTBOX, discard };
+  const subscribe = (changed: () => void): (() => void) => {
+    if (!isOpen(client)) return () => {};
+    const box = outbox(client);
+    const update = (): void => {
+      snapshot = { ...box.state, discard };
+      changed();
+    };
+    const unsubscribe = box.subscribe(update);
+    update();
+    return () => {
+      unsubscribe();
+      setTimeout(box.close);
+    };
+  };
+  return { subscribe, read: () => snapshot };
+}
+
+function fileSource(
+  client: Client | null | undefined,
+  name: string,
+  id: string | null | undefined,
+): Source<UseFileUrl> {
+  let snapshot = NO_URL;
+  const subscribe = (changed: () => void): (() => void) => {
+    if (!client || !id) return () => {};
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    let isMounted = true;
+    const load = async (attempt: number): Promise<void> => {
+      const result = await fileUrl(client, name, id).then(
+        (url) => ({ url, error: undefined }),
+        (error: ClientError) => ({ url: undefined, error }),
+      );
+      if (!isMounted) return;
+      snapshot = result;
+      changed();
+      if (result.error && ["unavailable", "token", "denied"].includes(result.error.code))
+        timer = setTimeout(
+          () => void load(attempt + 1),
+          result.error.code === "denied" ? REFUSED_RETRY_MS : backoffMs(attempt, 1),
+        );
+    };
+    void load(1);
+    return () => {
+      isMounted = false;
+      clearTimeout(timer);
+    };
+  };
+  return { subscribe, read: () => snapshot };
+}
+
+function jsonOfRoot(doc: Y.Doc): string {
+  const root = doc.share.get(ROOT);
+  if (root instanceof Y.Array && !root.length) return "[]";
+  // An editor's text is no record, and reading it as one would throw.
+  return root instanceof Y.Text || root instanceof Y.XmlFragment ? JSON.stringify(root.toJSON()) : jsonOf(doc);
+}
+
+function isOpen(client: Client | null | undefined): client is Client {
+  return !!client && !(client as ClientInternals).isClosed;
+}
+
+function required(client: Client | null | undefined): Client {
+  if (!client) throw clientError("config", "the hook has no client yet");
+  return client;
+}
+
+/** The subscription for a client that is missing or closed. */
+function idle(client: unknown, report: (state: { connection: "closed"; error: ClientError }) => void): () => void {
+  if (client) report({ connection: "closed", error: clientClosed() });
+  return () => {};
+}
+
+/** The components of a page share one copy of the records. */
 function acquire(client: Client, prefix: string): [Collection<unknown>, release: () => void] {
-  const byPrefix = collections.get(client) ?? new Map<string, SharedCollection>();
+  const byPrefix = (client as ClientInternals).shared("hooks", () => new Map<string, SharedCollection>());
   const shared = byPrefix.get(prefix) ?? { collection: collection<unknown>(client, prefix), users: 0 };
-  collections.set(client, byPrefix.set(prefix, shared));
+  byPrefix.set(prefix, shared);
   shared.users++;
   const release = (): void => {
     if (--shared.users) return;

@@ -19,8 +19,8 @@ export interface UnsentSource {
   /** Whether storage has been read. */
   readonly isLoaded: boolean;
   items(): readonly OutboxItem[];
-  /** Reads storage again, to find the work of other tabs. It never rejects. */
-  refresh(): Promise<void>;
+  /** Reads storage for other tabs' work. If `isThorough`, it trusts no earlier read. It never rejects. */
+  refresh(isThorough?: boolean): Promise<void>;
   discard(item: OutboxItem): Promise<void>;
   close(): void;
 }

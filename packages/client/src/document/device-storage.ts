@@ -45,7 +45,7 @@ export class DeviceStorage {
 
   renamed(from: string): void {
     this.#copy = void this.#copy?.close();
-    this.#release(from, () => false);
+    void this.#release(from, () => false);
     this.#formerNames.add(from).delete(this.#document.name);
     this.open();
   }
@@ -56,8 +56,10 @@ export class DeviceStorage {
   }
 
   /** Frees the document's names from the closed copy, and removes that unless it has edits. */
-  release(): void {
-    for (const name of [this.#document.name, ...this.#formerNames]) this.#release(name, () => !this.#document.hasEdits);
+  release(): Promise<unknown> {
+    return Promise.all(
+      [this.#document.name, ...this.#formerNames].map((name) => this.#release(name, () => !this.#document.hasEdits)),
+    );
   }
 
   /** Does nothing while the copy works. */
@@ -78,7 +80,7 @@ export class DeviceStorage {
         this.#copy!.save();
         // Rows that only a former name has are stored here when they are applied, unless this copy is closed by then.
         const mayRemove = (): boolean => (!!this.#copy && !document.hasEnded) || !document.hasEdits;
-        for (const former of this.#formerNames) this.#release(former, mayRemove);
+        for (const former of this.#formerNames) void this.#release(former, mayRemove);
         this.#formerNames.clear();
         if (!document.isDisplaced) for (const id of others) document.emit("displaced", id);
         settle("ready");
@@ -107,8 +109,8 @@ export class DeviceStorage {
     return this.id;
   }
 
-  #release(name: string, mayRemove: () => boolean): void {
-    if (this.#hasCopyId) releaseCopy(this.#namespace + name, this.id, this.#document, mayRemove);
+  async #release(name: string, mayRemove: () => boolean): Promise<void> {
+    if (this.#hasCopyId) await releaseCopy(this.#namespace + name, this.id, this.#document, mayRemove);
   }
 
   #remember(): void {

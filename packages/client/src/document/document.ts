@@ -52,6 +52,9 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
   hasEnded = false;
   /** The number of `open` calls that have not been closed. */
   users = 0;
+  /** An outbox keeps the document open for as long as it has edits, even if they are refused. */
+  isHeld = false;
+  isDiscarded = false;
 
   readonly acknowledgements = new Acknowledgements();
   declare readonly driver: ProviderDriver;
@@ -149,7 +152,7 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
   }
 
   get hasEdits(): boolean {
-    return this.exchange.handOver !== "erased" && !this.isStored;
+    return !this.isDiscarded && this.exchange.handOver !== "erased" && !this.isStored;
   }
 
   saved(options: SavedOptions = {}): Promise<void> {
@@ -199,6 +202,13 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
     this.driver.handle({ type: "restart" });
   }
 
+  /** Gives up the unsaved edits, together with the offline copy. */
+  discard(): Promise<unknown> | undefined {
+    this.isDiscarded = true;
+    this.end();
+    return this.#storage?.release();
+  }
+
   /** Stops permanently. The Y.Doc stays readable. */
   end(reason: ClientError = stateError("closed")): void {
     if (this.hasEnded) return;
@@ -211,7 +221,7 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
     this.provider.destroy();
     this.doc.off("destroy", this.#destroyed);
     for (const part of this.subdocuments.open) part.release();
-    if (isDeleted || (this.isDisplaced && this.state.saved)) this.#storage?.release();
+    if (isDeleted || (this.isDisplaced && this.state.saved)) void this.#storage?.release();
     this.emit("closed", isDeleted);
     this.publish({ connection: reason.code as "deleted" | "closed", ...DISCONNECTED, error: reason });
     const unsaved = !this.acknowledgements.isSaved;
@@ -322,7 +332,7 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
 
   #tick(): void {
     const isWaiting = this.#isWaiting;
-    if (!this.users && !this.#sendLastEdits() && this.hasStarted) return this.end();
+    if (!this.users && !this.#sendLastEdits() && this.hasStarted && !(this.isHeld && this.hasEdits)) return this.end();
     if (++this.#ticks === STORAGE_TICKS && !this.isDisplaced) this.start();
     this.exchange.tick(isWaiting);
     this.#storage?.tick(this.#ticks);

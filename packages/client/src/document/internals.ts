@@ -5,7 +5,10 @@ import type { Peers } from "../net/peers.ts";
 import type { SharedToken } from "../net/token.ts";
 import type { OpenDocument } from "./document.ts";
 
-/** It emits `closed` after it has ended its documents. */
+/**
+ * It emits `closed` after it has ended its documents, and `elsewhere` with another tab's message about a document that is
+ * not open here.
+ */
 export interface ClientInternals extends Omit<Client, "on">, Emitter {
   readonly peers: Peers;
   readonly token: ClientOptions["token"];
@@ -17,6 +20,8 @@ export interface ClientInternals extends Omit<Client, "on">, Emitter {
   watch(opened: (document: OpenDocument) => void): () => void;
   /** The document that `open` would share. */
   find(name: string): OpenDocument | undefined;
+  /** Sends the edits of a displaced offline copy, unless it is open. */
+  sendCopy(name: string, id: string): void;
   /** State that exists once per client, even if a page has loaded a module twice. */
   shared<Value>(key: string, create: () => Value): Value;
 }

@@ -16,7 +16,8 @@
 import * as Y from "yjs";
 import { deleteDatabase, inTurn, openDatabase, resultOf, transact } from "../storage/database.ts";
 import type { Task } from "../storage/database.ts";
-import type { Acknowledgements, RangeSet } from "./acknowledgements.ts";
+import { Acknowledgements } from "./acknowledgements.ts";
+import type { RangeSet } from "./acknowledgements.ts";
 import { COMPACT_ROWS } from "../wire/limits.ts";
 import { concat } from "../wire/multiplexer.ts";
 
@@ -170,8 +171,8 @@ export class OfflineCopy {
  * Frees a name from a copy that is closed. Its rows are applied to `content`, and are then removed if `mayRemove` agrees.
  * Otherwise the copy is displaced. If storage fails, a peer rejects the copy again when the name is next opened.
  */
-export function releaseCopy(name: string, id: string, content: CopyContent, mayRemove: () => boolean): void {
-  inTurn(name, async () => {
+export function releaseCopy(name: string, id: string, content: CopyContent, mayRemove: () => boolean): Promise<void> {
+  return inTurn(name, async () => {
     const database = await openDatabase(name, SCHEMA);
     const isEmpty = await write(database, async (stores) => {
       database.close();
@@ -189,6 +190,39 @@ export function releaseCopy(name: string, id: string, content: CopyContent, mayR
     });
     if (isEmpty) await deleteDatabase(name);
   }).catch(() => {});
+}
+
+export interface Inspection {
+  /** The ids of the copies that have edits which no peer is known to have. */
+  readonly unsaved: readonly string[];
+  /** It changes whenever a row is added or removed. */
+  readonly stamp: string;
+}
+
+/** Reads the copies under a name, unless they still have the stamp with which they were all found to be saved. */
+export function inspectCopies(name: string, savedStamp: string | undefined): Promise<Inspection> {
+  return inTurn(name, async () => {
+    const database = await openDatabase(name, SCHEMA);
+    return write(database, async (stores) => {
+      database.close();
+      const keys = await resultOf<number[]>(stores.updates.getAllKeys());
+      const stamp = `${await resultOf<string | undefined>(stores.custom.get(CURRENT))} ${keys.length} ${keys.at(-1)}`;
+      const { rows } = stamp === savedStamp ? { rows: [] } : await readRows(stores);
+      const unsaved: string[] = [];
+      for (const id of new Set(rows.map((row) => row.id))) {
+        const [doc, acknowledgements] = [new Y.Doc(), new Acknowledgements()];
+        await restore(stores, id, acknowledgements);
+        doc.on("beforeObserverCalls", (transaction) => acknowledgements.track(transaction, false));
+        applyRows(
+          doc,
+          rows.filter((row) => row.id === id),
+          name,
+        );
+        if (!acknowledgements.isSaved) unsaved.push(id);
+      }
+      return { unsaved, stamp };
+    });
+  });
 }
 
 function write<Result>(database: IDBDatabase, task: Task<keyof Stores, Result>): Promise<Result> {

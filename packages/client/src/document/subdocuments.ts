@@ -19,6 +19,7 @@ export interface Opened {
   readonly state: DocumentState;
   readonly hasEnded: boolean;
   readonly isStored: boolean;
+  readonly isDiscarded: boolean;
 }
 
 const parents = new WeakMap<Y.Doc, { check(part: Y.Doc): void }>();
@@ -63,6 +64,11 @@ export class Subdocuments<Document extends Opened> {
     return [...this.#open];
   }
 
+  /** Whether a subdocument has edits although it has never been opened. */
+  get hasStrayEdits(): boolean {
+    return !this.isSaved && [...this.#unsaved].some((part) => !this.#opened.has(part));
+  }
+
   /** Starts to follow subdocuments, or notes that they have been removed. */
   watch(parts: Iterable<Y.Doc>): void {
     for (const part of parts) {
@@ -80,7 +86,8 @@ export class Subdocuments<Document extends Opened> {
     else this.#open.delete(opened!);
     const isUnsaved = isOpen
       ? !opened.state.saved
-      : this.#doc.subdocs.has(part) && (opened ? !opened.isStored : part.store.clients.size > 0 && !hasProvider(part));
+      : this.#doc.subdocs.has(part) &&
+        (opened ? !opened.isStored && !opened.isDiscarded : part.store.clients.size > 0 && !hasProvider(part));
     if (isUnsaved) this.#unsaved.add(part);
     else this.#unsaved.delete(part);
     if (this.isSaved !== wasSaved) this.#changed();

@@ -3,6 +3,17 @@ import { applyAwarenessUpdate, encodeAwarenessUpdate } from "y-protocols/awarene
 import type { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
 import type { Acknowledgements, RangeSet } from "./acknowledgements.ts";
+import type { HandOver } from "./peer-exchange.ts";
+
+/** A message to the user's other tabs. Earlier releases send no id, and other forms for a deletion or rename. */
+export type TabMessage = "logout" | readonly [name: string, news: TabNews | string | number, id?: string];
+
+export interface TabNews extends TabSync {
+  readonly renamedTo?: string;
+  readonly isDeleted?: true;
+  readonly isDiscarded?: true;
+  readonly handOver?: HandOver;
+}
 
 /** A tab that sends its state vector asks for the content that it lacks. */
 export interface TabSync {

@@ -1,0 +1,202 @@
+/**
+ * The documents with unsent edits. An offline copy that has some is opened, so every item has a document that sends it.
+ * Only a copy that another tab is changing, or that cannot be read, is listed by its name alone.
+ */
+import type { ClientError } from "../base/api.ts";
+import { clientError, stateError } from "../base/store.ts";
+import type { OutboxItem, UnsentSource } from "../base/unsent.ts";
+import type { OpenDocument } from "../document/document.ts";
+import type { ClientInternals } from "../document/internals.ts";
+import { inspectCopies } from "../document/offline-copy.ts";
+import type { TabMessage, TabNews } from "../document/tabs.ts";
+import { listCopies } from "../storage/database.ts";
+import { openChannel } from "../storage/tabs.ts";
+import { OTHER_TAB_MS } from "./limits.ts";
+
+/** A name whose copies have yet to be read. */
+interface Unread {
+  readonly timer?: ReturnType<typeof setTimeout>;
+  readonly isListed: boolean;
+  readonly error?: ClientError;
+}
+
+export class UnsentDocuments implements UnsentSource {
+  isLoaded: boolean;
+  readonly #client: ClientInternals;
+  readonly #changed: () => void;
+  /** Each document that is open, or has ended with edits, and the function that stops following it. */
+  readonly #documents = new Map<OpenDocument, () => void>();
+  readonly #unsent = new Map<OpenDocument, OutboxItem>();
+  readonly #unread = new Map<string, Unread>();
+  /** For each name that has been read, its stamp if all its copies were saved. */
+  readonly #stamps = new Map<string, string | undefined>();
+  readonly #listeners: readonly (() => void)[];
+  readonly #readOnly = stateError("read-only");
+  readonly #stray = clientError("config", "an edited subdocument is not open: pass it to client.open");
+  #isClosed = false;
+
+  constructor(client: ClientInternals, changed: () => void) {
+    this.isLoaded = !client.offline;
+    this.#client = client;
+    this.#changed = changed;
+    this.#listeners = [
+      client.watch((document) => this.#follow(document)),
+      client.on("elsewhere", ([name, news, id]: [string, TabNews, string?]) => this.#receive(name, news, id)),
+    ];
+  }
+
+  items(): OutboxItem[] {
+    const unread = [...this.#unread].flatMap(([name, { isListed, error }]) => (isListed ? itemOf(name, error) : []));
+    const byName = new Map<string, OutboxItem>();
+    for (const item of [...this.#unsent.values(), ...unread])
+      if (!byName.get(item.name)?.error) byName.set(item.name, item);
+    return [...byName.values()];
+  }
+
+  /** Tabs report their changes, so only a thorough refresh reads the copies again that were saved. */
+  async refresh(isThorough = false): Promise<void> {
+    const names = await storedNames(this.#client);
+    const failed = [...this.#unread].flatMap(([name, { error }]) => (error ? name : []));
+    // One at a time, so that memory does not grow with the number of saved copies.
+    for (const name of names)
+      if (isThorough || (!this.#stamps.has(name) && !this.#unread.has(name))) await this.#read(name, true);
+    for (const name of failed) await this.#read(name);
+    this.isLoaded = true;
+    this.#changed();
+  }
+
+  async discard({ name, error }: OutboxItem): Promise<void> {
+    const { offline } = this.#client;
+    if (this.#unread.has(name)) await this.#read(name);
+    // A deleted document can share its name with a new one, whose edits are not meant.
+    const isDeleted = error?.code === "deleted";
+    for (const [document, item] of [...this.#unsent]) {
+      if (item.name !== name || (item.error?.code === "deleted") !== isDeleted) continue;
+      const tabs = offline ? openChannel<TabMessage>(offline) : undefined;
+      tabs?.post([name, { isDiscarded: true }, document.id]);
+      tabs?.close();
+      await document.discard();
+      this.#check(document);
+    }
+    if (offline) await this.#read(name);
+    const failure = this.#unread.get(name)?.error;
+    if (failure) throw failure;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const stop of [...this.#listeners, ...this.#documents.values()]) stop();
+    for (const { timer } of this.#unread.values()) clearTimeout(timer);
+  }
+
+  #follow(document: OpenDocument): void {
+    const listeners = ["update", "renamed"].map((event) => document.on(event, () => this.#check(document)));
+    document.isHeld = true;
+    this.#documents.set(document, () => {
+      for (const remove of listeners) remove();
+      document.isHeld = false;
+      this.#documents.delete(document);
+      this.#unsent.delete(document);
+    });
+    // The copy of a deleted document is offered again whenever its name is opened.
+    if (document.isDisplaced) this.#forgetEnded(({ id }) => id === document.id);
+    this.#check(document);
+  }
+
+  #check(document: OpenDocument): void {
+    const { name, hasEnded, hasEdits, isDisplaced, state } = document;
+    const isStray = !hasEnded && document.subdocuments.hasStrayEdits;
+    const isUnsent = hasEdits || isStray || (isDisplaced && !hasEnded && state.storage !== "ready");
+    const earlier = this.#unsent.get(document);
+    if (!isUnsent) {
+      if (hasEnded) this.#documents.get(document)?.();
+      this.#unsent.delete(document);
+      // Releasing the copy may bring edits of another tab to light.
+      if (state.connection === "deleted" && this.#client.offline) void this.#read(name);
+      if (earlier) this.#changed();
+      return;
+    }
+    const error = isStray ? this.#stray : this.#refusalOf(document);
+    if (earlier?.name === name && earlier.error === error) return;
+    this.#unsent.set(document, itemOf(name, error));
+    this.#changed();
+  }
+
+  #refusalOf({ hasEnded, state: { connection, readOnly, error } }: OpenDocument): ClientError | undefined {
+    if (hasEnded || connection === "refused") return error;
+    return readOnly && connection === "connected" ? this.#readOnly : undefined;
+  }
+
+  #forgetEnded(matches: (document: OpenDocument) => boolean): void {
+    for (const document of this.#unsent.keys())
+      if (document.hasEnded && matches(document)) this.#documents.get(document)!();
+  }
+
+  #receive(name: string, news: TabNews, id: string | undefined): void {
+    if (news.awareness) return;
+    if (news.isDiscarded) this.#forgetEnded((document) => document.id === id);
+    const wasListed = !!this.#unread.get(name)?.isListed;
+    // An update with acknowledgements only answers a tab that has opened the document.
+    const isListed = wasListed || (!!news.update && !news.acknowledged);
+    for (const known of [name, news.renamedTo ?? []].flat()) {
+      clearTimeout(this.#unread.get(known)?.timer);
+      this.#unread.set(known, { isListed, timer: setTimeout(() => void this.#read(known), OTHER_TAB_MS) });
+    }
+    if (news.isDiscarded || isListed !== wasListed) this.#changed();
+  }
+
+  /** Opens the copies of a name that have unsent edits. It never rejects. */
+  async #read(name: string, exists = false): Promise<void> {
+    const unread = this.#unread.get(name);
+    clearTimeout(unread?.timer);
+    try {
+      if (exists || (await storedNames(this.#client)).includes(name)) await this.#openUnsaved(name);
+      if (this.#unread.get(name) === unread) this.#unread.delete(name);
+    } catch (cause) {
+      const error = unread?.error ?? clientError("storage", `the offline copy of ${name} cannot be read`, cause);
+      this.#unread.set(name, { isListed: true, error });
+    }
+    this.#changed();
+  }
+
+  async #openUnsaved(name: string): Promise<void> {
+    const client = this.#client;
+    // A database that was opened now would outlive a logout.
+    if (this.#isClosed) return;
+    const { unsaved, stamp } = await inspectCopies(client.offline + name, this.#stamps.get(name));
+    this.#stamps.set(name, unsaved.length ? undefined : stamp);
+    // Another tab has handed these over.
+    this.#forgetEnded((ended) => ended.name === name && ended.state.storage === "ready" && !unsaved.includes(ended.id));
+    const unopened = unsaved.filter((id) => ![...this.#documents.keys()].some((document) => document.id === id));
+    if (this.#isClosed || !unopened.length) return;
+    const document = client.open(name) as OpenDocument;
+    await releaseWhenLoaded(document);
+    if (document.state.storage === "failed" && !document.hasEdits) throw new Error("the offline store has failed");
+    if (!this.#isClosed) for (const id of unopened) if (id !== document.id) client.sendCopy(name, id);
+  }
+}
+
+/** The names that have offline copies. */
+export async function storedNames({ offline }: ClientInternals): Promise<string[]> {
+  return offline ? (await listCopies(offline)).map((key) => key.slice(offline.length)) : [];
+}
+
+/** Closes a document once its offline copy is loaded. It stays connected while it has edits to send. */
+export async function releaseWhenLoaded(document: OpenDocument): Promise<void> {
+  await new Promise<void>((resolve) => {
+    const check = (): void => {
+      if (document.state.storage === "loading" && !document.hasEnded) return;
+      unsubscribe();
+      resolve();
+    };
+    const unsubscribe = document.subscribe(check);
+    check();
+  });
+  document.close();
+  // End it now instead of at its next tick, before it connects.
+  if (document.users === 0 && document.state.saved) document.end();
+}
+
+function itemOf(name: string, error: ClientError | undefined): OutboxItem {
+  return { kind: "document", name, error };
+}

@@ -1,0 +1,6 @@
+/** The limits of the outbox. `npm run docs` lists them in the reference. */
+
+/** Time between looks for work that another tab has stored without a message, and at storage that has failed. */
+export const REFRESH_MS = 5_000;
+/** How long another tab gets after its last edit of a document before this one reads the offline copy, and sends it. */
+export const OTHER_TAB_MS = 1_000;

@@ -1,0 +1,99 @@
+/**
+ * Decides whether a device is saved. All outboxes of a client share one of these.
+ *
+ * Invariants
+ *
+ * 1. An item leaves only when a peer has acknowledged it, its document has been erased, or it is discarded.
+ * 2. The state stops changing when the client closes, because its sources then forget their items.
+ * 3. `saved` turns false in the call that makes a change. It turns true only between calls, when no item is on its way
+ *    from one source to another.
+ */
+import { serially } from "../base/serially.ts";
+import { Store, clientError } from "../base/store.ts";
+import type { OutboxItem, UnsentSource } from "../base/unsent.ts";
+import { unsentRecords } from "../collection/unsent.ts";
+import type { ClientInternals } from "../document/internals.ts";
+import type { OutboxState } from "./api.ts";
+import { UnsentDocuments } from "./documents.ts";
+import { unsentFiles } from "./files.ts";
+import { REFRESH_MS } from "./limits.ts";
+
+const FIELDS = ["kind", "name", "id", "sent", "error"] as const;
+
+export class SharedOutbox extends Store<OutboxState> {
+  users = 0;
+  isClosed = false;
+  readonly #client: ClientInternals;
+  readonly #byKind: Record<OutboxItem["kind"], UnsentSource>;
+  readonly #sources: readonly UnsentSource[];
+  readonly #timer: ReturnType<typeof setInterval>;
+  #items: readonly OutboxItem[] = [];
+  #isDue = false;
+  #persisted: boolean | undefined;
+
+  /** Errors: closed. */
+  constructor(client: ClientInternals) {
+    super({ loaded: false, saved: false, items: [], persisted: false });
+    this.#client = client;
+    const document = new UnsentDocuments(client, this.#changed);
+    const record = unsentRecords(client, this.#changed);
+    const file = unsentFiles(client, this.#changed);
+    this.#byKind = { document, record, deletion: record, file };
+    this.#sources = [document, record, file];
+    const refresh = serially(() => this.refresh(false));
+    this.#timer = setInterval(refresh, REFRESH_MS);
+    // In Node.js, the timer would keep the process alive.
+    (this.#timer as { unref?: () => void }).unref?.();
+    void refresh();
+  }
+
+  async refresh(isThorough: boolean): Promise<void> {
+    if (this.isClosed) return;
+    // A page without HTTPS has no storage manager.
+    const persisted = globalThis.navigator?.storage?.persisted().catch(() => false);
+    await Promise.all(this.#sources.map((source) => source.refresh(isThorough)));
+    this.#persisted = !!(await persisted);
+    this.#publish();
+  }
+
+  async discard(item: OutboxItem): Promise<void> {
+    if (!Object.hasOwn(this.#byKind, item?.kind))
+      throw clientError("config", "discard takes one of the outbox's items");
+    await this.#byKind[item.kind].discard(item);
+    this.#publish();
+  }
+
+  close(): void {
+    this.isClosed = true;
+    clearInterval(this.#timer);
+    for (const source of this.#sources) source.close();
+  }
+
+  /** Invariant 3. Many changes in one call cost one list. */
+  readonly #changed = (): void => {
+    if (this.state.saved) return this.#publish();
+    if (this.#isDue) return;
+    this.#isDue = true;
+    queueMicrotask(() => {
+      this.#isDue = false;
+      this.#publish();
+    });
+  };
+
+  #publish(): void {
+    if (this.isClosed || this.#client.isClosed) return;
+    const [items, earlier] = [this.#sources.flatMap((source) => source.items()), this.#items];
+    this.#items = items;
+    const isSame =
+      items.length === earlier.length &&
+      items.every((item, at) => FIELDS.every((field) => item[field] === earlier[at]![field]));
+    const loaded = this.#persisted !== undefined && this.#sources.every(({ isLoaded }) => isLoaded);
+    this.set({
+      loaded,
+      saved: loaded && !items.length,
+      // The page may sort or change what it gets.
+      items: isSame ? this.state.items : items.map((item) => ({ ...item })),
+      persisted: !!this.#persisted,
+    });
+  }
+}

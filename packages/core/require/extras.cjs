@@ -1,0 +1,11 @@
+// See `lazy.cjs`.
+"use strict";
+const lazy = require("./lazy.cjs");
+
+exports.createFetch = lazy("extras", "createFetch");
+exports.sendOfflineEdits = lazy("extras", "sendOfflineEdits");
+// This module does not use Yjs.
+Object.defineProperty(exports, "HttpSocket", {
+  enumerable: true,
+  get: () => require("../dist/client/net/http-socket.js").HttpSocket,
+});

@@ -1,0 +1,8 @@
+// See `lazy.cjs`.
+"use strict";
+const lazy = require("./lazy.cjs");
+
+exports.useCollection = lazy("react", "useCollection");
+exports.useDocument = lazy("react", "useDocument");
+exports.useFileUrl = lazy("react", "useFileUrl");
+exports.useOutbox = lazy("react", "useOutbox");

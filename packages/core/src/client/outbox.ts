@@ -1,0 +1,2 @@
+/** `@yarrow/core/client/outbox` is another name for this module. */
+export * from "@yarrow/client/outbox";
