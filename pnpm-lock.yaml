@@ -152,6 +152,9 @@ importers:
       '@hocuspocus/provider':
         specifier: 4.8.0
         version: 4.8.0(y-protocols@1.0.7(yjs@13.6.33))(yjs@13.6.33)
+      '@yarrow/client':
+        specifier: workspace:*
+        version: link:../../packages/client
       '@yarrow/core':
         specifier: workspace:../../packages/core
         version: link:../../packages/core

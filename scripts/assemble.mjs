@@ -69,14 +69,20 @@ function build() {
 
 function assembleClient() {
   const folder = join(root, folders.client);
-  rmSync(join(folder, "dist/chunks"), { recursive: true, force: true });
   // The compiler leaves the output of deleted source files behind.
   for (const path of readdirSync(join(folder, "dist"), { recursive: true })) {
     const source = join(folder, "src", path.replace(/\.d\.ts$/, ".ts"));
     if (path.endsWith(".d.ts") && !existsSync(source))
       for (const file of [path, path.replace(/\.d\.ts$/, ".js")]) rmSync(join(folder, "dist", file), { force: true });
   }
-  bundle(folders.client, ["esm", "cjs"]);
+  // Tests may be reading the last build, so its bundles are written only if they are missing.
+  const isUnbundled = (path) =>
+    path.endsWith(".js") && readFileSync(join(folder, "dist", path), "utf8").includes('from "@yarrow/');
+  if (process.env.YARROW_BUILT !== "1" || readdirSync(join(folder, "dist"), { recursive: true }).some(isUnbundled)) {
+    rmSync(join(folder, "dist/chunks"), { recursive: true, force: true });
+    bundle(folders.client, ["esm"]);
+  }
+  bundle(folders.client, ["cjs"]);
   declareCommonJs(folders.client);
   mkdirSync(join(folder, "dist/require"), { recursive: true });
   for (const file of readdirSync(join(root, folders.core, "require"))) {

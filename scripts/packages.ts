@@ -7,6 +7,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { useFromCommonJs } from "./packages/commonjs.ts";
+import { useInFrontEnd } from "./packages/front-end.ts";
 import { inspect } from "./packages/inspect.ts";
 import { INSTALL_METHODS, checkTypes, commit, installAndUse, pack } from "./packages/install.ts";
 
@@ -23,10 +24,16 @@ try {
     if (method === INSTALL_METHODS[0]) await report("type declarations", checkTypes(consumer));
   });
   const commonJs = sources.file.then((tarball) => useFromCommonJs(join(folder, "commonjs"), tarball));
+  // Both packages write the client's build, so one is packed after the other.
+  const client = sources.file.then(() => pack(folder, "packages/client"));
   // Run concurrently, because each install mostly waits for the registry.
   await Promise.all([
     report("tarball contents", sources.file.then(inspect)),
     report("CommonJS and Jest", commonJs),
+    report(
+      "the client with Vite, Vue and Svelte",
+      client.then((tarball) => useInFrontEnd(join(folder, "front-end"), tarball)),
+    ),
     ...installs,
   ]);
 } finally {

@@ -52,7 +52,10 @@ jobs:
           node-version: 24
       - uses: azure/setup-helm@v5
       # npm accepts provenance only for a package that names the repository in which it was built.
-      - run: npm pkg set repository.type=git "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
+      - run: |
+          for folder in . packages/client; do
+            (cd "$folder" && npm pkg set repository.type=git "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git")
+          done
       - run: npm run release -- --image "$REGISTRY/yarrow"
       - uses: actions/upload-artifact@v7
         with:
@@ -110,6 +113,10 @@ jobs:
 
   npm:
     needs: [names, build]
+    strategy:
+      fail-fast: false
+      matrix:
+        package: [core, client]
     runs-on: ubuntu-24.04
     environment: release
     permissions:
@@ -126,7 +133,8 @@ jobs:
       - env:
           VERSION: ${{ needs.names.outputs.version }}
           CHANNEL: ${{ needs.names.outputs.channel }}
-        run: npm publish "./yarrow-core-$VERSION.tgz" --provenance --access public --tag "$CHANNEL"
+          PACKAGE: ${{ matrix.package }}
+        run: npm publish "./yarrow-$PACKAGE-$VERSION.tgz" --provenance --access public --tag "$CHANNEL"
 
   github:
     # The release announces the version, so it comes last. It also publishes the Debian packages.

@@ -14,11 +14,12 @@ interface Export {
 
 const ENTRY_POINTS = [
   ["@yarrow/core", "packages/core/src/index.ts", "The public API. [api.md](api.md) explains its main types."],
-  ["@yarrow/core/client", "packages/client/src/index.ts", "The [client](../guides/client.md) for pages and Node.js."],
-  ["@yarrow/core/client/files", "packages/client/src/files.ts", "[Files](../guides/files.md) in a page."],
-  ["@yarrow/core/client/extras", "packages/client/src/extras.ts", "Optional functions for the client."],
-  ["@yarrow/core/client/collection", "packages/client/src/collection.ts", "[Collections](../guides/collections.md)."],
-  ["@yarrow/core/client/react", "packages/client/src/react.ts", "Hooks for React."],
+  ["@yarrow/client", "packages/client/src/index.ts", "The [client](../guides/client.md) for pages and Node.js."],
+  ["@yarrow/client/files", "packages/client/src/files.ts", "[Files](../guides/files.md) in a page."],
+  ["@yarrow/client/extras", "packages/client/src/extras.ts", "Optional functions for the client."],
+  ["@yarrow/client/collection", "packages/client/src/collection.ts", "[Collections](../guides/collections.md)."],
+  ["@yarrow/client/outbox", "packages/client/src/outbox.ts", "The [outbox](../guides/offline.md)."],
+  ["@yarrow/client/react", "packages/client/src/react.ts", "Hooks for React."],
   [
     "@yarrow/core/command",
     "packages/core/src/command.ts",
@@ -33,7 +34,11 @@ export function exportsPage(workspace: Workspace): string {
       .map(([name, { kind, signature }]) => `// ${kind} ${name}\n${signature}`);
     return `## ${specifier}\n\n${about}\n\n\`\`\`ts\n${entries.join("\n\n")}\n\`\`\``;
   });
-  return page("API report", "Every value and type that the package exports, by entry point.", ...parts);
+  return page(
+    "API report",
+    "Every value and type that the packages export, by entry point. Each entry point of `@yarrow/client` is also available as `@yarrow/core/client`.",
+    ...parts,
+  );
 }
 
 /** Follows re-exports to the declarations. */

@@ -26,13 +26,14 @@ const CHAPTERS: readonly { readonly title: string; readonly about?: string; read
   { title: "Connections, timeouts and page sizes", modules: /^packages\/core\/src\/base\/limits\.ts$/ },
   {
     title: "Shared connections and sync over HTTP",
-    about: "Limits of the connections of `@yarrow/core/client`. Each open document also counts as a session.",
+    about: "Limits of the connections of `@yarrow/client`. Each open document also counts as a session.",
     modules: /^packages\/core\/src\/sessions\/connection-limits\.ts$/,
   },
   { title: "Queries", modules: /^packages\/core\/src\/(?:\w+\/)*query-limits\.ts$/ },
   { title: "Conflicts", modules: /^packages\/core\/src\/conflicts\/limits\.ts$/ },
   { title: "Collections", modules: /^packages\/client\/src\/wire\/collection-limits\.ts$/ },
   { title: "Files", modules: /^packages\/(?:core|client)\/src\/files\/limits\.ts$/ },
+  { title: "Outbox", modules: /^packages\/client\/src\/outbox\/limits\.ts$/ },
   { title: "Loading", modules: /^packages\/core\/src\/loading\/load-limits\.ts$/ },
 ];
 const TRADE_OFF = /\b(?:Higher|Lower|More|Fewer|Larger|Smaller): /;

@@ -18,7 +18,7 @@ const PROGRAMS = [
   `const core = require("@yarrow/core"), Y = require("yjs"); ${USE}`,
   `const Y = require("yjs"), core = await import("@yarrow/core"); ${USE}`,
   `const core = require("@yarrow/core"), Y = await import("yjs"); ${USE}`,
-  `for (const name of ["", "/client", "/client/extras", "/client/collection", "/client/files", "/command"]) {
+  `for (const name of ["", "/client", "/client/extras", "/client/collection", "/client/files", "/client/outbox", "/command"]) {
      const [required, imported] = [require("@yarrow/core" + name), await import("@yarrow/core" + name)];
      assert.deepEqual(Object.keys(required).filter((key) => key !== "__esModule").sort(), Object.keys(imported));
      assert.equal(required.YarrowError, imported.YarrowError);
@@ -30,6 +30,9 @@ const PROGRAMS = [
       const pumps = require("@yarrow/core/client/collection").collection(client, "pumps/");
       await pumps.patch("pumps/1", { checks: { seal: "ok" } });
       assert.deepEqual(pumps.state.records, [{ name: "pumps/1", value: { checks: { seal: "ok" } } }]);
+      require("@yarrow/core/client/files").addFile(client, "pumps/1", new Blob(["photo"]));
+      await require("@yarrow/core/client/extras").sendOfflineEdits(client);
+      await assert.rejects(require("@yarrow/core/client/outbox").outbox(client).saved(), { code: "config" });
       client.close();`,
   ),
 ];

@@ -38,9 +38,9 @@ export const INSTALL_METHODS: readonly InstallMethod[] = [
 ];
 
 /** Runs `npm pack` on the last build of this working tree and returns the tarball's path. */
-export async function pack(folder: string): Promise<string> {
+export async function pack(folder: string, project = "."): Promise<string> {
   const command = ["env", "YARROW_BUILT=1", "npm", "pack", "--json", "--pack-destination", folder];
-  const [packed] = JSON.parse(await run(command, root)) as unknown[];
+  const [packed] = JSON.parse(await run(command, join(root, project))) as unknown[];
   return join(folder, (packed as { filename: string }).filename);
 }
 

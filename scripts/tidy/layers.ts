@@ -29,7 +29,7 @@ const LAYERS: readonly Layer[] = [
   { name: "core", below: ["protocol", "replica", "relay", "content", "client"] },
   { name: "simulator", below: ["protocol", "replica", "relay"] },
   { name: "peer", below: ["protocol", "replica", "relay", "core"] },
-  { name: "bench", below: ["protocol", "replica", "relay", "core"] },
+  { name: "bench", below: ["protocol", "replica", "relay", "client", "core"] },
   { name: "examples", below: ["client", "core"] },
   { name: "notes", below: ["client", "core"] },
   { name: "playground", below: [] },
@@ -45,6 +45,12 @@ const CORE_FOLDERS =
   "client base api scopes store companions auth members links engine sessions documents revocations authors history versions usage lineage files collections conflicts content loading query consumers backup archive http server spaces threads".split(
     " ",
   );
+
+/** The same for each package whose folders are layers. */
+const FOLDERS: Readonly<Record<string, readonly string[]>> = {
+  [CORE_SOURCES]: CORE_FOLDERS,
+  "packages/client/src/": "wire base storage net document collection files outbox".split(" "),
+};
 
 /** The ways to change a document below the writer, each with the modules of `packages/core/src` that may use it. */
 const BELOW_WRITER = [
@@ -121,31 +127,28 @@ function checkRelative(
 ): Violation[] {
   const target = posix.join(posix.dirname(module.path), found.specifier);
   const where = `${module.path}:${found.line}`;
-  if (target.startsWith(`${owner.folder}/`)) return checkCoreFolders(module.path, target, where);
+  if (target.startsWith(`${owner.folder}/`)) return checkFolders(module.path, target, where);
   const other = packageOf(workspace, `${target}/`);
   if (!isSource && other === undefined && target.startsWith("scripts/")) return [];
   if (!isSource && other !== undefined && layer.below.includes(other.name)) return [];
   return [{ rule: "layers", where, message: `${found.specifier} leaves the package` }];
 }
 
-function checkCoreFolders(importer: string, target: string, where: string): Violation[] {
-  if (!importer.startsWith(CORE_SOURCES)) return [];
-  const [from, to] = [coreFolderOf(importer), coreFolderOf(target)];
-  const unknown = [from, to].find((folder) => !CORE_FOLDERS.includes(folder));
+function checkFolders(importer: string, target: string, where: string): Violation[] {
+  const [sources, folders] = Object.entries(FOLDERS).find(([path]) => importer.startsWith(path)) ?? [];
+  if (sources === undefined || folders === undefined) return [];
+  const folderOf = (path: string): string => /^[^/]+(?=\/)/.exec(path.slice(sources.length))?.[0] ?? folders.at(-1)!;
+  const [from, to] = [folderOf(importer), folderOf(target)];
+  const unknown = [from, to].find((folder) => !folders.includes(folder));
   if (unknown !== undefined) return [{ rule: "layers", where, message: `${unknown}/ is not in the table of layers` }];
-  if (CORE_FOLDERS.indexOf(to) <= CORE_FOLDERS.indexOf(from)) return [];
+  if (folders.indexOf(to) <= folders.indexOf(from)) return [];
   return [
     {
       rule: "layers",
       where,
-      message: `${from}/ may not import ${target.slice(CORE_SOURCES.length)}: imports go down only`,
+      message: `${from}/ may not import ${target.slice(sources.length)}: imports go down only`,
     },
   ];
-}
-
-function coreFolderOf(path: string): string {
-  const [folder = "", ...rest] = path.slice(CORE_SOURCES.length).split("/");
-  return rest.length === 0 ? "threads" : folder;
 }
 
 function complain(layer: Layer, target: string, where: string, lenient: boolean): Violation[] {

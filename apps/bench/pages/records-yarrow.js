@@ -1,5 +1,5 @@
-import { connect } from "@yarrow/core/client";
-import { collection } from "@yarrow/core/client/collection";
+import { connect } from "@yarrow/client";
+import { collection } from "@yarrow/client/collection";
 
 const { url, token } = window.settings;
 const pumps = collection(connect({ peers: [url], token, offline: "bench" }), "pumps/");

@@ -1,8 +1,8 @@
 /** Access to Yarrow: signs tokens for users, and connects the backend's own jobs. */
 import type { KeyObject } from "node:crypto";
-import { connect } from "@yarrow/core/client";
-import { createFetch } from "@yarrow/core/client/extras";
-import type { PeerFetch } from "@yarrow/core/client/extras";
+import { connect } from "@yarrow/client";
+import { createFetch } from "@yarrow/client/extras";
+import type { PeerFetch } from "@yarrow/client/extras";
 import { SignJWT } from "jose";
 
 /** Signs a short-lived token. Here all users share one prefix; give each team its own to keep teams apart. */

@@ -1,6 +1,6 @@
 /** A backend job that corrects common misspellings in a note while users keep typing in it. */
 import { setTimeout as pause } from "node:timers/promises";
-import type { PeerFetch } from "@yarrow/core/client/extras";
+import type { PeerFetch } from "@yarrow/client/extras";
 
 export const PROOFREADER = "Proofreader";
 

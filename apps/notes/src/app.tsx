@@ -1,5 +1,5 @@
 /** The main screen: the sidebar and the open note. */
-import type { ClientError } from "@yarrow/core/client";
+import type { ClientError } from "@yarrow/client";
 import { NotebookPen } from "lucide-react";
 import { useState, useSyncExternalStore } from "react";
 import type { MouseEvent, ReactNode } from "react";

@@ -1,5 +1,5 @@
 /** Conflicts: text that a concurrent edit or a deletion has hidden. The peers keep it until a user decides. */
-import type { ClientDocument } from "@yarrow/core/client";
+import type { ClientDocument } from "@yarrow/client";
 import { useEffect, useState } from "react";
 import type { ReactNode } from "react";
 import { Problem, Time } from "./controls.tsx";

@@ -1,5 +1,5 @@
 /** The Tiptap editor, bound to a Yjs document, and its formatting toolbar. */
-import type { ClientDocument } from "@yarrow/core/client";
+import type { ClientDocument } from "@yarrow/client";
 import type { ChainedCommands, Editor } from "@tiptap/core";
 import { Collaboration } from "@tiptap/extension-collaboration";
 import { CollaborationCaret } from "@tiptap/extension-collaboration-caret";

@@ -1,6 +1,6 @@
 /** Version history: the panel with authors and saved versions, and the read-only view of one version. */
-import type { ClientDocument } from "@yarrow/core/client";
-import type { PeerFetch } from "@yarrow/core/client/extras";
+import type { ClientDocument } from "@yarrow/client";
+import type { PeerFetch } from "@yarrow/client/extras";
 import { Plus } from "lucide-react";
 import { useEffect, useState } from "react";
 import type { ReactNode } from "react";

@@ -1,5 +1,5 @@
 /** React hooks for Yarrow's documents and for requests. */
-import type { ClientDocument, Subscribable } from "@yarrow/core/client";
+import type { ClientDocument, Subscribable } from "@yarrow/client";
 import { useCallback, useEffect, useEffectEvent, useState, useSyncExternalStore } from "react";
 import { linkTo } from "./names.ts";
 import { openNote, useSession } from "./session.ts";

@@ -1,6 +1,6 @@
 /** What a user can do with a whole note. All but `newNote` use the peers' HTTP API, so they need a connection. */
-import type { ClientDocument, DocumentState } from "@yarrow/core/client";
-import type { PeerFetch } from "@yarrow/core/client/extras";
+import type { ClientDocument, DocumentState } from "@yarrow/client";
+import type { PeerFetch } from "@yarrow/client/extras";
 import * as Y from "yjs";
 import type { Question } from "./controls.tsx";
 import { TITLE_LENGTH_MAX, linkTo, nameOf, titleOf } from "./names.ts";

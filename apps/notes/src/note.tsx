@@ -1,5 +1,5 @@
 /** The open note: its header, its text or a saved version of it, and the history panel. */
-import type { ClientDocument, DocumentState } from "@yarrow/core/client";
+import type { ClientDocument, DocumentState } from "@yarrow/client";
 import { ChevronLeft, Copy, Download, Ellipsis, History, PenLine, SpellCheck, Trash2 } from "lucide-react";
 import { useEffect, useRef, useState } from "react";
 import type { ReactNode } from "react";

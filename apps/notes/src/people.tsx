@@ -1,5 +1,5 @@
 /** Users' colours and avatars, and the row of users who have a note open. */
-import type { ClientDocument } from "@yarrow/core/client";
+import type { ClientDocument } from "@yarrow/client";
 import { useEffect, useState } from "react";
 import type { ReactNode } from "react";
 

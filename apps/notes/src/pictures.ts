@@ -1,6 +1,6 @@
 /** Pictures in a note. Each is a file of the note, and the text holds only its id, as `?file=ID`. */
-import type { Client, ClientDocument } from "@yarrow/core/client";
-import { addFile, fileUrl } from "@yarrow/core/client/files";
+import type { Client, ClientDocument } from "@yarrow/client";
+import { addFile, fileUrl } from "@yarrow/client/files";
 import { Node } from "@tiptap/core";
 import { NodeSelection, Plugin } from "@tiptap/pm/state";
 

@@ -1,5 +1,5 @@
 /** Search results. A peer searches the text, and the page matches titles itself, which also works offline. */
-import type { ListedDocument } from "@yarrow/core/client";
+import type { ListedDocument } from "@yarrow/client";
 import type { ReactNode } from "react";
 import { usePolling } from "./hooks.ts";
 import { PREFIX, linkTo, titleOf } from "./names.ts";

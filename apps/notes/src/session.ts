@@ -1,10 +1,10 @@
 /** Login, logout, and the Yarrow client of the current user. */
-import { connect } from "@yarrow/core/client";
-import type { Client, ClientDocument, Deletion, DocumentList } from "@yarrow/core/client";
-import { createFetch, sendOfflineEdits } from "@yarrow/core/client/extras";
-import type { PeerFetch } from "@yarrow/core/client/extras";
-import { uploads } from "@yarrow/core/client/files";
-import type { Uploads } from "@yarrow/core/client/files";
+import { connect } from "@yarrow/client";
+import type { Client, ClientDocument, Deletion, DocumentList } from "@yarrow/client";
+import { createFetch, sendOfflineEdits } from "@yarrow/client/extras";
+import type { PeerFetch } from "@yarrow/client/extras";
+import { uploads } from "@yarrow/client/files";
+import type { Uploads } from "@yarrow/client/files";
 import { createContext, use } from "react";
 import * as Y from "yjs";
 import { PREFIX, recoveredName } from "./names.ts";

@@ -1,5 +1,5 @@
 /** The sidebar: the live list of notes, search, and the user's account. */
-import type { ListedDocument } from "@yarrow/core/client";
+import type { ListedDocument } from "@yarrow/client";
 import { LogOut, Search, SquarePen } from "lucide-react";
 import { useEffect, useRef, useState } from "react";
 import type { ReactNode } from "react";

@@ -1,5 +1,5 @@
 /** The saved indicator. It says "Saved" only when every edit and picture is on a peer's disk. */
-import type { ClientDocument, DocumentState } from "@yarrow/core/client";
+import type { ClientDocument, DocumentState } from "@yarrow/client";
 import { useEffect } from "react";
 import type { ReactNode } from "react";
 import { useLive } from "./hooks.ts";

@@ -20,7 +20,7 @@ symlinkSync(join(root, "packages/core/node_modules"), join(folder, "node_modules
 const GIVEN = `
 import type * as yjs from "yjs";
 import type * as core from "@yarrow/core";
-import type * as browser from "@yarrow/core/client";
+import type * as browser from "@yarrow/client";
 declare global {
   const Y: typeof yjs;
   const doc: yjs.Doc;

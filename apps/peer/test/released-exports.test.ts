@@ -9,7 +9,7 @@ const report = read("../../../docs/reference/exports.md").split(/^## /m);
 
 test.each(released)("[API42] %s still exports every value and type that a release exported", async (entry, names) => {
   const values = Object.keys(await import(entry));
-  const section = report.find((text) => text.startsWith(`${entry}\n`));
+  const section = report.find((text) => text.startsWith(`${entry.replace("core/client", "client")}\n`));
   const reported = (kinds) => section.match(new RegExp(`(?<=^// (?:${kinds}) )\\w+$`, "gm"));
   expect(names.value.split(" ").filter((name) => !values.includes(name))).toEqual([]);
   expect(names.type.split(" ").filter((name) => !reported("type|value").includes(name))).toEqual([]);

@@ -1,5 +1,5 @@
 /**
- * `npm run release`: builds the npm package, the Debian packages, the Helm chart and the image's build context, and
+ * `npm run release`: builds the npm packages, the Debian packages, the Helm chart and the image's build context, and
  * lists them in SHA256SUMS. Every file takes its version from the root package.json. With YARROW_BUILT=1 it reuses the
  * last build.
  */
@@ -61,7 +61,8 @@ async function release({ out, image, fast }: ReleaseOptions): Promise<void> {
   const { version } = readManifest(ROOT);
   const steps: ((scratch: string) => Promise<string>)[] = [
     // This comes first, because packing also builds the command.
-    () => packNpm(out),
+    () => packNpm(ROOT, out),
+    () => packNpm(join(ROOT, "packages/client"), out),
     (scratch) => packChart(scratch, out, version, image),
     (scratch) => packImageContext(scratch, out, version),
     (scratch) => buildDebianPackage({ version, architecture: "amd64", fast, scratch, out }),
@@ -79,8 +80,8 @@ async function release({ out, image, fast }: ReleaseOptions): Promise<void> {
   console.log(join(out, "SHA256SUMS"));
 }
 
-async function packNpm(out: string): Promise<string> {
-  const output = await run(["npm", "pack", "--json", "--pack-destination", out], { cwd: ROOT });
+async function packNpm(cwd: string, out: string): Promise<string> {
+  const output = await run(["npm", "pack", "--json", "--pack-destination", out], { cwd });
   const [{ filename }] = JSON.parse(output) as [{ filename: string }];
   return filename;
 }

@@ -40,6 +40,7 @@ describe("the release", () => {
     const checked = await run(["sha256sum", "--check", "--strict", "SHA256SUMS"], { cwd: out });
     const names = [
       `yarrow-core-${version}.tgz`,
+      `yarrow-client-${version}.tgz`,
       `yarrow-${version}.tgz`,
       `yarrow-image-context-${version}.tar.gz`,
       `yarrow_${version}_amd64.deb`,

@@ -39,7 +39,7 @@ interface Held {
   isLoading: boolean;
   /** The engine already knows the session. */
   readonly isReload: boolean;
-  /** The client is `@yarrow/core/client`, which leaves a peer that is silent for a few seconds. */
+  /** The client is `@yarrow/client`, which leaves a peer that is silent for a few seconds. */
   readonly needsKeepalive: boolean;
   keepalive?: NodeJS.Timeout;
 }

@@ -8,7 +8,7 @@ export const LOADS_WAITING_MAX = 10_000;
 export const LOAD_TIMEOUT_MS = 30_000;
 /** A name is loaded again no sooner than this after a failure, because some providers reconnect ten times a second. */
 export const LOAD_RETRY_MS = 1_000;
-/** Time between the empty messages that tell a waiting `@yarrow/core/client` that the peer does not hang. */
+/** Time between the empty messages that tell a waiting `@yarrow/client` that the peer does not hang. */
 export const LOAD_KEEPALIVE_MS = 500;
 /** Bytes that one session may send while its document is loading. A session that sends more has to reconnect. */
 export const LOAD_SESSION_BYTES_MAX = 1024 * 1024;

@@ -1,5 +1,5 @@
 /**
- * The peer's end of a connection that carries all documents of one `@yarrow/core/client`. It authorizes each channel
+ * The peer's end of a connection that carries all documents of one `@yarrow/client`. It authorizes each channel
  * with that channel's token, and opens an ordinary session for it. The transport is a WebSocket or HTTP requests.
  *
  * Invariants
