@@ -65,6 +65,21 @@ export function serverOf(peer: PeerProcess): Server {
   return { url: peer.url, pids: [peer.pid], stop: () => peer.stop(), close: () => peer.kill() };
 }
 
+/** Resolves when each of the peers has a link to all others. */
+export async function linkedServerOf(peers: readonly PeerProcess[]): Promise<Server> {
+  for (const peer of peers) {
+    const openLinks = async () => (await peer.status()).links.filter(({ state }) => state === "open").length;
+    await waitUntil(async () => (await openLinks()) === peers.length - 1, { describe: () => "the peers to link" });
+  }
+  return {
+    url: peers[0]!.url,
+    urls: peers.map(({ url }) => url),
+    pids: peers.map(({ pid }) => pid),
+    stop: async () => void (await Promise.all(peers.map((peer) => peer.stop()))),
+    close: async () => void (await Promise.all(peers.map((peer) => peer.kill()))),
+  };
+}
+
 /** See `baseline.ts`. */
 export const baseline: Contender = {
   name: "baseline",

@@ -14,7 +14,7 @@ import {
 } from "./contenders.ts";
 import { type Crowd, startCrowd } from "./crowd.ts";
 import type { WritersAnswer, WritersQuestion } from "./ingest-writers.ts";
-import { processorSeconds } from "./processor-time.ts";
+import { backgroundSeconds, processorSeconds } from "./processor-time.ts";
 import { type Progress, silent } from "./progress.ts";
 import { atRest } from "./rest.ts";
 import type { Result } from "./results.ts";
@@ -44,6 +44,8 @@ interface IngestRun {
   readonly perSecond: number;
   /** Server CPU seconds per million echoed updates. */
   readonly cpuPerMillion: number;
+  /** The part of them that is outside the main thread. */
+  readonly backgroundPerMillion: number;
   readonly perCpuSecond: number;
   /** The same, including work done after the writers stopped. NaN without `untilRest`. */
   readonly restCpuPerMillion: number;
@@ -95,23 +97,25 @@ const HEAD = [
   "server CPU s per 1M updates",
   "updates per server-CPU-second",
   "CPU s per 1M until idle",
+  "CPU s per 1M outside the main thread",
 ];
 
 interface Load {
   readonly documents: number;
   readonly seconds: number;
   readonly windowUpdates: number;
+  readonly warmUpMs?: number;
   readonly untilRest: boolean;
 }
 
-async function measureIngest(contender: Contender, load: Load): Promise<IngestRun> {
+export async function measureIngest(contender: Contender, load: Load): Promise<IngestRun> {
   await using scratch = await makeScratch("ingest");
   const server = await contender.start(scratch.inside("server"));
   try {
     await using crowd = startCrowd<WritersQuestion, WritersAnswer>("ingest-writers");
     await crowd.ask({ kind: "open", url: server.url, documents: load.documents, windowUpdates: load.windowUpdates });
     await crowd.ask({ kind: "start" });
-    await pause(WARM_UP_MS);
+    await pause(load.warmUpMs ?? WARM_UP_MS);
     const before = await reading(crowd, server);
     await pause(load.seconds * 1_000);
     const after = await reading(crowd, server);
@@ -121,6 +125,7 @@ async function measureIngest(contender: Contender, load: Load): Promise<IngestRu
       contender: contender.name,
       perSecond: updates / ((after.at - before.at) / 1_000),
       cpuPerMillion: (cpu / updates) * 1e6,
+      backgroundPerMillion: ((after.background - before.background) / updates) * 1e6,
       perCpuSecond: updates / cpu,
     };
     if (!load.untilRest) return { ...run, restCpuPerMillion: Number.NaN };
@@ -141,7 +146,7 @@ async function measureIngest(contender: Contender, load: Load): Promise<IngestRu
  */
 export async function measureIngestInTurns(
   contenders: readonly Contender[],
-  load: Omit<Load, "untilRest">,
+  load: Omit<Load, "untilRest" | "warmUpMs">,
 ): Promise<Map<string, number>> {
   await using scratch = await makeScratch("ingest");
   const lanes: {
@@ -199,7 +204,7 @@ async function allEchoed(crowd: Writers): Promise<void> {
 /** Samples the echo count and the CPU time together. */
 async function reading(crowd: Writers, { pids }: Server) {
   const { echoed } = await crowd.ask({ kind: "count" });
-  return { echoed, cpu: processorSeconds(...pids), at: performance.now() };
+  return { echoed, cpu: processorSeconds(...pids), background: backgroundSeconds(...pids), at: performance.now() };
 }
 
 function summarise(contender: string, runs: readonly IngestRun[]): IngestRun {
@@ -208,6 +213,7 @@ function summarise(contender: string, runs: readonly IngestRun[]): IngestRun {
     contender,
     perSecond: of("perSecond"),
     cpuPerMillion: of("cpuPerMillion"),
+    backgroundPerMillion: of("backgroundPerMillion"),
     perCpuSecond: of("perCpuSecond"),
     restCpuPerMillion: of("restCpuPerMillion"),
   };
@@ -220,5 +226,6 @@ function rowOf(run: IngestRun): (string | number)[] {
     run.cpuPerMillion,
     Math.round(run.perCpuSecond),
     run.restCpuPerMillion,
+    run.backgroundPerMillion,
   ];
 }

@@ -48,6 +48,14 @@ export class KeystrokeWriter {
     return Uint8Array.from(bytes.subarray(0, this.write(bytes, 0, stampOf(atMs))));
   }
 
+  /** An update that deletes the last character of the latest keystroke. */
+  backspace(): Uint8Array {
+    const bytes = Buffer.allocUnsafe(UPDATE_BYTES_MAX);
+    // No structs, and one client with one deleted range.
+    const end = [0, 1, this.clientId, 1, this.clock - 1, 1].reduce((at, value) => writeNumber(bytes, at, value), 0);
+    return Uint8Array.from(bytes.subarray(0, end));
+  }
+
   /** Writes the next keystroke into `bytes` at `start` and returns the end offset. */
   write(bytes: Buffer, start: number, stamp: Uint8Array): number {
     // One client, with one struct.

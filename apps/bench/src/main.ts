@@ -1,6 +1,7 @@
 /** `npm run bench -- <command>`. Exit codes: 0 success, 1 a check failed, 2 usage error or cannot run here. */
 import { basename, join } from "node:path";
 import { Command, CommanderError, InvalidArgumentError } from "commander";
+import { type AgainstOptions, runAgainst } from "./against/against.ts";
 import { type AgeingOptions, runAgeing } from "./ageing/ageing.ts";
 import { ARCHIVED_DOCUMENTS, type ArchiveOptions, runArchive } from "./archive.ts";
 import { runAuthors } from "./authors.ts";
@@ -46,6 +47,7 @@ import { runTrace, traceResult } from "./trace.ts";
 const EXAMPLES = `
 Examples:
   npm run bench -- compare
+  npm run bench -- against main --quick
   BENCH_BUILD=../other-clone npm run bench -- compare --only day --servers yarrow --tabs 3000
   npm run bench -- trace path/to/friendsforever.json.gz
   npm run bench -- chaos --kills 200 --seed 7
@@ -124,6 +126,20 @@ program
       const options = { ...chosen, progress };
       return failoverResult(await runFailover(options), options);
     });
+  });
+
+program
+  .command("against <commit>")
+  .description("compare this build with a commit, or with the folder of a built checkout (about 12 minutes)")
+  .option("--quick", "make two runs instead of six, with a smaller catch-up (about 3 minutes)")
+  .option("--only <list>", "run only some of: day, ingest, catch-up", words)
+  .option("--runs <n>", "runs of each load for each build", positive)
+  .option("--peers <n>", "peers of the working day (default: 3)", positive)
+  .option("--tabs <n>", "tabs of the working day (default: 900)", positive)
+  .option("--seconds <n>", "measured time of the working day; ingest takes a third of it (default: 15)", positive)
+  .option("--documents <n>", "documents of the catch-up (default: 100000)", positive)
+  .action(async (other: string, options: AgainstOptions) => {
+    await conclude("against", (progress) => runAgainst(other, options, progress));
   });
 
 program

@@ -62,6 +62,8 @@ export interface PeerOptions {
   /** A command prefix to put before `node`, such as a tracer and its options. */
   readonly before?: readonly string[];
   readonly nodeOptions?: string;
+  /** Flags that Node does not accept in `NODE_OPTIONS`. */
+  readonly v8Flags?: readonly string[];
   /** Runs this program instead of the daemon, to test the workloads themselves. */
   readonly program?: Program;
 }
@@ -227,6 +229,7 @@ export class PeerProcess implements AsyncDisposable {
     const [command, ...words] = [
       ...(this.options.before ?? []),
       process.execPath,
+      ...(this.options.v8Flags ?? []),
       program?.path ?? YARROW,
       ...serveWords(this.options),
     ];
@@ -345,13 +348,16 @@ function firstLine(child: ChildProcess, stderr: () => string): Promise<Listening
     }, START_TIMEOUT_MS);
     child.once("error", (error) => fail(`could not be started: ${error.message}`));
     child.once("exit", (code, signal) => fail(`ended with ${signal ?? `exit code ${code}`} before it listened`));
-    child.stdout?.setEncoding("utf8").on("data", (chunk: string) => {
+    const read = (chunk: string): void => {
       text += chunk;
-      const line = text.split("\n").find((candidate) => candidate.includes('"listening"'));
-      if (line === undefined || !text.includes(`${line}\n`)) return;
+      // Another thread's trace output may precede it on the same line.
+      const line = /\{.*"listening".*\n/u.exec(text)?.[0];
+      if (line === undefined) return;
       clearTimeout(deadline);
+      child.stdout?.off("data", read).resume();
       resolve(JSON.parse(line) as Listening);
-    });
+    };
+    child.stdout?.setEncoding("utf8").on("data", read);
   });
 }
 

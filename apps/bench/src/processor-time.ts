@@ -9,7 +9,13 @@ const STIME = 12;
 
 /** User plus system seconds, including finished threads. Throws outside Linux or if a process does not exist. */
 export function processorSeconds(...pids: readonly number[]): number {
-  return pids.reduce((sum, pid) => sum + secondsOf(pid), 0);
+  return pids.reduce((sum, pid) => sum + secondsOf(`/proc/${pid}`), 0);
+}
+
+/** The part of that time outside the main threads: in workers, and in V8's compiler and garbage collector. */
+export function backgroundSeconds(...pids: readonly number[]): number {
+  const main = pids.reduce((sum, pid) => sum + secondsOf(`/proc/${pid}/task/${pid}`), 0);
+  return processorSeconds(...pids) - main;
 }
 
 /** CPU ms to the nanosecond, for small amounts. It leaves out finished threads. */
@@ -18,8 +24,8 @@ export function preciseProcessorMs(pid: number): number {
   return readdirSync(`/proc/${pid}/task`).reduce((sum, thread) => sum + Number.parseInt(read(thread), 10) / 1e6, 0);
 }
 
-function secondsOf(pid: number): number {
-  const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
+function secondsOf(folder: string): number {
+  const stat = readFileSync(`${folder}/stat`, "utf8");
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
   return (Number(fields[UTIME]) + Number(fields[STIME])) / TICKS_PER_SECOND;
 }

@@ -25,6 +25,7 @@ const FIGURES = {
   cursor: ["cursor to another tab, p50 ms", ({ cursors }) => cursors.p50Ms],
   memory: ["memory MB", ({ memoryMB }) => memoryMB],
   cores: ["cores used", ({ cores }) => cores],
+  background: ["cores used outside the main thread", ({ backgroundCores }) => backgroundCores],
   back: ["seconds until all tabs are back", ({ returnSeconds }) => returnSeconds],
   backCpu: ["CPU ms per returning tab", ({ returnCpuMsEach }) => returnCpuMsEach],
   backWait: ["worst delay of a connected user while they return, ms", ({ returnBystanderMs }) => returnBystanderMs],
@@ -99,6 +100,7 @@ async function measureDays({ sizes, contenders, progress }: Surroundings): Promi
     { ...line("p99", atMost(50)), series },
     line("memory", atMost(450)),
     line("cores", atMost(0.6)),
+    line("background"),
     line("back", atMost(3)),
     line("backCpu"),
     line("backWait", atMost(250)),
@@ -110,7 +112,7 @@ async function measureCluster({ sizes, contenders }: Surroundings): Promise<Line
   // Three peers do three times the work, on the same cores.
   const options = { ...largest(sizes), tabs: Math.ceil(largest(sizes).tabs / 3) };
   const line = linesOf(`${titleOf(options)} on three peers`, [await measureDay(secureCluster, options)]);
-  return [line("p50"), line("p99"), line("memory"), line("cores"), line("back")];
+  return [line("p50"), line("p99"), line("memory"), line("cores"), line("background"), line("back")];
 }
 
 async function measureSlowDay({ sizes, contenders }: Surroundings): Promise<Line[]> {

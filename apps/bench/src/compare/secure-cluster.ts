@@ -3,9 +3,8 @@ import { execFileSync } from "node:child_process";
 import { createPrivateKey, sign } from "node:crypto";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { type Contender, yarrow } from "../contenders.ts";
+import { type Contender, linkedServerOf, yarrow } from "../contenders.ts";
 import { PeerProcess, YARROW, freePort } from "../processes.ts";
-import { waitUntil } from "../waiting.ts";
 
 const PEERS = ["a", "b", "c"];
 
@@ -30,19 +29,13 @@ export const secureCluster: Contender = {
       const options = { cluster: "day", peers: peers.map(({ url }) => url), words };
       peers.push(await PeerProcess.start({ data: join(folder, name), port: await freePort(), ...options }));
     }
-    for (const peer of peers) {
-      const openLinks = async () => (await peer.status()).links.filter(({ state }) => state === "open").length;
-      await waitUntil(async () => (await openLinks()) === PEERS.length - 1, { describe: () => "the peers to link" });
-    }
     const urls = peers.map(({ url }) => url.replace("ws:", "wss:"));
     const sample = run(process.execPath, YARROW, "token", "day/*", "--write");
     return {
+      ...(await linkedServerOf(peers)),
       url: urls[0]!,
       urls,
       tokenOf: makeSigner(sample, await readFile(join(folder, "app.key"), "utf8")),
-      pids: peers.map(({ pid }) => pid),
-      stop: async () => void (await Promise.all(peers.map((peer) => peer.stop()))),
-      close: async () => void (await Promise.all(peers.map((peer) => peer.kill()))),
     };
   },
 };

@@ -14,7 +14,7 @@ import { writeRichText } from "./typing.ts";
 
 export type TabsQuestion =
   /** Uploads the documents and opens every tab. Tabs take the servers in turn, and each has its own token. */
-  | { readonly kind: "open"; readonly tabs: number; readonly urls: readonly string[]; readonly tokens?: string[] }
+  | { readonly kind: "open"; readonly tabs: number; readonly urls: readonly string[]; readonly tokens?: string[]; readonly corrects: boolean }
   | { readonly kind: "type"; readonly seconds: number }
   /** Drops all connections and reconnects them at once. */
   | { readonly kind: "return" }
@@ -29,6 +29,8 @@ export interface TabsAnswer {
 }
 
 const TABS_PER_DOCUMENT = 3;
+/** If typists correct their text, one keystroke in this many is a backspace. */
+const KEYS_PER_BACKSPACE = 12;
 const RENEWAL_INTERVAL_MS = 15_000;
 /** Documents that are being opened at any moment before the measurement. */
 const OPENED_AT_ONCE = 32;
@@ -51,6 +53,7 @@ class Tab {
   readonly #dialect: wire.Dialect;
   readonly #clientId = randomInt(2 ** 28, 2 ** 32);
   readonly #keystrokes: KeystrokeWriter | undefined;
+  #keys = randomInt(KEYS_PER_BACKSPACE);
   #awarenessClock = 0;
   #hasContent: boolean;
   #isDialling = false;
@@ -94,10 +97,11 @@ class Tab {
   type(): void {
     if (this.#socket === undefined || this.#keystrokes === undefined) return;
     const nowMs = clockMs();
-    this.#say(wire.encodeUpdate(this.#keystrokes.next(nowMs)));
+    const isBackspace = corrects && this.#keystrokes.clock > 0 && ++this.#keys % KEYS_PER_BACKSPACE === 0;
+    this.#say(wire.encodeUpdate(isBackspace ? this.#keystrokes.backspace() : this.#keystrokes.next(nowMs)));
     this.document.clocks.set(this.#clientId, this.#keystrokes.clock);
     this.announce(stampOf(nowMs).toString());
-    keys.expected += this.document.readers;
+    if (!isBackspace) keys.expected += this.document.readers;
   }
 
   /** Sends an awareness state in the shape that y-prosemirror uses. */
@@ -147,14 +151,17 @@ class Tab {
 }
 
 const tabs: Tab[] = [];
+let corrects = false;
 let keys = new Arrivals();
 let cursors = new Arrivals();
 
 answerQuestions(async (question: TabsQuestion): Promise<TabsAnswer> => {
   if (question.kind === "type") return type(question.seconds);
   const startMs = performance.now();
-  if (question.kind === "open") await open(question.tabs, question.urls, question.tokens);
-  else if (question.kind === "join") await join();
+  if (question.kind === "open") {
+ corrects = question.corrects;
+ await open(question.tabs, question.urls, question.tokens);
+ } else if (question.kind === "join") await join();
   else {
     for (const tab of tabs) tab.drop();
     await Promise.all(tabs.map((tab) => tab.connect()));

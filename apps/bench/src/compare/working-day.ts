@@ -1,7 +1,7 @@
 /** Runs the working day against one server: many open editor tabs, a tenth of them typing. See `tabs.ts`. */
 import type { Contender, Environment, Server } from "../contenders.ts";
 import { type Crowd, startCrowd } from "../crowd.ts";
-import { processorSeconds } from "../processor-time.ts";
+import { backgroundSeconds, processorSeconds } from "../processor-time.ts";
 import { residentMB } from "../resident-memory.ts";
 import { makeScratch } from "../scratch.ts";
 import { DeadlineError, pause, within } from "../waiting.ts";
@@ -11,8 +11,12 @@ import type { TabsAnswer, TabsQuestion } from "./tabs.ts";
 
 export interface DayOptions {
   readonly tabs: number;
-  /** Measured typing time. A warm-up of a quarter of it comes first. */
+  /** Measured typing time. */
   readonly seconds: number;
+  /** The typing time before that. The default is a quarter of it. */
+  readonly warmUpSeconds?: number;
+  /** Whether the typists also use the backspace key. */
+  readonly corrects?: boolean;
   /** How long to wait for the tabs to return. With 0, they are not dropped at all. */
   readonly returnSecondsMax?: number;
   readonly environment?: Environment;
@@ -26,6 +30,8 @@ export interface Day {
   readonly memoryMB: number;
   /** The average number of cores in use, from the first keystroke until the last has arrived. */
   readonly cores: number;
+  /** The part of them that is outside the main threads. */
+  readonly backgroundCores: number;
   /** The time from dropping all connections until every tab has synced again, or until the wait ended. */
   readonly returnSeconds: number;
   readonly isReturnCutOff: boolean;
@@ -40,13 +46,15 @@ const SETTLE_MS = 1_000;
 
 export function measureDay(contender: Contender, options: DayOptions): Promise<Day> {
   return withTabs(contender, options, async (crowd, { pids, url, tokenOf }) => {
-    const before = { cpu: processorSeconds(...pids), atMs: performance.now() };
+    const before = { cpu: processorSeconds(...pids), background: backgroundSeconds(...pids), atMs: performance.now() };
     const { keys, cursors } = await crowd.ask({ kind: "type", seconds: options.seconds });
     const cpu = processorSeconds(...pids);
-    const cores = (1_000 * (cpu - before.cpu)) / (performance.now() - before.atMs);
+    const seconds = (performance.now() - before.atMs) / 1_000;
+    const cores = (cpu - before.cpu) / seconds;
+    const backgroundCores = (backgroundSeconds(...pids) - before.background) / seconds;
     const memoryMB = pids.reduce((sum, pid) => sum + residentMB(pid), 0);
     const { returnSecondsMax = STEP_TIMEOUT_MS / 1_000 } = options;
-    const typed = { contender: contender.name, keys: keys!, cursors: cursors!, memoryMB, cores };
+    const typed = { contender: contender.name, keys: keys!, cursors: cursors!, memoryMB, cores, backgroundCores };
     const notBack = {
       ...typed,
       returnSeconds: Number.NaN,
@@ -96,7 +104,7 @@ export function unlessLate(error: unknown): undefined {
 
 async function withTabs<T>(
   contender: Contender,
-  { tabs, seconds, environment }: DayOptions,
+  { tabs, seconds, warmUpSeconds = seconds / 4, corrects = false, environment }: DayOptions,
   measure: (crowd: Crowd<TabsQuestion, TabsAnswer>, server: Server) => Promise<T>,
 ): Promise<T> {
   await using scratch = await makeScratch("day");
@@ -105,8 +113,8 @@ async function withTabs<T>(
     await using crowd = startCrowd<TabsQuestion, TabsAnswer>("compare/tabs", STEP_TIMEOUT_MS);
     const { url, urls = [url], tokenOf } = server;
     const tokens = tokenOf === undefined ? [] : Array.from({ length: tabs }, (_, at) => tokenOf(`user-${at}`));
-    await crowd.ask({ kind: "open", tabs, urls, tokens });
-    await crowd.ask({ kind: "type", seconds: seconds / 4 });
+    await crowd.ask({ kind: "open", tabs, urls, tokens, corrects });
+    await crowd.ask({ kind: "type", seconds: warmUpSeconds });
     return await measure(crowd, server);
   } finally {
     await server.close();
