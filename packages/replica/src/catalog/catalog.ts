@@ -16,7 +16,7 @@ import { absorb, absorbedByEmpty } from "../document/absorb.ts";
 import type { Absorbed } from "../document/absorb.ts";
 import type { FingerprintKey } from "../document/fingerprint.ts";
 import { Lattice } from "../document/lattice.ts";
-import { isBulkOfOnlyWriter, isPlainTyping } from "../document/plain-typing.ts";
+import { isBulkOfOnlyWriter } from "../document/plain-typing.ts";
 import type { ScannedUpdate } from "../document/scan-update.ts";
 import { scanUpdate } from "../document/scan-update.ts";
 import { DIFFERENCE_LIMITS, MERGED_LIMITS, UPDATE_LIMITS } from "../document/update-limits.ts";
@@ -144,6 +144,7 @@ export class Catalog {
    */
   rebuild(entry: Entry, damage: string): boolean {
     if (this.#entries.get(entry.name) !== entry) return false;
+    entry.typed.end();
     const recorded = rebuildEntry(this.#store, this.#key, entry, this.#mend);
     if (recorded) this.unrecorded.delete(entry.name);
     else this.unrecorded.set(entry.name, damage);
@@ -212,7 +213,12 @@ export class Catalog {
     const absorbed = absorb(entry.lattice, scanned);
     const { accepted, remainder } = absorbed;
     staged.isBulk ||= isBulk;
-    staged.mayHide ||= accepted !== undefined && !isFirst && !isBulk && !isPlainTyping(scanned, entry.lattice.deletes);
+    if (accepted !== undefined) {
+      const isPlain = entry.typed.follow(scanned, entry.lattice.deletes);
+      // The bytes that were cut off may claim any content for clocks that the document already has.
+      if (accepted !== scanned.bytes) entry.typed.end();
+      staged.mayHide ||= !isPlain && !isFirst && !isBulk;
+    }
     const segments = accepted === undefined ? [] : attribute({ principal, source, update: accepted }, scanned, sender);
     for (const segment of segments) staged.accept(segment);
     const [own] = segments;
@@ -264,6 +270,7 @@ export class Catalog {
     this.joinFence(staged, fence);
     entry.incarnation = incarnation;
     entry.lattice = new Lattice(this.#key);
+    entry.typed.end();
     entry.pending = [];
     entry.pendingBytes = 0;
     staged.dropIncarnation();

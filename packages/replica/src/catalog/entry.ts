@@ -8,6 +8,7 @@ import { fenceDigest } from "../document/fence.ts";
 import type { FingerprintKey } from "../document/fingerprint.ts";
 import { digestDocument, toBytes } from "../document/fingerprint.ts";
 import type { Lattice } from "../document/lattice.ts";
+import { TypedRun } from "../document/plain-typing.ts";
 import type { Expected } from "../event.ts";
 import type { ArrivalSequence, DocumentRow, LogSegment } from "../store.ts";
 
@@ -39,6 +40,7 @@ export class Entry {
   incarnation: Incarnation;
   readonly fence: Set<number>;
   lattice: Lattice;
+  readonly typed: TypedRun = new TypedRun();
   checkpointSequence: ArrivalSequence = 0;
   /** Bytes of rows that came after the checkpoint. */
   uncheckedBytes = 0;

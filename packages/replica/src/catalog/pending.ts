@@ -74,6 +74,7 @@ function promoteOnce(staged: StagedChange): boolean {
       const segment: LogSegment = { ...pending.segment, update: accepted, ...(isDeletion && { source: "repair" }) };
       staged.accept(segment);
       staged.mayHide = true;
+      entry.typed.end();
       staged.promoted.push({ segment, contribution });
     }
     if (remainder === undefined || waits(kept, remainder)) continue;

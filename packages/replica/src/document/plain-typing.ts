@@ -3,6 +3,8 @@ import { ByteReader } from "./byte-reader.ts";
 import type { DeleteSet } from "./delete-set.ts";
 import type { Lattice } from "./lattice.ts";
 import type { ScannedUpdate } from "./scan-update.ts";
+import { anchorOf } from "./stored-structs.ts";
+import type { StructId } from "./stored-structs.ts";
 import { GC, HAS_ORIGIN, HAS_RIGHT_ORIGIN, SKIP, STRING, UpdateReader } from "./update-reader.ts";
 
 /** Smaller updates are cheap to examine. */
@@ -12,7 +14,7 @@ const BULK_BYTES_MIN = 32 * 1024;
  * Whether an update is one run of text beside visible text. The deletion of a container lists all of its content, so a
  * neighbour that is not listed shows that it still exists.
  */
-export function isPlainTyping({ bytes, sections, deletes }: ScannedUpdate, deleted: DeleteSet): boolean {
+function isPlainTyping({ bytes, sections, deletes }: ScannedUpdate, deleted: DeleteSet): boolean {
   if (deletes.length > 0 || sections.length !== 1 || sections[0]!.structs !== 1) return false;
   const reader = new ByteReader(bytes, "YARROW_UPDATE_INVALID");
   reader.offset = sections[0]!.byteStart;
@@ -25,6 +27,54 @@ export function isPlainTyping({ bytes, sections, deletes }: ScannedUpdate, delet
   // Without neighbours, the next byte says whether the parent is a root, which cannot be deleted.
   if (info === STRING) return reader.readByte() === 1;
   return ((info & HAS_ORIGIN) !== 0 && isVisible()) || ((info & HAS_RIGHT_ORIGIN) !== 0 && isVisible());
+}
+
+/**
+ * The characters that one client has typed since any other change of a document. They are in containers that exist, and
+ * no other client has written among them. Deleting some of them, or typing on after one, therefore hides nothing.
+ */
+export class TypedRun {
+  #client = -1;
+  #start = 0;
+  #end = 0;
+
+  /** Takes an accepted update. Returns whether it is plain typing, or a correction within the run. */
+  follow(update: ScannedUpdate, deleted: DeleteSet): boolean {
+    const { sections, deletes } = update;
+    const isInside = deletes.every(({ client, ranges }) => this.#has(client, ranges[0]!, ranges.at(-1)!));
+    if (isInside && sections.length === 0) return true;
+    const origin = isInside ? originOfText(update) : undefined;
+    const section = sections[0]!;
+    const continues = origin !== undefined && section.client === this.#client && section.start === this.#end;
+    if (continues && this.#has(origin.client, origin.clock, origin.clock + 1)) {
+      this.#end = section.end;
+      return true;
+    }
+    this.end();
+    if (!isPlainTyping(update, deleted)) return false;
+    // An editor may be unable to show text that has nothing visible before it, and then deletes it unseen.
+    const isShown = origin !== undefined && !deleted.get(origin.client)?.contains(origin.clock, origin.clock + 1);
+    this.#client = section.client;
+    this.#start = isShown ? section.start : section.end;
+    this.#end = section.end;
+    return true;
+  }
+
+  /** Call it for every change that `follow` does not get. */
+  end(): void {
+    this.#client = -1;
+  }
+
+  #has(client: number, start: number, end: number): boolean {
+    return client === this.#client && start >= this.#start && end <= this.#end;
+  }
+}
+
+/** The left neighbour of an update's only struct, if that struct is text. */
+function originOfText({ bytes, sections }: ScannedUpdate): StructId | undefined {
+  if (sections.length !== 1 || sections[0]!.structs !== 1) return undefined;
+  const start = sections[0]!.byteStart;
+  return (bytes[start]! & ~HAS_RIGHT_ORIGIN) === (STRING | HAS_ORIGIN) ? anchorOf({ bytes, start }) : undefined;
 }
 
 /**
