@@ -147,6 +147,12 @@ export const WORK_EARLY_MS = 5_000;
 export const WORK_IDLE_MS = 30_000;
 /** When a job has run for this long, the waiting jobs of other spaces get another worker thread. */
 export const WORK_LONG_MS = 250;
+/** Small tasks that go to a worker thread together, so that their writes also share a commit. */
+export const WORK_BATCH_JOBS_MAX = 32;
+/** A task whose arguments are larger than this goes to the thread alone. */
+export const WORK_BATCH_JOB_BYTES_MAX = 16 * 1024;
+/** After this time, the thread returns the results of a batch that it has. The other tasks are sent again. */
+export const WORK_BATCH_MS = 10;
 /** Worker threads of a process for each kind of job. One space uses only one of them. Higher: more memory at once. */
 export const WORK_THREADS_MAX = 3;
 /** Young-generation heap of a worker thread. More made no measured job faster, and is held until the worker exits. */

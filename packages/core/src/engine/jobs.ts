@@ -7,6 +7,17 @@ export type Job = Work | DescribeWork | TaskWork;
 
 export type JobResult = WorkResult | DescribeResult | TaskResult | LimitExceeded;
 
+/** Small tasks of one peer that share a message. The thread runs them in order, and may stop after any of them. */
+export interface Batch {
+  readonly kind: "batch";
+  readonly jobs: readonly Job[];
+}
+
+export interface BatchResult {
+  readonly kind: "batch";
+  readonly results: readonly JobResult[];
+}
+
 /** A job that was stopped at a limit, which says nothing about the state of its document. */
 export interface LimitExceeded extends Extract<WorkResult, { readonly kind: "failed" }> {
   readonly exceeded: "time" | "memory";

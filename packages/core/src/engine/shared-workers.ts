@@ -13,23 +13,26 @@
  *    starts when its thread is ready.
  * 5. A thread whose heap has grown large exits before its result is passed on, because the result often starts a large
  *    job in another thread.
+ * 6. A thread keeps a connection to the data folder of its last job, until that peer leaves or another job arrives.
  */
 import type { Worker } from "node:worker_threads";
 import { messageOf } from "../base/error-message.ts";
-import { WORK_LONG_MS, WORK_THREADS_MAX, WORK_YOUNG_HEAP_MIB } from "../base/limits.ts";
+import { WORK_IDLE_MS, WORK_LONG_MS, WORK_THREADS_MAX, WORK_TIMEOUT_MS, WORK_YOUNG_HEAP_MIB } from "../base/limits.ts";
 import { startThread } from "../base/start-thread.ts";
-import type { JobResult, LimitExceeded } from "./jobs.ts";
+import type { Batch, BatchResult, JobResult, LimitExceeded } from "./jobs.ts";
 
 /** The thread sends `ready` once, then one result per job. `spent` precedes a result if its heap has grown large. */
-export type WorkThreadMessage = { readonly kind: "ready" } | { readonly kind: "spent" } | JobResult;
+export type WorkThreadMessage = { readonly kind: "ready" } | { readonly kind: "spent" } | JobResult | BatchResult;
 
 /** A job that a peer has handed over. Exactly one of `done` and `runInline` is called, unless it is cancelled. */
 export interface Task {
   readonly timeoutMs: number;
   /** How long the thread stays after this task if no other follows. */
   readonly idleMs: number;
+  /** The data folder that the job reads, if any. */
+  readonly folder?: string | undefined;
   readonly post: (worker: Worker) => void;
-  readonly done: (result: JobResult) => void;
+  readonly done: (result: JobResult | BatchResult) => void;
   readonly runInline: (cause: string) => void;
 }
 
@@ -39,6 +42,8 @@ interface Thread {
   isReady: boolean;
   isSpent: boolean;
   task: Task | undefined;
+  /** That of the latest task. */
+  folder?: string | undefined;
   /** When the task began to run, on the performance clock. */
   sinceMs: number;
   /** The task's timeout, or the end of the idle period. */
@@ -67,14 +72,16 @@ export class SharedWorkers {
     this.#peers++;
   }
 
-  /** Cancels the peer's task, and ends the threads if it was the last peer. Resolves when those threads have exited. */
-  async leave(task: Task | undefined): Promise<void> {
+  /** Cancels the peer's task, and ends the threads if it was the last peer. Resolves when its folder is released. */
+  async leave(task: Task | undefined, folder?: string): Promise<void> {
     this.#peers--;
     if (task !== undefined) this.#waiting.delete(task);
     const ending = [...this.#threads].filter((each) => this.#peers === 0 || (task !== undefined && each.task === task));
     const exits = ending.map((thread) => this.#end(thread));
+    const idle = [...this.#threads].filter((each) => folder !== undefined && each.folder === folder && !each.task);
+    const releases = idle.map((thread) => this.#release(thread));
     this.#dispatch();
-    await Promise.all(exits);
+    await Promise.all([...exits, ...releases]);
   }
 
   submit(task: Task): void {
@@ -100,11 +107,29 @@ export class SharedWorkers {
         task.runInline(messageOf(error));
         continue;
       }
-      thread.task = task;
-      thread.worker.ref();
-      this.#watch(thread, task);
-      task.post(thread.worker);
+      this.#assign(thread, task);
     }
+  }
+
+  #assign(thread: Thread, task: Task): void {
+    thread.task = task;
+    thread.folder = task.folder;
+    thread.worker.ref();
+    this.#watch(thread, task);
+    task.post(thread.worker);
+  }
+
+  /** Invariant 6. If the last peer leaves meanwhile, the thread exits without an answer. */
+  #release(thread: Thread): Promise<void> {
+    return new Promise((resolve) => {
+      const done = (): void => {
+        thread.worker.off("exit", done);
+        resolve();
+      };
+      const post = (worker: Worker): void => worker.postMessage({ kind: "batch", jobs: [] } satisfies Batch, []);
+      thread.worker.on("exit", done);
+      this.#assign(thread, { timeoutMs: WORK_TIMEOUT_MS, idleMs: WORK_IDLE_MS, post, done, runInline: done });
+    });
   }
 
   /** Invariant 2. Call it when all threads are busy. If it is too early, it checks again later. */
@@ -152,7 +177,7 @@ export class SharedWorkers {
   }
 
   /** While idle, the thread does not keep the process alive. */
-  #finish(thread: Thread, result: JobResult): void {
+  #finish(thread: Thread, result: JobResult | BatchResult): void {
     const { task } = thread;
     if (task === undefined) return;
     if (thread.isSpent) return void this.#retire(thread, task, result);
@@ -165,7 +190,7 @@ export class SharedWorkers {
     this.#dispatch();
   }
 
-  async #retire(thread: Thread, task: Task, result: JobResult): Promise<void> {
+  async #retire(thread: Thread, task: Task, result: JobResult | BatchResult): Promise<void> {
     await this.#end(thread);
     task.done(result);
     this.#dispatch();

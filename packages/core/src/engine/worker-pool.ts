@@ -2,13 +2,16 @@
  * A peer's queue of long jobs. They run one at a time in a worker thread, so that they do not block the event loop. All
  * peers of a process share the threads (`shared-workers.ts`).
  *
+ * Small tasks that are waiting are sent as a batch. If the thread fails during one, they are repeated singly, so that only
+ * the task at fault fails. Tasks write nothing, so repeating them is harmless.
+ *
  * Buffers are copied to the worker, because the replica still reads the originals, and several may share one
  * ArrayBuffer.
  */
 import { messageOf } from "../base/error-message.ts";
-import { CONTENT_HEAP_MIB, WORK_EARLY_MS, WORK_IDLE_MS, WORK_TIMEOUT_MS } from "../base/limits.ts";
+import { CONTENT_HEAP_MIB, WORK_BATCH_JOBS_MAX, WORK_BATCH_JOB_BYTES_MAX, WORK_EARLY_MS, WORK_IDLE_MS, WORK_TIMEOUT_MS } from "../base/limits.ts";
 import type { LogLine } from "../base/log.ts";
-import type { Job, JobResult } from "./jobs.ts";
+import type { Batch, BatchResult, Job, JobResult } from "./jobs.ts";
 import { SharedWorkers } from "./shared-workers.ts";
 import type { Task } from "./shared-workers.ts";
 
@@ -35,6 +38,7 @@ export type RunJob = (job: Job) => Promise<JobResult>;
 
 interface Waiting {
   readonly job: Job;
+  mayShare: boolean;
   readonly done: (result: JobResult) => void;
 }
 
@@ -47,9 +51,10 @@ export class WorkerPool {
   readonly runInline: RunJob;
   readonly #options: PoolOptions;
   readonly #workers: SharedWorkers;
-  /** The first job has been handed to the workers as `#task`. */
+  /** The first job or batch has been handed to the workers as `#task`. */
   readonly #queue: Waiting[] = [];
   #task: Task | undefined;
+  #folder: string | undefined;
   readonly #starting: NodeJS.Timeout | undefined;
   #closing: Promise<void> | undefined;
   #largeCompaction = Promise.resolve();
@@ -75,7 +80,7 @@ export class WorkerPool {
   run(job: Job): Promise<JobResult> {
     if (this.#closing !== undefined) return Promise.resolve(CLOSED);
     const result = new Promise<JobResult>((done) => {
-      this.#queue.push({ job, done });
+      this.#queue.push({ job, done, mayShare: job.kind === "task" && bytesOf(job.args) <= WORK_BATCH_JOB_BYTES_MAX });
       if (this.#task === undefined) this.#next();
     });
     if (job.kind === "compact" && piecesOf(job).reduce((bytes, { length }) => bytes + length, 0) > LARGE_BYTES)
@@ -91,7 +96,7 @@ export class WorkerPool {
   close(): Promise<void> {
     clearTimeout(this.#starting);
     for (const { done } of this.#queue.splice(0)) done(CLOSED);
-    return (this.#closing ??= this.#workers.leave(this.#task));
+    return (this.#closing ??= this.#workers.leave(this.#task, this.#folder));
   }
 
   #next(): void {
@@ -99,17 +104,25 @@ export class WorkerPool {
     const job = this.#queue[0]?.job;
     if (job === undefined) return;
     const { timeoutMs = WORK_TIMEOUT_MS, idleMs = WORK_IDLE_MS } = this.#options;
-    const finish = (result: JobResult): void => {
-      this.#queue.shift()?.done(result);
+    const finish = (result: JobResult | BatchResult): void => {
+      for (const one of result.kind === "batch" ? result.results : [result]) this.#queue.shift()?.done(one);
       this.#next();
     };
+    let batch: Waiting[] = [];
+    if (job.kind === "task") this.#folder = job.folder;
     this.#task = {
+      folder: this.#folder,
       timeoutMs,
       idleMs,
-      done: finish,
+      done: (result) => {
+        if (result.kind === "batch" || batch.length <= 1) return finish(result);
+        for (const waiting of batch) waiting.mayShare = false;
+        this.#next();
+      },
       post: (worker) => {
-        const { packed, buffers } = packJob(job);
-        worker.postMessage(packed, buffers);
+        batch = this.#nextBatch();
+        const { packed, buffers } = packJobs(batch.map((waiting) => waiting.job));
+        worker.postMessage(packed.length === 1 ? packed[0] : ({ kind: "batch", jobs: packed } satisfies Batch), buffers);
       },
       runInline: (cause) => {
         this.#warn(cause);
@@ -119,6 +132,12 @@ export class WorkerPool {
     this.#workers.submit(this.#task);
   }
 
+  #nextBatch(): Waiting[] {
+    const first = this.#queue.slice(0, WORK_BATCH_JOBS_MAX);
+    const end = first.findIndex(({ mayShare }) => !mayShare);
+    return end === -1 ? first : first.slice(0, Math.max(1, end));
+  }
+
   #warn(detail: string): void {
     const message = "cannot start a worker thread; long jobs run on the main thread and delay all clients";
     this.#options.log?.({ level: "warn", message, fields: { detail } });
@@ -126,11 +145,11 @@ export class WorkerPool {
 }
 
 /**
- * Copies the job's bytes into a single transferable buffer. Cloning a view would clone its whole underlying buffer, and
+ * Copies the jobs' bytes into a single transferable buffer. Cloning a view would clone its whole underlying buffer, and
  * transferring thousands of pieces separately would be slow.
  */
-function packJob(job: Job): { readonly packed: Job; readonly buffers: ArrayBuffer[] } {
-  const buffer = new ArrayBuffer(piecesOf(job).reduce((bytes, piece) => bytes + piece.length, 0));
+function packJobs(jobs: readonly Job[]): { readonly packed: Job[]; readonly buffers: ArrayBuffer[] } {
+  const buffer = new ArrayBuffer(jobs.flatMap(piecesOf).reduce((bytes, piece) => bytes + piece.length, 0));
   let used = 0;
   const copy = (piece: Uint8Array): Uint8Array => {
     const copied = new Uint8Array(buffer, used, piece.length);
@@ -138,7 +157,15 @@ function packJob(job: Job): { readonly packed: Job; readonly buffers: ArrayBuffe
     used += piece.length;
     return copied;
   };
-  return { packed: mapPieces(job, copy), buffers: [buffer] };
+  return { packed: jobs.map((job) => mapPieces(job, copy)), buffers: [buffer] };
+}
+
+/** Roughly the size of a value in a message. */
+function bytesOf(value: unknown): number {
+  if (typeof value === "string" || value instanceof Uint8Array) return value.length;
+  if (value instanceof Map || value instanceof Set) return 16 * value.size;
+  if (typeof value !== "object" || value === null) return 8;
+  return Object.values(value).reduce((bytes: number, item) => bytes + bytesOf(item), 0);
 }
 
 function piecesOf(job: Job): Uint8Array[] {

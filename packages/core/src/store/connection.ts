@@ -67,13 +67,15 @@ export interface ConnectionOptions {
   readonly isLazy?: boolean;
 }
 
+const statements = new WeakMap<Database.Database, Map<string, Database.Statement>>();
+
 export class Connection {
   readonly folder: string;
   readonly durability: "full" | "normal";
+  readonly isLazy: boolean;
   readonly totals: Totals;
   readonly syncs: SyncSchedule;
   readonly #database: Database.Database;
-  readonly #isLazy: boolean;
   readonly #begin: Database.Statement;
   readonly #commit: Database.Statement;
   readonly #rollback: Database.Statement;
@@ -101,13 +103,13 @@ export class Connection {
   constructor(database: Database.Database, folder: string, options: ConnectionOptions = {}) {
     this.folder = folder;
     this.durability = options.durability ?? "normal";
-    this.#isLazy = options.isLazy ?? false;
+    this.isLazy = options.isLazy ?? false;
     this.#database = database;
-    this.#begin = database.prepare("BEGIN IMMEDIATE");
-    this.#commit = database.prepare("COMMIT");
-    this.#rollback = database.prepare("ROLLBACK");
-    this.holdCheckpoints(false);
-    this.#files = ["", "-wal"].map((suffix) => ({
+    this.#begin = prepare(database, "BEGIN IMMEDIATE");
+    this.#commit = prepare(database, "COMMIT");
+    this.#rollback = prepare(database, "ROLLBACK");
+    if (!database.readonly) this.holdCheckpoints(false);
+    this.#files = (database.readonly ? [] : ["", "-wal"]).map((suffix) => ({
       path: `${database.name}${suffix}`,
       number: inodeOf(`${database.name}${suffix}`),
     }));
@@ -202,18 +204,12 @@ export class Connection {
   }
 
   query<Row extends readonly unknown[]>(sql: string): Query<Row> {
-    return new Query<Row>(
-      this,
-      this.#prepared(() => this.#database.prepare<unknown[], Row>(withOpaqueParameters(sql)).raw(true)),
-    );
+    return new Query<Row>(this, this.#prepared<Row>(sql));
   }
 
   /** Prepares a statement that returns nothing. */
   command(sql: string): Command {
-    return new Command(
-      this,
-      this.#prepared(() => this.#database.prepare(withOpaqueParameters(sql))),
-    );
+    return new Command(this, this.#prepared(sql));
   }
 
   /** Runs a writing statement to its end, which `command` does not do for one that returns rows. */
@@ -313,9 +309,9 @@ export class Connection {
     this.#wrote = true;
   }
 
-  #prepared<Statement>(prepare: () => Statement): () => Statement {
-    let statement = this.#isLazy ? undefined : prepare();
-    return () => (statement ??= prepare());
+  #prepared<Row>(sql: string): () => Database.Statement<unknown[], Row> {
+    let statement = this.isLazy ? undefined : prepare<Row>(this.#database, sql);
+    return () => (statement ??= prepare(this.#database, sql));
   }
 
   /** A file that was deleted or replaced still accepts commits, but they vanish when the process exits. */
@@ -415,6 +411,17 @@ export class Query<Row extends readonly unknown[]> {
  */
 export function withOpaqueParameters(sql: string): string {
   return sql.replaceAll("?", "+?");
+}
+
+/** A reader makes a new `Connection` for each snapshot, so the statements belong to the database. All SQL is constant. */
+function prepare<Row>(database: Database.Database, sql: string): Database.Statement<unknown[], Row> {
+  if (!statements.has(database)) statements.set(database, new Map());
+  const prepared = statements.get(database)!;
+  if (!prepared.has(sql)) {
+    const statement = database.prepare(withOpaqueParameters(sql));
+    prepared.set(sql, statement.reader ? statement.raw(true) : statement);
+  }
+  return prepared.get(sql) as Database.Statement<unknown[], Row>;
 }
 
 function inodeOf(path: string): number | undefined {

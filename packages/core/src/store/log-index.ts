@@ -20,6 +20,8 @@ import type { Command, Connection, Query } from "./connection.ts";
  * each flush longer. At this value a flush takes about 2 ms.
  */
 const FRESH_ROWS_MAX = 2_048;
+/** A reader looks up the fresh rows of this many documents singly, which together costs as much as loading all. */
+const SINGLE_LOADS_MAX = 16;
 
 interface FreshRow {
   readonly sequence: ArrivalSequence;
@@ -30,6 +32,7 @@ interface FreshRow {
 export class LogIndex {
   readonly #connection: Connection;
   readonly #readFresh: Query<[sequence: number, document: number, incarnation: number, arrivedMs: number]>;
+  readonly #readFreshOf: Query<[sequence: number, incarnation: number, arrivedMs: number]>;
   readonly #lastBefore: Query<[sequence: number]>;
   readonly #lastThrough: Query<[sequence: number, arrivedMs: number]>;
   readonly #readBefore: Query<[sequence: number]>;
@@ -42,6 +45,8 @@ export class LogIndex {
   readonly #deletePlace: Command;
   readonly #freshByDocument = new Map<DocumentId, FreshRow[]>();
   #freshRows = 0;
+  /** False while a reader has loaded the fresh rows of single documents only. */
+  #isLoaded = true;
   /** Whether the open transaction changed the fresh rows. */
   #changed = false;
 
@@ -49,6 +54,9 @@ export class LogIndex {
     this.#connection = connection;
     this.#readFresh = connection.query(
       "SELECT sequence, document, incarnation, arrived_ms FROM update_log WHERE sequence > ? ORDER BY sequence",
+    );
+    this.#readFreshOf = connection.query(
+      "SELECT sequence, incarnation, arrived_ms FROM update_log WHERE sequence > ? AND document = ? ORDER BY sequence",
     );
     this.#lastBefore = connection.query(
       `SELECT sequence FROM log_place WHERE document = ? AND incarnation = ? AND arrived_ms < ? ORDER BY sequence DESC LIMIT 1`,
@@ -84,6 +92,7 @@ export class LogIndex {
       rolledBack: () => this.#rolledBack(),
     });
     if (connection.totals.recovered) connection.transaction(() => this.#rebuild());
+    else if (connection.isLazy) this.#isLoaded = false;
     else this.#load();
   }
 
@@ -98,7 +107,7 @@ export class LogIndex {
   /** The sequences of fresh rows, oldest first. All of them are later than the entries in the table. */
   fresh(document: DocumentId, incarnation: Incarnation, after: ArrivalSequence, limit: number): ArrivalSequence[] {
     const found: ArrivalSequence[] = [];
-    for (const row of this.#freshByDocument.get(document) ?? []) {
+    for (const row of this.#freshOf(document)) {
       if (found.length >= limit) break;
       if (row.incarnation === incarnation && row.sequence > after) found.push(row.sequence);
     }
@@ -108,7 +117,7 @@ export class LogIndex {
   /** The sequences of a document's rows before `sequence`, newest first. */
   before(document: DocumentId, sequence: ArrivalSequence, limit: number): ArrivalSequence[] {
     const found: ArrivalSequence[] = [];
-    for (const row of (this.#freshByDocument.get(document) ?? []).toReversed()) {
+    for (const row of this.#freshOf(document).toReversed()) {
       if (found.length >= limit) break;
       if (row.sequence < sequence) found.push(row.sequence);
     }
@@ -119,12 +128,12 @@ export class LogIndex {
 
   /** The highest incarnation under `below` that has rows, or 0. */
   incarnationBefore(document: DocumentId, below: Incarnation): Incarnation {
-    const fresh = (this.#freshByDocument.get(document) ?? []).findLast((row) => row.incarnation < below);
+    const fresh = this.#freshOf(document).findLast((row) => row.incarnation < below);
     return fresh?.incarnation ?? this.#incarnationBefore.get(document, below)?.[0] ?? 0;
   }
 
   lastBefore(document: DocumentId, incarnation: Incarnation, arrivedMs: number): ArrivalSequence {
-    const fresh = this.#freshByDocument.get(document) ?? [];
+    const fresh = this.#freshOf(document);
     const last = fresh.findLast((row) => row.incarnation === incarnation && row.arrivedMs < arrivedMs);
     return last?.sequence ?? this.#lastBefore.get(document, incarnation, arrivedMs)?.[0] ?? 0;
   }
@@ -138,7 +147,7 @@ export class LogIndex {
     const [lastPlace, lastPlaceMs] = this.#lastThrough.get(document, incarnation, through) ?? [0, 0];
     const removed = this.#deleteIndexedRows.run(document, incarnation, through);
     this.#deletePlaces.run(document, incarnation, through);
-    const fresh = (this.#freshByDocument.get(document) ?? []).filter(
+    const fresh = this.#freshOf(document).filter(
       (row) => row.incarnation === incarnation && row.sequence <= through,
     );
     for (const { sequence } of fresh) this.#deleteRow.run(sequence);
@@ -183,7 +192,22 @@ export class LogIndex {
     if (this.#changed && !this.#connection.failed) this.#load();
   }
 
+  #freshOf(document: DocumentId): readonly FreshRow[] {
+    if (!this.#isLoaded && !this.#freshByDocument.has(document)) {
+      if (this.#freshByDocument.size >= SINGLE_LOADS_MAX) this.#load();
+      else this.#loadOne(document);
+    }
+    return this.#freshByDocument.get(document) ?? [];
+  }
+
+  #loadOne(document: DocumentId): void {
+    const stored = this.#readFreshOf.all(this.#connection.totals.indexed, document);
+    const rows = stored.map(([sequence, incarnation, arrivedMs]) => ({ sequence, incarnation, arrivedMs }));
+    this.#freshByDocument.set(document, rows);
+  }
+
   #load(): void {
+    this.#isLoaded = true;
     this.#freshByDocument.clear();
     this.#freshRows = 0;
     for (const [sequence, document, incarnation, arrivedMs] of this.#readFresh.all(this.#connection.totals.indexed)) {

@@ -17,6 +17,9 @@ const MODULES: Record<TaskModule, () => Promise<{ readonly TASKS: Tasks }>> = {
   content: () => import("../content/content-jobs.ts"),
 };
 
+/** Importing a module again would resolve its path again. */
+const loaded: Partial<Record<TaskModule, { readonly TASKS: Tasks }>> = {};
+
 /** Never rejects. A failure is returned as a result. */
 export async function doJob(job: Job): Promise<JobResult> {
   try {
@@ -34,7 +37,7 @@ export async function doJob(job: Job): Promise<JobResult> {
 }
 
 async function doTask({ module, task, folder, name, args }: TaskWork): Promise<TaskResult> {
-  const { TASKS } = await MODULES[module]();
+  const { TASKS } = (loaded[module] ??= await MODULES[module]());
   try {
     return { kind: "task", value: TASKS[task]!(folder, name, ...(args as never[])) };
   } catch (error) {
