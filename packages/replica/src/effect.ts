@@ -312,7 +312,7 @@ export type Fact =
   | { readonly kind: "ended"; readonly name: string; readonly isSettled: boolean }
   /**
    * A change of a document other than plain typing in a connected editor. `mayHide`: it may hide content, or be hidden.
-   * `isBulk`: it includes a large update that hides nothing.
+   * `isBulk`: it includes an update whose author had seen the whole document, and which is not examined.
    * `isLive`: none of it is a write through an API, a client's state when it connects, or its offline copy.
    */
   | {

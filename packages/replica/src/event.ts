@@ -98,6 +98,8 @@ export interface Edit {
   readonly ownClient?: number | undefined;
   /** The content is already stored here under another name, so the size limit does not apply. */
   readonly isStored?: boolean | undefined;
+  /** The fingerprint of the state that the edit was computed from. On that state, it needs no search for conflicts. */
+  readonly madeOn?: string | undefined;
   readonly expects?: Expected;
 }
 

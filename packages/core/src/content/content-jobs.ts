@@ -161,6 +161,7 @@ function prepare(
     removal: removed && recorded.changed ? { name, incarnation, after, sinceMs, ids: removed } : undefined,
     hides: hidden && hidden.clients.size + overwritten.length > 0 ? { hidden, overwritten, client } : undefined,
     repeatBase: recorded.client === undefined ? undefined : formatBase(current),
+    madeOn: parts === current.parts ? current.fingerprint : undefined,
     incarnation,
     stateVector,
     doc: recorded.edited,

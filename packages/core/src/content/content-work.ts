@@ -79,6 +79,8 @@ export interface PreparedEdit {
   readonly conflicts?: readonly StateWrite[] | undefined;
   /** The base with which the request makes the same edit again. Undefined if it cannot be repeated. */
   readonly repeatBase: string | undefined;
+  /** The document's fingerprint, unless the edit has an earlier base. */
+  readonly madeOn: string | undefined;
   readonly incarnation: Incarnation;
   readonly stateVector: Uint8Array;
 }

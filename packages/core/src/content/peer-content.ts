@@ -127,7 +127,7 @@ export class PeerContent {
     const request = { root: options.root, format, source, base, principal, expects, ...rules, ...ids };
     const answer = await this.#run("edit", name, request);
     signal?.throwIfAborted();
-    const { root, others, warnings, changed, ownClient, incarnation, stateVector } = answer;
+    const { root, others, warnings, changed, ownClient, incarnation, stateVector, madeOn } = answer;
     const { update = EMPTY_UPDATE, ends, removal, repeatBase, conflicts = [] } = answer;
     const sender = ownClient === undefined ? undefined : { client: ownClient, isSync: false };
     const committed = (): void => {
@@ -139,7 +139,7 @@ export class PeerContent {
     this.#parts.assertOpen();
     if (removal !== undefined) store.removalMark(name).write(removal.after);
     const own = changed && base === undefined ? ends : undefined;
-    const edit = { update, incarnation, stateVector, sender, ends: own, onCommitted: committed };
+    const edit = { update, incarnation, stateVector, sender, madeOn, ends: own, onCommitted: committed };
     const outcome = await document.submit(edit, options);
     if (outcome.state !== "saved") return undefined;
     return { root, changed, token: outcome.token, others, ...(warnings && { warnings }) };

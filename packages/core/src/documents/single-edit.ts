@@ -24,6 +24,8 @@ export interface Edit {
   readonly sender?: Sender | undefined;
   /** The content is already stored here under another name, so the size limit does not apply. */
   readonly isStored?: boolean;
+  /** The fingerprint of the state that the edit was computed from. On that state, it needs no search for conflicts. */
+  readonly madeOn?: string | undefined;
 }
 
 /** `moved`: the document was deleted or recreated before the edit was applied, or while it waited for copies. */
@@ -79,13 +81,13 @@ export class SingleEdit implements HandleLike {
   }
 
   answered(answer: Answer): void {
-    const { update, incarnation, sender, isStored } = this.#edit;
+    const { update, incarnation, sender, isStored, madeOn } = this.#edit;
     if (incarnation !== undefined && answer.incarnation !== incarnation) {
       return this.#leave({ state: "moved", detail: "the document was deleted or recreated in the meantime" });
     }
     this.#progress = "written";
     const { principal = "", expects } = this.#options;
-    const edit = { type: "edit", subscriber: this.#subscriber, update, principal, sender, isStored } as const;
+    const edit = { type: "edit", subscriber: this.#subscriber, update, principal, sender, isStored, madeOn } as const;
     this.#host.submit(expects === undefined ? edit : { ...edit, expects });
   }
 

@@ -200,7 +200,7 @@ export class Catalog {
     principal: string,
     source: SegmentSource,
     rest: "keep" | "drop" = "keep",
-    { sender, isStored = false }: Pick<Edit, "sender" | "isStored"> = {},
+    { sender, isStored = false, madeOn }: Pick<Edit, "sender" | "isStored" | "madeOn"> = {},
   ): Offered {
     const { entry } = staged;
     assert(entry.alive, "only an alive document takes updates");
@@ -209,16 +209,14 @@ export class Catalog {
       if (refusal !== undefined) throw refusal;
     }
     const isFirst = entry.lattice.stateVector.size === 0;
-    const isBulk = isBulkOfOnlyWriter(scanned, entry.lattice);
+    const isPlain = entry.typed.follow(scanned, entry.lattice.deletes);
+    const isOnLatest = !isPlain && madeOn !== undefined && madeOn === entry.fingerprint;
+    const isBulk = isOnLatest || isBulkOfOnlyWriter(scanned, entry.lattice);
     const absorbed = absorb(entry.lattice, scanned);
     const { accepted, remainder } = absorbed;
+    if (accepted !== scanned.bytes) entry.typed.end();
     staged.isBulk ||= isBulk;
-    if (accepted !== undefined) {
-      const isPlain = entry.typed.follow(scanned, entry.lattice.deletes);
-      // The bytes that were cut off may claim any content for clocks that the document already has.
-      if (accepted !== scanned.bytes) entry.typed.end();
-      staged.mayHide ||= !isPlain && !isFirst && !isBulk;
-    }
+    staged.mayHide ||= accepted !== undefined && !isFirst && !isBulk && !isPlain;
     const segments = accepted === undefined ? [] : attribute({ principal, source, update: accepted }, scanned, sender);
     for (const segment of segments) staged.accept(segment);
     const [own] = segments;

@@ -83,10 +83,15 @@ export class Entry {
     return { bytes, pendingBytes, clients: lattice.stateVector.size, fenceIds: fence.size, isCompacting: compacting };
   }
 
+  /** In hex, or "" if the document does not exist. */
+  get fingerprint(): string {
+    return this.alive ? toHex(toBytes(this.lattice.fingerprint)) : "";
+  }
+
   /** Checks the precondition of a conditional write. Returns undefined if it holds. */
   refusalOf(expects: Expected): { readonly code: YarrowErrorCode; readonly detail: string } | undefined {
     if (expects === undefined) return undefined;
-    const found = this.alive ? toHex(toBytes(this.lattice.fingerprint)) : "";
+    const found = this.fingerprint;
     if (expects === "*" ? found !== "" : found === expects) return undefined;
     const detail =
       found === ""

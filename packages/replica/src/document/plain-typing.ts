@@ -2,6 +2,7 @@
 import { ByteReader } from "./byte-reader.ts";
 import type { DeleteSet } from "./delete-set.ts";
 import type { Lattice } from "./lattice.ts";
+import type { FlatRanges, Ranges } from "./ranges.ts";
 import type { ScannedUpdate } from "./scan-update.ts";
 import { anchorOf } from "./stored-structs.ts";
 import type { StructId } from "./stored-structs.ts";
@@ -38,10 +39,10 @@ export class TypedRun {
   #start = 0;
   #end = 0;
 
-  /** Takes an accepted update. Returns whether it is plain typing, or a correction within the run. */
+  /** Whether an update is plain typing, or a correction within the run. Call it before `absorb`. */
   follow(update: ScannedUpdate, deleted: DeleteSet): boolean {
     const { sections, deletes } = update;
-    const isInside = deletes.every(({ client, ranges }) => this.#has(client, ranges[0]!, ranges.at(-1)!));
+    const isInside = deletes.every(({ client, ranges }) => this.#has(client, ranges[0]!, ranges.at(-1)!) && areVisible(ranges, deleted.get(client)));
     if (isInside && sections.length === 0) return true;
     const origin = isInside ? originOfText(update) : undefined;
     const section = sections[0]!;
@@ -60,7 +61,7 @@ export class TypedRun {
     return true;
   }
 
-  /** Call it for every change that `follow` does not get. */
+  /** Call it if that update is not accepted as it is, and for every change that `follow` does not get. */
   end(): void {
     this.#client = -1;
   }
@@ -68,6 +69,11 @@ export class TypedRun {
   #has(client: number, start: number, end: number): boolean {
     return client === this.#client && start >= this.#start && end <= this.#end;
   }
+}
+
+/** A client that deletes something again has not seen the first deletion. */
+function areVisible(ranges: FlatRanges, deleted: Ranges | undefined): boolean {
+  return ranges.every((bound, index) => index % 2 === 1 || deleted?.overlaps(bound, ranges[index + 1]!) !== true);
 }
 
 /** The left neighbour of an update's only struct, if that struct is text. */

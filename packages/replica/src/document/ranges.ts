@@ -53,6 +53,11 @@ export class Ranges {
     return index < this.flat.length && (this.flat[index] as number) <= start;
   }
 
+  /** True when any clock of [start, end) is in the set. O(log n). */
+  overlaps(start: number, end: number): boolean {
+    return (this.flat[this.firstEndingAtOrAfter(start + 1)] ?? end) < end;
+  }
+
   /** The first clock at or after `clock` that is not in the set. O(log n). */
   endOf(clock: number): number {
     const index = this.firstEndingAtOrAfter(clock + 1);
