@@ -14,6 +14,7 @@ import type { Problems } from "../base/problems.ts";
 import { RateLimiter } from "../base/rate-limiter.ts";
 import { eraOf } from "../companions/names.ts";
 import { incarnationOf } from "../companions/read-stored.ts";
+import type { NamedIncarnation } from "../companions/records.ts";
 import type { HandleHost } from "../documents/document-handle.ts";
 import { addAttributionsOf, ledgerName } from "./attributions.ts";
 import type { Attribution } from "./attributions.ts";
@@ -41,7 +42,7 @@ const PROBLEM_MS = 600_000;
 
 export interface RecorderParts extends LedgerHost, PrunerParts {
   readonly isEnabled: boolean;
-  readonly host: Pick<HandleHost, "refusal">;
+  readonly host: Pick<HandleHost, "refusal" | "requests">;
   readonly problems: Problems;
   readonly historyMs: number;
   readonly onFailed: (error: unknown) => void;
@@ -113,6 +114,11 @@ export class AuthorRecorder {
   /** Call it when a rename has copied the document's attributions or versions to its new names. */
   handedOn(name: string): void {
     this.#pruner.handedOn(name);
+  }
+
+  /** Call it when a rename to this place is complete. */
+  renamedTo(target: NamedIncarnation): Promise<void> {
+    return this.#pruner.returned(target);
   }
 
   get isEnabled(): boolean {

@@ -3,7 +3,7 @@
  * it is the same on every peer. Clocks that two different users are named for have no author, because either name could
  * be wrong.
  */
-import { MERGED_LIMITS, reusedMark, scanUpdate } from "@yarrow/replica";
+import { MERGED_LIMITS, Ranges, endingOf, originMark, originsOf, reusedMark, scanUpdate } from "@yarrow/replica";
 import type { ArrivalSequence, Store, WritersOf } from "@yarrow/replica";
 import { loadAlive } from "../companions/read-stored.ts";
 import { LEDGER_ROOT, addAttributionsOf, ledgerName, parseAttributions } from "./attributions.ts";
@@ -43,9 +43,35 @@ export function attributionsIn(
   fence: ReadonlySet<number>,
 ): Attribution[] {
   const isReused = (client: number): boolean => fence.size > 0 && fence.has(reusedMark(Number(scope), client));
-  return attributions.filter((attribution) =>
+  const own = attributions.filter((attribution) =>
     attribution.scope === undefined ? !isReused(attribution.client) : attribution.scope === scope,
   );
+  return own.concat(impliedIn(attributions, scope, fence));
+}
+
+/**
+ * A document that returns to a name brings its attributions again. Those that it had under this name both before and
+ * after a stay also apply during it, so the ledger needs only their first and last copy.
+ */
+export function impliedIn(attributions: readonly Attribution[], scope: string, fence: ReadonlySet<number>): Attribution[] {
+  const incarnation = Number(scope);
+  if (!Number.isInteger(incarnation) || endingOf(fence, incarnation) !== "renamed") return [];
+  const later = attributions.filter((one) => Number(one.scope) > incarnation);
+  if (later.length === 0) return [];
+  const origins = originsOf(fence, incarnation);
+  const isSameDocument = (one: Attribution): boolean =>
+    origins.every((origin) => fence.has(originMark(Number(one.scope), origin)));
+  const hadBefore = coveredBy(attributions.filter((one) => Number(one.scope) < incarnation && isSameDocument(one)));
+  return later.filter((one) => isSameDocument(one) && hadBefore(one)).map((one) => ({ ...one, scope }));
+}
+
+/** Returns a test of whether these attributions name the same user for all clocks of another, in any scope. */
+export function coveredBy(attributions: readonly Attribution[]): (attribution: Attribution) => boolean {
+  const keyOf = ({ client, user }: Attribution): string => `${client} ${user}`;
+  const clocks = new Map<string, Ranges>();
+  for (const [key, own] of Map.groupBy(attributions, keyOf))
+    clocks.set(key, Ranges.from(own.sort((a, b) => a.from - b.from).flatMap(({ from, to }) => [from, to])));
+  return (one) => clocks.get(keyOf(one))?.contains(one.from, one.to) === true;
 }
 
 export function resolveAttributions(attributions: readonly Attribution[]): Authorship {

@@ -8,9 +8,12 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { YarrowError } from "@yarrow/protocol";
 import { isReservedName } from "@yarrow/replica";
+import type { Compacted } from "@yarrow/replica";
 import { COMPANION_PREFIX, parseCompanion } from "../companions/names.ts";
 import { incarnationOf } from "../companions/read-stored.ts";
+import type { NamedIncarnation } from "../companions/records.ts";
 import type { Change, DueNames, Handler, NameQueue } from "../engine/name-queue.ts";
+import type { Requests } from "../engine/requests.ts";
 import type { RunTask, TaskRunner } from "../engine/tasks.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 import { ledgerName } from "./attributions.ts";
@@ -24,6 +27,8 @@ const PRUNE_BYTES_MIN = 8 * 1024;
 const PRUNE_STEP_BYTES_MAX = 1024 * 1024;
 /** The pause before an examination, so that the steps of one rename share it. */
 const PRUNE_DELAY_MS = 500;
+/** Before this one, no stay under a name lies between two others. */
+const THIRD_INCARNATION = 5;
 /** Companions that are listed in one turn of the event loop. */
 const ROWS_PER_READ = 1_000;
 
@@ -31,18 +36,21 @@ export interface PrunerParts {
   readonly store: SqliteStore;
   readonly queue: NameQueue;
   readonly tasks: TaskRunner;
+  readonly host: { readonly requests: Requests };
 }
 
 export class LedgerPruner implements Handler {
   readonly delayMs: number = PRUNE_DELAY_MS;
   readonly #store: SqliteStore;
+  readonly #requests: Requests;
   readonly #ledgers: LedgerWriter;
   readonly #isRecording: () => boolean;
   readonly #run: RunTask<{ planPruning: (folder: string, name: string) => Pruning | undefined }>;
   readonly #due: DueNames;
 
-  constructor({ store, queue, tasks }: PrunerParts, ledgers: LedgerWriter, isRecording: () => boolean) {
+  constructor({ store, queue, tasks, host }: PrunerParts, ledgers: LedgerWriter, isRecording: () => boolean) {
     this.#store = store;
+    this.#requests = host.requests;
     this.#ledgers = ledgers;
     this.#isRecording = isRecording;
     this.#run = tasks.of("versions");
@@ -68,6 +76,14 @@ export class LedgerPruner implements Handler {
   /** The document's attributions or versions have been copied to its new names, and may now be obsolete here. */
   handedOn(name: string): void {
     if (this.#isWorthPruning(name)) this.#add(name);
+  }
+
+  /** Drops the copies from the document's previous stay under this name, whatever their size. */
+  async returned({ name, incarnation }: NamedIncarnation): Promise<void> {
+    if (incarnation < THIRD_INCARNATION || !this.#isRecording() || this.#sizeOf(name).bytes === 0) return;
+    await this.handle(name);
+    const names = [ledgerName(name, incarnation)];
+    await this.#requests.ask<Compacted>((request) => ({ type: "compact", request, names }));
   }
 
   async handle(name: string): Promise<boolean> {

@@ -8,6 +8,7 @@
  * 2. The attributions of a renamed incarnation stay until its new names have them.
  * 3. Users who share a client id, as HTTP writers do, leave attributions that cannot be joined. The oldest of those
  *    beyond `OBSOLETE_MAX` are dropped, unless the history or a conflict refers to them, or another user claims them.
+ * 4. Despite 2, copies that renames have left are dropped if others imply them, and no version shows their content.
  */
 import { assemble, decodeFinding, idSetOf, rangesOf } from "@yarrow/content/conflicts";
 import { isAlive } from "@yarrow/protocol";
@@ -21,7 +22,7 @@ import { fenceOf, readLineage } from "../companions/records.ts";
 import { readVersion, scopeOf, versionSizes } from "../companions/stored-version.ts";
 import { LEDGER_ROOT, MINUTE_MS, ledgerName, parseEntries } from "./attributions.ts";
 import type { Attribution, LedgerEntry } from "./attributions.ts";
-import { readAttributions, resolveAttributions } from "./authorship.ts";
+import { coveredBy, impliedIn, readAttributions, resolveAttributions } from "./authorship.ts";
 
 /** Attributions of deleted content that a ledger keeps for disconnected sites, after joining. Each has about 60 bytes. */
 export const OBSOLETE_MAX = 10_000;
@@ -49,19 +50,29 @@ export function planPruning(store: Store, name: string): Pruning | undefined {
   const doc = ledger && loadAlive(store, ledger.name);
   if (row === undefined || ledger === undefined || doc === undefined) return undefined;
   const entries = parseEntries(doc.getText(LEDGER_ROOT).toJSON());
-  const isObsolete = obsoleteIn(store, row);
-  const groups = groupsOf(entries.filter(({ attribution }) => isObsolete(attribution)));
+  const inVersions = visibleInVersions(store, name);
+  const isObsolete = obsoleteIn(store, row, inVersions);
+  const implied = new Set(impliedOf(entries, fenceOf(row)).filter(({ attribution }) => !overlaps(inVersions.get(attribution.scope!), attribution)));
+  const groups = groupsOf(entries.filter((entry) => !implied.has(entry) && isObsolete(entry.attribution)));
   const dropped = new Set(groups.length > OBSOLETE_MAX ? excessOf(store, name, groups, entries) : []);
   const replaced = groups.filter((group) => group.entries.length > 1 && !dropped.has(group));
-  const removed = [...dropped, ...replaced].flatMap((group) => group.entries);
+  const removed = [...implied, ...[...dropped, ...replaced].flatMap((group) => group.entries)];
   if (removed.length === 0) return undefined;
   const summaries = replaced.map(({ joined }) => joined);
   return { ledger: ledger.name, incarnation: ledger.incarnation, deletion: deleteEntries(doc, removed), summaries };
 }
 
+/** Invariant 4. */
+function impliedOf(entries: readonly LedgerEntry[], fence: ReadonlySet<number>): LedgerEntry[] {
+  const all = entries.map(({ attribution }) => attribution);
+  return [...Map.groupBy(entries, ({ attribution }) => attribution.scope)].flatMap(([scope, own]) => {
+    const isImplied = coveredBy(scope === undefined ? [] : impliedIn(all, scope, fence));
+    return own.filter(({ attribution }) => isImplied(attribution));
+  });
+}
+
 /** Invariants 1 and 2. */
-function obsoleteIn(store: Store, row: DocumentRow): Test {
-  const inVersions = visibleInVersions(store, row.name);
+function obsoleteIn(store: Store, row: DocumentRow, inVersions: ReadonlyMap<string, Map<number, Ranges>>): Test {
   const [fence, lineages] = [fenceOf(row), readLineage(store, row.name)];
   const ledgers = new Map<string, Attribution[]>();
   const testFor = (scope: string | undefined): Test => {
@@ -81,7 +92,9 @@ function obsoleteIn(store: Store, row: DocumentRow): Test {
     }
     const copies = targets.map((target) => {
       if (!ledgers.has(target.name)) ledgers.set(target.name, readAttributions(store, target.name));
-      return byClient(ledgers.get(target.name)!.filter((copy) => copy.scope === String(target.incarnation)));
+      const [ledger, copied] = [ledgers.get(target.name)!, String(target.incarnation)];
+      const implied = impliedIn(ledger, copied, fenceOf(store.readDocument(target.name)));
+      return byClient([...ledger.filter((copy) => copy.scope === copied), ...implied]);
     });
     return ({ client, from, to }) => copies.every((copied) => copied.get(client)?.contains(from, to) === true);
   };

@@ -2,6 +2,7 @@
  * Finishes deletions, renames and erasures on this peer, whichever peer started them. It is a handler of the queue of
  * names: it asks `plan.ts` what remains to be done for a name, and does it.
  */
+import { performance } from "node:perf_hooks";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { YarrowError, lastErasure } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
@@ -9,6 +10,7 @@ import { isReservedName } from "@yarrow/replica";
 import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
 import type { AuthorRecorder } from "../authors/author-recorder.ts";
 import { ExpiringMap } from "../base/expiring-map.ts";
+import { NameLocks } from "../base/name-locks.ts";
 import { LINEAGE_PREFIX, ownerKeyOf } from "../companions/records.ts";
 import { homeKeyOf } from "../companions/stored-file.ts";
 import type { Writer } from "../documents/writer.ts";
@@ -48,6 +50,9 @@ export class Finisher implements Handler {
   readonly #plan: RunTask<typeof TASKS>;
   readonly #due: DueNames;
   readonly #editsDoneThrough = new ExpiringMap<ArrivalSequence>(LARGE_NAMES_MAX, WAIT_MAX_MS);
+  readonly #copying = new NameLocks();
+  /** When attributions were last copied to a name, on the monotonic clock. */
+  readonly #copiedAtMs = new ExpiringMap<number>(LARGE_NAMES_MAX, WAIT_MAX_MS);
   #hasRecords: boolean;
   #lastLarge: Promise<unknown> = Promise.resolve();
 
@@ -125,6 +130,7 @@ export class Finisher implements Handler {
     const { writer, recorder, purge } = this.#parts;
     const [next, unwritable] = [new Set<string>(), new Set<string>()];
     for (let round = 0; round < ROUNDS_MAX; round++) {
+      const plannedAtMs = performance.now();
       const plan = await this.#planFor(name, (work?.ageMs ?? 0) > OVERDUE_MS);
       if (work !== undefined) work.atRisk = plan.atRisk;
       for (const other of plan.next) next.add(other);
@@ -137,12 +143,26 @@ export class Finisher implements Handler {
       }
       writer.check(name);
       const writes = plan.writes.map((write) => writer.merge(write, { copies: 0 }, name).catch(unlessChanged));
-      const records = attributions.map(async (gathered) => {
-        if ((await recorder.write(gathered)) === "skipped") unwritable.add(gathered.name);
-      });
+      const records = [...Map.groupBy(attributions, (gathered) => gathered.name)].map(([target, all]) =>
+        this.#copyOnce(target, plannedAtMs, async () => {
+          if ((await Promise.all(all.map((one) => recorder.write(one)))).includes("skipped")) unwritable.add(target);
+        }),
+      );
       await Promise.all([...writes, ...records]);
     }
     throw new YarrowError("YARROW_TIMEOUT", `${name} keeps changing; this peer continues in the background`);
+  }
+
+  /**
+   * The plans of several names can miss the same attributions, and a ledger would store each copy. A plan that is older
+   * than another's copy therefore writes nothing, and is made again.
+   */
+  #copyOnce(target: string, plannedAtMs: number, copy: () => Promise<void>): Promise<void> {
+    return this.#copying.hold(target, undefined, async () => {
+      if ((this.#copiedAtMs.get(target) ?? 0) > plannedAtMs) return;
+      await copy();
+      this.#copiedAtMs.set(target, performance.now());
+    });
   }
 
   /** Small work is done in the next turn, so that peers hardly ever look equal while edits are still to be forwarded. */

@@ -64,6 +64,8 @@ export async function rename(
     await parts.recorder.flush();
     await parts.finisher.settle([from]);
     assertOpen();
+    await parts.recorder.renamedTo(target);
+    assertOpen();
     return { token: parts.tokenOf(to) };
   });
 }

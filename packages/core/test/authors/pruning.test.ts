@@ -54,6 +54,22 @@ it("[WHO20] a former name keeps a summary, while the new name and its versions k
   expect(await peer.authors("b", { version: id })).toEqual(before);
 });
 
+it("[WHO22] moving a document back and forth does not multiply its records, and its history keeps the names", async () => {
+  const data = temporaryFolder();
+  const peer = await startPeer({ data, authors: true });
+  await append(peer, "a", "Pumps", ANN);
+  const { runs } = await peer.authors("a");
+  for (let trip = 0; trip < 3; trip++) {
+    await peer.rename("a", "b", { principal: BOB });
+    await peer.rename("b", "a", { principal: BOB });
+  }
+  const scopesOf = (name) => recordsOf(data, name).map(({ scope }) => scope);
+  expect({ a: scopesOf("a"), b: scopesOf("b") }).toEqual({ a: ["1", "7"], b: ["1", "5"] });
+  expect((await peer.authors("a")).runs).toEqual(runs);
+  const { entries } = await peer.history("a");
+  expect(entries.filter(({ writers }) => writers.some(({ principal }) => principal === ANN))).toHaveLength(4);
+});
+
 it("[WHO20] compacting shrinks a ledger that is no longer written, including records without a scope", async () => {
   const data = temporaryFolder();
   const peer = await startPeer({ data, authors: true });
