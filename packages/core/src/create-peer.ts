@@ -29,6 +29,7 @@ import type { Peer } from "./api/peer.ts";
 import type { PeerOptions } from "./api/options.ts";
 import { ArrivalTimes } from "./history/arrival-times.ts";
 import { VERSION } from "./base/version.ts";
+import { settleTimerShape } from "./base/timer-shape.ts";
 import { RunningPeer } from "./peer.ts";
 import { DATABASE_FILE, hasOtherNames, isCutToNothing } from "./store/database-file.ts";
 import { networkDiskUnder } from "./store/network-disk.ts";
@@ -62,6 +63,7 @@ export async function createPeer<Doc = Y.Doc>(options: PeerOptions<Doc>): Promis
 async function open(options: PeerOptions): Promise<Peer> {
   const checked = checkOptions(options);
   checkThreads();
+  settleTimerShape();
   if (checked.editorSchema !== undefined)
     (await import("@yarrow/content/algorithms")).parseSchemaSpec(checked.editorSchema);
   if (options.spaces !== undefined) return (await import("./create-host.ts")).openHost(options, checked, openPeer);
