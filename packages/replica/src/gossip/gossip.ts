@@ -25,6 +25,7 @@ import type { GossipStatus } from "./plumtree.ts";
 import { Plumtree } from "./plumtree.ts";
 import type { Interest } from "../presence/interest.ts";
 import { Seen } from "./seen.ts";
+import { SpareCopies } from "./spare-copies.ts";
 
 export class Gossip {
   readonly #links: Links;
@@ -40,6 +41,7 @@ export class Gossip {
   readonly #routes = new Map<ProcessId, LinkId>();
   readonly #routesMax: number;
   readonly #passed = new Passed();
+  readonly #spare = new SpareCopies((link, message, encoded, now) => this.#push(link, message, encoded, now));
 
   constructor(options: {
     readonly config: ReplicaConfig;
@@ -94,6 +96,7 @@ export class Gossip {
     const unseen = origin !== this.#processId && this.#seen.add(origin, sequence, now);
     const fresh = inTree ? this.#trees.takeBroadcast(message, link, now) : unseen;
     if (fresh) this.#remember(origin, link.id);
+    else if (message.type === "presence") this.#spare.duplicated(link, origin, now);
     if (fresh && message.type === "cover-ask") this.#passed.asked(origin, message.subject);
     return fresh;
   }
@@ -132,10 +135,11 @@ export class Gossip {
 
   wake(now: number): void {
     this.#trees.wake(now);
+    this.#spare.wake(now);
   }
 
   nextDeadline(): number {
-    return this.#trees.nextDeadline();
+    return Math.min(this.#trees.nextDeadline(), this.#spare.nextDeadline());
   }
 
   status(): GossipStatus {
@@ -153,7 +157,10 @@ export class Gossip {
     const inTree = message.type === "broadcast" && message.ordinal > 0;
     if (links.length === 0 && !inTree) return { links: 0, bytes: 0 };
     const encoded = encodeMessage(message);
-    for (const link of links) this.#push(link, message, encoded, now);
+    if (message.type === "presence" && except !== undefined) {
+      const isFirstHop = this.#links.get(except)?.processId === message.origin;
+      for (const link of links) this.#spare.forward(link, message, encoded, isFirstHop, now);
+    } else for (const link of links) this.#push(link, message, encoded, now);
     if (inTree) this.#trees.pushed(message, encoded, now);
     return { links: links.length, bytes: encoded.length * links.length };
   }

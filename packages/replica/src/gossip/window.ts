@@ -27,8 +27,14 @@ export class Window {
   add(number: number): boolean {
     if (this.has(number)) return false;
     this.#beyond.add(number);
-    if (this.#beyond.size > this.#max) this.#mark = this.#skipped = Math.min(...this.#beyond) - 1;
+    if (this.#beyond.size > this.#max) this.#mark = this.#skipped = this.#lowestBeyond() - 1;
     while (this.#beyond.delete(this.#mark + 1)) this.#mark++;
     return true;
+  }
+
+  /** Awareness for other peers leaves short gaps all the time, so the numbers just above the mark are tried first. */
+  #lowestBeyond(): number {
+    for (let step = 1; step <= this.#max; step++) if (this.#beyond.has(this.#mark + step)) return this.#mark + step;
+    return Math.min(...this.#beyond);
   }
 }
