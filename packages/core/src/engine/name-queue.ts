@@ -72,6 +72,8 @@ const RETRY_MAX_MS = 10_000;
 const TICK_MS = 100;
 /** Edits that exist only in the history are reported as a problem after this long. */
 const AT_RISK_MS = 5_000;
+/** A handler that needs no worker thread lets waiting edits pass after this time. */
+const TURN_MS = 1;
 const MARK_INTERVAL_MS = 10_000;
 const ROWS_PER_READ = 1_000;
 
@@ -222,7 +224,13 @@ export class NameQueue {
   async #run(lane: Lane): Promise<void> {
     // A fact arrives while the engine performs a step's effects.
     await nextTurn();
-    for (const [name, due] of [...lane.due]) if (due.atMs <= performance.now()) await this.#attempt(lane, name, false);
+    let turnAtMs = performance.now();
+    for (const [name, due] of [...lane.due]) {
+      if (due.atMs <= performance.now()) await this.#attempt(lane, name, false);
+      if (performance.now() - turnAtMs < TURN_MS) continue;
+      await nextTurn();
+      turnAtMs = performance.now();
+    }
     lane.running = undefined;
     lane.wakeAtMs = Infinity;
     if (this.#isClosed) return;
