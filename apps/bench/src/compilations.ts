@@ -22,7 +22,10 @@ export class Compilations {
   readonly read = (line: string): void => {
     const { name, address } = COMPILING.exec(line)?.groups ?? {};
     if (address === undefined) return;
-    this.#byAddress.set(address, { name: name || "(anonymous)", times: 1 + (this.#byAddress.get(address)?.times ?? 0) });
+    this.#byAddress.set(address, {
+      name: name || "(anonymous)",
+      times: 1 + (this.#byAddress.get(address)?.times ?? 0),
+    });
   };
 
   get most(): Compiled {

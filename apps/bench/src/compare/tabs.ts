@@ -14,7 +14,13 @@ import { writeRichText } from "./typing.ts";
 
 export type TabsQuestion =
   /** Uploads the documents and opens every tab. Tabs take the servers in turn, and each has its own token. */
-  | { readonly kind: "open"; readonly tabs: number; readonly urls: readonly string[]; readonly tokens?: string[]; readonly corrects: boolean }
+  | {
+      readonly kind: "open";
+      readonly tabs: number;
+      readonly urls: readonly string[];
+      readonly tokens?: string[];
+      readonly corrects: boolean;
+    }
   | { readonly kind: "type"; readonly seconds: number }
   /** Drops all connections and reconnects them at once. */
   | { readonly kind: "return" }
@@ -159,9 +165,9 @@ answerQuestions(async (question: TabsQuestion): Promise<TabsAnswer> => {
   if (question.kind === "type") return type(question.seconds);
   const startMs = performance.now();
   if (question.kind === "open") {
- corrects = question.corrects;
- await open(question.tabs, question.urls, question.tokens);
- } else if (question.kind === "join") await join();
+    corrects = question.corrects;
+    await open(question.tabs, question.urls, question.tokens);
+  } else if (question.kind === "join") await join();
   else {
     for (const tab of tabs) tab.drop();
     await Promise.all(tabs.map((tab) => tab.connect()));

@@ -53,7 +53,11 @@ export function attributionsIn(
  * A document that returns to a name brings its attributions again. Those that it had under this name both before and
  * after a stay also apply during it, so the ledger needs only their first and last copy.
  */
-export function impliedIn(attributions: readonly Attribution[], scope: string, fence: ReadonlySet<number>): Attribution[] {
+export function impliedIn(
+  attributions: readonly Attribution[],
+  scope: string,
+  fence: ReadonlySet<number>,
+): Attribution[] {
   const incarnation = Number(scope);
   if (!Number.isInteger(incarnation) || endingOf(fence, incarnation) !== "renamed") return [];
   const later = attributions.filter((one) => Number(one.scope) > incarnation);

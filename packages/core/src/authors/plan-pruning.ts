@@ -52,7 +52,11 @@ export function planPruning(store: Store, name: string): Pruning | undefined {
   const entries = parseEntries(doc.getText(LEDGER_ROOT).toJSON());
   const inVersions = visibleInVersions(store, name);
   const isObsolete = obsoleteIn(store, row, inVersions);
-  const implied = new Set(impliedOf(entries, fenceOf(row)).filter(({ attribution }) => !overlaps(inVersions.get(attribution.scope!), attribution)));
+  const implied = new Set(
+    impliedOf(entries, fenceOf(row)).filter(
+      ({ attribution }) => !overlaps(inVersions.get(attribution.scope!), attribution),
+    ),
+  );
   const groups = groupsOf(entries.filter((entry) => !implied.has(entry) && isObsolete(entry.attribution)));
   const dropped = new Set(groups.length > OBSOLETE_MAX ? excessOf(store, name, groups, entries) : []);
   const replaced = groups.filter((group) => group.entries.length > 1 && !dropped.has(group));

@@ -9,7 +9,14 @@
  * ArrayBuffer.
  */
 import { messageOf } from "../base/error-message.ts";
-import { CONTENT_HEAP_MIB, WORK_BATCH_JOBS_MAX, WORK_BATCH_JOB_BYTES_MAX, WORK_EARLY_MS, WORK_IDLE_MS, WORK_TIMEOUT_MS } from "../base/limits.ts";
+import {
+  CONTENT_HEAP_MIB,
+  WORK_BATCH_JOBS_MAX,
+  WORK_BATCH_JOB_BYTES_MAX,
+  WORK_EARLY_MS,
+  WORK_IDLE_MS,
+  WORK_TIMEOUT_MS,
+} from "../base/limits.ts";
 import type { LogLine } from "../base/log.ts";
 import type { Batch, BatchResult, Job, JobResult } from "./jobs.ts";
 import { SharedWorkers } from "./shared-workers.ts";
@@ -122,7 +129,10 @@ export class WorkerPool {
       post: (worker) => {
         batch = this.#nextBatch();
         const { packed, buffers } = packJobs(batch.map((waiting) => waiting.job));
-        worker.postMessage(packed.length === 1 ? packed[0] : ({ kind: "batch", jobs: packed } satisfies Batch), buffers);
+        worker.postMessage(
+          packed.length === 1 ? packed[0] : ({ kind: "batch", jobs: packed } satisfies Batch),
+          buffers,
+        );
       },
       runInline: (cause) => {
         this.#warn(cause);

@@ -147,9 +147,7 @@ export class LogIndex {
     const [lastPlace, lastPlaceMs] = this.#lastThrough.get(document, incarnation, through) ?? [0, 0];
     const removed = this.#deleteIndexedRows.run(document, incarnation, through);
     this.#deletePlaces.run(document, incarnation, through);
-    const fresh = this.#freshOf(document).filter(
-      (row) => row.incarnation === incarnation && row.sequence <= through,
-    );
+    const fresh = this.#freshOf(document).filter((row) => row.incarnation === incarnation && row.sequence <= through);
     for (const { sequence } of fresh) this.#deleteRow.run(sequence);
     this.#forget(document, new Set(fresh.map(({ sequence }) => sequence)));
     const last = fresh.at(-1);

@@ -105,6 +105,40 @@ it("[CNF10] typing and a new peer's catch-up need no search, and corrections onl
   expect(searches()).toBe(1);
 });
 
+it("[CNF10] correcting fresh typing needs no search, until another user deletes its paragraph", async () => {
+  const [searches, peer] = [countSearches(), await startPeer()];
+  await peer.write("a", "Roof\n\nWalls", MARKDOWN);
+  const user = await offlineUser(peer);
+  const append = (words) => user.send((doc) => firstText(doc).insert(firstText(doc).length, words));
+  const backspace = () => user.send((doc) => firstText(doc).delete(firstText(doc).length - 1, 1));
+  await append(" leaj");
+  await backspace();
+  await append("kz");
+  await backspace();
+  expect({ conflicts: await textsOf(peer), searches: searches() }).toEqual({ conflicts: [], searches: 0 });
+  await edit(peer, (doc) => doc.getXmlFragment("default").delete(0, 1));
+  expect(await textsOf(peer)).toEqual([]);
+  await append("s badly");
+  expect(await textsOf(peer)).toEqual(["s badly"]);
+});
+
+it("[CNF10] a write needs a search only if the document has changed while it was computed", async () => {
+  const { run } = WorkerPool.prototype;
+  const [searches, peer] = [countSearches(), await startPeer()];
+  const patch = (stock) => peer.write("a", { stock }, { format: "merge-patch", root: "data" });
+  for (const stock of [1, 2, 3]) await patch(stock);
+  expect({ conflicts: await peer.conflicts(), searches: searches() }).toEqual({ conflicts: [], searches: 0 });
+  const user = await offlineUser(peer);
+  vi.mocked(WorkerPool.prototype.run).mockImplementationOnce(async function (job) {
+    const result = await run.call(this, job);
+    await user.send((doc) => doc.getMap("data").set("stock", 4));
+    await peer.conflicts();
+    return result;
+  });
+  await patch(5);
+  expect(await peer.conflicts()).toMatchObject([{ kind: "overwritten" }]);
+});
+
 it("[CNF10] the history of a document stays until it has been searched", async () => {
   const peer = await startPeer({ historyMs: 1, limits: { sweepIntervalMs: 5 } });
   const postponed = vi.spyOn(Searcher.prototype, "handle").mockResolvedValue(false);

@@ -1,12 +1,13 @@
 import { once } from "node:events";
-import type { Worker } from "node:worker_threads";
+import { existsSync } from "node:fs";
+import { Worker } from "node:worker_threads";
 import { beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
 import { WorkerPool } from "../../src/engine/worker-pool.ts";
 import type { PoolOptions } from "../../src/engine/worker-pool.ts";
 import type { JobResult } from "../../src/engine/jobs.ts";
 import { doJob } from "../../src/threads/do-job.ts";
-import { startPeer } from "../peers.ts";
+import { startPeer, temporaryFolder } from "../peers.ts";
 import { connectSynced } from "../stock-client.ts";
 import { releaseThreads } from "../warm-threads.ts";
 
@@ -170,6 +171,31 @@ describe("WorkerPool", () => {
     expect((await pool.run({ kind: "merge", parts: parts(2) })).kind).toBe("merge");
     expect(thread.threadId).toBeGreaterThan(0);
     expect(threads).not.toHaveBeenCalled();
+  });
+
+  it("sends waiting tasks together, and repeats them singly if their thread dies", async () => {
+    const peer = await startPeer();
+    const names = ["a", "b", "c", "d"];
+    await Promise.all(names.map((name) => peer.write(name, name, { format: "text" })));
+    const { postMessage } = Worker.prototype;
+    const posted = vi.spyOn(Worker.prototype, "postMessage").mockImplementation(function (message, buffers) {
+      if (message.kind === "batch") void this.terminate();
+      else postMessage.call(this, message, buffers);
+    });
+    onTestFinished(() => posted.mockRestore());
+    const results = await Promise.all(names.map((name) => peer.read(name, { format: "text" })));
+    expect(results.map(({ content }) => content)).toEqual(names);
+    expect(posted.mock.calls.map(([{ kind }]) => kind)).toEqual(["task", "batch", "task", "task", "task"]);
+  });
+
+  it("closes its thread's connection with the peer, while other peers keep the thread", async () => {
+    createPool({ kind: "content" });
+    const data = temporaryFolder();
+    const peer = await startPeer({ data });
+    await peer.write("a", "text", { format: "text" });
+    await peer.close();
+    // SQLite removes the log when the last connection closes.
+    expect(existsSync(`${data}/yarrow.db-wal`)).toBe(false);
   });
 
   it("fails whatever waits when it closes", async () => {

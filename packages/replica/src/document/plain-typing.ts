@@ -42,7 +42,9 @@ export class TypedRun {
   /** Whether an update is plain typing, or a correction within the run. Call it before `absorb`. */
   follow(update: ScannedUpdate, deleted: DeleteSet): boolean {
     const { sections, deletes } = update;
-    const isInside = deletes.every(({ client, ranges }) => this.#has(client, ranges[0]!, ranges.at(-1)!) && areVisible(ranges, deleted.get(client)));
+    const isInside = deletes.every(
+      ({ client, ranges }) => this.#has(client, ranges[0]!, ranges.at(-1)!) && areVisible(ranges, deleted.get(client)),
+    );
     if (isInside && sections.length === 0) return true;
     const origin = isInside ? originOfText(update) : undefined;
     const section = sections[0]!;

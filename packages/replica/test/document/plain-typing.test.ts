@@ -1,0 +1,36 @@
+import { expect, it } from "vitest";
+import * as Y from "yjs";
+import { Ranges } from "../../src/document/ranges.ts";
+import { TypedRun } from "../../src/document/plain-typing.ts";
+import { scanUpdate } from "../../src/document/scan-update.ts";
+
+const type = (text) => text.insert(text.length, "ab");
+const erase = (count) => (text) => text.delete(text.length - count, count);
+const asOther = (change) => (text) => {
+  text.doc.clientID++;
+  change(text);
+};
+
+it.each([
+  ["a backspace", [type, erase(1)], true],
+  ["typing on after it", [type, erase(2), type], true],
+  ["a replacement in one update", [type, (text) => [erase(1)(text), type(text)]], true],
+  ["a deletion that reaches older text", [type, erase(3)], false],
+  ["a deletion that reaches another client's typing", [type, asOther(type), erase(3)], false],
+  ["another client's typing after a deleted character", [type, erase(1), asOther(type)], false],
+  ["a backspace after any other change", [type, (text) => text.delete(0, 1), erase(1)], false],
+  ["the deletion of a shared type", [type, (text) => text.insertEmbed(text.length, new Y.Map()), erase(1)], false],
+  ["the deletion of text with nothing before it", [(text) => text.insert(0, "a"), (text) => text.delete(0, 1)], false],
+])("[CNF10] a run of typing judges %s", (_title, changes, isPlain) => {
+  const [doc, run] = [new Y.Doc(), new TypedRun()];
+  const text = doc.getMap("page").set("title", new Y.Text("old"));
+  const deleted = new Map();
+  let verdict;
+  doc.on("update", (update) => {
+    const scanned = scanUpdate(update);
+    verdict = run.follow(scanned, deleted);
+    for (const { client, ranges } of scanned.deletes) deleted.set(client, Ranges.from(ranges));
+  });
+  for (const change of changes) doc.transact(() => change(text));
+  expect(verdict).toBe(isPlain);
+});
