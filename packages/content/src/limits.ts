@@ -21,8 +21,8 @@ export const CONTAINERS_MAX = 2_000;
 /** The same limit for one shared write, so that a large import leaves some for later writes. */
 export const CONTAINERS_PER_WRITE_MAX = 250;
 
-/** Keys and values in the JSON of one write. */
-export const JSON_VALUES_MAX = 2_000_000;
+/** Objects and arrays in the JSON of one write. Other values take little more memory than their text. */
+export const JSON_CONTAINERS_MAX = 2_000_000;
 
 /** Nesting of rich text nodes. A list takes two levels. */
 export const NODE_DEPTH_MAX = 100;

@@ -302,6 +302,15 @@ describe("a JSON write", () => {
       expect(() => write(doc, wanted, json)).toThrow("source: this field holds a shared string");
   });
 
+  it.each([[7], [true], [["red", "blue"]], [{ unit: "kg" }]])(
+    "[EDT5] stores %j in a field that is shared text elsewhere",
+    (source) => {
+      const { doc, content } = notebook();
+      write(doc, [...content, { id: "d", source }], json);
+      expect(doc.getArray("cells").toJSON().at(-1)).toEqual({ id: "d", source });
+    },
+  );
+
   it("[EDT5] leaves values that JSON cannot express as they are", () => {
     const doc = new Y.Doc();
     const others = { bytes: Uint8Array.of(1), big: 10n, list: [Infinity, Uint8Array.of(2)], unset: undefined };

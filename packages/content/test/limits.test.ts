@@ -1,7 +1,7 @@
 /** Content that would expand far beyond its size. */
 import { describe, expect, it } from "vitest";
-import { sweep } from "../../../scripts/test/rounds.ts";
-import { JSON_VALUES_MAX, LINES_MAX } from "../src/limits.ts";
+import { LONG, sweep } from "../../../scripts/test/rounds.ts";
+import { JSON_CONTAINERS_MAX, LINES_MAX } from "../src/limits.ts";
 import { FULL, written } from "./editor.ts";
 
 describe("Markdown that expands", () => {
@@ -27,7 +27,7 @@ describe("Markdown that expands", () => {
 describe("content with too many parts", () => {
   it.each(
     sweep([
-      ["JSON values", `[${"0,".repeat(JSON_VALUES_MAX)}0]`, { format: "json" }, "2000000 keys and values"],
+      ["JSON values", `[${"{},".repeat(JSON_CONTAINERS_MAX)}0]`, { format: "json" }, "2000000 objects and arrays"],
       [
         "attributes that BlockNote adds",
         "a\n\n".repeat(63_000),
@@ -39,7 +39,12 @@ describe("content with too many parts", () => {
     expect(() => written(content, options)).toThrow(cause);
   });
 
+  it("[CNT4] accepts as many numbers as fit into a write", LONG, () => {
+    const doc = written(`{"mask":[${"0,".repeat(4_000_000)}0]}`, { format: "json" });
+    expect(doc.getMap("data").get("mask")).toHaveLength(4_000_001);
+  });
+
   it("does not count punctuation in JSON strings", () => {
-    expect(written([`"${",".repeat(JSON_VALUES_MAX)}`], { format: "json" }).getArray("data")).toHaveLength(1);
+    expect(written([`"${"[".repeat(JSON_CONTAINERS_MAX)}`], { format: "json" }).getArray("data")).toHaveLength(1);
   });
 });

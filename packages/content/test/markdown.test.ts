@@ -214,6 +214,9 @@ describe("an edit in Markdown", () => {
 });
 
 it.each([
+  ["Inn\n\n$$\n\nHotel\n\n$$$\n\nHostel\n\n$$\n"],
+  ["\\[in `D:\\Photos`\\]\n"],
+  ["---\n\nÀ tous: fermé\n\n---\n", "---\nÀ tous: fermé\n\n---"],
   ["Price:\n\n$$\n\ncheap\n"],
   ["\\[To do: run `x = 1`\\]\n"],
   ["---\n\n# Title\n\nTime, place: here\n\n---\n", "---\n# Title\n\nTime, place: here\n\n---"],

@@ -76,12 +76,15 @@ export function similarEntries(
   };
 }
 
-/** Objects with ids are instances of one model. A field that is shared in all of them cannot hold another JSON type. */
+/** Notebook files spell a cell's text as a list of lines, which would break an editor that expects a Y.Text there. */
 function checkKind(known: readonly unknown[], value: unknown, path: string): void {
-  const isOther = (example: unknown): boolean => example instanceof Y.AbstractType && kindOf(example) !== kindOf(value);
-  if (value === null || known.length === 0 || !known.every(isOther)) return;
-  const problem = `this field holds a shared ${kindOf(known[0])} in every similar object`;
-  throw invalidContent(path, `${problem}, so it cannot be of type ${kindOf(value)}`, "Keep its type, or remove it.");
+  const isLines =
+    Array.isArray(value) &&
+    value.every((line) => typeof line === "string") &&
+    value.slice(0, -1).every((line) => line.endsWith("\n"));
+  if (!isLines || known.length === 0 || !known.every((example) => example instanceof Y.Text)) return;
+  const problem = "this field holds a shared string in every similar object, so it cannot be a list of lines";
+  throw invalidContent(path, problem, "Join the lines, or remove the field.");
 }
 
 /** In the order of their keys, which is the same on every peer. */

@@ -1,5 +1,5 @@
 /** Parses JSON and ProseMirror JSON from a request, and rejects values that Yjs would not store unchanged. */
-import { JSON_DEPTH_MAX, JSON_VALUES_MAX, NODES_MAX, NODE_DEPTH_MAX } from "../limits.ts";
+import { JSON_DEPTH_MAX, JSON_CONTAINERS_MAX, NODES_MAX, NODE_DEPTH_MAX } from "../limits.ts";
 import { NO_ATTRS, NONE, invalidContent, isObject, quoted, tooLarge, tooManyNodes } from "../model/nodes.ts";
 import type { Attrs, RichMark, RichNode, Where } from "../model/nodes.ts";
 
@@ -11,7 +11,7 @@ export const MARKS_MAX = 100;
 
 /** Errors: YARROW_CONTENT_INVALID. */
 export function parseJson(source: string, where?: Where): unknown {
-  if (source.length > JSON_VALUES_MAX) checkValueCount(source);
+  if (source.length > JSON_CONTAINERS_MAX) checkContainerCount(source);
   let value: unknown;
   try {
     value = JSON.parse(source.replace(/^\uFEFF/, ""));
@@ -142,15 +142,15 @@ function listOf(fields: Record<string, unknown>, field: string, where: Where): r
   return list;
 }
 
-/** Counts before parsing, because two bytes of JSON can make an object. One of these characters precedes each value. */
-function checkValueCount(source: string): void {
+/** Counts before parsing, because two bytes of JSON can make an object. */
+function checkContainerCount(source: string): void {
   let [count, inString] = [0, false];
   for (let at = 0; at < source.length; at++) {
     const character = source.charAt(at);
     if (character === "\\") at++;
     else if (character === '"') inString = !inString;
-    else if (!inString && "[{,:".includes(character) && ++count > JSON_VALUES_MAX)
-      throw tooLarge(`${JSON_VALUES_MAX} keys and values`);
+    else if (!inString && "[{".includes(character) && ++count > JSON_CONTAINERS_MAX)
+      throw tooLarge(`${JSON_CONTAINERS_MAX} objects and arrays`);
   }
 }
 

@@ -32,9 +32,18 @@ export function findFrontMatter(source: string): FrontMatter | undefined {
     const closing = opening === undefined ? null : end.exec(source.slice(opening.length));
     if (opening === undefined || closing === null) continue;
     const text = closing.input.slice(0, closing.index);
-    if (field.test(text)) return { language, text, length: opening.length + text.length + closing[0].length };
+    if (field.test(text) && !isProse(text))
+      return { language, text, length: opening.length + text.length + closing[0].length };
   }
   return undefined;
+}
+
+/**
+ * A blank line before the closing `---` makes it a rule, so this may be a paragraph between two rules. It counts as front
+ * matter only if it has a key in ASCII, or begins with a key of one word.
+ */
+function isProse(text: string): boolean {
+  return /\n[ \t]*\n$/.test(text) && !/^["']?[\w .-]+["']?(?::\s|=)/m.test(text) && !/^[^\s:]+(?:: | ?=)/.test(text);
 }
 
 /** A link reference definition is stored in the links that use it, so an unused or repeated one is lost. */

@@ -11,7 +11,7 @@ import { checkReferences, checkTableRow, findFrontMatter } from "./markdown-chec
 import { offeringLossy } from "./markdown-differences.ts";
 import type { Differences } from "./markdown-differences.ts";
 import { Tokenizer, unescape } from "./markdown-tokenizer.ts";
-import { ALERT } from "./markdown-verbatim.ts";
+import { ALERT, hasUnstorableMath } from "./markdown-verbatim.ts";
 import {
   NO_ATTRS,
   NONE,
@@ -108,6 +108,7 @@ export function withPrefix(prefix: string, blocks: readonly RichNode[]): RichNod
 
 class TreeBuilder {
   readonly #source: string;
+  #hasUnstorableMath: boolean | undefined;
   readonly #target: MarkdownTarget;
   readonly #differences: Differences;
   readonly #tokenizer: Tokenizer;
@@ -278,8 +279,7 @@ class TreeBuilder {
   #inline(source: string, depth: number): readonly RichNode[] {
     const differences = this.#differences;
     const lineAt = lineCounter(source, this.#line);
-    // A single pair of dollar signs delimits nothing.
-    if (/^\$\$$/m.test(source) && this.#source.includes("$$", this.#source.indexOf("$$") + 2))
+    if (/^\$\$$/m.test(source) && (this.#hasUnstorableMath ??= hasUnstorableMath(this.#source)))
       differences.lose(this.#line, MATH_PROBLEM, "it was read as Markdown", MATH_HINT);
     const tokens = this.#tokenizer.inline(source);
     let isAlertTitle = this.#tokenizer.blocks[this.#next - 3]?.type === "blockquote_open" && ALERT.test(source);

@@ -28,6 +28,8 @@ const WIKI_LINK = /\[\[[^[\]\n]+\]\](?![([:])/y;
 const URL_REST = /(?<=\bhttps?):\/\/(?:[\w~.,:;/?#@!%+=-]|&(?!#?\w{1,32};)){0,2000}[A-Za-z\d/=]/y;
 
 const TEX_COMMAND = /(?<!\\)\\[A-Za-z]{2}/;
+/** A code span, a link to a website or a Windows path, none of which a formula has. */
+const PROSE = /`|\]\(https?:|\b[A-Z]:\\[A-Z]/;
 const MARKUP = /`|~~~|\][(:]|^[ \t]*<|<[/!?]|<[A-Za-z][\w+.-]{0,64}(?:[:@]|\s*\/?>|\s+[A-Za-z_:])/m;
 
 export function verbatimAt(source: string, at: number): Verbatim | undefined {
@@ -47,7 +49,7 @@ export function verbatimAt(source: string, at: number): Verbatim | undefined {
   // These delimiters are also CommonMark's escapes for parentheses and brackets, so the content decides.
   const text = match(second === "(" ? PARENTHESES : BRACKETS);
   if (text === undefined) return undefined;
-  if (TEX_COMMAND.test(text) || /[\w)}]\^/.test(text)) return math(text);
+  if (TEX_COMMAND.test(text) || /[\w)}]\^/.test(text)) return PROSE.test(text) ? ifSafe(text) : math(text);
   if (text.includes(" = ")) return ifSafe(text);
   const isFormula = /[A-Za-z]/.test(text) && !/\p{L}{4}|(?<![A-Za-z])\p{Lo}/u.test(text);
   return second === "(" && isFormula && !/\w/.test(source[at - 1] ?? "") ? ifSafe(text) : undefined;
@@ -57,6 +59,21 @@ export function verbatimAt(source: string, at: number): Verbatim | undefined {
 export function mathBlockEnd(line: string): string | undefined {
   if (line.startsWith("$$")) return line.includes("$$", 2) ? undefined : "$$";
   return line.trimEnd() === String.raw`\[` ? String.raw`\]` : undefined;
+}
+
+/**
+ * Whether a pair of `$$` encloses math that cannot be stored, because it has blank lines or markup. Price classes look
+ * similar, but the text between two of them neither touches both nor has the signs of a formula.
+ */
+export function hasUnstorableMath(source: string): boolean {
+  const between = source.split(/(?<!\$)\$\$(?!\$)/).slice(0, -1);
+  return between.some((text, index) => {
+    const lines = text.split("\n");
+    const isBlank = (line = ""): boolean => /^[\s>]*$/.test(line);
+    if (index % 2 === 0 || (isSafeVerbatim(text) && !lines.slice(1, -1).some(isBlank))) return false;
+    const touchesBoth = !lines.slice(0, 2).every(isBlank) && !lines.slice(-2).every(isBlank);
+    return touchesBoth || TEX_COMMAND.test(text) || /\^|_\{| [=+] |\b\w[=+_]\w/.test(text);
+  });
 }
 
 export function isSafeVerbatim(text: string): boolean {
