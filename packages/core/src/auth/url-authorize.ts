@@ -170,7 +170,8 @@ class Application implements AuthService {
     const send = async (): ReturnType<typeof readDecision> => {
       response = AbortSignal.timeout(RESPONSE_MS);
       const authorities = host?.parts.authorities ?? defaultAuthorities();
-      return readDecision(await postSigned(this.#endpoint, { type: "authorize", data }, authorities, response));
+      const answer = await postSigned(this.#endpoint, { type: "authorize", data }, authorities, response);
+      return readDecision(answer, this.#hasGranted);
     };
     this.#requests += 1;
     try {
@@ -185,10 +186,10 @@ class Application implements AuthService {
 }
 
 /** No message quotes the body, which may repeat the credentials. */
-async function readDecision(response: Response): Promise<TimedGrant | Refusal> {
+async function readDecision(response: Response, hasGranted: boolean): Promise<TimedGrant | Refusal> {
   const { status } = response;
   if (status === 401 || status === 403) {
-    const kind = await classifyRefusal(response);
+    const kind = await classifyRefusal(response, hasGranted);
     if (kind === "csrf" || kind === "proxy") throw new Error(`HTTP ${status} ${BLOCKED[kind]}`);
     return { refusal: "not allowed", forbidden: status === 403, isPage: kind === "page" };
   }

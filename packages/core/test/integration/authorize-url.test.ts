@@ -115,6 +115,15 @@ test("[APP2] a page from a CSRF check or a proxy is a failure of the hook", asyn
   expect(peer.status().problems).toMatchObject([{ part: "auth", detail: expect.stringContaining("CSRF check") }]);
 });
 
+test("[APP2] a web server's page is a refusal once the application has admitted a user, but a firewall's is not", async () => {
+  const { application, read } = await start();
+  await read("bob");
+  application.answer = refuseWith(401, "text/html", "<h1>401</h1><hr><center>nginx</center>");
+  expect(await read("ann")).toBe(401);
+  application.answer = refuseWith(403, "text/html", '<html><div id="cf-wrapper"></div></html>');
+  expect(await read("ann")).toBe(503);
+});
+
 test("[APP2] other pages are refusals, and a problem only until the application has admitted a user", async () => {
   const page = '<html><meta name="csrf-token"><script>let csrf = 1 < 2</script><h1>403 Forbidden</h1></html>';
   const { application, peer, read } = await start(refuseWith(403, "text/html", page));
