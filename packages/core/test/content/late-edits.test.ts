@@ -2,6 +2,7 @@
 import { encodeIdSet } from "../../../content/src/model/id-sets.ts";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { LateEdits } from "../../src/content/late-edits.ts";
 import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../peers.ts";
 import { comment, copyOf, mention, node, paragraph, read, shown, text } from "../../../content/test/editor.ts";
@@ -119,6 +120,16 @@ describe("typing that arrives after its block has moved", () => {
     await until(async () => (await peer.keptEdits()).length > 0 || (await contentOf(peer)).includes("Uma"));
     expect(await contentOf(peer)).toBe(`${MOVED} Tim`);
     expect(await keptText(peer)).toContain("One day. Uma");
+  });
+
+  it("[EDT8] is kept as a version each of 25 times", LONG, async () => {
+    const { peer, send, write } = await start();
+    await write(MOVED);
+    await write("Two.\n\nOne day.\n\nThree.\n\nFour.");
+    for (let count = 1; count <= 25; count++) {
+      await send(` late${count}`);
+      await expect.poll(() => peer.keptEdits()).toHaveLength(count);
+    }
   });
 
   it("[EDT8] is kept as a version if the block has moved twice", async () => {
