@@ -157,6 +157,7 @@ export class PeerServices {
       ...parts,
       settled: () => this.loop.settled(),
       isOnlyLoaded: (...state) => this.features.loader?.states.isOnlyLoaded(...state) ?? false,
+      deletionHandled: (name) => this.features.loader?.noteDeletion(name),
       names,
       awareness: this.handleHost,
       problems: this.problems,

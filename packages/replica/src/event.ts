@@ -154,6 +154,8 @@ export interface ImportState {
   readonly copies: number | undefined;
   /** Milliseconds from the commit. */
   readonly timeoutMs: number;
+  /** The content comes from the application's `load` hook, which the fence records if it creates the document. */
+  readonly isLoaded?: boolean | undefined;
   /** See {@link Edit.isStored}. */
   readonly isStored?: boolean | undefined;
 }

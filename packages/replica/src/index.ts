@@ -61,6 +61,7 @@ export {
   readSeen,
   reusedMark,
   seenMarks,
+  loadedWritersTest,
   templateMarks,
   summaryMark,
   wasSeen,

@@ -3,7 +3,7 @@ import type { ProseMirrorNode } from "./content.ts";
 
 export interface LoadQuestion {
   readonly name: string;
-  /** Set if the peer has the document, and asks whether you have a newer Yjs state of it. `empty` changes nothing. */
+  /** Set if the peer has the document or its deletion, and asks what you have now. `empty` changes nothing. */
   readonly reload?: true;
   /** Aborts after 30 seconds, when the document arrives from another peer, and when this peer closes. */
   readonly signal: AbortSignal;

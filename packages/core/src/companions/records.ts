@@ -12,6 +12,7 @@
  *   k/<key>/<version id>                              this version holds edits that a deletion had not seen
  *   k/<key>/conflicts                                 this name has had a ledger of conflicts
  *   x/<version id>/<key>                              a user has removed this version under this name
+ *   a/<key>/<incarnation>                             the application had no content for the name after this deletion
  */
 import type { DocumentKey, Incarnation } from "@yarrow/protocol";
 import { RESERVED_PREFIX, decodeFence, documentKey } from "@yarrow/replica";
@@ -81,6 +82,10 @@ export function keptRecord(name: string, id: string): string {
 
 export function removedRecord(name: string, id: string): string {
   return `${REMOVED_PREFIX}${id}/${documentKey(name)}`;
+}
+
+export function absentRecord(deletion: NamedIncarnation): string {
+  return `${RESERVED_PREFIX}a/${pathOf(deletion)}`;
 }
 
 /** Whether a user has removed the version under any name. */

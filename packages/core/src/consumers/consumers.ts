@@ -15,7 +15,7 @@ import type { WebhookSettings } from "./consumer-options.ts";
 import type { Dispatcher, DispatcherHost, DispatcherOptions } from "./dispatcher.ts";
 import { shortHash } from "./event.ts";
 
-export interface ConsumersParts extends Pick<DispatcherHost, "settled" | "isOnlyLoaded"> {
+export interface ConsumersParts extends Pick<DispatcherHost, "settled" | "isOnlyLoaded" | "deletionHandled"> {
   readonly options: {
     readonly folder: string;
     readonly peers: readonly string[];
@@ -135,6 +135,7 @@ export class Consumers {
       names,
       settled: this.#parts.settled,
       isOnlyLoaded: this.#parts.isOnlyLoaded,
+      deletionHandled: this.#parts.deletionHandled,
       synced: () => store.syncs.synced(),
       awareness,
       log: options.log,

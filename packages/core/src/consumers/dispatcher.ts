@@ -39,6 +39,8 @@ import { CircuitBreaker, retryDelayMs } from "./retry-policy.ts";
 
 /** The peer's services that a consumer uses. */
 export interface DispatcherHost extends Pick<BacklogOptions, "isOnlyLoaded"> {
+  /** Called when the handler has accepted a deletion, before the event counts as delivered. Never rejects. */
+  readonly deletionHandled: (name: string) => Promise<void> | undefined;
   readonly store: Store;
   readonly names: ServedNames;
   /** Resolves when the store can be read without blocking on a disk sync. */
@@ -373,6 +375,7 @@ export class Dispatcher {
         const conflicts = await unlessAborted(this.#host.conflicts(row.name, this.#draining.signal), signal);
         const event = { ...eventOf(row, token, queued.editors.users, conflicts, isLoaded), id: sentId };
         await unlessAborted(Promise.resolve(handler(event, { signal })), signal);
+        if (event.type !== "document.updated") await this.#host.deletionHandled(event.name);
         this.#succeeded(row.key, id, beganMs);
       }
       this.#backlog.settle(queued, { id, sequence: row.lastSequence }, performance.now());

@@ -52,6 +52,8 @@ export interface StateWrite {
   readonly expects?: Expected;
   /** False for content from outside the cluster, which may not grow a document that is over the size limit. */
   readonly isStored?: boolean;
+  /** The content comes from the `load` hook. */
+  readonly isLoaded?: boolean;
   /** Lineage records that are committed together with the state. */
   readonly records?: readonly string[];
 }

@@ -1,7 +1,7 @@
 /** Follows the renames of an incarnation to the places where its content belongs now. */
 import { lastErasure } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
-import { endingOf, originsOf, readSeen } from "@yarrow/replica";
+import { endingOf, originsOf, readSeen, withoutContainers } from "@yarrow/replica";
 import type { Origin } from "@yarrow/replica";
 import { NO_LINEAGE, begunRecord, fenceOf, readLineage, widestReach } from "../companions/records.ts";
 import type { Lineage, NamedIncarnation, RecordStore } from "../companions/records.ts";
@@ -147,7 +147,13 @@ export class LineageReader {
     if (origins.length > 0 && renamed.length > 0) return origins.every((origin) => renamed.includes(origin));
     if (clocks === undefined) return true;
     const begun = this.#store.readDocument(begunRecord(source, target));
-    return begun && sharesHistory(clocks, readSeen(fenceOf(begun), target.incarnation));
+    if (begun === undefined) return undefined;
+    const copied = readSeen(fenceOf(begun), target.incarnation);
+    if (sharesHistory(clocks, copied)) return true;
+    // An earlier release's document may have nothing but a seed. Only a second rename suggests that there were two.
+    const { to, isIncomplete } = this.lineagesOf(source.name).get(source.incarnation)!;
+    if (origins.length > 0 || renamed.length > 0 || to.length > 1) return false;
+    return isIncomplete ? undefined : withoutContainers([...clocks.keys()]).some((client) => copied(client) > 0);
   }
 
   #read(name: string): Stored {

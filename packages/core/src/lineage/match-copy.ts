@@ -56,19 +56,21 @@ export function seenClocks(fence: ReadonlySet<number>, incarnation: Incarnation)
 /**
  * `clocks` is the copy's state vector, if it is known. The result is `ambiguous` if the writers fit documents that ended
  * differently, as those of a template do, and `unknown` if the marks do not tell, as when an earlier release ended it.
+ * `wasSynced` says that the copy came from a peer, so that even a template's writers show where it belongs.
  */
 export function matchCopy(
   store: Store,
   name: string,
   clients: readonly number[],
   clocks?: ReadonlyMap<number, number>,
+  wasSynced = false,
 ): Match | "erased" | "ambiguous" | "unknown" {
   const row = store.readDocument(name);
   const [fence, current, reader] = [fenceOf(row), row?.incarnation ?? 0, new LineageReader(store)];
   const ended = endedIncarnations(current);
   const describe = (incarnation: Incarnation, writers: readonly number[]): Match => {
     const place = { name, incarnation };
-    const isTemplateOnly = areTemplate(fence, incarnation, writers);
+    const isTemplateOnly = !wasSynced && areTemplate(fence, incarnation, writers);
     // A lookup has no clocks and moves no content, so a page that has only the template may follow the rename.
     const origins = clocks !== undefined && isTemplateOnly ? [NO_ORIGIN] : narrow(reader.originsOf(place), clients);
     const own = reader.following({ origins, clocks });

@@ -15,6 +15,7 @@ import type { Destinations } from "./destinations.ts";
 import { ownIdentity } from "./identity.ts";
 import { keep } from "./keep.ts";
 import type { UnseenState } from "./keep.ts";
+import { joinLoadedCopies } from "./plan-origins.ts";
 import { isFull } from "./planning.ts";
 import type { Planning, Progress } from "./planning.ts";
 import { includes, unlessSeen } from "./waiting.ts";
@@ -37,6 +38,9 @@ export function planEdits(planning: Planning, { doneThrough, isOverdue }: Progre
     if (parts.length === 0) continue;
     const [place, state] = [{ name: row.name, incarnation }, separateWaiting(parts, store.readClusterId()!)];
     const last = { ...place, ...state, origins: ownIdentity(store, place, state.clocks).origins };
+    const joins = joinLoadedCopies(reader, place, last.origins);
+    plan.writes.push(...joins);
+    if (joins.length > 0) continue;
     const own = reader.following(last);
     if (own.lineageOf(last).erased !== undefined) continue;
     const isSeen = wasSeen(fence, incarnation, last.clocks) && !unlessSeen(last.waiting, fence, incarnation);

@@ -52,6 +52,7 @@ export function planStaleEdits(
   store: Store,
   name: string,
   update: Uint8Array,
+  wasSynced?: boolean,
 ): StalePlan | "erased" | "refused" | "later" {
   const clusterId = store.readClusterId()!;
   const whole = separateWaiting([update], clusterId);
@@ -60,7 +61,7 @@ export function planStaleEdits(
   const fence = fenceOf(store.readDocument(name));
   const foreign = new Map([...whole.clocks].filter(([client]) => current?.clocks.has(client) && !fence.has(client)));
   const own = foreign.size === 0 ? whole : separateWaiting([without(update, foreign)], clusterId);
-  const match = matchCopy(store, name, [...own.clocks.keys()], own.clocks);
+  const match = matchCopy(store, name, [...own.clocks.keys()], own.clocks, wasSynced);
   if (typeof match === "string") return match === "erased" ? match : "refused";
   if (match.isErased) return "erased";
   const { found, isIncomplete, cycle } = match.destinations;

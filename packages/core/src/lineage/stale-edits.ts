@@ -102,7 +102,7 @@ export class StaleEdits implements StaleEditsPort {
   async #save(stale: StaleWriter, update: Uint8Array, attempt = 1): Promise<Verdict> {
     // This peer may have acknowledged most of the state, and then forwards or keeps that part by itself.
     await this.#parts.finisher.settle([stale.name]);
-    const plan = await this.#run("planStaleEdits", stale.name, update);
+    const plan = await this.#run("planStaleEdits", stale.name, update, stale.wasSynced);
     if (typeof plan === "string") return plan;
     const outcomes: Forwarded[] = [];
     for (const forward of plan.forwards) outcomes.push(await this.#forward(stale, forward));

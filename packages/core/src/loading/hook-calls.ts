@@ -1,5 +1,5 @@
 /** Calls the `load` hook within its limits of time, concurrency and memory, and reports its failures. */
-import { YarrowError } from "@yarrow/protocol";
+import { YarrowError, isAlive } from "@yarrow/protocol";
 import type { Replica } from "@yarrow/replica";
 import type { Load, LoadQuestion } from "../api/load.ts";
 import type { Counters } from "../base/counters.ts";
@@ -7,6 +7,7 @@ import { HookHealth } from "../base/hook-health.ts";
 import type { Problems } from "../base/problems.ts";
 import type { Slots } from "../base/shared-slots.ts";
 import { unlessAborted } from "../base/unless-aborted.ts";
+import { incarnationOf } from "../companions/read-stored.ts";
 import type { HandleHost } from "../documents/document-handle.ts";
 import type { Writer } from "../documents/writer.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
@@ -42,6 +43,8 @@ export class HookCalls {
   readonly #parts: LoaderParts;
   readonly #health = new HookHealth(() => this.#report());
   #isClosed = false;
+  /** Until then, a failed reload has missed nothing. An application that cannot store Yjs bytes may fail on purpose. */
+  #hasReturnedBytes = false;
 
   constructor(parts: LoaderParts) {
     this.#parts = parts;
@@ -59,6 +62,7 @@ export class HookCalls {
   ): Promise<void> {
     const { hook, host, replica, counters } = this.#parts;
     const { signal } = abort;
+    const isMerge = question.reload === true && this.#exists(question.name);
     const expire = (detail: string): NodeJS.Timeout =>
       setTimeout(() => abort.abort(new Error(`${detail} within ${LOAD_TIMEOUT_MS / 1_000} s`)), LOAD_TIMEOUT_MS);
     let timer = expire("the application could not be asked");
@@ -75,7 +79,8 @@ export class HookCalls {
         const answer = await unlessAborted((async () => hook.load({ ...question, signal }))(), signal);
         clearTimeout(timer);
         refusal = refusalOf(answer);
-        if (refusal !== undefined || (question.reload && isConverted(answer))) return;
+        if (refusal !== undefined || (isMerge && isConverted(answer))) return;
+        this.#hasReturnedBytes ||= formatOf(answer) === "update";
         const update = await updateOf(this.#parts, question.name, answer, memory);
         await host.settled();
         signal.throwIfAborted();
@@ -84,7 +89,7 @@ export class HookCalls {
       this.#health.answered();
     } catch (cause) {
       const error = loadFailure(question.name, replica.notYet() ?? describe(cause), cause);
-      if (wasAsked && !this.#isClosed && signal.reason !== ARRIVED) {
+      if (wasAsked && !this.#isClosed && signal.reason !== ARRIVED && (!isMerge || this.#hasReturnedBytes)) {
         counters.hookFailures.load += 1;
         this.#health.failed(error.message);
       }
@@ -96,9 +101,25 @@ export class HookCalls {
     if (refusal !== undefined) throw new YarrowError("YARROW_LOAD_REFUSED", refusal);
   }
 
+  /** Whether the application says that it has no content for a name. False if it fails. */
+  async isAbsent(name: string): Promise<boolean> {
+    const { load, slots } = this.#parts.hook;
+    const signal = AbortSignal.timeout(LOAD_TIMEOUT_MS);
+    const call = async (): Promise<boolean> => {
+      const answer = await load({ name, reload: true, signal });
+      return answer === "empty" || refusalOf(answer) !== undefined;
+    };
+    return slots.run(() => unlessAborted(call(), signal), signal).catch(() => false);
+  }
+
   close(): void {
     this.#isClosed = true;
     this.#health.close();
+  }
+
+  #exists(name: string): boolean {
+    const { store } = this.#parts;
+    return isAlive(store.syncs.peek(() => incarnationOf(store, name)));
   }
 
   #report(): void {
@@ -123,8 +144,12 @@ function refusalOf(answer: unknown): string | undefined {
   return refusal.slice(0, LOAD_REFUSAL_LENGTH_MAX).toWellFormed();
 }
 
+function formatOf(answer: unknown): unknown {
+  return (answer as { readonly format?: unknown } | null | undefined)?.format;
+}
+
 function isConverted(answer: unknown): boolean {
-  const { format } = (answer ?? {}) as { readonly format?: unknown };
+  const format = formatOf(answer);
   return format === "markdown" || format === "prosemirror";
 }
 

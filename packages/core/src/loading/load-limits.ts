@@ -22,3 +22,8 @@ export const RELOAD_RETRIES_MS: readonly number[] = [1_000, 5_000, 25_000];
 export const LOADS_REMEMBERED_MAX = 20_000;
 /** Characters of a refusal's reason. A WebSocket's close frame has space for the first 123 bytes. */
 export const LOAD_REFUSAL_LENGTH_MAX = 500;
+/**
+ * Documents that are searched for the history of a state that may be a template: this many of the latest loads, and as
+ * many from the nearest folders. Higher: slower reloads of documents that another server has edited.
+ */
+export const TEMPLATE_SEARCH_DOCUMENTS = 2_000;

@@ -32,13 +32,18 @@ export class LoadedStates {
     const before = this.#read(state.name)?.lastSequence ?? 0;
     try {
       // The application has the content, so there is no need to wait for other peers.
-      const { outcome } = await this.#writer.merge(state, { force: false, copies: 0 });
+      const { outcome } = await this.#writer.merge({ ...state, isLoaded: true }, { force: false, copies: 0 });
       if (outcome === "merged" && state.update?.length) this.#noteImport(state.name, before);
       return outcome === "merged";
     } catch (error) {
       if (error instanceof YarrowError && error.code === "YARROW_DOCUMENT_EXISTS") return false;
       throw error;
     }
+  }
+
+  /** The names of the latest loads, the latest first. */
+  latest(count: number): string[] {
+    return [...this.#spans.keys()].slice(-count).reverse();
   }
 
   /** Whether only loads have changed the document after the log row `since`. */

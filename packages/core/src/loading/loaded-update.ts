@@ -1,7 +1,7 @@
 /** Validates the answer of the `load` hook, and turns it into the Yjs update that creates the document. */
 import { isUint8Array } from "node:util/types";
 import { CONTENT_BYTES_MAX } from "@yarrow/content";
-import { DOCUMENT_BYTES_MAX } from "@yarrow/protocol";
+import { DOCUMENT_BYTES_MAX, isAlive } from "@yarrow/protocol";
 import { doWork } from "@yarrow/replica";
 import type { LoadedContent } from "../api/load.ts";
 import type { TASKS } from "../content/content-jobs.ts";
@@ -43,7 +43,7 @@ export async function updateOf(
   const rules = { schema: converters.editorSchema, check: format === "markdown", lossy: false, allowsAnyLink: true };
   const run = converters.tasks.of<typeof TASKS>("content");
   const { update, incarnation } = await run("edit", name, { root, format, source, base: undefined, ...rules });
-  return incarnation === 0 ? update : undefined;
+  return isAlive(incarnation) ? undefined : update;
 }
 
 /** The update keeps its client ids. New ones would double the content when a browser has an offline copy. */

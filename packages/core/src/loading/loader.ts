@@ -3,20 +3,26 @@
  * documents that the peer already has.
  *
  * Invariants
- * 1. Only a name that was never written, deleted or erased is loaded. The content is imported as the document's first
+ * 1. The content of a name that was never written, deleted or erased is imported as the document's first
  *    incarnation, so a deletion wins over it in any order, here and on other peers.
  * 2. A failure or a refusal stores nothing, and lets no caller proceed.
  * 3. Concurrent callers share one load. They proceed as soon as the document exists, wherever it came from.
- * 4. A peer in its initial sync does not load, because the cluster may have the document or its deletion.
+ * 4. A deleted name is loaded only when an editor opens it, and only if the application has been seen without content
+ *    for it since the deletion. Its row has then returned, and an empty document would overwrite it.
+ * 5. A peer in its initial sync does not load, because the cluster may have the document or its deletion.
  */
 import { setTimeout as delay } from "node:timers/promises";
+import { isAlive } from "@yarrow/protocol";
+import type { Incarnation } from "@yarrow/protocol";
 import { checkName, endingMarks, isReservedName } from "@yarrow/replica";
 import type { ArrivalSequence } from "@yarrow/replica";
 import { unlessAborted } from "../base/unless-aborted.ts";
+import { incarnationOf } from "../companions/read-stored.ts";
+import { absentRecord } from "../companions/records.ts";
 import type { Operation } from "../scopes/operations.ts";
-import { ARRIVED, HookCalls, loadFailure } from "./hook-calls.ts";
+import { ARRIVED, HookCalls, isRefusal, loadFailure } from "./hook-calls.ts";
 import type { LoaderParts } from "./hook-calls.ts";
-import { LOADS_WAITING_MAX, LOAD_RETRY_MS } from "./load-limits.ts";
+import { LOADS_WAITING_MAX, LOAD_RETRY_MS, RELOAD_WAIT_MS } from "./load-limits.ts";
 import { LoadedStates } from "./loaded-states.ts";
 import { Reloader } from "./reloader.ts";
 
@@ -51,8 +57,15 @@ export class Loader {
 
   /** Whether using the name has to wait for a load. */
   isNeeded(name: string): boolean {
-    const { store } = this.#parts;
-    return !isReservedName(name) && !store.syncs.peek(() => store.readDocument(name))?.incarnation;
+    return !isReservedName(name) && this.#incarnationOf(name) === 0;
+  }
+
+  /** Whether an editor has to wait for a load; see invariant 4. */
+  isNeededToOpen(name: string): boolean {
+    const incarnation = this.#incarnationOf(name);
+    if (isAlive(incarnation) || isReservedName(name)) return false;
+    if (incarnation === 0) return true;
+    return this.#parts.host.refusal() === undefined && this.#incarnationOf(absentRecord({ name, incarnation })) > 0;
   }
 
   /** Whether loads wait for the initial sync, in which case a client is better served by another peer. */
@@ -66,7 +79,13 @@ export class Loader {
    */
   async load(name: string, signal?: AbortSignal): Promise<void> {
     if (this.#closed !== undefined) throw this.#closed;
-    if (!this.isNeeded(name)) return;
+    if (this.isNeeded(name)) await this.loadToOpen(name, signal);
+  }
+
+  /** Like `load`, for an editor. */
+  async loadToOpen(name: string, signal?: AbortSignal): Promise<void> {
+    if (this.#closed !== undefined) throw this.#closed;
+    if (!this.isNeededToOpen(name)) return;
     signal?.throwIfAborted();
     const { done } = this.#running.get(name) ?? this.#start(name);
     return signal === undefined ? done : unlessAborted(done, signal);
@@ -84,7 +103,23 @@ export class Loader {
     const given = (args.at(-1) as { readonly signal?: unknown } | null | undefined)?.signal;
     const signal = given instanceof AbortSignal ? given : undefined;
     if (names.some((name) => this.isNeeded(name))) return Promise.all(names.map((name) => this.load(name, signal)));
-    return reloads ? this.reloader.wait(names[0]!, signal) : undefined;
+    if (!reloads) return undefined;
+    return this.isNeededToOpen(names[0]!) ? this.loadToOpen(names[0]!, signal) : this.reloader.wait(names[0]!, signal);
+  }
+
+  /**
+   * Call it when the application has handled the deletion of a name. Records whether its row is gone, and waits only
+   * briefly for the answer. Never rejects.
+   */
+  async noteDeletion(name: string): Promise<void> {
+    const { host, writer } = this.#parts;
+    const record = async (): Promise<void> => {
+      const incarnation = this.#incarnationOf(name);
+      if (isAlive(incarnation) || host.refusal() !== undefined || this.isNeededToOpen(name)) return;
+      if ((await this.#calls.isAbsent(name)) && this.#closed === undefined)
+        await writer.merge({ name: absentRecord({ name, incarnation }), incarnation: 2 }, { copies: 0 });
+    };
+    await unlessAborted(record(), AbortSignal.timeout(RELOAD_WAIT_MS)).catch(() => undefined);
   }
 
   /**
@@ -110,6 +145,11 @@ export class Loader {
     for (const { abort } of this.#running.values()) abort.abort(reason);
   }
 
+  #incarnationOf(name: string): Incarnation {
+    const { store } = this.#parts;
+    return store.syncs.peek(() => incarnationOf(store, name));
+  }
+
   #start(name: string): Running {
     if (this.#running.size >= LOADS_WAITING_MAX) throw loadFailure(name, "too many documents are waiting to be loaded");
     if (this.#running.size === 0) {
@@ -128,24 +168,27 @@ export class Loader {
   async #run(name: string, abort: AbortController): Promise<void> {
     const { host, replica } = this.#parts;
     const { signal } = abort;
+    const before = this.#incarnationOf(name);
+    const isUnchanged = (): boolean => this.#incarnationOf(name) === before;
     const prepare = async (): Promise<boolean> => {
       await this.#pauses.get(name);
       // A write that was submitted earlier may create the document.
       await host.settled();
       while (replica.notYet() !== undefined) await delay(POLL_MS, undefined, { signal });
       signal.throwIfAborted();
-      if (!this.isNeeded(name)) return false;
+      if (!isUnchanged()) return false;
       if (host.refusal() !== undefined) throw new Error("a follower cannot load documents; open it on a writer");
       return true;
     };
     const store = async (update: Uint8Array | undefined): Promise<void> => {
-      if (update !== undefined && this.isNeeded(name)) await this.states.import({ name, incarnation: 1, update });
+      if (update !== undefined && isUnchanged()) await this.states.import({ name, incarnation: before + 1, update });
     };
     try {
-      await this.#calls.ask({ name }, abort, store, prepare);
+      await this.#calls.ask(before === 0 ? { name } : { name, reload: true }, abort, store, prepare);
     } catch (error) {
       if (this.#closed !== undefined) throw this.#closed;
-      if (!this.isNeeded(name)) return;
+      // A tab must still learn that its document was deleted, and hand over its edits.
+      if (!isUnchanged() || (before > 0 && isRefusal(error))) return;
       const pause = delay(LOAD_RETRY_MS, undefined, { ref: false }).then(() => this.#pauses.delete(name));
       this.#pauses.set(name, pause);
       throw error;

@@ -3,17 +3,20 @@
  * may have stored edits in the meantime, during a rolling deployment or after a rollback.
  *
  * Invariants
- * 1. Only a state of the same Yjs document is merged. Anything else would double the content on every open.
+ * 1. Only a state of the same Yjs document is merged. Anything else would double the content on every open, and
+ *    a template's later edits would rewrite the document.
  * 2. It is merged into the incarnation that was compared, so a deletion wins in any order.
  * 3. Only a refusal keeps a user from the document. A site must keep working while the application is unreachable.
  */
 import { isAlive } from "@yarrow/protocol";
-import { isReservedName, withoutContainers } from "@yarrow/replica";
+import { MERGED_LIMITS, contributionOf, isReservedName, scanUpdate, withoutContainers } from "@yarrow/replica";
 import type { DocumentRow } from "@yarrow/replica";
 import * as Y from "yjs";
 import { unlessAborted } from "../base/unless-aborted.ts";
+import { readAlive } from "../companions/read-stored.ts";
 import { fenceOf } from "../companions/records.ts";
-import { LOADS_WAITING_MAX, RELOAD_RETRIES_MS, RELOAD_WAIT_MS } from "./load-limits.ts";
+import type { TASKS } from "../lineage/plan.ts";
+import { LOADS_WAITING_MAX, RELOAD_RETRIES_MS, RELOAD_WAIT_MS, TEMPLATE_SEARCH_DOCUMENTS } from "./load-limits.ts";
 import { isRefusal } from "./hook-calls.ts";
 import type { HookCalls, LoaderParts } from "./hook-calls.ts";
 import type { LoadedStates } from "./loaded-states.ts";
@@ -108,11 +111,19 @@ export class Reloader {
     const { name, incarnation } = row;
     const ours = Y.decodeStateVector(replica.stateVector(name, clock()));
     const theirs = Y.decodeStateVector(Y.encodeStateVectorFromUpdate(update));
-    if (isSameDocument(ours, theirs, fenceOf(row)))
+    if (isSameDocument(ours, theirs, fenceOf(row)) && (await this.#hasOwnEdits(name, update, [...theirs.keys()])))
       await this.#states.import({ name, incarnation, update, isStored: false });
     // The other server may have overwritten edits that were already delivered, and no further edit need follow.
     const isBehind = [...ours].some(([client, end]) => (theirs.get(client) ?? 0) < end);
     if (isBehind && !this.#isClosed && this.#states.markBehind(name)) onBehind(name);
+  }
+
+  /** Whether the state has edits that the document lacks, and is not a template. */
+  async #hasOwnEdits(name: string, update: Uint8Array, writers: readonly number[]): Promise<boolean> {
+    const { store, tasks } = this.#parts;
+    if (readAlive(store, name)!.covers(contributionOf(scanUpdate(update, MERGED_LIMITS)))) return false;
+    const search = { latest: this.#states.latest(TEMPLATE_SEARCH_DOCUMENTS), limit: TEMPLATE_SEARCH_DOCUMENTS };
+    return !(await tasks.of<typeof TASKS>("lineage")("isTemplate", name, writers, search));
   }
 }
 

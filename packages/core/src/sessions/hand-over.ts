@@ -26,6 +26,8 @@ export interface StaleWriter {
   readonly client: number | undefined;
   /** See `Sender`. */
   readonly clients?: readonly number[] | undefined;
+  /** Set for Yarrow's client, which hands over only a document that it has synced, and then follows its rename. */
+  readonly wasSynced?: boolean;
   /** Whether the user may write to a document now. It is false once the session has been closed. */
   mayWrite(name: string): Promise<boolean>;
 }
@@ -143,7 +145,7 @@ export class HandOver {
   }
 
   #store(update: Uint8Array): void {
-    const verdict = this.#edits.take(this.#session.writer(), update);
+    const verdict = this.#edits.take({ ...this.#session.writer(), wasSynced: this.#session.backsOff }, update);
     if (verdict === undefined) return;
     this.#state = "storing";
     this.#await(verdict, (result) => this.#close(result));

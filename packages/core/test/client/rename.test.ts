@@ -218,6 +218,22 @@ it("[WEB25] a new document from a template does not follow an earlier one from t
   expect([await storedText(peer, "public"), await peer.keptEdits()]).toEqual(["template", []]);
 });
 
+it("[HND3] edits of a synced document that has only a template follow its rename, and are not also kept", async () => {
+  const peer = await startPeer();
+  const template = Object.assign(new Y.Doc(), { clientID: 0 });
+  template.getText("body").insert(0, "template");
+  await peer.importUpdate("old", Y.encodeStateAsUpdate(template));
+  const note = startClient({ peers: [peer.url!] }).open("old");
+  await until(() => textOf(note).length > 0);
+  note.provider.disconnect();
+  await until(() => peer.status().sessions === 0);
+  await peer.rename("old", "new");
+  textOf(note).insert(0, "my ");
+  note.provider.connect();
+  await expect.poll(() => storedText(peer, "new")).toBe("my template");
+  expect(await peer.keptEdits()).toEqual([]);
+});
+
 it("[WEB25] a copy keeps its unsaved edits if no peer takes them, and frees its name", async () => {
   let access: "read" | "write" = "write";
   const authorize: Authorize = ({ name }) =>

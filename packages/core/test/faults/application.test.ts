@@ -36,6 +36,25 @@ it("[APP9] a deletion of an unloaded name keeps the edits of a site that has loa
   await expect(verified).resolves.toBeUndefined();
 });
 
+it("[APP21] a row that appears under a deleted name is loaded once by two cut-off sites", async () => {
+  const run = new Run(4);
+  const [here, , there] = run.sites.all;
+  const place = { group: "plain", name: "a", other: "a" };
+  const verified = run.verify(async () => {
+    for (const operation of ["type", "delete"]) await run.perform(named(operation), here, place);
+    await run.heal();
+    await run.application.mirror.check(run.sites, []);
+    await run.sites.settle();
+    await run.sites.cut(there);
+    for (const site of [here, there]) await run.perform(named("edit on another server"), site, place);
+    expect([...run.ledger.words.values()].slice(-2)).toMatchObject([
+      { isAcknowledged: true },
+      { isAcknowledged: true },
+    ]);
+  });
+  await expect(verified).resolves.toBeUndefined();
+});
+
 it.each(sweep(["delete", "rename"]))(
   "[APP16] a cut-off site keeps what it has merged from another server, despite a concurrent %s",
   async (ending) => {

@@ -148,6 +148,105 @@ describe("[APP16] a document that is opened again", () => {
   });
 });
 
+describe("[APP20] a template that was edited after a document began from it", () => {
+  /** The peer reports a state that lacks its edits only after it has decided about the merge. */
+  async function reopen(peer, name) {
+    await peer.importUpdate(name, withText("!", (await peer.show(name)).update));
+    const { consumer } = await consume(peer);
+    await consumer.flush();
+    await (await peer.open(name)).close();
+    await until(() => peer.status().consumers[0].waiting === 1);
+    await consumer.stop();
+    return read(peer, name);
+  }
+
+  test("is not merged, also after a restart and the other document's deletion", async () => {
+    const data = temporaryFolder();
+    const { peer } = await start({ data });
+    await peer.show("elsewhere/other");
+    await peer.delete("elsewhere/other");
+    await peer.close();
+    expect(await reopen(await startPeer({ data, load: () => update(TUESDAY) }), "page")).toBe("Monday!");
+  });
+
+  test("is not merged if each document began from another of its states", async () => {
+    const { application, peer } = await start();
+    application.answer = () => update(TUESDAY);
+    await peer.show("second");
+    application.answer = () => update(withText(" Wednesday", TUESDAY));
+    expect([await reopen(peer, "page"), await reopen(peer, "second")]).toEqual(["Monday!", "Monday Tuesday!"]);
+  });
+
+  test("is not merged into documents whose load left no mark, as in earlier releases", async () => {
+    const peer = await startPeer({ load: () => update(TUESDAY) });
+    for (const name of ["page", "other"]) await peer.importUpdate(name, MONDAY);
+    expect(await reopen(peer, "page")).toBe("Monday!");
+  });
+
+  test("is told from a stored state that has the document's own edits", async () => {
+    const { application, peer } = await start();
+    await peer.show("other");
+    await peer.importUpdate("page", TUESDAY);
+    application.answer = () => update(withText(" Wednesday", TUESDAY));
+    expect(await reopen(peer, "page")).toContain("Wednesday");
+  });
+
+  test("is told from the states of a renamed document, and of pages that only began alike", async () => {
+    const { application, peer } = await start({}, TUESDAY);
+    application.answer = ({ name }) => (name === "other" ? update(withText(" Friday", MONDAY)) : "empty");
+    await peer.show("other");
+    await peer.rename("page", "moved");
+    application.answer = () => update(withText(" Wednesday", TUESDAY));
+    expect(await reopen(peer, "moved")).toContain("Wednesday");
+  });
+});
+
+test("[APP16] a hook that never returns Yjs bytes may fail every reload", async () => {
+  const load = ({ reload }) => (reload ? Promise.reject(new Error("no")) : { format: "markdown", content: "Once" });
+  const peer = await startPeer({ load });
+  for (let opened = 0; opened < 2; opened++) await (await peer.open("page")).close();
+  expect([peer.status().problems, peer.counters().hookFailures.load]).toEqual([[], 0]);
+});
+
+describe.each(["delete", "erase"])("[APP21] after peer.%s", (end) => {
+  async function ended(answer) {
+    const { application, peer } = await start();
+    const { consumer } = await consume(peer);
+    application.answer = () => answer;
+    await peer[end]("page");
+    await consumer.flush();
+    return { application, peer };
+  }
+
+  test("a row that returns is loaded for an editor, and can be edited", async () => {
+    const { application, peer } = await ended({ refusal: "No such page." });
+    application.answer = () => update(MONDAY);
+    expect((await peer.show("page")).state).toBe("deleted");
+    const tab = await syncedTab(peer, "page");
+    expect(tab.text.toJSON()).toBe("Monday");
+    tab.text.insert(6, "!");
+    await expect.poll(() => read(peer)).toBe("Monday!");
+  });
+
+  test("a new row with Markdown is loaded, and the page does not open empty while the application fails", async () => {
+    const { application, peer } = await ended("empty");
+    application.answer = () => Promise.reject(new Error("the database is down"));
+    await expect(peer.open("page")).rejects.toMatchObject({ code: "YARROW_LOAD_FAILED" });
+    application.answer = () => ({ format: "markdown", content: "Anew" });
+    await using page = await peer.open("page");
+    expect(page.doc.getXmlFragment("default").toJSON()).toContain("Anew");
+  });
+
+  test.each([
+    ["was never removed", update(MONDAY)],
+    ["is still gone", { refusal: "No such page." }],
+  ])("the name stays deleted if its row %s", async (_row, answer) => {
+    const { peer } = await ended(answer);
+    await (await peer.open("page")).close();
+    expect((await peer.show("page")).state).toBe("deleted");
+  });
+});
+
 describe("[APP17] events", () => {
   test("mark a load, and never an edit, even an anonymous one", async () => {
     const { application, peer } = await start();

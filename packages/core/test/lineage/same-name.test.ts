@@ -226,6 +226,57 @@ it.each(sweep(CREATIONS))(
   },
 );
 
+it("[LIN11] copies that two sites have loaded are one document if only one site renames it", async () => {
+  const { sites, folders, heal } = await startSites(2, { load });
+  const [here, there] = sites;
+  await cut(there);
+  await append(there, "untitled", " TOPSECRET", "bob");
+  await there.saveVersion("untitled", { label: "late" });
+  await here.rename("untitled", "draft");
+  await here.rename("draft", "party");
+  await heal();
+  await expect
+    .poll(async () => [await textOf(here, "party"), await labelsOf(here, "party"), await usersOf(here, "party")])
+    .toEqual(["Title. TOPSECRET", ["late"], ["bob"]]);
+  expect(await keptOf(here)).toEqual([]);
+  await here.erase("party");
+  await until(() => folders.every((folder) => filesWith(folder, "TOPSECRET").length === 0));
+});
+
+describe("copies of a seed without an origin", () => {
+  async function splitAndType() {
+    const { sites, heal } = await startSites(2);
+    await sites[0].seed("seed", TEMPLATE);
+    const { update } = await sites[0].show("seed");
+    // A document that begins with a pending update has no origin, like one that an earlier release created.
+    const withGaps = new Map([...Y.parseUpdateMeta(update).to.keys()].map((client) => [client, 1]));
+    await sites[0].importUpdate("untitled", Y.diffUpdate(update, Y.encodeStateVector(withGaps)));
+    await sites[0].importUpdate("untitled", update);
+    await synced(...sites);
+    await cut(sites[1]);
+    await append(sites[1], "untitled", " late");
+    await sites[0].rename("untitled", "party");
+    return { sites, heal };
+  }
+
+  it("[LIN11] are one document if only one site renames it", async () => {
+    const { sites, heal } = await splitAndType();
+    await heal();
+    await expect.poll(() => textOf(sites[0], "party")).toBe("Title. late");
+  });
+
+  it("[LIN11] stay apart if both sites rename them", async () => {
+    const { sites, heal } = await splitAndType();
+    const [here, there] = sites;
+    await there.rename("untitled", "board");
+    await heal();
+    await append(there, "untitled", "next");
+    await there.rename("untitled", "next");
+    await synced(...sites);
+    expect([await textOf(here, "party"), await textOf(here, "board")]).toEqual(["Title.", "Title. late"]);
+  });
+});
+
 it("[LIN10] an export has no origins", async () => {
   const data = temporaryFolder();
   await append(await startPeer({ data }), "a", "text");

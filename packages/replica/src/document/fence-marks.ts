@@ -25,6 +25,7 @@ const SUBJECTS = {
   template: 6,
   restored: 7,
   summary: 8,
+  loaded: 9,
 } as const;
 /** A summary mark is one of these many ids, from the same number upwards. Nearly all client ids are larger. */
 const SUMMARIES = 2 ** 26;
@@ -68,6 +69,21 @@ export function reusedMark(incarnation: Incarnation, client: number): number {
 /** Says that the session which created an incarnation brought these writers along, as it does with a template. */
 export function templateMarks(incarnation: Incarnation, clients: readonly number[]): number[] {
   return clients.slice(0, TEMPLATE_WRITERS_MAX).map((client) => markOf(SUBJECTS.template, incarnation, client));
+}
+
+/** Says that this origin is a load from the application. The value is a hash of the writers that were loaded. */
+export function loadedMark(origin: number, writers: readonly number[]): number {
+  return markOf(SUBJECTS.loaded, origin) + writers.reduce((sum, client) => (sum + hashOf(client)) % VALUES, 0);
+}
+
+/** Returns a test for whether one of the origins was loaded with exactly some writers. Undefined if none was loaded. */
+export function loadedWritersTest(
+  fence: ReadonlySet<number>,
+  origins: readonly number[],
+): ((writers: readonly number[]) => boolean) | undefined {
+  const subjects = new Set(origins.map((origin) => markOf(SUBJECTS.loaded, origin)));
+  if (![...fence].some((id) => subjects.has(id - (id % VALUES)))) return undefined;
+  return (writers) => writers.length > 0 && origins.some((origin) => fence.has(loadedMark(origin, writers)));
 }
 
 /** See `foreignMarks` in `origins.ts`. */

@@ -11,7 +11,7 @@
 import { isAlive, lastErasure } from "@yarrow/protocol";
 import type { Incarnation, PeerId, ProcessId } from "@yarrow/protocol";
 import { withoutContainers } from "./container-ids.ts";
-import { foreignMark, hashOf } from "./fence-marks.ts";
+import { foreignMark, hashOf, loadedMark } from "./fence-marks.ts";
 import { isReservedName } from "./reserved-names.ts";
 import type { ScannedUpdate } from "./scan-update.ts";
 
@@ -29,12 +29,14 @@ export function creationMarks(
   name: string,
   incarnation: Incarnation,
   first: ScannedUpdate,
+  isLoaded = false,
 ): number[] {
   if (isReservedName(name)) return [];
   const creation = hashOf(incarnation, hashOfText(`${processId} ${name}`)) % CREATIONS;
   const clients = first.sections.map(({ client }) => client);
-  const writer = withoutContainers(clients)[0] ?? clients[0] ?? 0;
-  return [originMark(incarnation, (writer % TAGS) * CREATIONS + creation)];
+  const writers = withoutContainers(clients);
+  const origin = ((writers[0] ?? clients[0] ?? 0) % TAGS) * CREATIONS + creation;
+  return [originMark(incarnation, origin), ...(isLoaded ? [loadedMark(origin, writers)] : [])];
 }
 
 export function originMark(incarnation: Incarnation, origin: Origin): number {

@@ -105,10 +105,11 @@ export class Importer {
   }
 
   /** Only a rename, which comes with records, continues a document. Any other import may be a template. */
-  #fenceOf({ name, incarnation, fence, records }: ImportState, entry: Entry, content?: Content): readonly number[] {
+  #fenceOf(event: ImportState, entry: Entry, content?: Content): readonly number[] {
+    const { name, incarnation, fence, records, isLoaded } = event;
     if (records?.length) return fence;
     const creates = content !== undefined && incarnation > entry.incarnation;
-    const marks = creates ? creationMarks(this.#parts.processId, name, incarnation, content.scanned) : [];
+    const marks = creates ? creationMarks(this.#parts.processId, name, incarnation, content.scanned, isLoaded) : [];
     return [...fence.filter((id) => !isOriginMark(id)), ...marks];
   }
 

@@ -1,0 +1,61 @@
+/**
+ * Tells a template from a document's own state, among the states that the `load` hook returns. Both share writers with
+ * the document, but merging an edited template would rewrite every document that was made from it.
+ *
+ * A state is a template if it has nothing that was written to this document, and another document began from it too. The
+ * evidence is in the documents, so it is the same at every peer, and also covers what earlier releases have loaded.
+ */
+import {
+  Inspector,
+  listVisible,
+  loadedWritersTest,
+  originsOf,
+  showCommonHistory,
+  withoutContainers,
+} from "@yarrow/replica";
+import type { Store } from "@yarrow/replica";
+import { LineageReader } from "./destinations.ts";
+
+/** The documents to compare with: these names, and up to `limit` from the nearest folders. */
+export interface Search {
+  readonly latest: readonly string[];
+  readonly limit: number;
+}
+
+/** `writers` are the client ids of the state. */
+export function isTemplate(store: Store, name: string, writers: readonly number[], search: Search): boolean {
+  const inspector = new Inspector(store, store.readClusterId()!);
+  const candidates = withoutContainers(writers);
+  const { row, clocks, fence: ownFence } = inspector.document(name)!;
+  const common = candidates.filter((client) => clocks.has(client));
+  const reader = new LineageReader(store);
+  const sources = reader.sourcesOf([row]);
+  const origins = originsOf(ownFence, row.incarnation);
+  const sourceNames = new Set(sources.map((source) => source.name));
+  const loads = [...sourceNames].flatMap((source) => loadedWritersTest(reader.stateOf(source).fence, origins) ?? []);
+  const isAsLoaded = loads.some((wereLoaded) => wereLoaded(common));
+  if (loads.length > 0 && !isAsLoaded) return false;
+  // A seed that was not loaded has been written to this document, although others may have an equal one.
+  if (!isAsLoaded && origins.length > 0 && !showCommonHistory(common)) return false;
+
+  const ownNames = new Set([...sourceNames, ...reader.targetsOf(sources.at(-1)!).map((target) => target.name)]);
+  return [...new Set([...search.latest, ...neighboursOf(store, name, search.limit)])].some((other) => {
+    const document = ownNames.has(other) ? undefined : inspector.document(other);
+    if (document === undefined) return false;
+    // The fence has the writers of a document that has been deleted or renamed since.
+    const { fence } = document;
+    const has = (client: number): boolean => document.clocks.has(client) || fence.has(client);
+    if (common.every(has)) return true;
+    // The other document may have been loaded before the template had all these writers.
+    return isAsLoaded && loadedWritersTest(fence, originsOf(fence, 1))?.(candidates.filter(has)) === true;
+  });
+}
+
+function neighboursOf(store: Store, name: string, limit: number): Set<string> {
+  const [names, folders] = [new Set<string>(), name.split("/")];
+  while (folders.pop() !== undefined && names.size < limit) {
+    const prefix = folders.map((folder) => `${folder}/`).join("");
+    for (const row of listVisible(store, { prefix, limit, include: "all" })) names.add(row.name);
+  }
+  return names;
+}
