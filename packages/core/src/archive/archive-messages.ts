@@ -1,6 +1,7 @@
 /** Messages between a peer and the archive thread. */
 import type { ArchiveOptions } from "../api/archive.ts";
 import type { ThreadFailure } from "../backup/run-backup.ts";
+import type { ArchiveDelays } from "../base/delays.ts";
 import type { ProbedArchive } from "./open-archive.ts";
 
 export type ArchiveReport =
@@ -32,6 +33,8 @@ export interface ArchiveState {
   /** A document that the archive holds and this replica does not. */
   readonly notRestored?: string | undefined;
   readonly waitingRows: number;
+  /** The last row that this report accounts for. */
+  readonly lastSequence?: number;
   /** The arrival time of the oldest row that may not be archived yet. */
   readonly waitingSinceMs: number | undefined;
 }
@@ -40,4 +43,5 @@ export interface ArchiveSetup extends ArchiveOptions {
   readonly folder: string;
   /** Shared memory that holds the low 32 bits of the last sequence number. */
   readonly logVersion: Int32Array;
+  readonly delays: ArchiveDelays;
 }

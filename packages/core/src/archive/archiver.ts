@@ -16,6 +16,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { YarrowError } from "@yarrow/protocol";
 import type { ClusterId, PeerId } from "@yarrow/protocol";
 import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
+import { delays } from "../base/delays.ts";
+import type { ArchiveDelays } from "../base/delays.ts";
 import { messageOf } from "../base/error-message.ts";
 import { SharedBudget } from "../base/memory-budget.ts";
 import { onInterval } from "../base/shared-timer.ts";
@@ -47,19 +49,6 @@ import { BATCH_BYTES } from "./object-writer.ts";
 import type { ObjectStore } from "./object-store/object-store.ts";
 import { Maintenance } from "./maintenance.ts";
 
-/** How often the log is polled. */
-const TURN_MS = 1_000;
-/**
- * How long changes from this peer's clients are batched. Lower: less is lost with a whole site, but more objects are
- * written.
- */
-const OWN_MS = 3_000;
-/**
- * How long changes from other peers are batched. `OTHERS_YOUNGEST_MS` is the least time that those peers get to upload
- * them.
- */
-const OTHERS_MS = 7_000;
-const OTHERS_YOUNGEST_MS = 5_000;
 /** The time that other peers get after a long outage of the object store, when all of them have a backlog. */
 const OTHERS_AFTER_FAILURE_MS = 30_000;
 const LONG_FAILURE_MS = 15_000;
@@ -88,6 +77,7 @@ export interface ArchiverParts {
   readonly report: (report: ArchiveReport) => void;
   /** A number that changes soon after the log does. With it, an idle archiver needs no database connection. */
   readonly logVersion?: () => number;
+  readonly delays?: ArchiveDelays;
 }
 
 export type Lane = "own" | "rest" | "audit";
@@ -100,6 +90,7 @@ interface Identity {
 
 export class Archiver {
   readonly #parts: ArchiverParts;
+  readonly #delays: ArchiveDelays;
   /** The connection for polling the log. It is closed while there is nothing to do. */
   #openSource: ReplicaSource | undefined;
   /** The log's version when the archive was last found up to date. */
@@ -154,6 +145,7 @@ export class Archiver {
 
   constructor(parts: ArchiverParts, identity: Identity, mark: ArchiveMark | undefined) {
     this.#parts = parts;
+    this.#delays = parts.delays ?? delays.archive;
     this.#identity = identity;
     this.#reader = new ArchiveReader(parts.storage);
     this.#keys = new KeyMaker(identity.peerId, identity.epoch);
@@ -185,7 +177,7 @@ export class Archiver {
     const maintenance = new Maintenance({ storage, keepMs, keys: this.#keys, written, now: Date.now, hasChanged });
     const wake = (): void => this.#idleLanes.splice(0).forEach((resume) => resume());
     signal.addEventListener("abort", wake);
-    const stopPolling = onInterval(TURN_MS, wake);
+    const stopPolling = onInterval(this.#delays.turnMs, wake);
     const leave = batches.join((share) => (this.#batchBytes = Math.max(BATCH_BYTES_MIN, BATCH_BYTES * share)));
     const loops = [
       this.#runLane("own", signal),
@@ -222,7 +214,7 @@ export class Archiver {
 
   async #runLane(lane: Lane, signal: AbortSignal): Promise<void> {
     for (let failures = 0; !signal.aborted;) {
-      let waitMs = TURN_MS;
+      let waitMs = this.#delays.turnMs;
       if (lane === "audit" ? !this.#hasAuditWork() : this.#isUpToDate()) {
         await new Promise<void>((resume) => this.#idleLanes.push(resume));
         continue;
@@ -230,7 +222,7 @@ export class Archiver {
       try {
         const startedAt = performance.now();
         const hasMore = await this.turn(lane, signal);
-        waitMs = hasMore ? 0 : Math.max(0, TURN_MS - (performance.now() - startedAt));
+        waitMs = hasMore ? 0 : Math.max(0, this.#delays.turnMs - (performance.now() - startedAt));
         failures = 0;
         this.#failuresByLane.delete(lane);
       } catch (error) {
@@ -286,7 +278,7 @@ export class Archiver {
     if (lane === "audit") return this.#auditTurn(signal);
     const last = this.#pollLog();
     if (lane === "own") {
-      const due = Math.max(this.#urgentThrough, this.#ages.lastAt(performance.now() - OWN_MS));
+      const due = Math.max(this.#urgentThrough, this.#ages.lastAt(performance.now() - this.#delays.ownMs));
       return due > this.#mark.own && this.#uploadOwn(last, signal);
     }
     const hasMoreOfOthers = await this.#uploadOthers(signal);
@@ -422,8 +414,8 @@ export class Archiver {
 
   async #uploadOthers(signal: AbortSignal): Promise<boolean> {
     const now = performance.now();
-    if (this.#ages.lastAt(now - OTHERS_MS) <= this.#mark.others) return false;
-    const due = this.#ages.lastAt(now - OTHERS_YOUNGEST_MS);
+    if (this.#ages.lastAt(now - this.#delays.othersMs) <= this.#mark.others) return false;
+    const due = this.#ages.lastAt(now - this.#delays.othersYoungestMs);
     const tail = this.#read("others", this.#mark.others, due);
     if (tail.rows.length > 0) {
       const oldestMs = tail.rows.reduce((least, { arrivedMs }) => Math.min(least, arrivedMs), Infinity);
@@ -534,7 +526,7 @@ export class Archiver {
     const next = last > through ? this.#source.arrivalMsAfter(through) : undefined;
     const isComplete = this.#mark.walk === undefined && lost === undefined;
     this.#upToDateThrough = isComplete && last === through && failure === undefined ? last : undefined;
-    const waiting = { waitingRows: last - through, waitingSinceMs: next };
+    const waiting = { waitingRows: last - through, waitingSinceMs: next, lastSequence: last };
     this.#parts.report({ kind: "state", failure, isComplete, notRestored: this.#notRestored(), ...waiting });
   }
 }

@@ -2,6 +2,7 @@
  * The main-thread side of archiving: joins the archive thread, joins again if the archiver fails, and turns its reports
  * into status, log lines and problems. The peer never waits for an upload.
  */
+import { delays } from "../base/delays.ts";
 import { messageOf } from "../base/error-message.ts";
 import type { Problems } from "../base/problems.ts";
 import { unlessAborted } from "../base/unless-aborted.ts";
@@ -52,6 +53,7 @@ export class PeerArchive {
   #tenancy: Tenancy<ArchiveCommand> | undefined;
   #restart: NodeJS.Timeout | undefined;
   #state: ArchiveState | undefined;
+  #committed = 0;
   #written = { objects: 0, bytes: 0 };
   /** Since when the archive has not been known to hold a complete copy. */
   #incompleteSinceMs: number | undefined = Date.now();
@@ -72,16 +74,17 @@ export class PeerArchive {
 
   /** Call it after every batch, with the last sequence number. */
   committed(sequence: number): void {
+    this.#committed = sequence;
     Atomics.store(this.#logVersion, 0, sequence);
   }
 
   get status(): ArchiveStatus {
-    const { waitingSinceMs, waitingRows = 0, isComplete = false } = this.#state ?? {};
+    const { waitingSinceMs, waitingRows = 0, isComplete = false, lastSequence = Infinity } = this.#state ?? {};
     const behindSinceMs = Math.min(waitingSinceMs ?? Infinity, this.#incompleteSinceMs ?? Infinity);
     return {
       url: this.#parts.options.url.replace(/\/\/[^/@]*@/, "//"),
       behindMs: Math.max(0, Date.now() - behindSinceMs),
-      waitingRows,
+      waitingRows: waitingRows + Math.max(0, this.#committed - lastSequence),
       isComplete,
       written: this.#written,
       failure: this.#failure(),
@@ -128,7 +131,8 @@ export class PeerArchive {
     const { options, folder, authorities } = this.#parts;
     const onReport = (report: ArchiveReport): void => this.#onReport(report);
     try {
-      this.#tenancy = joinArchiveThread(authorities, { ...options, folder, logVersion: this.#logVersion }, onReport);
+      const setup = { ...options, folder, logVersion: this.#logVersion, delays: delays.archive };
+      this.#tenancy = joinArchiveThread(authorities, setup, onReport);
       void this.#tenancy.ended.then(({ failure }) => this.#ended(failure));
     } catch (error) {
       // The system may be out of threads for the moment.

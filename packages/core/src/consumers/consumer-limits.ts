@@ -13,8 +13,6 @@ export const CONSUMER_RECEIPTS_MAX = 20_000;
 export const CONSUMER_RESERVATIONS_MAX = 256;
 /** How long a consumer waits for other peers to answer a reservation. Lower: duplicates over slow links. */
 export const CONSUMER_ANSWER_MS = 3_000;
-/** How long a consumer looks for its group after a start or an initial sync. Lower: more duplicates. */
-export const CONSUMER_DISCOVERY_MS = 3_000;
 /** The longest delay between two attempts for one document. Higher: slower recovery after an outage. */
 export const CONSUMER_RETRY_MS_MAX = 60_000;
 /** After this many failures in a row, the receiver counts as down. Higher: more requests to a failing receiver. */

@@ -17,6 +17,7 @@ import type { DocumentRow, Phase, Store } from "@yarrow/replica";
 import type { ConsumeHandler, ConsumerStatus, FlushOptions } from "../api/consumers.ts";
 import type { LogLine } from "../base/log.ts";
 import type { ServedNames } from "../scopes/served-names.ts";
+import { delays } from "../base/delays.ts";
 import { unlessAborted } from "../base/unless-aborted.ts";
 import { checkTimeout } from "../documents/fresh-reads.ts";
 import type { AwarenessHost } from "../documents/handle-awareness.ts";
@@ -27,7 +28,6 @@ import type { Reservation, Judgement } from "./reservations.ts";
 import {
   CONSUMER_BEHIND_MS,
   CONSUMER_RESERVATIONS_MAX,
-  CONSUMER_DISCOVERY_MS,
   CONSUMER_DRAIN_MS,
   CONSUMER_FLUSH_MS,
 } from "./consumer-limits.ts";
@@ -125,7 +125,7 @@ export class Dispatcher {
       host.log({ level: "warn", message, fields: { group: options.group, file: options.file } });
     }
     const { hasLinks } = host.cluster();
-    this.#deliversFrom = now + (hasLinks ? CONSUMER_DISCOVERY_MS : 0);
+    this.#deliversFrom = now + (hasLinks ? delays.consumerDiscoveryMs : 0);
     this.#phase = host.store.readPhase();
     setMaxListeners(0, this.#draining.signal);
     // An interrupted initial sync has left documents that only the other peers can account for.
@@ -277,7 +277,7 @@ export class Dispatcher {
   /** A new peer that has not found its cluster holds only its own edits, so it delivers them like any cut-off peer. */
   #updateHold(now: number): void {
     const phase = this.#host.store.readPhase();
-    if (phase !== this.#phase) this.#deliversFrom = now + CONSUMER_DISCOVERY_MS;
+    if (phase !== this.#phase) this.#deliversFrom = now + delays.consumerDiscoveryMs;
     this.#phase = phase;
     if (phase !== "filling") {
       this.#heldBy = phase === "apart" ? phase : undefined;

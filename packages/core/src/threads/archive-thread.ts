@@ -36,13 +36,13 @@ serveTenants<ArchiveSetup | ProbeArchive, ArchiveCommand, ArchiveReport | ProbeR
 
 async function archive(tenant: Tenant<ArchiveSetup, ArchiveCommand, ArchiveReport>): Promise<void> {
   const { setup, signal, report } = tenant;
-  const { url, folder, keepMs } = setup;
+  const { url, folder, keepMs, delays } = setup;
   const startedMs = Date.now();
   let archiver: Archiver | undefined;
   const erasures: string[] = [];
   tenant.onCommand(({ erase }) => (archiver === undefined ? erasures.push(erase) : archiver.erase([erase])));
   const logVersion = (): number => Atomics.load(setup.logVersion, 0);
-  const parts = { folder, storage: await openObjectStore(url), keepMs, report, logVersion };
+  const parts = { folder, storage: await openObjectStore(url), keepMs, report, logVersion, delays };
   archiver = Archiver.open(parts, true);
   while (archiver === undefined && !signal.aborted) {
     if (withSnapshot(folder, (store) => store.readPhase()) === "apart") {

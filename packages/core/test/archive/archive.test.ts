@@ -2,13 +2,16 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { expect, it } from "vitest";
+import { beforeEach, expect, it } from "vitest";
 import { restoreArchive } from "../../src/archive/offline.ts";
 import { showArchived } from "../../src/archive/show-archived.ts";
 import type { Peer } from "../../src/api/peer.ts";
 import { flip } from "../backup/backup-folder.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { archived, write } from "./archived.ts";
+import { shortenArchiveDelays } from "../delays.ts";
+
+beforeEach(shortenArchiveDelays);
 
 /** Everything a peer says of its set. */
 async function tell(peer: Peer) {

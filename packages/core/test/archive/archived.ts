@@ -16,13 +16,9 @@ export async function turn(archiver: Archiver, signal: AbortSignal): Promise<boo
   return (await Promise.all(turns)).includes(true);
 }
 
-/** Its thread looks at the log now and then, and what came from other peers waits for them to bring it. */
+/** Waits until the archive has everything that the peers have committed. */
 export async function archived(...peers: Peer[]): Promise<void> {
   const isThere = ({ archive }: ReturnType<Peer["status"]>): boolean =>
     archive?.isComplete === true && archive.waitingRows === 0 && archive.failure === undefined;
-  // Twice, two looks apart: what it said last may be older than what was written since.
-  for (let time = 0; time < 2; time++) {
-    const saidAt = Date.now();
-    await until(() => Date.now() > saidAt + 2_500 && peers.every((peer) => isThere(peer.status())));
-  }
+  await until(() => peers.every((peer) => isThere(peer.status())));
 }

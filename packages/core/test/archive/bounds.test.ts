@@ -1,7 +1,7 @@
 /** What an archive does where it must not, or no longer can, go on as usual. */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { expect, it } from "vitest";
+import { beforeEach, expect, it } from "vitest";
 import * as Y from "yjs";
 import { ArchiveReader } from "../../src/archive/archive-reader.ts";
 import type { ArchiveReport } from "../../src/archive/archive-messages.ts";
@@ -12,6 +12,9 @@ import { withSnapshot } from "../../src/history/open-history.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { archived, turn, write } from "./archived.ts";
 import { MemoryStore } from "./memory-store.ts";
+import { shortenArchiveDelays } from "../delays.ts";
+
+beforeEach(shortenArchiveDelays);
 
 it("[ARC8] changes that left the history before they were archived are reported as a gap, and no document is missing", async () => {
   const folder = temporaryFolder();

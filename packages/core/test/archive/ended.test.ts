@@ -1,7 +1,7 @@
 /** Restores of an archive that holds one site's edits to documents which another site has ended. */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { expect, it } from "vitest";
+import { beforeEach, expect, it } from "vitest";
 import { ArchiveReader } from "../../src/archive/archive-reader.ts";
 import { Archiver } from "../../src/archive/archiver.ts";
 import { listContents, sourcesAt } from "../../src/archive/contents.ts";
@@ -12,6 +12,9 @@ import { writeBase } from "../../src/archive/write-base.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { append, cut, edit, filesWith, synced, textOf } from "../versions/helpers.ts";
 import { turn } from "./archived.ts";
+import { shortenArchiveDelays } from "../delays.ts";
+
+beforeEach(shortenArchiveDelays);
 
 const { signal } = new AbortController();
 

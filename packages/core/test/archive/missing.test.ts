@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { expect, it, vi } from "vitest";
+import { beforeEach, expect, it, vi } from "vitest";
 import { LONG, sweep } from "../../../../scripts/test/rounds.ts";
 import { ArchiveReader } from "../../src/archive/archive-reader.ts";
 import { Archiver } from "../../src/archive/archiver.ts";
@@ -15,6 +15,9 @@ import { showArchived } from "../../src/archive/show-archived.ts";
 import { writeBase } from "../../src/archive/write-base.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { archived, turn, write } from "./archived.ts";
+import { shortenArchiveDelays } from "../delays.ts";
+
+beforeEach(shortenArchiveDelays);
 
 const { signal } = new AbortController();
 const DAMAGED = { code: "YARROW_ARCHIVE_DAMAGED" };

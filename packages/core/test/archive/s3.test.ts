@@ -1,11 +1,14 @@
 /** A peer, a bucket, and a store that fails in every way it knows. */
 import { join } from "node:path";
-import { afterEach, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { restoreArchive } from "../../src/archive/offline.ts";
 import { showArchived } from "../../src/archive/show-archived.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { archived, write } from "./archived.ts";
 import { startS3Double } from "./object-store/s3-double.ts";
+import { shortenArchiveDelays } from "../delays.ts";
+
+beforeEach(shortenArchiveDelays);
 
 afterEach(() => void vi.unstubAllEnvs());
 

@@ -2,11 +2,14 @@
 import { existsSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { expect, it } from "vitest";
+import { beforeEach, expect, it } from "vitest";
 import { restoreArchive, verifyArchive } from "../../src/archive/offline.ts";
 import { showArchived } from "../../src/archive/show-archived.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { archived, write } from "./archived.ts";
+import { shortenArchiveDelays } from "../delays.ts";
+
+beforeEach(shortenArchiveDelays);
 
 async function archiveOfOneNote(options = {}) {
   const root = join(temporaryFolder(), "archive");

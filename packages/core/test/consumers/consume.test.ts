@@ -7,6 +7,7 @@ import { restoreBackup } from "../../src/backup/offline.ts";
 import { ServedNames } from "../../src/scopes/served-names.ts";
 import { Backlog } from "../../src/consumers/backlog.ts";
 import { CONSUMER_PAGE_ROWS, CONSUMER_QUEUE_MAX } from "../../src/consumers/consumer-limits.ts";
+import { skipConsumerDiscovery } from "../delays.ts";
 import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../peers.ts";
 import { byName, statusOf, write, writeMany } from "./receiver.ts";
 
@@ -36,6 +37,7 @@ function recorder(options = {}) {
 }
 
 async function startGroup(count, record) {
+  skipConsumerDiscovery();
   const peers = await startLine(count);
   for (const peer of peers) await record.join(peer);
   await until(() => peers.every((peer) => statusOf(peer).peers === count));

@@ -1,7 +1,7 @@
 /** Files when their document is renamed, deleted, restored, copied, erased, exported, backed up or archived. */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { expect, it } from "vitest";
+import { beforeEach, expect, it } from "vitest";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { eraseArchived } from "../../src/archive/erase-archived.ts";
 import { restoreArchive } from "../../src/archive/offline.ts";
@@ -15,6 +15,9 @@ import { archived } from "../archive/archived.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { append, cut, filesWith, synced } from "../versions/helpers.ts";
 import { contentOf, idsOf, read, startPair, startWithDocument, stored } from "./helpers.ts";
+import { shortenArchiveDelays } from "../delays.ts";
+
+beforeEach(shortenArchiveDelays);
 
 const PHOTO = contentOf("PIXELS");
 const ALL = { deleted: true };

@@ -3,6 +3,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import * as Y from "yjs";
 import { applySharedPatch } from "../../../content/src/shared-patch.ts";
 import { loadByUrl } from "../../src/loading/load-by-url.ts";
+import { skipConsumerDiscovery } from "../delays.ts";
 import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../peers.ts";
 import { byToken, caller, openTab, startApplication, statusOf, syncedTab } from "./application.ts";
 
@@ -271,6 +272,7 @@ describe("[APP17] events", () => {
   });
 
   test("mark a load that another peer of the group has made", async () => {
+    skipConsumerDiscovery();
     const peers = await startLine(2, { load: () => ({ format: "markdown", content: "Stored" }) });
     await until(() => peers.every((peer) => peer.status().filling === undefined));
     const [loading, delivering] = await Promise.all(peers.map((peer) => consume(peer)));

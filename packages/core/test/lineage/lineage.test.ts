@@ -1,5 +1,5 @@
 /** Renames, deletions and erasures that meet edits, versions and authors from another site. */
-import { describe, expect, it, vi } from "vitest";
+import { beforeEach, describe, expect, it, vi } from "vitest";
 import * as Y from "yjs";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { LedgerWriter } from "../../src/authors/ledger-writer.ts";
@@ -12,6 +12,9 @@ import { SqliteStore } from "../../src/store/sqlite-store.ts";
 import { startTenants, write } from "../http/prefix-tenants.ts";
 import { startLine, startPeer, temporaryFolder, until } from "../peers.ts";
 import { append, byName, call, cut, edit, filesWith, synced, tab, textOf } from "../versions/helpers.ts";
+import { shortenArchiveDelays } from "../delays.ts";
+
+beforeEach(shortenArchiveDelays);
 
 const namesOf = (peer) => peer.documents().map(({ name }) => name);
 const labelsOf = async (peer, name) => (await peer.versions(name)).map(({ label }) => label).sort();

@@ -1,0 +1,18 @@
+/** Shorter pauses for the peers that a test starts in this process. Each lasts until the end of that test. */
+import { onTestFinished } from "vitest";
+import { delays } from "../src/base/delays.ts";
+
+export function shortenArchiveDelays() {
+  replace("archive", { turnMs: 50, ownMs: 100, othersMs: 700, othersYoungestMs: 500 });
+}
+
+/** For a test that waits by itself until the consumers have found each other. */
+export function skipConsumerDiscovery() {
+  replace("consumerDiscoveryMs", 0);
+}
+
+function replace(name, value) {
+  const usual = delays[name];
+  delays[name] = value;
+  onTestFinished(() => void (delays[name] = usual));
+}
