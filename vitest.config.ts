@@ -4,20 +4,10 @@ import { defineConfig } from "vitest/config";
 import type { TestProjectInlineConfiguration } from "vitest/config";
 import { BaseSequencer } from "vitest/node";
 import type { TestSpecification } from "vitest/node";
+import { END_TO_END, FIRST, LAST } from "./scripts/test/tiers.ts";
 
-/** Test files that run before the others. */
-const FIRST = [
-  // These use every core. Running them alongside other tests would slow both down by half.
-  "packages/simulator/test/hours.test.ts",
-  // Queries have a timeout and a low CPU priority, so other tests would starve them.
-  "packages/core/test/query/query.test.ts",
-];
-
-/** Test files that run after the others. Each has one long test, which could not finish in time on a share of a core. */
-const LAST = ["apps/examples/test/inspection.test.ts", "packages/core/test/collections/largest.test.ts"];
-
-/** Files that `npm test` skips without `--all`. A variable is needed because `--exclude` does not apply to projects. */
-const LEFT_OUT = process.env["TEST_LEFT_OUT"]?.match(/\S+/g) ?? [];
+/** `npm test` sets this without `--all`. A variable is needed because `--exclude` does not apply to projects. */
+const LEFT_OUT = process.env["TEST_QUICK"] === undefined ? [] : [...END_TO_END];
 
 /** The tests against a real S3 server, which run only if one is configured. */
 const S3_SERVER =
@@ -38,7 +28,7 @@ const DEPLOY: TestProjectInlineConfiguration = {
     // Their hooks build images and start Kubernetes.
     hookTimeout: 1_200_000,
     // They run last, because their builds would starve the other tests.
-    sequence: { groupOrder: 3 },
+    sequence: { groupOrder: 4 },
   },
 };
 
@@ -85,19 +75,31 @@ export default defineConfig({
     // A sequencer would silently override the flag that shuffles the files.
     sequence: process.argv.includes("--sequence.shuffle.files") ? {} : { sequencer: WaitingFirst },
     projects: [
-      { extends: true, test: { name: "first", include: FIRST, exclude: LEFT_OUT, sequence: { groupOrder: 0 } } },
+      { extends: true, test: { name: "first", include: [...FIRST], exclude: LEFT_OUT, sequence: { groupOrder: 0 } } },
       {
         extends: true,
         test: {
           name: "tests",
           include: ["{packages,apps}/*/test/**/*.test.ts", "scripts/test/**/*.test.ts"],
-          exclude: [...FIRST, ...LAST, ...S3_SERVER, ...PYTHON, ...POSTGRES, ...LEFT_OUT],
+          exclude: [...FIRST, ...LAST, ...S3_SERVER, ...PYTHON, ...END_TO_END],
           // These tests share modules, because reloading the engine for each file took a third of their CPU time.
           isolate: false,
           sequence: { groupOrder: 1 },
         },
       },
-      { extends: true, test: { name: "last", include: LAST, exclude: LEFT_OUT, sequence: { groupOrder: 2 } } },
+      {
+        extends: true,
+        test: {
+          name: "end-to-end",
+          include: [...END_TO_END],
+          exclude: [...FIRST, ...LAST, ...POSTGRES, ...LEFT_OUT],
+          isolate: false,
+          // Each of these keeps several processes busy, whose timeouts would expire on a smaller share of a core.
+          maxWorkers: availableParallelism() + 1,
+          sequence: { groupOrder: 2 },
+        },
+      },
+      { extends: true, test: { name: "last", include: [...LAST], exclude: LEFT_OUT, sequence: { groupOrder: 3 } } },
       ...(process.env["YARROW_TEST_DEPLOY"] === undefined ? [] : [DEPLOY]),
     ],
   },

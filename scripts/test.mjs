@@ -3,8 +3,8 @@
  *
  * It starts on the machine's Node (20 or later), so it uses no dependencies and no recent syntax. Each step then runs
  * on the Node version that the install provides. `--checks-only` skips the tests. `--all`, used by CI, adds the slowest
- * parts: installing the package into empty folders, all rounds of the randomized tests, `longTests`, and the tests that
- * are marked `LONG` (see `test/rounds.ts`).
+ * parts: installing the package into empty folders, all rounds of the randomized tests, the tests that are marked `LONG`
+ * (`test/rounds.ts`), and the end-to-end tier (`test/tiers.ts`).
  * `--shuffle` runs the test files in random order and prints the seed, which `--shuffle=SEED` uses again.
  */
 import { spawn } from "node:child_process";
@@ -39,8 +39,8 @@ const env = {
 const memoryBytesMin = 2 ** 30;
 /** Lines printed from a failed step's output. The full output is saved in test-results. */
 const shownLinesMax = 300;
-/** Catches a step that hangs. On a busy machine the tests alone can take half an hour. */
-const stepLimitMs = 60 * 60_000;
+/** Catches a step that hangs. On a busy machine the tests alone can take an hour. */
+const stepLimitMs = 80 * 60_000;
 
 const install = { name: "install", command: "npm", args: ["run", "--silent", "setup"], counts: true };
 const build = { name: "build", command: "npm", args: ["run", "--silent", "build"] };
@@ -55,21 +55,11 @@ const checksAfterBuild = [
   { name: "house rules", command: "node", args: ["scripts/tidy.ts"] },
 ];
 const packages = { name: "packages", command: "node", args: ["scripts/packages.ts"] };
-/** Complete benchmark workloads, simulations and example applications, and tests of the project's own tools. */
-const longTests = [
-  "apps/bench/test/{chaos,folders,gossip,move,move-space,spaces,stand-in,trace}.test.ts",
-  "apps/examples/test/{inspection,python}.test.ts",
-  "apps/notes/test/notes.test.ts",
-  "apps/peer/test/playground-tour.test.ts",
-  "packages/simulator/test/{checkers*,hours,planted,simulate-hour}.test.ts",
-  "scripts/test/ci.test.ts",
-];
 const testsReport = join(results, "vitest.json");
 const tests = {
   name: "tests",
   command: "vitest",
-  args: ["run", "--reporter=default", "--reporter=json", `--outputFile.json=${testsReport}`],
-  streams: true,
+  args: ["run", "--reporter=json", `--outputFile.json=${testsReport}`],
   judge: judgeTests,
 };
 
@@ -82,10 +72,13 @@ async function main(args) {
     return 2;
   }
   const shuffle = args.find((arg) => arg.startsWith("--shuffle"));
-  if (shuffle !== undefined)
-    tests.args.push("--sequence.shuffle.files", `--sequence.seed=${shuffle.split("=")[1] ?? Date.now()}`);
+  if (shuffle !== undefined) {
+    const seed = shuffle.split("=")[1] ?? Date.now();
+    console.log(`The test files are shuffled with the seed ${seed}.`);
+    tests.args.push("--sequence.shuffle.files", `--sequence.seed=${seed}`);
+  }
   const runsTests = !args.includes("--checks-only");
-  const leftOut = runsTests && !args.includes("--all") ? longTests : [];
+  const isAll = args.includes("--all");
   rmSync(results, { recursive: true, force: true });
   mkdirSync(results, { recursive: true });
   const startedAt = performance.now();
@@ -95,20 +88,18 @@ async function main(args) {
     const checked = runInOrder(checksOfSources);
     done.push(await run(build));
     if (done[1].ok) env.TEST_THREADS_URL = new URL("../apps/peer/dist/", import.meta.url).href;
-    if (args.includes("--all")) env.TEST_ALL = "1";
-    else tests.args.push("--tags-filter=!long");
-    env.TEST_LEFT_OUT = leftOut.join(" ");
+    env[isAll ? "TEST_ALL" : "TEST_QUICK"] = "1";
+    tests.args.push(...(isAll ? ["--reporter=default"] : ["--reporter=dot", "--tags-filter=!long"]));
     // These run concurrently: installs wait for the network, tests wait for timers, and most checks use one core.
-    const lanes = [checksAfterBuild, args.includes("--all") ? [packages] : []];
-    if (runsTests) lanes.push([{ ...tests, env: { TMPDIR: folderInMemory() ?? tmpdir() } }]);
+    const lanes = [checksAfterBuild, isAll ? [packages] : []];
+    if (runsTests)
+      lanes.push([{ ...tests, streams: isAll, counts: !isAll, env: { TMPDIR: folderInMemory() ?? tmpdir() } }]);
     done.push(...(await Promise.all([checked, ...lanes.map(runInOrder)])).flat());
   }
   const failed = done.filter((step) => !step.ok);
   report(done, performance.now() - startedAt);
-  if (leftOut.length > 0)
-    console.log(["Skipped here; `npm test -- --all` and CI run these too:", ...leftOut].join("\n  "));
-  if (runsTests && env.YARROW_TEST_DEPLOY === undefined)
-    console.log("Skipped here; `.ci/deploy` and CI run these too:\n  apps/peer/deploy/test/");
+  if (runsTests && !isAll) console.log("`npm test -- --all` also runs the long and the end-to-end tests.");
+  if (runsTests && env.YARROW_TEST_DEPLOY === undefined) console.log("`.ci/deploy` runs the deployment tests.");
   writeFileSync(join(results, "steps.json"), `${JSON.stringify(done, undefined, 2)}\n`);
   return failed.length === 0 ? 0 : 1;
 }
@@ -235,10 +226,10 @@ function report(done, totalMs) {
   console.log(failed.length === 0 ? paint(32, "\nAll steps passed.") : paint(31, `\nFailed: ${failed.join(", ")}.`));
 }
 
-/** Prints that a step has started: a live seconds counter if it has the terminal to itself, otherwise one line. */
+/** Prints that a long step has started: a live seconds counter if it has the terminal to itself, otherwise one line. */
 function announce(step, elapsedMs) {
   if (step.counts !== true || !process.stdout.isTTY) {
-    console.log(`… ${step.name}`);
+    if (step.counts || step.streams) console.log(`… ${step.name}`);
     return () => {};
   }
   const show = () => process.stdout.write(`\r… ${step.name} ${paint(2, seconds(elapsedMs()))}`);
