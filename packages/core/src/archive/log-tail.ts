@@ -2,7 +2,7 @@
 import { MERGED_LIMITS, beganWith, encodeFence, isMark, isOriginMark, isReservedName } from "@yarrow/replica";
 import { documentKey, originMark, originsOf, scanUpdate } from "@yarrow/replica";
 import type { ArrivalSequence, ChangeRow, Store } from "@yarrow/replica";
-import { LINEAGE_PREFIX, fenceOf, ownerKeyOf } from "../companions/records.ts";
+import { LINEAGE_PREFIX, fenceOf, ownerKeyOf, parseRenamedRecord } from "../companions/records.ts";
 import { sizeOf } from "./archive-object.ts";
 import { createRow } from "./archive-row.ts";
 import type { ArchiveRow } from "./archive-row.ts";
@@ -38,7 +38,7 @@ export function readTail(
       if (change.sequence > range.through || bytes >= range.bytesMax) return { rows, through: after, isAll };
       const wanted = rowsOf(change, marksOf(store, change), whose, () => hasLineage(store, change.name));
       isAll &&= wanted.length === Math.max(1, change.segments?.length ?? 0);
-      for (const row of wanted) {
+      for (const row of whose === "own" ? [...skippedByRename(store, change, range.after), ...wanted] : wanted) {
         rows.push(row);
         bytes += sizeOf(row);
       }
@@ -48,6 +48,32 @@ export function readTail(
     if (changes.length < PAGE_ROWS) return { rows, through: Math.max(after, range.through), isAll };
   }
   return { rows, through: after, isAll };
+}
+
+/**
+ * A rename writes its target before the target has a lineage record, so an earlier batch may have skipped those rows.
+ * Returns them if `change` is the record that ends the rename.
+ */
+function skippedByRename(
+  store: Pick<Store, "readChanges" | "readDocument">,
+  change: ChangeRow,
+  through: ArrivalSequence,
+): ArchiveRow[] {
+  const rename = parseRenamedRecord(change.name);
+  if (rename === undefined) return [];
+  const rows: ArchiveRow[] = [];
+  for (let after = store.readDocument(rename.begun)?.lastSequence ?? through; after < through;) {
+    const changes = store.readChanges(after, PAGE_ROWS);
+    for (const earlier of changes)
+      if (earlier.sequence <= through && keyOf(earlier.name) === rename.targetKey)
+        rows.push(...rowsOf(earlier, marksOf(store, earlier), "own", () => true));
+    after = changes.at(-1)?.sequence ?? through;
+  }
+  return rows;
+}
+
+function keyOf(name: string): string | undefined {
+  return isReservedName(name) ? ownerKeyOf(name) : documentKey(name);
 }
 
 /** A restore derives the fenced clients from the archived content, but not the marks and the origins. */
@@ -68,7 +94,7 @@ function marksOf(store: Pick<Store, "readDocument">, { name, incarnation, segmen
 
 /** Whether the document, or the owner of a companion, has lineage records. */
 function hasLineage(store: Pick<Store, "listDocuments">, name: string): boolean {
-  const key = isReservedName(name) ? ownerKeyOf(name) : documentKey(name);
+  const key = keyOf(name);
   return (
     key !== undefined &&
     store.listDocuments({ prefix: `${LINEAGE_PREFIX}${key}/`, limit: 1, include: "all" }).length > 0

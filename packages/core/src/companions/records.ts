@@ -63,6 +63,13 @@ export function renamedRecords(source: NamedIncarnation, target: NamedIncarnatio
   return [`${LINEAGE_PREFIX}${from}/to/${to}`, `${LINEAGE_PREFIX}${to}/from/${from}`];
 }
 
+/** For the record that ends a rename: the record with which it began, and the key of its target. */
+export function parseRenamedRecord(name: string): { begun: string; targetKey: string } | undefined {
+  if (!name.startsWith(LINEAGE_PREFIX)) return undefined;
+  const [, , kind, targetKey = ""] = name.slice(LINEAGE_PREFIX.length).split("/");
+  return kind === "to" ? { begun: name.replace("/to/", "/begun/"), targetKey } : undefined;
+}
+
 export function erasedRecords(erased: NamedIncarnation, { reach, origins }: Erasure): string[] {
   const record = `${LINEAGE_PREFIX}${pathOf(erased)}/erased/${reach}`;
   return origins.length === 0 ? [record] : origins.map((origin) => `${record}/${origin}`);

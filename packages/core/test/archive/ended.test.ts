@@ -1,7 +1,7 @@
 /** Restores of an archive that holds one site's edits to documents which another site has ended. */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { beforeEach, expect, it } from "vitest";
+import { beforeEach, expect, it, vi } from "vitest";
 import { ArchiveReader } from "../../src/archive/archive-reader.ts";
 import { Archiver } from "../../src/archive/archiver.ts";
 import { listContents, sourcesAt } from "../../src/archive/contents.ts";
@@ -9,6 +9,7 @@ import { KeyMaker } from "../../src/archive/keys.ts";
 import { openObjectStore } from "../../src/archive/object-store/open-object-store.ts";
 import { restoreArchive } from "../../src/archive/offline.ts";
 import { writeBase } from "../../src/archive/write-base.ts";
+import { Writer } from "../../src/documents/writer.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { append, cut, edit, filesWith, synced, textOf } from "../versions/helpers.ts";
 import { turn } from "./archived.ts";
@@ -109,6 +110,28 @@ it("[ARC15] the archive gets a renamed document and its versions no later than t
   await until(() => peer.status().archive.written.objects > 0 && peer.status().archive.waitingRows === 0);
   await peer.rename("old", "new");
   await peer.close();
+  await restoreArchive(url, data);
+  const restored = await startPeer({ data });
+  expect(await textOf(restored, "new")).toBe("base");
+  expect((await restored.versions("new")).map(({ label }) => label)).toEqual(["first"]);
+});
+
+it("[ARC15] the archive gets a renamed document also if a batch ends in the middle of the rename", async () => {
+  const [url, folder] = [pathToFileURL(temporaryFolder()).href, temporaryFolder()];
+  const peer = await startPeer({ data: folder });
+  const archiver = Archiver.open({ folder, storage: await openObjectStore(url), keepMs: undefined, report: () => {} });
+  while (await turn(archiver, signal));
+  await append(peer, "old", "base");
+  await peer.saveVersion("old", { label: "first" });
+  const ending = vi.spyOn(Writer.prototype, "delete").mockImplementation(async function (deletion) {
+    ending.mockRestore();
+    await archiver.finish(signal);
+    return this.delete(deletion);
+  });
+  await peer.rename("old", "new");
+  await archiver.finish(signal);
+  archiver.close();
+  const data = join(temporaryFolder(), "new");
   await restoreArchive(url, data);
   const restored = await startPeer({ data });
   expect(await textOf(restored, "new")).toBe("base");
