@@ -3,34 +3,22 @@
  * `draft` to `plan`, deleted `gone` and kept its unseen edits, erased `secret`, moved a block of `list`, and revoked
  * bob's tokens. The ship was cut off before the rename, and has edited `draft` since.
  */
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { gunzipSync } from "node:zlib";
+import { join } from "node:path";
 import { authorizeByToken, createPeer, restoreBackup } from "@yarrow/core";
 import { createApplicationKey, signToken } from "@yarrow/core/command";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
 import { Workbench, run } from "./command.ts";
+import { fixturesOf } from "./release/fixtures.ts";
 import { expectInterface } from "./release/interface.ts";
 
 const bench = new Workbench();
 afterAll(() => bench.clean());
 afterEach(() => vi.useRealTimers());
 
-const read = (file) => readFileSync(join(import.meta.dirname, "release/0.3.0", file));
-const released = JSON.parse(read("interface.json"));
-const held = JSON.parse(read("holds.json"));
+const { released, held, unpack, folderOf } = fixturesOf("0.3.0", bench.folder);
 const OPTIONS = { cluster: "acme", authors: true, historyMs: 1e13, listen: "127.0.0.1:0" };
 const PLAN = "# Plan\n\nfirst and second\n";
 const contentOf = async (peer, name) => (await peer.read(name, { format: "markdown" })).content;
-
-function unpack(file, to) {
-  const path = join(bench.folder, to);
-  mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(path, gunzipSync(read(`${file}.gz`)));
-  return path;
-}
-
-const folderOf = (site, name) => dirname(unpack(`${site}.db`, `${name}/yarrow.db`));
 
 async function keptText(peer, name) {
   const kept = (await peer.keptEdits()).filter((version) => version.name === name);
