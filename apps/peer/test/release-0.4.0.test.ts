@@ -2,7 +2,7 @@
  * Compatibility with release 0.4.0 (11bd1268), which produced the files in `release/0.4.0/`. The shared record `pumps/7`
  * got its files under an earlier name, and an outage has left one conflict of each kind. In a second outage, the ship has
  * added readings and a file. Both sites have also created `untitled`, and the office has renamed its own to `budget`.
- * A file's content is its id, repeated.
+ * A file's content is its id, repeated. `client.js.gz` is that release's client, which the fault test of a device runs.
  */
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
@@ -23,7 +23,7 @@ const valueOf = async (peer, name) => (await peer.show(name))?.roots.data?.value
 const fileIdsOf = async (peer, name) => (await peer.files(name)).flatMap(({ id, complete }) => (complete ? id : []));
 
 async function expectHeld(peer) {
-  expect(peer.documents({ deleted: true })).toMatchObject(held.documents);
+  expect(peer.documents({ deleted: true })).toMatchObject(held.documents.map(({ name, state }) => ({ name, state })));
   expect(await valueOf(peer, "pumps/7")).toEqual(held.pump);
   expect(asJson(await peer.conflicts())).toMatchObject(held.conflicts);
   for (const [name, files] of Object.entries(held.files)) {
@@ -42,6 +42,7 @@ test.each(["data folder", "backup"])("[STO38] a %s of 0.4.0 keeps its records, c
   if (source === "backup") await restoreBackup(unpack("office.backup", "office.backup"), data);
   await using peer = await createPeer({ ...OPTIONS, data });
   expect(released.peer.split(" ").filter((member) => !(member in peer))).toEqual([]);
+  expect(peer.documents({ deleted: true })).toMatchObject(held.documents);
   await expectHeld(peer);
 });
 

@@ -7,6 +7,7 @@ import { checkName } from "@yarrow/replica";
 import type { WriteOptions } from "../api/documents.ts";
 import type { AddFileOptions, FileInfo, FileOptions } from "../api/files.ts";
 import { NameLocks } from "../base/name-locks.ts";
+import { clusterTag } from "../collections/cluster-tag.ts";
 import { incarnationOf } from "../companions/read-stored.ts";
 import {
   PIECE_BYTES,
@@ -107,10 +108,8 @@ export class PeerFiles {
     });
   }
 
-  /** Tells clusters apart without revealing their ids. Undefined until the peer has joined one. */
-  get cluster(): string | undefined {
-    const id = this.#parts.store.readClusterId();
-    return id && hashId(`files of ${id}`);
+  get cluster(): string {
+    return clusterTag(this.#parts.store);
   }
 
   /** See `Peer.addFile`. */

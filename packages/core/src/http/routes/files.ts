@@ -120,7 +120,7 @@ export function additionOf({
 }
 
 export function clusterHeader({ cluster }: PeerFiles): Record<string, string> {
-  return cluster === undefined ? {} : { "yarrow-cluster": cluster };
+  return { "yarrow-cluster": cluster };
 }
 
 function shownTo(caller: Caller, found: FoundFile | undefined): FoundFile | undefined {
