@@ -43,6 +43,7 @@ function describe(running: PeerContext, status: ReplicaStatus): PeerStatus {
       ...services.links.traffic.of(link.peerId, link.url),
       name: services.peerNames.of(link.peerId),
     })),
+    indirect: status.indirect,
     gossip: status.gossip,
     membership: status.membership,
     sessions: services.sessions.size,
@@ -82,6 +83,9 @@ function stateOf({ lifecycle, parts }: PeerContext, status: ReplicaStatus): Peer
 }
 
 function withAdvice(link: ReplicaStatus["links"][number]): Omit<LinkStatus, "name" | "sentBytes" | "receivedBytes"> {
-  const { trouble } = link;
-  return trouble === undefined ? link : { ...link, trouble: { ...trouble, hint: adviceFor(trouble.code) } };
+  const { trouble, via } = link;
+  if (trouble === undefined) return link;
+  // The network needs no repair if changes arrive through another peer, but a peer's refusal does.
+  const hint = via === undefined || trouble.code.startsWith("YARROW_") ? adviceFor(trouble.code) : undefined;
+  return { ...link, trouble: { ...trouble, hint } };
 }

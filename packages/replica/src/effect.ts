@@ -411,6 +411,14 @@ export type Fact =
       readonly rounds: number;
     }
   | { readonly kind: "reconciliation-resumed"; readonly link: LinkId }
+  /** Faults that outlast a connection. They hold until the next such fact. */
+  | {
+      readonly kind: "link-health";
+      /** Peers whose link keeps coming up and finding differences, while nothing gets stored. */
+      readonly stalled: readonly PeerId[];
+      /** If every configured address refuses this peer: each address with its reason. */
+      readonly refusals: readonly string[];
+    }
   /** For some time, a follower has had updates of this many documents that this writer lacks. */
   | {
       readonly kind: "follower-ahead";

@@ -31,6 +31,7 @@ import type { Credentials } from "./links/credentials.ts";
 import { Lag } from "./lag/lag.ts";
 import { FreshReads } from "./lag/fresh-reads.ts";
 import type { Link } from "./links/link.ts";
+import { LinkHealth } from "./links/link-health.ts";
 import { Links } from "./links/links.ts";
 import type { LinksOptions } from "./links/links-options.ts";
 import { Directory } from "./membership/directory.ts";
@@ -193,6 +194,7 @@ export function timedParts(parts: Parts): readonly Waking[] {
     { when: "afterCommit", part: parts.reconciler },
     { when: "afterCommit", part: parts.express },
     { when: "afterCommit", part: parts.membership },
+    { when: "afterCommit", part: parts.linkHealth },
     { when: "afterCommit", part: parts.highWater },
     { when: "afterCommit", part: parts.phase },
     { when: "afterCommit", part: parts.filling },
@@ -236,7 +238,7 @@ function assembleLinks(
   });
   const readiness: Readiness = new Readiness({ ...common, links, isNew: () => filling.isNew }, now);
   const filling: Filling = new Filling({ ...common, ...documents, membership, links, readiness }, now);
-  return { directory, membership, links, readiness, filling };
+  return { directory, membership, links, readiness, filling, linkHealth: new LinkHealth({ ...common, links }) };
 }
 
 /** Creates the address directory with the configured peers. */

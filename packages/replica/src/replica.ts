@@ -446,6 +446,7 @@ export class Replica {
 
   #linkEnded(link: Link, now: number): void {
     this.#parts.membership.linkEnded(link, now);
+    this.#parts.linkHealth.linkEnded(link, now);
     this.#parts.gossip.linkEnded(link, now);
     this.#parts.interest.linkEnded(link, now);
     this.#parts.filling.linkEnded(link);

@@ -20,7 +20,7 @@ import type { HighWater, RolledBack } from "./membership/high-water.ts";
 import type { Directory, Target, Trouble } from "./membership/directory.ts";
 import { isOut } from "./membership/directory.ts";
 import type { Quarantine } from "./quarantine/quarantine.ts";
-import type { Membership, MembershipStatus } from "./membership/membership.ts";
+import type { IndirectPeer, Membership, MembershipStatus } from "./membership/membership.ts";
 import type { Roles } from "./roles.ts";
 import type { SetTree } from "./set-tree/set-tree.ts";
 import type { Store, StoreCounts } from "./store.ts";
@@ -45,6 +45,10 @@ export interface ReplicaLinkStatus {
   readonly state: "connecting" | "open" | "paused" | "waiting";
   /** Whether both peers had the same documents at the last comparison. */
   readonly equal: boolean;
+  /** The time since both peers were last found equal, also on an earlier connection. Undefined if not since the start. */
+  readonly lastEqualMs: number | undefined;
+  /** Set if there is no direct link, but the peer with this id has links with both and passes changes on. */
+  readonly via: PeerId | undefined;
   readonly rttMs: number | undefined;
   /**
    * An upper bound on how far this replica is behind that peer. A follower measures it with heartbeats from its
@@ -98,6 +102,7 @@ export interface ReplicaStatus {
   readonly root: string;
   readonly counts: StoreCounts;
   readonly links: readonly ReplicaLinkStatus[];
+  readonly indirect: readonly IndirectPeer[];
   readonly lag: LagStatus;
   readonly membership: MembershipStatus;
   readonly paused: boolean;
@@ -157,7 +162,8 @@ export function describeStatus(parts: StatusParts): ReplicaStatus {
     storeFull: parts.storeFull,
     root: toHex(parts.tree.root()),
     counts: withFailed(parts.store.counts(), parts.quarantine.failed(parts.now)),
-    links: describeLinks(parts),
+    links: [...describeOpenLinks(parts), ...describeMissingLinks(parts)],
+    indirect: parts.membership.indirect(),
     lag: parts.lag.describe(parts.now),
     membership: parts.membership.status(parts.now),
     paused: parts.links.paused,
@@ -182,13 +188,8 @@ function withFailed(counts: StoreCounts, failed: number): StoreCounts {
   return failed === 0 ? counts : { ...counts, quarantined: counts.quarantined + failed };
 }
 
-/**
- * Lists open links and addresses without a link. In a large cluster, the latter are only those configured, being
- * dialled or reported as unreachable.
- */
-function describeLinks({ links, lag, directory, membership, reconciler, now }: StatusParts): ReplicaLinkStatus[] {
-  const open = links.open();
-  const described: ReplicaLinkStatus[] = open.map((link) => ({
+function describeOpenLinks({ links, lag, reconciler, merges, now }: StatusParts): ReplicaLinkStatus[] {
+  return links.open().map((link) => ({
     peerId: link.peerId,
     publicKey: link.proved ? `ed25519:${toBase64UrlEncoded(link.hello!.publicKey)}` : undefined,
     protection: protectionOf(link),
@@ -198,6 +199,8 @@ function describeLinks({ links, lag, directory, membership, reconciler, now }: S
     url: link.dialled ?? link.hello?.addresses[0],
     state: "open",
     equal: link.equal,
+    lastEqualMs: merges.lastEqualMs(link.peerId, now),
+    via: undefined,
     rttMs: link.rttMs,
     ...lag.describeLink(link, link.peerId, now),
     ...(link.beatsIn ? {} : { lagMs: equalLagMs(link, now) }),
@@ -213,12 +216,22 @@ function describeLinks({ links, lag, directory, membership, reconciler, now }: S
     weHoldMore: link.weHoldMore,
     trouble: undefined,
   }));
+}
+
+/** Lists addresses without a link. In a large cluster, only those configured, being dialled or reported as unreachable. */
+function describeMissingLinks({ links, lag, directory, membership, merges, now }: StatusParts): ReplicaLinkStatus[] {
+  const open = links.open();
+  const indirect = membership.indirect();
+  const described: ReplicaLinkStatus[] = [];
   for (const target of directory.targets()) {
-    if (open.some((link) => leadsTo(target, link)) || (open.length > 0 && isSelf(target))) continue;
+    if (open.some((link) => link.leadsTo(target)) || (open.length > 0 && isSelf(target))) continue;
     const paused = links.paused || links.isPausedByName(target.url) || links.isPausedByName(target.peerId);
     // In a large cluster, a known peer without a link is normal.
     const isExpected = target.configured || membership.linksToAll || membership.isUnreachable(target.peerId);
     if (!isOut(target) && !paused && !isExpected) continue;
+    const via = indirect.find(({ peerId }) => peerId === (target.peerId ?? membership.peerAt(target.url)))?.via;
+    // Sites behind NAT announce addresses that no other site can reach.
+    const isHarmless = !target.configured && isUnreached(target) && (via !== undefined || !isExpected);
     described.push({
       peerId: target.peerId,
       publicKey: undefined,
@@ -229,6 +242,8 @@ function describeLinks({ links, lag, directory, membership, reconciler, now }: S
       url: target.url,
       state: paused ? "paused" : isOut(target) ? "connecting" : "waiting",
       equal: false,
+      lastEqualMs: merges.lastEqualMs(target.peerId, now),
+      via,
       rttMs: undefined,
       ...lag.describeLink(undefined, target.peerId, now),
       limit: links.rateLimits.of([target.url, target.peerId]),
@@ -241,7 +256,7 @@ function describeLinks({ links, lag, directory, membership, reconciler, now }: S
       takesOurs: false,
       theyHoldMore: 0,
       weHoldMore: 0,
-      trouble: paused ? undefined : target.trouble,
+      trouble: paused || isHarmless ? undefined : target.trouble,
     });
   }
   return described;
@@ -252,11 +267,9 @@ function protectionOf({ key, dialled }: Link): ReplicaLinkStatus["protection"] {
   return dialled?.startsWith("wss://") === true ? "server" : "none";
 }
 
-function leadsTo(target: Target, link: Link): boolean {
-  const { processId, peerId, dialled, hello } = link;
-  if (processId === target.processId || dialled === target.url || hello?.addresses.includes(target.url)) return true;
-  // A peer's former address is not a missing link.
-  return !target.configured && peerId === target.peerId;
+/** Whether the last dial got no connection, as opposed to a peer's refusal. */
+function isUnreached({ trouble }: Target): boolean {
+  return /^(E|PROXY_)/.test(trouble?.code ?? "");
 }
 
 /** This peer's own address is shown only while it has no links, because a shared address list includes every peer. */

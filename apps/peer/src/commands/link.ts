@@ -58,7 +58,7 @@ const lesson: readonly Block[] = [
   "Below its table, `list` explains each missing link and how to fix it. The code is a system error (ECONNREFUSED), a TLS error, an HTTP status (HTTP_404), NOT_YARROW, or the remote peer's error code. A pause lasts until you resume the link or the peer restarts. Isolated mode (--apart) also survives restarts.",
   "A limit survives reconnects. Live updates, repairs and large documents share it, and heartbeats bypass it. If more than two seconds of data is queued, live updates are skipped and repaired later. A slow link therefore delays changes but never loses them.",
   "A peer that stays unreachable is dialled, and reported as a problem, until it returns or you forget it.",
-  "With --json: list {paused, links[], apart}; pause and resume {paused, peer}; limit {peer, limit}; forget {peer, forgotten}. Exit codes: 1 no such link; 2 the prefix matches several ids.",
+  "With --json: list {paused, links[], apart, indirect[]}; pause and resume {paused, peer}; limit {peer, limit}; forget {peer, forgotten}. Exit codes: 1 no such link; 2 the prefix matches several ids.",
   examples(
     "yarrow link list --data ./a",
     ["yarrow link pause --data ./a", "disconnects this peer from all others"],
@@ -72,8 +72,8 @@ const lesson: readonly Block[] = [
 
 async function listLinks(options: ControlOptions): Promise<ExitCode> {
   return reportOnPeer(options, async (peer, space) => {
-    const { links, paused, apart } = await replicaStatus(peer, space);
-    return { json: { paused, links, apart }, text: formatLinks({ links, paused, apart }) };
+    const { links, paused, apart, indirect } = await replicaStatus(peer, space);
+    return { json: { paused, links, apart, indirect }, text: formatLinks({ links, paused, apart, indirect }) };
   });
 }
 

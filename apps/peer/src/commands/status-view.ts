@@ -18,6 +18,10 @@ const LINK_COLUMNS: readonly Column[] = [
   { title: "ROUND TRIP", align: "right" },
   { title: "LAG", align: "right" },
 ];
+const HISTORY_COLUMNS: readonly Column[] = ["SENT", "RECEIVED", "LAST EQUAL"].map((title) => ({
+  title,
+  align: "right",
+}));
 
 /** Shown if any link is encrypted. */
 const ENCRYPTED_COLUMN: Column = { title: "ENCRYPTED" };
@@ -180,7 +184,12 @@ function alarmsOf({ duplicateIdentity, rolledBack, links }: StatusReport): strin
 }
 
 /** Formats the links as a table, or as a sentence if there are none, without a trailing newline. */
-export function formatLinks({ links, paused, apart }: Pick<StatusReport, "links" | "paused" | "apart">): string {
+export function formatLinks({
+  links,
+  paused,
+  apart,
+  indirect,
+}: Pick<StatusReport, "links" | "paused" | "apart" | "indirect">): string {
   const notice = paused ? `${noticeOf(apart)}\n` : "";
   if (links.length === 0) return `${notice}no links; add one with \`yarrow serve --peer ws://HOST:PORT\``;
   const [limited, encrypted] = [
@@ -196,14 +205,39 @@ export function formatLinks({ links, paused, apart }: Pick<StatusReport, "links"
     link.rttMs === null ? "" : formatDuration(link.rttMs),
     link.lagMs === null ? "" : link.lagMs === 0 ? "none" : formatDuration(link.lagMs),
     ...(encrypted ? [link.protection === null ? "" : ENCRYPTED[link.protection]] : []),
+    ...formatHistory(link),
     ...(limited ? [link.limit === null ? "" : `${formatBytes(link.limit)}/s`] : []),
   ]);
-  const columns = [...LINK_COLUMNS, ...(encrypted ? [ENCRYPTED_COLUMN] : []), ...(limited ? [LIMIT_COLUMN] : [])];
+  const columns = [
+    ...LINK_COLUMNS,
+    ...(encrypted ? [ENCRYPTED_COLUMN] : []),
+    ...HISTORY_COLUMNS,
+    ...(limited ? [LIMIT_COLUMN] : []),
+  ];
   const table = formatTable(columns, rows);
-  return notice + table + formatTroubles(links) + formatCatchUps(links);
+  return notice + table + formatIndirect(links, indirect) + formatTroubles(links) + formatCatchUps(links);
 }
 
-function formatLinkState({ state, congested, metered }: StatusReport["links"][number]): string {
+/** Earlier releases report none of these. */
+function formatHistory({
+  sentBytes,
+  receivedBytes,
+  lastEqualMs = null,
+}: Partial<StatusReport["links"][number]>): string[] {
+  const bytes = [sentBytes, receivedBytes].map((amount) => (amount ? formatBytes(amount) : ""));
+  return [...bytes, lastEqualMs === null ? "" : `${formatDuration(lastEqualMs)} ago`];
+}
+
+function formatIndirect(links: StatusReport["links"], indirect: StatusReport["indirect"] = []): string {
+  const lines = indirect.map(
+    ({ peerId, via }) =>
+      `${ink("indirect", "green")}  ${formatPeerId(peerId, links)} is reached through ${formatPeerId(via, links)}`,
+  );
+  return lines.length === 0 ? "" : `\n\n${lines.join("\n")}`;
+}
+
+function formatLinkState({ state, congested, metered, via }: StatusReport["links"][number]): string {
+  if (via && state !== "paused") return ink("indirect", "green");
   if (state !== "open") return ink(state, "yellow");
   return congested ? ink("open, congested", "yellow") : ink(metered ? "open, metered" : "open", "green");
 }

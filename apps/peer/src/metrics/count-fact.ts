@@ -72,6 +72,7 @@ export function countFact(to: Instruments, fact: Fact): void {
     case "rollback-over":
     case "store-recovered":
     case "reconciliation-resumed":
+    case "link-health":
     case "duplicate-identity":
     case "no-link":
     case "unreachable":

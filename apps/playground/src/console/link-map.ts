@@ -17,6 +17,7 @@ const SHORT_LABELS: Readonly<Record<LinkState, string>> = {
   synced: "equal",
   syncing: "syncing",
   congested: "slow",
+  indirect: "indirect",
   connecting: "dialling",
   paused: "paused",
   silent: "silent",

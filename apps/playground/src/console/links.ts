@@ -2,7 +2,7 @@
 import { formatDuration, peerLabel } from "./format.ts";
 import type { Link, Status, Tone } from "./status.ts";
 
-export type LinkState = "synced" | "syncing" | "congested" | "connecting" | "paused" | "silent" | "down";
+export type LinkState = "synced" | "syncing" | "congested" | "indirect" | "connecting" | "paused" | "silent" | "down";
 
 export interface LinkView {
   readonly link: Link;
@@ -18,6 +18,7 @@ export const LINK_STATES: Readonly<Record<LinkState, { label: string; tone: Tone
   synced: { label: "In sync", tone: "good", isUp: true },
   syncing: { label: "Syncing", tone: "good", isUp: true },
   congested: { label: "Congested", tone: "warning", isUp: true },
+  indirect: { label: "Indirect", tone: "good", isUp: false },
   connecting: { label: "Connecting", tone: "warning", isUp: false },
   paused: { label: "Paused", tone: "warning", isUp: false },
   silent: { label: "No response", tone: "bad", isUp: false },
@@ -42,9 +43,18 @@ export class LinkTracker {
     for (const [peerId, { link, atMs }] of this.#seen) {
       if (links.some((listed) => listed.peerId === peerId)) continue;
       const isReplaced = link.url !== null && links.some(({ url }) => url === link.url);
+      const lastEqualMs = link.lastEqualMs === null ? null : link.lastEqualMs + nowMs - atMs;
       // In a large cluster, peers change their neighbours routinely.
       if (isReplaced || membership.mode === "views" || nowMs - atMs > REMEMBER_MS) this.#seen.delete(peerId);
-      else lost.push({ ...link, state: paused ? "paused" : "waiting", rttMs: null, lagMs: null, theyHoldMore: 0 });
+      else
+        lost.push({
+          ...link,
+          lastEqualMs,
+          state: paused ? "paused" : "waiting",
+          rttMs: null,
+          lagMs: null,
+          theyHoldMore: 0,
+        });
     }
     return [...links, ...lost].map((link) => this.#view(link)).toSorted((a, b) => a.name.localeCompare(b.name));
   }
@@ -70,6 +80,7 @@ export function formatLag({ lagMs }: LinkView): string {
 
 function stateOf(link: Link, wasOpen: boolean): LinkState {
   if (link.state === "paused") return "paused";
+  if (link.via && !link.trouble?.hint) return "indirect";
   if (link.state !== "open") return wasOpen || link.trouble !== null ? "down" : "connecting";
   if ((link.unansweredMs ?? 0) > Math.max(PING_OVERDUE_MS, 3 * (link.rttMs ?? 0))) return "silent";
   if (link.congested) return "congested";

@@ -130,25 +130,34 @@ function drawLinks(status: Status, links: readonly LinkView[]): HTMLElement {
     );
   const rows = table(
     "Links",
-    ["Peer", "State", "Lag", "Round trip", "Version", "Role", "Address"],
-    links.map(drawLink),
+    ["Peer", "State", "Lag", "Round trip", "Version", "Role", "Address", "Traffic", "Last equal"],
+    links.map((view) => drawLink(view, links)),
   );
   const note = element("span", { class: "hint" }, "Lag is an upper bound");
   return card("Links", note, element("div", { class: "links" }, drawLinkMap(status, links), rows));
 }
 
-function drawLink(view: LinkView): HTMLElement {
+function drawLink(view: LinkView, all: readonly LinkView[]): HTMLElement {
   const { link, state, name, version } = view;
   const { label, tone, isUp } = LINK_STATES[state];
   const { documents = 0, total = 0 } = link.catchUp ?? {};
   const progress = isUp && total > 0 ? ` ${Math.min(100, Math.floor((100 * documents) / total))} %` : "";
+  const via = state === "indirect" ? all.find((other) => other.link.peerId === link.via) : undefined;
   const cells = [
     badge(tone, label + progress),
     formatLag(view),
     isUp && link.rttMs !== null ? formatDuration(link.rttMs) : "–",
     version || "–",
     link.role ?? "–",
-    element("code", { class: "hint" }, link.url ?? "incoming"),
+    element("code", { class: "hint" }, via ? `through ${via.name}` : (link.url ?? "incoming")),
+    element(
+      "div",
+      {},
+      `${formatBytes(link.sentBytes)} sent`,
+      element("br", {}),
+      `${formatBytes(link.receivedBytes)} received`,
+    ),
+    link.lastEqualMs === null ? "–" : `${formatDuration(link.lastEqualMs)} ago`,
   ];
   const peer = element("th", { scope: "row" }, element("code", {}, link.peerId === null ? "unknown" : name));
   return element(

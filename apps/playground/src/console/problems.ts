@@ -56,6 +56,10 @@ const PARTS: Readonly<Record<string, readonly [title: string, remedy: string]>> 
   proxy: ["A proxy is blocking WebSockets", "Make the reverse proxy forward the `Upgrade` and `Connection` headers."],
   settings: ["The list of spaces cannot be reloaded", "Fix the configuration file. It is reloaded automatically."],
   space: ["A space is not working", "Fix the cause. A failed space is retried, and the other spaces keep working."],
+  replication: [
+    "Some documents do not replicate",
+    "Run `yarrow link list` and `yarrow verify`, and check both peers' logs.",
+  ],
   trust: ["The trusted keys cannot be reloaded", "Fix the file. It is reloaded automatically."],
   unreachable: [
     "A member of the cluster stays unreachable",

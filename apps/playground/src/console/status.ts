@@ -57,6 +57,10 @@ export interface Link {
   readonly version: string | null;
   readonly equal: boolean;
   readonly congested: boolean;
+  readonly lastEqualMs: number | null;
+  readonly via: string | null;
+  readonly sentBytes: number;
+  readonly receivedBytes: number;
   readonly rttMs: number | null;
   readonly lagMs: number | null;
   readonly unansweredMs: number | null;

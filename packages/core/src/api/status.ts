@@ -48,6 +48,11 @@ export interface PeerStatus {
   readonly conflicts: number;
   /** Open links, and addresses that should have one. */
   readonly links: readonly LinkStatus[];
+  /**
+   * Peers without a direct link, such as other sites behind NAT, each with a linked peer that passes their changes on.
+   * Empty without discovery, and in a cluster too large for a full mesh.
+   */
+  readonly indirect: readonly { readonly peerId: PeerId; readonly via: PeerId }[];
   /** Gossip statistics: eager and lazy links over all origins, awaited messages, and retained payloads. */
   readonly gossip: GossipStatus;
   readonly membership: MembershipStatus;
@@ -165,6 +170,10 @@ export interface LinkStatus {
   readonly trouble: { readonly code: string; readonly detail: string; readonly hint?: string | undefined } | undefined;
   /** Whether both peers had the same documents at the last comparison. */
   readonly equal: boolean;
+  /** The time since both peers were last found equal, also on an earlier connection. Undefined if not since the start. */
+  readonly lastEqualMs: number | undefined;
+  /** Set if there is no direct link, but the peer with this id has links with both and passes changes on. */
+  readonly via: PeerId | undefined;
   readonly rttMs: number | undefined;
   /**
    * Bytes exchanged with the other peer since this peer started, across reconnections. They include TLS and handshakes,

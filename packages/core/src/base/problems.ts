@@ -106,7 +106,8 @@ export interface Problem {
    * - `metrics`: the HTTP listener that serves only metrics.
    * - `peers`: an invited peer has no address to dial, and no other peer has dialled it.
    * - `proxy`: a reverse proxy drops WebSocket headers.
-   * - `replication`: some documents keep differing from those of a linked peer.
+   * - `replication`: some documents keep differing from those of a linked peer, or all configured peers refuse
+   *   this one.
    * - `settings`: the daemon could not reload its list of spaces.
    * - `space`: a space has failed, has a full disk, or cannot reach a peer for its initial sync.
    * - `trust`: the list of trusted keys could not be reloaded.

@@ -83,6 +83,7 @@ const LOG_ENTRIES: { readonly [K in Fact["kind"]]: LogEntry | undefined } = {
   "round-ended": { level: "debug", message: "an anti-entropy round ended" },
   "reconciliation-stuck": { level: "error", message: "anti-entropy is making no progress" },
   "reconciliation-resumed": undefined,
+  "link-health": undefined,
   "follower-ahead": {
     level: "error",
     message: "a follower has changes that this writer lacks; promote the follower temporarily to recover them",

@@ -63,6 +63,8 @@ export const linkReport: z.ZodType<LinkReport> = z.object({
   name: z.string().nullable().describe("The name that the other peer last told. Null if it has told none."),
   sentBytes: amount.describe("Bytes sent to the other peer since this one started, with TLS and handshakes."),
   receivedBytes: amount,
+  lastEqualMs: unknownAmount.describe("The time since both peers were last found equal, across reconnections."),
+  via: peerId.nullable().describe("The peer that passes changes on while there is no direct link."),
 });
 
 const backupProgress = z.object({
@@ -218,6 +220,7 @@ export const statusReport: z.ZodType<StatusReport> = z.object({
   spaces: list(spaceReport).nullable().describe("Every listed space. Null without the `spaces` setting."),
   conflicts: amount.describe("Open conflicts."),
   name: z.string().describe("This peer's `name` setting, or its host name."),
+  indirect: list(z.object({ peerId, via: peerId })).describe("Peers that are reached only through a linked peer."),
 });
 
 export function reportStatus(status: PeerStatus): StatusReport {

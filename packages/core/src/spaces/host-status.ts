@@ -30,6 +30,7 @@ const NO_SET = {
   writers: [],
   upstream: [],
   links: [],
+  indirect: [],
   gossip: { origins: 0, eagerLinks: 0, lazyLinks: 0, wanted: 0, payloadBytes: 0 },
   membership: { mode: "mesh", peers: 0, active: 0, passive: 0 },
   copies: {
@@ -146,6 +147,6 @@ function summarize(name: string, space: Space | "away", status: PeerStatus | und
   };
 }
 
-function isDown({ state, trouble }: PeerStatus["links"][number]): boolean {
-  return state !== "open" && state !== "paused" && trouble !== undefined;
+function isDown({ state, trouble, via }: PeerStatus["links"][number]): boolean {
+  return state !== "open" && state !== "paused" && trouble !== undefined && via === undefined;
 }

@@ -10,7 +10,7 @@ const PAUSE_MS = 60_000;
 /** The newest are kept. */
 const RECORDS_MAX = 32;
 /** Peers whose last time of equality is remembered. The least recently equal one is dropped first. */
-const PEERS_MAX = 256;
+const PEERS_MAX = 4_096;
 
 export interface MergeRecord {
   readonly peerId: PeerId;
@@ -54,6 +54,12 @@ export class MergeRecords {
       this.#equalAt.delete(oldest);
       return;
     }
+  }
+
+  /** The time since this process last found itself equal to a peer, on any link. */
+  lastEqualMs(peerId: PeerId | undefined, now: number): number | undefined {
+    const equalAt = peerId === undefined ? undefined : this.#equalAt.get(peerId);
+    return equalAt === undefined ? undefined : now - equalAt;
   }
 
   list(): readonly MergeRecord[] {

@@ -461,6 +461,7 @@ export class Reconciler {
   #compareRoots(state: LinkRounds, theirRoot: Uint8Array, now: number): boolean {
     const { link } = state;
     link.equal = equalBytes(theirRoot, this.#parts.tree.root());
+    link.differs = !link.equal && (link.feedsUs || link.takesOurs);
     if (!link.equal) return false;
     link.equalAt = now;
     this.#parts.equal(link, now);

@@ -7,6 +7,7 @@ import { LinkLag } from "../lag/link-lag.ts";
 import type { Meter } from "../metered/meter.ts";
 import type { Compression } from "./compression.ts";
 import { Deflater } from "./compression.ts";
+import type { Target } from "../membership/directory.ts";
 import { Incoming } from "./incoming.ts";
 import { Line } from "./line.ts";
 import type { Traffic } from "./outgoing.ts";
@@ -136,6 +137,10 @@ export class Link {
   /** When the two replicas were last known to be equal. */
   equalAt: number | undefined;
   equal = false;
+  /** Whether the last comparison found differences that this link should repair. */
+  differs = false;
+  /** In a full mesh: the peers that the other peer last reported links with. */
+  neighbours: readonly PeerId[] = [];
   /** The last arrival sequence number that the other peer reported. */
   toldSequence = 0;
   /** How many documents the other peer, a follower, has had more content in than this writer for some time. */
@@ -229,6 +234,14 @@ export class Link {
   /** Whether the other peer's loopback addresses are useless here. A tunnel hides that, unless the link is metered. */
   get isOnOtherMachine(): boolean {
     return this.remote || this.metered;
+  }
+
+  /** Whether the other peer is the one at this address. */
+  leadsTo(target: Target): boolean {
+    const { processId, peerId, dialled, hello } = this;
+    if (processId === target.processId || dialled === target.url || hello?.addresses.includes(target.url)) return true;
+    // A peer's former address is not a missing link.
+    return !target.configured && peerId === target.peerId;
   }
 
   get weDialled(): boolean {

@@ -46,6 +46,12 @@ export interface MembershipParts {
 /** Why a peer cannot be forgotten. */
 export type Hold = "linked" | "configured" | "unknown";
 
+/** A peer that has no link with this one, and a peer that has links with both. */
+export interface IndirectPeer {
+  readonly peerId: PeerId;
+  readonly via: PeerId;
+}
+
 export interface MembershipStatus {
   /** `listed`: discovery is off, and only the configured addresses are dialled. */
   readonly mode: "mesh" | "views" | "listed";
@@ -121,7 +127,10 @@ export class Membership {
   linkEnded(link: Link, now: number): void {
     this.#exchange.linkEnded(link, now);
     this.#relink(now);
-    this.#views.ended(now);
+    // The peer may have stopped, so only a later report can show that others still reach it.
+    for (const other of this.#views.mesh ? this.#parts.links().open() : [])
+      other.neighbours = other.neighbours.filter((peerId) => peerId !== link.announced?.peerId);
+    this.#views.ended(link, now);
     this.#dialler.linkEnded(now);
     this.#meteredDials.linkEnded(link, this.#linked.size > 0);
     this.#recount(now);
@@ -189,6 +198,23 @@ export class Membership {
     return this.#unreachable.has(peerId);
   }
 
+  /** Empty with partial views, where most peers are reached through others. */
+  indirect(): IndirectPeer[] {
+    const { links, peerId: own, discovery } = this.#parts;
+    if (!discovery || !this.#views.mesh) return [];
+    const found = new Map<PeerId, PeerId>();
+    for (const link of links().open()) {
+      for (const peerId of link.feedsUs ? link.neighbours : [])
+        if (peerId !== own && !this.#linked.has(peerId)) found.set(peerId, link.peerId!);
+    }
+    return [...found].map(([peerId, via]) => ({ peerId, via })).sort((a, b) => (a.peerId < b.peerId ? -1 : 1));
+  }
+
+  /** The peer that is reported to be at an address. */
+  peerAt(url: string): PeerId | undefined {
+    return this.#named(url).at(-1);
+  }
+
   /** Whether every known address should have a link. */
   get linksToAll(): boolean {
     return this.#views.mesh;
@@ -237,6 +263,10 @@ export class Membership {
         return this.#recount(now);
       case "shuffle-reply":
         this.#exchange.takeShuffleReply(link, { ...message, peers: message.peers.map(usable) }, now);
+        if (message.path.length === 0)
+          link.neighbours = this.#views.mesh
+            ? message.peers.flatMap(({ peerId, ageMs }) => (ageMs === 0 ? peerId : []))
+            : [];
         return this.#recount(now);
     }
   }

@@ -103,6 +103,7 @@ export class Replication {
       if (outcome !== "unusable") usable.push(segment);
     }
     if (entry.pending.length > 0) this.#parts.express.want(link, message.name, now);
+    if (changed) link.progressAt = now;
     if (!changed && !isOwed) return;
     const segments = usable.length === message.segments.length ? message.segments : usable;
     staged.forwards.push({ link: link.id, message: { ...message, segments, ageMs } });
@@ -123,6 +124,7 @@ export class Replication {
         received += difference.update.length;
       });
     }
+    if (changed > 0) link.progressAt = now;
     merges.received(link, changed, received, now);
     return changed;
   }

@@ -250,8 +250,9 @@ function unlinkedPeers({
 }: PeerStatus): z.infer<typeof missingPeer>[] {
   const addresses = links
     .filter(({ state }) => state !== "open")
-    .map(({ peerId = null, name = null, url = null, state, trouble }) => {
-      const reason = state === "paused" ? "the link is paused" : (trouble?.detail ?? "not connected");
+    .map(({ peerId = null, name = null, url = null, state, trouble, via }) => {
+      const fallback = via === undefined ? "not connected" : `no direct link; changes pass through peer ${via}`;
+      const reason = state === "paused" ? "the link is paused" : (trouble?.detail ?? fallback);
       return { peerId, name, url, reason };
     });
   // Only the writers of a full mesh are all expected to link with each other.
