@@ -299,7 +299,7 @@ export const REPLICA_DEFAULTS: ReplicaConfig = {
   linkSilentMs: 15_000,
   meteredIdleMs: 50_000,
   helloTimeoutMs: 60_000,
-  linksMax: 64,
+  linksMax: 1_024,
   redialMinMs: 250,
   redialMaxMs: 15_000,
   addressesMax: 256,

@@ -129,14 +129,12 @@ export class Handshaker {
     link.state = { kind: "open", hello, since: now };
     if (this.#links.isPaused(link)) return this.#links.refuse(link, "YARROW_LINK_PAUSED", LINKS_PAUSED, now);
     if (!this.#winsOverOthers(link, hello, now)) return;
-    // Only open links count, so that strangers in their handshake cannot use up the limit.
-    if (this.#links.open().length > config.linksMax) {
+    const isDeclined = !link.weDialled && !admits(link, now);
+    if (this.#links.isOverLimit) {
       const detail = `this peer has reached its limit of ${config.linksMax} links`;
       return this.#links.refuse(link, "YARROW_LINK_LIMIT", detail, now);
     }
-    if (!link.weDialled && !admits(link, now)) {
-      return this.#links.refuse(link, "YARROW_VIEW_FULL", "this peer already has enough links", now);
-    }
+    if (isDeclined) return this.#links.refuse(link, "YARROW_VIEW_FULL", "this peer already has enough links", now);
     if (verdict.kind === "adopt" && !adoptCluster(verdict.clusterId)) {
       return this.#links.refuse(link, "YARROW_STORE_FULL", "cannot store the cluster id because the disk is full", now);
     }

@@ -81,6 +81,11 @@ export class Links {
     return new Set([...ids, this.#options.peerId]).size <= ids.length;
   }
 
+  /** Only open links count, so that strangers in their handshake cannot use up the limit. */
+  get isOverLimit(): boolean {
+    return this.open().length > this.#options.config.linksMax;
+  }
+
   get paused(): boolean {
     return this.#pauses.all;
   }

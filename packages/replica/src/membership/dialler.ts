@@ -97,6 +97,13 @@ export class Dialler {
     const target = directory.get(url);
     if (target !== undefined && this.#keeps(target)) return "keep";
     if (views.isolated) return "join";
+    // The few peers of one site have links with each other, which are no way into the rest of the cluster.
+    if (
+      target?.configured === true &&
+      target.trouble?.code === "YARROW_VIEW_FULL" &&
+      (views.mesh || views.links().length < views.floor())
+    )
+      return "join";
     return views.mesh || this.#extra.has(url) || views.links().length < views.floor() ? "high" : "low";
   }
 

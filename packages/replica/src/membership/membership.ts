@@ -298,7 +298,7 @@ export class Membership {
 
   /** Whether a peer that dialled us becomes a neighbour. If not, it is sent other peers to try. */
   #admits(link: Link, now: number): boolean {
-    const admitted = this.#views.admits(link);
+    const admitted = !this.#parts.links().isOverLimit && this.#views.admits(link);
     if (!admitted) this.#exchange.tell(link, now, true);
     return admitted;
   }

@@ -28,6 +28,8 @@ const LOST_MAX = 12;
 const BARE_MAX = 12;
 /** The share of `addressesMax` that absent peers may use. The rest stays free for peers that are running. */
 const ABSENT_SHARE = 0.5;
+/** Linked peers count for at most this share of it, so that a peer with many links still remembers the others. */
+const LINKED_SHARE = 0.25;
 
 export interface Member {
   readonly peerId: PeerId;
@@ -303,7 +305,7 @@ export class Roster {
     this.#shrink(chooseEvicted(this.#absent(now), absentMax), 0, now);
     this.#shrink(
       this.#unlinkedByAge(() => true, now),
-      addressesMax - this.#linkedCount(),
+      addressesMax - Math.min(this.#linkedCount(), Math.floor(addressesMax * LINKED_SHARE)),
       now,
     );
   }

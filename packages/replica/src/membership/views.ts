@@ -12,6 +12,7 @@
  *    in a cluster small enough to have common neighbours, only if a third peer still connects the two.
  * 4. A view holds the links that carry changes: for a writer its links to writers, for a follower its links to its
  *    sources.
+ * 5. A peer that has no other way into the cluster is never declined, so one office can serve `linksMax` sites.
  *
  * Unlike in the paper, no neighbour is evicted for a newcomer. A view accepts peers that need a link more, up to twice
  * its size, and then asks its neighbours in turn whether their link can be dropped. A peer that declines a link also
@@ -31,8 +32,6 @@ import type { Roster } from "./roster.ts";
 const FEEDS_WANTED = 2;
 /** How many links to followers a writer accepts at low priority. */
 const FED_MAX = 12;
-/** An isolated peer is accepted until this share of `linksMax` is in use. */
-const JOIN_SHARE = 0.5;
 /** In a cluster this many times larger than `meshPeersMax`, two neighbours rarely have a neighbour in common. */
 const SPARSE_FACTOR = 4;
 /** The cluster returns to a mesh when the count has been low for this share of `memberHorizonMs`. */
@@ -61,6 +60,10 @@ export class Views {
   #peers = 1;
   #shedAt = Number.POSITIVE_INFINITY;
   #asked = 0;
+  /** When each link was last asked to be dropped. */
+  readonly #askedAt = new WeakMap<Link, number>();
+  /** Links that have ended soon after such a request, since the last requests were sent. */
+  #agreed = 0;
   /** Since when the cluster has been small enough for a mesh, by the roster's clock. */
   #fewSince: number | undefined;
 
@@ -128,20 +131,19 @@ export class Views {
 
   /** Whether a peer that dialled us and completed the handshake becomes a neighbour. */
   admits(link: Link): boolean {
-    const { config, role } = this.#parts;
+    const { role } = this.#parts;
     const kind = this.kindOf(link);
     if (this.mesh || kind === "kept") return true;
     if (kind === "idle") return false;
-    const others = this.#open().filter((other) => other !== link);
-    const same = others.filter((other) => this.kindOf(other) === kind).length;
+    if (link.wish === "join") return true;
+    const same = this.#open().filter((other) => other !== link && this.kindOf(other) === kind).length;
     const target = kind === "feeding" && role() === "writer" ? FED_MAX : this.target();
-    const wish = link.hello?.wish ?? "low";
-    if (wish === "low") return same < target;
-    return wish === "high" ? same < 2 * target : others.length < config.linksMax * JOIN_SHARE;
+    return same < (link.wish === "high" ? 2 * target : target);
   }
 
   /** Resets the backoff of requests to drop a link, because a link has ended. */
-  ended(now: number): void {
+  ended(link: Link, now: number): void {
+    if (now - (this.#askedAt.get(link) ?? Number.NEGATIVE_INFINITY) <= SHED_MS) this.#agreed++;
     this.#asked = 0;
     if (this.#shedAt === Number.POSITIVE_INFINITY) return;
     this.#shedAt = Math.min(this.#shedAt, now + SHED_MS * (0.5 + this.#parts.random()));
@@ -155,9 +157,25 @@ export class Views {
     if (surplus.length === 0) return;
     this.#shedAt = now + SHED_MS * 2 ** this.#asked * (0.5 + random());
     this.#asked = Math.min(this.#asked + 1, SHED_BACKOFF_MAX);
-    const byAge = surplus.sort((a, b) => a.openSince - b.openSince || a.id - b.id);
+    const byAge = surplus
+      .filter((link) => this.#mayAsk(link, now))
+      .sort((a, b) => a.openSince - b.openSince || a.id - b.id);
     const old = byAge.slice(0, Math.max(1, Math.ceil(byAge.length * SHED_SHARE)));
-    const link = old[Math.floor(random() * old.length)]!;
+    // When a crowd has joined through this peer, the requests double for as long as they succeed.
+    const count = Math.max(1, Math.min(2 * this.#agreed, surplus.length - 2 * this.target()));
+    this.#agreed = 0;
+    for (let asked = 0; asked < count && old.length > 0; asked++)
+      this.#ask(old.splice(Math.floor(random() * old.length), 1)[0]!, now);
+  }
+
+  /** A peer that joined here may never find another link, so it is asked again only when its link is twice as old. */
+  #mayAsk(link: Link, now: number): boolean {
+    const askedAt = this.#askedAt.get(link);
+    return link.wish !== "join" || askedAt === undefined || now - askedAt >= askedAt - link.openSince;
+  }
+
+  #ask(link: Link, now: number): void {
+    this.#askedAt.set(link, now);
     const neighbours = this.links().flatMap(({ peerId }) =>
       peerId === undefined || peerId === link.peerId ? [] : peerId,
     );

@@ -129,7 +129,7 @@ describe("accepting neighbours", () => {
     const a = cluster.add();
     cluster.loses = ({ from, messages }) => from === a && messages().some(({ type }) => type === "neighbour");
     const b = cluster.add({ peers: [a.url] });
-    cluster.run(5_100);
+    cluster.run(15_100);
     expect(b.of("close-link")).toMatchObject([{ code: "YARROW_LINK_SILENT" }]);
     cluster.loses = () => false;
     cluster.run(30_000);
@@ -142,11 +142,11 @@ describe("accepting neighbours", () => {
     ["high", 11, true],
     ["high", 12, false],
     ["join", 31, true],
-    ["join", 32, false],
+    ["join", 100, true],
     ["keep", 32, true],
   ] as const)("%s is accepted next to %i links: %s", (wish, links, good) => {
     const { cluster, peer } = inViews(links);
-    const stranger = new Stranger(cluster, peer, 200, { wish });
+    const stranger = new Stranger(cluster, peer, 300, { wish });
     expect(stranger.open).toBe(good);
     expect(stranger.heard("neighbour").length).toBe(good ? 1 : 0);
     expect(stranger.code).toBe(good ? undefined : "YARROW_VIEW_FULL");
@@ -171,12 +171,12 @@ describe("accepting neighbours", () => {
   });
 
   it("a peer that is declined at a common join address tries the suggested peers at once", () => {
-    const { cluster, peer } = inViews(0);
+    const { cluster, peer } = inViews(0, { config: { linksMax: 32 } });
     for (let i = 0; i < 32; i++)
       new Stranger(cluster, peer, 200 + i, { wish: "join", addresses: [`ws://told-${i}:1`] });
     const newcomer = cluster.add({ config: { meshPeersMax: 7 }, peers: [peer.url] });
     cluster.run(2_000);
-    expect(newcomer.facts("link-refused").map(({ code }) => code)).toContain("YARROW_VIEW_FULL");
+    expect(newcomer.facts("link-refused").map(({ code }) => code)).toContain("YARROW_LINK_LIMIT");
     const told = newcomer.of("dial").filter(({ url }) => url.startsWith("ws://told-"));
     // Of those that it knows some were told of before, at addresses that lead nowhere.
     expect(told.length).toBeGreaterThan(1);
