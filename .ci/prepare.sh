@@ -97,6 +97,7 @@ prepare_deploy() {
   install_debian lintian lintian
   install_debian mmdebstrap mmdebstrap
   install_debian systemd-analyze systemd
+  install_debian tinyproxy tinyproxy-bin
   install_debian umoci umoci
   unpack_debian promtool prometheus
   install_conda actionlint actionlint

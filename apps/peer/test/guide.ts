@@ -1,8 +1,9 @@
 /**
  * Runs the guides: every `sh` block of a page, in order, in one bash, as somebody would who follows it. The prose around the commands says
- * nothing to the runner, save for two things that a reader sees too:
+ * nothing to the runner, save for three things that a reader sees too:
  *
  * - `# exit code N` at the end of a command: it ends so, and not with 0.
+ * - `# on NAME`: the following peers run on that machine, if the test provides it. All machines share one folder.
  * - a `console` block behind an `sh` block: its lines are among what that block printed, in this order. A line of `…` stands for any
  *   lines, and `…` at the end of a line for the rest of it. What differs from run to run (ids, times, sizes, dates) is not compared.
  *
@@ -35,6 +36,8 @@ interface Command {
   readonly text: string;
   readonly exitCode: number;
 }
+
+type Machines = Readonly<Record<string, { command(words: readonly string[]): readonly string[] }>>;
 
 /** What `npx` and `npm install` would fetch. */
 const Y_WEBSOCKET_SERVER = fileURLToPath(import.meta.resolve("y-websocket-2/bin/utils")).replace(
@@ -69,8 +72,10 @@ function commandsOf(script: string): Command[] {
 }
 
 /** What went wrong, one line each with where; empty when the page is right. */
-export async function followGuide(markdown: string): Promise<string[]> {
-  const steps = readSteps(markdown);
+export async function followGuide(markdown: string, machines: Machines = {}): Promise<string[]> {
+  const switchMachine = (_line: string, name: string): string =>
+    `export ON_MACHINE='${machines[name]?.command([]).join(" ") ?? ""}'`;
+  const steps = readSteps(markdown.replaceAll(/^# on (\w+)$/gm, switchMachine));
   if (steps.length === 0) return ["no commands"];
   const folder = mkdtempSync(join(tmpdir(), "yarrow-guide-"));
   try {
@@ -135,7 +140,7 @@ async function runInBash(script: string, folder: string): Promise<string[]> {
 function passingOn(port: number, folder: string): string {
   return [
     "#!/bin/bash",
-    `[[ "$1" =~ ^(serve|bridge)$ ]] && exec node ${COMMAND} "$@"`,
+    `[[ "$1" =~ ^(serve|bridge)$ ]] && exec $ON_MACHINE node ${COMMAND} "$@"`,
     `exec 3<>/dev/tcp/127.0.0.1/${port}`,
     `printf '%s\\0' $# "$@" >&3`,
     "read -r code <&3",
