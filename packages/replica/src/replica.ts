@@ -11,7 +11,7 @@
  * Everything that leaves a step is therefore committed. Changes that fail to commit are discarded, and their writers are
  * notified.
  */
-import type { ClusterId, PeerId, ProcessId, Role } from "@yarrow/protocol";
+import type { ClusterId, Hello, PeerId, ProcessId, Role } from "@yarrow/protocol";
 import { assert, decodePresenceFrame, toHex, YarrowError } from "@yarrow/protocol";
 import { Committer } from "./step/committer.ts";
 import type { ReplicaConfig } from "./config.ts";
@@ -205,6 +205,11 @@ export class Replica {
   /** The fingerprint of the whole set, as in `status`. */
   root(): string {
     return toHex(this.#parts.tree.root());
+  }
+
+  /** What a linked peer has said of itself; undefined if it has no link. */
+  helloOf(peerId: PeerId): Hello | undefined {
+    return this.#parts.links.open().find((link) => link.peerId === peerId)?.hello;
   }
 
   /** Why a peer (id or address) cannot be forgotten; undefined if `forget-peer` would succeed. */

@@ -10,12 +10,12 @@ import { VERSION } from "../base/version.ts";
 const UNLINKED_MS = 24 * 3_600_000;
 
 export class OlderPeers {
-  readonly #replica: Pick<Replica, "status">;
+  readonly #replica: Pick<Replica, "helloOf">;
   readonly #clock: () => number;
   /** Until when each older peer counts. */
   readonly #peers = new Map<PeerId, number>();
 
-  constructor(replica: Pick<Replica, "status">, clock: () => number) {
+  constructor(replica: Pick<Replica, "helloOf">, clock: () => number) {
     this.#replica = replica;
     this.#clock = clock;
   }
@@ -29,9 +29,9 @@ export class OlderPeers {
     if (fact.kind !== "link-up" && fact.kind !== "link-down") return;
     const { peerId } = fact;
     if (peerId === undefined || (fact.kind === "link-down" && !this.#peers.has(peerId))) return;
-    const link = this.#replica.status(this.#clock()).links.find((one) => one.peerId === peerId && one.state === "open");
-    if (link !== undefined && isOlder(link.version)) this.#peers.set(peerId, Infinity);
-    else if (link !== undefined) this.#peers.delete(peerId);
+    const hello = this.#replica.helloOf(peerId);
+    if (hello !== undefined && isOlder(hello.release)) this.#peers.set(peerId, Infinity);
+    else if (hello !== undefined) this.#peers.delete(peerId);
     else if (this.#peers.has(peerId)) this.#peers.set(peerId, this.#clock() + UNLINKED_MS);
   }
 }

@@ -137,12 +137,12 @@ describe("the client ids of a peer", () => {
     edit.source = "## Plan\n\nFirst.\n\nOne more **step**.\n\nLast.";
     expect(record({ isWide: true, base: [update], current: [update] }).client).toBe(7821467591496932);
 
-    let [links, now] = [[{ peerId: "old", state: "open", version: "0.2.0" }], 0];
-    const older = new OlderPeers({ status: () => ({ links }) }, () => now);
+    let [links, now] = [[{ peerId: "old", release: "0.2.0" }], 0];
+    const older = new OlderPeers({ helloOf: () => links[0] }, () => now);
     const after = (kind, next) => ((links = next), older.observe({ kind, peerId: "old" }), older.exist());
     const old = links;
     expect([after("link-up", old), after("link-down", [])]).toEqual([true, true]);
-    expect(after("link-up", [{ ...old[0], version: "0.3.0" }])).toBe(false);
+    expect(after("link-up", [{ ...old[0], release: "0.3.0" }])).toBe(false);
     expect([after("link-up", old), after("link-down", [])]).toEqual([true, true]);
     now += 25 * 3_600_000;
     expect(older.exist()).toBe(false);

@@ -126,7 +126,7 @@ export class Handshaker {
     // Check again: this peer may have joined a cluster while it was waiting for the proof.
     const verdict = judgeHello({ processId, clusterId: clusterId() }, hello);
     if (verdict.kind === "refuse") return this.#links.refuse(link, verdict.code, verdict.detail, now);
-    link.state = { kind: "open", hello, since: now };
+    this.#links.markOpen(link, hello, now);
     if (this.#links.isPaused(link)) return this.#links.refuse(link, "YARROW_LINK_PAUSED", LINKS_PAUSED, now);
     if (!this.#winsOverOthers(link, hello, now)) return;
     const isDeclined = !link.weDialled && !admits(link, now);

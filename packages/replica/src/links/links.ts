@@ -7,7 +7,7 @@
  * 2. There is at most one open link per process. Both peers choose the same one without communicating.
  * 3. When this peer ends a link, it sends the reason first.
  */
-import type { Message, Role, YarrowErrorCode } from "@yarrow/protocol";
+import type { Hello, Message, Role, YarrowErrorCode } from "@yarrow/protocol";
 import { decodeFrame, decodeMessage, YarrowError } from "@yarrow/protocol";
 import type { ReplicaConfig } from "../config.ts";
 import type { Fact } from "../effect.ts";
@@ -60,6 +60,8 @@ export class Links {
   /** Addresses that were removed from the configuration during a dial. */
   readonly #abandoned = new Set<string>();
   readonly #links = new Map<LinkId, Link>();
+  /** Caches `open()`, which many parts call in every step. */
+  #open: readonly Link[] | undefined;
   readonly #pauses = new Pauses();
   readonly rateLimits = new RateLimits();
   readonly statements: StatementExchange;
@@ -94,8 +96,13 @@ export class Links {
     return [...this.#links.values()];
   }
 
-  open(): Link[] {
-    return this.all().filter((link) => link.state.kind === "open");
+  open(): readonly Link[] {
+    return (this.#open ??= this.all().filter((link) => link.state.kind === "open"));
+  }
+
+  markOpen(link: Link, hello: Hello, now: number): void {
+    link.state = { kind: "open", hello, since: now };
+    this.#open = undefined;
   }
 
   get(id: LinkId): Link | undefined {
@@ -387,6 +394,7 @@ export class Links {
   /** Records the end of a dial, or of the link it opened. */
   #leave(link: Link, now: number, why: Loss, trouble: Trouble | undefined): void {
     const { directory, undialled } = this.#options;
+    if (link.state.kind === "open") this.#open = undefined;
     link.state = { kind: "closing" };
     if (link.dialled === undefined) return;
     directory.lost(link.dialled, now, why);

@@ -162,6 +162,7 @@ export class Outgoing {
   }
 
   takePresenceFrames(): Uint8Array[] {
+    if (this.#presence.length === 0) return [];
     return packFrames(this.#presence.splice(0));
   }
 

@@ -23,6 +23,8 @@ import { Views } from "./views.ts";
 
 /** How often live peers are recounted, since peers drop out by falling silent. */
 const RECOUNT_MS = 5_000;
+/** With more links, a change waits for that interval. Each count visits every link, and cannot end in a mesh. */
+const RECOUNT_AT_ONCE_LINKS = 64;
 /** How often the last-seen times of peers are written to disk. */
 const NOTED_MS = 60 * 60_000;
 
@@ -121,7 +123,7 @@ export class Membership {
       this.#book.changed(link.peerId, this.#views.mesh, now);
     this.#dialler.linkOpened(now);
     this.#meteredDials.linkOpened(link);
-    this.#recount(now);
+    this.#changed(now);
   }
 
   linkEnded(link: Link, now: number): void {
@@ -133,7 +135,7 @@ export class Membership {
     this.#views.ended(link, now);
     this.#dialler.linkEnded(now);
     this.#meteredDials.linkEnded(link, this.#linked.size > 0);
-    this.#recount(now);
+    this.#changed(now);
   }
 
   dialFailed(url: string): void {
@@ -260,14 +262,14 @@ export class Membership {
         return this.#exchange.takeForwardJoin(link, { ...message, peer: usable(message.peer) }, now);
       case "shuffle":
         this.#exchange.takeShuffle(link, { ...message, peers: message.peers.map(usable) }, now);
-        return this.#recount(now);
+        return this.#changed(now);
       case "shuffle-reply":
         this.#exchange.takeShuffleReply(link, { ...message, peers: message.peers.map(usable) }, now);
         if (message.path.length === 0)
           link.neighbours = this.#views.mesh
             ? message.peers.flatMap(({ peerId, ageMs }) => (ageMs === 0 ? peerId : []))
             : [];
-        return this.#recount(now);
+        return this.#changed(now);
     }
   }
 
@@ -312,6 +314,10 @@ export class Membership {
   #hurry(now: number): void {
     this.#parts.directory.hurry(now);
     this.#dialler.hurry(now);
+  }
+
+  #changed(now: number): void {
+    if (this.#linked.size <= RECOUNT_AT_ONCE_LINKS) this.#recount(now);
   }
 
   #recount(now: number): void {

@@ -223,7 +223,7 @@ export class Views {
     return view.length > this.target() ? [...idle, ...view] : idle;
   }
 
-  #open(): Link[] {
+  #open(): readonly Link[] {
     return this.#parts.links().open();
   }
 }

@@ -128,8 +128,8 @@ describe("accepting neighbours", () => {
     const cluster = new Cluster();
     const a = cluster.add();
     cluster.loses = ({ from, messages }) => from === a && messages().some(({ type }) => type === "neighbour");
-    const b = cluster.add({ peers: [a.url] });
-    cluster.run(15_100);
+    const b = cluster.add({ peers: [a.url], config: { helloTimeoutMs: 5_000 } });
+    cluster.run(5_100);
     expect(b.of("close-link")).toMatchObject([{ code: "YARROW_LINK_SILENT" }]);
     cluster.loses = () => false;
     cluster.run(30_000);
