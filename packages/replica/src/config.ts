@@ -88,6 +88,8 @@ export interface ReplicaConfig {
   readonly helloTimeoutMs: number;
   /** Concurrent peer links. Further ones are rejected with YARROW_LINK_LIMIT. */
   readonly linksMax: number;
+  /** Bytes in the send queues of all links. Beyond this, each gets an equal share, and larger transfers are retried. */
+  readonly sendQueuesBytesMax: number;
   /** Reconnect backoff for an address, doubling from the minimum to the maximum. Higher: recovery takes longer. */
   readonly redialMinMs: number;
   readonly redialMaxMs: number;
@@ -300,6 +302,7 @@ export const REPLICA_DEFAULTS: ReplicaConfig = {
   meteredIdleMs: 50_000,
   helloTimeoutMs: 60_000,
   linksMax: 1_024,
+  sendQueuesBytesMax: 256 * MIB,
   redialMinMs: 250,
   redialMaxMs: 15_000,
   addressesMax: 256,
@@ -367,6 +370,7 @@ const AT_LEAST_ONE = [
   "workInFlightMax",
   "roundsAtOnceMax",
   "linksMax",
+  "sendQueuesBytesMax",
   "nodesPerAskMax",
   "sliceDocumentsMin",
   "sweepDocumentsMax",

@@ -106,6 +106,8 @@ export const SESSION_DRAIN_BYTES_PER_SECOND = 128 * KIB;
 
 /** Backpressure threshold: with this many unsent bytes, live updates are no longer pushed to a link. */
 export const LINK_CONGESTED_BYTES = 8 * MIB;
+/** The same for all links together. The links that have unsent bytes divide it equally. */
+export const LINKS_CONGESTED_BYTES = 128 * MIB;
 
 /**
  * With this many unsent bytes, a link is disconnected. Enough for the backpressure threshold, one large message and

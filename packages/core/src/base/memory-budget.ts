@@ -54,7 +54,13 @@ export function budgetOf(full: number, limitBytes: number = process.constrainedM
 
 /** The replica's defaults for the limits that trade only speed for memory. Explicit `limits` override them. */
 export function replicaBudgets(limitBytes?: number, share = 1): Partial<ReplicaConfig> {
-  const scaled = ["entryCacheBytesMax", "answerCacheBytesMax", "payloadsBytesMax", "workInFlightMax"] as const;
+  const scaled = [
+    "entryCacheBytesMax",
+    "answerCacheBytesMax",
+    "payloadsBytesMax",
+    "sendQueuesBytesMax",
+    "workInFlightMax",
+  ] as const;
   return Object.fromEntries(scaled.map((name) => [name, budgetOf(REPLICA_DEFAULTS[name] * share, limitBytes)]));
 }
 

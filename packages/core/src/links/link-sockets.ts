@@ -22,6 +22,7 @@ import {
   LINK_CONGESTED_BYTES,
   LINK_HANDSHAKE_BYTES_MAX,
   LINK_HANDSHAKES_MAX,
+  LINKS_CONGESTED_BYTES,
 } from "../base/limits.ts";
 import { truncateReason } from "../base/web-sockets.ts";
 
@@ -59,6 +60,8 @@ export class LinkSockets {
   /** Incoming links that have proved nothing yet. */
   readonly #strangers = new PendingConnections<Link>();
   readonly #arrivals = new Arrivals();
+  /** Links whose socket has yet to drain. */
+  readonly #backlogged = new Set<Link>();
   #nextLink: LinkId = 1;
   #closed = false;
 
@@ -136,7 +139,9 @@ export class LinkSockets {
         `the send buffer exceeded ${LINK_BUFFER_BYTES_MAX} bytes because the other peer is not reading`,
       );
     }
-    if (!link.congested && link.webSocket.bufferedAmount > LINK_CONGESTED_BYTES) {
+    if (!link.socket.writableNeedDrain) return;
+    const share = LINKS_CONGESTED_BYTES / this.#backlogged.add(link).size;
+    if (!link.congested && link.webSocket.bufferedAmount > Math.min(LINK_CONGESTED_BYTES, share)) {
       link.congested = true;
       this.#options.submit({ type: "link-congested", link: id });
     }
@@ -214,11 +219,13 @@ export class LinkSockets {
     webSocket.on("close", (code: number, reason: Buffer) => {
       this.#links.delete(link.id);
       this.#strangers.delete(link);
+      this.#backlogged.delete(link);
       this.#plain.closed(link.id);
       const detail = reason.length > 0 ? reason.toString() : (failure ?? `closed with code ${code}`);
       this.#options.submit({ type: "link-closed", link: link.id, reason: detail });
     });
     socket.on("drain", () => {
+      this.#backlogged.delete(link);
       if (!link.congested) return;
       link.congested = false;
       this.#options.submit({ type: "link-drained", link: link.id });

@@ -33,6 +33,7 @@ import { isPieceName } from "../document/reserved-names.ts";
 import { divideUpdate } from "../document/update-parts.ts";
 import type { Effect } from "../effect.ts";
 import type { Link } from "../links/link.ts";
+import { carriedBytes } from "../links/link.ts";
 import type { SetTree } from "../set-tree/set-tree.ts";
 import type { DocumentRow, Store } from "../store.ts";
 import type { Surplus } from "./surplus.ts";
@@ -197,6 +198,7 @@ export class Responder {
    * other side has the whole document when its round moves on.
    */
   send(link: Link, message: Documents | Stream, remainders: readonly Remainder[]): void {
+    if (!link.reserve(carriedBytes(message))) return;
     for (const remainder of remainders) link.send(remainder);
     const documents = message.documents.flatMap((one) => (isOversized(one) ? (this.#sendAhead(link, one) ?? []) : one));
     link.send({ ...message, documents });

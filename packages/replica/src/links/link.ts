@@ -12,6 +12,7 @@ import { Incoming } from "./incoming.ts";
 import { Line } from "./line.ts";
 import type { Traffic } from "./outgoing.ts";
 import { Outgoing } from "./outgoing.ts";
+import type { SendBudget } from "./send-budget.ts";
 
 const FIRST_PING_WAIT_MS = 125;
 /** The shortest time between extra pings on a link, however often they are requested. */
@@ -125,6 +126,9 @@ export class Link {
   progressAt = Number.NEGATIVE_INFINITY;
   #pingSequence = 0;
   #pingSentAt = 0;
+  budget: SendBudget | undefined;
+  /** Set when the budget has refused a message, until this link's queue is empty. */
+  isOverBudget = false;
   #socketCongested = false;
   /** Bytes of replies queued since the socket became congested. */
   #answeredBytes = 0;
@@ -207,6 +211,13 @@ export class Link {
   /** Whether a push of this size and kind has to be dropped. The default is a small control message. */
   isFull(bytes = 0, traffic: Traffic = "control"): boolean {
     return this.socketCongested || !this.outgoing.takes(bytes, traffic);
+  }
+
+  /** Reserves space for a push or for differences in the budget that all links share. If false, they must be dropped. */
+  reserve(bytes: number): boolean {
+    const fits = this.budget?.reserve(this.outgoing.waitingBytes, bytes) ?? true;
+    if (!fits) this.isOverBudget = true;
+    return fits;
   }
 
   /** The id and addresses by which an operator may refer to the other peer. */
@@ -337,7 +348,7 @@ export class Link {
 
   /** Sends a reply, unless the other peer has stopped reading. */
   answer(message: Message, traffic?: Traffic): void {
-    if (!this.takesAnswers) return;
+    if (!this.takesAnswers || !this.reserve(carriedBytes(message))) return;
     const bytes = this.#push(message, traffic);
     if (this.socketCongested) this.#answeredBytes += bytes;
   }
@@ -374,6 +385,12 @@ export class Link {
   pingWaitMs(intervalMs: number): number {
     return this.beatsIn ? Math.min(intervalMs, FIRST_PING_WAIT_MS * 2 ** this.#pingSequence) : intervalMs;
   }
+}
+
+/** The size of the updates in a message of anti-entropy. */
+export function carriedBytes(message: Message): number {
+  if (message.type !== "documents" && message.type !== "stream") return 0;
+  return message.documents.reduce((sum, { update }) => sum + update.length, 0);
 }
 
 export function trafficOf(message: Message): Traffic {

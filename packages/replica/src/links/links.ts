@@ -20,6 +20,7 @@ import type { LinksOptions } from "./links-options.ts";
 import { LINKS_PAUSED, Pauses } from "./pauses.ts";
 import { nextPeriod } from "./periodic.ts";
 import { RateLimits } from "./rate-limits.ts";
+import { SendBudget } from "./send-budget.ts";
 import { StatementExchange } from "./statements.ts";
 
 /**
@@ -66,9 +67,11 @@ export class Links {
   readonly rateLimits = new RateLimits();
   readonly statements: StatementExchange;
   readonly #handshaker: Handshaker;
+  readonly #budget: SendBudget;
 
   constructor(options: LinksOptions) {
     this.#options = options;
+    this.#budget = new SendBudget(options.config);
     this.statements = new StatementExchange({
       credentials: options.credentials,
       open: () => this.open(),
@@ -117,6 +120,7 @@ export class Links {
     const own = { role, follows: role === "follower" && this.#isConfigured(dialled) };
     const wish = dialled === undefined ? "low" : this.#options.wish(dialled);
     const link = new Link(id, dialled, { ...own, wish }, now, this.#helloTimeoutMs(dialled, setupMs));
+    link.budget = this.#budget;
     link.local = local;
     link.remote = remote;
     link.address = address;
@@ -294,10 +298,16 @@ export class Links {
 
   /** Emits the queued frames of all links. */
   flush(now: number): void {
+    let queuedBytes = 0;
+    let backlogs = 0;
     for (const link of this.#links.values()) {
       if (link.state.kind === "open") link.stepsOpen++;
       if (link.state.kind !== "closing") this.#send(link, link.outgoing.takeFrames(now));
+      const { waitingBytes } = link.outgoing;
+      queuedBytes += waitingBytes;
+      if (waitingBytes > 0) backlogs++;
     }
+    this.#budget.settle(queuedBytes, backlogs);
   }
 
   /** Emits only the queued awareness of all links. Unlike `flush`, it may be called between steps. */
@@ -431,7 +441,9 @@ export class Links {
       this.refuse(link, "YARROW_LINK_SILENT", `no ${missing} within ${link.helloTimeoutMs} ms`, now);
     }
     if (link.state.kind !== "open") return;
-    if (link.outgoing.takeDrained()) this.#options.drained(link, now);
+    const mayRetry = link.isOverBudget && link.outgoing.waitingBytes === 0;
+    if (mayRetry) link.isOverBudget = false;
+    if (link.outgoing.takeDrained() || mayRetry) this.#options.drained(link, now);
     const silentMs = link.line.silentMs(config.linkSilentMs);
     if (now >= link.silentSince + silentMs) {
       this.refuse(link, "YARROW_LINK_SILENT", `nothing received for ${Math.round(silentMs)} ms`, now);

@@ -41,6 +41,22 @@ describe("an office", () => {
     expect(health(refused[0]!).refusals).toEqual([]);
   });
 
+  it("[NET8] bounds what it queues for all sites together, and still delivers everything", () => {
+    const { cluster, office, shops } = star(6, { sendQueuesBytesMax: 300_000 });
+    cluster.run(1_000);
+    const fast = shops.at(-1)!;
+    cluster.stalls = (_from, to) => to !== office && to !== fast;
+    new Editor(cluster, office, "catalogue").type("x".repeat(200_000));
+    cluster.run(100);
+    expect(office.facts("push-dropped")).toHaveLength(4);
+    new Editor(cluster, office, "note").type("y".repeat(5_000));
+    cluster.run(100);
+    expect(fast.replica.read("note", cluster.now)).toBeDefined();
+    cluster.flow();
+    cluster.run(3 * MINUTE);
+    expect(cluster.equal).toBe(true);
+  });
+
   it("[NET7] accepts a site whose two peers have a link with each other", () => {
     const { cluster, office } = star(14);
     cluster.names.set("ws://office:1", () => undefined);
