@@ -200,8 +200,9 @@ export class Exchange {
     const member = roster.get(hello.peerId);
     if (member === undefined) return;
     const peer = roster.entry(member, now, true);
-    for (const other of views.links())
-      if (other !== link && !other.metered) other.send({ type: "forward-join", peer, walk: WALK });
+    const others = views.links().filter((other) => other !== link && !other.metered);
+    // Each walk ends in a dial, so a peer with hundreds of links uses only the newest.
+    for (const other of others.slice(-2 * views.target())) other.send({ type: "forward-join", peer, walk: WALK });
   }
 
   #takeEntries(peers: readonly MemberEntry[], now: number, reached: boolean): void {
