@@ -96,6 +96,7 @@ prepare_deploy() {
   install_debian ip iproute2
   install_debian lintian lintian
   install_debian mmdebstrap mmdebstrap
+  install_debian nft nftables
   install_debian systemd-analyze systemd
   install_debian tinyproxy tinyproxy-bin
   install_debian umoci umoci

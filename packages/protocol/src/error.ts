@@ -261,8 +261,8 @@ export type YarrowErrorCode =
    */
   | "YARROW_LINK_SILENT"
   /**
-   * The peer already has 64 links. With discovery a peer keeps about six, so this happens when many followers or
-   * `--no-discovery` peers list it in `--peer`. Spread them across several peers, or chain the followers. `yarrow link
+   * The peer already has 1,024 links. This happens when that many followers, or sites that can reach no other peer,
+   * list it in `--peer`. Spread them across several peers, or chain the followers. `yarrow link
    * pause` and `yarrow link limit` also report this code when 1,024 peers are already paused or limited by name: resume
    * some, or pause all links at once.
    */
@@ -449,7 +449,7 @@ export type YarrowErrorCode =
   | "YARROW_LISTEN_FAILED"
   /**
    * Other machines can reach the `--listen` address, but authentication or TLS is missing and `--insecure` is not set.
-   * See [TLS](../guides/tls.md).
+   * See [TLS](../guides/tls.md). With `--trust` or `--key`, the port can serve other peers without either.
    */
   | "YARROW_LISTEN_INSECURE"
   /** Yarrow needs Node.js 22.14.0 or later. */
