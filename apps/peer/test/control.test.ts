@@ -381,7 +381,9 @@ describe("link", () => {
     expect(await json([...limit, "256k", "--data", a])).toEqual({ peer: other, limit: 262_144 });
     const { links } = await json(["link", "list", "--data", a]);
     expect(links.find(({ peerId }) => peerId === other)).toMatchObject({ limit: 262_144, congested: false });
-    expect((await say(["link", "list", "--data", a])).stdout).toMatch(/LAG +LIMIT\n(.*\n)*.*256 KiB\/s/);
+    expect((await say(["link", "list", "--data", a])).stdout).toMatch(
+      /LAG +LIMIT +SENT +RECEIVED +LAST EQUAL\n(.*\n)*.*256 KiB\/s/,
+    );
     expect((await run([...limit, "1.5MiB", "--data", a])).stdout).toBe(`sends at most 1.5 MiB/s to ${other}\n`);
     expect(refusal(await say([...limit, "fast", "--data", a]))).toEqual([
       2,

@@ -205,14 +205,14 @@ export function formatLinks({
     link.rttMs === null ? "" : formatDuration(link.rttMs),
     link.lagMs === null ? "" : link.lagMs === 0 ? "none" : formatDuration(link.lagMs),
     ...(encrypted ? [link.protection === null ? "" : ENCRYPTED[link.protection]] : []),
-    ...formatHistory(link),
     ...(limited ? [link.limit === null ? "" : `${formatBytes(link.limit)}/s`] : []),
+    ...formatHistory(link),
   ]);
   const columns = [
     ...LINK_COLUMNS,
     ...(encrypted ? [ENCRYPTED_COLUMN] : []),
-    ...HISTORY_COLUMNS,
     ...(limited ? [LIMIT_COLUMN] : []),
+    ...HISTORY_COLUMNS,
   ];
   const table = formatTable(columns, rows);
   return notice + table + formatIndirect(links, indirect) + formatTroubles(links) + formatCatchUps(links);
