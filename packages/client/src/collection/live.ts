@@ -57,6 +57,7 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
   readonly #waiting: (Waiting & { run(): void })[] = [];
   /** Set while those calls run, so that the state is published once, after them. */
   #isRunning = false;
+  #nextPublish: Promise<void> | undefined;
   #hasStarted = false;
   /** Whether patches no longer wait for the first records. */
   #hasWaited = false;
@@ -173,8 +174,12 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
           reject(error);
         }
       };
-      this.#waiting.push({ ...waiting, run });
-      this.#publish();
+      if (this.#waiting.push({ ...waiting, run }) === 1) return this.#publish();
+      // Examining all waiting calls for each new one would take quadratic time.
+      this.#nextPublish ??= Promise.resolve().then(() => {
+        this.#nextPublish = undefined;
+        this.#publish();
+      });
     });
   }
 

@@ -107,16 +107,7 @@ export class LocalRecords {
 
   /** Removes edits that are saved or discarded, or that `added` stands for. The rows of `names` have changed with them. */
   remove(edits: readonly Edit[], names: readonly string[] = [], added?: Edit): Promise<boolean> {
-    const { table } = this;
-    const removed = edits.map(({ id }) => id);
-    for (const id of removed) table.removeEdit(id);
-    if (added) table.addEdit(added);
-    const rows = [...new Set([...names, ...edits.map(({ name }) => name)])].flatMap(
-      (name) => table.rows.get(name) ?? [],
-    );
-    void this.store?.saveRows(names);
-    const stored = this.#saveEdits(added ? [...removed, added.id] : removed);
-    this.#post({ removed, rows, added });
+    const stored = this.#replace(edits, names, added);
     this.owner.changed(names, added);
     return stored;
   }
@@ -137,7 +128,7 @@ export class LocalRecords {
     void this.remove(outdated, [], recreate(this.table, outdated));
   }
 
-  /** A peer has sent the record of this name, or has none. */
+  /** A peer has sent the record of this name, or has none. The caller tells the owner, once for all names. */
   applyEarlyPatches(name: string): void {
     if (!this.table.hasEarlyPatches(name)) return;
     const edits = this.table.editsOf(name);
@@ -148,7 +139,7 @@ export class LocalRecords {
       // The patches do not fit the record, and their caller can no longer be told.
       return this.keepEarlyPatches(name);
     }
-    void this.remove(edits, [], added);
+    void this.#replace(edits, [], added);
   }
 
   /** The record is not coming soon, so its early patches become ordinary offline edits. */
@@ -175,6 +166,20 @@ export class LocalRecords {
     this.#all.delete(this);
     this.store?.close();
     this.#tabs?.close();
+  }
+
+  #replace(edits: readonly Edit[], names: readonly string[], added: Edit | undefined): Promise<boolean> {
+    const { table } = this;
+    const removed = edits.map(({ id }) => id);
+    for (const id of removed) table.removeEdit(id);
+    if (added) table.addEdit(added);
+    const rows = [...new Set([...names, ...edits.map(({ name }) => name)])].flatMap(
+      (name) => table.rows.get(name) ?? [],
+    );
+    void this.store?.saveRows(names);
+    const stored = this.#saveEdits(added ? [...removed, added.id] : removed);
+    this.#post({ removed, rows, added });
+    return stored;
   }
 
   #isOwn({ name }: Row | Edit): boolean {

@@ -11,13 +11,13 @@ interface Entry {
   readonly name: string;
   /** The value of which the record has a copy. */
   source: object;
-  readonly record: Shown;
 }
 
 export class ShownRecords {
   readonly #table: RecordTable;
-  /** Sorted by name. */
+  /** Both are sorted by name. */
   readonly #entries: Entry[] = [];
+  readonly #copies: Shown[] = [];
   #records: readonly Shown[] | undefined;
 
   constructor(table: RecordTable) {
@@ -32,7 +32,7 @@ export class ShownRecords {
   /** The array and each record keep their identity until they change. */
   get records(): readonly Shown[] {
     this.#update();
-    return (this.#records ??= this.#entries.map(({ record }) => record));
+    return (this.#records ??= [...this.#copies]);
   }
 
   #update(): void {
@@ -41,9 +41,11 @@ export class ShownRecords {
       const [source, conflicts, position] = [table.jsonOf(name), table.conflicts.get(name), this.#positionOf(name)];
       const before = entries[position]?.name === name ? entries[position] : undefined;
       const wanted = { name, value: source, ...(conflicts && { conflicts }) };
-      if (source && before && isEqual(source, before.source) && isEqual(wanted, before.record)) before.source = source;
+      if (source && before && isEqual(source, before.source) && isEqual(wanted, this.#copies[position]))
+        before.source = source;
       else if (source || before) {
-        entries.splice(position, before ? 1 : 0, ...(source ? [{ name, source, record: copyOf(wanted) }] : []));
+        entries.splice(position, before ? 1 : 0, ...(source ? [{ name, source }] : []));
+        this.#copies.splice(position, before ? 1 : 0, ...(source ? [copyOf(wanted)] : []));
         this.#records = undefined;
       }
     }

@@ -4,7 +4,7 @@ import { clientError } from "../base/store.ts";
 import type { OutboxItem, UnsentSource } from "../base/unsent.ts";
 import type { ClientInternals } from "../document/internals.ts";
 import { Token } from "../net/token.ts";
-import { OUTBOX_PREFIXES_MAX } from "../wire/collection-limits.ts";
+import { OTHER_TAB_MS, OUTBOX_PREFIXES_MAX } from "../wire/collection-limits.ts";
 import { LocalRecords } from "./local.ts";
 import { RecordPusher } from "./push.ts";
 import { Requests } from "./requests.ts";
@@ -20,6 +20,8 @@ class UnsentRecords implements UnsentSource {
   /** Both by prefix, for the names that no open collection has. */
   readonly #names = new Map<string, string[]>();
   readonly #pushers = new Map<string, RecordPusher>();
+  /** The timers of the edits that are left to the tab that has just made them, by id. */
+  readonly #held = new Map<string, ReturnType<typeof setTimeout>>();
   readonly #started: Promise<void>;
   #start!: () => void;
   #isDue = false;
@@ -30,7 +32,10 @@ class UnsentRecords implements UnsentSource {
     this.#changed = changed;
     this.#started = new Promise((resolve) => (this.#start = resolve));
     this.#local = new LocalRecords(client, undefined, {
-      changed: () => this.#schedule(),
+      changed: (_names, added) => {
+        if (added && !this.#collectionOf(added.name)) this.#hold(added.id);
+        this.#schedule();
+      },
       errorOf: (name) => this.#errorOf(name),
     });
     queueMicrotask(() => this.#schedule());
@@ -67,7 +72,17 @@ class UnsentRecords implements UnsentSource {
     this.#isClosed = true;
     this.#start();
     this.#local.close();
+    for (const timer of this.#held.values()) clearTimeout(timer);
     for (const pusher of this.#pushers.values()) pusher.close();
+  }
+
+  /** That tab has the record's row, so it can send the edit without its base. */
+  #hold(id: string): void {
+    const release = (): void => {
+      this.#held.delete(id);
+      this.#schedule();
+    };
+    this.#held.set(id, setTimeout(release, OTHER_TAB_MS));
   }
 
   /** The first change of a turn is reported at once, so that nothing looks saved, and the others together. */
@@ -89,7 +104,7 @@ class UnsentRecords implements UnsentSource {
     local.table.changed.clear();
     this.#names.clear();
     for (const name of local.table.editedNames()) {
-      if (this.#collectionOf(name)) continue;
+      if (this.#collectionOf(name) || this.#held.has(local.table.editsOf(name)[0]!.id)) continue;
       const prefix = this.#prefixOf(name);
       if (!this.#names.get(prefix)?.push(name)) this.#names.set(prefix, [name]);
     }

@@ -31,6 +31,8 @@ export const ROW_PARTS_MAX = 8;
 export const REMOVED_EDITS_MAX = 10_000;
 /** Prefixes for which the outbox sends records at the same time. */
 export const OUTBOX_PREFIXES_MAX = 4;
+/** How long the outbox leaves a new edit to the tab that has made it. */
+export const OTHER_TAB_MS = 2_000;
 /** How long patches wait for the first records of a first sync, before they are shown and stored without them. */
 export const FIRST_RECORDS_MS = 1_000;
 /** After a reload, such a patch still replaces the values of its record up to this age. An older one is concurrent. */

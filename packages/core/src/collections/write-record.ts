@@ -14,7 +14,7 @@ import type { Write, WriteResult } from "@yarrow/client/wire";
 import { YarrowError } from "@yarrow/protocol";
 import { MERGED_LIMITS, appliesTo, encodeStateVector, endingMarks } from "@yarrow/replica";
 import { mergeUpdates, scanUpdate, withoutContainers } from "@yarrow/replica";
-import type { InspectedDocument, Sender } from "@yarrow/replica";
+import type { Sender } from "@yarrow/replica";
 import { COPIES_TIMEOUT_MS } from "../base/limits.ts";
 import { incarnationOf, readAlive } from "../companions/read-stored.ts";
 import { fenceOf } from "../companions/records.ts";
@@ -122,7 +122,8 @@ class RecordWrite {
     const { name, client, clients = [client] } = this.#write;
     const [living, edit] = [readAlive(this.#parts.store, name), this.#edit];
     if (edit === undefined && (!this.#write.delete || living === undefined)) return SAVED;
-    if (living?.row.incarnation !== target || !this.#isSameDocument(living)) return ROLLED_BACK;
+    const isRelated = withoutContainers([...this.#content.clocks.keys()]).some((one) => living?.clocks.has(one));
+    if (living?.row.incarnation !== target || !isRelated) return ROLLED_BACK;
     if (edit === undefined) return this.#delete({ name, incarnation: target });
     const scanned = scanUpdate(edit);
     const added = scanned.sections.filter((one) => one.end > (living.clocks.get(one.client) ?? 0));
@@ -150,10 +151,6 @@ class RecordWrite {
 
   #mayLag(): boolean {
     return this.#parts.replica.mayLag(this.#parts.clock());
-  }
-
-  #isSameDocument({ clocks }: InspectedDocument): boolean {
-    return sharesHistory(this.#content.clocks, (client) => clocks.get(client) ?? 0);
   }
 
   #submitEdit(edit: Uint8Array, target: number): Promise<boolean> {
@@ -202,7 +199,7 @@ class RecordWrite {
     // Another site may have created and renamed a different document of this name and incarnation.
     const places = found.filter(({ name, isAlive }) => {
       const living = isAlive && clocks.size > 0 && readAlive(store, name);
-      return living && this.#isSameDocument(living);
+      return living && sharesHistory(clocks, (client) => living.clocks.get(client) ?? 0);
     });
     for (const { name } of places) {
       if (await this.#writer.mayDelete(name)) continue;
