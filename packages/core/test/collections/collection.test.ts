@@ -19,18 +19,12 @@ import {
   keptValues,
   loadPumps,
   openPumps,
+  post,
   put,
   shown,
   stateOf,
   stored,
 } from "./collections.ts";
-
-const post = (peer, path, body, token = "ann") =>
-  fetch(`${peer.url.replace("ws", "http")}${path}`, {
-    method: "POST",
-    headers: { "content-type": "application/json", authorization: `Bearer ${token}` },
-    body: JSON.stringify(body),
-  });
 
 describe("reading", () => {
   it("[COL1] has every document under the prefix, sorted, and keeps unchanged records identical", async () => {
@@ -185,6 +179,30 @@ describe("writing", () => {
     expect(created.doc.getMap("data").get("parts").get(0)).toBeInstanceOf(Y.Map);
     for (const name of ["pumps/1", "pumps/3"]) expect(JSON.stringify(await peer.history(name))).toContain('"ann"');
     expect([await peer.conflicts(), await peer.keptEdits()]).toEqual([[], []]);
+  });
+
+  it("[COL5] keeps the empty key", async () => {
+    const peer = await startPeer({ authorize });
+    const { pumps } = await loadPumps([peer]);
+    await pumps.patch("pumps/1", { "": [], parts: [] }).then(pumps.saved);
+    for (const value of [shown(pumps)[1], await stored(peer, "pumps/1")])
+      expect(Object.keys(value).sort()).toEqual(["", "parts"]);
+  });
+
+  it("[COL19] is not affected by a page that reorders the records or changes a value", async () => {
+    const peer = await startPeer({ authorize });
+    for (const index of [1, 2, 3]) await put(peer, `pumps/${index}`, { checks: { seal: "ok" } });
+    const { pumps } = await loadPumps([peer]);
+    const [third, , first] = pumps.state.records.reverse();
+    for (const { value } of [first, third]) value.checks.seal = "draft";
+    third.value.self = third.value;
+    await Promise.all([pumps.patch("pumps/1", first.value), pumps.delete("pumps/2"), pumps.discard("pumps/3")]);
+    await pumps.saved();
+    expect(pumps.state.records).toEqual([
+      { name: "pumps/1", value: { checks: { seal: "draft" } } },
+      { name: "pumps/3", value: { checks: { seal: "ok" } } },
+    ]);
+    expect(pumps.state.records[0]).not.toBe(first);
   });
 
   it("[COL5] rejects a bad name or patch, and changes nothing", async () => {

@@ -18,6 +18,14 @@ export const stored = async (peer: Peer, name: string) => (await peer.show(name)
 export const shown = ({ state }: Collection) =>
   Object.fromEntries(state.records.map(({ name, value }) => [name.slice(PREFIX.length), value]));
 
+export const base64 = (bytes: Uint8Array) => Buffer.from(bytes).toString("base64");
+export const post = (peer, path, body, token = "ann") =>
+  fetch(`${peer.url.replace("ws", "http")}${path}`, {
+    method: "POST",
+    headers: { "content-type": "application/json", authorization: `Bearer ${token}` },
+    body: JSON.stringify(body),
+  });
+
 export function openPumps(peers: readonly { url?: string }[], options: Partial<ClientOptions> = {}) {
   const client = startClient({ peers: peers.map(({ url }) => url!), token: "ann", ...options });
   return { client, pumps: collection(client, PREFIX) };

@@ -7,6 +7,7 @@ import { createApplicationKey } from "../../src/auth/application-key.ts";
 import { signToken } from "../../src/auth/sign-token.ts";
 import { authorizeByToken } from "../../src/auth/token-authorize.ts";
 import { Device } from "./device.ts";
+import { Tablets } from "./tablets.ts";
 import { textAt } from "./ledger.ts";
 import { Mirror } from "./mirror.ts";
 
@@ -16,9 +17,10 @@ export class Application {
   /** The users whose revocation was acknowledged. */
   readonly revoked = [];
   readonly mirror;
-  readonly device = new Device(() =>
-    signToken({ ...this.#key, user: "device", documents: { "*": "manage" }, forMs: 86_400_000 }),
-  );
+  readonly #deviceToken = () =>
+    signToken({ ...this.#key, user: "device", documents: { "*": "manage" }, forMs: 86_400_000 });
+  readonly device = new Device(this.#deviceToken);
+  readonly tablets = new Tablets(this.#deviceToken);
   readonly #key = createApplicationKey();
   readonly #ledger;
   #users = 0;
@@ -66,7 +68,7 @@ export class Application {
   /** The mirror must equal the documents. Every peer must reject the revoked tokens, and accept another user's. */
   async check(sites, names) {
     const violations = (await this.mirror?.check(sites, names)) ?? [];
-    violations.push(...(await this.device.check(sites)));
+    violations.push(...(await this.device.check(sites)), ...(await this.tablets.check(sites)));
     const other = await this.signIn();
     for (const { label, host } of sites.all) {
       for (const { user, token } of [...this.revoked, other]) {

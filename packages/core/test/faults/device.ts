@@ -19,6 +19,7 @@ export class Device {
   /** The acknowledged fields that no user has deleted. */
   readonly fields = new Set<string>();
   readonly #token;
+  readonly #prefix;
   /** The device's only address. While the device is offline, its connections get no answer. */
   readonly #proxy = createServer((socket) => this.#accept(socket));
   readonly #sockets = new Set();
@@ -26,7 +27,8 @@ export class Device {
   #client;
   #count = 0;
 
-  constructor(token) {
+  constructor(token, prefix = PREFIX) {
+    this.#prefix = prefix;
     this.#token = token;
   }
 
@@ -34,15 +36,14 @@ export class Device {
     if (this.records !== undefined) return;
     await once(this.#proxy.listen(0, "127.0.0.1"), "listening");
     this.#client = connect({ peers: [`ws://127.0.0.1:${this.#proxy.address().port}`], token: this.#token });
-    this.records = collection(this.#client, sites.prefix + PREFIX);
+    this.records = collection(this.#client, sites.prefix + this.#prefix);
     await this.visit(site, () => this.records.state.loaded);
   }
 
   /** Connects to a site until `isDone`. */
   async visit(site, isDone) {
     this.#route(Number(new URL(site.host.url).port));
-    await waitUntil(`the device has synced with ${site.label}`, isDone);
-    this.#route(undefined);
+    await waitUntil(`the device has synced with ${site.label}`, isDone).finally(() => this.#route(undefined));
   }
 
   newId() {
@@ -65,12 +66,13 @@ export class Device {
     if (this.records === undefined) return [];
     const [site] = sites.all;
     const { peer } = site;
-    const prefix = sites.prefix + PREFIX;
+    const prefix = sites.prefix + this.#prefix;
     const read = async ({ name }) => ({ name, value: await valueAt(peer, name) });
     const readAll = () => Promise.all(peer.documents({ prefix }).map(read));
     await this.visit(site, async () => {
       await sites.settle({ isFinal: true });
-      return this.records.state.saved && isDeepStrictEqual(this.records.state.records, await readAll());
+      const shown = this.records.state.records.map(({ name, value }) => ({ name, value }));
+      return this.records.state.saved && isDeepStrictEqual(shown, await readAll());
     });
     await sites.settle({ isFinal: true });
     const values = (await readAll()).map(({ value }) => value);

@@ -55,6 +55,16 @@ it(
   },
 );
 
+it("[FLT1] [COL13] tablets that move between three cut-off sites leave every hidden value listed", LONG, async () => {
+  const run = new Run(2);
+  const [, ...others] = run.sites.all;
+  const verified = run.verify(async () => {
+    for (const site of others) await run.sites.cut(site);
+    for (const site of run.sites.all) await run.perform(named("carry tablets from site to site"), site, PLACE);
+  });
+  await expect(verified).resolves.toBeUndefined();
+});
+
 describe("the checks of the fault test", () => {
   it("[FLT1] find the edits that a rename drops when peers do not forward them, and say how to replay", async () => {
     vi.spyOn(Finisher.prototype, "dueAfter").mockReturnValue([]);

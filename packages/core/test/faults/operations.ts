@@ -15,6 +15,7 @@ import { addFile, removeFile, uploadFile } from "./files.ts";
 import { textAt, textOfVersion, wordsIn } from "./ledger.ts";
 import { createAtTwoSites } from "./same-name.ts";
 import { createSameObject } from "./shared-fields.ts";
+import { carryRecords } from "./tablets.ts";
 
 const TEXT = { format: "text", root: "text" };
 
@@ -70,6 +71,7 @@ export const OPERATIONS = [
     group: "plain",
     prepare: typeLateAndRename,
   },
+  { name: "carry tablets from site to site", weight: 3, group: "plain", needsApplication: true, prepare: carryRecords },
 ];
 
 export function type({ name, user, group, random, ledger }) {

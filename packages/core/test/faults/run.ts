@@ -54,6 +54,7 @@ export class Run {
       throw new Error([cause.message, "Steps:", ...this.trace, `Replay: ${replay}`].join("\n"), { cause });
     } finally {
       this.application?.device.close();
+      this.application?.tablets.close();
       await this.sites.close();
     }
   }
