@@ -1,9 +1,9 @@
 /** The inspector's page. Each piece of equipment is a record in one collection, and its photos are files. */
-import { connect } from "@yarrow/core/client";
-import type { MergePatch } from "@yarrow/core/client/collection";
-import { createFetch } from "@yarrow/core/client/extras";
-import { addFile, fileUrl, uploads } from "@yarrow/core/client/files";
-import { useCollection } from "@yarrow/core/client/react";
+import { connect } from "@yarrow/client";
+import type { MergePatch } from "@yarrow/client/collection";
+import { createFetch } from "@yarrow/client/extras";
+import { addFile, uploads } from "@yarrow/client/files";
+import { useCollection, useFileUrl, useOutbox } from "@yarrow/client/react";
 import { useEffect, useState, useSyncExternalStore } from "react";
 import type { ReactNode } from "react";
 import { createRoot } from "react-dom/client";
@@ -27,10 +27,13 @@ interface Conflict extends Change {
   name: string;
   by: string | null;
   version?: string;
+  /** The value that the record has at `path` now. */
+  current?: unknown;
 }
 
 const PREFIX = "equipment/";
 const CHECKS = ["seal", "motor", "mounting"];
+const PLACES: Record<string, string> = { Ship: "on the ship", Office: "at the office" };
 const ROWS_MAX = 50;
 const POLL_MS = 2_000;
 
@@ -45,6 +48,7 @@ const queue = uploads(client);
 
 const tagOf = (name: string): string => name.slice(PREFIX.length);
 const linkTo = (name: string): string => `#${encodeURIComponent(tagOf(name))}`;
+const conflictsText = (count: number): string => (count === 1 ? "1 conflict" : `${count} conflicts`);
 const report = (error: Error): void => alert(error.message);
 
 async function call<Result>(method: string, path: string): Promise<Result> {
@@ -53,7 +57,7 @@ async function call<Result>(method: string, path: string): Promise<Result> {
   return (await response.json()) as Result;
 }
 
-/** The latest answer of the site's peer. It stays while the device is offline. */
+/** The latest answer of the site's peer. It stays while the device is offline, until a reload. */
 function usePolling<Result>(path: string, initial: Result): Result {
   const [result, setResult] = useState(initial);
   useEffect(() => {
@@ -71,7 +75,8 @@ function onHashChange(changed: () => void): () => void {
 }
 
 function App(): ReactNode {
-  const { saved, connection, error, storage } = useCollection<Equipment>(client, PREFIX);
+  const { records, connection, error, storage } = useCollection<Equipment>(client, PREFIX);
+  const { saved } = useOutbox(client);
   const photos = useSyncExternalStore(queue.subscribe, queue.getState);
   const tag = useSyncExternalStore(onHashChange, () => decodeURIComponent(location.hash.slice(1)));
   const link = usePolling("/link", { site: "", linked: false });
@@ -79,8 +84,9 @@ function App(): ReactNode {
   const isOnline = connection === "connected";
   const waiting = photos.pending.every(({ stored }) => stored) ? "changes waiting" : "storing a photo";
   const isFull = storage === "failed" || photos.storage === "failed";
-  const errors = [error, ...photos.pending.map((photo) => photo.error)];
-  const refusal = errors.find((one) => one && one.code !== "unavailable");
+  // A peer's acknowledgement says nothing about the other site, which may be cut off.
+  const savedAt = `saved ${PLACES[link.site] ?? "at this site"}`;
+  const counted = records.find(({ name }) => name === PREFIX + tag)?.conflicts ?? 0;
   const cards = conflicts
     .filter(({ name }) => !tag || tag === tagOf(name))
     .map((conflict) => <ConflictCard key={conflict.name + conflict.id} {...conflict} />);
@@ -90,7 +96,7 @@ function App(): ReactNode {
         <a href="#">
           <h1>{tag ? "‹ All equipment" : `${link.site || "Inspection"}: ${user}`}</h1>
           <small role="status">
-            {isOnline ? "Online" : "Offline"}, {saved && photos.saved ? "all sent" : waiting}
+            {isOnline ? "Online" : "Offline"}, {saved ? savedAt : waiting}
           </small>
         </a>
         {link.site && isOnline && (
@@ -100,8 +106,9 @@ function App(): ReactNode {
         )}
       </header>
       <main>
-        {isFull && <p role="alert">This device cannot store changes. Keep the page open until all are sent.</p>}
-        {refusal && <p role="alert">{refusal.message}</p>}
+        {isFull && <p role="alert">This device cannot store changes. Keep the page open until they are saved.</p>}
+        {connection === "refused" && <p role="alert">{error?.message}</p>}
+        <Refused />
         {!tag && conflicts.length > 0 && (
           <details>
             <summary>Conflicts: {conflicts.length}</summary>
@@ -109,10 +116,31 @@ function App(): ReactNode {
           </details>
         )}
         {tag && cards}
+        {counted > cards.length && (
+          <p className="conflict">{conflictsText(counted)}. The values are shown while you are online.</p>
+        )}
         {tag ? <Form key={tag} name={PREFIX + tag} /> : <List />}
       </main>
     </>
   );
+}
+
+/** The work that the peer does not take. It stays on the device until the user gives it up. */
+function Refused(): ReactNode {
+  const { items, discard } = useOutbox(client);
+  return items
+    .filter(({ error }) => error)
+    .map((item) => {
+      const what = `${item.kind === "file" ? "photo" : item.kind === "deletion" ? "deletion" : "change"} of ${tagOf(item.name)}`;
+      return (
+        <div key={`${item.name} ${item.id}`} className="row" role="alert">
+          <span>
+            The {what} is not saved: {item.error!.message}
+          </span>
+          <button onClick={() => confirm(`Discard the ${what}?`) && void discard(item).catch(report)}>Discard</button>
+        </div>
+      );
+    });
 }
 
 function List(): ReactNode {
@@ -129,13 +157,14 @@ function List(): ReactNode {
           Add {search}
         </a>
       )}
-      {found.slice(0, ROWS_MAX).map(({ name, value }) => {
+      {found.slice(0, ROWS_MAX).map(({ name, value, conflicts }) => {
         const results = Object.values(value.checks ?? {});
         return (
           <a key={name} className="row" href={linkTo(name)}>
             <span>
               <b>{tagOf(name)}</b> {value.title}
             </span>
+            {conflicts && <mark>{conflictsText(conflicts)}</mark>}
             {results.includes("failed") ? <b>Failed</b> : `${results.length}/${CHECKS.length}`}
           </a>
         );
@@ -162,7 +191,7 @@ function Form({ name }: { name: string }): ReactNode {
   const discard = async (): Promise<void> => {
     if (confirm(`Delete ${tagOf(name)}?`)) await remove(name).then(() => location.replace("#"));
   };
-  if (!loaded) return "Loading…";
+  if (!loaded && !value) return "Loading…";
   return (
     <>
       <h2>{tagOf(name)}</h2>
@@ -208,33 +237,23 @@ function Form({ name }: { name: string }): ReactNode {
   );
 }
 
-/** Saves every keystroke. Until the field loses the focus, it shows what this user has typed. */
+/** Saves every keystroke. It keeps no draft, or the next key would replace a text that this user has never seen. */
 function Field(props: { label: string; value: string | undefined; onChange: (text: string) => void }): ReactNode {
-  const [draft, setDraft] = useState<string>();
-  const type = (text: string): void => (setDraft(text), props.onChange(text));
   return (
     <label>
       {props.label}
-      <input
-        value={draft ?? props.value ?? ""}
-        onChange={({ target }) => type(target.value)}
-        onBlur={() => setDraft(undefined)}
-      />
+      <input value={props.value ?? ""} onChange={({ target }) => props.onChange(target.value)} />
     </label>
   );
 }
 
-/** A record can arrive before its photo, so the page asks until the photo is there. */
+/** A record can arrive before its photo, so the hook asks until the photo is there. */
 function Photo({ name, id, by }: { name: string; id: string; by: string }): ReactNode {
-  const [url, setUrl] = useState<string>();
-  const [attempt, setAttempt] = useState(0);
-  useEffect(() => {
-    fileUrl(client, name, id).then(setUrl, () => setTimeout(setAttempt, POLL_MS, attempt + 1));
-  }, [name, id, attempt]);
+  const { url } = useFileUrl(client, name, id);
   return url ? <img src={url} alt={`Photo by ${by}`} /> : <small>A photo by {by} has not arrived yet.</small>;
 }
 
-function ConflictCard({ id, name, path, value, by, version }: Conflict): ReactNode {
+function ConflictCard({ id, name, path, value, current, by, version }: Conflict): ReactNode {
   const resolve = (method: string) => () =>
     void call(method, `/conflicts/${encodeURIComponent(name)}?conflict=${id}`).catch(report);
   const changes = version ? (value as Change[]) : [{ path, value }];
@@ -247,9 +266,10 @@ function ConflictCard({ id, name, path, value, by, version }: Conflict): ReactNo
         path?.[0] === "photos" && path[2] === "by" ? (
           <Photo key={index} name={name} id={path[1]!} by={String(value)} />
         ) : (
-          <span key={index}>
-            {path?.at(-1)}: <q>{typeof value === "string" ? value : JSON.stringify(value)}</q>
-          </span>
+          <div key={index} className="values">
+            {!version && <Value label={`Current ${path?.at(-1) ?? "value"}`} value={current} />}
+            <Value label={`Hidden ${path?.at(-1) ?? "value"}`} value={value} />
+          </div>
         ),
       )}
       <div className="row">
@@ -257,6 +277,19 @@ function ConflictCard({ id, name, path, value, by, version }: Conflict): ReactNo
         <button onClick={resolve("DELETE")}>Dismiss</button>
       </div>
     </section>
+  );
+}
+
+function Value({ label, value }: { label: string; value: unknown }): ReactNode {
+  return (
+    <figure>
+      <figcaption>{label}</figcaption>
+      {value === undefined || value === null ? (
+        "None"
+      ) : (
+        <q>{typeof value === "string" ? value : JSON.stringify(value)}</q>
+      )}
+    </figure>
   );
 }
 

@@ -196,7 +196,8 @@ it("[REC5] two offline inspectors at two cut-off sites lose no change and no pho
     }
 
   for (const { setOffline } of phones) await setOffline(false);
-  for (const { page } of phones) await page.getByText("Online, all sent").waitFor();
+  await ann.page.getByText("Online, saved on the ship").waitFor();
+  await bob.page.getByText("Online, saved at the office").waitFor();
   await bob.page.getByRole("button", { name: "Restore the link" }).click();
   const tables = sites.map(({ origin, token }) => {
     const client = connect({ peers: [origin], token });
@@ -222,10 +223,26 @@ it("[REC5] two offline inspectors at two cut-off sites lose no change and no pho
   await ann.page.getByRole("button", { name: "Change the tag" }).click();
   await bob.go("P-1");
   const conflict = bob.page.getByRole("region", { name: "Conflict in P-1" });
-  const hidden = await conflict.locator("q").textContent();
+  await conflict.locator("q").nth(1).waitFor();
+  const [current, hidden] = await conflict.locator("q").allTextContents();
+  expect([current, hidden].sort()).toEqual([`ann on ${TAGS[0]}`, `bob on ${TAGS[0]}`]);
+  await expect.poll(() => bob.page.getByLabel("Note").inputValue()).toBe(current);
   await bob.page.getByRole("img").nth(1).waitFor();
   expect(await bob.page.evaluate(() => document.documentElement.scrollWidth)).toBe(360);
   await conflict.getByRole("button", { name: "Restore" }).click();
   await expect.poll(() => ann.page.getByLabel("Note").inputValue()).toBe(hidden);
+
+  // A field in which Ann has typed shows Bob's text before her next key can replace it.
+  await ann.page.getByLabel("Note").fill("fine");
+  await expect.poll(() => bob.page.getByLabel("Note").inputValue()).toBe("fine");
+  await bob.page.getByLabel("Note").fill("leaks");
+  await expect.poll(() => ann.page.getByLabel("Note").inputValue()).toBe("leaks");
+
+  await ann.go("");
+  const marked = ann.page.getByRole("link").filter({ hasText: TAGS[1] }).getByText("1 conflict");
+  await marked.waitFor();
+  await ann.setOffline(true);
+  await ann.page.reload();
+  await marked.waitFor();
   expect([...ann.errors, ...bob.errors]).toEqual([]);
 });
