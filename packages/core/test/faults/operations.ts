@@ -71,7 +71,7 @@ export const OPERATIONS = [
     group: "plain",
     prepare: typeLateAndRename,
   },
-  { name: "carry tablets from site to site", weight: 3, group: "plain", needsApplication: true, prepare: carryRecords },
+  { name: "carry tablets from site to site", weight: 2, group: "plain", needsApplication: true, prepare: carryRecords },
 ];
 
 export function type({ name, user, group, random, ledger }) {
