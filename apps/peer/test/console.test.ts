@@ -280,7 +280,7 @@ test("[CNF9] the console counts and lists conflicts, and hidden text stays text"
     doc.getMap("data").set("status", status);
     await send(peer, "POST", { name: "pump" }, Y.encodeStateAsUpdate(doc), "application/octet-stream");
   }
-  await expectText(page, "#conflicts tbody tr", `pump\toverwritten\tdata › status\t${MARKUP}`);
+  await expectText(page, "#conflicts tbody tr", `pump\toverwritten\tdata › status\t${MARKUP}\tfine`);
   await expectText(page, '[data-view="conflicts"]', "Conflicts (1)");
   expect(await page.locator("#conflicts :is(img, b)").count()).toBe(0);
   await page.setViewportSize({ width: 360, height: 740 });

@@ -113,12 +113,19 @@ export class Features {
       historyMs: replica.config.historyMs,
     });
     this.versions = new PeerVersions({ ...shared, history: this.history, recorder: this.authors });
-    const [{ editorSchema, log }, large] = [options, new LargeWork(parts)];
-    this.content = new PeerContent({ ...shared, editorSchema, large, readVersion: this.versions.read });
+    const [{ editorSchema, ignoreConflicts }, large] = [options, new LargeWork(parts)];
+    this.content = new PeerContent({
+      ...shared,
+      editorSchema,
+      ignoreConflicts,
+      large,
+      readVersion: this.versions.read,
+    });
     this.conflicts = new PeerConflicts({
       ...shared,
       editorSchema,
-      log,
+      ignoreConflicts,
+      ownFilesOf: async (name, only) => (hasFiles(store) ? (await this.files()).prepareCopy(name, only) : undefined),
       recorder: this.authors,
       versions: this.versions,
       inTurn: (name, work) => large.run(name, 0, work),

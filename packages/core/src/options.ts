@@ -93,6 +93,7 @@ export interface CheckedOptions {
   readonly hocuspocus: boolean;
   /** JSON text. Undefined selects the default schema. */
   readonly editorSchema: string | undefined;
+  readonly ignoreConflicts: readonly string[];
   readonly config: Partial<ReplicaConfig>;
   readonly backups: BackupSchedule | undefined;
   readonly archive: ArchiveOptions | undefined;
@@ -126,6 +127,7 @@ const OPTIONS: { readonly [option in keyof Required<PeerOptions>]: true } = {
   historyMs: true,
   keepDeleted: true,
   editorSchema: true,
+  ignoreConflicts: true,
   authors: true,
   trust: true,
   key: true,
@@ -235,6 +237,7 @@ export function checkOptions(options: PeerOptions): CheckedOptions {
     maxSessions: checkMaxSessions(options.maxSessions),
     hocuspocus: options.hocuspocus ?? true,
     editorSchema: serializeSchema(options.editorSchema),
+    ignoreConflicts: checkTexts("ignoreConflicts", options.ignoreConflicts) ?? [],
     config: checkConfig(options),
     backups: checkBackups(options.backups),
     archive: checkArchive(options),

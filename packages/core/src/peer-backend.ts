@@ -110,6 +110,7 @@ function createSources(running: PeerContext): Sources {
     history,
     versions,
     files: services.features.files,
+    conflicts: services.features.conflicts,
     restoreVersion: (...request) => services.features.conflicts.restoreVersion(...request),
     show: (...request) => showDocument(running, ...request),
     feed,

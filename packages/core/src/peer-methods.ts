@@ -131,8 +131,9 @@ function documentMethods(running: PeerContext) {
       return files.remove(name, await files.find(name, id, options));
     },
     conflicts: (options) => features.conflicts.list(options),
-    restoreConflict: (...request) => features.conflicts.restore(...request),
+    restoreConflict: (name, id, options) => features.conflicts.restore(name, id, options),
     dismissConflict: (...request) => features.conflicts.dismiss(...request),
+    dismissConflicts: (options) => features.conflicts.dismissAll(options),
     authors: (...request) => versions.authors(...request),
     broadcastStateless: (...request) => sessions.broadcastStateless(...request),
     waitFor: (token, options) =>

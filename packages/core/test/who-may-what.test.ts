@@ -170,6 +170,7 @@ const WITHIN_PREFIX = {
       "/search?q=there&timeoutMs=60000&",
     ])
       statuses.add(await ask("GET", `${path}prefix=notes/`));
+    statuses.add(await ask("DELETE", "/conflicts?prefix=notes/&field=none"));
     statuses.add(await ask("POST", "/changes?prefix=notes/", {}));
     statuses.add(await ask("POST", "/documents?prefix=notes/", { writes: [] }));
     expect(statuses.size).toBe(1);

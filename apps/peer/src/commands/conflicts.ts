@@ -20,6 +20,10 @@ interface ListOptions extends ControlOptions {
   readonly prefix?: string;
 }
 
+interface DismissOptions extends ListOptions {
+  readonly field?: string;
+}
+
 interface RestoreOptions extends ControlOptions {
   readonly timeout: number;
 }
@@ -41,13 +45,11 @@ export function defineConflicts(command: Command, end: (code: ExitCode) => void)
     .argument("[name]", "list only those of this document")
     .option("--prefix <text>", "list only names that start with this prefix")
     .action(async (name: string | undefined, options: ListOptions) => end(await list(name, options)));
-  const part = (name: string, description: string): Command =>
-    command
-      .command(name)
-      .description(description)
-      .argument("<name>", "document name (not URL-encoded)")
-      .argument("<id>", "conflict id");
-  part("restore", "Put the hidden content back, as a new edit.")
+  command
+    .command("restore")
+    .description("Put the hidden content back, as a new edit.")
+    .argument("<name>", "document name (not URL-encoded)")
+    .argument("<id>", "conflict id")
     .addOption(
       new Option(
         "--timeout <duration>",
@@ -57,19 +59,31 @@ export function defineConflicts(command: Command, end: (code: ExitCode) => void)
         .default(10_000, "10s"),
     )
     .action(async (name: string, id: string, options: RestoreOptions) => end(await restore(name, id, options)));
-  part("dismiss", "Discard the hidden content on all peers.").action(
-    async (name: string, id: string, options: ControlOptions) => end(await dismiss(name, id, options)),
-  );
+  command
+    .command("dismiss")
+    .description("Discard the hidden content on all peers.")
+    .argument("[name]", "document name (not URL-encoded)")
+    .argument("[id]", "conflict id")
+    .option("--field <key>", "dismiss all overwritten values of this field instead")
+    .option("--prefix <text>", "with --field: only in names that start with this prefix")
+    .action(async (name: string | undefined, id: string | undefined, options: DismissOptions) => {
+      const { field, prefix } = options;
+      if (name === undefined && field !== undefined) return end(await dismissField(field, options));
+      if (name === undefined || id === undefined || (field ?? prefix) !== undefined)
+        throw new YarrowError("YARROW_CONFIG_INVALID", "give either a name and an id, or --field");
+      end(await dismiss(name, id, options));
+    });
   for (const each of command.commands) peerOptions(each);
   addHelp(command, ...helpText);
 }
 
 const helpText: readonly Block[] = [
-  "With --json: list prints {conflicts[]}, each with id, name, kind, root, path, value, text, by and at; restore prints {name, id, restored}; dismiss {name, id, dismissed}. Exit code 1: there is no such conflict, or it cannot be restored.",
+  "With --json: list prints {conflicts[]}, each with id, name, kind, root, path, value, current, text, by and at; restore prints {name, id, restored}; dismiss {name, id, dismissed}, or with --field {dismissed}. Exit code 1: there is no such conflict, or it cannot be restored.",
   examples(
     "yarrow conflicts --data ./a",
     "yarrow conflicts notes/today --data ./a",
     "yarrow conflicts restore notes/today c3f9a1c07be52d8a6410c7e9b --data ./a",
+    "yarrow conflicts dismiss --prefix pumps/ --field updatedAt --data ./a",
   ),
 ];
 
@@ -120,6 +134,15 @@ async function dismiss(name: string, id: string, options: ControlOptions): Promi
     }
     if (options.json) await printJson({ name, id, dismissed });
     else await printLine(`dismissed conflict ${id} of ${printable(name)}`);
+    return EXIT_CODES.good;
+  });
+}
+
+async function dismissField(field: string, options: DismissOptions): Promise<ExitCode> {
+  return withPeer(options, async (peer) => {
+    const { dismissed } = await peer.ask("DELETE /conflicts", { query: { prefix: options.prefix, field } });
+    if (options.json) await printJson({ dismissed });
+    else await printLine(`dismissed ${dismissed} ${dismissed === 1 ? "conflict" : "conflicts"}`);
     return EXIT_CODES.good;
   });
 }

@@ -46,6 +46,7 @@ function addNetworkOptions(command: Command): void {
     .addOption(setting("user-sessions", "<count>", "1000"))
     .addOption(setting("user-documents", "<count>", "10000"))
     .addOption(setting("user-bytes", "<size>", "4GiB"))
+    .addOption(setting("ignore-conflicts", "<field>", undefined, "; may be repeated").argParser(collect))
     .addOption(setting("editor-schema", "<file>", "Tiptap's StarterKit"))
     .addOption(setting("admin", "<host:port>"))
     .addOption(setting("metrics", "<host:port>"))

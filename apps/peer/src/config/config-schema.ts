@@ -114,6 +114,9 @@ export const configSchema = z.object({
   "editor-schema": parsedBy(parsePath)
     .describe("Check rich text written over HTTP against the ProseMirror schema in this JSON file")
     .meta({ more: "Default: the schema of Tiptap's StarterKit. See [content](../guides/content.md)." }),
+  "ignore-conflicts": texts
+    .describe("Record no conflict when a value of this field is overwritten")
+    .meta({ more: "Give every writer the same list. See [conflicts](../guides/conflicts.md)." }),
   authors: flag.describe("Record which user wrote which text").meta({ more: "See [authors](../guides/authors.md)." }),
   durability: choice(["full", "normal"]).describe(
     "Sync each commit before acknowledging it (full), or risk the latest edits in a power failure (normal)",

@@ -141,6 +141,7 @@ function optionsFor(config: ServeConfig, { log, problems }: Around, metrics: Pee
       bytes: config["user-bytes"],
     },
     apart: config.apart ?? false,
+    ignoreConflicts: config["ignore-conflicts"],
     ...(config["editor-schema"] === undefined ? {} : { editorSchema: readEditorSchema(config["editor-schema"]) }),
     ...authFor(config),
     ...(metrics === undefined ? {} : { metrics: () => metrics.scrape() }),

@@ -12,6 +12,8 @@ interface Conflict {
   readonly root: string | null;
   readonly path: readonly (string | number)[] | null;
   readonly text: string;
+  readonly value: unknown;
+  readonly current?: unknown;
   readonly by: string | null;
   readonly at: string;
 }
@@ -20,7 +22,7 @@ const REFRESH_MS = 2_000;
 const DOCUMENTS_MAX = 50;
 const ROWS_MAX = 500;
 const TEXT_CHARACTERS_MAX = 300;
-const COLUMNS = ["Document", "Kind", "Place", "Hidden text", "By", "When", "Id"];
+const COLUMNS = ["Document", "Kind", "Place", "Hidden value", "Current value", "By", "When", "Id"];
 
 export class ConflictsView {
   readonly #task = new LatestTask((message) => this.#show(element("p", { class: "error" }, message)));
@@ -60,14 +62,26 @@ function draw(conflicts: readonly Conflict[], hasMore: boolean): HTMLElement[] {
   return [element("p", { class: "hint" }, ...withCode(note)), table("Conflicts", COLUMNS, conflicts.map(drawRow))];
 }
 
-function drawRow({ id, name, kind, root, path, text, by, at }: Conflict): HTMLElement {
+function drawRow({ id, name, kind, root, path, text, value, current, by, at }: Conflict): HTMLElement {
   const place = root === null ? "–" : [root, ...(path ?? [])].join(" › ");
-  const shown = text.length > TEXT_CHARACTERS_MAX ? `${text.slice(0, TEXT_CHARACTERS_MAX)}…` : text;
-  const cells = [kind, printable(place), shown, printable(by ?? "–"), formatTime(at), element("code", {}, id)];
+  const values = [kind === "overwritten" && path !== null ? value : text, current === undefined ? "–" : current];
+  const cells = [
+    kind,
+    printable(place),
+    ...values.map(shorten),
+    printable(by ?? "–"),
+    formatTime(at),
+    element("code", {}, id),
+  ];
   return element(
     "tr",
     {},
     element("th", { scope: "row" }, element("a", { href: documentHref(name) }, printable(name))),
     ...cells.map((cell) => element("td", {}, cell)),
   );
+}
+
+function shorten(value: unknown): string {
+  const text = typeof value === "string" ? value : JSON.stringify(value);
+  return text.length > TEXT_CHARACTERS_MAX ? `${text.slice(0, TEXT_CHARACTERS_MAX)}…` : text;
 }

@@ -6,8 +6,9 @@ import { createHash } from "node:crypto";
 import * as Y from "yjs";
 import type { IdSet } from "../model/id-sets.ts";
 import { canonicalJson } from "../model/nodes.ts";
-import { idsOf, lengthOf } from "./finding.ts";
+import { detailOf, idsOf, lengthOf } from "./finding.ts";
 import type { Clue, Content, Finding, Id, Piece, Place } from "./finding.ts";
+import { LINE_BREAK, NODE_TYPE } from "./lexical.ts";
 
 /** Hidden content with everything that its author has put inside it. */
 export interface Tree {
@@ -73,7 +74,10 @@ const DEPTH_MAX = 200;
 export function assemble(findings: readonly Finding[], resolved: IdSet): HiddenContent[] {
   const isOpen = ({ id }: Pick<Piece, "id">): boolean => !Y.isDeleted(resolved, Y.createID(...id));
   const conflicts: HiddenContent[] = [];
-  for (const [client, own] of Map.groupBy(findings, ({ pieces }) => pieces[0]?.id[0] ?? 0)) {
+  for (const [client, own] of Map.groupBy(
+    findings.filter(({ rivals }) => rivals === undefined),
+    ({ pieces }) => pieces[0]?.id[0] ?? 0,
+  )) {
     for (const [placeId, group] of link(atomsOf(own, resolved.clients.get(client) ?? []))) {
       const { place } = group.atoms[0]!.finding;
       const [[key, entry] = [null]] = group.entries;
@@ -109,8 +113,9 @@ function atomsOf(findings: readonly Finding[], resolved: readonly { clock: numbe
   const sorted = [...cuts].sort((left, right) => left - right);
   const nextCut = new Map(sorted.map((cut, index) => [cut, sorted[index + 1]!]));
   const atoms = new Map<number, Atom>();
-  const isLost = ({ place }: Finding): number => Number(place.route === null);
-  for (const finding of findings.toSorted((left, right) => isLost(left) - isLost(right) || left.atMs - right.atMs)) {
+  for (const finding of findings.toSorted(
+    (left, right) => detailOf(right) - detailOf(left) || left.atMs - right.atMs,
+  )) {
     for (const piece of finding.pieces) {
       const [{ content }, [client, start]] = [piece, piece.id];
       for (let clock = start; clock < start + lengthOf(content); clock = nextCut.get(clock)!) {
@@ -222,10 +227,28 @@ function joinTexts(trees: readonly Tree[]): Tree[] {
 function hasContent(tree: Tree): boolean {
   const { content, children, entries } = tree;
   if (!("shape" in content)) return true;
+  if ((content.shape.type === "xml-text" && nodeTypeOf(tree) !== undefined) || isTextMark(tree))
+    return children.some(hasContent);
   if (!isElement(tree)) return children.some(hasContent) || entries.some(([, entry]) => hasContent(entry));
   return children.length === 0 ? content.shape.name !== "paragraph" : children.some(hasContent);
 }
 
 export function isElement({ content }: Pick<Tree, "content">): boolean {
   return "shape" in content && content.shape.type === "element";
+}
+
+/** Whether it is one of Lexical's text nodes or line breaks, whose entries are no content. */
+export function isTextMark(tree: Tree): boolean {
+  const isMap = "shape" in tree.content && tree.content.shape.type === "map";
+  return (
+    isMap &&
+    (nodeTypeOf(tree) === LINE_BREAK ||
+      (nodeTypeOf(tree) !== undefined && tree.entries.some(([key]) => key === "__mode")))
+  );
+}
+
+/** Undefined unless it is one of Lexical's nodes. */
+export function nodeTypeOf({ entries }: Tree): unknown {
+  const content = entries.find(([key]) => key === NODE_TYPE)?.[1].content;
+  return content && "value" in content ? content.value : undefined;
 }

@@ -19,21 +19,32 @@ const ONE_SIDE_MIN = 12;
 const EDGE = "\n";
 const BASE = 16_777_619;
 
-export function cluesFor(before: string, after: string): Clue[] {
+/** `others` is the text of the other blocks, from `textAround`. A clue that fits there would lead to the wrong block. */
+export function cluesFor(before: string, after: string, others: string): Clue[] {
   if (before === "" && after === "") return [];
-  return LENGTHS.map((length) => {
-    const [left, right] = [(EDGE + before).slice(-length), (after + EDGE).slice(0, length)];
-    return [left.length, hashesOf(left).at(-1)!, right.length, hashesOf(right).at(-1)!];
+  return LENGTHS.flatMap((length): Clue[] => {
+    const sides = { before: (EDGE + before).slice(-length), after: (after + EDGE).slice(0, length) };
+    const { before: left, after: right } = sides;
+    const ambiguous = (["before", "after"] as const).filter((side) => others.includes(sides[side]));
+    if (ambiguous.length === 2 && others.includes(left + right)) return [];
+    return [[left.length, hashesOf(left).at(-1)!, right.length, hashesOf(right).at(-1)!, ...ambiguous]];
   });
+}
+
+/** The visible text below `root` in the items that `counts` accepts, with the edges of each block. */
+export function textAround(root: SharedType, counts: (item: Y.Item) => boolean): string {
+  return textsIn(root)
+    .map((text) => EDGE + charactersOf(text, counts) + EDGE)
+    .join("");
 }
 
 /** Undefined unless a clue fits exactly one position in the visible texts below `root`. */
 export function findPosition(root: SharedType, clues: readonly Clue[]): TextPosition | undefined {
   if (clues.length === 0) return undefined;
   const texts = textsIn(root).map((text) => ({ text, hashes: hashesOf(EDGE + charactersOf(text) + EDGE) }));
-  const oneSided = clues.flatMap(([before, left, after, right]): Clue[] => [
-    [before, left, 0, 0],
-    [0, 0, after, right],
+  const oneSided = clues.flatMap(([before, left, after, right, ...ambiguous]): Clue[] => [
+    ...(ambiguous.includes("before") ? [] : [[before, left, 0, 0] as const]),
+    ...(ambiguous.includes("after") ? [] : [[0, 0, after, right] as const]),
   ]);
   for (const [before, left, after, right] of [
     ...clues,
@@ -55,7 +66,9 @@ export function visibleText(doc: Y.Doc): string {
 }
 
 export function visibleTextIn(root: SharedType): string {
-  return textsIn(root).map(charactersOf).join("\n");
+  return textsIn(root)
+    .map((text) => charactersOf(text))
+    .join("\n");
 }
 
 /** The polynomial hash of every prefix, from which that of any substring follows in constant time. */
@@ -81,10 +94,11 @@ function textsIn(root: SharedType): SharedType[] {
   return types.filter((type) => charactersOf(type) !== "");
 }
 
-function charactersOf(text: SharedType): string {
+function charactersOf(text: SharedType, counts?: (item: Y.Item) => boolean): string {
   let characters = "";
-  for (const { deleted, content } of itemsOf(text))
-    if (!deleted && content instanceof Y.ContentString) characters += content.str;
+  for (const item of itemsOf(text))
+    if (!item.deleted && item.content instanceof Y.ContentString && counts?.(item) !== false)
+      characters += item.content.str;
   return characters;
 }
 

@@ -7,6 +7,7 @@ import type { HiddenContent } from "./assemble.ts";
 import { visibleTextIn } from "./clues.ts";
 import type { Path } from "./finding.ts";
 import { entryOf, locate, stepsOf } from "./locate.ts";
+import type { ElementsById } from "./locate.ts";
 import { jsonOf } from "./render.ts";
 
 export interface Current {
@@ -19,10 +20,11 @@ export interface Current {
 /** Many conflicts can share one large container, which the returned function reads once. */
 export function currentIn(doc: Y.Doc): (conflict: HiddenContent) => Current {
   const shown = new Map<unknown, Current>();
+  const known: ElementsById = new Map();
   return ({ place, key }) => {
     const root = place.root === null || place.route === null ? undefined : doc.share.get(place.root);
     if (root === undefined) return {};
-    const { parent, plain, gone, path: above } = locate(root, stepsOf(place));
+    const { parent, plain, gone, path: above } = locate(root, stepsOf(place), known);
     const path = key === null ? above : [...above, place.field?.path.at(-1) ?? key];
     const holder = plain.at(-1)?.value ?? parent;
     const value = key === null ? holder : entryOf(holder, key)?.value;

@@ -1,18 +1,24 @@
 /** Turns hidden Yjs items into findings. A finding has the hidden content and its place, and no text around it. */
+import { containerMarker } from "@yarrow/replica/content";
 import * as Y from "yjs";
 import type { Formats } from "../merge/concurrent-edits.ts";
 import { isShape } from "../merge/deleted-context.ts";
 import { idSetOf, intersection } from "../model/id-sets.ts";
 import type { IdSet } from "../model/id-sets.ts";
-import { itemsOf, typeIn } from "../model/items.ts";
+import { findItem, itemsOf, parentOf, typeIn } from "../model/items.ts";
 import type { IdRange, SharedType } from "../model/items.ts";
 import { canonicalJson, isObject } from "../model/nodes.ts";
 import { assemble } from "./assemble.ts";
-import { CLUE_CHARACTERS, cluesFor } from "./clues.ts";
+import { CLUE_CHARACTERS, cluesFor, textAround } from "./clues.ts";
+import { changesBetween } from "./field-changes.ts";
 import { shapeOf, withFormat } from "./finding.ts";
-import type { Clue, Content, Finding, Piece, Place, Step } from "./finding.ts";
+import type { Clue, Finding, Piece, Place, Step } from "./finding.ts";
 import { isLost, isLostName } from "./graft.ts";
+import { NO_IDENTITY, identityFrom, isPlainObject } from "./identity.ts";
+import { isLexicalElement, isStructural } from "./lexical.ts";
 import { jsonOf, valueOf } from "./render.ts";
+import type { Replay } from "./replay.ts";
+import { contentsOf } from "./trees.ts";
 
 export interface Subject {
   /** A document that has not collected its garbage. */
@@ -25,7 +31,8 @@ export interface Subject {
   readonly removed: IdSet;
   /** The content that any update has named as deleted. */
   readonly named: IdSet;
-  readonly userOf: (id: Y.ID) => string | undefined;
+  /** The replay that has built the document. A kept version has none. */
+  readonly replay?: Replay;
   readonly atMs: number;
 }
 
@@ -57,14 +64,17 @@ const ENTRY: Position = { after: null, before: null, clues: [], formats: {} };
 class Describer {
   readonly #subject: Subject;
   readonly #positions = new Map<Y.Item, Position>();
+  readonly #ancestors = new Map<Y.Item, Set<Y.Item>>();
   readonly #indexes = new Map<Y.Item, number>();
+  /** The text around the blocks that one update has removed, as their author had it. */
+  #others = { key: "", text: "" };
 
   constructor(subject: Subject) {
     this.#subject = subject;
   }
 
   describe(items: readonly Y.Item[]): Described {
-    const { named, userOf, atMs } = this.#subject;
+    const { named, replay, atMs } = this.#subject;
     const replaced: IdRange[] = [];
     const tops = new Map<Y.Item | undefined, Y.Item>();
     const overwritten = new Set<Y.Item | undefined>();
@@ -83,13 +93,92 @@ class Describer {
       if (!groups.has(key)) groups.set(key, { top, pieces: [] });
       for (const piece of this.#piecesOf(item)) groups.get(key)!.pieces.push(piece);
     }
+    const editOf = ({ id, parent }: Y.Item): string => JSON.stringify([id.client, (parent as SharedType)._item?.id]);
+    const changing = new Set([...new Set(tops.values())].filter((top) => this.#isChange(top)).map(editOf));
     const findings = [...groups.values()].flatMap(({ top, pieces }) => {
-      const users = [...new Set(pieces.flatMap(({ id }) => userOf(Y.createID(...id)) ?? []))];
+      if (isStructural(top) || isBlockId(top) || this.#isConvertedCopy(top)) return [];
+      const users = [...new Set(pieces.flatMap(({ id }) => replay?.arrivals.userOf(Y.createID(...id)) ?? []))];
       const finding = { place: this.#placeOf(top), pieces, users, atMs };
       const [conflict] = assemble([finding], idSetOf([]));
-      return conflict === undefined || isEqualToRival(top, valueOf(conflict)) ? [] : finding;
+      if (conflict === undefined || this.#isEqualToWinner(top, valueOf(conflict))) return [];
+      const changes =
+        top.content instanceof Y.ContentAny
+          ? changesBetween(this.#baseOf(top)?.value, top.content.arr.at(-1))
+          : undefined;
+      return { ...finding, place: { ...finding.place, isChange: changing.has(editOf(top)), changes } };
     });
     return { findings, replaced: idSetOf(replaced) };
+  }
+
+  /** The value of a key before the hidden edits. Undefined if they have added the key. */
+  #baseOf(entry: Y.Item): { readonly value: unknown } | undefined {
+    for (let origin = entry.parentSub === null ? null : entry.origin; origin !== null;) {
+      const item = findItem(this.#subject.doc, origin);
+      if (item === undefined) return { value: undefined };
+      if (!this.#isOnlyBelow(entry, item)) return { value: item.content.getContent()[origin.clock - item.id.clock] };
+      ({ origin } = item);
+    }
+    return undefined;
+  }
+
+  /** Whether an earlier value of a key belongs to the same side of the merge as `entry`. */
+  #isOnlyBelow(entry: Y.Item, earlier: Y.Item): boolean {
+    if (entry.right !== null) return !this.#ancestorsOfWinner(entry).has(earlier);
+    const { replay } = this.#subject;
+    const removal = replay?.removalOf(entry);
+    return removal === undefined ? this.#isHidden(earlier) : !Y.isDeleted(removal.listed, earlier.lastId);
+  }
+
+  /** The values on top of which the present one of a key was written. */
+  #ancestorsOfWinner(entry: Y.Item): Set<Y.Item> {
+    const winner = winnerOf(entry);
+    if (!this.#ancestors.has(winner)) {
+      const found = new Set([winner]);
+      for (const { origin } of found) if (origin !== null) found.add(findItem(this.#subject.doc, origin) ?? winner);
+      this.#ancestors.set(winner, found);
+    }
+    return this.#ancestors.get(winner)!;
+  }
+
+  /** Whether an item has replaced the value of a key, or elements of an array. */
+  #isChange(item: Y.Item): boolean {
+    const { replay } = this.#subject;
+    if (replay === undefined) return false;
+    if (item.parentSub !== null) return this.#baseOf(item) !== undefined;
+    const arrival = item.parent instanceof Y.Array ? replay.arrivals.of(item.id) : undefined;
+    const { origin } = item;
+    return (
+      arrival !== undefined &&
+      origin !== null &&
+      Y.isDeleted(arrival.listed, origin) &&
+      replay.arrivals.of(origin) !== arrival
+    );
+  }
+
+  /**
+   * A shared write begins by copying a plain object or array into a shared type, under an id of its own. If the winner
+   * is a later version of that plain value, the copy has nothing that its author had not seen.
+   */
+  #isConvertedCopy(top: Y.Item): boolean {
+    const { doc } = this.#subject;
+    if (top.parentSub === null || top.origin === null || Y.getState(doc.store, containerMarker(top.id.client)) !== 1)
+      return false;
+    const winner: unknown = winnerOf(top).content.getContent().at(-1);
+    const isSameKind = typeIn(top) instanceof Y.Map ? isPlainObject(winner) : Array.isArray(winner);
+    return isSameKind && this.#ancestorsOfWinner(top).has(findItem(doc, top.origin)!);
+  }
+
+  /** A shared map also counts as equal if the winner has all of its fields. */
+  #isEqualToWinner(entry: Y.Item, value: unknown): boolean {
+    const winner = entry.parentSub === null ? entry : winnerOf(entry);
+    if (winner === entry || !this.#isShown(winner) || (winner.deleted && typeIn(winner) !== undefined)) return false;
+    const stored: unknown = winner.content.getContent().at(-1);
+    const whole = jsonOf(stored instanceof Y.AbstractType ? stored.toJSON() : stored);
+    return typeIn(entry) instanceof Y.Map && isObject(whole) && isObject(value)
+      ? Object.entries(value).every(
+          ([key, field]) => canonicalJson(whole[key]) === canonicalJson(field) && key in whole,
+        )
+      : canonicalJson(whole) === canonicalJson(value);
   }
 
   #isHidden({ id }: Y.Item): boolean {
@@ -186,9 +275,25 @@ class Describer {
       return text;
     };
     const clues = [true, false].flatMap((withHidden) =>
-      cluesFor(read(first, -1, withHidden), read(last, 1, withHidden)),
+      cluesFor(read(first, -1, withHidden), read(last, 1, withHidden), this.#textBeside(shown[first]!)),
     );
     return [...new Map(clues.map((clue) => [clue.join(), clue])).values()];
+  }
+
+  /** A moved block is written again when it is removed. Older text, and the author's own, is in other blocks. */
+  #textBeside(item: Y.Item): string {
+    const { replay } = this.#subject;
+    if (replay === undefined) return "";
+    let root = item.parent as SharedType;
+    while (root._item !== null) root = parentOf(root)!;
+    const removal = replay.removalOf(item);
+    if (removal === undefined) return "";
+    const key = `${removal.index} ${item.id.client} ${Y.findRootTypeKey(root)}`;
+    const wasSeen = ({ id }: Y.Item): boolean =>
+      id.client === item.id.client ||
+      (replay.arrivals.indexOf(id) < removal.index && replay.arrivals.of(id)?.row !== removal.row);
+    if (this.#others.key !== key) this.#others = { key, text: textAround(root, wasSeen) };
+    return this.#others.text;
   }
 
   #placeOf(top: Y.Item): Place {
@@ -202,17 +307,25 @@ class Describer {
   }
 
   #stepTo(type: SharedType, item: Y.Item): Step {
-    const entries = type instanceof Y.XmlElement ? [...type._map] : [];
+    const entries = type instanceof Y.XmlElement || isLexicalElement(type) ? [...type._map] : [];
     const attributes = entries
-      .filter(([, entry]) => entry.content instanceof Y.ContentAny && this.#isShown(entry) && isShape(entry))
+      .filter(
+        ([, entry]) =>
+          entry.content instanceof Y.ContentAny && this.#isShown(entry) && (isShape(entry) || isStructural(entry)),
+      )
       .map(([key, entry]) => [key, entry.content.getContent().at(-1) as unknown] as const)
       .filter((attribute) => JSON.stringify(jsonOf(attribute)).length <= ATTRIBUTE_CHARACTERS_MAX);
+    const identity = identityFrom((field): unknown => {
+      const entry = type instanceof Y.Map ? type._map.get(field) : undefined;
+      return entry && this.#isShown(entry) ? entry.content.getContent().at(-1) : undefined;
+    });
     const at = item.parentSub ?? this.#indexOf(item);
     return {
       id: [item.id.client, item.id.clock],
       shape: shapeOf(type),
       at,
       attributes: Object.fromEntries(attributes),
+      ...(identity !== NO_IDENTITY && identity.length <= ATTRIBUTE_CHARACTERS_MAX && { identity }),
     };
   }
 
@@ -246,26 +359,13 @@ function isReplaced(item: Y.Item): boolean {
   return typeIn(item) === undefined || right.id.client === id.client;
 }
 
-/** A shared map also counts as equal if the other value has all of its fields. */
-function isEqualToRival(entry: Y.Item, value: unknown): boolean {
-  const includes = (whole: unknown, part: unknown): boolean =>
-    typeIn(entry) instanceof Y.Map && isObject(whole) && isObject(part)
-      ? Object.entries(part).every(([key, field]) => canonicalJson(whole[key]) === canonicalJson(field) && key in whole)
-      : canonicalJson(whole) === canonicalJson(part);
-  for (let rival = entry.parentSub === null ? null : entry.right; rival !== null; rival = rival.right) {
-    const isReadable = !(rival.content instanceof Y.ContentDeleted) && !(rival.deleted && typeIn(rival) !== undefined);
-    const theirs: unknown = isReadable ? rival.content.getContent().at(-1) : undefined;
-    if (isReadable && includes(jsonOf(theirs instanceof Y.AbstractType ? theirs.toJSON() : theirs), value)) return true;
-  }
-  return false;
+/** The binding of BlockNote reuses elements for other blocks, and so overwrites their ids. */
+function isBlockId(item: Y.Item): boolean {
+  return item.parentSub === "id" && isShape(item);
 }
 
-function contentsOf({ content }: Y.Item, formats: Formats): Content[] {
-  if (content instanceof Y.ContentString) return [{ text: content.str, formats }];
-  if (content instanceof Y.ContentEmbed) return [{ embed: content.embed, formats }];
-  if (content instanceof Y.ContentType) return [{ shape: shapeOf(content.type as SharedType) }];
-  if (content instanceof Y.ContentDoc) return [{ subdocument: content.doc.guid }];
-  return content.getContent().map((value: unknown) => ({ value }));
+function winnerOf({ parent, parentSub }: Y.Item): Y.Item {
+  return (parent as SharedType)._map.get(parentSub!)!;
 }
 
 /** For each item, the nearest one before it that has a lower clock. */

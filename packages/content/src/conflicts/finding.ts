@@ -4,6 +4,7 @@
  *
  * Findings replicate between releases: add fields, and never change the meaning of one.
  */
+import { createHash } from "node:crypto";
 import * as decoding from "lib0/decoding";
 import * as encoding from "lib0/encoding";
 import * as Y from "yjs";
@@ -23,7 +24,16 @@ export interface Finding {
   /** The users that the log names as its authors. */
   readonly users: readonly string[];
   readonly atMs: number;
+  /** Set if it is about visible content instead; see `rivals.ts`. */
+  readonly rivals?: readonly (readonly [Rival, Rival])[];
 }
+
+export type Rival = readonly [
+  client: number,
+  ranges: readonly (readonly [clock: number, length: number])[],
+  user: string,
+  isPartial: boolean,
+];
 
 export interface Place {
   /** Names the container, or the value of a key. */
@@ -33,7 +43,14 @@ export interface Place {
   /** The shared types from the root down to the container. Null if they were garbage-collected. */
   readonly route: readonly Step[] | null;
   readonly field?: Field;
+  /** The edit has changed what its container had, so it makes no sense in a new one. Release 0.4.0 does not say. */
+  readonly isChange?: boolean;
+  /** How an object differs from the one that its author replaced, if that is known. */
+  readonly changes?: readonly FieldChange[] | undefined;
 }
+
+/** A field that was set, or one that was removed with the hash of its value. */
+export type FieldChange = readonly [path: readonly string[], removed?: number];
 
 /** A place inside a plain JSON value. */
 export interface Field {
@@ -81,8 +98,17 @@ export interface Shape {
   readonly name: string;
 }
 
-/** The lengths and hashes of the text on both sides of a position. The text itself was deleted, and is not stored. */
-export type Clue = readonly [lengthBefore: number, hashBefore: number, lengthAfter: number, hashAfter: number];
+/**
+ * The lengths and hashes of the text on both sides of a position. The text itself was deleted, and is not stored.
+ * An ambiguous side also fits other text, and so is no clue by itself.
+ */
+export type Clue = readonly [
+  lengthBefore: number,
+  hashBefore: number,
+  lengthAfter: number,
+  hashAfter: number,
+  ...ambiguous: ("before" | "after")[],
+];
 
 /** Subclasses come before their base classes. */
 const SHAPES = {
@@ -115,6 +141,16 @@ export function lengthOf(content: Content): number {
 
 export function idsOf(pieces: readonly Pick<Piece, "id" | "content">[]): IdSet {
   return idSetOf(pieces.map(({ id, content }) => ({ id: Y.createID(...id), length: lengthOf(content) })));
+}
+
+/** Peers differ in how much history they have, and in their release. The finding that says most about a place counts. */
+export function detailOf({ place: { route, isChange, changes } }: Finding): number {
+  return route === null ? 0 : 1 + Number(isChange !== undefined) + Number(changes !== undefined);
+}
+
+/** A client id that no document has, for something that has no Yjs id of its own. */
+export function unusedClient(name: string): number {
+  return 2 ** 48 + createHash("sha256").update(name).digest().readUIntBE(0, 6);
 }
 
 export function encodeFinding(finding: Finding): Uint8Array {

@@ -5,8 +5,9 @@ import { descendantsOf, restoreBlocks } from "../merge/removed-content.ts";
 import { difference, encodeIdSet, idSetOf, intersection, rangesOf } from "../model/id-sets.ts";
 import type { IdSet } from "../model/id-sets.ts";
 import { itemsIn } from "../model/items.ts";
+import type { Row } from "./arrivals.ts";
 import { outermostOf } from "./replay.ts";
-import type { Replay, Row } from "./replay.ts";
+import type { Replay } from "./replay.ts";
 
 /** `replay` has applied the rows. Only removals that are `isWanted` are undone. `ids` is the content that this shows. */
 export function keepBlocks<Given extends Row>(

@@ -1,6 +1,7 @@
 /** Finds the place of a conflict in the present document, in which its containers may have moved or been replaced. */
 import { jsonValue } from "@yarrow/replica/content";
 import * as Y from "yjs";
+import type { IdSet } from "../model/id-sets.ts";
 import { findItem, itemsOf, offsetId, parentOf, typeIn } from "../model/items.ts";
 import type { SharedType } from "../model/items.ts";
 import { NO_ATTRS, canonicalJson } from "../model/nodes.ts";
@@ -26,6 +27,9 @@ export interface Located {
   readonly path: Path;
 }
 
+/** The elements of each array that has been read. It is valid until the document changes. */
+export type ElementsById = Map<unknown, Map<string, Slot[]>>;
+
 /** The steps to the container of a conflict's content, including those inside a plain value. */
 export function stepsOf({ route, field }: Place): readonly Step[] {
   const inside = (field?.path ?? []).slice(0, -1).map((at, depth): Step => {
@@ -36,11 +40,11 @@ export function stepsOf({ route, field }: Place): readonly Step[] {
 }
 
 /** An object is the same if it is the same shared type or has the same key, and in a list if it has the same id. */
-export function locate(root: SharedType, steps: readonly Step[]): Located {
+export function locate(root: SharedType, steps: readonly Step[], known: ElementsById = new Map()): Located {
   let [parent, value]: [SharedType, unknown] = [root, root];
   const [found, plain]: [Slot[], Slot[]] = [[], []];
   for (const step of steps) {
-    const slot = follow(value, step);
+    const slot = follow(value, step, known);
     if (slot === undefined) break;
     found.push(slot);
     ({ value } = slot);
@@ -58,16 +62,21 @@ export function entryOf(holder: unknown, at: string): Slot | undefined {
   return item?.deleted === false ? { at, value: item.content.getContent().at(-1), id: item.lastId } : undefined;
 }
 
-export function elementsOf(holder: unknown): Slot[] {
+/** With `only`, the indexes count just those elements of a shared type. */
+export function elementsOf(holder: unknown, only?: IdSet): Slot[] {
   if (Array.isArray(holder)) return holder.map((value: unknown, at) => ({ at, value }));
   const slots: Slot[] = [];
-  for (const { deleted, countable, content, id } of holder instanceof Y.AbstractType ? itemsOf(holder) : [])
-    for (const [offset, value] of (countable && !deleted ? (content.getContent() as unknown[]) : []).entries())
-      slots.push({ at: slots.length, value, id: offsetId(id, offset) });
+  for (const { deleted, countable, content, id: first } of holder instanceof Y.AbstractType ? itemsOf(holder) : []) {
+    if (deleted || !countable || only?.clients.has(first.client) === false) continue;
+    for (const [offset, value] of (content.getContent() as unknown[]).entries()) {
+      const id = offsetId(first, offset);
+      if (only === undefined || Y.isDeleted(only, id)) slots.push({ at: slots.length, value, id });
+    }
+  }
   return slots;
 }
 
-export function liveTypeOf(root: SharedType, { id }: Step): SharedType | undefined {
+function liveTypeOf(root: SharedType, { id }: Step): SharedType | undefined {
   const item = findItem(root.doc!, Y.createID(...id));
   return item?.deleted === false ? typeIn(item) : undefined;
 }
@@ -77,7 +86,7 @@ export function jsonTextOf(value: unknown): string {
   return canonicalJson(jsonValue(value instanceof Y.AbstractType ? value.toJSON() : value));
 }
 
-function follow(holder: unknown, step: Step): Slot | undefined {
+function follow(holder: unknown, step: Step, known: ElementsById): Slot | undefined {
   const { at, identity, shape } = step;
   const fits = ({ value }: Slot): boolean => {
     if (identity !== undefined && identityOf(value) !== identity) return false;
@@ -88,10 +97,16 @@ function follow(holder: unknown, step: Step): Slot | undefined {
   const same = holder instanceof Y.AbstractType ? liveTypeOf(holder, step) : undefined;
   if (same !== undefined && parentOf(same) === holder && fits({ at, value: same }))
     return { at: indexOf(same._item!), value: same };
-  return identity === undefined ? undefined : elementsOf(holder).find(fits);
+  if (identity === undefined) return undefined;
+  if (!known.has(holder))
+    known.set(
+      holder,
+      Map.groupBy(elementsOf(holder), ({ value }) => identityOf(value)),
+    );
+  return known.get(holder)!.get(identity)?.find(fits);
 }
 
-function indexOf(item: Y.Item): number {
+export function indexOf(item: Y.Item): number {
   let index = 0;
   for (let { left } = item; left !== null; { left } = left) if (left.countable && !left.deleted) index += left.length;
   return index;

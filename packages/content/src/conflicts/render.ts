@@ -3,7 +3,9 @@ import { jsonValue } from "@yarrow/replica/content";
 import { withFormat as withMark } from "../formats/read-fragment.ts";
 import { NO_ATTRS, element, textRun, toJson } from "../model/nodes.ts";
 import type { RichMark, RichNode } from "../model/nodes.ts";
+import { isTextMark, nodeTypeOf } from "./assemble.ts";
 import type { HiddenContent, Tree } from "./assemble.ts";
+import { LINE_BREAK } from "./lexical.ts";
 
 type Shown = Pick<HiddenContent, "key" | "runs">;
 
@@ -11,7 +13,9 @@ type Shown = Pick<HiddenContent, "key" | "runs">;
 export function valueOf({ key, runs }: Shown): unknown {
   const trees = runs.flatMap((run) => run.trees);
   if (key !== null) return treeValue(trees[0]!);
-  return trees.every(({ content }) => "text" in content) ? textOf({ key, runs }) : trees.flatMap(elementValues);
+  return trees.every((tree) => "text" in tree.content || isTextMark(tree))
+    ? textOf({ key, runs })
+    : trees.flatMap(elementValues);
 }
 
 /** Blocks and values are on lines of their own, and separate insertions into one text are divided by a space. */
@@ -46,7 +50,7 @@ function elementValues(tree: Tree): unknown[] {
   return isText ? richNodesOf(tree).map((node) => jsonOf(toJson(node))) : [treeValue(tree)];
 }
 
-function treeValue(tree: Tree): unknown {
+export function treeValue(tree: Tree): unknown {
   const { content, entries, children } = tree;
   if ("text" in content) return content.text;
   if ("subdocument" in content) return content.subdocument;
@@ -76,13 +80,15 @@ function plainText(trees: readonly Tree[]): string {
     const { content, children, entries } = tree;
     if ("text" in content) lines[lines.length - 1] += content.text;
     else if (!("shape" in content)) lines.push(valueText(treeValue(tree)), "");
-    else if (content.shape.type === "xml-text") lines[lines.length - 1] += plainText(children);
+    else if (isTextMark(tree)) lines.push(...(nodeTypeOf(tree) === LINE_BREAK ? [""] : []));
+    else if (content.shape.type === "xml-text" && nodeTypeOf(tree) === undefined)
+      lines[lines.length - 1] += plainText(children);
     else lines.push(plainText(content.shape.type === "map" ? entries.map(([, entry]) => entry) : children), "");
   }
   return lines.filter((line) => line !== "").join("\n");
 }
 
-function valueText(value: unknown): string {
+export function valueText(value: unknown): string {
   if (typeof value !== "object" || value === null) return typeof value === "string" ? value : JSON.stringify(value);
   return Object.values(value).map(valueText).join("\n");
 }

@@ -8,51 +8,36 @@
 import type { LogSegment } from "@yarrow/replica";
 import { loadDoc } from "@yarrow/replica/content";
 import * as Y from "yjs";
-import { difference, idSetOf, rangesOf } from "../model/id-sets.ts";
+import { difference, idSetOf, rangesOf, union } from "../model/id-sets.ts";
 import type { IdSet } from "../model/id-sets.ts";
 import { itemsIn, itemsOf, typeIn } from "../model/items.ts";
 import type { IdRange, SharedType } from "../model/items.ts";
+import { Arrivals, areSimultaneous } from "./arrivals.ts";
+import type { Arrival, Row } from "./arrivals.ts";
+import { RivalFinder } from "./find-rivals.ts";
 import { graft, isLost } from "./graft.ts";
-
-/** The updates of one commit. */
-export interface Row {
-  readonly arrivedMs: number;
-  readonly segments: readonly LogSegment[];
-  /** Whether its local edits are known to come from connected editors. */
-  readonly isLive: boolean;
-}
+import { Repairs } from "./repairs.ts";
 
 export interface Hidden extends IdRange {
   /** Both edits came from connected editors at the same moment, so their users saw the result at once. */
   readonly wasOnline: boolean;
 }
 
-export interface Arrival {
-  readonly row: Row;
-  readonly segment: LogSegment;
-}
-
-/** The clocks of one client that an arrival has brought. */
-interface Insertion extends Arrival {
-  readonly start: number;
-  readonly end: number;
-  user: string;
-}
-
-/** Edits that arrive within this time of each other count as simultaneous. */
-export const ONLINE_MS = 2_000;
+const NO_IDS: IdSet = idSetOf([]);
 
 export class Replay {
   readonly doc: Y.Doc;
-  /** For each client, the arrivals that advanced its clock. */
-  readonly #arrivals = new Map<number, Insertion[]>();
+  readonly arrivals: Arrivals = new Arrivals();
+  readonly rivals: RivalFinder;
+  readonly #repairs: Repairs;
   readonly #removals = new Map<SharedType, Arrival>();
   readonly #removed: IdRange[] = [];
-  readonly #named: IdSet[] = [];
 
-  /** `earlier` is the state before the first row. */
-  constructor(earlier: readonly Uint8Array[]) {
+  /** `earlier` is the state before the first row, and `schema` the configured editor schema. */
+  constructor(earlier: readonly Uint8Array[], schema?: string) {
     this.doc = loadDoc(earlier, new Uint8Array(), { gc: false });
+    this.rivals = new RivalFinder(this.doc, this.arrivals);
+    this.#repairs = new Repairs(this.doc, schema);
   }
 
   /** The content that was deleted together with its container. */
@@ -62,34 +47,31 @@ export class Replay {
 
   /** The content that any update has named as deleted. */
   get named(): IdSet {
-    return idSetOf(this.#named.flatMap(rangesOf));
+    return idSetOf(this.arrivals.all.flatMap(({ listed }) => rangesOf(listed)));
   }
 
   apply(row: Row): Hidden[] {
     const named = new Map<boolean, IdSet>();
     return row.segments.flatMap((segment) => {
-      const arrival = { row, segment };
-      // The sender of a document's first update had all of it, and has examined it.
-      const isFirst = this.doc.store.clients.size === 0;
-      const { deleted, listed, before } = this.#integrate(arrival);
-      if (listed.clients.size > 0) this.#named.push(listed);
+      const { arrival, unseen, before } = this.#integrate(row, segment);
+      const { deleted, listed, isFirst } = arrival;
       if (deleted.clients.size === 0) return [];
       this.#noteRemovals(deleted, arrival);
-      const unnamed = difference(deleted, idSetOf(rangesOf(listed)));
-      if (isFirst || unnamed.clients.size === 0) return [];
+      // A repair takes old text too, so it counts even between connected editors.
+      const repaired = rangesOf(unseen).map((range) => ({ ...range, wasOnline: false }));
+      const unnamed = difference(deleted, listed);
+      if (isFirst || unnamed.clients.size === 0) return repaired;
       const isLocal = segment.source === "local";
       if (!named.has(isLocal)) named.set(isLocal, waitingDeletions(row, isLocal));
-      return this.#clip(difference(unnamed, named.get(isLocal)!)).map(([range, item]) => {
+      const hidden = this.#clip(difference(unnamed, named.get(isLocal)!)).map(([range, item]) => {
         const isNew = range.id.clock >= (before.get(range.id.client) ?? 0);
-        const other = isNew ? this.#hiderOf(item) : this.#arrivalOf(range.id);
-        return { ...range, wasOnline: other !== undefined && areSimultaneous(arrival, other) };
+        return {
+          ...range,
+          wasOnline: areSimultaneous(arrival, isNew ? this.#hiderOf(item) : this.arrivals.of(range.id)),
+        };
       });
+      return [...repaired, ...hidden];
     });
-  }
-
-  /** Undefined if the log names no user. */
-  userOf(id: Y.ID): string | undefined {
-    return this.#arrivalOf(id)?.user || undefined;
   }
 
   /** The arrival that removed the outermost deleted container of an item. */
@@ -107,12 +89,13 @@ export class Replay {
     return idSetOf(found);
   }
 
-  #integrate(arrival: Arrival): { deleted: IdSet; listed: IdSet; before: ReadonlyMap<number, number> } {
-    const { update } = arrival.segment;
+  #integrate(row: Row, segment: LogSegment): { arrival: Arrival; unseen: IdSet; before: ReadonlyMap<number, number> } {
+    const { update } = segment;
     const { structs, ds } = Y.decodeUpdate(update);
-    for (const [index, { id, length }] of structs.entries())
-      if (structs[index + 1]?.id.client !== id.client) this.#noteArrival(id.client, id.clock + length, arrival);
-    const { deleteSet, beforeState } = this.doc.transact((transaction) => {
+    const isFirst = this.doc.store.clients.size === 0;
+    const listed = ds.clients.size === 0 ? NO_IDS : union(ds);
+    const unseen = listed === NO_IDS || isFirst ? NO_IDS : this.#repairs.unseenIn(listed);
+    const { deleteSet, beforeState: before } = this.doc.transact((transaction) => {
       Y.applyUpdate(this.doc, graft(this.doc, structs, ds) ?? update);
       // After a remote transaction, Yjs would make changes of its own.
       transaction.local = true;
@@ -120,29 +103,22 @@ export class Replay {
         for (const item of [...itemsOf(type), ...type._map.values()]) item.delete(transaction);
       return transaction;
     });
-    return { deleted: deleteSet, listed: ds, before: beforeState };
-  }
-
-  #noteArrival(client: number, end: number, arrival: Arrival): void {
-    const arrivals = this.#arrivals.get(client) ?? [];
-    this.#arrivals.set(client, arrivals);
-    const [last, user] = [arrivals.at(-1), arrival.segment.principal];
-    const start = Y.getState(this.doc.store, client);
-    if (end > Math.max(start, last?.end ?? 0)) arrivals.push({ ...arrival, start, end, user });
-    // The log repeats a sender's own part of a mixed update under their name.
-    else if (last?.row === arrival.row) last.user ||= user;
-  }
-
-  #arrivalOf({ client, clock }: Y.ID): Insertion | undefined {
-    const arrivals = this.#arrivals.get(client) ?? [];
-    let [low, high] = [0, arrivals.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (arrivals[middle]!.end <= clock) low = middle + 1;
-      else high = middle;
-    }
-    const found = arrivals[low];
-    return found && clock >= found.start ? found : undefined;
+    const deleted = deleteSet.clients.size === 0 ? NO_IDS : deleteSet;
+    const arrival = {
+      row,
+      segment,
+      index: this.arrivals.all.length,
+      isFirst,
+      inserts: structs.length > 0,
+      listed,
+      deleted,
+    };
+    this.arrivals.all.push(arrival);
+    for (const [index, { id, length }] of structs.entries())
+      if (structs[index + 1]?.id.client !== id.client)
+        this.arrivals.noteClocks(arrival, id.client, before.get(id.client) ?? 0, id.clock + length);
+    for (const struct of isFirst ? [] : structs) if (struct instanceof Y.Item) this.rivals.note(struct, arrival);
+    return { arrival, unseen, before };
   }
 
   #noteRemovals(deleted: IdSet, arrival: Arrival): void {
@@ -158,7 +134,7 @@ export class Replay {
     const outermost = outermostOf(item);
     if (isLost(outermost.parent as SharedType)) return undefined;
     const winner = outermost.parentSub === null ? null : outermost.right;
-    return winner === null ? this.removalOf(item) : this.#arrivalOf(winner.id);
+    return winner === null ? this.removalOf(item) : this.arrivals.of(winner.id);
   }
 
   /** Cuts a set at the boundaries of items, and leaves out those without content. */
@@ -190,9 +166,4 @@ export function outermostOf(start: Y.Item): Y.Item {
 function waitingDeletions({ segments }: Row, isAfterLocal: boolean): IdSet {
   const waiting = segments.filter(({ source }) => !isAfterLocal || source !== "local");
   return idSetOf(waiting.flatMap(({ update }) => rangesOf(Y.decodeUpdate(update).ds)));
-}
-
-function areSimultaneous(one: Arrival, other: Arrival): boolean {
-  const isLive = ({ row, segment }: Arrival): boolean => row.isLive && segment.source !== "repair";
-  return isLive(one) && isLive(other) && Math.abs(one.row.arrivedMs - other.row.arrivedMs) <= ONLINE_MS;
 }

@@ -1,17 +1,20 @@
 /** Puts hidden content back into a document: at the same words if they still exist, and otherwise at its old place. */
 import * as Y from "yjs";
 import { recordUpdate } from "../merge/derived-edit.ts";
-import { findItem, itemsOf, typeIn } from "../model/items.ts";
+import { itemsOf, typeIn } from "../model/items.ts";
 import type { SharedType } from "../model/items.ts";
 import { isElement } from "./assemble.ts";
-import type { HiddenContent, Run, Tree } from "./assemble.ts";
-import { findPosition } from "./clues.ts";
-import { shapeOf } from "./finding.ts";
+import type { HiddenContent } from "./assemble.ts";
 import type { Step } from "./finding.ts";
-import { restoreField } from "./plain-fields.ts";
-import { RichText, treeOfStep, withoutFormats } from "./rich-text.ts";
+import { isLexicalElement } from "./lexical.ts";
+import { locate } from "./locate.ts";
+import { REFUSALS, recreate, restoreEntry, restoreInsertion } from "./restore-json.ts";
+import type { Refusal } from "./restore-json.ts";
+import { isLexical, restoreLexical } from "./restore-lexical.ts";
+import { RichText, withoutFormats } from "./rich-text.ts";
+import { joinRuns, positionOf } from "./runs.ts";
 import { Writer } from "./writer.ts";
-import type { Position, WriterOptions } from "./writer.ts";
+import type { WriterOptions } from "./writer.ts";
 
 export interface RestoreOptions extends WriterOptions {
   /** The configured editor schema as JSON text. */
@@ -23,35 +26,51 @@ export interface RestoreOptions extends WriterOptions {
 export interface Restored {
   readonly update: Uint8Array | undefined;
   /** The conflicts that have no place in the document. The update may have parts of them. */
-  readonly failed: HiddenContent[];
+  readonly failed: (HiddenContent & { readonly reason: Refusal })[];
 }
 
 export function restoreHidden(doc: Y.Doc, conflicts: readonly HiddenContent[], options: RestoreOptions): Restored {
-  let failed: HiddenContent[] = [];
+  const failed: Restored["failed"] = [];
   // Content that was written into another author's hidden block can be placed only after that block.
   const ordered = conflicts.toSorted(
     (left, right) => (left.place.route?.length ?? 0) - (right.place.route?.length ?? 0),
   );
   const update = recordUpdate(doc, (transaction) => {
     const writer = new Writer(transaction, options);
-    failed = ordered.filter((conflict) => !restore(writer, conflict, options));
+    for (const conflict of ordered) {
+      const reason = restore(writer, conflict, options);
+      if (reason !== undefined) failed.push({ ...conflict, reason });
+    }
   });
   return { update, failed };
 }
 
-function restore(writer: Writer, conflict: HiddenContent, options: RestoreOptions): boolean {
+function restore(writer: Writer, conflict: HiddenContent, options: RestoreOptions): Refusal | undefined {
   const { doc } = writer.transaction;
   const { place, key, runs } = conflict;
   const rootName = place.root ?? [...doc.share.keys()].sort().find((name) => isRichText(doc.get(name)));
-  if (rootName === undefined) return false;
+  if (rootName === undefined) return REFUSALS.noPlace;
   const root = doc.get(rootName) as SharedType;
+  if (key !== null)
+    return place.route === null ? REFUSALS.noPlace : restoreEntry(writer, root, conflict, options.isProtected);
+  const trees = runs.flatMap((run) => run.trees);
+  const hasValues = trees.some(({ content }) => "value" in content);
+  if (!hasValues && isLexical(root, conflict)) return void restoreLexical(writer, root, conflict);
+  if (trees.some(isElement) || (place.route?.some(isElementStep) ?? isRichText(root)))
+    return !hasValues && restoreRich(writer, root, conflict, options) ? undefined : REFUSALS.noPlace;
+  return place.route === null ? REFUSALS.noPlace : restoreInsertion(writer, root, conflict);
+}
+
+function restoreRich(
+  writer: Writer,
+  root: SharedType,
+  { place, runs }: HiddenContent,
+  options: RestoreOptions,
+): boolean {
   const route = place.route ?? [];
   const trees = runs.flatMap((run) => run.trees);
-  const isRich = route.some(isElementStep) || trees.some(isElement) || (place.route === null && isRichText(root));
-  if (key !== null || !isRich) return place.route !== null && restorePlain(writer, root, conflict, options);
-  if (trees.some(({ content }) => "value" in content)) return false;
   const top = route.findIndex(isElementStep);
-  const fragment = descend(writer, root, route.slice(0, top < 0 ? route.length : top));
+  const fragment = recreate(writer, locate(root, route.slice(0, top < 0 ? route.length : top)));
   if (fragment === undefined) return false;
   const rich = new RichText(fragment, top < 0 ? [] : route.slice(top), trees, options.schema);
   const rest = runs.filter((run) => {
@@ -69,69 +88,6 @@ function restore(writer: Writer, conflict: HiddenContent, options: RestoreOption
   return true;
 }
 
-function restorePlain(writer: Writer, root: SharedType, conflict: HiddenContent, options: RestoreOptions): boolean {
-  const { place, key, runs } = conflict;
-  const route = place.route ?? [];
-  if (key !== null) {
-    // An attribute alone would bring back an empty block.
-    if (route.some((step) => isElementStep(step) && liveTypeOf(root, step) === undefined)) return false;
-    const parent = descend(writer, root, route);
-    if (parent !== undefined && place.field !== undefined)
-      return restoreField(writer, parent, place.field, runs[0]!.trees[0]!);
-    const present = parent?._map.get(key);
-    if (parent === undefined || (present?.deleted === false && options.isProtected?.(present) === true)) return false;
-    writer.write({ parent, left: null, key }, runs[0]!.trees);
-    return true;
-  }
-  const rest = runs.filter((run) => {
-    const position = positionOf(writer, root, run);
-    if (position !== undefined) writer.write(position, run.trees);
-    return position === undefined;
-  });
-  if (rest.length === 0) return true;
-  const parent = descend(writer, root, route);
-  if (parent !== undefined) writer.write({ parent, left: [...itemsOf(parent)].at(-1) ?? null }, joinRuns(rest));
-  return parent !== undefined;
-}
-
-/** Follows a route, and creates the containers that are gone. Undefined if a key has another kind of value now. */
-function descend(writer: Writer, root: SharedType, route: readonly Step[]): SharedType | undefined {
-  const live = route.findLastIndex((step) => liveTypeOf(root, step) !== undefined);
-  let parent = live < 0 ? root : liveTypeOf(root, route[live]!)!;
-  for (const step of route.slice(live + 1)) {
-    const key = typeof step.at === "string" ? step.at : undefined;
-    const present = key === undefined ? undefined : parent._map.get(key);
-    const old = findItem(root.doc!, Y.createID(...step.id));
-    const left = key !== undefined ? null : old?.parent === parent ? old : ([...itemsOf(parent)].at(-1) ?? null);
-    const type = typeIn(
-      present?.deleted === false ? present : writer.write({ parent, left, key }, [treeOfStep(step)])!,
-    );
-    if (type === undefined || shapeOf(type).type !== step.shape.type) return undefined;
-    parent = type;
-  }
-  return parent;
-}
-
-function positionOf(writer: Writer, root: SharedType, { clues }: Run): Position | undefined {
-  const found = findPosition(root, clues);
-  return found && { parent: found.text, left: found.after && writer.isolate(found.after) };
-}
-
-/** Separate insertions into a text that is gone must not run into each other. */
-function joinRuns(runs: readonly Run[]): Tree[] {
-  return runs.flatMap(({ trees }, index) => {
-    const [last, first] = [runs[index - 1]?.trees.at(-1)?.content, trees[0]!];
-    const needsSpace =
-      last && "text" in last && "text" in first.content && /\S$/.test(last.text) && /^\S/.test(first.content.text);
-    return needsSpace ? [{ ...first, id: [0, -1], content: { text: " ", formats: {} } }, ...trees] : trees;
-  });
-}
-
-function liveTypeOf(root: SharedType, { id }: Step): SharedType | undefined {
-  const item = findItem(root.doc!, Y.createID(...id));
-  return item?.deleted === false ? typeIn(item) : undefined;
-}
-
 function isElementStep({ shape }: Step): boolean {
   return shape.type === "element";
 }
@@ -139,5 +95,7 @@ function isElementStep({ shape }: Step): boolean {
 /** A root whose content is all deleted may be rich text too. */
 function isRichText(root: SharedType): boolean {
   const live = [...itemsOf(root)].find(({ deleted }) => !deleted);
-  return live === undefined ? root._start !== null : typeIn(live) instanceof Y.XmlElement;
+  return live === undefined
+    ? root._start !== null
+    : typeIn(live) instanceof Y.XmlElement || isLexicalElement(typeIn(live));
 }

@@ -10,6 +10,7 @@ import { isText } from "../model/nodes.ts";
 import type { RichNode } from "../model/nodes.ts";
 import { CONTAINER, GROUP } from "../schema/blocknote.ts";
 import { EditorSchema } from "../schema/editor-schema.ts";
+import { isElement } from "./assemble.ts";
 import type { Tree } from "./assemble.ts";
 import type { Id, Shape, Step } from "./finding.ts";
 import { richNodesOf, textOf } from "./render.ts";
@@ -82,7 +83,7 @@ export class RichText {
     const candidates = [
       ...old.map((_, start) => ({ wrappers: old.slice(start), trees: hidden })),
       ...(old.length === 0 && this.#route.length > 0 ? [{ wrappers: [], trees: hidden }] : []),
-      ...[hidden, ...(text.text === "" ? [] : [plain])].flatMap((trees) =>
+      ...[hidden, ...unwrapped(hidden), ...(text.text === "" ? [] : [plain])].flatMap((trees) =>
         around(trees).map((wrappers) => ({ wrappers, trees })),
       ),
     ];
@@ -134,6 +135,13 @@ export function withoutFormats(trees: readonly Tree[]): Tree[] {
 
 function wrapper(id: Id, shape: Shape): Tree {
   return { id, content: { shape }, entries: [], children: [] };
+}
+
+/** The content of blocks that are not valid as they are, one level after another. */
+function unwrapped(trees: readonly Tree[]): Tree[][] {
+  const isWrapper = (tree: Tree): boolean => isElement(tree) && tree.children.length > 0 && !isInline(tree.children);
+  const inner = trees.flatMap((tree) => (isWrapper(tree) ? tree.children : tree));
+  return trees.some(isWrapper) ? [inner, ...unwrapped(inner)] : [];
 }
 
 /** The wrappers that inline content needs. */

@@ -7,7 +7,7 @@
  */
 import { YarrowError } from "@yarrow/protocol";
 import { Schema } from "prosemirror-model";
-import type { AttributeSpec, MarkSpec, MarkType, NodeSpec, NodeType } from "prosemirror-model";
+import type { AttributeSpec, ContentMatch, MarkSpec, MarkType, NodeSpec, NodeType } from "prosemirror-model";
 import { CONTAINER, GROUP } from "./blocknote.ts";
 import { detectSchema, isTiptapOnly } from "./detect-schema.ts";
 import type { SchemaSpec, SchemaSubject } from "./detect-schema.ts";
@@ -74,12 +74,16 @@ export class EditorSchema {
   readonly #names: EditorNames;
   readonly #schema: Schema;
   readonly #isPartial: boolean;
+  /** The node types whose rules are only guessed from the document. */
+  readonly #learned: ReadonlySet<string>;
   readonly #defaults = new Map<string, Attrs>();
 
   /** `json` is the configured specification, if any. */
   constructor(json: string | undefined, subject: SchemaSubject) {
     const { spec, isPartial } = detectSchema(json === undefined ? undefined : parseSchemaSpec(json), subject);
+    const known = new Set(Object.keys(spec.nodes));
     new SchemaExtender(spec).extend(subject.document);
+    this.#learned = new Set(Object.keys(spec.nodes).filter((type) => !known.has(type)));
     this.#schema = new Schema(spec);
     this.#isPartial = isPartial;
     this.topNode = spec.topNode;
@@ -133,6 +137,23 @@ export class EditorSchema {
     }
     return defaults;
   };
+
+  /** Whether a node may have these children. Nothing is known against a type that the schema lacks. */
+  allows(type: string, children: readonly string[]): boolean {
+    const { nodes } = this.#schema;
+    if (![type, ...children].every((name) => name in nodes) || this.#learned.has(type)) return true;
+    let match: ContentMatch | null = nodes[type]!.contentMatch;
+    for (const child of children) {
+      match = match.matchType(nodes[child]!);
+      if (match === null) return !this.isBlockNote && this.#learned.has(child);
+    }
+    return match.validEnd;
+  }
+
+  /** Whether a node never has children, like an image. */
+  isLeaf(type: string): boolean {
+    return this.#schema.nodes[type]?.isLeaf ?? true;
+  }
 
   /** Errors: YARROW_CONTENT_INVALID. */
   checkType({ type, where }: RichNode): void {

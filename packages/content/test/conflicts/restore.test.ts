@@ -2,8 +2,10 @@
 import { describe, expect, it } from "vitest";
 import { yXmlFragmentToProseMirrorRootNode } from "@tiptap/y-tiptap";
 import * as Y from "yjs";
+import { textOf } from "../../src/conflicts.ts";
 import { FULL, fullSchema, node, paragraph, read, shown, text, type, typed } from "../editor.ts";
 import { blockNote } from "../editors.ts";
+import { writeBlocks } from "./bindings.ts";
 import { conflictsOf, docOf, edited, restore, search } from "./sites.ts";
 
 const [FIRST, ROOF, LAST] = ["The budget is agreed.", "The roof needs a repair.", "The kitchen opens in March."];
@@ -159,7 +161,7 @@ describe("restoring", () => {
   });
 });
 
-it("[CNF1] a block that the editor deletes because the merge has made it invalid is no conflict", () => {
+it("[CNF11] a block that the editor deletes because the merge has made it invalid is listed for each author", () => {
   const item = (...blocks) => [list([...blocks]), last];
   const inner = (words) => list([paragraph(words)]);
   const { log } = meet(item(first, roof, inner("x")), item(roof, inner("x")), item(first, inner("xSoon")));
@@ -168,5 +170,29 @@ it("[CNF1] a block that the editor deletes because the merge has made it invalid
     true,
     false,
   ]);
-  expect(conflictsOf(search([...log, ...cleanup]))).toEqual([]);
+  expect(
+    conflictsOf(search([...log, ...cleanup]))
+      .map(textOf)
+      .sort(),
+  ).toEqual(["Soon", "x"]);
+  expect(restored([...log, ...cleanup])).toBe(`- xSoon\n\n${LAST}`);
+});
+
+it("[CNF11] a user's deletion of a block that another edit has made invalid lists only that edit", () => {
+  const bullet = (...children) => ({ id: "b", type: "bulletListItem", content: "Pump", children });
+  const base = edited([], (doc) => writeBlocks(doc, [bullet(), { id: "e" }]));
+  const [one, other] = ["Seen", "Unseen"].map((id) =>
+    edited(base, (doc) => writeBlocks(doc, [bullet({ id, content: id }), { id: "e" }])),
+  );
+  const deletion = edited([...base, ...one], (doc) => writeBlocks(doc, [{ id: "e" }]));
+  expect(conflictsOf(search([...base, ...one, ...other, ...deletion])).map(textOf)).toEqual(["Unseen"]);
+});
+
+it.each([
+  ["the same text", ROOF],
+  ["the same ending", `Next year: ${ROOF}`],
+])("[CNF13] text from a removed block does not go into another block with %s", (_what, words) => {
+  const other = paragraph(words);
+  const { log } = meet([other, first, roof], [other, first], [other, first, paragraph(`${ROOF}Soon`)]);
+  expect(restored(log)).toBe(`${words}\n\n${FIRST}\n\nSoon`);
 });

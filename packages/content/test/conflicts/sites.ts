@@ -21,7 +21,7 @@ export function search(log, start = 0) {
     hidden,
     removed,
     named,
-    userOf: () => undefined,
+    replay,
     atMs: 0,
   });
   return { findings: findings.map((finding) => decodeFinding(encodeFinding(finding))), replaced };

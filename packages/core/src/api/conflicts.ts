@@ -6,7 +6,8 @@ export interface ConflictMethods {
   /** Lists the open conflicts of one document, or of all under a prefix, by name and then oldest first. */
   conflicts(options?: ConflictsOptions): Promise<Conflict[]>;
   /**
-   * Puts the hidden content back as a new edit, and closes the conflict on all peers. It removes no text.
+   * Puts the hidden content back as a new edit, and closes the conflict on all peers. It removes no text, except
+   * the other side of a text or an array that two edits have both replaced.
    *
    * Errors: YARROW_CONFLICT_NOT_FOUND, YARROW_CONFLICT_UNRESTORABLE (the conflict stays), and those of a write.
    */
@@ -16,6 +17,14 @@ export interface ConflictMethods {
    * YARROW_FOLLOWER.
    */
   dismissConflict(name: string, id: string): Promise<boolean>;
+  /** Dismisses all `overwritten` conflicts about one field, and resolves to their number. Errors: YARROW_FOLLOWER. */
+  dismissConflicts(options: DismissConflictsOptions): Promise<number>;
+}
+
+export interface DismissConflictsOptions {
+  readonly prefix?: string | undefined;
+  /** The last key of their `path`. */
+  readonly field: string;
 }
 
 export interface ConflictsOptions {
@@ -37,8 +46,8 @@ export interface Conflict {
   /** The document's name. */
   readonly name: string;
   /**
-   * `overwritten`: another value won the same key. `orphaned`: it was written into a block or object that another edit
-   * removed. `deleted`: the document was deleted.
+   * `overwritten`: another value won the same key, or was joined with this one. `orphaned`: it was in a block or object
+   * that another edit or an editor's repair removed. `deleted`: the document was deleted.
    */
   readonly kind: "overwritten" | "orphaned" | "deleted";
   /** Null if it is unknown, as are `path` and `by`. */

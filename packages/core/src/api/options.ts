@@ -109,6 +109,8 @@ export interface PeerOptions<Doc = Y.Doc> {
    * have passed through JSON. Default: that of Tiptap's StarterKit.
    */
   readonly editorSchema?: object | undefined;
+  /** Keys, such as `updatedAt`, whose overwritten values are not recorded as conflicts. Give every writer the same list. */
+  readonly ignoreConflicts?: readonly string[] | undefined;
   /**
    * Path of a file that lists the public keys of trusted peers, one per line: `writer ed25519:…` or `follower
    * ed25519:…`. Both ends of a link must then prove their key. The file is reloaded when it changes.

@@ -101,6 +101,7 @@ class RecordWrite {
     if (hasEnded && creator !== undefined && !fenceOf(store.readDocument(name)).has(creator))
       return { outcome: "outdated" };
     const latest = targetOf(present);
+    this.#parts.conflicts.noteBase(name, this.#base);
     if ((await this.#addBase(latest)) && (await this.#submitEdit(edit, latest))) return SAVED;
     return this.#handOver(edit);
   }

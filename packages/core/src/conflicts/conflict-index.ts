@@ -1,4 +1,5 @@
 /** Knows which documents have open conflicts, and reports each new one. It is a handler of the queue of names. */
+import { performance } from "node:perf_hooks";
 import { isDeepStrictEqual } from "node:util";
 import type { Conflict } from "../api/conflicts.ts";
 import { isLedger, ledgerRecord } from "../companions/conflict-ledger.ts";
@@ -7,6 +8,7 @@ import { KEPT_PREFIX, keptRecord, listAll, ownerKeyOf } from "../companions/reco
 import { isReservedName } from "@yarrow/replica";
 import type { Change, DueNames, Handler, NameQueue, Work } from "../engine/name-queue.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
+import type { Listed } from "./open-conflicts.ts";
 
 export interface IndexParts {
   readonly store: SqliteStore;
@@ -24,19 +26,23 @@ export interface Summary extends Pick<Conflict, "id" | "by"> {
 
 /** How long a record waits for its document to arrive. */
 const WAIT_MAX_MS = 600_000;
+/** The least time between two readings of a document that is edited while it has rivals. */
+const REREAD_MS = 2_000;
 
 export class ConflictIndex implements Handler {
   readonly due: DueNames;
   readonly #parts: IndexParts;
-  readonly #list: (name: string) => Promise<Conflict[]>;
+  readonly #list: (name: string) => Promise<Listed>;
   readonly #open = new Map<string, readonly Summary[]>();
+  /** For each document with rivals, when it was last read. */
+  readonly #withRivals = new Map<string, number>();
   readonly #withLedger = new Set<string>();
   /** Documents whose conflicts were there before this process started, and are not reported again. */
   readonly #old = new Set<string>();
   readonly #listeners = new Set<(name: string, count: number) => void>();
   #total = 0;
 
-  constructor(parts: IndexParts, list: (name: string) => Promise<Conflict[]>) {
+  constructor(parts: IndexParts, list: (name: string) => Promise<Listed>) {
     this.#parts = parts;
     this.#list = list;
     this.due = parts.queue.register(this);
@@ -70,7 +76,9 @@ export class ConflictIndex implements Handler {
   }
 
   dueAfter({ name, kind }: Change): string[] {
-    if (!isReservedName(name)) return kind === "erased" && this.#open.has(name) ? [name] : [];
+    if (!isReservedName(name)) {
+      return this.#withRivals.has(name) || (kind === "erased" && this.#open.has(name)) ? [name] : [];
+    }
     const version = /\/(?:about|state)\/(v[0-9a-f]{24})$/.exec(name)?.[1];
     const isRecord = name.startsWith(KEPT_PREFIX);
     if (kind === "merged" || (!isRecord && version === undefined && !isLedger(name))) return [];
@@ -78,6 +86,7 @@ export class ConflictIndex implements Handler {
     if (owner === undefined) return isRecord ? [name] : [];
     if (version !== undefined && incarnationOf(this.#parts.store, keptRecord(owner, version)) === 0) return [];
     this.#old.delete(owner);
+    if (this.#withRivals.has(owner)) this.#withRivals.set(owner, -REREAD_MS);
     return [owner];
   }
 
@@ -90,8 +99,12 @@ export class ConflictIndex implements Handler {
       return owner !== undefined || work.ageMs > WAIT_MAX_MS;
     }
     if (incarnationOf(store, ledgerRecord(name)) > 0) this.#withLedger.add(name);
+    if (!work.isAwaited && performance.now() < (this.#withRivals.get(name) ?? -REREAD_MS) + REREAD_MS) return false;
+    // Set beforehand, so that an edit during the reading makes the name due again.
+    this.#withRivals.set(name, performance.now());
     const isOld = this.#old.delete(name);
-    const conflicts = await this.#list(name);
+    const { conflicts, hasRivals } = await this.#list(name);
+    if (!hasRivals) this.#withRivals.delete(name);
     const [before, after] = [this.of(name), conflicts.map(summaryOf)];
     this.#total += after.length - before.length;
     if (after.length === 0) this.#open.delete(name);

@@ -1,5 +1,14 @@
 /** The work on conflicts that runs in the worker thread. Each task reads one snapshot of the store. */
-import { difference, idSetOf, restoreHidden, textOf, union, visibleText } from "@yarrow/content/conflicts";
+import {
+  chooseRival,
+  difference,
+  idSetOf,
+  intersection,
+  restoreHidden,
+  textOf,
+  union,
+  visibleText,
+} from "@yarrow/content/conflicts";
 import type { HiddenContent, Run } from "@yarrow/content/conflicts";
 import { YarrowError } from "@yarrow/protocol";
 import { loadDoc } from "@yarrow/replica";
@@ -9,9 +18,10 @@ import { readAlive } from "../companions/read-stored.ts";
 import { fenceOf } from "../companions/records.ts";
 import type { Edit, StateWrite } from "../documents/writer.ts";
 import { snapshotTask } from "../history/open-history.ts";
-import { listOpen, markResolved, readOpen, readRecorded, resolve } from "./open-conflicts.ts";
+import { listOpen, markResolved, readOpen, readRecorded, resolve, visibleIn } from "./open-conflicts.ts";
 import type { OpenConflict } from "./open-conflicts.ts";
 import { conflictNotFound } from "./visibility.ts";
+import { revive } from "./revive.ts";
 import { search } from "./search.ts";
 
 export const TASKS = {
@@ -28,6 +38,8 @@ export interface PreparedRestore {
   readonly source?: number | undefined;
   /** Set instead of `edit`: the version to restore as a whole. */
   readonly version?: string | undefined;
+  /** The content to restore in place of that version's own. */
+  readonly state?: Uint8Array | undefined;
   /** The writes that close the conflict afterwards. */
   readonly resolution: StateWrite[];
 }
@@ -36,8 +48,15 @@ export interface PreparedRestore {
 const RECEIPTS = 2 ** 49;
 
 /** Errors: YARROW_CONFLICT_NOT_FOUND, YARROW_CONFLICT_UNRESTORABLE. */
-function prepareRestore(store: Store, name: string, id: string, schema: string | undefined): PreparedRestore {
-  const conflict = readOpen(store, name).find((open) => open.id === id);
+function prepareRestore(
+  store: Store,
+  name: string,
+  id: string,
+  schema: string | undefined,
+  hasHistory: boolean,
+): PreparedRestore {
+  const all = readOpen(store, name);
+  const conflict = all.find((open) => open.id === id);
   if (conflict === undefined) throw conflictNotFound(name, id);
   const { version, ids } = conflict;
   if (version?.waiting !== undefined) throw unrestorable(name, id, "some of its edits still wait for missing updates");
@@ -47,7 +66,19 @@ function prepareRestore(store: Store, name: string, id: string, schema: string |
   if (present !== undefined)
     return { edit: editFor(present, conflict, schema), source: version?.incarnation, resolution };
   if (version === undefined) throw unrestorable(name, id, "the document has been deleted");
-  return { version: version.id, resolution };
+  const revived = hasHistory && conflict.kind === "deleted" ? revive(store, name, version, ids, schema) : undefined;
+  if (revived === undefined) return { version: version.id, source: version.incarnation, resolution };
+  // The peer's last state may have other kept edits, which must not be added a second time.
+  const written = idSetOf([...revived.store.clients.values()].flat());
+  const others = union(
+    ...all.filter((open) => open.version?.incarnation === version.incarnation).map((open) => open.ids),
+  );
+  const shown = union(ids, visibleIn(revived, intersection(others, written)));
+  return {
+    version: version.id,
+    state: Y.encodeStateAsUpdate(revived),
+    resolution: resolve(store, name, shown, version.id),
+  };
 }
 
 /**
@@ -72,21 +103,32 @@ function prepareKeptRestore(store: Store, name: string, id: string, schema: stri
 
 /** Undefined if the document has all of the content. Errors: YARROW_CONFLICT_UNRESTORABLE. */
 function editFor(present: InspectedDocument, conflict: OpenConflict, schema: string | undefined): Edit | undefined {
-  const [{ name }, { id, version }] = [present.row, conflict];
-  const doc = loadDoc(present.parts(), present.deleteSet(), { gc: false });
+  const [{ name }, { id, version, rival }] = [present.row, conflict];
+  const doc = rival?.container.doc ?? loadDoc(present.parts(), present.deleteSet(), { gc: false });
   const stateVector = Y.encodeStateVector(doc);
+  const [options, { incarnation }] = [{ schema, fence: fenceOf(present.row) }, present.row];
+  if (rival?.isPartial) throw unrestorable(name, id, "the other edit has removed a part of this value");
+  if (rival !== undefined) return { update: chooseRival(rival, options)!, stateVector, incarnation };
   // A version of release 0.3.0 does not say which of its text is new.
   const shown = version !== undefined && version.unseen === undefined ? visibleText(doc) : undefined;
   const parts = conflict.parts.flatMap((part) => (shown === undefined ? part : withoutShown(part, shown)));
-  const { update, failed } = restoreHidden(doc, parts, { schema, fence: fenceOf(present.row) });
-  if (failed.length > 0) throw unrestorable(name, id, "the document no longer has a place for it");
-  return update && { update, stateVector, incarnation: present.row.incarnation };
+  const { update, failed } = restoreHidden(doc, parts, options);
+  if (failed.length > 0) throw unrestorable(name, id, failed[0]!.reason);
+  return update && { update, stateVector, incarnation };
 }
 
-/** Undefined if there is no such conflict. */
-function prepareDismissal(store: Store, name: string, id: string): StateWrite[] | undefined {
-  const conflict = readOpen(store, name).find((open) => open.id === id);
-  return conflict && resolve(store, name, conflict.ids, conflict.version?.id);
+/** `count` is the number of these conflicts that are open. At most one of them may have a version. */
+function prepareDismissal(
+  store: Store,
+  name: string,
+  ids: ReadonlySet<string>,
+): { readonly count: number; readonly writes: StateWrite[] } {
+  const found = readOpen(store, name).filter(({ id }) => ids.has(id));
+  const version = found.find((open) => open.version !== undefined)?.id;
+  return {
+    count: found.length,
+    writes: found.length === 0 ? [] : resolve(store, name, union(...found.map((open) => open.ids)), version),
+  };
 }
 
 /** Leaves out the blocks whose text the document shows already. */

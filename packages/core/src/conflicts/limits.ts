@@ -23,8 +23,8 @@ export const SEARCH_PAUSE_FACTOR = 20;
 export const SEARCH_PAUSE_MIN_MS = 2_000;
 /** The longest such pause. */
 export const SEARCH_PAUSE_MAX_MS = 10_000;
-/** How long the history of a document that cannot be searched is held back. */
-export const SEARCH_GIVE_UP_MS = 3_600_000;
+/** The longest pause before a search that keeps failing is tried again. */
+export const SEARCH_RETRY_MAX_MS = 600_000;
 
 /** Log rows that are checked on the event loop, instead of being searched in the worker thread. */
 export const CHECK_ROWS_MAX = 256;
@@ -37,3 +37,13 @@ export const OUTLINE_IDLE_MS = 3_600_000;
 
 /** Documents for which the last write that did not come from a connected editor is remembered. */
 export const OFFLINE_NAMES_MAX = 10_000;
+
+/** The states that devices have made their latest writes on, which are kept until those writes have been searched. */
+export const BASES_BYTES_MAX = 16 * 1024 * 1024;
+/** Such states per document. */
+export const BASES_MAX = 4;
+/** How long one is kept if its write needs no search. */
+export const BASE_IDLE_MS = 10_000;
+
+/** Documents whose conflicts are dismissed at a time, so that they share their commits. */
+export const DISMISSALS_AT_ONCE = 64;

@@ -7,9 +7,12 @@ import {
   describeHidden,
   difference,
   encodeIdSet,
+  isOutdated,
+  openRivals,
+  showRival,
 } from "@yarrow/content/conflicts";
 import { idSetOf, idsOf, intersection, pathOf, rangesOf, textOf, union, valueOf } from "@yarrow/content/conflicts";
-import type { Finding, HiddenContent, IdSet } from "@yarrow/content/conflicts";
+import type { Finding, HiddenContent, IdSet, RivalConflict } from "@yarrow/content/conflicts";
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import { loadDoc } from "@yarrow/replica";
 import type { ArrivalSequence, Origin, Store } from "@yarrow/replica";
@@ -44,12 +47,19 @@ export interface OpenConflict {
   readonly id: string;
   readonly kind: Conflict["kind"];
   readonly atMs: number;
-  /** One, unless a version holds the conflict. */
+  /** One, unless it has `version` or `rival`. */
   readonly parts: readonly HiddenContent[];
   readonly ids: IdSet;
   readonly version?: KeptVersion | undefined;
+  readonly rival?: RivalConflict;
   /** Whether it arose in a deleted document, and another has the name now. */
   readonly isFormer?: boolean;
+}
+
+export interface Listed {
+  readonly conflicts: Conflict[];
+  /** Whether an edit of the document can open or close some. */
+  readonly hasRivals: boolean;
 }
 
 /** The label of the versions that hold late typing. Release 0.3.0 marks them in no other way. */
@@ -79,7 +89,11 @@ export function readKept(store: Store, name: string): KeptVersion[] {
  * The conflicts of an earlier document of the name are listed as `deleted`. Their paths mean nothing in the present
  * one, unless that was restored from it.
  */
-export function readOpen(store: Store, name: string): OpenConflict[] {
+export function readOpen(
+  store: Store,
+  name: string,
+  present: () => Y.Doc | undefined = presentOf(store, name),
+): OpenConflict[] {
   const { ledgers, resolved } = readRecorded(store, name);
   const open: OpenConflict[] = [];
   const versions = readKept(store, name).filter(({ conflict }) => conflict !== "none");
@@ -99,6 +113,9 @@ export function readOpen(store: Store, name: string): OpenConflict[] {
     isOfFormer(store, name, holder, origins),
   )) {
     const findings = own.flatMap((ledger) => ledger.findings.map(decodeFinding));
+    const doc = !isFormer && findings.some(({ rivals }) => rivals !== undefined) ? present() : undefined;
+    for (const rival of doc === undefined ? [] : openRivals(doc, findings, resolved))
+      open.push({ id: rival.id, kind: "overwritten", atMs: rival.atMs, parts: [], ids: rival.ids, rival });
     for (const part of assemble(findings, taken)) {
       const { id, place, atMs } = part;
       open.push({
@@ -115,18 +132,20 @@ export function readOpen(store: Store, name: string): OpenConflict[] {
 }
 
 /** `recordedThrough` is the position of the author records; see `readAttributions`. */
-export function listOpen(store: Store, name: string, recordedThrough: ArrivalSequence | undefined): Conflict[] {
-  const open = readOpen(store, name);
+export function listOpen(store: Store, name: string, recordedThrough: ArrivalSequence | undefined): Listed {
+  const present = presentOf(store, name);
+  const open = readOpen(store, name, present);
   const attributions = Map.groupBy(
     open.length === 0 ? [] : readAttributions(store, name, recordedThrough),
     ({ client }) => client,
   );
-  const [fence, holders] = [fenceOf(store.readDocument(name)), readLedgers(store, name).map(({ holder }) => holder)];
-  const present = open.some(({ kind }) => kind !== "deleted") ? loadPresent(store, name) : undefined;
-  const currentOf = present && currentIn(present);
-  return open.map(({ id, kind, atMs, parts, version }) => {
+  const ledgers = readLedgers(store, name);
+  const [fence, holders] = [fenceOf(store.readDocument(name)), ledgers.map(({ holder }) => holder)];
+  const doc = open.some(({ kind }) => kind !== "deleted") ? present() : undefined;
+  const currentOf = doc && currentIn(doc);
+  const conflicts = open.map(({ id, kind, atMs, parts, version, rival }): Conflict => {
     const scopes = version === undefined ? holders.map(String) : [scopeOf(version)];
-    const authors = parts.map((part) => {
+    const authors = (rival === undefined ? parts : [rival]).map((part) => {
       const recorded = rangesOf(part.authored).flatMap(({ id: { client, clock }, length }) =>
         scopes
           .flatMap((scope) => attributionsIn(attributions.get(client) ?? [], scope, fence))
@@ -135,15 +154,20 @@ export function listOpen(store: Store, name: string, recordedThrough: ArrivalSeq
       return recorded.length > 0 ? recorded.map(({ user }) => user) : part.users.length > 0 ? part.users : [null];
     });
     const [by = null, ...others] = new Set(version?.by === undefined ? authors.flat() : [version.by]);
+    const origin = { by: others.length === 0 ? by : null, at: new Date(atMs) };
+    if (rival !== undefined) return { id, name, kind, ...showRival(rival), ...origin };
     const shown = parts.map((part) => ({ root: part.place.root, path: pathOf(part), value: valueOf(part) }));
     const text = parts.map(textOf).join("\n");
     const content =
       version === undefined
         ? { ...shown[0]!, ...(kind !== "deleted" && currentOf?.(parts[0]!)) }
         : { root: null, path: null, value: shown };
-    const conflict = { id, name, kind, ...content, text, by: others.length === 0 ? by : null, at: new Date(atMs) };
+    const conflict = { id, name, kind, ...content, text, ...origin };
     return version === undefined ? conflict : { ...conflict, version: version.id };
   });
+  const own = ledgers.filter(({ holder }) => holder >= incarnationOf(store, name));
+  const rivals = own.flatMap(({ findings }) => findings.map(decodeFinding)).filter((one) => one.rivals !== undefined);
+  return { conflicts, hasRivals: rivals.some((one) => present() === undefined || !isOutdated(present()!, one)) };
 }
 
 /** The writes that close whatever holds only these ids, and the given version. */
@@ -191,6 +215,12 @@ function isOfFormer(store: Store, name: string, incarnation: number, origins: re
   return !owners.some((owner) => owner.name === name && owner.incarnation >= current - 1);
 }
 
+/** Loads the document when it is first needed. */
+function presentOf(store: Store, name: string): () => Y.Doc | undefined {
+  let doc: Y.Doc | undefined;
+  return () => (doc ??= loadPresent(store, name));
+}
+
 /** The conflicts of a damaged document can still be listed. */
 function loadPresent(store: Store, name: string): Y.Doc | undefined {
   try {
@@ -209,17 +239,17 @@ function unseenIn({ unseen = [] }: StoredVersion): IdSet {
   return idSetOf(unseen.map(([client, from, to]) => ({ id: Y.createID(client, from), length: to - from })));
 }
 
-function docOf({ update }: StoredVersion): Y.Doc {
+export function docOf({ update }: StoredVersion): Y.Doc {
   return loadDoc([update], new Uint8Array(), { gc: false });
 }
 
 /** A version stands only for what it shows. What a merge had already hidden in it is a conflict of its own. */
-function visibleIn(doc: Y.Doc, ids: IdSet): IdSet {
+export function visibleIn(doc: Y.Doc, ids: IdSet): IdSet {
   return difference(ids, Y.createDeleteSetFromStructStore(doc.store));
 }
 
 /** Without `ids`, the version does not say which of its content is at stake, and all of it is. */
-function partsOf(doc: Y.Doc, { update, atMs }: StoredVersion, ids: IdSet | undefined): HiddenContent[] {
+export function partsOf(doc: Y.Doc, { update, atMs }: StoredVersion, ids: IdSet | undefined): HiddenContent[] {
   const written = idSetOf(
     [...Y.parseUpdateMeta(update).to].map(([client, length]) => ({ id: Y.createID(client, 0), length })),
   );
@@ -230,7 +260,6 @@ function partsOf(doc: Y.Doc, { update, atMs }: StoredVersion, ids: IdSet | undef
     hidden: wanted,
     removed: NO_IDS,
     named: NO_IDS,
-    userOf: () => undefined,
     atMs,
   });
   return assemble(findings, NO_IDS);

@@ -3,12 +3,13 @@ import { YarrowError } from "@yarrow/protocol";
 import { checkName, compareNames } from "@yarrow/replica";
 import type { Fact } from "@yarrow/replica";
 import { unlessAborted } from "../base/unless-aborted.ts";
-import type { Conflict, ConflictsOptions, RestoreConflictOptions } from "../api/conflicts.ts";
+import type { Conflict, ConflictsOptions, DismissConflictsOptions, RestoreConflictOptions } from "../api/conflicts.ts";
 import type { RevertOptions, RevertResult } from "../api/history.ts";
 import type { AuthorRecorder } from "../authors/author-recorder.ts";
 import { incarnationOf } from "../companions/read-stored.ts";
 import { keptRecord } from "../companions/records.ts";
 import { isVersionId } from "../companions/stored-version.ts";
+import type { FilesCopy } from "../documents/copy.ts";
 import { checkPageLimit } from "../documents/document-detail.ts";
 import { EMPTY_STATE, EMPTY_UPDATE } from "../documents/writer.ts";
 import type { Edit, StateWrite } from "../documents/writer.ts";
@@ -19,6 +20,8 @@ import { markRestored } from "../history/mark-restored.ts";
 import { ConflictIndex } from "./conflict-index.ts";
 import type { IndexParts } from "./conflict-index.ts";
 import type { TASKS } from "./conflict-tasks.ts";
+import { DISMISSALS_AT_ONCE } from "./limits.ts";
+import type { Listed } from "./open-conflicts.ts";
 import { Searcher } from "./searcher.ts";
 import type { SearcherParts } from "./searcher.ts";
 import { visibleTo } from "./visibility.ts";
@@ -29,11 +32,17 @@ export interface PeerConflictsParts extends SearcherParts, IndexParts {
   readonly names: ServedNames;
   readonly recorder: AuthorRecorder;
   readonly versions: PeerVersions;
+  /** The files that one user has added to a deleted document. */
+  readonly ownFilesOf: (
+    name: string,
+    only: { readonly by: string | undefined; readonly incarnation: number },
+  ) => Promise<FilesCopy | undefined>;
   readonly settled: () => Promise<void>;
   /** Lets the work on a large document take turns with other large work. */
   readonly inTurn: <T>(name: string, work: () => Promise<T>) => Promise<T>;
 }
 
+const OPERATOR: Viewer = { user: undefined };
 const NO_EDIT: Edit = { update: EMPTY_UPDATE, incarnation: undefined, stateVector: EMPTY_STATE };
 
 export class PeerConflicts {
@@ -74,6 +83,11 @@ export class PeerConflicts {
     return new Map(counts.filter(([, count]) => count > 0));
   }
 
+  /** Call it before a device's edit is submitted, with the state that the edit was made on. */
+  noteBase(name: string, base: Uint8Array): void {
+    this.#searcher.bases.add(name, base);
+  }
+
   /** Once `hurry` has aborted, this counts only the conflicts that have been found so far. */
   async count(name: string, hurry?: AbortSignal): Promise<number> {
     if (hurry === undefined) await this.#settle([name]);
@@ -92,23 +106,28 @@ export class PeerConflicts {
       checkName(name);
       // The index is due as long as it could not read the document, and then reading it here reports why.
       const isEmpty = (await this.count(names.check(name))) === 0 && this.#index.due.after(name) === undefined;
-      return isEmpty ? [] : this.#read(name);
+      return isEmpty ? [] : (await this.#read(name)).conflicts;
     }
     const isWanted = (one: string): boolean =>
       one.startsWith(prefix) && (after === undefined || compareNames(one, after) > 0) && names.has(one);
     await this.#settle(isWanted);
     const page: Conflict[][] = [];
     for (const one of [...this.#index.names].filter(isWanted).sort(compareNames)) {
-      const conflicts = await this.#read(one);
+      const { conflicts } = await this.#read(one);
       if (conflicts.length > 0 && page.push(conflicts) === limit) break;
     }
     return page.flat();
   }
 
   /** See `Peer.restoreConflict`. */
-  async restore(name: string, id: string, options: RestoreConflictOptions = {}): Promise<void> {
+  async restore(
+    name: string,
+    id: string,
+    options: RestoreConflictOptions = {},
+    viewer: Viewer = OPERATOR,
+  ): Promise<void> {
     const { copies, timeoutMs, signal, principal } = options;
-    await this.#restore("prepareRestore", name, checkId(id), { copies, timeoutMs, signal, principal });
+    await this.#restore("prepareRestore", name, checkId(id), { copies, timeoutMs, signal, principal }, viewer);
   }
 
   /** See `Peer.restoreVersion`. */
@@ -122,10 +141,43 @@ export class PeerConflicts {
   async dismiss(name: string, id: string): Promise<boolean> {
     this.#parts.writer.check(name);
     await this.#settle([name]);
-    const writes = await this.#run("prepareDismissal", name, checkId(id));
-    await this.#write(name, writes ?? []);
+    return (await this.#dismiss(name, [checkId(id)])) > 0;
+  }
+
+  /** See `Peer.dismissConflicts`. `authorize` gives the caller's rights to a document, or undefined to skip it. */
+  async dismissAll(
+    options: DismissConflictsOptions,
+    viewer: Viewer = OPERATOR,
+    authorize?: (name: string) => Promise<Viewer | undefined>,
+  ): Promise<number> {
+    const { writer, names } = this.#parts;
+    const { prefix = "", field } = options ?? {};
+    if (typeof field !== "string" || field === "" || typeof prefix !== "string")
+      throw new YarrowError("YARROW_CONFIG_INVALID", "pass { field } or { prefix, field }, with the name of a field");
+    writer.check(prefix);
+    const isWanted = (name: string): boolean => name.startsWith(prefix) && names.has(name);
+    await this.#settle(isWanted);
+    const dismissIn = async (name: string): Promise<number> => {
+      const listed = visibleTo(viewer, this.#index.of(name)).filter((one) => one.field === field);
+      const writing = listed.length === 0 ? undefined : await (authorize?.(name) ?? viewer);
+      return writing === undefined
+        ? 0
+        : this.#dismiss(
+            name,
+            visibleTo(writing, listed).map(({ id }) => id),
+          );
+    };
+    let dismissed = 0;
+    for (const rest = [...this.#index.names].filter(isWanted); rest.length > 0;)
+      for (const count of await Promise.all(rest.splice(-DISMISSALS_AT_ONCE).map(dismissIn))) dismissed += count;
+    return dismissed;
+  }
+
+  async #dismiss(name: string, ids: readonly string[]): Promise<number> {
+    const { count, writes } = await this.#run("prepareDismissal", name, new Set(ids));
+    await this.#write(name, writes);
     await this.#index.due.finish([name]);
-    return writes !== undefined;
+    return count;
   }
 
   /** If the peer stops between the edit and the resolution, the conflict stays open. */
@@ -134,17 +186,36 @@ export class PeerConflicts {
     name: string,
     id: string,
     options: RevertOptions,
+    viewer: Viewer = OPERATOR,
   ): Promise<RevertResult> {
+    // Without this right, a user gets back only their own copy and files of a deleted document.
+    const hasHistory = viewer.history !== false;
     const { writer, versions, editorSchema } = this.#parts;
     writer.check(name, options);
     await this.#settle([name]);
-    const { edit, version, resolution } = await writer.change(name, options, async (document) => {
-      const prepared = await this.#run(task, name, id, editorSchema);
+    const {
+      edit,
+      version,
+      state: content,
+      resolution,
+      files,
+    } = await writer.change(name, options, async (document) => {
+      const { source = 0, ...planned } = await this.#run(task, name, id, editorSchema, hasHistory);
+      const own =
+        hasHistory || source === 0
+          ? undefined
+          : await this.#parts.ownFilesOf(name, { by: viewer.user, incarnation: source });
+      const prepared = { ...planned, files: own };
       if (prepared.version !== undefined) return prepared;
       // Submitted as the lock is released, so that a second request finds the conflict closed.
       let closing: Promise<void> | undefined;
       const close = async (): Promise<void> => {
-        const marking = markRestored(this.#parts, name, prepared.source ?? 0, incarnationOf(this.#parts.store, name));
+        const marking = markRestored(
+          this.#parts,
+          name,
+          hasHistory ? source : 0,
+          incarnationOf(this.#parts.store, name),
+        );
         await Promise.all([marking, this.#write(name, prepared.resolution)]);
       };
       const onCommitted = (): void => void (closing = close()).catch(() => undefined);
@@ -157,18 +228,19 @@ export class PeerConflicts {
       // A conflict must not replace a document that was created meanwhile.
       const expects = task === "prepareRestore" ? "" : options.expects;
       try {
-        result = await versions.restore(name, version, { ...options, expects });
+        result = await versions.restore(name, version, { ...options, expects }, { content, withFiles: hasHistory });
       } catch (error) {
         if (task !== "prepareRestore" || (error as YarrowError).code !== "YARROW_DOCUMENT_CHANGED") throw error;
-        return this.#restore(task, name, id, options);
+        return this.#restore(task, name, id, options, viewer);
       }
       await this.#write(name, resolution);
     }
+    await files?.write({ name, incarnation: incarnationOf(this.#parts.store, name) }, options);
     await this.#index.due.finish([name]);
     return result;
   }
 
-  #read(name: string): Promise<Conflict[]> {
+  #read(name: string): Promise<Listed> {
     return this.#run("list", name, this.#parts.recorder.through);
   }
 

@@ -8,6 +8,7 @@ import type { StateWrite } from "../documents/writer.ts";
 import { readRecorded } from "./open-conflicts.ts";
 import { readWholeLog } from "./read-log.ts";
 import { record } from "./record.ts";
+import type { Rules } from "./record.ts";
 import { describe } from "./search.ts";
 
 /** `segments` are those that the write will add to the log. Errors: YARROW_PEER_BUSY, YARROW_VERSION_LIMIT. */
@@ -16,13 +17,13 @@ export function recordWrite(
   place: NamedIncarnation,
   segments: readonly LogSegment[],
   { hidden, overwritten }: HiddenByWrite,
-  schema: string | undefined,
+  rules: Rules,
 ): StateWrite[] {
   const atMs = Date.now();
   const own = { name: place.name, sequence: store.lastSequence() + 1, arrivedMs: atMs, isLive: false, segments };
-  const { replay, findings, replaced } = describe([...readWholeLog(store, place), own], hidden, atMs);
-  for (const lost of overwritten) findings.push(describeField(replay.doc, lost, replay.userOf(lost.id), atMs));
-  const { writes, waitMs } = record(store, place, readRecorded(store, place.name), { findings, replaced }, schema);
+  const { replay, findings, replaced } = describe([...readWholeLog(store, place), own], hidden, atMs, rules.schema);
+  for (const lost of overwritten) findings.push(describeField(replay.doc, lost, replay.arrivals.userOf(lost.id), atMs));
+  const { writes, waitMs } = record(store, place, readRecorded(store, place.name), { findings, replaced }, rules);
   if (waitMs === undefined) return writes;
   throw new YarrowError(
     "YARROW_PEER_BUSY",

@@ -2,6 +2,7 @@
 import { createHash } from "node:crypto";
 import {
   assemble,
+  detailOf,
   difference,
   encodeFinding,
   encodeIdSet,
@@ -25,6 +26,12 @@ import { SURPLUS_PAUSE_MAX_MS } from "./limits.ts";
 import { NO_IDS, addTo, encodeResolved, readKept } from "./open-conflicts.ts";
 import type { Recorded } from "./open-conflicts.ts";
 
+export interface Rules {
+  readonly schema: string | undefined;
+  /** The keys whose overwritten values are not recorded. */
+  readonly ignored: readonly string[];
+}
+
 export interface Recording {
   readonly writes: StateWrite[];
   /** If it is set, nothing can be recorded for this long. */
@@ -41,17 +48,29 @@ export function record(
   place: NamedIncarnation,
   known: Recorded,
   { findings: found, replaced }: Described,
-  schema: string | undefined,
+  { schema, ignored }: Rules,
 ): Recording {
   const idsWhere = (test: (finding: Finding) => boolean): IdSet =>
     union(known.resolved, idsOf(known.findings.filter(test).flatMap(({ pieces }) => pieces)));
   const all = idsWhere(() => true);
-  const [placed, named] = [idsWhere((one) => one.place.route !== null), idsWhere((one) => one.users.length > 0)];
-  const adds = ({ pieces }: Finding, to: IdSet): boolean => difference(idsOf(pieces), to).clients.size > 0;
+  const named = idsWhere((one) => one.users.length > 0);
+  const detailed = new Map(
+    [...new Set(found.map(detailOf))].map((least) => [least, idsWhere((one) => detailOf(one) >= least)]),
+  );
+  const adds = ({ pieces }: Pick<Finding, "pieces">, to: IdSet): boolean =>
+    difference(idsOf(pieces), to).clients.size > 0;
+  // Each site knows only its own user.
+  const addsRival = ({ rivals, users, pieces }: Finding): boolean =>
+    rivals !== undefined &&
+    adds(
+      { pieces },
+      idsWhere((one) => one.pieces[0]?.id[0] === pieces[0]!.id[0] && users.every((user) => one.users.includes(user))),
+    );
   // Another peer may have recorded the same content without knowing its place or its author.
   const findings = found.filter(
     (one) =>
-      adds(one, all) || (one.place.route !== null && adds(one, placed)) || (one.users.length > 0 && adds(one, named)),
+      !isIgnored(one, ignored) &&
+      (adds(one, detailed.get(detailOf(one))!) || (one.users.length > 0 && adds(one, named)) || addsRival(one)),
   );
   const settled = difference(replaced, known.resolved);
   const resolved = settled.clients.size === 0 ? [] : [encodeResolved(settled)];
@@ -60,8 +79,17 @@ export function record(
     return {
       writes: entries.length + resolved.length === 0 ? [] : [addTo(store, place, { findings: entries, resolved })],
     };
-  const surplus = findings.filter((one) => adds(one, all));
+  // Rivals are visible, and so need no version.
+  const surplus = findings.filter((one) => one.rivals === undefined && adds(one, all));
   return surplus.length === 0 ? { writes: [] } : keepSurplus(store, place, surplus, settled, schema);
+}
+
+/** A plain object is one value, and is ignored if nothing else has changed in it. */
+function isIgnored({ place: { kind, changes = [] }, pieces }: Finding, ignored: readonly string[]): boolean {
+  const has = (key: unknown): boolean => ignored.includes(key as string);
+  return (
+    kind === "overwritten" && (has(pieces[0]?.key) || (changes.length > 0 && changes.every(([path]) => path.some(has))))
+  );
 }
 
 /** Undefined if the findings would exceed a limit. */
@@ -72,7 +100,9 @@ function encodeWithin(
   findings: readonly Finding[],
 ): Uint8Array[] | undefined {
   if (findings.length === 0) return [];
-  if (assemble([...known.findings, ...findings], known.resolved).length > CONFLICTS_MAX) return undefined;
+  const all = [...known.findings, ...findings];
+  const rivalries = new Set(all.flatMap(({ rivals, place: { id } }) => (rivals === undefined ? [] : id)));
+  if (assemble(all, known.resolved).length + 2 * rivalries.size > CONFLICTS_MAX) return undefined;
   const sizeOf = (entries: readonly Uint8Array[]): number => entries.reduce((sum, { length }) => sum + length, 0);
   const documentBytes = sizeOf(readEnded(store, store.readDocument(place.name)!, place.incarnation));
   let free = Math.min(CONFLICT_BYTES_MAX, CONFLICT_BYTES_FREE + CONFLICT_BYTES_PER_BYTE * documentBytes);
@@ -104,7 +134,8 @@ function keepSurplus(
   const doc = loadDoc(parts, new Uint8Array(), { gc: true });
   const client = (doc.clientID = randomClientId());
   const restorers = new Set([client, ...(previous?.unseen ?? []).map(([restorer]) => restorer)]);
-  const conflicts = assemble(findings, NO_IDS);
+  // The copy is there to be read, so a removed object may come back with only its changed fields.
+  const conflicts = assemble(findings, NO_IDS).map((one) => ({ ...one, place: { ...one.place, isChange: false } }));
   const isProtected = ({ id }: Y.Item): boolean => restorers.has(id.client);
   const { failed } = restoreHidden(doc, conflicts, { schema, client, fence: new Set(), isProtected });
   // As JSON text, because the value may be nested as deeply as a document allows.

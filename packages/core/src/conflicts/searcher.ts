@@ -11,8 +11,6 @@ import { Outline } from "@yarrow/content";
 import type { Incarnation } from "@yarrow/protocol";
 import { isReservedName } from "@yarrow/replica";
 import type { ArrivalSequence, Fact } from "@yarrow/replica";
-import { messageOf } from "../base/error-message.ts";
-import type { LogLine } from "../base/log.ts";
 import type { Writer } from "../documents/writer.ts";
 import type { Change, DueNames, Handler, NameQueue, Work } from "../engine/name-queue.ts";
 import type { RunTask } from "../engine/tasks.ts";
@@ -28,20 +26,21 @@ import {
   SEARCH_DELAY_MS,
 } from "./limits.ts";
 import {
-  SEARCH_GIVE_UP_MS,
   SEARCH_MISSES_FREE,
   SEARCH_PAUSE_FACTOR,
   SEARCH_PAUSE_MAX_MS,
   SEARCH_PAUSE_MIN_MS,
+  SEARCH_RETRY_MAX_MS,
 } from "./limits.ts";
 import type { Searched } from "./search.ts";
+import { WriteBases } from "./write-bases.ts";
 
 export interface SearcherParts {
   readonly store: SqliteStore;
   readonly writer: Writer;
   readonly queue: NameQueue;
   readonly editorSchema: string | undefined;
-  readonly log: (line: LogLine) => void;
+  readonly ignoreConflicts: readonly string[];
   readonly isFollower: () => boolean;
   /** Merges what it can of the hidden content in the types with these encoded ids. Resolves to whether it has written anything. */
   readonly carry: (name: string, ids: string) => Promise<boolean>;
@@ -71,6 +70,7 @@ export class Searcher implements Handler {
   readonly skipsPast: boolean = true;
   readonly delayMs: number = SEARCH_DELAY_MS;
   readonly due: DueNames;
+  readonly bases: WriteBases = new WriteBases((name) => this.due.after(name) !== undefined);
   readonly #parts: SearcherParts;
   readonly #run: RunTask<typeof TASKS>;
   readonly #hasLedger: (name: string) => boolean;
@@ -117,11 +117,10 @@ export class Searcher implements Handler {
     work.atRisk = "a concurrent edit may have hidden them";
     let searched = await this.#search(name, work);
     // More typing can arrive between a merge and the search that follows it.
-    for (let merges = 1; searched?.open !== undefined && (await carry(name, searched.open)); merges++) {
+    for (let merges = 1; searched.open !== undefined && (await carry(name, searched.open)); merges++) {
       if (merges === MERGES_PER_TURN) return false;
       searched = await this.#search(name, work);
     }
-    if (searched === undefined) return true;
     const { writes, waitMs, through } = searched;
     await Promise.all(writes.map((write) => writer.merge(write, { copies: 0 }, name)));
     if (searched.open !== undefined) this.#noteOffline(name);
@@ -135,26 +134,28 @@ export class Searcher implements Handler {
     return false;
   }
 
-  /** Undefined if the peer has given up on the document. */
-  async #search(name: string, work: Work): Promise<Searched | undefined> {
-    const { editorSchema: schema, log } = this.#parts;
+  /** A search that fails stays due, so its history is kept and the problem `unsaved` is reported. */
+  async #search(name: string, work: Work): Promise<Searched> {
+    const { editorSchema: schema, ignoreConflicts: ignored } = this.#parts;
     const liveAfter = this.#liveAfter(name);
     const startedMs = performance.now();
     const misses = this.#examined.get(name)?.misses ?? 0;
     this.#forget(name);
     try {
-      const searched = await this.#run("search", name, { after: work.after, liveAfter, schema });
+      const searched = await this.#run("search", name, {
+        after: work.after,
+        liveAfter,
+        schema,
+        ignored,
+        bases: this.bases.of(name),
+      });
       this.#remember(name, searched, liveAfter, searched.open === undefined ? misses + 1 : 0);
       return searched;
     } catch (error) {
-      work.retryMs = pauseAfter(performance.now() - startedMs);
-      if (work.ageMs < SEARCH_GIVE_UP_MS || (error as { code?: unknown }).code === "YARROW_VERSION_LIMIT") throw error;
-      log({
-        level: "error",
-        message: "gave up searching a document for conflicts",
-        fields: { name, error: messageOf(error) },
-      });
-      return undefined;
+      const waitsForUser = (error as { code?: unknown }).code === "YARROW_VERSION_LIMIT";
+      const backoffMs = waitsForUser ? 0 : Math.min(SEARCH_RETRY_MAX_MS, work.ageMs / 4);
+      work.retryMs = Math.max(backoffMs, pauseAfter(performance.now() - startedMs));
+      throw error;
     }
   }
 
@@ -174,8 +175,10 @@ export class Searcher implements Handler {
       const [next] = store.readLog(row.id, incarnation, position, 1);
       if (next === undefined) break;
       if (next.segments === undefined || ++rows > CHECK_ROWS_MAX) return false;
-      for (const { update } of next.segments)
-        if ((bytes += update.length) > CHECK_BYTES_MAX || !outline.admits(update)) return false;
+      const isLive = next.sequence > this.#liveAfter(name);
+      for (const { update, source } of next.segments)
+        if ((bytes += update.length) > CHECK_BYTES_MAX || !outline.admits(update, isLive && source !== "repair"))
+          return false;
       position = next.sequence;
     }
     Object.assign(examined, { outline, through: row.lastSequence, usedAtMs: performance.now() });

@@ -80,7 +80,7 @@ function edit(folder: string, name: string, request: ContentEdit): PreparedEdit 
     const bytes = parts.reduce((sum, { length }) => sum + length, patch.length + (current.loaded?.bytes ?? 0));
     keepPatched(folder, name, { doc, bytes, patch, after: current.sequence ?? 0 });
   }
-  const { principal = "", expects = "*", schema } = request;
+  const { principal = "", expects = "*", schema, ignored = [] } = request;
   // A write with a stale precondition is about to be refused.
   if (hides === undefined || !["*", current.fingerprint].includes(expects)) return prepared;
   const segment = { update: prepared.update!, principal: "", source: "local" } as const;
@@ -88,7 +88,7 @@ function edit(folder: string, name: string, request: ContentEdit): PreparedEdit 
   const place = { name, incarnation: current.incarnation };
   return {
     ...prepared,
-    conflicts: withSnapshot(folder, (store) => recordWrite(store, place, [segment, own], hides, schema)),
+    conflicts: withSnapshot(folder, (store) => recordWrite(store, place, [segment, own], hides, { schema, ignored })),
   };
 }
 

@@ -19,6 +19,8 @@ export interface ContentEdit extends RootEdit {
   readonly shared?: boolean | undefined;
   readonly principal?: string | undefined;
   readonly expects?: string | undefined;
+  /** The option `ignoreConflicts`. */
+  readonly ignored?: readonly string[] | undefined;
   /** This process's earlier writes to the document. */
   readonly own?: OwnWrites | undefined;
   /** Set for a plain-text request. It is an edit like any user's, which counts again if it is repeated. */

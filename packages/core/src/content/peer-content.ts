@@ -23,6 +23,7 @@ export interface PeerContentParts {
   readonly large: LargeWork;
   /** The configured schema specification as JSON text. */
   readonly editorSchema: string | undefined;
+  readonly ignoreConflicts: readonly string[];
   readonly tasks: TaskRunner;
   readonly assertOpen: () => void;
   readonly hasOlderPeers: () => boolean;
@@ -123,7 +124,7 @@ export class PeerContent {
     signal?.throwIfAborted();
     const base = options.base === undefined ? undefined : await this.#resolveBase(name, options.base);
     const ids = { own: document.own, isPlain, isWide: this.#parts.hasOlderPeers() };
-    const rules = { schema, check, lossy, shared };
+    const rules = { schema, ignored: this.#parts.ignoreConflicts, check, lossy, shared };
     const request = { root: options.root, format, source, base, principal, expects, ...rules, ...ids };
     const answer = await this.#run("edit", name, request);
     signal?.throwIfAborted();

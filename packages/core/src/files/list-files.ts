@@ -27,7 +27,7 @@ export interface FoundFile {
   readonly info: FileInfo;
   readonly description: FileDescription;
   /** The stored copies. The first is complete if any is. */
-  readonly uploads: readonly Upload[];
+  readonly uploads: readonly OwnedUpload[];
   /** Whether the document that has it is deleted. */
   readonly isDeleted: boolean;
 }

@@ -202,10 +202,17 @@ export class PeerFiles {
 
   /**
    * A copy gets bytes of its own, so that it survives the erasure of the original. Errors: YARROW_FILE_INCOMPLETE, before
-   * anything is written.
+   * anything is written. `only` chooses one user's files of a deleted document instead.
    */
-  async prepareCopy(from: string): Promise<FilesCopy> {
-    const files = await this.list(from);
+  async prepareCopy(
+    from: string,
+    only?: { readonly by: string | undefined; readonly incarnation: number },
+  ): Promise<FilesCopy> {
+    const files = (await this.list(from, { deleted: only !== undefined })).filter(
+      ({ info, isDeleted, uploads }) =>
+        only === undefined ||
+        (isDeleted && info.by === only.by && uploads.some(({ owner }) => owner === only.incarnation)),
+    );
     const lacking = files.find(({ info }) => !info.complete);
     if (lacking !== undefined) throw fileIncomplete(from, lacking.info.id);
     const write: FilesCopy["write"] = async (place, options) => {

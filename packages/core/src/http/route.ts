@@ -14,6 +14,7 @@ import type { DocumentCopier } from "../documents/copy.ts";
 import type { ChangeFeed } from "../documents/change-feed.ts";
 import type { CollectionParts } from "../collections/parts.ts";
 import type { CursorCipher } from "./prefix-cursors.ts";
+import type { PeerConflicts } from "../conflicts/peer-conflicts.ts";
 import type { PeerContent } from "../content/peer-content.ts";
 import type { WriteOptions } from "../api/documents.ts";
 import type { MemberAdmin } from "../members/member-admin.ts";
@@ -89,6 +90,7 @@ export interface Sources extends HostSources {
   readonly versions: PeerVersions;
   readonly files: () => Promise<PeerFiles>;
   readonly restoreVersion: Peer["restoreVersion"];
+  readonly conflicts: PeerConflicts;
   readonly feed: ChangeFeed;
   readonly cursors: CursorCipher;
   readonly collections: CollectionParts;

@@ -79,6 +79,7 @@ export const OPERATIONS = {
   search: { scope: "prefix", optionsAt: 1, routes: ["GET /search"] },
   keptEdits: { scope: "prefix", optionsAt: 0, routes: ["GET /versions"] },
   conflicts: { scope: "prefix", optionsAt: 0, takesName: true, routes: ["GET /conflicts"] },
+  dismissConflicts: { scope: "prefix", optionsAt: 0, routes: ["DELETE /conflicts"] },
   consume: { scope: "prefix", optionsAt: 2 },
 
   verify: { scope: "replica", combine: combineVerified, routes: ["POST /verify"] },

@@ -84,13 +84,19 @@ export class PeerVersions {
     return isVersionId(id) ? this.#run("readVersion", name, id) : undefined;
   };
 
-  async restore(name: string, id: string, options: RevertOptions = {}): Promise<RevertResult> {
+  /** `content` stands in for that of the version. `withFiles` says whether a deleted document's files come back. */
+  async restore(
+    name: string,
+    id: string,
+    options: RevertOptions = {},
+    { content, withFiles = true }: { readonly content?: Uint8Array | undefined; readonly withFiles?: boolean } = {},
+  ): Promise<RevertResult> {
     this.#check(name);
     const { writer, history } = this.#parts;
     let hasCaughtUp = false;
     const result = await history.applyRevert(name, options, async () => {
-      const prepared = await this.#run("prepareRestore", name, id);
-      if (prepared.state !== "behind") return prepared;
+      const prepared = await this.#run("prepareRestore", name, id, content);
+      if (prepared.state !== "behind") return withFiles ? prepared : { ...prepared, source: 0 };
       // These are other users' edits, so they are written without a name, as if they had been replicated.
       const { timeoutMs, signal, copies } = options;
       await writer.submit(name, prepared, { timeoutMs, signal, copies });

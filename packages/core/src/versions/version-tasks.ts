@@ -72,9 +72,10 @@ function prepareRestore(
   store: Store,
   name: string,
   id: string,
+  content?: Uint8Array,
 ): ((RevertEdit | { state: "same" }) & { source: Incarnation }) | ({ state: "behind" } & Omit<RevertEdit, "state">) {
   const version = readKnownVersion(store, name, id);
-  const { update } = version;
+  const update = content ?? version.update;
   const incarnation = incarnationOf(store, name);
   const present = readAlive(store, name);
   if (version.incarnation > (isAlive(incarnation) ? incarnation : incarnation + 1)) {

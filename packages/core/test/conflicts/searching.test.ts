@@ -155,6 +155,25 @@ it("[CNF10] the history of a document stays until it has been searched", async (
   expect(await textsOf(peer)).toEqual(["Soon"]);
 });
 
+it("[CNF17] a search that has failed for hours is reported as a problem, and finds the conflict once it works", async () => {
+  const peer = await startPeer({ historyMs: 1, limits: { sweepIntervalMs: 5 } });
+  const [{ run }, now] = [WorkerPool.prototype, performance.now.bind(performance)];
+  let hours = 0;
+  vi.spyOn(performance, "now").mockImplementation(() => now() + hours * 3_600_000);
+  const failing = vi.spyOn(WorkerPool.prototype, "run").mockImplementation(function (job, ...rest) {
+    return job.task === "search" ? Promise.reject(new Error("out of memory")) : run.call(this, job, ...rest);
+  });
+  await peer.write("a", PLAN, MARKDOWN);
+  const user = await offlineUser(peer);
+  await edit(peer, removeRoof);
+  await user.send(typing("Soon"));
+  hours += 2;
+  await expect.poll(() => JSON.stringify(peer.status().problems)).toMatch(/unsaved.*out of memory/);
+  failing.mockRestore();
+  hours += 1;
+  expect(await textsOf(peer)).toEqual(["Soon"]);
+});
+
 it("[CNF10] a large update of a document's only writer is searched only if its container has been deleted", async () => {
   const [searches, peer, doc] = [countSearches(), await startPeer(), new Y.Doc()];
   const shapes = doc.getMap("board").set("shapes", new Y.Map());

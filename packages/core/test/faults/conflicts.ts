@@ -1,4 +1,6 @@
 /** Operations that cause a conflict in a document of their own, and resolve it. */
+import assert from "node:assert/strict";
+import { applySharedPatch } from "@yarrow/content/shared-patch";
 import * as Y from "yjs";
 
 const MARKDOWN = { format: "markdown" };
@@ -22,6 +24,52 @@ export async function hideTyping({ peer, name, random, ledger }) {
     for (const { id } of restores ? await at.conflicts({ name: own }) : []) await at.restoreConflict(own, id);
     if (renames) await at.rename(...outcome.names);
   };
+}
+
+/** Two devices change a record at the same time. A user then restores its conflicts in a random order. */
+export async function restoreValues({ peer, name, random }) {
+  const own = `${name}/values-${random.between(0, 2 ** 30)}`;
+  const steps = ["a", "b", "c"].map((id) => ({ id, result: 0 }));
+  await peer.write(own, { status: 0, place: [0, 0], checks: { seal: 0 }, steps }, { format: "json", shared: true });
+  const { update } = await peer.show(own);
+  const updates = [1, 2].map((value) => {
+    const doc = new Y.Doc();
+    Y.applyUpdate(doc, update);
+    const changed = steps.map((step) => (random.chance(0.5) ? { ...step, result: value } : step));
+    applySharedPatch(doc, {
+      status: random.pick([0, value]),
+      place: random.pick([
+        [0, 0],
+        [value, value],
+      ]),
+      checks: random.pick([null, { seal: value }, { motor: value }]),
+      steps: random.pick([changed, random.shuffled(steps), steps.slice(1), [...steps, { id: "d", result: value }]]),
+    });
+    return Y.encodeStateAsUpdate(doc);
+  });
+  const choices = random.fork();
+  return async (at) => {
+    const read = async () => (await at.read(own, { format: "json" })).content;
+    for (const one of updates) await at.importUpdate(own, one);
+    for (let round = 0; round < 3; round++) {
+      const [conflict, before] = [choices.pick(await at.conflicts({ name: own })), await read()];
+      if (conflict === undefined) return;
+      const refusal = await at.restoreConflict(own, conflict.id).catch((error) => error);
+      if (refusal !== undefined && refusal.code !== "YARROW_CONFLICT_UNRESTORABLE") throw refusal;
+      const expected = refusal === undefined ? withValue(before, conflict.path, conflict.value) : before;
+      assert.deepEqual(
+        await read(),
+        expected,
+        `harmful: restoring ${JSON.stringify(conflict)} in ${JSON.stringify(before)}`,
+      );
+    }
+  };
+}
+
+/** A copy of JSON that has a value at a path. */
+function withValue(json, [at, ...rest], value) {
+  if (at === undefined) return value;
+  return Object.assign(structuredClone(json ?? {}), { [at]: withValue(json?.[at], rest, value) });
 }
 
 /** The typing must be in the document or in a conflict, and every peer must list the same conflicts. */

@@ -8,7 +8,7 @@
  */
 import * as Y from "yjs";
 import { APPLICATION_OPERATIONS } from "./application.ts";
-import { hideTyping } from "./conflicts.ts";
+import { hideTyping, restoreValues } from "./conflicts.ts";
 import { createBlocks, moveTyping, typeLate, typeLateAndRename, writeOften } from "./content.ts";
 import { editRecords } from "./device.ts";
 import { addFile, removeFile, uploadFile } from "./files.ts";
@@ -41,6 +41,7 @@ export const OPERATIONS = [
     prepare: createAtTwoSites(type, saveVersion, type),
   },
   { name: "type in a deleted block and restore it", weight: 2, group: "plain", prepare: hideTyping },
+  { name: "change a record twice and restore values", weight: 2, group: "plain", prepare: restoreValues },
   { name: "create one object at several sites", weight: 2, group: "plain", prepare: createSameObject },
   { name: "add a file", weight: 4, canRetry: true, prepare: addFile },
   { name: "upload a file in parts", weight: 3, canRetry: true, needsApplication: true, prepare: uploadFile },

@@ -107,6 +107,7 @@ it.each(sweep(["application/json", NDJSON]))(
       "GET /conflicts/{name}": "/conflicts/hidden",
       "POST /conflicts/{name}": `/conflicts/hidden?conflict=${conflict.id}`,
       "DELETE /conflicts/{name}": `/conflicts/hidden?conflict=${conflict.id}`,
+      "DELETE /conflicts": "/conflicts?field=none",
       "POST /files/{name}": "/files/hidden?file=photo",
       "GET /files/{name}": "/files/hidden",
       "DELETE /files/{name}": "/files/hidden?file=photo",

@@ -146,6 +146,14 @@ const BY_PREFIX = {
     expect(await host.conflicts({ name })).toHaveLength(1);
     return (await host.conflicts({ prefix })).map((conflict) => conflict.name);
   },
+  dismissConflicts: async (host, prefix) => {
+    await host.dismissConflicts({ prefix, field: "stamp" });
+    const [name, before] = [`${prefix}a`, (await host.show(`${prefix}a`)).update];
+    for (const value of [1, 2])
+      for (const update of edited([before], (doc) => doc.getMap("data").set("stamp", value)))
+        await host.importUpdate(name, update);
+    return Array.from({ length: await host.dismissConflicts({ prefix, field: "stamp" }) }, () => name);
+  },
   changes: async (host, prefix) => {
     const changes = host.changes({ prefix })[Symbol.asyncIterator]();
     const next = changes.next();

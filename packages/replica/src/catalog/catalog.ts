@@ -209,7 +209,7 @@ export class Catalog {
       if (refusal !== undefined) throw refusal;
     }
     const isFirst = entry.lattice.stateVector.size === 0;
-    const isPlain = entry.typed.follow(scanned, entry.lattice.deletes);
+    const isPlain = entry.typed.follow(scanned, entry.lattice.deletes, source === "repair");
     const isOnLatest = !isPlain && madeOn !== undefined && madeOn === entry.fingerprint;
     const isBulk = isOnLatest || isBulkOfOnlyWriter(scanned, entry.lattice);
     const absorbed = absorb(entry.lattice, scanned);

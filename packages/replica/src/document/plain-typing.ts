@@ -40,12 +40,14 @@ export class TypedRun {
   #end = 0;
 
   /** Whether an update is plain typing, or a correction within the run. Call it before `absorb`. */
-  follow(update: ScannedUpdate, deleted: DeleteSet): boolean {
+  follow(update: ScannedUpdate, deleted: DeleteSet, isRepair = false): boolean {
     const { sections, deletes } = update;
     const isInside = deletes.every(
       ({ client, ranges }) => this.#has(client, ranges[0]!, ranges.at(-1)!) && areVisible(ranges, deleted.get(client)),
     );
-    if (isInside && sections.length === 0) return true;
+    // Lexical deletes a whole run that a merge has put behind a line break.
+    const isWhole = deletes.some(({ ranges }) => ranges[0] === this.#start && ranges[1]! > this.#start + 1);
+    if (isInside && sections.length === 0) return !isWhole;
     const origin = isInside ? originOfText(update) : undefined;
     const section = sections[0]!;
     const continues = origin !== undefined && section.client === this.#client && section.start === this.#end;
@@ -57,6 +59,8 @@ export class TypedRun {
     if (!isPlainTyping(update, deleted)) return false;
     // An editor may be unable to show text that has nothing visible before it, and then deletes it unseen.
     const isShown = origin !== undefined && !deleted.get(origin.client)?.contains(origin.clock, origin.clock + 1);
+    // A repair leaves out a deletion that both peers have made, so this text may be one of two replacements.
+    if (isRepair && !isShown && origin !== undefined) return false;
     this.#client = section.client;
     this.#start = isShown ? section.start : section.end;
     this.#end = section.end;

@@ -3,6 +3,7 @@ import { z } from "zod";
 import type { Conflict } from "../../api/conflicts.ts";
 import { DOCUMENTS_PAGE_MAX } from "../../base/limits.ts";
 import { conflictNotFound, visibleTo } from "../../conflicts/visibility.ts";
+import { errorReply } from "../error-reply.ts";
 import { list, prefixScope, route, text, waiting, whole } from "../route.ts";
 import type { Caller, RouteContext } from "../route.ts";
 
@@ -66,14 +67,43 @@ export const conflictRoutes = {
     result: z.object({ restored: z.literal(true) }),
     kind: "long",
     handle: async (context) => {
-      const { peer, name, principal, signal } = context;
+      const { conflicts, caller, name, principal, signal } = context;
       const { conflict: id, ...options } = context.query;
       const found = await find(context, id);
       if (found === undefined) throw conflictNotFound(name, id);
       // The request is small, but it writes the content again.
       context.countBytes(Buffer.byteLength(found.text));
-      await peer.restoreConflict(name, id, { ...options, principal, signal });
+      await conflicts.restore(name, id, { ...options, principal, signal }, caller);
       return { restored: true as const };
+    },
+  }),
+
+  "DELETE /conflicts": route({
+    summary: "Dismiss the overwritten values of one field in many documents. Each needs the right to write to it",
+    right: "read",
+    scope: prefixScope,
+    query: {
+      prefix: text().describe("Only names with this prefix.").optional(),
+      field: text().describe("The last key of the conflicts' `path`."),
+    },
+    result: z.object({
+      dismissed: z.number().describe("The number of conflicts."),
+      denied: z
+        .number()
+        .describe("The number of documents that keep theirs, because the caller may not write to them."),
+    }),
+    kind: "long",
+    handle: async ({ conflicts, caller, demand, query, signal }) => {
+      const refusals: unknown[] = [];
+      const dismissed = await conflicts.dismissAll(query, caller, (name) => {
+        signal.throwIfAborted();
+        return demand("write", { name }).catch((error: unknown) => {
+          if (errorReply(error).status !== 403) throw error;
+          return void refusals.push(error);
+        });
+      });
+      if (dismissed === 0 && refusals.length > 0) throw refusals[0];
+      return { dismissed, denied: refusals.length };
     },
   }),
 

@@ -9,7 +9,7 @@ import * as Y from "yjs";
 import { wordsIn } from "../ledger.ts";
 import { editJson, editRecord } from "./records.ts";
 import { PAGE_EDITS, editPage, schemaErrorOf } from "./tiptap.ts";
-import { copyAt, missingFrom, visibleIn, wordsInUpdate } from "./words.ts";
+import { copyAt, hiddenIn, missingFrom, visibleIn, wordsInUpdate } from "./words.ts";
 
 const EDITS = [...Object.keys(PAGE_EDITS), ...Array.from({ length: 8 }, () => "type")];
 
@@ -130,7 +130,7 @@ async function deleteDocument(run, step) {
 }
 
 export async function restoreConflict(run, { site, user, random, conflict }) {
-  const { id, name, kind, text } = conflict ?? random.pick(await site.peer.conflicts()) ?? {};
+  const { id, name, kind, text, path, value, current } = conflict ?? random.pick(await site.peer.conflicts()) ?? {};
   if (id === undefined) return undefined;
   const what = `${kind} conflict ${id} of ${name} with ${JSON.stringify(text)}`;
   run.note(`  ${what}`);
@@ -142,10 +142,14 @@ export async function restoreConflict(run, { site, user, random, conflict }) {
     missingFrom(visibleIn(after), [...new Set(wordsIn(text))]),
   ];
   const invalid = schemaErrorOf(before) === undefined ? schemaErrorOf(after) : undefined;
-  // A key has one value, so restoring one replaces the other.
-  if (removed.length > 0 && name.includes("page"))
+  // A key has one value, so restoring one replaces the other. A kept version can have any number of keys.
+  const replaceable = name.includes("page") ? [] : path === null ? removed : wordsIn(JSON.stringify(current ?? null));
+  if (removed.some((word) => !replaceable.includes(word)))
     throw new Error(`removed: ${removed.join(" ")} by restoring ${what}`);
-  if (absent.length > 0) throw new Error(`not restored: ${absent.join(" ")} of ${what}`);
+  // An object is restored by its changed fields, so the others may have words that were removed on purpose.
+  const isObject = typeof value === "object" && !Array.isArray(value);
+  if (absent.some((word) => !isObject || !run.words.get(word).isRemoved))
+    throw new Error(`not restored: ${absent.join(" ")} of ${what}`);
   if (invalid !== undefined) throw new Error(`invalid: ${invalid} after restoring ${what}`);
   if ((await site.peer.conflicts({ name })).some((open) => open.id === id && open.text === text))
     throw new Error(`still open: ${what} was restored`);
@@ -153,11 +157,12 @@ export async function restoreConflict(run, { site, user, random, conflict }) {
 }
 
 export async function dismissConflict(run, { site, random }) {
-  const { id, name, text } = random.pick(await site.peer.conflicts()) ?? {};
+  const conflict = random.pick(await site.peer.conflicts());
+  const { id, name, text } = conflict ?? {};
   if (id === undefined) return undefined;
-  run.words.change(wordsIn(text), []);
+  run.words.change(hiddenIn(conflict), []);
   await site.peer.dismissConflict(name, id);
-  for (const word of wordsIn(text)) run.words.get(word).isResolved = true;
+  for (const word of hiddenIn(conflict)) run.words.get(word).isResolved = true;
   return `dismiss conflict ${id} of ${name} with ${JSON.stringify(text)}`;
 }
 

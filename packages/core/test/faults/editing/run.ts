@@ -120,7 +120,7 @@ export class EditingRun {
         ? [`disagreement: the peers list different conflicts: ${JSON.stringify(lists)}`]
         : []),
       ...this.words.violations(shown, conflicts),
-      ...(await this.#leaks(site, conflicts)),
+      ...(await this.#leaks(site, conflicts, [...shown.values()].flat())),
     ];
     if (violations.length > 0) throw new Error(violations.join("\n"));
     return conflicts;
@@ -140,7 +140,7 @@ export class EditingRun {
   }
 
   /** No user has the right `history`, so each must get their own conflicts and no others. */
-  async #leaks({ host }, conflicts) {
+  async #leaks({ host }, conflicts, visible) {
     const violations = [];
     for (const user of USERS) {
       const url = `http://localhost/conflicts?prefix=${this.sites.prefix}&token=${user}`;
@@ -149,7 +149,7 @@ export class EditingRun {
       if (listed.map(({ id }) => id).join() !== own.map(({ id }) => id).join())
         violations.push(`access: ${user} gets other conflicts than their own`);
       const foreign = wordsIn(JSON.stringify(listed)).filter(
-        (word) => this.words.get(word).written === 1 && this.words.get(word).user !== user,
+        (word) => !visible.includes(word) && this.words.get(word).written === 1 && this.words.get(word).user !== user,
       );
       if (foreign.length > 0) violations.push(`access: ${user} can read ${foreign.join(" ")}`);
     }

@@ -36,7 +36,7 @@ export class Words {
 
   /** `shown` has the visible words of each name, and `conflicts` is what the peer lists. */
   violations(shown, conflicts) {
-    const listed = conflicts.flatMap((conflict) => wordsIn(conflict.text).map((word) => ({ ...conflict, word })));
+    const listed = conflicts.flatMap((conflict) => hiddenIn(conflict).map((word) => ({ ...conflict, word })));
     const present = new Set([...[...shown.values()].flat(), ...listed.map(({ word }) => word)]);
     const lost = [...this.#entries].filter(
       ([word, { isAcknowledged, isRemoved }]) => isAcknowledged && !isRemoved && !present.has(word),
@@ -53,6 +53,12 @@ export class Words {
     });
     return [...lost.map(([word]) => `lost: ${word} is in no document and in no conflict`), ...wrong];
   }
+}
+
+/** The value of a joined text or array also has the words that both sides share, and all of them are visible. */
+export function hiddenIn({ kind, text, current = null }) {
+  const visible = kind === "overwritten" ? wordsIn(JSON.stringify(current)) : [];
+  return wordsIn(text).filter((word) => !visible.includes(word));
 }
 
 /** The words of `expected` that `found` has less often. */

@@ -1,0 +1,89 @@
+/** Remembers which update of a log has brought each id, and what else it did. */
+import type { LogSegment } from "@yarrow/replica";
+import type * as Y from "yjs";
+import type { IdSet } from "../model/id-sets.ts";
+
+/** The updates of one commit. */
+export interface Row {
+  readonly arrivedMs: number;
+  readonly segments: readonly LogSegment[];
+  /** Whether its local edits are known to come from connected editors. */
+  readonly isLive: boolean;
+}
+
+export interface Arrival {
+  readonly row: Row;
+  readonly segment: LogSegment;
+  /** Its position in the replay. */
+  readonly index: number;
+  /** The sender of a document's first update had all of it, and has examined it. */
+  readonly isFirst: boolean;
+  readonly inserts: boolean;
+  /** The ids that it names as deleted. The log may leave out those that were deleted before. */
+  readonly listed: IdSet;
+  /** The ids that were visible until it arrived. */
+  readonly deleted: IdSet;
+}
+
+/** The clocks of one client that an arrival has brought. */
+interface Insertion {
+  readonly arrival: Arrival;
+  readonly start: number;
+  readonly end: number;
+  user: string;
+}
+
+/** Edits that arrive within this time of each other count as simultaneous. */
+export const ONLINE_MS = 2_000;
+
+export class Arrivals {
+  readonly all: Arrival[] = [];
+  readonly #insertions = new Map<number, Insertion[]>();
+
+  noteClocks(arrival: Arrival, client: number, start: number, end: number): void {
+    const insertions = this.#insertions.get(client) ?? [];
+    this.#insertions.set(client, insertions);
+    const [last, user] = [insertions.at(-1), arrival.segment.principal];
+    if (end > Math.max(start, last?.end ?? 0)) insertions.push({ arrival, start, end, user });
+    // The log repeats a sender's own part of a mixed update under their name.
+    else if (last?.arrival.row === arrival.row) last.user ||= user;
+  }
+
+  /** Undefined if the id is older than the replay. */
+  of(id: Y.ID): Arrival | undefined {
+    return this.#insertionOf(id)?.arrival;
+  }
+
+  /** -1 if the id is older than the replay. */
+  indexOf(id: Y.ID): number {
+    return this.of(id)?.index ?? -1;
+  }
+
+  /** Undefined if the log names no user. */
+  userOf(id: Y.ID): string | undefined {
+    return this.#insertionOf(id)?.user || undefined;
+  }
+
+  #insertionOf({ client, clock }: Y.ID): Insertion | undefined {
+    const insertions = this.#insertions.get(client) ?? [];
+    let [low, high] = [0, insertions.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (insertions[middle]!.end <= clock) low = middle + 1;
+      else high = middle;
+    }
+    const found = insertions[low];
+    return found && clock >= found.start ? found : undefined;
+  }
+}
+
+/** Whether both came from connected editors at the same moment, so that their users saw the result at once. */
+export function areSimultaneous(one: Arrival, other: Arrival | undefined): boolean {
+  const isLive = ({ row, segment }: Arrival): boolean => row.isLive && segment.source !== "repair";
+  return (
+    other !== undefined &&
+    isLive(one) &&
+    isLive(other) &&
+    Math.abs(one.row.arrivedMs - other.row.arrivedMs) <= ONLINE_MS
+  );
+}

@@ -1,0 +1,21 @@
+/** Says which fields of an object an edit has changed, so that restoring it leaves the others alone. */
+import { createHash } from "node:crypto";
+import type { FieldChange } from "./finding.ts";
+import { identityOf, isPlainObject } from "./identity.ts";
+import { entryOf, jsonTextOf } from "./locate.ts";
+
+/** Undefined unless both are versions of one object. */
+export function changesBetween(base: unknown, value: unknown): FieldChange[] | undefined {
+  if (!isPlainObject(base) || !isPlainObject(value) || identityOf(base) !== identityOf(value)) return undefined;
+  return Object.keys({ ...base, ...value }).flatMap((key): FieldChange[] => {
+    const [old, now] = [entryOf(base, key), entryOf(value, key)];
+    if (now === undefined) return [[[key], hashOfValue(old!.value)]];
+    const inner = changesBetween(old?.value, now.value);
+    if (inner !== undefined) return inner.map(([path, ...rest]) => [[key, ...path], ...rest]);
+    return old !== undefined && jsonTextOf(old.value) === jsonTextOf(now.value) ? [] : [[[key]]];
+  });
+}
+
+export function hashOfValue(value: unknown): number {
+  return createHash("sha256").update(jsonTextOf(value)).digest().readUInt32BE();
+}

@@ -1,0 +1,274 @@
+/**
+ * Finds values that nobody wrote. If two sites replace the same part of a plain text or an array, Yjs keeps both
+ * replacements, and if they add or move an element with the same id, it keeps both copies. Such content is called rivals.
+ *
+ * An item's two origins were adjacent for its author. So whatever lies between them when it arrives is concurrent.
+ */
+import { inferKind } from "@yarrow/replica/content";
+import * as Y from "yjs";
+import { difference, encodeIdSet, idSetOf } from "../model/id-sets.ts";
+import { findItem, itemsOf } from "../model/items.ts";
+import type { IdRange, SharedType } from "../model/items.ts";
+import { areSimultaneous } from "./arrivals.ts";
+import type { Arrival, Arrivals, Row } from "./arrivals.ts";
+import { NO_IDENTITY, identityOf } from "./identity.ts";
+import { elementsOf } from "./locate.ts";
+
+export interface Rivalry {
+  readonly container: SharedType;
+  /** The side that has arrived later comes first. */
+  readonly sides: readonly [Side, Side];
+  readonly wasOnline: boolean;
+}
+
+export interface Side {
+  readonly ranges: readonly IdRange[];
+  /** The other side has replaced more, so this one alone is not what its author wrote. */
+  readonly isPartial: boolean;
+}
+
+/** An item that has arrived beside deleted content. */
+interface Candidate extends Pick<Y.Item, "id" | "origin" | "rightOrigin"> {
+  readonly arrival: Arrival;
+}
+
+/** A deletion and a later insertion of the same user count as one replacement within this time. */
+const REPLACEMENT_MS = 600_000;
+/** The log repeats known deletions as long as their Base64 is shorter than this; see `absorb` in the replica. */
+const UNTRIMMED_CHARACTERS_MAX = 300;
+/** A field that more elements have in common does not identify them. */
+const COPIES_MAX = 16;
+
+export class RivalFinder {
+  readonly #doc: Y.Doc;
+  readonly #arrivals: Arrivals;
+  readonly #candidates: Candidate[] = [];
+  readonly #arrays = new Set<SharedType>();
+  readonly #repeating = new Map<Arrival, boolean>();
+  #hasFewDeletions: boolean | undefined;
+
+  constructor(doc: Y.Doc, arrivals: Arrivals) {
+    this.#doc = doc;
+    this.#arrivals = arrivals;
+  }
+
+  /** Call it for each decoded item of an update that has just been applied. */
+  note({ id, origin, rightOrigin, content }: Y.Item, arrival: Arrival): void {
+    const item = findItem(this.#doc, id);
+    if (item?.parentSub !== null || item.parent instanceof Y.XmlText || item.parent instanceof Y.XmlFragment) return;
+    if (!(content instanceof Y.ContentString)) this.#arrays.add(item.parent as SharedType);
+    const origins = [origin, rightOrigin].filter((one) => one !== null);
+    const gone = origins.filter((one) => findItem(this.#doc, one)?.deleted === true);
+    if (gone.length === 0 || origins.some((one) => this.#arrivals.of(one) === arrival)) return;
+    const next = (takeWhile(item.right, "right", (one) => this.#arrivals.of(one.id) === arrival).at(-1) ?? item).right;
+    const isAlone = Y.compareIDs(item.left?.lastId ?? null, origin) && Y.compareIDs(next?.id ?? null, rightOrigin);
+    // An ordinary correction has nothing between its origins, and repeats no deletion.
+    if (!isAlone || this.#repeats(arrival)) this.#candidates.push({ id, origin, rightOrigin, arrival });
+  }
+
+  /** The rivals that are still visible. If the replay has begun within the log, this also has some that are none. */
+  find(isWanted: (row: Row) => boolean): Rivalry[] {
+    const candidates = this.#candidates.filter(({ arrival }) => isWanted(arrival.row));
+    const byContainer = Map.groupBy(candidates, ({ id }) => findItem(this.#doc, id)!.parent as SharedType);
+    const replacements = this.#doc.transact((transaction) =>
+      [...byContainer].flatMap(([container, own]) => {
+        if (!isPlainSequence(container)) return [];
+        // Iterating splits the items, until the transaction ends.
+        for (const id of own.flatMap((one) => [one.origin ?? one.id, one.rightOrigin ?? one.id]))
+          Y.iterateDeletedStructs(transaction, idSetOf([{ id, length: 1 }]), () => {});
+        return own.flatMap((candidate) => this.#replacementAt(container, candidate) ?? []);
+      }),
+    );
+    return [
+      ...replacements,
+      ...[...this.#arrays].filter(isPlainSequence).flatMap((array) => this.#copiesIn(array, isWanted)),
+    ];
+  }
+
+  #replacementAt(container: SharedType, { origin, rightOrigin, arrival }: Candidate): Rivalry | undefined {
+    const [left, right] = [origin, rightOrigin].map((id) => (id === null ? undefined : findItem(this.#doc, id)));
+    const gap = takeWhile(left === undefined ? container._start : left.right, "right", (item) => item !== right);
+    const isEarlier = ({ id }: Y.Item): boolean => this.#arrivals.indexOf(id) < arrival.index;
+    const isReplaced = (old: Y.Item | undefined): old is Y.Item =>
+      old?.deleted === true && !Y.isDeleted(arrival.deleted, old.id) && this.#lists(arrival, old.id) !== false;
+    // Most writers insert after what they replace. Y.Array inserts before what was deleted first.
+    let first = gap.find(
+      (item) =>
+        isEarlier(item) &&
+        ((Y.compareIDs(item.origin, origin) && isReplaced(left) && this.#mayReplace(item, left.id)) ||
+          (isReplaced(right) && this.#cameWithDeletion(item, right.id))),
+    );
+    const beside =
+      first !== undefined
+        ? []
+        : isReplaced(left)
+          ? this.#longerReplacement(left, right, arrival)
+          : this.#shorterReplacement(left, arrival);
+    first ??= beside[0];
+    if (first === undefined) return undefined;
+    const [later, earlier] = this.#sidesOf([...gap, ...beside], arrival);
+    const ids = new Set(earlier.flatMap(identitiesIn));
+    // Elements with ids are compared one by one, so that each side keeps those that only it has.
+    if (later.length === 0 || earlier.length === 0 || later.flatMap(identitiesIn).some((id) => ids.has(id)))
+      return undefined;
+    const around = [takeWhile(left ?? null, "left", isDeleted), takeWhile(right ?? null, "right", isDeleted)].flat();
+    const edges = around.flatMap(({ id, lastId }) => [id, lastId]);
+    const isOnlyEarlier = (id: Y.ID): boolean =>
+      this.#arrivals.of(id) !== this.#arrivals.of(first.id) &&
+      this.#cameWithDeletion(first, id) &&
+      this.#lists(arrival, id) === false;
+    const isOnlyLater = (id: Y.ID): boolean => this.#arrivals.of(id) !== arrival && Y.isDeleted(arrival.deleted, id);
+    return {
+      container,
+      sides: [sideOf(later, edges.some(isOnlyEarlier)), sideOf(earlier, edges.some(isOnlyLater))],
+      wasOnline: areSimultaneous(arrival, this.#arrivals.of(first.id)),
+    };
+  }
+
+  /** What has replaced both `left` and `right`, if the author of `arrival` still saw `right`. */
+  #longerReplacement(left: Y.Item, right: Y.Item | undefined, arrival: Arrival): Y.Item[] {
+    if (right?.deleted !== true || this.#lists(arrival, right.id) !== false) return [];
+    const last = takeWhile(right, "right", isDeleted).at(-1)!;
+    const first = last.right;
+    if (first === null || !Y.compareIDs(first.origin, last.lastId) || this.#arrivals.indexOf(first.id) >= arrival.index)
+      return [];
+    if (![left.id, right.id].every((id) => this.#cameWithDeletion(first, id))) return [];
+    return takeWhile(first, "right", ({ id }) => id.client === first.id.client && id.clock >= first.id.clock);
+  }
+
+  /** What has replaced an earlier part of the content that `arrival` replaces, which ends with `left`. */
+  #shorterReplacement(left: Y.Item | undefined, arrival: Arrival): Y.Item[] {
+    const last = takeWhile(left ?? null, "left", ({ id }) => Y.isDeleted(arrival.deleted, id)).at(-1)?.left ?? null;
+    const run = takeWhile(last, "left", ({ deleted, id }) => !deleted && id.client === last!.id.client).reverse();
+    const [first] = run;
+    if (!first?.origin || !Y.isDeleted(arrival.listed, first.origin) || !this.#cameWithDeletion(first, first.origin))
+      return [];
+    // An update that lists all deletions says the same if its author had seen the run.
+    const { all } = this.#arrivals;
+    const omits = ({ listed }: Arrival): boolean => difference(listed, arrival.listed).clients.size > 0;
+    const isExact = !all[0]!.isFirst || all.slice(0, this.#arrivals.indexOf(first.id)).some(omits);
+    return arrival.segment.source === "local" && isExact && this.#arrivals.indexOf(first.id) < arrival.index ? run : [];
+  }
+
+  /** The visible items of an arrival and of those before it. A later item joins the side that it continues or replaces. */
+  #sidesOf(items: readonly Y.Item[], { index }: Arrival): [later: Y.Item[], earlier: Y.Item[]] {
+    const isLater = new Map<Y.Item | undefined, boolean | undefined>();
+    for (const item of items) {
+      const own = this.#arrivals.indexOf(item.id);
+      const before = item.origin === null ? undefined : findItem(this.#doc, item.origin);
+      const continues = item.content instanceof Y.ContentString && before?.id.client === item.id.client;
+      if (own <= index) isLater.set(item, own === index);
+      else if (continues || before?.deleted === true) isLater.set(item, isLater.get(before));
+    }
+    const side = (wanted: boolean): Y.Item[] => items.filter((item) => !item.deleted && isLater.get(item) === wanted);
+    return [side(true), side(false)];
+  }
+
+  /** Whether the author of an update had deleted an id. Undefined if the log may have left that out. */
+  #lists(arrival: Arrival, id: Y.ID): boolean | undefined {
+    if (Y.isDeleted(arrival.listed, id)) return true;
+    // A repair leaves out the clients whose deletions are equal on both peers.
+    if (arrival.segment.source === "repair" && !arrival.listed.clients.has(id.client)) return undefined;
+    return this.#repeats(arrival) || (this.#hasFewDeletions ??= hasFewDeletions(this.#doc)) ? false : undefined;
+  }
+
+  /** Whether an update names something that was already deleted. */
+  #repeats(arrival: Arrival): boolean {
+    if (!this.#repeating.has(arrival))
+      this.#repeating.set(arrival, difference(arrival.listed, arrival.deleted).clients.size > 0);
+    return this.#repeating.get(arrival)!;
+  }
+
+  /** Whether one commit has brought an item and deleted an id. For an item from before the replay, it may have. */
+  #cameWithDeletion(item: Y.Item, id: Y.ID): boolean {
+    const own = this.#arrivals.of(item.id);
+    return own === undefined || (!own.isFirst && this.#deletionBefore(own, id, 0)?.row === own.row);
+  }
+
+  /** False only if the log shows that an item was inserted beside an older deletion. */
+  #mayReplace(item: Y.Item, id: Y.ID): boolean {
+    const own = this.#arrivals.of(item.id);
+    if (own === undefined || own.isFirst) return true;
+    const deletion = this.#deletionBefore(own, id, REPLACEMENT_MS);
+    if (deletion === undefined) return !this.#arrivals.all[0]!.isFirst;
+    return deletion.row === own.row || (!deletion.inserts && deletion.segment.principal === own.segment.principal);
+  }
+
+  #deletionBefore({ index, row }: Arrival, id: Y.ID, withinMs: number): Arrival | undefined {
+    const { all } = this.#arrivals;
+    for (let at = index; at >= 0 && all[at]!.row.arrivedMs >= row.arrivedMs - withinMs; at--)
+      if (Y.isDeleted(all[at]!.deleted, id)) return all[at];
+    return undefined;
+  }
+
+  #copiesIn(container: SharedType, isWanted: (row: Row) => boolean): Rivalry[] {
+    const found: Rivalry[] = [];
+    const seen = new Map<Y.Item, Map<number, number>>();
+    for (const [identity, slots] of Map.groupBy(elementsOf(container), ({ value }) => identityOf(value))) {
+      const ids =
+        identity === NO_IDENTITY || slots.length === 1 || slots.length > COPIES_MAX ? [] : slots.map(({ id }) => id!);
+      for (const later of ids) {
+        const arrival = this.#arrivals.of(later);
+        if (arrival === undefined || !isWanted(arrival.row)) continue;
+        for (const earlier of ids) {
+          if (earlier.client === later.client || this.#arrivals.indexOf(earlier) >= arrival.index) continue;
+          if ((clocksSeenBy(this.#doc, later, seen).get(earlier.client) ?? -1) >= earlier.clock) continue;
+          const sides = [sideOf([{ id: later, length: 1 }]), sideOf([{ id: earlier, length: 1 }])] as const;
+          found.push({ container, sides, wasOnline: areSimultaneous(arrival, this.#arrivals.of(earlier)) });
+        }
+      }
+    }
+    return found;
+  }
+}
+
+/** Whether a type is a visible array, or a visible text without formatting. */
+export function isPlainSequence(type: SharedType): boolean {
+  const isSequence =
+    type._item === null
+      ? ["array", "text"].includes(inferKind(type) ?? "")
+      : !type._item.deleted && (type instanceof Y.Array || (type instanceof Y.Text && !(type instanceof Y.XmlText)));
+  return (
+    isSequence && ![...itemsOf(type)].some(({ deleted, content }) => !deleted && content instanceof Y.ContentFormat)
+  );
+}
+
+function identitiesIn({ content }: Y.Item): string[] {
+  const values: unknown[] = content instanceof Y.ContentString ? [] : content.getContent();
+  return values.map(identityOf).filter((identity) => identity !== NO_IDENTITY);
+}
+
+/** The latest clock of each client that an item's origins lead to. Its author had seen those. */
+function clocksSeenBy(doc: Y.Doc, id: Y.ID, known: Map<Y.Item, Map<number, number>>): Map<number, number> {
+  const [start, clocks] = [findItem(doc, id)!, new Map<number, number>()];
+  const add = (client: number, clock: number): unknown => clocks.set(client, Math.max(clock, clocks.get(client) ?? 0));
+  const reached = new Set([start]);
+  for (const item of reached) {
+    for (const [client, clock] of known.get(item) ?? []) add(client, clock);
+    for (const origin of known.has(item) ? [] : [item.origin, item.rightOrigin]) {
+      if (origin === null) continue;
+      add(origin.client, origin.clock);
+      reached.add(findItem(doc, origin) ?? start);
+    }
+  }
+  known.set(start, clocks);
+  return clocks;
+}
+
+function hasFewDeletions({ store }: Y.Doc): boolean {
+  return encodeIdSet(Y.createDeleteSetFromStructStore(store)).length < UNTRIMMED_CHARACTERS_MAX;
+}
+
+function sideOf(ranges: readonly IdRange[], isPartial = false): Side {
+  return { ranges: ranges.map(({ id, length }) => ({ id, length })), isPartial };
+}
+
+function isDeleted({ deleted }: Y.Item): boolean {
+  return deleted;
+}
+
+function takeWhile(start: Y.Item | null, direction: "left" | "right", test: (item: Y.Item) => boolean): Y.Item[] {
+  const items: Y.Item[] = [];
+  for (let item = start; item !== null && test(item); item = item[direction]) items.push(item);
+  return items;
+}

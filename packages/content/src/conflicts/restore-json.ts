@@ -1,0 +1,198 @@
+/**
+ * Restores content in maps, arrays and plain texts, whether they are shared types or plain values by now. It writes
+ * field by field, so that the other side's fields stay.
+ */
+import * as Y from "yjs";
+import { findItem, itemsOf, typeIn } from "../model/items.ts";
+import type { SharedType } from "../model/items.ts";
+import { ID_FIELDS } from "../model/nodes.ts";
+import type { HiddenContent, Tree } from "./assemble.ts";
+import { hashOfValue } from "./field-changes.ts";
+import type { FieldChange, Id, Step } from "./finding.ts";
+import { NO_IDENTITY, identityOf, isPlainObject } from "./identity.ts";
+import { entryOf, jsonTextOf, locate, stepsOf } from "./locate.ts";
+import type { Located } from "./locate.ts";
+import { treeValue } from "./render.ts";
+import { treeOfStep } from "./rich-text.ts";
+import { joinRuns, positionOf } from "./runs.ts";
+import { leaf } from "./trees.ts";
+import type { Writer } from "./writer.ts";
+
+/** Why a conflict cannot be restored. */
+export const REFUSALS = {
+  noPlace: "the document no longer has a place for it",
+  removed: "it changes an object or list that has been removed or replaced",
+} as const;
+
+export type Refusal = (typeof REFUSALS)[keyof typeof REFUSALS];
+
+/** Undefined stands for all fields. */
+type Changes = readonly FieldChange[] | undefined;
+
+export function restoreEntry(
+  writer: Writer,
+  root: SharedType,
+  { place, key, runs }: HiddenContent,
+  isProtected?: (entry: Y.Item) => boolean,
+): Refusal | undefined {
+  const tree = runs[0]!.trees[0]!;
+  const located = locate(root, stepsOf(place));
+  const { plain, gone } = located;
+  // An attribute alone would bring back an empty block.
+  if (gone.some(({ shape }) => ["element", "xml-text"].includes(shape.type))) return REFUSALS.noPlace;
+  if (gone.length > 0 && place.isChange === true) return REFUSALS.removed;
+  if (plain.length > 0 && gone.length === 0) {
+    const holder = plain.at(-1)!.value as Record<string, unknown>;
+    return replacePlain(writer, located, tree.id, {
+      ...holder,
+      [key!]: united(entryOf(holder, key!)?.value, tree, place.changes),
+    });
+  }
+  // What was a plain value comes back as one.
+  const inside = plain.length > 0 ? gone : gone.slice(Math.max(0, gone.length + 1 - (place.field?.path.length ?? 1)));
+  const keys = [...inside.map(({ at }) => at), place.field?.path.at(-1) ?? key!];
+  if (!keys.every((one) => typeof one === "string")) return REFUSALS.noPlace;
+  const holder =
+    plain.at(-1)?.value ?? recreate(writer, { ...located, gone: gone.slice(0, gone.length - inside.length) });
+  if (holder === undefined || (inside.length > 0 && entryOf(holder, keys[0]!) !== undefined)) return REFUSALS.noPlace;
+  const value = keys.slice(1).reduceRight((inner, name) => ({ [name]: inner }), plainOf(tree));
+  if (plain.length > 0) return replacePlain(writer, located, tree.id, { ...holder, [keys[0]!]: value });
+  const present = (holder as SharedType)._map.get(keys[0]!);
+  if (present?.deleted === false && isProtected?.(present) === true) return REFUSALS.noPlace;
+  setEntry(writer, holder as SharedType, keys[0]!, inside.length > 0 ? leaf(tree.id, { value }) : tree, place.changes);
+  return undefined;
+}
+
+export function restoreInsertion(
+  writer: Writer,
+  root: SharedType,
+  { place, runs }: HiddenContent,
+): Refusal | undefined {
+  // The elements that it has replaced are still in any copy of its array.
+  if (place.isChange === true) return REFUSALS.removed;
+  const located = locate(root, stepsOf(place));
+  const { parent, plain, gone } = located;
+  if (plain.length > 0 && gone.length === 0) {
+    const trees = joinRuns(runs);
+    return replacePlain(writer, located, trees[0]!.id, [...(plain.at(-1)!.value as unknown[]), ...trees.map(plainOf)]);
+  }
+  // The same words in another field, or in an element with another id, are another text.
+  const [next] = gone;
+  const mayHaveMoved = next === undefined || (typeof next.at === "number" && next.identity === undefined);
+  const rest = runs.filter((run) => {
+    const position = mayHaveMoved ? positionOf(writer, parent, run) : undefined;
+    if (position !== undefined) writer.write(position, run.trees);
+    return position === undefined;
+  });
+  if (rest.length === 0) return undefined;
+  const container = recreate(writer, located);
+  if (container === undefined) return REFUSALS.noPlace;
+  writer.write({ parent: container, left: [...itemsOf(container)].at(-1) ?? null }, joinRuns(rest));
+  return undefined;
+}
+
+/** Creates the containers that are gone, and returns the innermost. Undefined if a key has another value now. */
+export function recreate(writer: Writer, { parent: start, plain, gone }: Located): SharedType | undefined {
+  if (plain.length > 0) return undefined;
+  let parent = start;
+  for (const step of gone) {
+    const key = typeof step.at === "string" ? step.at : undefined;
+    if (key !== undefined && entryOf(parent, key) !== undefined) return undefined;
+    const old = findItem(writer.transaction.doc, Y.createID(...step.id));
+    const left = key !== undefined ? null : old?.parent === parent ? old : ([...itemsOf(parent)].at(-1) ?? null);
+    parent = typeIn(writer.write({ parent, left, key }, [emptyContainer(step)])!)!;
+  }
+  return parent;
+}
+
+/** An object keeps its id, by which its other conflicts find it. */
+function emptyContainer(step: Step): Tree {
+  if (step.identity === undefined) return treeOfStep(step);
+  const values = JSON.parse(step.identity) as unknown[];
+  const entries = [...ID_FIELDS].flatMap((name, at) =>
+    values[at] === null ? [] : [[name, leaf(step.id, { value: values[at] })] as const],
+  );
+  return { ...treeOfStep(step), entries };
+}
+
+function setEntry(writer: Writer, parent: SharedType, key: string, tree: Tree, changes: Changes): void {
+  const present = entryOf(parent, key)?.value;
+  const write = (value: Tree): unknown => writer.write({ parent, left: null, key }, [value]);
+  if (!isSameObject(present, tree)) write(tree);
+  else if (present instanceof Y.Map) {
+    for (const [name, field, inner] of fieldsToWrite(present, tree, changes))
+      if (field === undefined) present._map.get(name)!.delete(writer.transaction);
+      else setEntry(writer, present, name, field, inner);
+  } else write(unitedTree(present, tree, changes));
+}
+
+/** A shared map stays one, because its author's application expects that. */
+function unitedTree(present: unknown, tree: Tree, changes: Changes): Tree {
+  if (!isSameObject(present, tree)) return tree;
+  const entries = new Map(entriesOf(leaf(tree.id, { value: present })));
+  for (const [name, field, inner] of fieldsToWrite(present, tree, changes))
+    if (field === undefined) entries.delete(name);
+    else entries.set(name, unitedTree(entryOf(present, name)?.value, field, inner));
+  if ("shape" in tree.content) return { ...tree, entries: [...entries] };
+  return leaf(tree.id, { value: Object.fromEntries([...entries].map(([name, field]) => [name, plainOf(field)])) });
+}
+
+function united(present: unknown, tree: Tree, changes: Changes): unknown {
+  return plainOf(unitedTree(present, tree, changes));
+}
+
+/** A field without a tree is removed, because its author removed it and it still has the same value. */
+function fieldsToWrite(
+  present: unknown,
+  tree: Tree,
+  changes: Changes,
+): (readonly [string, Tree | undefined, Changes])[] {
+  const fields = new Map(entriesOf(tree));
+  const isThere = (name: string, { content }: Tree): boolean => {
+    const slot = entryOf(present, name);
+    return slot !== undefined && "value" in content && jsonTextOf(slot.value) === jsonTextOf(content.value);
+  };
+  if (changes === undefined)
+    return [...fields].filter((field) => !isThere(...field)).map((field) => [...field, undefined]);
+  return [...Map.groupBy(changes, ([path]) => path[0]!)].flatMap(([name, own]) => {
+    const [[path, removed], slot] = [own[0]!, entryOf(present, name)];
+    if (!fields.has(name) && (slot === undefined || hashOfValue(slot.value) !== removed)) return [];
+    const inner = path.length === 1 ? undefined : own.map(([whole, ...rest]): FieldChange => [whole.slice(1), ...rest]);
+    return [[name, fields.get(name), inner] as const];
+  });
+}
+
+function isSameObject(present: unknown, tree: Tree): boolean {
+  if (!(present instanceof Y.Map || isPlainObject(present)) || entriesOf(tree) === undefined) return false;
+  const ids = [identityOf(present), identityOf(plainOf(tree))];
+  return ids[0] === ids[1] || ids.includes(NO_IDENTITY);
+}
+
+/** Undefined unless it is an object. */
+function entriesOf({ id, content, entries }: Tree): Tree["entries"] | undefined {
+  if ("shape" in content) return content.shape.type === "map" ? entries : undefined;
+  if (!("value" in content) || !isPlainObject(content.value)) return undefined;
+  return Object.entries(content.value).map(([name, value]) => [name, leaf(id, { value })]);
+}
+
+function plainOf(tree: Tree): unknown {
+  if ("value" in tree.content) return tree.content.value;
+  const entries = entriesOf(tree);
+  return entries === undefined
+    ? treeValue(tree)
+    : Object.fromEntries(entries.map(([name, field]) => [name, plainOf(field)]));
+}
+
+/** Replaces the outermost plain value of a place by a copy in which the innermost is `changed`. */
+function replacePlain(writer: Writer, { parent, plain }: Located, id: Id, changed: unknown): undefined {
+  const value = plain.slice(0, -1).reduceRight((inner, { value: outer }, depth) => {
+    const { at } = plain[depth + 1]!;
+    return Array.isArray(outer)
+      ? (outer as unknown[]).with(at as number, inner)
+      : { ...(outer as object), [at]: inner };
+  }, changed);
+  const { at, id: stored } = plain[0]!;
+  const left = typeof at === "string" ? null : writer.isolate(stored!);
+  left?.delete(writer.transaction);
+  writer.write({ parent, left, key: typeof at === "string" ? at : undefined }, [leaf(id, { value })]);
+}

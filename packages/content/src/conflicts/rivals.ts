@@ -1,0 +1,161 @@
+/**
+ * Stores, lists and resolves the rivals that `find-rivals.ts` has found. Both sides are visible, so a finding has only
+ * their ids, and a user who deletes any of them has settled the matter.
+ *
+ * The finding's one piece is an empty array under an id that no client has. Release 0.4.0 lists no empty array, and so
+ * cannot restore it, but keeps and moves the finding like any other.
+ */
+import { createHash } from "node:crypto";
+import * as Y from "yjs";
+import { CONFLICT_VALUE_CHARACTERS_MAX } from "../limits.ts";
+import { recordUpdate } from "../merge/derived-edit.ts";
+import { idSetOf, rangesOf } from "../model/id-sets.ts";
+import type { IdSet } from "../model/id-sets.ts";
+import { findItem, itemsIn, itemsOf, parentOf } from "../model/items.ts";
+import type { IdRange, SharedType } from "../model/items.ts";
+import type { Arrivals } from "./arrivals.ts";
+import { jsonOfStored } from "./current.ts";
+import type { Rivalry, Side } from "./find-rivals.ts";
+import { idsOf, unusedClient } from "./finding.ts";
+import type { Finding, Path, Rival } from "./finding.ts";
+import { elementsOf, indexOf } from "./locate.ts";
+import { valueText } from "./render.ts";
+import { treesOf } from "./trees.ts";
+import { Writer } from "./writer.ts";
+import type { WriterOptions } from "./writer.ts";
+
+/** What one client has written into one container, against all its rivals there. */
+export interface RivalConflict {
+  readonly id: string;
+  readonly container: SharedType;
+  readonly authored: IdSet;
+  readonly rivals: IdSet;
+  readonly isPartial: boolean;
+  /** Resolving these closes both sides. */
+  readonly ids: IdSet;
+  readonly users: readonly string[];
+  readonly atMs: number;
+}
+
+export interface ShownRival {
+  readonly root: string;
+  readonly path: Path;
+  readonly value: unknown;
+  readonly text: string;
+  readonly current?: unknown;
+}
+
+/** One finding for each container and pair of clients. */
+export function describeRivals(rivalries: readonly Rivalry[], arrivals: Arrivals, atMs: number): Finding[] {
+  const byClient = ({ ranges, isPartial }: Side): Rival[] =>
+    [...idSetOf(ranges).clients].map(([client, own]) => {
+      const user = arrivals.userOf(Y.createID(client, own[0]!.clock)) ?? "";
+      return [client, own.map(({ clock, len }) => [clock, len]), user, isPartial];
+    });
+  const pairs = rivalries.flatMap(({ container, sides: [later, earlier] }) =>
+    byClient(later).flatMap((one) =>
+      byClient(earlier).flatMap((other) => {
+        const pair = one[0] < other[0] ? ([one, other] as const) : ([other, one] as const);
+        return one[0] === other[0] ? [] : { pair, name: `${nameOf(container)} ${pair[0][0]} ${pair[1][0]}` };
+      }),
+    ),
+  );
+  return [...Map.groupBy(pairs, ({ name }) => name)].map(([name, own]): Finding => {
+    const rivals = own.map(({ pair }) => pair);
+    const starts = new Set(rivals.map((pair) => pair.map(([, ranges]) => ranges[0]![0]).join()));
+    const id = [unusedClient(`${name} ${[...starts].sort().join(" ")}`), 0] as const;
+    const content = { shape: { type: "array", name: "" } } as const;
+    return {
+      place: { id: name, kind: "overwritten", root: null, route: null },
+      pieces: [{ id, content, key: null, parent: null, after: null, before: null, clues: [] }],
+      users: [...new Set(rivals.flat().flatMap(([, , user]) => user || []))],
+      atMs,
+      rivals,
+    };
+  });
+}
+
+export function openRivals(doc: Y.Doc, findings: readonly Finding[], resolved: IdSet): RivalConflict[] {
+  const sides = findings.flatMap((finding) => {
+    const pairs = Y.isDeleted(resolved, Y.createID(...finding.pieces[0]!.id)) ? [] : (finding.rivals ?? []);
+    const isOpen = (range: IdRange): boolean => hasArrived(doc, range) && isVisible(doc, range);
+    return pairs
+      .filter((pair) => pair.flatMap(rangesIn).every(isOpen))
+      .flatMap((pair) => {
+        const container = findItem(doc, rangesIn(pair[0])[0]!.id)!.parent as SharedType;
+        return pair.map((own, index) => ({ finding, container, own, other: pair[1 - index]! }));
+      });
+  });
+  return [...Map.groupBy(sides, ({ container, own }) => `rival ${own[0]} ${nameOf(container)}`)].map(([name, all]) => ({
+    id: `c${createHash("sha256").update(name).digest("hex").slice(0, 24)}`,
+    container: all[0]!.container,
+    authored: idSetOf(all.flatMap(({ own }) => rangesIn(own))),
+    rivals: idSetOf(all.flatMap(({ other }) => rangesIn(other))),
+    isPartial: all.some(({ own }) => own[3]),
+    ids: idsOf(all.flatMap(({ finding }) => finding.pieces)),
+    users: [...new Set(all.flatMap(({ own }) => own[2] || []))],
+    atMs: all.reduce((first, { finding }) => Math.min(first, finding.atMs), Infinity),
+  }));
+}
+
+/** Whether users have settled all rivals of a finding by editing them. */
+export function isOutdated(doc: Y.Doc, { rivals }: Finding): boolean {
+  const isGone = (range: IdRange): boolean => hasArrived(doc, range) && !isVisible(doc, range);
+  return rivals?.every((pair) => pair.flatMap(rangesIn).some(isGone)) === true;
+}
+
+/** The value is the container without the rivals. Of a large one, it is only the client's own content. */
+export function showRival({ container, authored, rivals }: RivalConflict): ShownRival {
+  const path: Path[number][] = [];
+  let root = container;
+  for (; root._item !== null; root = parentOf(root)!) path.unshift(root._item.parentSub ?? indexOf(root._item));
+  const current = container._length > CONFLICT_VALUE_CHARACTERS_MAX ? undefined : jsonOfStored(container);
+  const isLarge = current === undefined || JSON.stringify(current).length > CONFLICT_VALUE_CHARACTERS_MAX;
+  const slots = isLarge
+    ? elementsOf(container, authored)
+    : elementsOf(container).filter(({ id }) => !Y.isDeleted(rivals, id!));
+  const values = slots.map((slot) => slot.value);
+  const isText = findItem(container.doc!, rangesOf(authored)[0]!.id)!.content instanceof Y.ContentString;
+  const value = isText ? values.filter((one) => typeof one === "string").join("") : values.map(jsonOfStored);
+  return { root: Y.findRootTypeKey(root), path, value, text: valueText(value), ...(!isLarge && { current }) };
+}
+
+/**
+ * Deletes the rivals, and writes the chosen side again. If it merely stayed, two sites that choose different sides would
+ * delete both. Now their choices are rivals again.
+ */
+export function chooseRival(
+  { container, authored, rivals }: RivalConflict,
+  options: WriterOptions,
+): Uint8Array | undefined {
+  return recordUpdate(container.doc!, (transaction) => {
+    const writer = new Writer(transaction, options);
+    Y.iterateDeletedStructs(transaction, rivals, (item) => (item as Y.Item).delete(transaction));
+    Y.iterateDeletedStructs(transaction, authored, () => {});
+    const isChosen = ({ id }: Y.Item): boolean => Y.isDeleted(authored, id);
+    let run: Y.Item[] = [];
+    for (const item of [...itemsOf(container)]) {
+      if (isChosen(item)) run.push(item);
+      if (run.length === 0 || (item.right !== null && (item.right.deleted || isChosen(item.right)))) continue;
+      writer.write({ parent: container, left: item }, treesOf(run));
+      for (const old of run) old.delete(transaction);
+      run = [];
+    }
+  });
+}
+
+function rangesIn([client, ranges]: Rival): IdRange[] {
+  return ranges.map(([clock, length]) => ({ id: Y.createID(client, clock), length }));
+}
+
+function hasArrived({ store }: Y.Doc, { id, length }: IdRange): boolean {
+  return id.clock + length <= Y.getState(store, id.client);
+}
+
+function isVisible(doc: Y.Doc, range: IdRange): boolean {
+  return findItem(doc, range.id) !== undefined && [...itemsIn(doc, range)].every(({ deleted }) => !deleted);
+}
+
+function nameOf(container: SharedType): string {
+  return JSON.stringify(container._item?.id ?? Y.findRootTypeKey(container));
+}
