@@ -307,7 +307,7 @@ export type Fact =
   | { readonly kind: "reserved-changed"; readonly name: string }
   /**
    * An incarnation has ended, or more is known about one that has. `isSettled`: it was deleted, not renamed, and the
-   * deleting peer had seen everything that this replica had.
+   * deleting peer had seen everything that this replica had, or the only news is that the name is in use again.
    */
   | { readonly kind: "ended"; readonly name: string; readonly isSettled: boolean }
   /**

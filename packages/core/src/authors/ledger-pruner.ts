@@ -6,7 +6,7 @@
  * attempt fails or the peer stops, so there is no retry and no stored position.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { YarrowError } from "@yarrow/protocol";
+import { YarrowError, isAlive } from "@yarrow/protocol";
 import { isReservedName } from "@yarrow/replica";
 import type { Compacted } from "@yarrow/replica";
 import { COMPANION_PREFIX, parseCompanion } from "../companions/names.ts";
@@ -70,7 +70,9 @@ export class LedgerPruner implements Handler {
 
   dueAfter({ name, kind }: Change): string[] {
     const hasEnded = (kind === "ended" || kind === "settled") && !isReservedName(name);
-    return hasEnded && this.#isWorthPruning(name) ? [name] : [];
+    if (!hasEnded || !this.#isWorthPruning(name)) return [];
+    // A new document under the name makes no record obsolete.
+    return kind === "settled" && isAlive(incarnationOf(this.#store, name)) ? [] : [name];
   }
 
   /** The document's attributions or versions have been copied to its new names, and may now be obsolete here. */

@@ -23,8 +23,8 @@ export interface Change {
   readonly name: string;
   /**
    * Every commit is `written`. It may also be `erased`, `ended` (an incarnation has ended, or more is known about one
-   * that has), `settled` (a deletion that had seen everything) or `merged` (the update may hide content, or be hidden).
-   * After a restart, `ended` stands for both kinds of endings, and every commit is `merged`.
+   * that has), `settled` (a deletion that had seen everything, or a new use of a deleted name) or `merged` (the update
+   * may hide content, or be hidden). After a restart, `ended` also stands for `settled`, and every commit is `merged`.
    */
   readonly kind: "written" | "merged" | "ended" | "settled" | "erased";
 }

@@ -6,6 +6,7 @@ import { LedgerWriter } from "../../src/authors/ledger-writer.ts";
 import { exportStates } from "../../src/backup/export-documents.ts";
 import { showArchived } from "../../src/archive/show-archived.ts";
 import { WorkerPool } from "../../src/engine/worker-pool.ts";
+import { Finisher } from "../../src/lineage/finisher.ts";
 import { ArrivalTimes } from "../../src/history/arrival-times.ts";
 import { plan } from "../../src/lineage/plan.ts";
 import { SqliteStore } from "../../src/store/sqlite-store.ts";
@@ -132,6 +133,16 @@ describe("a rename", () => {
     const [first, ...later] = plans.map(({ args: [{ doneThrough }] }) => doneThrough);
     expect(Math.min(...later)).toBeGreaterThan(first);
     expect(later).not.toEqual([]);
+  });
+
+  it("[LIN1] does not read a deleted document again when its name is reused", async () => {
+    const peer = await startPeer();
+    await append(peer, "a", "Old", "ann");
+    await peer.delete("a");
+    const due = vi.spyOn(Finisher.prototype, "dueAfter");
+    await append(peer, "a", "New", "ann");
+    expect(due).toHaveBeenCalled();
+    expect(due.mock.results.flatMap(({ value }) => value)).toEqual([]);
   });
 
   it("[LIN2] in a circle at two sites leaves one document, with its version", async () => {

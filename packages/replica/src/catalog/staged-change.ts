@@ -35,6 +35,7 @@ export interface WrittenEdit {
 export class StagedChange {
   readonly entry: Entry;
   readonly fromIncarnation: Incarnation;
+  readonly fromFenceIds: number;
   readonly #fromPending: readonly PendingSegment[];
   #segments: LogSegment[] = [];
   #segmentBytes = 0;
@@ -69,6 +70,7 @@ export class StagedChange {
   constructor(entry: Entry) {
     this.entry = entry;
     this.fromIncarnation = entry.incarnation;
+    this.fromFenceIds = entry.fence.size;
     this.#fromPending = entry.pending;
   }
 

@@ -6,7 +6,8 @@ import { commitChanges, isErasure } from "../catalog/commit.ts";
 import type { StagedChange } from "../catalog/staged-change.ts";
 import type { Compactor } from "../compaction/compactor.ts";
 import type { ReplicaConfig } from "../config.ts";
-import { endingOf, wasSeen } from "../document/fence-marks.ts";
+import { endingOf, isFenceFull, wasSeen } from "../document/fence-marks.ts";
+import { originsOf } from "../document/origins.ts";
 import { isReservedName } from "../document/reserved-names.ts";
 import type { Effect, Fact } from "../effect.ts";
 import type { Isolation } from "../quarantine/isolation.ts";
@@ -94,7 +95,7 @@ export class Committer {
       if (change.moved && entry.alive) this.#observe({ kind: "reserved-created", name: entry.name });
       this.#observe({ kind: "reserved-changed", name: entry.name });
     } else if (change.ended !== undefined || (change.fenceGrew && change.fromIncarnation > 0)) {
-      this.#observe({ kind: "ended", name: entry.name, isSettled: isSettled(change) });
+      this.#observe({ kind: "ended", name: entry.name, isSettled: isSettled(change) || isOnlyRecreated(change) });
     }
     publisher.committed(change, now);
     this.#parts.freshReads.committed(entry);
@@ -134,6 +135,13 @@ export class Committer {
   #emit(effect: Effect): void {
     this.#parts.emit(effect);
   }
+}
+
+/** The name of a deleted document is used again, and the fence has gained only the new document's origin. */
+function isOnlyRecreated({ entry, fromIncarnation, fromFenceIds }: StagedChange): boolean {
+  const { alive, incarnation, fence } = entry;
+  if (!alive || incarnation !== fromIncarnation + 1 || isFenceFull(fence)) return false;
+  return fence.size === fromFenceIds + 1 && originsOf(fence, incarnation).length === 1;
 }
 
 function isSettled({ entry: { fence }, fromIncarnation, ended, stranded }: StagedChange): boolean {
