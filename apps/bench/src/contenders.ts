@@ -9,6 +9,7 @@ import { promisify } from "node:util";
 import { BASELINE } from "./baseline.ts";
 import { PeerProcess, YARROW, freePort, kill, launch } from "./processes.ts";
 import { waitUntil } from "./waiting.ts";
+import type { WorkCounts } from "./work-counts.ts";
 
 const COMPETITORS = fileURLToPath(new URL("../competitors/", import.meta.url));
 const Y_WEBSOCKET_SERVER = join(COMPETITORS, "node_modules/@y/websocket-server");
@@ -28,6 +29,7 @@ export interface Server {
   readonly tokenOf?: (user: string) => string;
   /** The processes whose CPU time counts. */
   readonly pids: readonly number[];
+  readonly countWork?: () => Promise<WorkCounts>;
   /** Shuts down cleanly with SIGTERM. `close` uses SIGKILL. */
   stop(): Promise<void>;
   close(): Promise<void>;

@@ -42,6 +42,11 @@ export class KeystrokeWriter {
     return this.count * STAMP_CHARS;
   }
 
+  /** Whether the latest keystroke has continued a run. */
+  get isInRun(): boolean {
+    return (this.count - 1) % RUN_KEYSTROKES > 0;
+  }
+
   /** The next keystroke as a Yjs update, encoding V1, stamped with `atMs`. */
   next(atMs: number): Uint8Array {
     const bytes = Buffer.allocUnsafe(UPDATE_BYTES_MAX);

@@ -4,6 +4,7 @@ import { Compilations, type Compiled, TRACE_COMPILATIONS, mostCompiled } from ".
 import { type Contender, linkedServerOf } from "../contenders.ts";
 import { PeerProcess, freePort } from "../processes.ts";
 import { CLUSTER } from "../size/filled-folder.ts";
+import { countWork } from "../work-counts.ts";
 
 export class Build {
   readonly path: string;
@@ -38,7 +39,7 @@ export class Build {
       start: async (folder) => {
         const peers: PeerProcess[] = [];
         while (peers.length < size) peers.push(await this.startPeer(join(folder, String(peers.length)), peers));
-        return linkedServerOf(peers);
+        return { ...(await linkedServerOf(peers)), countWork: () => countWork(peers) };
       },
     };
   }

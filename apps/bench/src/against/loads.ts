@@ -45,13 +45,14 @@ export const LOADS: readonly Load[] = [
 
 async function day(build: Build, { peers, tabs, seconds }: Sizes): Promise<Figure[]> {
   const options = { tabs, seconds, warmUpSeconds: (2 * seconds) / 3, returnSecondsMax: 0, corrects: true };
-  const { cores, backgroundCores, keys, memoryMB } = await measureDay(build.cluster(peers), options);
+  const { cores, backgroundCores, keys, memoryMB, work } = await measureDay(build.cluster(peers), options);
   return [
     { what: "cores used", value: cores, ratioMax: RATIO_MAX },
     { what: BACKGROUND, value: backgroundCores },
     { what: "keystroke to another tab, p50 ms", value: keys.p50Ms, ratioMax: RATIO_MAX },
     { what: "keystroke to another tab, p99 ms", value: keys.p99Ms, ratioMax: TAIL_RATIO_MAX },
     { what: "memory MB", value: memoryMB, ratioMax: RATIO_MAX },
+    ...[...work].map(([what, value]) => ({ what: `${what} per keystroke`, value })),
   ];
 }
 

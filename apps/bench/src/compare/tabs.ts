@@ -103,7 +103,7 @@ class Tab {
   type(): void {
     if (this.#socket === undefined || this.#keystrokes === undefined) return;
     const nowMs = clockMs();
-    const isBackspace = corrects && this.#keystrokes.clock > 0 && ++this.#keys % KEYS_PER_BACKSPACE === 0;
+    const isBackspace = corrects && this.#keystrokes.isInRun && ++this.#keys % KEYS_PER_BACKSPACE === 0;
     this.#say(wire.encodeUpdate(isBackspace ? this.#keystrokes.backspace() : this.#keystrokes.next(nowMs)));
     this.document.clocks.set(this.#clientId, this.#keystrokes.clock);
     this.announce(stampOf(nowMs).toString());

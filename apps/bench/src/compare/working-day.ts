@@ -5,7 +5,8 @@ import { backgroundSeconds, processorSeconds } from "../processor-time.ts";
 import { residentMB } from "../resident-memory.ts";
 import { makeScratch } from "../scratch.ts";
 import { DeadlineError, pause, within } from "../waiting.ts";
-import type { Latency } from "./arrivals.ts";
+import type { WorkCounts } from "../work-counts.ts";
+import { KEY_INTERVAL_MS, type Latency, TABS_PER_TYPIST } from "./arrivals.ts";
 import { openBystander } from "./bystander.ts";
 import type { TabsAnswer, TabsQuestion } from "./tabs.ts";
 
@@ -32,6 +33,8 @@ export interface Day {
   readonly cores: number;
   /** The part of them that is outside the main threads. */
   readonly backgroundCores: number;
+  /** Per keystroke. It is empty if the server counts nothing. */
+  readonly work: WorkCounts;
   /** The time from dropping all connections until every tab has synced again, or until the wait ended. */
   readonly returnSeconds: number;
   readonly isReturnCutOff: boolean;
@@ -45,7 +48,8 @@ const STEP_TIMEOUT_MS = 75_000;
 const SETTLE_MS = 1_000;
 
 export function measureDay(contender: Contender, options: DayOptions): Promise<Day> {
-  return withTabs(contender, options, async (crowd, { pids, url, tokenOf }) => {
+  return withTabs(contender, options, async (crowd, { pids, url, tokenOf, countWork }) => {
+    const counted = await countWork?.();
     const before = { cpu: processorSeconds(...pids), background: backgroundSeconds(...pids), atMs: performance.now() };
     const { keys, cursors } = await crowd.ask({ kind: "type", seconds: options.seconds });
     const cpu = processorSeconds(...pids);
@@ -53,8 +57,11 @@ export function measureDay(contender: Contender, options: DayOptions): Promise<D
     const cores = (cpu - before.cpu) / seconds;
     const backgroundCores = (backgroundSeconds(...pids) - before.background) / seconds;
     const memoryMB = pids.reduce((sum, pid) => sum + residentMB(pid), 0);
+    const keystrokes = (Math.ceil(options.tabs / TABS_PER_TYPIST) * 1_000 * options.seconds) / KEY_INTERVAL_MS;
+    const totals = [...((await countWork?.()) ?? [])];
+    const work = new Map(totals.map(([what, total]) => [what, (total - counted!.get(what)!) / keystrokes]));
     const { returnSecondsMax = STEP_TIMEOUT_MS / 1_000 } = options;
-    const typed = { contender: contender.name, keys: keys!, cursors: cursors!, memoryMB, cores, backgroundCores };
+    const typed = { contender: contender.name, keys: keys!, cursors: cursors!, memoryMB, cores, backgroundCores, work };
     const notBack = {
       ...typed,
       returnSeconds: Number.NaN,
