@@ -3,6 +3,7 @@
  * document's history until the search is done. Three checks come first, so that ordinary editing needs no search:
  *
  * 1. The replica reports only changes that may hide something, which plain typing next to visible text cannot.
+ *    Nor can its corrections (`TypedRun`), or a write that was computed from the state that it is committed to.
  * 2. That does not hold next to hidden text, so every change of a document that has some is examined.
  * 3. Changes are checked against the outline that the document's last search has left.
  */
