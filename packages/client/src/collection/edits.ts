@@ -16,11 +16,11 @@ export type Change = Omit<Edit, "id" | "order">;
  * confirmed the view's incarnation. Errors: invalid, too-large.
  */
 export function changeOf(name: string, view: View, doc: Y.Doc, patches: readonly object[], isKnown: boolean): Change {
-  const { incarnation, cluster, state } = view;
+  const { state, ...source } = view;
   const update = record(doc, () => {
     try {
       for (const patch of patches)
-        applyPatch(doc, patch, isKnown ? { name, incarnation: targetOf(incarnation) } : undefined);
+        applyPatch(doc, patch, isKnown ? { name, incarnation: targetOf(view.incarnation) } : undefined);
     } catch (cause) {
       const isTooLarge = (cause as { code?: string }).code === "YARROW_UPDATE_TOO_LARGE";
       throw clientError(isTooLarge ? "too-large" : "invalid", `${name}: ${(cause as Error).message}`, cause);
@@ -33,7 +33,7 @@ export function changeOf(name: string, view: View, doc: Y.Doc, patches: readonly
   });
   const { clientID: client } = doc;
   const creator = state ? view.creator : client;
-  return { name, incarnation, cluster, base: state ?? EMPTY_UPDATE, update: update ?? EMPTY_UPDATE, client, creator };
+  return { ...source, name, base: state ?? EMPTY_UPDATE, update: update ?? EMPTY_UPDATE, client, creator };
 }
 
 /**

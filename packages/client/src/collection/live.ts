@@ -27,7 +27,7 @@ import { RecordPusher } from "./push.ts";
 import { Requests } from "./requests.ts";
 import { ShownRecords } from "./shown.ts";
 import type { Edit, RecordTable, Row } from "./table.ts";
-import { EMPTY_UPDATE, joinUpdates, load, writersOf } from "./updates.ts";
+import { EMPTY_UPDATE, appendUpdate, joinUpdates, load, writersOf } from "./updates.ts";
 
 /** This collection's last edit of a name. */
 interface OwnEdit {
@@ -234,9 +234,12 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
     const joins = last?.update && update && last.id === own?.id && last.client === client && own.row === row;
     // While requests succeed, an edit that is being sent stays as it is, or a stream of edits would never be confirmed.
     const replaced = joins && !earlyPatch && (setback || !sending.has(last)) ? last : undefined;
+    // An open document's update may also have content that it has merged.
+    const join = (edit: Edit): Uint8Array =>
+      clock ? appendUpdate(edit.base, edit.update!, update!) : joinUpdates(edit.base, [edit.update!, update!]);
     const id = newCopyId();
     const added = replaced
-      ? { ...replaced, id, update: joinUpdates(replaced.base, [replaced.update!, update!]) }
+      ? { ...replaced, id, update: join(replaced) }
       : { ...change, id, order: Math.max(Date.now(), table.lastOrder + 1), prefix: this.#prefix };
     this.#own.set(name, { id, client, clock, row });
     const stored = this.#local.add(added, replaced);

@@ -2,7 +2,7 @@
 import { fromBase64, toBase64 } from "lib0/buffer";
 import * as Y from "yjs";
 import { EXTENT_BYTES_MAX, EXTENT_SMALL_BYTES, RECORD_WHOLE_BYTES_MAX } from "../wire/collection-limits.ts";
-import type { Known, PeerRecord } from "../wire/collection-protocol.ts";
+import type { Known, PullLine } from "../wire/collection-protocol.ts";
 import { NO_DIGEST } from "./table.ts";
 import type { RecordTable, Row } from "./table.ts";
 import { applyDifference } from "./updates.ts";
@@ -25,7 +25,7 @@ export function knownOf(table: RecordTable, row: Row | undefined): Known | undef
  */
 export function acceptRecords(
   table: RecordTable,
-  { records, cluster }: { readonly records: readonly PeerRecord[]; readonly cluster?: string | undefined },
+  { records, cluster, follower }: Pick<PullLine, "records" | "cluster" | "follower">,
   asked: ReadonlyMap<string, Row | undefined> | undefined,
   ahead?: Set<string>,
 ): string[] {
@@ -36,7 +36,7 @@ export function acceptRecords(
     if (difference) state = applyDifference(asked!.get(name)!.state!, decode(difference));
     if (state && state.length > RECORD_WHOLE_BYTES_MAX) table.served.add(state);
     const value = state && valueOf(state);
-    const outcome = table.accept({ name, incarnation, digest, cluster, state, value, since: Date.now() });
+    const outcome = table.accept({ name, incarnation, digest, cluster, follower, state, value, since: Date.now() });
     if (outcome === "ahead") ahead?.add(name);
     return outcome === "same" ? [] : name;
   });

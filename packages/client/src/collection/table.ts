@@ -25,7 +25,12 @@ interface Identity {
   readonly cluster?: string | undefined;
 }
 
-export interface Row extends Identity {
+interface Source extends Identity {
+  /** Set if any of the content is from a follower. */
+  readonly follower?: true | undefined;
+}
+
+export interface Row extends Source {
   readonly name: string;
   /** The digest of `state`, or `NO_DIGEST` if it is a merge that no peer has confirmed. */
   readonly digest: string;
@@ -41,7 +46,7 @@ export interface Row extends Identity {
 }
 
 /** See `Write` in `collection-protocol.ts`. */
-export interface Edit extends Identity {
+export interface Edit extends Source {
   readonly id: string;
   /** Sorts the edits of all tabs. An edit that replaces another keeps its place. */
   readonly order: number;
@@ -58,7 +63,7 @@ export interface Edit extends Identity {
 }
 
 /** A record with its unsaved edits. `state` is undefined if it does not exist. */
-export interface View extends Pick<Edit, "incarnation" | "cluster" | "creator"> {
+export interface View extends Source, Pick<Edit, "creator"> {
   readonly state: Uint8Array | undefined;
 }
 
@@ -79,6 +84,8 @@ export class RecordTable {
   readonly #editsByName = new Map<string, readonly Edit[]>();
   /** The ids of removed edits, oldest first. */
   readonly #removed = new Set<string>();
+  /** Typing needs each view twice: to show it, and as the base of the next patch. */
+  #lastView: { readonly row: Row | undefined; readonly edits: readonly Edit[]; readonly view: View } | undefined;
   #deletedRows = 0;
   /** The highest `order` so far. */
   lastOrder = 0;
@@ -171,6 +178,7 @@ export class RecordTable {
 
   view(name: string, edits: readonly Edit[] = this.editsOf(name)): View {
     const row = this.rows.get(name);
+    if (this.#lastView?.edits === edits && this.#lastView.row === row) return this.#lastView.view;
     let { incarnation, cluster } = row ?? { incarnation: 0, cluster: this.cluster };
     let parts = row?.state ? [row.state] : [];
     let creator: number | undefined;
@@ -183,7 +191,9 @@ export class RecordTable {
       if (edit.update) parts.push(edit.base, edit.update);
       else [parts, incarnation, creator] = [[], targetOf(incarnation) + 1, undefined];
     }
-    return { incarnation, cluster, creator, state: parts.length > 1 ? Y.mergeUpdates([...new Set(parts)]) : parts[0] };
+    const state = parts.length > 1 ? Y.mergeUpdates([...new Set(parts)]) : parts[0];
+    const follower = row?.follower ?? edits.at(-1)?.follower;
+    return (this.#lastView = { row, edits, view: { incarnation, cluster, follower, creator, state } }).view;
   }
 
   /** With the unsaved edits. Undefined if the record does not exist. */
@@ -218,5 +228,6 @@ function mergeRows(known: Row, row: Row): Row {
   const parts = [...earlier, ...(row.parts ?? [row.state!])];
   while (parts.length > ROW_PARTS_MAX) parts.unshift(Y.mergeUpdates(parts.splice(0, 2)));
   const state = Y.mergeUpdates(parts);
-  return { ...known, cluster: known.cluster && row.cluster, digest: NO_DIGEST, parts, state, value: valueOf(state) };
+  const source = { cluster: known.cluster && row.cluster, follower: known.follower ?? row.follower };
+  return { ...known, ...source, digest: NO_DIGEST, parts, state, value: valueOf(state) };
 }

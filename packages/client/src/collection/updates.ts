@@ -41,12 +41,18 @@ export function covers(whole: Uint8Array, part: Uint8Array): boolean {
   return !absorb(load(whole), part);
 }
 
+/** Like `joinUpdates` and faster, for an edit that was made on exactly the base and the first one. It can hide nothing. */
+export function appendUpdate(base: Uint8Array, first: Uint8Array, second: Uint8Array): Uint8Array {
+  const doc = load(base);
+  const joined = record(doc, () => doc.transact(() => [first, second].forEach((update) => Y.applyUpdate(doc, update))));
+  return joined && isWhole(doc) ? joined : Y.mergeUpdates([first, second]);
+}
+
 /** Merges edits of one base, without the values that they replace themselves. */
 export function joinUpdates(base: Uint8Array, updates: Uint8Array[]): Uint8Array {
   const [doc, merged] = [load(base), Y.mergeUpdates(updates)];
   const compact = absorb(doc, merged);
-  const isWhole = compact && !doc.store.pendingStructs && !doc.store.pendingDs;
-  return isWhole && !addsDeletions(compact, updates) ? compact : merged;
+  return compact && isWhole(doc) && !addsDeletions(compact, updates) ? compact : merged;
 }
 
 /** Whether merging these states hides content that each of them still has. */
@@ -66,6 +72,10 @@ export function applyDifference(state: Uint8Array, difference: Uint8Array): Uint
   result.set(structs);
   result.set(listed, structs.length);
   return result;
+}
+
+function isWhole({ store }: Y.Doc): boolean {
+  return !store.pendingStructs && !store.pendingDs;
 }
 
 /** Whether `result` lists or leaves out any content that none of its sources does. */

@@ -28,8 +28,8 @@ interface Run {
 }
 
 /** Passes on content that the peer lacks. It merges the states itself, and so finds their conflicts. */
-export function stateWrites({ name, incarnation, cluster, state, parts }: Row, form: Form): Write[] {
-  const extensions = form !== "plain" && { cluster };
+export function stateWrites({ name, incarnation, cluster, follower, state, parts }: Row, form: Form): Write[] {
+  const extensions = form !== "plain" && { cluster, follower };
   return (parts ?? [state!]).map((part) => ({ name, incarnation, base: toBase64(part), ...extensions }));
 }
 
@@ -42,7 +42,7 @@ export function* editSteps(table: RecordTable, name: string, form: Form): Genera
   for (let at = 0; at < all.length;) {
     const { edits, update } = runOf(all.slice(at, at + JOINED_EDITS_MAX), form);
     const first = edits[0]!;
-    const { incarnation, cluster, base, creator } = first;
+    const { incarnation, cluster, follower, base, creator } = first;
     const clients = [...new Set(edits.flatMap(({ client }) => client ?? []))];
     const known = form === "plain" ? undefined : knownOf(table, row);
     const isShort = form === "short" && known && update && standsForBase(row!, first, update);
@@ -53,7 +53,7 @@ export function* editSteps(table: RecordTable, name: string, form: Form): Genera
       client: clients.at(-1),
       base: isShort ? undefined : toBase64(base),
       ...(update ? { update: toBase64(update) } : { delete: true }),
-      ...(form !== "plain" && { cluster, known, clients: clients.length > 1 ? clients : undefined }),
+      ...(form !== "plain" && { cluster, follower, known, clients: clients.length > 1 ? clients : undefined }),
     };
     yield { name, edits, writes: !at && row?.parts ? [...stateWrites(row, form), write] : [write] };
     at += edits.length;
@@ -74,8 +74,8 @@ function runOf(candidates: readonly Edit[], form: Form): Run {
     if (form === "plain" && client !== first.client) break;
     const vector = Y.encodeStateVector(doc);
     if (edits.length && absorb(doc, base)) {
-      // The row has changed between the edits. Without a cluster, the peer must examine the base by itself.
-      if (form === "plain" || !cluster) break;
+      // The row has changed between the edits. A base that the peer must examine needs a write of its own.
+      if (form === "plain" || !cluster || edit.follower) break;
       updates.push(Y.diffUpdate(base, vector));
     }
     Y.applyUpdate(doc, update);

@@ -36,6 +36,8 @@ export interface PullLine {
   readonly records: readonly PeerRecord[];
   /** An opaque name of the peer's cluster. */
   readonly cluster?: string | undefined;
+  /** The peer is a follower, so no conflict may have been recorded yet for the hidden content that its states lack. */
+  readonly follower?: true | undefined;
   /** With `cursor`, unless the device has these counts. */
   readonly conflicts?: CountChanges | undefined;
   /** Only in the last line. It is empty in the answer to `wanted`. */
@@ -76,6 +78,8 @@ export interface Write {
   readonly known?: Known | undefined;
   /** Extension: the cluster from which the device has the base. It also says that no merge has added deletions to it. */
   readonly cluster?: string | undefined;
+  /** Extension: a part of the base is from a follower. */
+  readonly follower?: true | undefined;
   readonly update?: string | undefined;
   /** The Yjs client id of the user's own insertions in `update`. */
   readonly client?: number | undefined;

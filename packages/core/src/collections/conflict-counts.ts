@@ -34,7 +34,7 @@ export class ConflictCounts {
 
   /** Undefined if the counts are still those with the tag `known`. */
   changesSince(known: string | undefined, prefix: string, viewer: Viewer): CountChanges | undefined {
-    const scope = JSON.stringify([prefix, viewer.history === false && viewer.user]);
+    const scope = scopeOf(prefix, viewer);
     const { counts, tag } = this.#count(scope, prefix, viewer);
     if (tag === known) return undefined;
     const before = known ? this.#counted.get(scope + known)?.counts : undefined;
@@ -43,15 +43,14 @@ export class ConflictCounts {
     return { tag, all: before === undefined, counts: changed.map((name) => ({ name, count: counts.get(name) ?? 0 })) };
   }
 
-  /** Calls `wake` once the counts differ from those with the tag `known`. Returns the function that stops watching. */
+  /** Calls `wake` when the counts differ from those with the tag `known`. Returns the function that stops watching. */
   watch(known: string, prefix: string, viewer: Viewer, wake: () => void): () => void {
+    const { counts, tag } = this.#count(scopeOf(prefix, viewer), prefix, viewer);
+    if (tag !== known) wake();
     const watcher = (name: string): void => {
-      if (!name.startsWith(prefix) || this.changesSince(known, prefix, viewer) === undefined) return;
-      this.#watchers.delete(watcher);
-      wake();
+      if (name.startsWith(prefix) && this.#conflicts.countFor(name, viewer) !== (counts.get(name) ?? 0)) wake();
     };
     this.#watchers.add(watcher);
-    watcher(prefix);
     return () => void this.#watchers.delete(watcher);
   }
 
@@ -64,4 +63,9 @@ export class ConflictCounts {
     for (const key of [scope, scope + counted.tag]) this.#counted.set(key, counted, key.length + counts.size);
     return counted;
   }
+}
+
+/** All users with the right to history see the same counts. */
+function scopeOf(prefix: string, { user, history }: Viewer): string {
+  return JSON.stringify([prefix, history === false && user]);
 }

@@ -11,7 +11,7 @@ import type { ConflictCounts } from "./conflict-counts.ts";
 
 export interface CollectionParts {
   readonly store: SqliteStore;
-  readonly replica: Pick<Replica, "read" | "notYet" | "mayLag">;
+  readonly replica: Pick<Replica, "read" | "notYet" | "mayLag" | "refusal">;
   readonly clock: () => number;
   readonly pool: WorkerPool;
   readonly tasks: TaskRunner;

@@ -12,7 +12,7 @@
 import { targetOf } from "@yarrow/client/wire";
 import type { Write, WriteResult } from "@yarrow/client/wire";
 import { YarrowError } from "@yarrow/protocol";
-import { MERGED_LIMITS, appliesTo, encodeStateVector, endingMarks } from "@yarrow/replica";
+import { MERGED_LIMITS, appliesTo, contributionOf, encodeStateVector, endingMarks } from "@yarrow/replica";
 import { mergeUpdates, scanUpdate, withoutContainers } from "@yarrow/replica";
 import type { Sender } from "@yarrow/replica";
 import { COPIES_TIMEOUT_MS } from "../base/limits.ts";
@@ -134,20 +134,24 @@ class RecordWrite {
 
   /** The peer may lag behind the one from which the device has its base. */
   async #addBase(target: number): Promise<boolean> {
-    const { name, cluster } = this.#write;
+    const { name, cluster, follower } = this.#write;
     if (this.#content.clocks.size === 0) return true;
     const living = readAlive(this.#parts.store, name);
-    if (living === undefined) return this.#submit(this.#base, UNKNOWN_SENDER, target);
-    if (living.covers(this.#content)) return true;
+    if (living?.covers(this.#content)) return true;
+    // Rule 5. A base that would lose content is left to replication, unless the edit cannot do without it.
+    const isNeeded = living
+      ? this.#edit && !appliesTo(living.clocks, scanUpdate(this.#edit))
+      : (this.#edit ?? this.#write.delete);
     let { deletes } = this.#content;
-    // Rule 5.
-    if (cluster === undefined) {
+    if (living !== undefined && cluster === undefined) {
       const { deletions, losesContent } = await this.#run("examineBase", name, this.#base);
-      const isNeeded = this.#edit !== undefined && !appliesTo(living.clocks, scanUpdate(this.#edit));
       if (!isNeeded && (losesContent === "yes" || (losesContent === "perhaps" && this.#mayLag()))) return true;
       ({ deletes } = extentOf(deletions));
     }
-    return this.#submit(differenceFrom(living, this.#base, deletes), UNKNOWN_SENDER, target);
+    const lacking = living ? differenceFrom(living, this.#base, deletes) : this.#base;
+    const lacksHidden = follower && !covers(this.#content, contributionOf(scanUpdate(lacking, MERGED_LIMITS)));
+    if (!isNeeded && lacksHidden && this.#mayLag()) return true;
+    return this.#submit(lacking, UNKNOWN_SENDER, target);
   }
 
   #mayLag(): boolean {

@@ -78,14 +78,18 @@ export class PeerConflicts {
 
   /** The number of conflicts found so far that a user may see, for each document under a prefix that has any. */
   counts(prefix: string, viewer: Viewer): Map<string, number> {
-    const names = [...this.#index.names].filter((name) => name.startsWith(prefix) && this.#parts.names.has(name));
-    const counts = names.map((name) => [name, visibleTo(viewer, this.#index.of(name)).length] as const);
+    const names = [...this.#index.names].filter((name) => name.startsWith(prefix));
+    const counts = names.map((name) => [name, this.countFor(name, viewer)] as const);
     return new Map(counts.filter(([, count]) => count > 0));
   }
 
   /** Call it before a device's edit is submitted, with the state that the edit was made on. */
   noteBase(name: string, base: Uint8Array): void {
     this.#searcher.bases.add(name, base);
+  }
+
+  countFor(name: string, viewer: Viewer): number {
+    return this.#parts.names.has(name) ? visibleTo(viewer, this.#index.of(name)).length : 0;
   }
 
   /** Once `hurry` has aborted, this counts only the conflicts that have been found so far. */

@@ -71,6 +71,21 @@ describe("peers that are cut off from each other", () => {
     await expectBothValues();
   });
 
+  it("[COL14] a state that only a follower has merged deletes no hidden content", LONG, async () => {
+    const { first, second, expectBothValues } = await dividedSites();
+    const follower = await startPeer({ authorize, cluster: "test", discovery: false });
+    for (const name of NAMES)
+      for (const peer of [first, second]) await follower.importUpdate(name, (await peer.show(name)).update);
+    await follower.setRole("follower");
+    const offline = crypto.randomUUID();
+    (await loadPumps([follower], { offline })).client.close();
+    const { pumps } = await loadPumps([second], { offline });
+    for (const name of NAMES) await pumps.patch(name, { note: "seen" });
+    await pumps.saved();
+    await second.pauseLinks(false);
+    await expectBothValues();
+  });
+
   it("[COL14] a state that a client of 0.4.0 has merged deletes no hidden content", LONG, async () => {
     const { first, second, expectBothValues } = await dividedSites();
     for (const name of NAMES) {

@@ -15,6 +15,7 @@ const RECORDS = { small: {}, other: {}, large: { manual: "x".repeat(2_000) } };
 export class Tablets {
   readonly reader;
   readonly editor;
+  haveMetFollower = false;
   /** The acknowledged values that no user has replaced. */
   readonly #values = new Set<string>();
   #count = 0;
@@ -57,6 +58,7 @@ export class Tablets {
 export async function carryRecords({ sites, peer: last, random, application: { tablets } }) {
   const { reader, editor } = tablets;
   const writers = sites.all.filter(({ peer }) => peer.status().role === "writer");
+  tablets.haveMetFollower ||= writers.length < sites.all.length;
   for (const tablet of [reader, editor]) await tablet.load(sites, random.pick(sites.all));
   for (const { peer } of writers)
     for (const [key, fixed] of Object.entries(RECORDS)) {
@@ -79,6 +81,8 @@ export async function carryRecords({ sites, peer: last, random, application: { t
       await tablet.visit(site, async () => {
         if (site.isStopped || records.state.connection !== "connected") return site.isStopped;
         if (!writers.includes(site)) return true;
+        // A writer may leave a follower's state to replication.
+        if (tablets.haveMetFollower) return records.state.saved;
         const shown = records.state.records.map(({ value }) => value);
         return records.state.saved && isDeepStrictEqual(shown, await recordsAt(sites, site.peer));
       });

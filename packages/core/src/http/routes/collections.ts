@@ -1,4 +1,4 @@
-/** The routes of `@yarrow/core/client/collection`. `client/collection-protocol.ts` explains their JSON. */
+/** The routes of `@yarrow/client/collection`. Its `wire/collection-protocol.ts` explains their JSON. */
 import {
   DELETED_RECORDS_MAX,
   DIGEST_LENGTH,
@@ -53,6 +53,7 @@ const record = z.object({
   difference: z.base64().describe("Instead of `state`: the part of it that `known` lacks.").optional(),
 });
 const cluster = z.string().describe("An opaque name of the cluster that the content is from.").optional();
+const follower = z.literal(true).describe("The content is from a follower, which records no conflicts.").optional();
 const known = z
   .strictObject({
     digest: z.string().length(DIGEST_LENGTH),
@@ -69,6 +70,7 @@ const write = z.strictObject({
   base: z.string().describe("The whole document before the write, as a Yjs update in Base64.").optional(),
   known,
   cluster,
+  follower,
   update: z.string().describe("The edit, as a Yjs update in Base64.").optional(),
   client: count.describe("The Yjs client id of the edit.").optional(),
   clients: z.array(count).max(JOINED_EDITS_MAX).describe("All of them, if it joins several edits.").optional(),
@@ -106,6 +108,7 @@ export const collectionRoutes = {
     result: z.object({
       records: list(record),
       cluster,
+      follower,
       conflicts: z
         .object({ tag: z.string(), all: z.boolean(), counts: list(z.object({ name: z.string(), count: z.number() })) })
         .describe("The conflict counts that have changed, or all that are not 0.")
@@ -140,9 +143,10 @@ async function* pull(context: Context<PullRequest>): AsyncGenerator<PullLine> {
   const { since, wanted, digests = "" } = body;
   await collections.synced();
   const cluster = clusterTag(collections.store);
+  const follower = collections.replica.refusal() && true;
   const lines = wanted ? readWanted(context, wanted) : since ? follow(context, since) : compare(context, digests);
   for await (const line of lines)
-    yield { ...line, cluster, conflicts: line.cursor ? countChanges(context) : undefined };
+    yield { ...line, cluster, follower, conflicts: line.cursor ? countChanges(context) : undefined };
 }
 
 function countChanges({ collections, body, query, caller }: Context<PullRequest>): PullLine["conflicts"] {
