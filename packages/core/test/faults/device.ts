@@ -46,6 +46,12 @@ export class Device {
     await waitUntil(`the device has synced with ${site.label}`, isDone).finally(() => this.#route(undefined));
   }
 
+  /** Resets the next poll, which would otherwise wait for its timeout. */
+  async noticeOutage() {
+    const isOffline = () => this.records.state.connection !== "connected";
+    await waitUntil("the device is offline", () => isOffline() || this.#route(undefined));
+  }
+
   newId() {
     return `id${this.#count++}`;
   }

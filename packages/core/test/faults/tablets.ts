@@ -6,7 +6,6 @@ import { isDeepStrictEqual } from "node:util";
 import * as Y from "yjs";
 import { applyPatch } from "../../../client/src/collection/patch.ts";
 import { Device } from "./device.ts";
-import { waitUntil } from "./sites.ts";
 
 const PREFIX = "carried/";
 /** The large record travels as differences. */
@@ -75,7 +74,7 @@ export async function carryRecords({ sites, peer: last, random, application: { t
   const travel = async (tablet, route) => {
     for (const site of route) {
       const { records } = tablet;
-      await waitUntil("the tablet is offline", () => records.state.connection !== "connected");
+      await tablet.noticeOutage();
       const record = tablet === editor && random.pick(records.state.records);
       if (record) await tablets.change(record.value, random, (patch) => records.patch(record.name, patch));
       await tablet.visit(site, async () => {
