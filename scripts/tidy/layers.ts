@@ -130,6 +130,8 @@ function checkRelative(
   if (target.startsWith(`${owner.folder}/`)) return checkFolders(module.path, target, where);
   const other = packageOf(workspace, `${target}/`);
   if (!isSource && other === undefined && target.startsWith("scripts/")) return [];
+  // The deployment tests stand above every package, and build their networks as the benchmarks do.
+  if (module.path.startsWith("apps/peer/deploy/test/") && target.startsWith("apps/bench/src/")) return [];
   if (!isSource && other !== undefined && layer.below.includes(other.name)) return [];
   return [{ rule: "layers", where, message: `${found.specifier} leaves the package` }];
 }

@@ -10,6 +10,7 @@ const PLAIN = {
   pending: "yarrow_pending_updates_total",
   "store-full": "yarrow_store_full_total",
   "copies-degraded": "yarrow_copies_degradations_total",
+  pruned: "yarrow_prunes_total",
   "link-up": "yarrow_link_ups_total",
   "link-down": "yarrow_link_downs_total",
   "push-dropped": "yarrow_pushes_dropped_total",
@@ -55,8 +56,6 @@ export function countFact(to: Instruments, fact: Fact): void {
     case "grafted":
       to.add("yarrow_grafts_total", fact.origins);
       return to.add("yarrow_grafted_broadcasts_total", fact.broadcasts);
-    case "pruned":
-      return to.add("yarrow_prunes_total");
     case "round-ended":
       to.add("yarrow_rounds_ended_total", 1, { result: fact.result });
       to.add("yarrow_round_documents_total", fact.documents);

@@ -66,11 +66,13 @@ export class Listener {
   constructor(address: HostPort | undefined, files = new FileLimit()) {
     this.#address = address;
     this.#files = files;
-    const listener = this;
+    const closed = (socket: Socket): void => {
+      this.#connections--;
+      this.#pending.delete(socket);
+    };
     // One function serves all sockets, which saves a closure per client.
     this.#onClose = function () {
-      listener.#connections--;
-      listener.#pending.delete(this);
+      closed(this);
     };
     this.#server = createServer((request, response) => this.#onRequest(request, response));
     this.#tls = new ProtocolSniffer(this.#server);

@@ -31,7 +31,8 @@ it.each([undefined, { shop: {} }])(
   "[NET6] a port for peers serves only peer TLS and health checks (spaces: %j)",
   async (spaces) => {
     const [first, second] = trusting();
-    const office = await startPeer({ ...first, spaces, listen: "0.0.0.0:0" });
+    // The system resolves this short form to loopback, but to the peer it is a name that could point anywhere.
+    const office = await startPeer({ ...first, spaces, listen: "127.1:0" });
     const host = `127.0.0.1:${new URL(office.url!).port}`;
     const base = spaces ? `${host}/shop` : host;
     const site = await startPeer({ ...second, spaces, peers: [`ws://${host}`] });
