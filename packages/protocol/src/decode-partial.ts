@@ -8,7 +8,7 @@ import { Reader } from "./reader.ts";
 
 /** The bytes of an update from `offset` on, as far as they have arrived. They share memory with the message. */
 export interface PartialUpdate extends DocumentHeader {
-  readonly source: "broadcast" | "batch" | "remainder";
+  readonly source: "broadcast" | "documents" | "stream" | "remainder";
   readonly offset: number;
   /** The size of the whole update. */
   readonly total: number;
@@ -42,10 +42,11 @@ function* readUpdates(reader: Reader): Generator<PartialUpdate> {
   } else if (code === TYPE_CODES.documents || code === TYPE_CODES.stream) {
     // Skip the round and the direction.
     reader.varUint();
-    if (code === TYPE_CODES.documents) flag(reader);
+    const source = code === TYPE_CODES.stream ? "stream" : "documents";
+    if (source === "documents") flag(reader);
     for (let left = reader.count(0, BATCH_DOCUMENTS_MAX * 2); left > 0; left--) {
       const ahead = new Reader(reader.bytes, reader.position);
-      yield readUpdate(ahead, "batch", documentHeader(ahead), 0);
+      yield readUpdate(ahead, source, documentHeader(ahead), 0);
       decodeDifference(reader);
     }
   }

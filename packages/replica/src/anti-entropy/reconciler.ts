@@ -17,7 +17,7 @@
  * covers two tree levels per round trip for 256 extra bytes per node. A wider radix would need 350 KB for the second
  * level, with 100 differences among a million documents.
  */
-import type { DocumentDifference, Documents, Message, PeerId, ProcessId, Stream } from "@yarrow/protocol";
+import type { DocumentDifference, Documents, Message, ProcessId, Stream } from "@yarrow/protocol";
 import { BATCH_DOCUMENTS_MAX, equalBytes, toHex } from "@yarrow/protocol";
 import type { Catalog } from "../catalog/catalog.ts";
 import type { ReplicaConfig } from "../config.ts";
@@ -38,6 +38,7 @@ import type { HighWater } from "../membership/high-water.ts";
 import type { Responder } from "./responder.ts";
 import { Round } from "./round.ts";
 import { outpaces, RoundSlots } from "./round-slots.ts";
+import { SearchOrders } from "./search-order.ts";
 import { boundsOf, isLast, Slices } from "./slices.ts";
 import { isAsker } from "./who-asks.ts";
 
@@ -48,10 +49,6 @@ type RoundResult = Extract<Fact, { kind: "round-ended" }>["result"];
  * requested. With fewer, the sender would be idle at the end of each slice.
  */
 const STREAMS_MAX = 3;
-/** A lost round that had compared for this long, and for most of its time, makes the rounds with that peer narrow. */
-const NARROW_AFTER_MS = 1_000;
-/** Peers that are remembered to need narrow rounds. */
-const NARROW_PEERS_MAX = 1_024;
 
 export interface ReconcilerParts {
   readonly config: ReplicaConfig;
@@ -73,8 +70,7 @@ export class Reconciler {
   readonly #links = new Map<LinkId, LinkRounds>();
   readonly #slices = new Slices();
   readonly #slots: RoundSlots;
-  /** Peers whose connections were too short for a whole comparison, since they were last equal to this one. */
-  readonly #narrow = new Set<PeerId | undefined>();
+  readonly #orders = new SearchOrders();
   #nextRound = 1;
 
   constructor(parts: ReconcilerParts) {
@@ -119,10 +115,8 @@ export class Reconciler {
     this.#release(state);
     if (round !== undefined) {
       this.#report(state, round, "aborted", now);
-      const { startedAt, transferAt = now } = round;
-      if (this.#narrow.size === NARROW_PEERS_MAX) this.#narrow.clear();
-      if (transferAt - startedAt > Math.max(NARROW_AFTER_MS, now - transferAt))
-        this.#narrow.add(link.announced?.peerId);
+      round.answered(now);
+      this.#orders.lost(link.announced!.peerId, now - round.startedAt - round.transferMs, round.transferMs);
     }
     this.#endAlarm(state);
   }
@@ -152,11 +146,11 @@ export class Reconciler {
   }
 
   /** Notes content that arrives ahead of the round's next answer, and how many documents it changed. */
-  receiving(link: Link, changed: number, now: number): void {
+  receiving(link: Link, changed: number): void {
     const round = this.#links.get(link.id)?.round;
     if (round === undefined) return;
     round.changed += changed;
-    round.transferAt ??= now;
+    round.hasContent = true;
   }
 
   /** Content from this link could not be committed. On a full disk an immediate retry would fail again, so back off. */
@@ -202,7 +196,7 @@ export class Reconciler {
     const { omitted, postponed = [] } = message;
     round.untold += Math.max(0, round.asked - message.documents.length - omitted.length - postponed.length);
     for (const difference of message.documents) {
-      round.transferred(difference.update.length, now);
+      round.transferred(difference.update.length);
       if (isNothing(difference)) round.ahead++;
     }
     this.#again(round, { omitted, postponed }, now);
@@ -251,7 +245,7 @@ export class Reconciler {
     if (state === undefined || round === undefined || taken === undefined) return;
     round.changed += changed;
     for (const difference of message.documents) {
-      round.transferred(difference.update.length, now);
+      round.transferred(difference.update.length);
       if (isAnnouncement(difference)) round.postpone(difference.name);
     }
     for (const { name, bytes } of message.postponed ?? []) round.postpone(name, bytes);
@@ -311,7 +305,7 @@ export class Reconciler {
       phase: "descend",
       theirDocuments: state.comparesOnly ? 0 : state.theirDocuments,
       limits: config,
-      isNarrow: this.#narrow.has(link.peerId),
+      order: this.#orders.of(link.peerId!),
       // A follower with a gap counts as behind until it has everything, so it does not skip busy documents.
       skipBusy: state.busySkips < config.busySkipsMax && !(link.beatsIn && !link.lag.whole),
     });
@@ -346,11 +340,11 @@ export class Reconciler {
       return;
     }
     if (round.backlog.size === 0) return this.#verify(state, round, now);
-    // A stream repairs only one direction, so a round of comparisons follows it before the backlog. A new peer has
-    // nothing to send.
-    const mustCompare = round.streamed && !state.comparesOnly && state.link.takesOurs && !this.#parts.filling.isNew;
-    if (mustCompare) this.#end(state, round, "progress", now);
-    else this.#askBacklog(state, round, now);
+    // A stream repairs only one direction, so a round of comparisons follows it at once, before the backlog.
+    const mayOwe = state.link.takesOurs && !round.beganEmpty && !this.#parts.filling.isNew;
+    if (!round.streamed || state.comparesOnly || !mayOwe) return this.#askBacklog(state, round, now);
+    this.#end(state, round, "progress", now);
+    state.dueAt = now;
   }
 
   #askBacklog(state: LinkRounds, round: Round, now: number): void {
@@ -411,8 +405,8 @@ export class Reconciler {
         this.#again(round, batch, now);
         if (postponed.length === wanted.length) return this.#advance(state, round, now);
         round.changed += differences.length + remainders.length;
-        for (const { update } of differences) round.transferred(update.length, now);
-        for (const { bytes } of remainders) round.transferred(bytes.length, now);
+        for (const { update } of differences) round.transferred(update.length);
+        for (const { bytes } of remainders) round.transferred(bytes.length);
         const bare = differences.map((difference) => ({ ...difference, summary: undefined }));
         // A message without documents or names would mean that this peer cannot send what the other side lacks.
         const content = { documents: bare, omitted: bare.length === 0 ? omitted : [] };
@@ -479,7 +473,7 @@ export class Reconciler {
     state.comparesOnly = false;
     state.longestWaitMs = 0;
     state.link.largeSent.clear();
-    this.#narrow.delete(state.link.peerId);
+    this.#orders.equal(state.link.peerId!);
     state.dueAt = Number.POSITIVE_INFINITY;
     state.backoffMs = 0;
     state.fruitless = 0;
@@ -541,8 +535,7 @@ export class Reconciler {
   }
 
   #keepWaiting(state: LinkRounds, round: Round, now: number): void {
-    state.longestWaitMs = Math.max(state.longestWaitMs, now - round.askedAt);
-    round.askedAt = now;
+    state.longestWaitMs = Math.max(state.longestWaitMs, round.answered(now));
     round.deadline = now + this.#parts.config.roundTimeoutMs;
   }
 }

@@ -5,6 +5,7 @@ import type { LinkId } from "../event.ts";
 import type { LagMark } from "../lag/link-lag.ts";
 import type { SetTree } from "../set-tree/set-tree.ts";
 import { Backlog } from "./backlog.ts";
+import type { SearchOrder } from "./search-order.ts";
 import type { SliceLimits } from "./slices.ts";
 import { isBare, isSparse, slicesOf } from "./slices.ts";
 
@@ -55,6 +56,7 @@ export class Round {
   }[] = [];
   /** True if this round has requested a stream. */
   streamed = false;
+  beganEmpty = false;
   /** The other side's last reported document count. 0 disables streaming based on that count. */
   readonly theirDocuments: number;
   readonly #limits: SliceLimits;
@@ -62,18 +64,15 @@ export class Round {
   /** Documents found to differ and not yet asked for. */
   readonly differing = new Set<DocumentKey>();
   readonly backlog = new Backlog();
-  /**
-   * A narrow round descends depth first and transfers each difference as soon as it finds it. That takes more round
-   * trips, but makes progress on connections that are too short to compare everything.
-   */
-  readonly isNarrow: boolean;
+  readonly #order: SearchOrder;
   /** The most documents in the next request. */
   width: number;
   /** When the outstanding request was sent, and whether its differences may be postponed. */
   askedAt: number;
   mayPostpone = false;
-  /** When content was first sent or received. */
-  transferAt: number | undefined;
+  /** Whether that request or its answer carries content, and the time that such requests have taken. */
+  hasContent = false;
+  transferMs = 0;
   /** Documents that changed on either side, and their payload. */
   changed = 0;
   bytes = 0;
@@ -95,7 +94,7 @@ export class Round {
     readonly now: number;
     readonly deadline: number;
     readonly phase: RoundPhase;
-    readonly isNarrow: boolean;
+    readonly order: SearchOrder;
     readonly skipBusy: boolean;
     readonly theirDocuments: number;
     readonly limits: SliceLimits;
@@ -109,9 +108,13 @@ export class Round {
     this.skipBusy = options.skipBusy;
     this.theirDocuments = options.theirDocuments;
     this.#limits = options.limits;
-    this.isNarrow = options.isNarrow;
-    this.width = options.isNarrow ? NARROW_DOCUMENTS : BATCH_DOCUMENTS_MAX;
+    this.#order = options.order;
+    this.width = this.isNarrow ? NARROW_DOCUMENTS : BATCH_DOCUMENTS_MAX;
     this.askedAt = options.now;
+  }
+
+  get isNarrow(): boolean {
+    return this.#order !== "broad";
   }
 
   /** Whether anything is left besides the outstanding request. */
@@ -127,13 +130,22 @@ export class Round {
 
   /** Whether to transfer postponed documents although smaller ones may still be found. */
   get isBacklogDue(): boolean {
-    return this.isNarrow && this.backlog.size >= NARROW_DOCUMENTS / 2;
+    return this.isNarrow && this.backlog.size >= (this.#order === "greedy" ? 1 : NARROW_DOCUMENTS / 2);
   }
 
   /** Counts the content that was sent or received. */
-  transferred(bytes: number, now: number): void {
+  transferred(bytes: number): void {
     this.bytes += bytes;
-    if (bytes > 0) this.transferAt ??= now;
+    if (bytes > 0) this.hasContent = true;
+  }
+
+  /** Ends the outstanding request, and returns how long it took. */
+  answered(now: number): number {
+    const waitMs = now - this.askedAt;
+    if (this.hasContent) this.transferMs += waitMs;
+    this.hasContent = false;
+    this.askedAt = now;
+    return waitMs;
   }
 
   /** True if nothing was left to live push or to other links, and everything that arrived was committed. */
@@ -143,6 +155,7 @@ export class Round {
 
   /** Starts at the root. Almost empty ranges are queued for streaming, and the rest for comparison. */
   begin(tree: SetTree): void {
+    this.beganEmpty = tree.documents === 0;
     this.#add("", tree);
   }
 

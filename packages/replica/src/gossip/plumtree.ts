@@ -53,9 +53,9 @@ export interface PlumtreeParts {
   readonly links: Links;
   readonly processId: ProcessId;
   readonly emit: (effect: Effect) => void;
-  /** Schedules anti-entropy on a link for content that live push cannot deliver. */
   /** Whether anti-entropy is sending or resuming a large update of the document, which a graft would send again. */
   readonly isInRepair: (link: Link, name: string) => boolean;
+  /** Schedules anti-entropy on a link for content that live push cannot deliver. */
   readonly suspect: (link: LinkId, now: number) => void;
   readonly push: (link: Link, message: Broadcast, encoded: Uint8Array, now: number) => void;
 }

@@ -21,8 +21,10 @@ const PROBE_INTERVAL_MS_MIN = 200;
 const BACKLOG_MS = 2_000;
 /** On a fast line with a shorter round trip, compression takes more time than it saves. */
 const COMPRESSION_RTT_MS_MIN = 10;
-/** A longer round trip suggests a slow line, before its rate is known. */
-const STRAINED_RTT_MS = 150;
+/** A longer round trip on a new link, or a longer wait in queues later, suggests a slow line. */
+const STRAINED_DELAY_MS = 150;
+/** How long a link counts as new for that, unless the replicas become equal sooner. */
+const STRAINED_NEW_MS = 60_000;
 
 /**
  * Bytes of replies that a congested socket still accepts. Without this allowance, a slow link that is always busy would
@@ -184,10 +186,10 @@ export class Link {
 
   /** Whether the line seems slow and has documents to carry, so that another connection would delay them. */
   isStrained(now: number): boolean {
-    return (
-      (this.line.isSlow || this.line.latestMs > STRAINED_RTT_MS) &&
-      (this.equalAt === undefined || this.isBacklogged(now))
-    );
+    const { line, outgoing } = this;
+    const isNew = this.equalAt === undefined && now - this.openSince < STRAINED_NEW_MS;
+    const isSlow = line.isSlow || line.delayMs(now) - (isNew ? 0 : line.baseMs) > STRAINED_DELAY_MS;
+    return isSlow && (isNew || this.isBacklogged(now) || outgoing.unfinished.length > 0);
   }
 
   get rttMs(): number | undefined {

@@ -66,8 +66,9 @@ export class PartialMessages {
       update: bytes,
       summary: undefined,
     }));
-    const changed = replication.differences(link, differences, true, now);
-    if (updates.some(({ bytes }) => bytes.length > 0)) reconciler.receiving(link, changed, now);
+    // As with a whole batch, streamed documents are not pushed on, because the other neighbours probably have them.
+    const changed = replication.differences(link, differences, updates[0]?.source !== "stream", now);
+    if (updates.some(({ bytes }) => bytes.length > 0)) reconciler.receiving(link, changed);
   }
 
   #progressOf(link: Link, now: number): Progress {
