@@ -3,7 +3,7 @@ import { decodeFrame } from "@yarrow/protocol";
 import { describe, expect, test } from "vitest";
 import { LONG, sweep } from "../../../scripts/test/rounds.ts";
 import type { SimulatedPeer } from "../src/peer.ts";
-import { simulateLine } from "../src/simulate-line.ts";
+import { simulateLine, simulateStar } from "../src/simulate-line.ts";
 import { FAST_LINE, Star } from "../src/star.ts";
 
 const HOUR_MS = 3_600_000;
@@ -179,10 +179,15 @@ test.each([
 });
 
 // Seed 10 has postponed documents in many leaves, and connections that end before all of them are found.
-test.each([2, 3, 4, 5, 6, 7, 9, 10])(
+// In seed 69, a broad round reaches its first content just before each drop.
+test.each([2, 3, 4, 5, 6, 7, 9, 10, 69])(
   "[LINE9] peers converge over connections that carry only a few fragments, seed %i",
   LONG,
   (seed) => {
     expect(() => simulateLine({ seed })).not.toThrow();
   },
 );
+
+test("an office serves more sites than a view holds", LONG, () => {
+  expect(() => simulateStar({ seed: 1, sites: 150 })).not.toThrow();
+});

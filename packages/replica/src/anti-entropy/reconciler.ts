@@ -146,11 +146,11 @@ export class Reconciler {
   }
 
   /** Notes content that arrives ahead of the round's next answer, and how many documents it changed. */
-  receiving(link: Link, changed: number): void {
+  receiving(link: Link, changed: number, now: number): void {
     const round = this.#links.get(link.id)?.round;
     if (round === undefined) return;
     round.changed += changed;
-    round.hasContent = true;
+    round.contentSince ??= now;
   }
 
   /** Content from this link could not be committed. On a full disk an immediate retry would fail again, so back off. */

@@ -70,8 +70,8 @@ export class Round {
   /** When the outstanding request was sent, and whether its differences may be postponed. */
   askedAt: number;
   mayPostpone = false;
-  /** Whether that request or its answer carries content, and the time that such requests have taken. */
-  hasContent = false;
+  /** Since when that request or its answer has carried content, and the sum of such times for the earlier requests. */
+  contentSince: number | undefined;
   transferMs = 0;
   /** Documents that changed on either side, and their payload. */
   changed = 0;
@@ -136,14 +136,14 @@ export class Round {
   /** Counts the content that was sent or received. */
   transferred(bytes: number): void {
     this.bytes += bytes;
-    if (bytes > 0) this.hasContent = true;
+    if (bytes > 0) this.contentSince ??= this.askedAt;
   }
 
   /** Ends the outstanding request, and returns how long it took. */
   answered(now: number): number {
     const waitMs = now - this.askedAt;
-    if (this.hasContent) this.transferMs += waitMs;
-    this.hasContent = false;
+    this.transferMs += now - (this.contentSince ?? now);
+    this.contentSince = undefined;
     this.askedAt = now;
     return waitMs;
   }

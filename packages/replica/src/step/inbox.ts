@@ -101,7 +101,7 @@ export class Inbox {
         return resumption.takeKept(link, message, now);
       case "remainder": {
         const whole = resumption.complete(link, message);
-        return reconciler.receiving(link, replication.differences(link, whole ? [whole] : [], true, now));
+        return reconciler.receiving(link, replication.differences(link, whole ? [whole] : [], true, now), now);
       }
       case "stream":
         return this.#queue(link, message, now);

@@ -68,7 +68,7 @@ export class PartialMessages {
     }));
     // As with a whole batch, streamed documents are not pushed on, because the other neighbours probably have them.
     const changed = replication.differences(link, differences, updates[0]?.source !== "stream", now);
-    if (updates.some(({ bytes }) => bytes.length > 0)) reconciler.receiving(link, changed);
+    if (updates.some(({ bytes }) => bytes.length > 0)) reconciler.receiving(link, changed, now);
   }
 
   #progressOf(link: Link, now: number): Progress {
