@@ -3,29 +3,30 @@
  * with its properties, followed by its characters. A line break is a Y.Map without characters.
  */
 import * as Y from "yjs";
-import { itemsOf, typeIn } from "../model/items.ts";
+import { itemsOf, parentOf, typeIn } from "../model/items.ts";
 import type { SharedType } from "../model/items.ts";
 
 export const NODE_TYPE = "__type";
 export const LINE_BREAK = "linebreak";
 
-/** Properties that give a node its shape or style, and hold no content, such as a URL. */
-const STRUCTURAL = new Set(
-  "type tag listType start value checked indent dir format textFormat mode detail"
-    .split(" ")
-    .map((name) => `__${name}`),
-);
+/** Properties that give a node its shape or style. They hold no content, as a URL or a tick does. */
+const STRUCTURAL = new Set([NODE_TYPE, "__indent", "__dir", "__format", "__textFormat", "__mode", "__detail"]);
+/** A custom node may use these names for its content. */
+const STRUCTURAL_BY_TYPE = new Map<unknown, readonly string[]>([
+  ["heading", ["__tag"]],
+  ["list", ["__tag", "__listType", "__start"]],
+  ["listitem", ["__value"]],
+]);
 
 export function isLexicalElement(type: SharedType | undefined): type is Y.XmlText {
   return type instanceof Y.XmlText && type._map.has(NODE_TYPE);
 }
 
 export function isStructural({ parent, parentSub }: Y.Item): boolean {
-  return STRUCTURAL.has(parentSub ?? "") && isNode(parent as SharedType);
-}
-
-function isNode(type: SharedType): boolean {
-  return isLexicalElement(type) || isLexicalElement(type._item?.parent as SharedType | undefined);
+  const node = parent as SharedType;
+  if (parentSub === null || !isLexicalElement(node instanceof Y.Map ? parentOf(node) : node)) return false;
+  const type: unknown = node._map.get(NODE_TYPE)?.content.getContent().at(-1);
+  return STRUCTURAL.has(parentSub) || STRUCTURAL_BY_TYPE.get(type)?.includes(parentSub) === true;
 }
 
 export function isTextNode(type: SharedType | undefined): type is Y.Map<unknown> {

@@ -19,6 +19,7 @@ const PARTS = new Set<unknown>(["listitem", "tablerow", "tablecell"]);
 const TEXT_NODE = { [NODE_TYPE]: "text", __format: 0, __style: "", __mode: 0, __detail: 0 };
 
 export function isLexical(root: SharedType, { place: { route }, runs }: HiddenContent): boolean {
+  if (typeof route?.[0]?.at === "string") return false;
   const trees = [...(route ?? []).map(treeOfStep), ...runs.flatMap((run) => run.trees)];
   return (
     trees.some((tree) => shapeIn(tree) === "xml-text" && nodeTypeOf(tree) !== undefined) ||
@@ -39,7 +40,8 @@ export function restoreLexical(writer: Writer, root: SharedType, { place, runs }
   if (rest.length === 0) return;
   const trees = joinRuns(rest);
   const wrappers = gone.map(treeOfStep).filter((wrapper) => !isInline(wrapper));
-  if (place.route === null || !wrappers.every((wrapper) => BLOCKS.has(nodeTypeOf(wrapper))))
+  const isChild = place.route !== null && gone.every(({ at }) => typeof at === "number");
+  if (!isChild || !wrappers.every((wrapper) => BLOCKS.has(nodeTypeOf(wrapper))))
     return insert(writer, after(root, route[0]?.id), asBlocks(trees));
   let position = after(parent, gone[0]!.id);
   for (const wrapper of wrappers) position = { parent: typeIn(writer.write(position, [wrapper])!)!, left: null };

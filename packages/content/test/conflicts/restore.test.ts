@@ -2,11 +2,11 @@
 import { describe, expect, it } from "vitest";
 import { yXmlFragmentToProseMirrorRootNode } from "@tiptap/y-tiptap";
 import * as Y from "yjs";
-import { textOf } from "../../src/conflicts.ts";
+import { Replay, assemble, describeRivals, idSetOf, textOf } from "../../src/conflicts.ts";
 import { FULL, fullSchema, node, paragraph, read, shown, text, type, typed } from "../editor.ts";
 import { blockNote } from "../editors.ts";
-import { writeBlocks } from "./bindings.ts";
-import { conflictsOf, docOf, edited, restore, search } from "./sites.ts";
+import { open, writeBlocks } from "./bindings.ts";
+import { conflictsOf, docOf, edited, restore, rowOf, search } from "./sites.ts";
 
 const [FIRST, ROOF, LAST] = ["The budget is agreed.", "The roof needs a repair.", "The kitchen opens in March."];
 const [first, roof, last] = [FIRST, ROOF, LAST].map((words) => paragraph(words));
@@ -195,4 +195,55 @@ it.each([
   const other = paragraph(words);
   const { log } = meet([other, first, roof], [other, first], [other, first, paragraph(`${ROOF}Soon`)]);
   expect(restored(log)).toBe(`${words}\n\n${FIRST}\n\nSoon`);
+});
+
+it("[CNF11] the second of two BlockNote pages that sites have begun under one name is listed and restored", () => {
+  const pages = ["One", "Two"].flatMap((id, at) =>
+    edited([], (doc) => writeBlocks(doc, [{ id, content: id }]), at + 1),
+  );
+  const log = [...pages, ...edited(pages, (doc) => writeBlocks(doc, [{ id: "One", content: "One" }]))];
+  const { update } = restore(log, conflictsOf(search(log)));
+  expect(open("BlockNote", [...log, update], 9).text()).toBe("OneTwo");
+});
+
+describe("findings with only the fields of release 0.4.0", () => {
+  const asOld = ({ place: { id, kind, root, route }, pieces, users, atMs }) => {
+    const steps = route?.map((step) => ({ id: step.id, shape: step.shape, at: step.at, attributes: {} })) ?? null;
+    return { place: { id, kind, root, route: steps }, pieces, users, atMs };
+  };
+  const oldConflicts = (findings) => assemble(findings.map(asOld), idSetOf([]));
+
+  it("[CNF13] recreate a removed object for a changed field", () => {
+    const base = edited([], (doc) => doc.getMap("data").set("pump", new Y.Map([["bar", 1]])));
+    const edits = [(data) => data.delete("pump"), (data) => data.get("pump").set("bar", 2)];
+    const log = [...base, ...edits.flatMap((edit) => edited(base, (doc) => edit(doc.getMap("data"))))];
+    expect(
+      restore(log, oldConflicts(search(log).findings))
+        .doc.getMap("data")
+        .toJSON(),
+    ).toEqual({ pump: { bar: 2 } });
+  });
+
+  it.each([false, true])("[CNF13] are visible in Lexical (garbage-collected: %s)", (isCollected) => {
+    const { begin, updates: base } = open("Lexical", [], 1);
+    begin({ words: () => "Old" });
+    const rootOf = (doc) => doc.get("root", Y.XmlText);
+    const removed = [...base, ...edited(base, (doc) => rootOf(doc).delete(0, 1))];
+    const typing = edited(base, (doc) => rootOf(doc).toDelta()[0].insert.insert(4, "New"));
+    const log = [...(isCollected ? [Y.encodeStateAsUpdate(docOf(removed))] : removed), ...typing];
+    const { update } = restore(log, oldConflicts(search(log).findings));
+    expect(open("Lexical", [...log, update], 9).text()).toMatch(/^New$/m);
+  });
+
+  it("[CNF12] have nothing to restore if they are about rivals", () => {
+    const replay = new Replay([]);
+    for (const client of [1, 2])
+      replay.apply(rowOf(...edited([], (doc) => doc.getArray("lines").push([{ id: 7 }]), client)));
+    const findings = describeRivals(
+      replay.rivals.find(() => true),
+      replay.arrivals,
+      0,
+    );
+    expect([findings.length, oldConflicts(findings)]).toEqual([1, []]);
+  });
 });

@@ -2,6 +2,9 @@
 import { applySharedPatch } from "@yarrow/content/shared-patch";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
+import { seeds } from "../../../../scripts/test/rounds.ts";
+import { restoreValues } from "../faults/conflicts.ts";
+import { Random } from "../faults/random.ts";
 import { caller } from "../integration/application.ts";
 import { startPeer, until } from "../peers.ts";
 import { cut, edit, heal, offlineUser, patch, split } from "./outage.ts";
@@ -177,6 +180,14 @@ describe("restoring", () => {
     ],
   ])("[CNF13] %s keeps the other side's field", async (_what, changes) => {
     expect(await restoreAll(await meet(checks({}), changes))).toEqual({ checks: { motor: "new", seal: "leaks" } });
+  });
+
+  it("[CNF13] random conflicts shows their values, and changes nothing outside their paths", async () => {
+    const peer = await startPeer();
+    for (const seed of seeds(30)) {
+      const check = await restoreValues({ peer, name: `seed-${seed}`, random: new Random(seed) });
+      await check(peer);
+    }
   });
 
   it("[CNF13] an object with another id replaces it as a whole", async () => {
