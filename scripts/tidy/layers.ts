@@ -42,7 +42,7 @@ const CORE_SOURCES = "packages/core/src/";
  * included. Files directly in `src` wire the folders together and share the top layer with `threads`.
  */
 const CORE_FOLDERS =
-  "client base api scopes store companions auth members links engine sessions documents revocations authors history versions usage lineage files collections conflicts content loading query consumers backup archive http server spaces threads".split(
+  "client base api scopes store companions auth members links engine sessions documents revocations authors history versions usage lineage files conflicts collections content loading query consumers backup archive http server spaces threads".split(
     " ",
   );
 

@@ -225,7 +225,7 @@ it("[REC5] two offline inspectors at two cut-off sites lose no change and no pho
   const conflict = bob.page.getByRole("region", { name: "Conflict in P-1" });
   await conflict.locator("q").nth(1).waitFor();
   const [current, hidden] = await conflict.locator("q").allTextContents();
-  expect([current, hidden].sort()).toEqual([`ann on ${TAGS[0]}`, `bob on ${TAGS[0]}`]);
+  expect([String(current), String(hidden)].sort()).toEqual([`ann on ${TAGS[0]}`, `bob on ${TAGS[0]}`]);
   await expect.poll(() => bob.page.getByLabel("Note").inputValue()).toBe(current);
   await bob.page.getByRole("img").nth(1).waitFor();
   expect(await bob.page.evaluate(() => document.documentElement.scrollWidth)).toBe(360);

@@ -113,18 +113,11 @@ export class Features {
       historyMs: replica.config.historyMs,
     });
     this.versions = new PeerVersions({ ...shared, history: this.history, recorder: this.authors });
-    const [{ editorSchema, ignoreConflicts }, large] = [options, new LargeWork(parts)];
-    this.content = new PeerContent({
-      ...shared,
-      editorSchema,
-      ignoreConflicts,
-      large,
-      readVersion: this.versions.read,
-    });
+    const large = new LargeWork(parts);
+    const forContent = { ...shared, editorSchema: options.editorSchema, ignoreConflicts: options.ignoreConflicts };
+    this.content = new PeerContent({ ...forContent, large, readVersion: this.versions.read });
     this.conflicts = new PeerConflicts({
-      ...shared,
-      editorSchema,
-      ignoreConflicts,
+      ...forContent,
       ownFilesOf: async (name, only) => (hasFiles(store) ? (await this.files()).prepareCopy(name, only) : undefined),
       recorder: this.authors,
       versions: this.versions,

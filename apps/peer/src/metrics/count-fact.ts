@@ -30,11 +30,7 @@ export function countFact(to: Instruments, fact: Fact): void {
   if (isPlain(fact)) return to.add(PLAIN[fact.kind]);
   switch (fact.kind) {
     case "committed":
-      to.add("yarrow_commits_total");
-      to.add("yarrow_committed_documents_total", fact.documents);
-      to.add("yarrow_committed_updates_total", fact.updates);
-      to.add("yarrow_committed_bytes_total", fact.bytes);
-      return to.add("yarrow_committed_rows_total", fact.rows);
+      return countCommit(to, fact);
     case "refused-update":
       return to.add("yarrow_refused_updates_total", 1, { code: fact.code });
     case "commit-failed":
@@ -105,4 +101,12 @@ function countReceived(to: Instruments, fact: Extract<Fact, { kind: "broadcast-r
   to.add("yarrow_broadcast_received_messages_total", 1, labels);
   to.add("yarrow_broadcast_received_bytes_total", fact.bytes, labels);
   if (!fact.duplicate) to.observe("yarrow_broadcast_age_seconds", fact.ageMs / 1_000);
+}
+
+function countCommit(to: Instruments, fact: Extract<Fact, { readonly kind: "committed" }>): void {
+  to.add("yarrow_commits_total");
+  to.add("yarrow_committed_documents_total", fact.documents);
+  to.add("yarrow_committed_updates_total", fact.updates);
+  to.add("yarrow_committed_bytes_total", fact.bytes);
+  to.add("yarrow_committed_rows_total", fact.rows);
 }

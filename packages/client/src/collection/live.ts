@@ -57,7 +57,7 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
   readonly #waiting: (Waiting & { run(): void })[] = [];
   /** Set while those calls run, so that the state is published once, after them. */
   #isRunning = false;
-  #nextPublish: Promise<void> | undefined;
+  #isPublishDue = false;
   #hasStarted = false;
   /** Whether patches no longer wait for the first records. */
   #hasWaited = false;
@@ -176,8 +176,10 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
       };
       if (this.#waiting.push({ ...waiting, run }) === 1) return this.#publish();
       // Examining all waiting calls for each new one would take quadratic time.
-      this.#nextPublish ??= Promise.resolve().then(() => {
-        this.#nextPublish = undefined;
+      if (this.#isPublishDue) return;
+      this.#isPublishDue = true;
+      queueMicrotask(() => {
+        this.#isPublishDue = false;
         this.#publish();
       });
     });

@@ -44,7 +44,8 @@ export class DeviceStorage {
   }
 
   renamed(from: string): void {
-    this.#copy = void this.#copy?.close();
+    this.#copy?.close();
+    this.#copy = undefined;
     void this.#release(from, () => false);
     this.#formerNames.add(from).delete(this.#document.name);
     this.open();

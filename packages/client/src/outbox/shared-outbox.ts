@@ -52,7 +52,7 @@ export class SharedOutbox extends Store<OutboxState> {
     // A page without HTTPS has no storage manager.
     const persisted = globalThis.navigator?.storage?.persisted().catch(() => false);
     await Promise.all(this.#sources.map((source) => source.refresh(isThorough)));
-    this.#persisted = !!(await persisted);
+    this.#persisted = (await persisted) ?? false;
     this.#publish();
   }
 

@@ -19,7 +19,10 @@ export function openChannel<Message>(name: string, receive?: (message: Message) 
   return {
     // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a BroadcastChannel has no target origin
     post: (message) => channel?.postMessage(message),
-    close: () => (channel = void channel?.close()),
+    close: () => {
+      channel?.close();
+      channel = undefined;
+    },
   };
 }
 

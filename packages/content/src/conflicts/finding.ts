@@ -53,7 +53,7 @@ export interface Place {
 export type FieldChange = readonly [path: readonly string[], removed?: number];
 
 /** A place inside a plain JSON value. */
-export interface Field {
+interface Field {
   /** It begins with the value's key or index in the container. */
   readonly path: Path;
   /** The value's id fields, by which it is found again in an array. */

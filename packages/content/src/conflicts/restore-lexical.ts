@@ -51,8 +51,10 @@ export function restoreLexical(writer: Writer, root: SharedType, { place, runs }
 /** Makes sure that the new text, and the text that follows it, each have a text node. */
 function insert(writer: Writer, { parent, left }: Position, trees: readonly Tree[]): void {
   const nearest = (start: Y.Item | null, side: "left" | "right", skipsText: boolean): Y.Item | undefined => {
+    const isSkipped = ({ deleted, content }: Y.Item): boolean =>
+      deleted || (skipsText && content instanceof Y.ContentString);
     let item = start;
-    while (item !== null && (item.deleted || (skipsText && item.content instanceof Y.ContentString))) item = item[side];
+    while (item !== null && isSkipped(item)) item = item[side];
     return item ?? undefined;
   };
   const [node, next] = [

@@ -55,7 +55,10 @@ function restore(writer: Writer, conflict: HiddenContent, options: RestoreOption
     return place.route === null ? REFUSALS.noPlace : restoreEntry(writer, root, conflict, options.isProtected);
   const trees = runs.flatMap((run) => run.trees);
   const hasValues = trees.some(({ content }) => "value" in content);
-  if (!hasValues && isLexical(root, conflict)) return void restoreLexical(writer, root, conflict);
+  if (!hasValues && isLexical(root, conflict)) {
+    restoreLexical(writer, root, conflict);
+    return undefined;
+  }
   if (trees.some(isElement) || (place.route?.some(isElementStep) ?? isRichText(root)))
     return !hasValues && restoreRich(writer, root, conflict, options) ? undefined : REFUSALS.noPlace;
   return place.route === null ? REFUSALS.noPlace : restoreInsertion(writer, root, conflict);

@@ -7,7 +7,7 @@ import { checkName } from "@yarrow/replica";
 import type { WriteOptions } from "../api/documents.ts";
 import type { AddFileOptions, FileInfo, FileOptions } from "../api/files.ts";
 import { NameLocks } from "../base/name-locks.ts";
-import { clusterTag } from "../collections/cluster-tag.ts";
+import { clusterTag } from "../store/cluster-tag.ts";
 import { incarnationOf } from "../companions/read-stored.ts";
 import {
   PIECE_BYTES,

@@ -145,18 +145,15 @@ async function prepare(
   }
   // Monitoring is left out, so that an open console does not become the busiest user.
   const activity = route.right === "observe" || route.isForOperators ? undefined : replica?.activity;
-  const actor = {
-    name: operation.scope === "name" ? name?.slice(0, NAME_BYTES_MAX) : undefined,
-    user: caller.user ?? "",
-    address: "",
-  };
+  const user = caller.user ?? "";
+  const actor = { name: operation.scope === "name" ? name?.slice(0, NAME_BYTES_MAX) : undefined, user, address: "" };
   activity?.received(actor, 1, 0);
   const countBytes = (bytes: number): void => {
     guard.received?.(actor.user, bytes);
     activity?.received(actor, 0, bytes);
   };
   const sender = {
-    user: caller.user ?? "",
+    user,
     isOperator: caller.user === undefined,
     handled,
     confirm: () => access.confirm(),

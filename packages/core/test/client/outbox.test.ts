@@ -101,7 +101,7 @@ it("[WEB60] a change is unsaved at once, and closing the client saves nothing", 
     () => jobs.patch("jobs/1", { a: 1 }),
   ]) {
     await box.saved();
-    void change();
+    change();
     expect(box.state.saved, String(change)).toBe(false);
   }
   wire.cut();

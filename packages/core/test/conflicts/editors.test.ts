@@ -26,6 +26,6 @@ it.each(Object.keys(EDITORS))("[CNF11] opening a merged page in %s loses no word
   await heal(peers);
   for (const { name, kept, steps } of pages) {
     const found = [(await openAt(peers[1], name, 99)).text(), ...(await textsOf(peers[1], name))].join();
-    expect([...kept.difference(wordsIn(found))], `lost with ${steps}`).toEqual([]);
+    expect([...kept.difference(wordsIn(found))], `lost with ${String(steps)}`).toEqual([]);
   }
 });

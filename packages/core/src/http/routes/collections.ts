@@ -18,7 +18,7 @@ import { checkName } from "@yarrow/replica";
 import { z } from "zod";
 import { messageOf } from "../../base/error-message.ts";
 import { ADMIN_WAIT_MAX_MS } from "../../base/limits.ts";
-import { clusterTag } from "../../collections/cluster-tag.ts";
+import { clusterTag } from "../../store/cluster-tag.ts";
 import { joinWrites } from "../../collections/join-writes.ts";
 import { contentLength, digestOf, listRows, readRecords } from "../../collections/read-records.ts";
 import type { Shortening } from "../../collections/read-records.ts";

@@ -17,7 +17,7 @@ afterAll(() => Promise.all([browser?.close(), site?.close()]));
 
 async function startTablet(release) {
   const tablet = new Tablet();
-  onTestFailed(() => console.log(tablet.trace.map((line, index) => `${index + 1}. ${line}`).join("\n")));
+  onTestFailed(() => console.log(tablet.trace.map((line, index) => `${index + 1}. ${String(line)}`).join("\n")));
   await tablet.start(browser, site.origin, release);
   return tablet;
 }
