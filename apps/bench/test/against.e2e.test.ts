@@ -8,6 +8,7 @@ const run = (value, times) => ({ figures: [{ what: "cores", value, ratioMax: 1.1
 it.each([
   ["an equal build", run(1.05, 8), []],
   ["a slower build", run(1.2, 8), ["day, cores"]],
+  ["a figure that could not be measured", run(0, 8), ["day, cores"]],
   ["a function that is compiled endlessly", run(1, 700), ["day, repeated compilations"]],
 ])("judges %s", (_title, ours, failed) => {
   const { checks } = judge("day", [run(1, 8)], [ours]);

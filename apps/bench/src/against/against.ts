@@ -65,7 +65,7 @@ export function judge(load: string, theirs: readonly Run[], ours: readonly Run[]
     rows.push([what, median(before), rangeOf(before), median(after), rangeOf(after), ratio]);
     if (ratioMax === undefined) continue;
     const found = `${ratio.toFixed(2)} times the other build's, allowed ${ratioMax}`;
-    checks.push({ name: `${load}, ${what}`, good: ratio <= ratioMax, found });
+    checks.push({ name: `${load}, ${what}`, good: ratio > 0 && ratio <= ratioMax, found });
   }
   const mostOf = (runs: readonly Run[]): Compiled => mostCompiled(runs.map(({ compiled }) => compiled));
   const [before, after] = [mostOf(theirs), mostOf(ours)];
