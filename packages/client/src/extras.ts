@@ -1,12 +1,12 @@
 /** `@yarrow/client/extras`: optional functions for a client. A page that does not import them does not load them. */
 import type { Client, Deletion, TokenScope } from "./base/api.ts";
-import type { OpenDocument } from "./document/document.ts";
 import { unsentRecords } from "./collection/unsent.ts";
-import { filesOf } from "./files/client-files.ts";
-import { releaseWhenLoaded, storedNames } from "./outbox/documents.ts";
+import type { OpenDocument } from "./document/document.ts";
 import type { ClientInternals } from "./document/internals.ts";
+import { filesOf } from "./files/client-files.ts";
 import { fetchFromPeers } from "./net/peer-fetch.ts";
 import { Token } from "./net/token.ts";
+import { releaseWhenLoaded, storedNames } from "./outbox/documents.ts";
 
 export { HttpSocket } from "./net/http-socket.ts";
 

@@ -1,7 +1,7 @@
 /** `@yarrow/client/files`: adds files to documents and shows them, with or without a network. */
 import type { Client } from "./base/api.ts";
-import type { Uploads } from "./files/api.ts";
 import type { ClientInternals } from "./document/internals.ts";
+import type { Uploads } from "./files/api.ts";
 import { filesOf } from "./files/client-files.ts";
 
 export type * from "./files/api.ts";

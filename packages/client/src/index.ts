@@ -9,17 +9,17 @@ import type {
   OpenOptions,
   Rename,
 } from "./base/api.ts";
-import { OpenDocument } from "./document/document.ts";
-import { LiveList } from "./list.ts";
-import { deleteDatabases, namespaceOf } from "./storage/database.ts";
-import { Peers } from "./net/peers.ts";
 import { Emitter, clientClosed, stateError } from "./base/store.ts";
-import { openChannel } from "./storage/tabs.ts";
-import type { TabChannel } from "./storage/tabs.ts";
+import { OpenDocument } from "./document/document.ts";
 import type { ClientInternals } from "./document/internals.ts";
 import type { TabMessage, TabNews } from "./document/tabs.ts";
+import { LiveList } from "./list.ts";
+import { Peers } from "./net/peers.ts";
 import { Token } from "./net/token.ts";
 import type { SharedToken } from "./net/token.ts";
+import { deleteDatabases, namespaceOf } from "./storage/database.ts";
+import { openChannel } from "./storage/tabs.ts";
+import type { TabChannel } from "./storage/tabs.ts";
 
 export type * from "./base/api.ts";
 

@@ -1,12 +1,12 @@
 /** A live list of documents: reads the list once, then long-polls the change feed. */
 import type { ClientError, DocumentList, ListState, ListedDocument } from "./base/api.ts";
-import { PAUSE_MS, POLL_MS, RESPONSE_MS, SHORT_POLL_MS_MAX } from "./wire/limits.ts";
-import { longPoll } from "./net/long-poll.ts";
-import { listCopies } from "./storage/database.ts";
-import { Requester, notFromPeer } from "./net/requester.ts";
-import type { Peers } from "./net/peers.ts";
 import { Store } from "./base/store.ts";
+import { longPoll } from "./net/long-poll.ts";
+import type { Peers } from "./net/peers.ts";
+import { Requester, notFromPeer } from "./net/requester.ts";
 import type { Token } from "./net/token.ts";
+import { listCopies } from "./storage/database.ts";
+import { PAUSE_MS, POLL_MS, RESPONSE_MS, SHORT_POLL_MS_MAX } from "./wire/limits.ts";
 
 interface Page {
   readonly documents: readonly Required<ListedDocument>[];

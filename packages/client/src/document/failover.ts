@@ -21,6 +21,8 @@
  *    not taken its unsaved edits, the other peers get a turn first.
  */
 import type { ClientError, Connection } from "../base/api.ts";
+import { clientError } from "../base/store.ts";
+import { backoffMs } from "../net/peers.ts";
 import { CLOSE_DELETED, CLOSE_DENIED, CLOSE_REOPEN, CLOSE_TOKEN_EXPIRED, CLOSE_WRONG_SPACE } from "../wire/codes.ts";
 import {
   BUSY_TICKS,
@@ -32,8 +34,6 @@ import {
   TIMEOUT_TICKS,
 } from "../wire/limits.ts";
 import { CLOSE_OTHER_SPACE } from "../wire/multiplexer.ts";
-import { backoffMs } from "../net/peers.ts";
-import { clientError } from "../base/store.ts";
 
 /** What became of a document. `rejected` is a failed lookup that would probably fail again. */
 export type Location = { readonly to: string } | "deleted" | "pending" | "rejected";

@@ -16,10 +16,10 @@
 import * as Y from "yjs";
 import { deleteDatabase, inTurn, openDatabase, resultOf, transact } from "../storage/database.ts";
 import type { Task } from "../storage/database.ts";
-import { Acknowledgements } from "./acknowledgements.ts";
-import type { RangeSet } from "./acknowledgements.ts";
 import { COMPACT_ROWS } from "../wire/limits.ts";
 import { concat } from "../wire/multiplexer.ts";
+import { Acknowledgements } from "./acknowledgements.ts";
+import type { RangeSet } from "./acknowledgements.ts";
 
 interface CopyContent {
   readonly doc: Y.Doc;

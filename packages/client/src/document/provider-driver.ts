@@ -10,6 +10,11 @@
  */
 import type { WebsocketProvider } from "y-websocket";
 import type { ClientError, DocumentState } from "../base/api.ts";
+import type { Channel, Connection } from "../net/connections.ts";
+import type { Peers } from "../net/peers.ts";
+import { Requester } from "../net/requester.ts";
+import type { Call, RequestError } from "../net/requester.ts";
+import type { Token } from "../net/token.ts";
 import {
   CLOSE_DELETED,
   CLOSE_DENIED,
@@ -18,14 +23,9 @@ import {
   MESSAGE_SYNC,
   SYNC_STEP_1,
 } from "../wire/codes.ts";
-import type { Channel, Connection } from "../net/connections.ts";
+import { RENAME_MS } from "../wire/limits.ts";
 import { Failover } from "./failover.ts";
 import type { FailoverEffect, FailoverEvent, Location } from "./failover.ts";
-import { RENAME_MS } from "../wire/limits.ts";
-import { Requester } from "../net/requester.ts";
-import type { Call, RequestError } from "../net/requester.ts";
-import type { Peers } from "../net/peers.ts";
-import type { Token } from "../net/token.ts";
 
 export type ConnectionState = Pick<DocumentState, "connection" | "error" | "peer" | "transport">;
 

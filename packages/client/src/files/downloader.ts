@@ -3,7 +3,7 @@ import type { ClientError } from "../base/api.ts";
 import { clientError } from "../base/store.ts";
 import { notFromPeer } from "../net/requester.ts";
 import type { RequestError, Requester } from "../net/requester.ts";
-import { PARTIAL_DOWNLOADS_MAX } from "./limits.ts";
+import { PARTIAL_DOWNLOADS_MAX, RESUME_MS, RESUME_TRIES } from "./limits.ts";
 import { isRefusal, pathOf } from "./requests.ts";
 import type { FileRequests } from "./requests.ts";
 import type { Content } from "./store.ts";
@@ -60,12 +60,13 @@ export class Downloader {
 }
 
 async function whileProgressing(read: () => Promise<Content>, received: Received): Promise<Content> {
-  for (;;) {
-    const { bytes } = received;
+  for (let most = received.bytes, triesLeft = 0; ; triesLeft--) {
     try {
       return await read();
     } catch (error) {
-      if (received.bytes <= bytes) throw error;
+      if (received.bytes > most) [most, triesLeft] = [received.bytes, RESUME_TRIES];
+      if (!triesLeft || (error as RequestError).reply) throw error;
+      await new Promise((resolve) => setTimeout(resolve, (RESUME_TRIES - triesLeft) * RESUME_MS));
     }
   }
 }

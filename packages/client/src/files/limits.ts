@@ -12,6 +12,9 @@ export const SHOWN_BYTES_MAX = 1024 * 1024 * 1024;
 export const SHOWN_FILES_MAX = 10_000;
 /** Size of the unsent files that a page keeps in memory too, in case the offline store is cleared. */
 export const SPARE_BYTES_MAX = 128 * 1024 * 1024;
+/** Attempts without progress to resume a download, and by how much the pause between them grows. */
+export const RESUME_TRIES = 4;
+export const RESUME_MS = 500;
 /** Interrupted downloads that a page keeps, to resume them. */
 export const PARTIAL_DOWNLOADS_MAX = 4;
 

@@ -1,4 +1,5 @@
 /** What uploads and downloads share: their requesters and the queues of transfers. */
+import { clientError } from "../base/store.ts";
 import type { ClientInternals } from "../document/internals.ts";
 import { Requester } from "../net/requester.ts";
 import type { RequestError } from "../net/requester.ts";
@@ -10,6 +11,8 @@ export class FileRequests {
   readonly #client: ClientInternals;
   readonly #closed = new AbortController();
   readonly #queues: readonly TransferQueue[];
+  /** When each peer has last left a transfer without an answer. */
+  readonly #unansweredAt: number[] = [];
   /** The peer that has answered last, and the peer that documents used then. It lets requests skip one that hangs. */
   #last: { readonly peer: number; readonly current: number } | undefined;
 
@@ -31,14 +34,25 @@ export class FileRequests {
     return requester;
   }
 
-  async transfer<Result>(
+  transfer<Result>(
     { peer }: Requester,
     direction: "upload" | "download",
     task: () => Promise<Result>,
   ): Promise<Result> {
-    const result = await this.#queues[peer]!.run(direction, task);
-    this.#last = { peer, current: this.#client.peers.current };
-    return result;
+    const queuedAt = performance.now();
+    return this.#queues[peer]!.run(direction, async () => {
+      // Each transfer in the queue of a frozen peer would otherwise wait for its own timeout.
+      if (this.#last && this.#last.peer !== peer && (this.#unansweredAt[peer] ?? 0) > queuedAt)
+        throw clientError("unavailable", "the peer has not answered an earlier request");
+      try {
+        const result = await task();
+        this.#last = { peer, current: this.#client.peers.current };
+        return result;
+      } catch (error) {
+        if (!(error as RequestError).status) this.#unansweredAt[peer] = performance.now();
+        throw error;
+      }
+    });
   }
 
   close(): void {

@@ -6,8 +6,8 @@
  * 1. A file's content has one row in `blobs`, and the same key is in either `unsent` or `kept`.
  * 2. Only copies are removed to make space.
  */
-import { KEPT_BYTES_MAX, KEPT_FILES_MAX } from "./limits.ts";
 import { LazyDatabase, privateDatabase, resultOf } from "../storage/database.ts";
+import { KEPT_BYTES_MAX, KEPT_FILES_MAX } from "./limits.ts";
 
 /** Its key is its id, which is random, and so identifies it under any name of its document. */
 export interface UnsentFile {

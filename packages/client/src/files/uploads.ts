@@ -149,7 +149,12 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
   update(entry: Entry, changes: Partial<UnsentFile>): void {
     entry.file = { ...entry.file, ...changes };
     // Without this change, the next visit asks the peer about the old name again.
-    void Promise.resolve(entry.storing).then(() => this.#store?.updateUnsent(entry.file).catch(() => {}));
+    Promise.resolve(entry.storing)
+      .then(() => this.#store?.updateUnsent(entry.file))
+      .then(
+        () => this.#tabs?.post([entry.file.id, "stored"]),
+        () => {},
+      );
   }
 
   progressed(entry: Entry, bytes: number): void {

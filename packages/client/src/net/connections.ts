@@ -8,8 +8,6 @@
  * 2. A connection ends with its last channel, so a client with nothing open holds no socket.
  */
 import { CLOSE_REOPEN } from "../wire/codes.ts";
-import { HttpTransport } from "./http-transport.ts";
-import type { Transport } from "./http-transport.ts";
 import { FALLBACK_MS, REDIAL_MS, UPGRADE_MS, UPGRADE_MS_MAX } from "../wire/limits.ts";
 import {
   ACK,
@@ -22,6 +20,8 @@ import {
   OPEN,
   concat,
 } from "../wire/multiplexer.ts";
+import { HttpTransport } from "./http-transport.ts";
+import type { Transport } from "./http-transport.ts";
 
 const SESSION_SUBPROTOCOL = "yarrow.v1";
 

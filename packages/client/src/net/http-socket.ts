@@ -1,7 +1,7 @@
 /** A WebSocket look-alike over HTTP for stock y-websocket providers: a connection with a single channel. */
+import { ACK, CLOSE, MESSAGE, Multiplexer, OPEN, concat } from "../wire/multiplexer.ts";
 import { HttpTransport } from "./http-transport.ts";
 import type { Transport } from "./http-transport.ts";
-import { ACK, CLOSE, MESSAGE, Multiplexer, OPEN, concat } from "../wire/multiplexer.ts";
 
 const CHANNEL = 1;
 const CLOSE_ABNORMAL = 1006;

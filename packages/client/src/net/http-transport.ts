@@ -6,6 +6,7 @@
  * A send that keeps being misdirected therefore withdraws the poll. The poll is then repeated, and the peer repeats its
  * answer if it has given one.
  */
+import { corsHint } from "../base/store.ts";
 import { STATUS_MISDIRECTED, STATUS_REPEATABLE } from "../wire/codes.ts";
 import {
   CLOSE_MS,
@@ -16,7 +17,6 @@ import {
   WITHDRAW_REPEATS,
 } from "../wire/limits.ts";
 import { longPoll } from "./long-poll.ts";
-import { corsHint } from "../base/store.ts";
 
 export interface Transport {
   send(bytes: Uint8Array<ArrayBuffer>): void;

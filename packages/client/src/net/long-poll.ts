@@ -2,8 +2,8 @@
  * Limits the long polls of a browser. Over HTTP/1.1 it opens six connections per host for all tabs together, and queues
  * further requests. Polls that took them all would hold up edits, and the application's own requests too.
  */
-import { HELD_POLLS_MAX, HIDDEN_HELD_POLLS_MAX } from "../wire/limits.ts";
 import { tryLock } from "../storage/tabs.ts";
+import { HELD_POLLS_MAX, HIDDEN_HELD_POLLS_MAX } from "../wire/limits.ts";
 
 /** The slots that this page holds. */
 const taken = new Set<string>();

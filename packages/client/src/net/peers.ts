@@ -1,8 +1,8 @@
 /** The list of peers and the retry policy. */
 import type { ClientError } from "../base/api.ts";
-import { Connections } from "./connections.ts";
-import { BACKOFF_MAX_MS, BACKOFF_MS, FAILOVER_MS } from "../wire/limits.ts";
 import { Emitter, clientError } from "../base/store.ts";
+import { BACKOFF_MAX_MS, BACKOFF_MS, FAILOVER_MS } from "../wire/limits.ts";
+import { Connections } from "./connections.ts";
 
 /** Emits `reached` whenever a list or a collection has had an answer. */
 export class Peers extends Emitter {

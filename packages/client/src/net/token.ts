@@ -1,7 +1,7 @@
 /** Access tokens: when the application's token function is called, and which documents share its result. */
 import type { ClientOptions, TokenScope } from "../base/api.ts";
-import { REDIAL_MS, TOKEN_TIMEOUT_MS } from "../wire/limits.ts";
 import { clientError } from "../base/store.ts";
+import { REDIAL_MS, TOKEN_TIMEOUT_MS } from "../wire/limits.ts";
 
 /** The token of all documents of a client. They share it unless the token function reads the document's name. */
 export interface SharedToken {

@@ -9,7 +9,7 @@ import type { OpenDocument } from "../document/document.ts";
 import type { ClientInternals } from "../document/internals.ts";
 import { inspectCopies } from "../document/offline-copy.ts";
 import type { TabMessage, TabNews } from "../document/tabs.ts";
-import { listCopies } from "../storage/database.ts";
+import { deleteDatabase, inTurn, listCopies } from "../storage/database.ts";
 import { openChannel } from "../storage/tabs.ts";
 import { OTHER_TAB_MS } from "./limits.ts";
 
@@ -69,16 +69,19 @@ export class UnsentDocuments implements UnsentSource {
     const { offline } = this.#client;
     if (this.#unread.has(name)) await this.#read(name);
     // A deleted document can share its name with a new one, whose edits are not meant.
+    const named = [...this.#unsent].filter(([, item]) => item.name === name);
     const isDeleted = error?.code === "deleted";
-    for (const [document, item] of [...this.#unsent]) {
-      if (item.name !== name || (item.error?.code === "deleted") !== isDeleted) continue;
+    const meant = named.filter(([, item]) => (item.error?.code === "deleted") === isDeleted);
+    for (const [document] of meant.length || isDeleted ? meant : named) {
       const tabs = offline ? openChannel<TabMessage>(offline) : undefined;
       tabs?.post([name, { isDiscarded: true }, document.id]);
       tabs?.close();
       await document.discard();
       this.#check(document);
     }
-    if (offline) await this.#read(name);
+    if (!offline) return;
+    if (this.#unread.get(name)?.error) await inTurn(offline + name, () => deleteDatabase(offline + name));
+    await this.#read(name);
     const failure = this.#unread.get(name)?.error;
     if (failure) throw failure;
   }

@@ -6,6 +6,7 @@ import { collection } from "../../../client/src/collection.ts";
 import { sendOfflineEdits } from "../../../client/src/extras.ts";
 import { addFile, uploads } from "../../../client/src/files.ts";
 import { outbox } from "../../../client/src/outbox.ts";
+import { namespaceOf, openDatabase, transact } from "../../../client/src/storage/database.ts";
 import { put, stored } from "../collections/collections.ts";
 import { idsOf } from "../files/helpers.ts";
 import { useIndexedDb } from "../indexed-db.ts";
@@ -148,4 +149,15 @@ it("[WEB61] refused documents stay until they are discarded, and are then closed
   await box.saved();
   await until(() => [secret, rules].every(({ state }) => state.connection === "closed"));
   expect(textOf(await write(visit(), "rules", "")).toJSON()).toBe("");
+});
+
+it("[WEB61] an offline copy that cannot be read is reported, and can be discarded", async () => {
+  const offline = randomUUID();
+  const database = await openDatabase(`${namespaceOf(offline)}note`, { updates: {}, custom: {} });
+  await transact(database, ["updates"], "default", ({ updates }) => updates.put(Uint8Array.of(255), 1));
+  database.close();
+  const box = outbox(startClient({ peers: [], offline }));
+  await expect(box.saved()).rejects.toMatchObject({ code: "storage" });
+  await box.discard(box.state.items[0]);
+  await box.saved();
 });

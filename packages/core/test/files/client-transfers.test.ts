@@ -157,6 +157,23 @@ it("[WEB64] downloads wait in a queue, which holds up no record", async () => {
   expect((await photos).map(String)).toEqual(ids);
 });
 
+it("[WEB64] queued downloads do not each wait for a frozen peer", async () => {
+  const { peer, wire, visit } = await startDevice();
+  const ids = [..."0123456789ab"];
+  for (const id of ids) await peer.addFile("a", Buffer.from(id), { id });
+  const timeouts = [];
+  intercept((url) => url.includes(`${wire.url.slice(2)}/`) && new Promise((_, reject) => timeouts.push(reject)));
+  const client = visit({ peers: [wire.url, peer.url] });
+  const photos = ids.map((id) => shown(client, "a", id));
+  const timeOut = () => timeouts.forEach((reject) => reject(new Error("timeout")));
+  await until(() => timeouts.length === 3);
+  timeOut();
+  await Promise.race(photos);
+  // These began before the other peer had answered.
+  timeOut();
+  expect((await Promise.all(photos)).map(String)).toEqual(ids);
+});
+
 it("[WEB64] a file is sent where storage, locks and channels are forbidden", async () => {
   const { peer, visit } = await startDevice();
   function forbid() {
@@ -184,25 +201,29 @@ it("[WEB61] a file is sent after the user has logged in again", async () => {
   expect(await idsOf(peer, "a")).toEqual([id]);
 });
 
-it("[ATT13] a copy outlasts an expired login and a proxy's page, and follows its record to a new name", async () => {
-  const { peer, wire, visit } = await startDevice();
-  await put(peer, "p/1", { title: "first" });
-  await peer.addFile("p/1", Buffer.from("photo"), { id: "seal" });
-  const first = visit();
-  await shown(first, "p/1", "seal");
-  expect(String(await shown(visit({ token: "expired" }), "p/1", "seal"))).toBe("photo");
-  const proxy = intercept(() => page(403));
-  expect(String(await shown(first, "p/1", "seal"))).toBe("photo");
-  proxy.mockRestore();
-  const records = collection(first, "p/");
-  await until(() => records.state.connection === "connected");
-  await peer.rename("p/1", "p/2");
-  await put(peer, "p/1", { title: "second" });
-  await expect.poll(() => records.state.records.map(({ value }) => value.title)).toEqual(["second", "first"]);
-  wire.cut();
-  await expect(fileUrl(first, "p/1", "seal")).rejects.toMatchObject({ code: "unavailable" });
-  expect(String(await shown(first, "p/2", "seal"))).toBe("photo");
-});
+it(
+  "[ATT13] a copy outlasts an expired login and a proxy's page, and follows its record to a new name",
+  LONG,
+  async () => {
+    const { peer, wire, visit } = await startDevice();
+    await put(peer, "p/1", { title: "first" });
+    await peer.addFile("p/1", Buffer.from("photo"), { id: "seal" });
+    const first = visit();
+    await shown(first, "p/1", "seal");
+    expect(String(await shown(visit({ token: "expired" }), "p/1", "seal"))).toBe("photo");
+    const proxy = intercept(() => page(403));
+    expect(String(await shown(first, "p/1", "seal"))).toBe("photo");
+    proxy.mockRestore();
+    const records = collection(first, "p/");
+    await until(() => records.state.connection === "connected");
+    await peer.rename("p/1", "p/2");
+    await put(peer, "p/1", { title: "second" });
+    await expect.poll(() => records.state.records.map(({ value }) => value.title)).toEqual(["second", "first"]);
+    wire.cut();
+    await expect(fileUrl(first, "p/1", "seal")).rejects.toMatchObject({ code: "unavailable" });
+    expect(String(await shown(first, "p/2", "seal"))).toBe("photo");
+  },
+);
 
 it("[WEB65] a device gives its file back to a cluster that has lost it, and to no other", LONG, async () => {
   const { peer, visit } = await startDevice();
