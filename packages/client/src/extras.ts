@@ -36,7 +36,7 @@ export async function sendOfflineEdits(
   if (!internals.offline || internals.isClosed) return;
   const others = Promise.all([sendRecords(internals), filesOf(internals).queue.scan()]);
   // Load one copy at a time, so that memory does not grow with the number of saved copies.
-  for (const name of await storedNames(internals)) {
+  for (const name of await storedNames(internals).catch(() => [])) {
     if (internals.isClosed) return;
     const document = client.open(name) as OpenDocument;
     document.on("deleted", (deletion: Deletion) => onDeleted?.(document.name, deletion));

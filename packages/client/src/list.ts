@@ -36,13 +36,15 @@ export class LiveList extends Store<ListState> implements DocumentList {
     if (!namespace) return;
     // If a peer answers first, its list replaces this map.
     const documents = this.#documents;
-    void listCopies(namespace + prefix).then((keys) => {
-      for (const key of keys) {
-        const name = key.slice(namespace.length);
-        documents.set(name, { name });
-      }
-      this.#publish();
-    });
+    void listCopies(namespace + prefix)
+      .catch(() => [])
+      .then((keys) => {
+        for (const key of keys) {
+          const name = key.slice(namespace.length);
+          documents.set(name, { name });
+        }
+        this.#publish();
+      });
   }
 
   /** Lists a document that has been created here, because no peer may be reachable to report it. */

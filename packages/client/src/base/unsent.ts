@@ -4,7 +4,7 @@ import type { ClientError } from "./api.ts";
 export interface OutboxItem {
   /** A `record` is a change in a collection, and a `deletion` is that of a record. */
   readonly kind: "document" | "record" | "deletion" | "file";
-  /** The document's name. */
+  /** The document's name. It is empty if the item stands for a whole store that cannot be read. */
   readonly name: string;
   /** For a file: its id, its size, and how many of its bytes a peer has confirmed. */
   readonly id?: string;
@@ -18,6 +18,8 @@ export interface OutboxItem {
 export interface UnsentSource {
   /** Whether storage has been read. */
   readonly isLoaded: boolean;
+  /** While storage cannot be read: the name, or prefix, of the databases that may hold further items. */
+  readonly unreadable: string | undefined;
   items(): readonly OutboxItem[];
   /** Reads storage for other tabs' work. If `isThorough`, it trusts no earlier read. It never rejects. */
   refresh(isThorough?: boolean): Promise<void>;

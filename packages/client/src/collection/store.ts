@@ -65,6 +65,11 @@ export class RecordStore {
     return this.#failures.values().next().value;
   }
 
+  /** The database's name, while it cannot be read. */
+  get unreadable(): string | undefined {
+    return this.#failures.has("database") || this.#failures.has("reading") ? this.#name : undefined;
+  }
+
   /** Stores those of the edits that the table has, and removes the others. Resolves to whether that has worked. */
   saveEdits(ids: readonly string[]): Promise<boolean> {
     for (const id of ids) this.#edits.set(id, this.#editTransactions + 1);

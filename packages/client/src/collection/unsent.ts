@@ -41,7 +41,10 @@ class UnsentRecords implements UnsentSource {
     queueMicrotask(() => this.#schedule());
   }
 
-  /** Storage that hangs may hold anything, while storage that has failed holds nothing that can be sent. */
+  get unreadable(): string | undefined {
+    return this.#local.store?.unreadable;
+  }
+
   get isLoaded(): boolean {
     const { store, hasStore } = this.#local;
     return !store || hasStore || !!store.failure;

@@ -27,7 +27,7 @@ export const PART_BYTES_MAX = 8 * 1024 * 1024;
 /** How long a part should take. */
 export const PART_MS = 3_000;
 /** Parts grow to at most this fraction of their file, because a browser or proxy may waste one when the line drops. */
-export const PART_SHARE_MAX = 0.125;
+export const PART_SHARE_MAX = 0.05;
 
 /** Delay before an upload is tried again. It doubles up to the maximum. */
 export const UPLOAD_RETRY_MS = 250;

@@ -43,6 +43,7 @@ export class TusSender {
     if (!started) return undefined;
     let { answer } = started;
     let misdirectedBytes = 0;
+    let blocks = 0;
     for (let offset; (offset = offsetOf(requester, answer)) < blob.size;) {
       upload.progressed(offset);
       const size = Math.floor(Math.min(this.#partBytes, Math.max(PART_BYTES, blob.size * PART_SHARE_MAX)));
@@ -63,6 +64,7 @@ export class TusSender {
         if (error.reply && error.status !== 409) throw error;
         this.#partBytes = this.#partBytesMax = Math.max(PART_BYTES_MIN, size / 2);
         if (error.status === 413 && size > PART_BYTES_MIN) continue;
+        if (isBlocked(error) && !blocks++) continue;
         if (!offset && (isBlocked(error) || (mayBeHidden(error) && size === PART_BYTES_MIN))) return undefined;
         throw error;
       }
@@ -131,8 +133,10 @@ async function create(
   };
   const post = (): Promise<Answer> => requester.send(pathOf("uploads", name), { method: "POST", query, headers });
   try {
-    // A dropped line looks like a peer whose CORS rules lack these headers, but rarely does so twice.
-    const answer = await post().catch((error: RequestError) => (mayBeHidden(error) ? post() : Promise.reject(error)));
+    // A brief outage looks like a peer or proxy that does not allow these requests, but rarely does so twice.
+    const answer = await post().catch((error: RequestError) =>
+      mayBeHidden(error) || isBlocked(error) ? post() : Promise.reject(error),
+    );
     const id = new URLSearchParams(answer.headers.get("location")?.split("?")[1]).get("upload");
     if (!id) return undefined;
     const unfinished = { peer: requester.url, name, id };

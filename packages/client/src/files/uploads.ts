@@ -68,6 +68,11 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
     return this.#storage !== "loading";
   }
 
+  /** The database's name, while it cannot be read. */
+  get unreadable(): string | undefined {
+    return this.#storage === "failed" ? this.#store!.name : undefined;
+  }
+
   add(name: string, blob: Blob): string {
     if (this.#client.isClosed) throw clientClosed();
     if (typeof name !== "string" || !(blob instanceof Blob))

@@ -22,6 +22,7 @@ interface Unread {
 
 export class UnsentDocuments implements UnsentSource {
   isLoaded: boolean;
+  unreadable: string | undefined;
   readonly #client: ClientInternals;
   readonly #changed: () => void;
   /** Each document that is open, or has ended with edits, and the function that stops following it. */
@@ -55,12 +56,13 @@ export class UnsentDocuments implements UnsentSource {
 
   /** Tabs report their changes, so only a thorough refresh reads the copies again that were saved. */
   async refresh(isThorough = false): Promise<void> {
-    const names = await storedNames(this.#client);
+    const names = await storedNames(this.#client).catch(() => undefined);
     const failed = [...this.#unread].flatMap(([name, { error }]) => (error ? name : []));
     // One at a time, so that memory does not grow with the number of saved copies.
-    for (const name of names)
+    for (const name of names ?? [])
       if (isThorough || (!this.#stamps.has(name) && !this.#unread.has(name))) await this.#read(name, true);
     for (const name of failed) await this.#read(name);
+    this.unreadable = names ? undefined : this.#client.offline;
     this.isLoaded = true;
     this.#changed();
   }

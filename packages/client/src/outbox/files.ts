@@ -9,6 +9,9 @@ export function unsentFiles(client: ClientInternals, changed: () => void): Unsen
     get isLoaded() {
       return queue.isLoaded;
     },
+    get unreadable() {
+      return queue.unreadable;
+    },
     items: () =>
       [...queue.entries.values()].map(({ file: { name, id, bytes }, sent, isRefused, error }) => {
         return { kind: "file", name, id, bytes, sent, error: isRefused ? error : undefined };

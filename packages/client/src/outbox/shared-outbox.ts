@@ -7,12 +7,14 @@
  * 2. The state stops changing when the client closes, because its sources then forget their items.
  * 3. `saved` turns false in the call that makes a change. It turns true only between calls, when no item is on its way
  *    from one source to another.
+ * 4. A store that exists but cannot be read counts as an item, because a logout would delete what it holds.
  */
 import { serially } from "../base/serially.ts";
 import { Store, clientError } from "../base/store.ts";
 import type { OutboxItem, UnsentSource } from "../base/unsent.ts";
 import { unsentRecords } from "../collection/unsent.ts";
 import type { ClientInternals } from "../document/internals.ts";
+import { listDatabases } from "../storage/database.ts";
 import type { OutboxState } from "./api.ts";
 import { UnsentDocuments } from "./documents.ts";
 import { unsentFiles } from "./files.ts";
@@ -28,6 +30,9 @@ export class SharedOutbox extends Store<OutboxState> {
   readonly #sources: readonly UnsentSource[];
   readonly #timer: ReturnType<typeof setInterval>;
   #items: readonly OutboxItem[] = [];
+  /** For each source that could not be read at the last refresh, whether its store may exist. */
+  readonly #exists = new Map<UnsentSource, boolean>();
+  readonly #unreadable = clientError("storage", "the offline store cannot be read, and may hold unsent work");
   #isDue = false;
   #persisted: boolean | undefined;
 
@@ -40,7 +45,7 @@ export class SharedOutbox extends Store<OutboxState> {
     const file = unsentFiles(client, this.#changed);
     this.#byKind = { document, record, deletion: record, file };
     this.#sources = [document, record, file];
-    const refresh = serially(() => this.refresh(false));
+    const refresh = serially(() => this.refresh(!this.state.loaded));
     this.#timer = setInterval(refresh, REFRESH_MS);
     // In Node.js, the timer would keep the process alive.
     (this.#timer as { unref?: () => void }).unref?.();
@@ -50,15 +55,27 @@ export class SharedOutbox extends Store<OutboxState> {
   async refresh(isThorough: boolean): Promise<void> {
     if (this.isClosed) return;
     // A page without HTTPS has no storage manager.
-    const persisted = globalThis.navigator?.storage?.persisted().catch(() => false);
+    const persisted = globalThis.navigator?.storage?.persisted().catch(() => false) ?? false;
     await Promise.all(this.#sources.map((source) => source.refresh(isThorough)));
-    this.#persisted = (await persisted) ?? false;
+    for (const source of this.#sources) {
+      if (source.unreadable === undefined) this.#exists.delete(source);
+      else
+        this.#exists.set(
+          source,
+          await listDatabases(source.unreadable).then(
+            ({ length }) => length > 0,
+            () => true,
+          ),
+        );
+    }
+    this.#persisted = await persisted;
     this.#publish();
   }
 
   async discard(item: OutboxItem): Promise<void> {
     if (!Object.hasOwn(this.#byKind, item?.kind))
       throw clientError("config", "discard takes one of the outbox's items");
+    if (item.error === this.#unreadable) throw item.error;
     await this.#byKind[item.kind].discard(item);
     this.#publish();
   }
@@ -83,6 +100,10 @@ export class SharedOutbox extends Store<OutboxState> {
   #publish(): void {
     if (this.isClosed || this.#client.isClosed) return;
     const [items, earlier] = [this.#sources.flatMap((source) => source.items()), this.#items];
+    for (const kind of ["document", "record", "file"] as const) {
+      const source = this.#byKind[kind];
+      if (source.unreadable && this.#exists.get(source)) items.push({ kind, name: "", error: this.#unreadable });
+    }
     this.#items = items;
     const isSame =
       items.length === earlier.length &&
@@ -90,7 +111,7 @@ export class SharedOutbox extends Store<OutboxState> {
     const loaded = this.#persisted !== undefined && this.#sources.every(({ isLoaded }) => isLoaded);
     this.set({
       loaded,
-      saved: loaded && !items.length,
+      saved: loaded && !items.length && this.#sources.every((source) => !source.unreadable || this.#exists.has(source)),
       // The page may sort or change what it gets.
       items: isSame ? this.state.items : items.map((item) => ({ ...item })),
       persisted: !!this.#persisted,

@@ -40,18 +40,22 @@ export async function listCopies(prefix: string): Promise<string[]> {
   return (await listDatabases(prefix)).filter((name) => !name.includes("\0"));
 }
 
-/** Empty if storage is unavailable. */
-async function listDatabases(prefix: string): Promise<string[]> {
+/** Empty if storage is missing or forbidden. Rejects if it has failed, because it may then hold anything. */
+export async function listDatabases(prefix: string): Promise<string[]> {
   try {
     return (await indexedDB.databases()).map(({ name }) => name!).filter((name) => name.startsWith(prefix));
-  } catch {
+  } catch (error) {
+    // Chromium reports blocked site data as an UnknownError, so only the message tells.
+    if (error instanceof DOMException && !/SecurityError|denied/.test(String(error))) throw error;
     return [];
   }
 }
 
 /** Deletes the databases with a prefix, including those that are still being opened. */
 export async function deleteDatabases(prefix: string): Promise<void> {
-  const names = new Set([...turns.keys(), ...(await listDatabases(prefix))].filter((name) => name.startsWith(prefix)));
+  const names = new Set(
+    [...turns.keys(), ...(await listDatabases(prefix).catch(() => []))].filter((name) => name.startsWith(prefix)),
+  );
   await Promise.all([...names].map((name) => inTurn(name, () => deleteDatabase(name))));
 }
 
@@ -103,14 +107,14 @@ export function resultOf<Result>(request: IDBRequest): Promise<Result> {
 
 /** A database that is opened when it is needed, and again after it was lost. */
 export class LazyDatabase<Name extends string> {
-  readonly #name: string;
+  readonly name: string;
   readonly #schema: Schema<Name>;
   readonly #lost: (() => void) | undefined;
   #opened: Promise<IDBDatabase> | undefined;
   #isClosed = false;
 
   constructor(name: string, schema: Schema<Name>, lost?: () => void) {
-    this.#name = name;
+    this.name = name;
     this.#schema = schema;
     this.#lost = lost;
   }
@@ -132,7 +136,7 @@ export class LazyDatabase<Name extends string> {
       this.#opened = undefined;
       this.#lost?.();
     };
-    return inTurn(this.#name, () => openDatabase(this.#name, this.#schema, lost)).catch((error: unknown) => {
+    return inTurn(this.name, () => openDatabase(this.name, this.#schema, lost)).catch((error: unknown) => {
       this.#opened = undefined;
       throw error;
     });

@@ -1,6 +1,6 @@
 /** The outbox against real peers. Another client with the same user stands for another tab, or for a reload. */
 import { randomUUID } from "node:crypto";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { collection } from "../../../client/src/collection.ts";
 import { sendOfflineEdits } from "../../../client/src/extras.ts";
@@ -99,7 +99,7 @@ it("[WEB60] a change is unsaved at once, and closing the client saves nothing", 
   for (const change of [
     () => textOf(note).insert(0, "a"),
     () => addFile(client, "note", new Blob(["a"])),
-    () => jobs.patch("jobs/1", { a: 1 }),
+    () => void jobs.patch("jobs/1", { a: 1 }),
   ]) {
     await box.saved();
     change();
@@ -160,4 +160,22 @@ it("[WEB61] an offline copy that cannot be read is reported, and can be discarde
   await expect(box.saved()).rejects.toMatchObject({ code: "storage" });
   await box.discard(box.state.items[0]);
   await box.saved();
+});
+
+it("[WEB60] a device whose stores cannot be read is not saved, and sends its work once they can", LONG, async () => {
+  const device = await startDevice();
+  const first = device.visit();
+  const arrived = await workOffline(device, first);
+  first.close();
+  device.wire.mode = "up";
+  const fail = () => {
+    throw new DOMException("the connection was lost", "UnknownError");
+  };
+  const faults = ["open", "databases"].map((method) => vi.spyOn(indexedDB, method).mockImplementation(fail));
+  const box = outbox(device.visit());
+  await expect(box.saved()).rejects.toMatchObject({ code: "storage" });
+  await expect.poll(() => listed(box)).toEqual(["document  storage", "file  storage", "record  storage"]);
+  for (const fault of faults) fault.mockRestore();
+  await until(() => box.state.saved);
+  expect(await arrived()).toEqual(ARRIVED);
 });

@@ -252,3 +252,13 @@ it("[WEB65] a device gives its file back to a cluster that has lost it, and to n
   await expect.poll(() => fileUrl(client, "p/1", id).catch(({ code }) => code)).toBe("unavailable");
   expect(uploads(client).state.pending).toEqual([]);
 });
+
+it("[WEB63] a single error page of a proxy does not make an upload give up tus", async () => {
+  const { wire, visit } = await startDevice();
+  const blocked = new Set(["POST", "PATCH"]);
+  intercept((url, { method }) => url.includes("/uploads/") && blocked.delete(method) && page(403));
+  const client = visit();
+  addFile(client, "a", new Blob([PHOTO]));
+  await uploads(client).saved();
+  expect([blocked.size, wire.log.filter((line) => line.includes("/files/"))]).toEqual([0, []]);
+});
