@@ -179,8 +179,8 @@ test.each([
 });
 
 // Seed 10 has postponed documents in many leaves, and connections that end before all of them are found.
-// In seed 69, a broad round reaches its first content just before each drop.
-test.each([2, 3, 4, 5, 6, 7, 9, 10, 69])(
+// In seed 69, a broad round reaches its first content just before each drop. Seed 133 has a follower at 2.4 kbit/s.
+test.each([2, 3, 4, 5, 6, 7, 9, 10, 69, 133])(
   "[LINE9] peers converge over connections that carry only a few fragments, seed %i",
   LONG,
   (seed) => {

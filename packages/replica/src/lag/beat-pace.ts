@@ -5,8 +5,10 @@
  */
 import type { Line } from "../links/line.ts";
 
-/** Beats are spaced out when pings queue for longer than this, and at first on a line with a longer round trip. */
+/** Beats are spaced out when pings queue for longer than this. */
 const BEAT_QUEUE_MS = 500;
+/** After a longer handshake the line may be slow, so the first beats are one round trip apart. */
+const SLOW_HANDSHAKE_MS = 300;
 /** The longest pause between beats on a slow line. It is well below the time after which a writer counts as silent. */
 const BEAT_PAUSE_MS_MAX = 4_000;
 /** Beats after which a ping is sent, at the usual interval and while they are spaced out. */
@@ -27,7 +29,8 @@ export class BeatPace {
   next(intervalMs: number, now: number): "skip" | "send" | "probe" {
     const { baseMs, awaitedSince } = this.#line;
     const overdueMs = now - (awaitedSince ?? now) - baseMs - BEAT_QUEUE_MS;
-    this.#pauseMs = Math.min(BEAT_PAUSE_MS_MAX, Math.max(this.#pauseMs ?? baseMs - BEAT_QUEUE_MS, overdueMs));
+    this.#pauseMs ??= baseMs > SLOW_HANDSHAKE_MS ? baseMs : 0;
+    this.#pauseMs = Math.min(BEAT_PAUSE_MS_MAX, Math.max(this.#pauseMs, overdueMs));
     const isSpaced = this.#pauseMs > intervalMs;
     if (isSpaced && now < this.#sentAt + this.#pauseMs) return "skip";
     this.#sentAt = now;
