@@ -1,8 +1,8 @@
 /** The application in each tab. `yarrow` has the exports of one release of the client, and 0.4.0 has no outbox. */
 
-/** Functions of the test. `claim` takes the id of a tab and the work that it has done itself. */
+/** Functions of the test. `claim` takes the id of a tab, its own work, and the items that its outbox lists. */
 declare const fetchToken: () => Promise<string>;
-declare const claim: (tab: number, words: string[]) => Promise<void>;
+declare const claim: (tab: number, words: string[], items: object[]) => Promise<void>;
 
 export function startPage(yarrow, { id, peers }) {
   const client = yarrow.connect({ peers, offline: "ann", token: () => fetchToken() });
@@ -12,21 +12,24 @@ export function startPage(yarrow, { id, peers }) {
   const hold = (key, open) => opened.get(key) ?? opened.set(key, open()).get(key);
   const note = (name) => hold(name, () => client.open(name));
   const jobs = () => hold("jobs/", () => yarrow.collection(client, "jobs/"));
-  const report = () => box?.state.saved && void claim(id, [...words]);
+  const report = () => {
+    const { saved, loaded, items } = box?.state ?? {};
+    if (saved || loaded) void claim(id, [...words], saved ? [] : items.map(({ kind, name }) => ({ kind, name })));
+  };
   box?.subscribe(report);
-  const did = async (word) => {
-    // The state may follow a change in a microtask, as long as that is before the page is painted.
-    await new Promise((resolve) => setTimeout(resolve));
+  const did = (word) => {
     words.push(word);
-    report();
+    // `saved` must turn false at once, but a list that is not empty may follow in a microtask.
+    if (box?.state.saved) report();
+    else queueMicrotask(report);
   };
 
   // Each kind of work resolves once it is stored on the device.
   return {
-    async text({ name, word }) {
+    async document({ name, word }) {
       const document = note(name);
       document.doc.getText("body").insert(0, word);
-      await did(word);
+      did(word);
       await when(document, ({ storage }) => storage === "ready");
       await earlierWrites();
     },
@@ -37,11 +40,11 @@ export function startPage(yarrow, { id, peers }) {
     async deletion({ name, word }) {
       await when(jobs(), ({ records }) => records.some((record) => record.name === name));
       await jobs().delete(name);
-      await did(word);
+      did(word);
     },
-    async photo({ name, word, repeats }) {
+    async file({ name, word, repeats }) {
       yarrow.addFile(client, name, new File([word.repeat(repeats)], word, { type: "image/jpeg" }));
-      await did(word);
+      did(word);
       await when(yarrow.uploads(client), ({ pending }) => pending.every(({ stored }) => stored));
     },
     /** Resolves when everything is loaded and saved, which needs no outbox. */

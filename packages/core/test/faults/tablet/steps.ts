@@ -8,7 +8,7 @@ const STEPS = 50;
 const PAUSE_MS_MAX = 150;
 
 const ACTIONS = [
-  ({ tablet, tab, random }) => tablet.work(tab, "text", random.pick([...NOTES, "notes/new"])),
+  ({ tablet, tab, random }) => tablet.work(tab, "document", random.pick([...NOTES, "notes/new"])),
   ({ tablet, tab, random }) => tablet.work(tab, "record", random.pick(tablet.jobs)),
   ({ tablet, tab, random }) => {
     if (random.chance(0.5) && tablet.obsolete.length > 0) return tablet.work(tab, "deletion", tablet.obsolete.pop());
@@ -16,7 +16,7 @@ const ACTIONS = [
     return tablet.work(tab, "record", tablet.jobs.at(-1));
   },
   ({ tablet, tab, random }) =>
-    tablet.work(tab, "photo", random.pick([...NOTES, ...tablet.jobs]), random.pick([100, 70_000])),
+    tablet.work(tab, "file", random.pick([...NOTES, ...tablet.jobs]), random.pick([100, 70_000])),
   ({ tablet, tab, random }) =>
     tablet.load(tab, random.chance(0.5) ? "current" : tablet.tabs[tab].release, random.between(0, 1)),
   ({ tablet, tab }) => {

@@ -24,12 +24,12 @@ async function startTablet(release) {
 
 async function workOffline(tablet) {
   for (const wire of tablet.wires) wire.cut();
-  await tablet.work(0, "text", "notes/a");
+  await tablet.work(0, "document", "notes/a");
   await tablet.work(0, "record", "jobs/a");
   await tablet.work(1, "record", "jobs/new");
   await tablet.work(0, "deletion", tablet.obsolete.pop());
-  await tablet.work(0, "photo", "notes/a", 100);
-  await tablet.work(1, "photo", "jobs/new", 70_000);
+  await tablet.work(0, "file", "notes/a", 100);
+  await tablet.work(1, "file", "jobs/new", 70_000);
 }
 
 it.each(SEEDS)("[FLT3] whenever the outbox says saved, a peer has everything (TEST_SEEDS=%i)", async (seed) => {

@@ -50,8 +50,8 @@ export class Tablet {
     this.#profile.setDefaultTimeout(0);
     this.#profile.on("weberror", (event) => this.violations.add(`uncaught: ${event.error().stack}`));
     await this.#profile.exposeFunction("fetchToken", () => String(this.tokens.issued));
-    await this.#profile.exposeFunction("claim", (id, own) =>
-      this.#check("the state", [...this.#inherited[id], ...own]),
+    await this.#profile.exposeFunction("claim", (id, own, items) =>
+      this.#check("the state", [...this.#inherited[id], ...own], items),
     );
     await this.load(0, release);
     await this.call(0, "openAll", NOTES);
@@ -131,10 +131,12 @@ export class Tablet {
     return [...this.#ledger.values()].filter(({ isStored }) => isStored).map(({ word }) => word);
   }
 
-  #check(source, words) {
+  /** Work that is not among `items` must be on a peer. Otherwise one unsent item would mask the loss of all others. */
+  #check(source, words, items = []) {
     const step = this.trace.length;
     return (this.#checks = this.#checks.then(async () => {
       for (const work of words.map((word) => this.#ledger.get(word))) {
+        if (items.some(({ kind, name }) => kind === work.kind && name === work.name)) continue;
         for (const peer of this.peers) work.hasArrived ||= (await countAt(peer, work)) > 0;
         if (!work.hasArrived) this.violations.add(`not saved: ${work.word}, despite ${source} in step ${step}`);
       }
@@ -148,7 +150,7 @@ export class Tablet {
 
 async function countAt(peer, { kind, name, word, repeats }) {
   if (kind === "deletion") return peer.documents().some((document) => document.name === name) ? 0 : 1;
-  if (kind !== "photo") return JSON.stringify((await peer.show(name))?.roots ?? {}).split(word).length - 1;
+  if (kind !== "file") return JSON.stringify((await peer.show(name))?.roots ?? {}).split(word).length - 1;
   const files = (await peer.files(name)).filter(({ filename, complete }) => filename === word && complete);
   const contents = await Promise.all(files.map(async ({ id }) => readText(await peer.readFile(name, id))));
   return contents.filter((content) => content === word.repeat(repeats)).length;
