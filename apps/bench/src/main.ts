@@ -1,6 +1,6 @@
 /** `npm run bench -- <command>`. Exit codes: 0 success, 1 a check failed, 2 usage error or cannot run here. */
 import { basename, join } from "node:path";
-import { Command, CommanderError, InvalidArgumentError } from "commander";
+import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
 import { type AgainstOptions, runAgainst } from "./against/against.ts";
 import { type AgeingOptions, runAgeing } from "./ageing/ageing.ts";
 import { ARCHIVED_DOCUMENTS, type ArchiveOptions, runArchive } from "./archive.ts";
@@ -20,6 +20,7 @@ import { runFolders } from "./folders.ts";
 import { runGossip } from "./gossip.ts";
 import { type IndexingOptions, runIndexing } from "./indexing.ts";
 import { type IngestOptions, runIngest } from "./ingest.ts";
+import { LINKS_PARTS, type LinksOptions, runLinks } from "./links/links.ts";
 import { describeMachine } from "./machine.ts";
 import { runMembership } from "./membership.ts";
 import { moveSpaceResult, runMoveSpace } from "./move-space/move-space.ts";
@@ -453,6 +454,15 @@ program
     // Only this workload needs Playwright, which is slow to load.
     const { runRecords } = await import("./records/records.ts");
     await conclude("records", (progress) => runRecords({ records, progress }));
+  });
+
+program
+  .command("links")
+  .description("replicate over poor and metered lines, beside CouchDB if couchdb is on the PATH")
+  .option("--sites <n>", "metered sites of one office", count, 200)
+  .addOption(new Option("--only <part>", "run one part").choices(LINKS_PARTS))
+  .action(async (options: Omit<LinksOptions, "progress">) => {
+    await conclude("links", (progress) => runLinks({ ...options, progress }));
   });
 
 program

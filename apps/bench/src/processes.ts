@@ -14,7 +14,7 @@ import { waitUntil } from "./waiting.ts";
 const STDERR_KEPT_CHARS = 16_384;
 /** Matches the inspector URL that Node prints at start-up. */
 const INSPECTOR = /ws:\/\/127\.0\.0\.1:\d+\/[\w-]+/u;
-const START_TIMEOUT_MS = 30_000;
+const START_TIMEOUT_MS = 120_000;
 const STOP_TIMEOUT_MS = 20_000;
 /** These ports are below Linux's ephemeral range, so a port stays free while its peer is down. */
 const PORTS = { first: 20_000, each: 200, shares: 60 } as const;
@@ -64,6 +64,7 @@ export interface PeerOptions {
   readonly nodeOptions?: string;
   /** Flags that Node does not accept in `NODE_OPTIONS`. */
   readonly v8Flags?: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
   /** Runs this program instead of the daemon, to test the workloads themselves. */
   readonly program?: Program;
 }
@@ -233,7 +234,11 @@ export class PeerProcess implements AsyncDisposable {
       program?.path ?? YARROW,
       ...serveWords(this.options),
     ];
-    const environment = { ...program?.env, ...(nodeOptions === undefined ? {} : { NODE_OPTIONS: nodeOptions }) };
+    const environment = {
+      ...program?.env,
+      ...this.options.env,
+      ...(nodeOptions === undefined ? {} : { NODE_OPTIONS: nodeOptions }),
+    };
     const child = launch(command ?? process.execPath, words, environment);
     this.child = child;
     this.listening = undefined;

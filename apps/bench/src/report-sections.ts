@@ -131,6 +131,30 @@ export const SECTIONS: readonly Section[] = [
     tables: [["system", "first sync s", "peak memory MB", "offline start s", "return MB"]],
   },
   {
+    workload: "links",
+    title: "Slow, unreliable and metered lines",
+    method:
+      fill(`A site replicates with an office. Yarrow uses peer TLS. CouchDB {couchDbVersion} replicates continuously in
+      both directions, or in one for a follower, with its default settings and without TLS. Both store the same records of
+      about 400 bytes of JSON. A dash means not measured. The run takes about 12 minutes, and needs root and \`couchdb\`.
+
+      The *poor lines* are TCP relays, which limit only the payload. The dropping line and the shop's have 200 kbit/s and a
+      round trip of 200 ms, and the ships have 32 kbit/s. Times include the handshakes, and a run counts as unfinished after
+      {limitSeconds} s.
+
+      *Traffic* counts IP packets between two network namespaces, with no delay, so Yarrow compresses only the metered link.
+      The first sync has {records} records. Idle traffic is measured for {idleSeconds} s, starting two minutes later.
+
+      The *office* is a daemon with {sites} metered sites, which are real peers in one other process and do not sync their
+      disks. Memory is the growth of its resident size. The time is the longest of five changes, until every site has stored it.`),
+    flags: { sites: "--sites" },
+    tables: [
+      ["line", "Yarrow", "CouchDB"],
+      ["traffic", "Yarrow, metered", "Yarrow", "CouchDB"],
+      ["linked sites", "idle CPU %", "MB per site", "seconds to reach all"],
+    ],
+  },
+  {
     workload: "growth",
     title: "Memory, start-up time and disk space",
     method: fill(`An idle peer serves a folder of documents that each hold one line of text. Memory is resident size

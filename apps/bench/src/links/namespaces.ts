@@ -33,6 +33,10 @@ export interface Cable {
   shape(kbit: number): void;
 }
 
+/** A namespace would outlive a run that is interrupted. */
+const open = new Set<Network>();
+process.on("exit", () => open.forEach((network) => network.close()));
+
 export class Network {
   readonly #hosts: Host[] = [];
   #cables = 0;
@@ -41,6 +45,7 @@ export class Network {
     const host = new Host();
     execFileSync("ip", ["netns", "add", host.namespace]);
     this.#hosts.push(host);
+    open.add(this);
     // Router solicitations would count as traffic.
     host.run("ip link set lo up; f=/proc/sys/net/ipv6/conf/default/disable_ipv6; [ ! -e $f ] || echo 1 >$f");
     return host;
@@ -85,6 +90,7 @@ export class Network {
 
   /** Deletes the hosts. The caller ends the processes that it started on them. */
   close(): void {
+    open.delete(this);
     for (const { namespace } of this.#hosts.splice(0)) execFileSync("ip", ["netns", "delete", namespace]);
   }
 }

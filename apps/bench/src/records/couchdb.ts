@@ -1,5 +1,5 @@
 /** CouchDB for a page with PouchDB. Two databases of one process stand for the two servers. */
-import { spawnSync } from "node:child_process";
+import { type ChildProcess, spawnSync } from "node:child_process";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { competitor } from "../contenders.ts";
@@ -17,16 +17,30 @@ export function hasCouchDb(): boolean {
   return spawnSync("sh", ["-c", "command -v couchdb"]).status === 0;
 }
 
-export async function startCouchDb(folder: string, pumps: readonly Pump[]): Promise<RecordServers> {
-  const [port, password] = [await freePort(), crypto.randomUUID()];
+/** Starts a server without waiting for it. `before` is a prefix for its command. */
+export async function launchCouchDb(
+  folder: string,
+  password: string,
+  ip = "127.0.0.1",
+  before: readonly string[] = [],
+): Promise<{ readonly child: ChildProcess; readonly port: number }> {
+  const port = await freePort();
   const [ini, args] = [join(folder, "local.ini"), join(folder, "vm.args")];
   await mkdir(folder);
-  await writeFile(ini, configOf(folder, port, password));
+  await writeFile(ini, configOf(folder, ip, port, password));
   // Without a node name, Erlang starts no port mapper that would outlive the benchmark.
-  await writeFile(args, "+SDio 16\n+Bd -noinput\n");
-  const child = launch("couchdb", [], { COUCHDB_ARGS_FILE: args, COUCHDB_INI_FILES: `etc/default.ini ${ini}` });
+  // Its idle schedulers must not spin, because other servers share the cores.
+  await writeFile(args, "+SDio 16\n+sbwt none\n+sbwtdcpu none\n+sbwtdio none\n+Bd -noinput\n");
+  const [program, ...words] = [...before, "couchdb"];
+  const child = launch(program, words, { COUCHDB_ARGS_FILE: args, COUCHDB_INI_FILES: `etc/default.ini ${ini}` });
   child.stdout?.resume();
   child.stderr?.pipe(process.stderr);
+  return { child, port };
+}
+
+export async function startCouchDb(folder: string, pumps: readonly Pump[]): Promise<RecordServers> {
+  const password = crypto.randomUUID();
+  const { child, port } = await launchCouchDb(folder, password);
   const headers = { "content-type": "application/json", authorization: `Basic ${btoa(`admin:${password}`)}` };
   const ask = async <Answer>(method: string, path: string, body?: object): Promise<Answer> => {
     const init = { method, headers, ...(body && { body: JSON.stringify(body) }) };
@@ -58,7 +72,7 @@ export async function startCouchDb(folder: string, pumps: readonly Pump[]): Prom
   };
 }
 
-function configOf(folder: string, port: number, password: string): string {
+function configOf(folder: string, ip: string, port: number, password: string): string {
   return `[couchdb]
 single_node = true
 database_dir = ${folder}
@@ -66,7 +80,7 @@ view_index_dir = ${folder}
 [smoosh]
 state_dir = ${folder}
 [chttpd]
-bind_address = 127.0.0.1
+bind_address = ${ip}
 port = ${port}
 enable_cors = true
 [cors]

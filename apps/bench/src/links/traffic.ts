@@ -1,0 +1,83 @@
+/** The IP bytes between an office and a site in two network namespaces, as a provider would bill them. */
+import type { ChildProcess } from "node:child_process";
+import { once } from "node:events";
+import { fileURLToPath } from "node:url";
+import { kill, launch } from "../processes.ts";
+import { makeScratch } from "../scratch.ts";
+import { pause, within } from "../waiting.ts";
+import { type Host, Network } from "./namespaces.ts";
+import { type StartSite, deliveries, receives } from "./site.ts";
+
+/** `page`: one user at each end has the same document open. `webhook`: both ends are in one webhook group. */
+export type Use = "writer" | "follower" | "page" | "webhook";
+
+export interface Traffic {
+  /** The bytes of the first sync, divided by those of the records as JSON. */
+  readonly firstSync: number;
+  readonly idleMBPerDay: number;
+  /** Beyond the idle traffic. With a page open, a change is a keystroke and its cursor. */
+  readonly bytesPerChange: number;
+  readonly reconnectKB: number;
+}
+
+export const RECORDS = 1_000;
+export const WEBHOOK_PORT = 8080;
+/** A multiple of all periods of idle traffic: 5, 10, 15, 30 and 50 s. */
+export const IDLE_SECONDS = 150;
+/** A new link probes its address often at first. This also keeps the ends of the measurement between two exchanges. */
+const SETTLE_MS = 120_000;
+const OFFICE_IP = "192.0.2.1";
+const NEIGHBOUR = fileURLToPath(new URL("neighbour.js", import.meta.url));
+
+export async function measureTraffic(start: StartSite, use: Use): Promise<Traffic> {
+  await using stack = new AsyncDisposableStack();
+  const scratch = stack.use(await makeScratch("links"));
+  const network = stack.adopt(new Network(), (one) => one.close());
+  const [there, here] = [network.host(), network.host()];
+  const cable = network.cable(there, OFFICE_IP, here, "192.0.2.2");
+  const cost = async (work: () => Promise<unknown>) => {
+    const [before, startedAt] = [cable.bytes(), performance.now()];
+    await work();
+    return { bytes: cable.bytes() - before, seconds: (performance.now() - startedAt) / 1_000 };
+  };
+  if (use === "webhook") for (const host of [there, here]) await beside(stack, host, use, String(WEBHOOK_PORT));
+  const office = stack.use(await start({ folder: scratch.inside("office"), host: there, ip: OFFICE_IP }));
+  const site = stack.use(await start({ folder: scratch.inside("site"), host: here }));
+  const count = use === "writer" ? RECORDS : 100;
+  const records = deliveries(count);
+  await office.put(records);
+  const first = await cost(async () => {
+    await site.link(`${OFFICE_IP}:${office.port}`, use === "follower" ? use : "writer");
+    if (!(await receives(site, count, 180_000))) throw new Error("The first sync did not finish.");
+    await pause(5_000);
+  });
+  if (use === "page") await beside(stack, there, use, `ws://${OFFICE_IP}:${office.port}`);
+  const page = use === "page" ? await beside(stack, here, use, `ws://127.0.0.1:${site.port}`) : undefined;
+  await pause(SETTLE_MS);
+  const idle = await cost(() => pause(IDLE_SECONDS * 1_000));
+  const [changes, everyMs] = page === undefined ? [15, 3_000] : [100, 200];
+  const changing = await cost(async () => {
+    for (let index = 0; index < changes; index++, await pause(everyMs)) {
+      if (page === undefined) await office.change(`delivery-${index}`, "signed");
+      else page.kill("SIGUSR2");
+    }
+  });
+  let closedBytes = 0;
+  await site.reconnect(() => pause(2_000).then(() => void (closedBytes = cable.bytes())));
+  await pause(60_000);
+  const idlePerSecond = idle.bytes / idle.seconds;
+  return {
+    firstSync: first.bytes / JSON.stringify(Object.values(records)).length,
+    idleMBPerDay: (idlePerSecond * 86_400) / 1e6,
+    bytesPerChange: (changing.bytes - idlePerSecond * changing.seconds) / changes,
+    reconnectKB: (cable.bytes() - closedBytes) / 1_000,
+  };
+}
+
+async function beside(stack: AsyncDisposableStack, host: Host, ...words: string[]): Promise<ChildProcess> {
+  const [program, ...rest] = host.command([process.execPath, NEIGHBOUR, ...words]);
+  const child = stack.adopt(launch(program, rest, {}), (one) => kill(one, "SIGKILL"));
+  child.stderr!.pipe(process.stderr);
+  await within(once(child.stdout!, "data"), 60_000, `the ${words[0]} to start`);
+  return child;
+}
