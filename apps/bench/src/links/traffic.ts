@@ -43,7 +43,7 @@ export async function measureTraffic(start: StartSite, use: Use): Promise<Traffi
   if (use === "webhook") for (const host of [there, here]) await beside(stack, host, use, String(WEBHOOK_PORT));
   const office = stack.use(await start({ folder: scratch.inside("office"), host: there, ip: OFFICE_IP }));
   const site = stack.use(await start({ folder: scratch.inside("site"), host: here }));
-  const count = use === "writer" ? RECORDS : 100;
+  const count = use === "writer" ? RECORDS : 15;
   const records = deliveries(count);
   await office.put(records);
   const first = await cost(async () => {

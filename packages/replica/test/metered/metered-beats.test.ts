@@ -4,7 +4,7 @@ import { arrange, MINUTE_MS, traffic } from "./scene.ts";
 
 describe("lag across a metered link", () => {
   it("[METER4] is never below the true lag, through idleness, stalls and outages", () => {
-    const chain = new Chain(2, 20, { metered: true });
+    const chain = new Chain(2, 20, { metered: true, config: { beatIntervalMs: 500 } });
     const { cluster, writer, followers } = chain;
     cluster.run(5_000);
     let worstMs = 0;
