@@ -3,7 +3,6 @@ import type { Progress } from "../progress.ts";
 import { hasCouchDb } from "../records/couchdb.ts";
 import type { Check, Result, Table } from "../results.ts";
 import { formatCell } from "../table.ts";
-import { pause } from "../waiting.ts";
 import { startCouchDbSite } from "./couchdb-site.ts";
 import { measureOffice } from "./office.ts";
 import { DROP_MS, LIMIT_MS, besideShips, catchUp, droppingLine, throughProxy } from "./poor-lines.ts";
@@ -23,9 +22,6 @@ interface Part {
   readonly table: Table;
   readonly checks: readonly Check[];
 }
-
-/** Runs that mostly wait go side by side. They start this far apart, so that their servers do not all start at once. */
-const STAGGER_MS = 8_000;
 
 export async function runLinks({ sites, only, progress }: LinksOptions): Promise<Result> {
   const isRoot = process.getuid?.() === 0;
@@ -61,8 +57,8 @@ async function linesPart(couchDb: StartSite | undefined): Promise<Part> {
   const measure = async (start: StartSite) => {
     const [dropping, slow, far] = await Promise.all([
       droppingLine(start),
-      pause(STAGGER_MS).then(() => catchUp(start, deliveries(50), { kbit: 2.4, roundTripMs: 600 })),
-      pause(2 * STAGGER_MS).then(() => catchUp(start, deliveries(50), { roundTripMs: 5_000 })),
+      catchUp(start, deliveries(50), { kbit: 2.4, roundTripMs: 600 }),
+      catchUp(start, deliveries(50), { roundTripMs: 5_000 }),
     ]);
     return [dropping.notesSeconds, dropping.overhead, slow.seconds, far.seconds, await besideShips(start)];
   };
@@ -96,9 +92,8 @@ async function trafficPart(couchDb: StartSite | undefined): Promise<Part> {
     page: ["--insecure"],
     webhook: ["--webhook", `http://127.0.0.1:${WEBHOOK_PORT}/`],
   };
-  let started = 0;
   const measure = async (start: (use: Use) => StartSite, uses: readonly Use[]) => {
-    const all = uses.map((use) => pause(STAGGER_MS * started++).then(() => measureTraffic(start(use), use)));
+    const all = uses.map((use) => measureTraffic(start(use), use));
     return new Map((await Promise.all(all)).map((traffic, at) => [uses[at]!, traffic]));
   };
   const yarrow = (flags: readonly string[], use: Use): StartSite => {

@@ -27,7 +27,10 @@ export async function measureOffice(count: number) {
   while (sites.length < count) {
     const site = stack.use(await createPeer({ ...common, data: scratch.inside(`${sites.length}`), metered: true }));
     sites.push(site);
-    await waitUntil(() => site.status().documents.alive > 0, { describe: () => `site ${sites.length} to sync` });
+    await waitUntil(() => site.status().documents.alive > 0, {
+      timeoutMs: 120_000,
+      describe: () => `site ${sites.length} to sync`,
+    });
   }
   await pause(30_000);
   const before = processorSeconds(office.pid);

@@ -6,7 +6,7 @@ import { pipeline } from "node:stream";
 import { makeScratch } from "../scratch.ts";
 import { pause } from "../waiting.ts";
 import { Line, type LineQuality } from "./line.ts";
-import { type Records, type StartSite, deliveries, noise, receives } from "./site.ts";
+import { type Records, type StartSite, deliveries, noise, receives, takeTurn } from "./site.ts";
 import { YarrowSite } from "./yarrow-site.ts";
 
 export const LIMIT_MS = 180_000;
@@ -16,12 +16,14 @@ const MOBILE = { kbit: 200, roundTripMs: 200 };
 
 /** The seconds until a new site has `early` records, and the seconds and bytes until it has all. */
 export async function catchUp(start: StartSite, records: Records, quality: LineQuality, early = 0) {
+  using turn = await takeTurn();
   await using scratch = await makeScratch("links");
   await using office = await start({ folder: scratch.inside("office") });
   await using site = await start({ folder: scratch.inside("site") });
   await office.put(records);
   using line = await Line.to(office.port, quality);
   await site.link(line.address);
+  turn[Symbol.dispose]();
   const earlySeconds = (await receives(site, early, LIMIT_MS)) ? line.seconds : undefined;
   const hasAll = await receives(site, Object.keys(records).length, LIMIT_MS - line.seconds * 1_000);
   return { earlySeconds, seconds: hasAll ? line.seconds : undefined, bytes: hasAll ? line.bytes : undefined };

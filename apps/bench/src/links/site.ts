@@ -28,6 +28,17 @@ export type StartSite = (place: Place) => Promise<Site>;
 
 const POLL_MS = 250;
 
+let lastTurn = Promise.resolve();
+
+/** Runs that mostly wait go side by side, but take turns to start and fill their servers. Disposal ends the turn. */
+export async function takeTurn(): Promise<Disposable> {
+  const previous = lastTurn;
+  let end: () => void;
+  lastTurn = new Promise((resolve) => (end = resolve));
+  await previous;
+  return { [Symbol.dispose]: () => end() };
+}
+
 /** Waits until a site has this many records. Returns false at the time limit. */
 export async function receives(site: Site, count: number, limitMs: number): Promise<boolean> {
   for (const end = performance.now() + limitMs; performance.now() < end; await pause(POLL_MS))

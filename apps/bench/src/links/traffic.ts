@@ -1,12 +1,13 @@
 /** The IP bytes between an office and a site in two network namespaces, as a provider would bill them. */
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
+import { extname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { kill, launch } from "../processes.ts";
 import { makeScratch } from "../scratch.ts";
 import { pause, within } from "../waiting.ts";
 import { type Host, Network } from "./namespaces.ts";
-import { type StartSite, deliveries, receives } from "./site.ts";
+import { type StartSite, deliveries, receives, takeTurn } from "./site.ts";
 
 /** `page`: one user at each end has the same document open. `webhook`: both ends are in one webhook group. */
 export type Use = "writer" | "follower" | "page" | "webhook";
@@ -27,9 +28,10 @@ export const IDLE_SECONDS = 150;
 /** A new link probes its address often at first. This also keeps the ends of the measurement between two exchanges. */
 const SETTLE_MS = 120_000;
 const OFFICE_IP = "192.0.2.1";
-const NEIGHBOUR = fileURLToPath(new URL("neighbour.js", import.meta.url));
+const NEIGHBOUR = fileURLToPath(new URL(`neighbour${extname(import.meta.url)}`, import.meta.url));
 
 export async function measureTraffic(start: StartSite, use: Use): Promise<Traffic> {
+  using turn = await takeTurn();
   await using stack = new AsyncDisposableStack();
   const scratch = stack.use(await makeScratch("links"));
   const network = stack.adopt(new Network(), (one) => one.close());
@@ -49,6 +51,7 @@ export async function measureTraffic(start: StartSite, use: Use): Promise<Traffi
   const first = await cost(async () => {
     await site.link(`${OFFICE_IP}:${office.port}`, use === "follower" ? use : "writer");
     if (!(await receives(site, count, 180_000))) throw new Error("The first sync did not finish.");
+    turn[Symbol.dispose]();
     await pause(5_000);
   });
   if (use === "page") await beside(stack, there, use, `ws://${OFFICE_IP}:${office.port}`);
