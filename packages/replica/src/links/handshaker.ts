@@ -148,6 +148,7 @@ export class Handshaker {
     link.announced = hello;
     // On either side, one round trip has passed since the WebSocket opened.
     link.line.sample(link.lag.stopwatchMs(now));
+    if (link.local) link.outgoing.assumeFast();
     if (this.#options.compression !== undefined) link.compressWith(this.#options.compression);
     this.#emitFact({ kind: "link-up", link: link.id, peerId: hello.peerId, url: link.dialled });
     if (link.key !== undefined) this.#options.credentials?.encrypted?.(link.key);

@@ -134,6 +134,10 @@ export class Outgoing {
     return this.#medium.holds(name) || this.#bulk.holds(name);
   }
 
+  assumeFast(): void {
+    this.#window.assumeFast();
+  }
+
   limit(bytesPerSecond: number | undefined, now: number): void {
     if (bytesPerSecond === this.rate) return;
     this.#bucket = bytesPerSecond === undefined ? undefined : new TokenBucket(bytesPerSecond, now);

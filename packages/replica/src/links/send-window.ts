@@ -42,6 +42,7 @@ interface Flight {
 export class SendWindow {
   readonly #line: Line;
   #bytes = WINDOW_BYTES_INITIAL;
+  #bytesMin = WINDOW_BYTES_MIN;
   #isMeasured = false;
   /** Oldest first. */
   readonly #flights: Flight[] = [];
@@ -70,6 +71,13 @@ export class SendWindow {
   /** The fragment size at which the window holds {@link FRAGMENTS_IN_FLIGHT_MAX} fragments. */
   get fragmentBytes(): number {
     return Math.max(FRAGMENT_BYTES_MIN, Math.ceil(this.#bytes / FRAGMENTS_IN_FLIGHT_MAX));
+  }
+
+  /** Call for a link within one machine, where a late acknowledgement means a busy peer and not a slow line. */
+  assumeFast(): void {
+    this.#isMeasured = true;
+    this.#bytes = WINDOW_BYTES_RESTART;
+    this.#bytesMin = WINDOW_BYTES_RESTART;
   }
 
   /** Records a fragment. `bytes` includes the unacknowledged messages before it. */
@@ -108,10 +116,10 @@ export class SendWindow {
       return;
     }
     // If even the smallest window is late, the path itself has become longer.
-    this.#baseMs = this.#bytes === WINDOW_BYTES_MIN ? delayMs : Math.min(this.#baseMs, delayMs);
+    this.#baseMs = this.#bytes === this.#bytesMin ? delayMs : Math.min(this.#baseMs, delayMs);
     const fitting = Math.floor((flight.total * (this.#baseMs + allowedMs)) / delayMs);
     if (fitting < flight.total) {
-      this.#bytes = Math.max(WINDOW_BYTES_MIN, Math.min(this.#bytes, Math.max(fitting, this.#bytes >> 1)));
+      this.#bytes = Math.max(this.#bytesMin, Math.min(this.#bytes, Math.max(fitting, this.#bytes >> 1)));
     } else {
       // Grow only as far as the window was used, because a traffic shaper lets short bursts through at full speed.
       const wanted = queuedMs < SLOW_DELAY_MS_MIN ? 2 * flight.total : fitting;

@@ -124,6 +124,17 @@ describe("sending", () => {
     expect(decodeMessage(received[0]!)?.type).toBe("cover-ask");
   });
 
+  it("late acknowledgements do not shrink the window of a link within one machine", () => {
+    const outgoing = new Outgoing();
+    outgoing.assumeFast();
+    outgoing.push(noise(KIB * KIB));
+    for (let turn = 1; turn < 10; turn++) {
+      sent(outgoing);
+      outgoing.fragmentTaken(1, turn * 5_000);
+      expect(outgoing.windowBytes).toBeGreaterThanOrEqual(64 * KIB);
+    }
+  });
+
   it("spurious acknowledgements do not enlarge the window", () => {
     const outgoing = new Outgoing();
     for (let i = 0; i < 9; i++) outgoing.fragmentTaken(1, 0);
