@@ -123,11 +123,12 @@ function prepareDismissal(
   name: string,
   ids: ReadonlySet<string>,
 ): { readonly count: number; readonly writes: StateWrite[] } {
-  const found = readOpen(store, name).filter(({ id }) => ids.has(id));
+  const known = readRecorded(store, name);
+  const found = readOpen(store, name, undefined, known).filter(({ id }) => ids.has(id));
   const version = found.find((open) => open.version !== undefined)?.id;
   return {
     count: found.length,
-    writes: found.length === 0 ? [] : resolve(store, name, union(...found.map((open) => open.ids)), version),
+    writes: found.length === 0 ? [] : resolve(store, name, union(...found.map((open) => open.ids)), version, known),
   };
 }
 

@@ -93,8 +93,8 @@ export function readOpen(
   store: Store,
   name: string,
   present: () => Y.Doc | undefined = presentOf(store, name),
+  { ledgers, resolved }: Recorded = readRecorded(store, name),
 ): OpenConflict[] {
-  const { ledgers, resolved } = readRecorded(store, name);
   const open: OpenConflict[] = [];
   const versions = readKept(store, name).filter(({ conflict }) => conflict !== "none");
   // Peers may each keep a state of a deleted document. What several of them have is listed with the largest.
@@ -134,12 +134,13 @@ export function readOpen(
 /** `recordedThrough` is the position of the author records; see `readAttributions`. */
 export function listOpen(store: Store, name: string, recordedThrough: ArrivalSequence | undefined): Listed {
   const present = presentOf(store, name);
-  const open = readOpen(store, name, present);
+  const known = readRecorded(store, name);
+  const open = readOpen(store, name, present, known);
   const attributions = Map.groupBy(
     open.length === 0 ? [] : readAttributions(store, name, recordedThrough),
     ({ client }) => client,
   );
-  const ledgers = readLedgers(store, name);
+  const { ledgers } = known;
   const [fence, holders] = [fenceOf(store.readDocument(name)), ledgers.map(({ holder }) => holder)];
   const doc = open.some(({ kind }) => kind !== "deleted") ? present() : undefined;
   const currentOf = doc && currentIn(doc);
@@ -171,8 +172,13 @@ export function listOpen(store: Store, name: string, recordedThrough: ArrivalSeq
 }
 
 /** The writes that close whatever holds only these ids, and the given version. */
-export function resolve(store: Store, name: string, ids: IdSet, version?: string): StateWrite[] {
-  const { ledgers, resolved } = readRecorded(store, name);
+export function resolve(
+  store: Store,
+  name: string,
+  ids: IdSet,
+  version?: string,
+  { ledgers, resolved }: Recorded = readRecorded(store, name),
+): StateWrite[] {
   const all = union(resolved, ids);
   const isSettled = (set: IdSet): boolean => difference(set, all).clients.size === 0;
   const isSettledNow = (kept: KeptVersion): boolean =>

@@ -42,6 +42,8 @@ export interface PeerConflictsParts extends SearcherParts, IndexParts {
   readonly inTurn: <T>(name: string, work: () => Promise<T>) => Promise<T>;
 }
 
+type Chosen = readonly [name: string, ids: readonly string[]];
+
 const OPERATOR: Viewer = { user: undefined };
 const NO_EDIT: Edit = { update: EMPTY_UPDATE, incarnation: undefined, stateVector: EMPTY_STATE };
 
@@ -145,7 +147,7 @@ export class PeerConflicts {
   async dismiss(name: string, id: string): Promise<boolean> {
     this.#parts.writer.check(name);
     await this.#settle([name]);
-    return (await this.#dismiss(name, [checkId(id)])) > 0;
+    return (await this.#dismiss([[name, [checkId(id)]]])) > 0;
   }
 
   /** See `Peer.dismissConflicts`. `authorize` gives the caller's rights to a document, or undefined to skip it. */
@@ -161,27 +163,23 @@ export class PeerConflicts {
     writer.check(prefix);
     const isWanted = (name: string): boolean => name.startsWith(prefix) && names.has(name);
     await this.#settle(isWanted);
-    const dismissIn = async (name: string): Promise<number> => {
+    const choose = async (name: string): Promise<Chosen[]> => {
       const listed = visibleTo(viewer, this.#index.of(name)).filter((one) => one.field === field);
       const writing = listed.length === 0 ? undefined : await (authorize?.(name) ?? viewer);
-      return writing === undefined
-        ? 0
-        : this.#dismiss(
-            name,
-            visibleTo(writing, listed).map(({ id }) => id),
-          );
+      return writing === undefined ? [] : [[name, visibleTo(writing, listed).map(({ id }) => id)]];
     };
     let dismissed = 0;
     for (const rest = [...this.#index.names].filter(isWanted); rest.length > 0;)
-      for (const count of await Promise.all(rest.splice(-DISMISSALS_AT_ONCE).map(dismissIn))) dismissed += count;
+      dismissed += await this.#dismiss((await Promise.all(rest.splice(-DISMISSALS_AT_ONCE).map(choose))).flat());
     return dismissed;
   }
 
-  async #dismiss(name: string, ids: readonly string[]): Promise<number> {
-    const { count, writes } = await this.#run("prepareDismissal", name, new Set(ids));
-    await this.#write(name, writes);
-    await this.#index.due.finish([name]);
-    return count;
+  /** All documents are read before any is written, so that they share one snapshot and one commit. */
+  async #dismiss(chosen: readonly Chosen[]): Promise<number> {
+    const prepared = await Promise.all(chosen.map(([name, ids]) => this.#run("prepareDismissal", name, new Set(ids))));
+    await Promise.all(chosen.map(([name], at) => this.#write(name, prepared[at]!.writes)));
+    await Promise.all(chosen.map(([name]) => this.#index.due.finish([name])));
+    return prepared.reduce((sum, { count }) => sum + count, 0);
   }
 
   /** If the peer stops between the edit and the resolution, the conflict stays open. */
