@@ -118,7 +118,7 @@ function createSources(running: PeerContext): Sources {
     members,
     metrics,
     log,
-    load: loader && ((name, signal) => loader.load(name, signal)),
+    load: loader && ((name, signal, edits) => (edits ? loader.loadToEdit(name, signal) : loader.load(name, signal))),
     enter: (operation, name) => running.enter(operation, name),
     replicas: () => [{ peer, names }],
     activity: services.activity,

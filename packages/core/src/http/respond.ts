@@ -141,7 +141,7 @@ async function prepare(
   if (name !== undefined && replica?.load !== undefined && operation.scope === "name" && !operation.skipsLoad) {
     replica.enter(operation, name);
     if (!route.skipsLoad?.(request.search, caller, request.header("content-type") ?? ""))
-      await replica.load(name, signal);
+      await replica.load(name, signal, operation.edits);
   }
   // Monitoring is left out, so that an open console does not become the busiest user.
   const activity = route.right === "observe" || route.isForOperators ? undefined : replica?.activity;

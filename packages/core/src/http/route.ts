@@ -100,7 +100,7 @@ export interface Sources extends HostSources {
   /** Makes the checks that precede an operation; see `PeerContext.enter`. */
   readonly enter: (operation: Operation, name: string) => void;
   /** Waits for the `load` hook, if the peer has one and the name was never written. Errors: YARROW_LOAD_FAILED. */
-  readonly load: ((name: string, signal: AbortSignal) => Promise<void>) | undefined;
+  readonly load: ((name: string, signal: AbortSignal, edits?: boolean) => Promise<void>) | undefined;
 }
 
 /** The argument of a route handler. */

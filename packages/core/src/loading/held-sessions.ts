@@ -26,7 +26,7 @@ export interface SessionInput {
 }
 
 export interface HeldSessionsParts extends SessionInput {
-  readonly loader: () => Pick<Loader, "isNeededToOpen" | "isJoining" | "loadToOpen" | "reloader">;
+  readonly loader: () => Pick<Loader, "isNeededToEdit" | "isJoining" | "loadToEdit" | "reloader">;
   /** Writes a WebSocket frame at once. */
   readonly send: (session: SubscriberId, frame: Uint8Array) => void;
   readonly close: (session: SubscriberId, code: number, reason: string) => void;
@@ -74,7 +74,7 @@ export class HeldSessions implements SessionInput {
       // A bridge imports another server's documents.
       if (event.isBridge === true) return false;
       const { session, name } = event;
-      const isReload = !this.#parts.loader().isNeededToOpen(name);
+      const isReload = !this.#parts.loader().isNeededToEdit(name);
       const needsKeepalive = event.backsOff === true && event.acknowledges !== true;
       this.#held.set(session, {
         name,
@@ -140,7 +140,7 @@ export class HeldSessions implements SessionInput {
       if (!loader.isJoining) this.#parts.send(session, KEEPALIVE);
     };
     if (held.needsKeepalive) held.keepalive = setInterval(keepAlive, LOAD_KEEPALIVE_MS).unref();
-    (reload?.ready ?? loader.loadToOpen(name)).then(
+    (reload?.ready ?? loader.loadToEdit(name)).then(
       () => this.#admit(session),
       (error: unknown) => {
         if (isRefusal(error)) this.#turnAway(session, CLOSE_DENIED, error.message);

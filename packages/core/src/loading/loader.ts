@@ -7,7 +7,7 @@
  *    incarnation, so a deletion wins over it in any order, here and on other peers.
  * 2. A failure or a refusal stores nothing, and lets no caller proceed.
  * 3. Concurrent callers share one load. They proceed as soon as the document exists, wherever it came from.
- * 4. A deleted name is loaded only when an editor opens it, and only if the application has been seen without content
+ * 4. A deleted name is loaded only for an editor or a write, and only if the application has been seen without content
  *    for it since the deletion. Its row has then returned, and an empty document would overwrite it.
  * 5. A peer in its initial sync does not load, because the cluster may have the document or its deletion.
  */
@@ -60,8 +60,8 @@ export class Loader {
     return !isReservedName(name) && this.#incarnationOf(name) === 0;
   }
 
-  /** Whether an editor has to wait for a load; see invariant 4. */
-  isNeededToOpen(name: string): boolean {
+  /** Whether an editor or a write has to wait for a load; see invariant 4. */
+  isNeededToEdit(name: string): boolean {
     const incarnation = this.#incarnationOf(name);
     if (isAlive(incarnation) || isReservedName(name)) return false;
     if (incarnation === 0) return true;
@@ -79,13 +79,13 @@ export class Loader {
    */
   async load(name: string, signal?: AbortSignal): Promise<void> {
     if (this.#closed !== undefined) throw this.#closed;
-    if (this.isNeeded(name)) await this.loadToOpen(name, signal);
+    if (this.isNeeded(name)) await this.loadToEdit(name, signal);
   }
 
-  /** Like `load`, for an editor. */
-  async loadToOpen(name: string, signal?: AbortSignal): Promise<void> {
+  /** Like `load`, for an editor or a write. */
+  async loadToEdit(name: string, signal?: AbortSignal): Promise<void> {
     if (this.#closed !== undefined) throw this.#closed;
-    if (!this.isNeededToOpen(name)) return;
+    if (!this.isNeededToEdit(name)) return;
     signal?.throwIfAborted();
     const { done } = this.#running.get(name) ?? this.#start(name);
     return signal === undefined ? done : unlessAborted(done, signal);
@@ -95,7 +95,10 @@ export class Loader {
    * Loads the documents that a method is about to use. Returns undefined if there is nothing to wait for, so that such
    * calls keep their order.
    */
-  loadFor({ scope, skipsLoad, reloads, hasTarget }: Operation, args: readonly unknown[]): Promise<unknown> | undefined {
+  loadFor(
+    { scope, skipsLoad, reloads, edits, hasTarget }: Operation,
+    args: readonly unknown[],
+  ): Promise<unknown> | undefined {
     if (scope !== "name" || skipsLoad) return undefined;
     const names = args.slice(0, hasTarget ? 2 : 1) as string[];
     for (const name of names) checkName(name);
@@ -103,8 +106,8 @@ export class Loader {
     const given = (args.at(-1) as { readonly signal?: unknown } | null | undefined)?.signal;
     const signal = given instanceof AbortSignal ? given : undefined;
     if (names.some((name) => this.isNeeded(name))) return Promise.all(names.map((name) => this.load(name, signal)));
-    if (!reloads) return undefined;
-    return this.isNeededToOpen(names[0]!) ? this.loadToOpen(names[0]!, signal) : this.reloader.wait(names[0]!, signal);
+    if (edits && this.isNeededToEdit(names[0]!)) return this.loadToEdit(names[0]!, signal);
+    return reloads ? this.reloader.wait(names[0]!, signal) : undefined;
   }
 
   /**
@@ -115,7 +118,7 @@ export class Loader {
     const { host, writer } = this.#parts;
     const record = async (): Promise<void> => {
       const incarnation = this.#incarnationOf(name);
-      if (isAlive(incarnation) || host.refusal() !== undefined || this.isNeededToOpen(name)) return;
+      if (isAlive(incarnation) || host.refusal() !== undefined || this.isNeededToEdit(name)) return;
       if ((await this.#calls.isAbsent(name)) && this.#closed === undefined)
         await writer.merge({ name: absentRecord({ name, incarnation }), incarnation: 2 }, { copies: 0 });
     };

@@ -30,6 +30,8 @@ export interface Operation {
   readonly skipsLoad?: true;
   /** The operation also asks the `load` hook about a document that the peer has. */
   readonly reloads?: true;
+  /** The operation would start a new document under a deleted name, so a row that has returned is loaded first. */
+  readonly edits?: true;
   /** The position of the options that hold `prefix`. */
   readonly optionsAt?: number;
   /** Those options may hold the `name` of one document instead. */
@@ -43,10 +45,10 @@ export type Method = keyof {
 };
 
 export const OPERATIONS = {
-  open: { scope: "name", reloads: true },
+  open: { scope: "name", reloads: true, edits: true },
   show: { scope: "name", routes: ["GET /documents/{name}"] },
   read: { scope: "name" },
-  write: { scope: "name", routes: ["PUT /documents/{name}", "PATCH /documents/{name}"] },
+  write: { scope: "name", edits: true, routes: ["PUT /documents/{name}", "PATCH /documents/{name}"] },
   seed: { scope: "name", skipsLoad: true },
   importUpdate: { scope: "name", skipsLoad: true },
   importState: { scope: "name", skipsLoad: true, routes: ["POST /import/{name}"] },
@@ -114,7 +116,7 @@ export const OPERATIONS = {
 /** Operations that are not methods of `Peer`. */
 export const OTHER_OPERATIONS = {
   /** Merges an update, or appends a line. */
-  edit: { scope: "name", routes: ["POST /documents/{name}"] },
+  edit: { scope: "name", edits: true, routes: ["POST /documents/{name}"] },
   collection: { scope: "prefix", routes: ["POST /changes", "POST /documents"] },
   resumeUpload: {
     scope: "name",

@@ -210,8 +210,8 @@ test("[APP16] a hook that never returns Yjs bytes may fail every reload", async 
 });
 
 describe.each(["delete", "erase"])("[APP21] after peer.%s", (end) => {
-  async function ended(answer) {
-    const { application, peer } = await start();
+  async function ended(answer, options) {
+    const { application, peer } = await start(options);
     const { consumer } = await consume(peer);
     application.answer = () => answer;
     await peer[end]("page");
@@ -227,6 +227,13 @@ describe.each(["delete", "erase"])("[APP21] after peer.%s", (end) => {
     expect(tab.text.toJSON()).toBe("Monday");
     tab.text.insert(6, "!");
     await expect.poll(() => read(peer)).toBe("Monday!");
+  });
+
+  test("a row that returns is loaded before a request appends to it", async () => {
+    const { application, peer } = await ended("empty", { authorize: byToken });
+    application.answer = () => update(MONDAY);
+    expect(await statusOf(caller(peer, "ann")("POST", "/documents/page?root=text", "more"))).toBe(200);
+    expect(await read(peer)).toMatch(/^Monday\s*more/);
   });
 
   test("a new row with Markdown is loaded, and the page does not open empty while the application fails", async () => {

@@ -270,7 +270,7 @@ async function save(context: Context, one: Write): Promise<WriteResult> {
   const { name } = one;
   context.enter(OTHER_OPERATIONS.edit, name);
   await demand(one.delete ? "manage" : "write", { name });
-  await context.load?.(name, signal);
+  await context.load?.(name, signal, true);
   const may = (right: "write" | "manage", other: string): Promise<boolean> =>
     demand(right, { name: other }).then(
       () => true,
