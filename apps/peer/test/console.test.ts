@@ -127,6 +127,18 @@ describe("the overview", () => {
     await expectText(page, ".problems", "1 link is down");
   });
 
+  test("[CON3] marks a metered link, and shows all its columns on a laptop", LONG, async () => {
+    const proxy = await startProxy((await serve("office", "--name", "office")).url);
+    const site = await serve("site", "--peer", proxy.url, "--no-discovery", "--metered");
+    const page = await open(`${site.admin}/console/`);
+    await expectText(page, "tr[data-peer]", "metered");
+    const hiddenPixels = await page.evaluate(() => {
+      const { scrollWidth, clientWidth } = document.querySelector(".links .table");
+      return scrollWidth - clientWidth;
+    });
+    expect(hiddenPixels).toBe(0);
+  });
+
   test("[CON4] shows the archive, and a problem with its remedy", LONG, async () => {
     const folder = join(bench.folder, "archive");
     mkdirSync(folder);

@@ -13,6 +13,7 @@ const OPEN = {
   rttMs: 2,
   lagMs: 0,
   unansweredMs: 0,
+  metered: false,
   feedsUs: true,
   follower: null,
   theyHoldMore: 0,

@@ -145,7 +145,9 @@ function drawLink(view: LinkView, all: readonly LinkView[]): HTMLElement {
   const via = state === "indirect" ? all.find((other) => other.link.peerId === link.via) : undefined;
   const cells = [
     badge(tone, label + progress),
-    formatLag(view),
+    isUp && link.metered
+      ? element("div", {}, formatLag(view), element("div", { class: "hint" }, "metered"))
+      : formatLag(view),
     isUp && link.rttMs !== null ? formatDuration(link.rttMs) : "–",
     version || "–",
     link.role ?? "–",

@@ -64,6 +64,7 @@ export interface Link {
   readonly rttMs: number | null;
   readonly lagMs: number | null;
   readonly unansweredMs: number | null;
+  readonly metered: boolean;
   readonly feedsUs: boolean;
   readonly follower: { readonly lagMs: number | null } | null;
   readonly theyHoldMore: number;
