@@ -1,9 +1,10 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
+import { LONG } from "./rounds.ts";
 import { findBrowser, launchBrowser } from "../browser.ts";
 
-test("a browser starts, shows a page from loopback and runs its script", async () => {
+test("a browser starts, shows a page from loopback and runs its script", LONG, async () => {
   const server = createServer((_request, response) => {
     response.setHeader("content-type", "text/html; charset=utf-8");
     response.end("<p id=greeting>…</p><script>document.querySelector('#greeting').textContent = 'ready ✓'</script>");

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { createPeer } from "@yarrow/core";
 import type { Peer } from "@yarrow/core";
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { parseInstant } from "../src/config/instant.ts";
 import { say } from "./say.ts";
 
@@ -56,7 +57,7 @@ async function json(...words: string[]): Promise<Printed> {
 }
 
 describe("history on the command line", () => {
-  test("[CLI34] show --at shows a document's earlier state, and reports when it did not exist", async () => {
+  test("[CLI34] show --at shows a document's earlier state, and reports when it did not exist", LONG, async () => {
     const past = await json("show", "note", "--at", one.toISOString());
     expect(past).toMatchObject({ at: one.toISOString(), changedAt: one.toISOString(), whole: true, pending: 0 });
     expect(past.roots.body.value).toBe("one");
@@ -120,7 +121,7 @@ describe("history on the command line", () => {
 });
 
 describe("restore --at", () => {
-  test("makes a peer of the set as it was, of its own cluster if wanted", async () => {
+  test("makes a peer of the set as it was, of its own cluster if wanted", LONG, async () => {
     const file = join(folder, "a.backup");
     await peer.backup(file);
     const restored = join(folder, "then");

@@ -9,6 +9,7 @@ import Database from "better-sqlite3";
 import { ClassicLevel } from "classic-level";
 import { afterAll, expect, test } from "vitest";
 import * as Y from "yjs";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { KINDS, findStore } from "../src/transfer/from/formats.ts";
 import { readStore } from "../src/transfer/from/read-store.ts";
 import { copyInto, createScratch } from "../src/transfer/from/scratch.ts";
@@ -199,7 +200,7 @@ test("[CLI60] a store that is not of the given kind is rejected", async () => {
   });
 });
 
-test("[CLI60, CLI61, CLI62] the command imports a store into a peer, and again changes nothing", async () => {
+test("[CLI60, CLI61, CLI62] the command imports a store into a peer, and again changes nothing", LONG, async () => {
   const data = place("data");
   await using peer = await createPeer({ data });
   const words = ["import", place("hocuspocus.sqlite"), "--data", data];

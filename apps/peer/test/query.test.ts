@@ -1,13 +1,14 @@
 import { join } from "node:path";
 import { createPeer } from "@yarrow/core";
 import { afterAll, expect, test } from "vitest";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { eventually, run, Workbench } from "./command.ts";
 import { say } from "./say.ts";
 
 const bench = new Workbench();
 afterAll(() => bench.clean());
 
-test("[QRY17, CLI1] yarrow query prints a table, JSON or CSV, and refuses what does not read", async () => {
+test("[QRY17, CLI1] yarrow query prints a table, JSON or CSV, and refuses what does not read", LONG, async () => {
   const data = join(bench.folder, "query");
   const peer = await bench.start(["serve", "--data", data, "--listen", "127.0.0.1:0", "--query"]);
   const query = (...words: string[]) => say(["query", "--data", data, ...words]);

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { authorizeByToken, createPeer, restoreBackup } from "@yarrow/core";
 import { createApplicationKey, signToken } from "@yarrow/core/command";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { Workbench, run } from "./command.ts";
 import { fixturesOf } from "./release/fixtures.ts";
 import { expectInterface } from "./release/interface.ts";
@@ -41,6 +42,7 @@ test("[API42] every command, option, setting, route and parameter of 0.3.0 still
 
 test.each(["data folder", "backup"])(
   "[STO38] a %s of 0.3.0 keeps its renames, versions, authors, kept edits and revocations",
+  LONG,
   async (source) => {
     // Tokens and revocations expire, so the test runs at the time when the files were made.
     vi.setSystemTime(held.madeMs - 60_000);

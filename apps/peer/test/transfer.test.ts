@@ -7,6 +7,7 @@ import { createPeer } from "@yarrow/core";
 import type { Peer } from "@yarrow/core";
 import { afterAll, expect, test } from "vitest";
 import * as Y from "yjs";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { JsonObjects } from "../src/transfer/json-objects.ts";
 import { readImport } from "../src/transfer/read-import.ts";
 import { fileNameOf } from "../src/transfer/write-export.ts";
@@ -23,54 +24,58 @@ async function write(peer: Peer, name: string, text = `text of ${name}`): Promis
   await handle.saved();
 }
 
-test("[CLI38] what is exported is imported elsewhere, by lines and by files, and importing it again changes nothing", async () => {
-  const names = ["notes/a", "notes/B b", "ü", "x".repeat(256)];
-  await using source = await createPeer({ data: place("source") });
-  for (const name of names) await write(source, name);
-  expect(await run(["export", place("all.jsonl"), "--data", place("source")])).toMatchObject({ code: 0, stderr: "" });
-  expect(statSync(place("all.jsonl")).mode & 0o777).toBe(0o600);
-  const written = await run(["export", place("files"), "--format", "update", "--data", place("source"), "--json"]);
-  expect(JSON.parse(written.stdout)).toMatchObject({ documents: 4, damaged: [] });
-  expect(readdirSync(place("files"))).toHaveLength(5);
-  expect(await say(["export", place("all.jsonl"), "--data", place("source")])).toMatchObject({
-    code: 1,
-    stderr: expect.stringContaining("YARROW_BACKUP_EXISTS"),
-  });
-  const intoFolder = await say(["export", place("files"), "--force", "--data", place("source")]);
-  expect(intoFolder).toMatchObject({ code: 1, stderr: expect.stringContaining(place("files/notes.jsonl")) });
-  await say(["export", place("all.jsonl.gz"), "--data", place("source")]);
-  expect(gunzipSync(readFileSync(place("all.jsonl.gz")))).toEqual(readFileSync(place("all.jsonl")));
-  await using target = await createPeer({ data: place("target") });
-  expect(await say(["import", place("all.jsonl"), "--data", place("target")])).toMatchObject({
-    code: 0,
-    stdout: expect.stringContaining("merged 4 documents"),
-  });
-  const { root } = target.status();
-  expect((await say(["import", place("files"), "--data", place("target")])).code).toBe(0);
-  expect(target.status().root).toBe(root);
-  expect(target.documents().map(({ name }) => name)).toEqual(source.documents().map(({ name }) => name));
-  expect((await target.show("ü"))?.roots["body"]?.value).toBe("text of ü");
+test(
+  "[CLI38] what is exported is imported elsewhere, by lines and by files, and importing it again changes nothing",
+  LONG,
+  async () => {
+    const names = ["notes/a", "notes/B b", "ü", "x".repeat(256)];
+    await using source = await createPeer({ data: place("source") });
+    for (const name of names) await write(source, name);
+    expect(await run(["export", place("all.jsonl"), "--data", place("source")])).toMatchObject({ code: 0, stderr: "" });
+    expect(statSync(place("all.jsonl")).mode & 0o777).toBe(0o600);
+    const written = await run(["export", place("files"), "--format", "update", "--data", place("source"), "--json"]);
+    expect(JSON.parse(written.stdout)).toMatchObject({ documents: 4, damaged: [] });
+    expect(readdirSync(place("files"))).toHaveLength(5);
+    expect(await say(["export", place("all.jsonl"), "--data", place("source")])).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("YARROW_BACKUP_EXISTS"),
+    });
+    const intoFolder = await say(["export", place("files"), "--force", "--data", place("source")]);
+    expect(intoFolder).toMatchObject({ code: 1, stderr: expect.stringContaining(place("files/notes.jsonl")) });
+    await say(["export", place("all.jsonl.gz"), "--data", place("source")]);
+    expect(gunzipSync(readFileSync(place("all.jsonl.gz")))).toEqual(readFileSync(place("all.jsonl")));
+    await using target = await createPeer({ data: place("target") });
+    expect(await say(["import", place("all.jsonl"), "--data", place("target")])).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining("merged 4 documents"),
+    });
+    const { root } = target.status();
+    expect((await say(["import", place("files"), "--data", place("target")])).code).toBe(0);
+    expect(target.status().root).toBe(root);
+    expect(target.documents().map(({ name }) => name)).toEqual(source.documents().map(({ name }) => name));
+    expect((await target.show("ü"))?.roots["body"]?.value).toBe("text of ü");
 
-  await target.delete("ü");
-  const again = await run([
-    "import",
-    place("files"),
-    "--data",
-    place("target"),
-    "--into",
-    "old/",
-    "--prefix",
-    "notes/",
-  ]);
-  expect(again).toMatchObject({ code: 0, stdout: expect.stringContaining("merged 2 documents") });
-  expect(target.documents({ prefix: "old/" })).toHaveLength(2);
-  expect(await say(["import", place("files"), "--data", place("target")])).toMatchObject({
-    code: 1,
-    stderr: "skipped because it was deleted here: ü\n",
-  });
-});
+    await target.delete("ü");
+    const again = await run([
+      "import",
+      place("files"),
+      "--data",
+      place("target"),
+      "--into",
+      "old/",
+      "--prefix",
+      "notes/",
+    ]);
+    expect(again).toMatchObject({ code: 0, stdout: expect.stringContaining("merged 2 documents") });
+    expect(target.documents({ prefix: "old/" })).toHaveLength(2);
+    expect(await say(["import", place("files"), "--data", place("target")])).toMatchObject({
+      code: 1,
+      stderr: "skipped because it was deleted here: ü\n",
+    });
+  },
+);
 
-test("[CLI38] an export that the disk refuses says so, fails, and leaves nothing behind", async () => {
+test("[CLI38] an export that the disk refuses says so, fails, and leaves nothing behind", LONG, async () => {
   const data = place("large");
   await using peer = await createPeer({ data });
   await write(peer, "large", "x".repeat(400_000));
@@ -95,31 +100,35 @@ test("[CLI38] an export that the disk refuses says so, fails, and leaves nothing
   });
 });
 
-test("[CLI36, CLI38] an import and a revert that wait for missing copies time out, and report what was done", async () => {
-  const data = place("lonely");
-  await using peer = await createPeer({ data, durability: { copies: 1 } });
-  const handle = await peer.open("n");
-  handle.doc.getText("body").insert(0, "one");
-  await handle.saved({ copies: 0 });
-  const then = peer.documents()[0]?.changedAt.toISOString() ?? "";
-  handle.doc.getText("body").insert(0, "two");
-  await handle.saved({ copies: 0 });
-  const doc = new Y.Doc();
-  doc.getText("body").insert(0, "x");
-  mkdirSync(place("two"));
-  for (const name of ["a", "b"]) writeFileSync(place(`two/${name}.yupdate`), Y.encodeStateAsUpdate(doc));
-  for (const words of [
-    ["import", place("two")],
-    ["revert", "n", "--to", then],
-  ]) {
-    const late = await say([...words, "--data", data, "--timeout", "300ms"]);
-    expect(late).toMatchObject({ code: 1, stdout: "" });
-    expect(late.stderr).toMatch(/YARROW_COPIES_MISSING \S+: committed here, but not on 1 other peer within 300 ms/);
-  }
-  // The second did not wait for the first.
-  for (const name of ["a", "b"]) expect((await peer.show(name))?.roots["body"]?.value).toBe("x");
-  expect((await peer.show("n"))?.roots["body"]?.value).toBe("one");
-});
+test(
+  "[CLI36, CLI38] an import and a revert that wait for missing copies time out, and report what was done",
+  LONG,
+  async () => {
+    const data = place("lonely");
+    await using peer = await createPeer({ data, durability: { copies: 1 } });
+    const handle = await peer.open("n");
+    handle.doc.getText("body").insert(0, "one");
+    await handle.saved({ copies: 0 });
+    const then = peer.documents()[0]?.changedAt.toISOString() ?? "";
+    handle.doc.getText("body").insert(0, "two");
+    await handle.saved({ copies: 0 });
+    const doc = new Y.Doc();
+    doc.getText("body").insert(0, "x");
+    mkdirSync(place("two"));
+    for (const name of ["a", "b"]) writeFileSync(place(`two/${name}.yupdate`), Y.encodeStateAsUpdate(doc));
+    for (const words of [
+      ["import", place("two")],
+      ["revert", "n", "--to", then],
+    ]) {
+      const late = await say([...words, "--data", data, "--timeout", "300ms"]);
+      expect(late).toMatchObject({ code: 1, stdout: "" });
+      expect(late.stderr).toMatch(/YARROW_COPIES_MISSING \S+: committed here, but not on 1 other peer within 300 ms/);
+    }
+    // The second did not wait for the first.
+    for (const name of ["a", "b"]) expect((await peer.show(name))?.roots["body"]?.value).toBe("x");
+    expect((await peer.show("n"))?.roots["body"]?.value).toBe("one");
+  },
+);
 
 async function read(from: string, passOver?: (file: string) => void): Promise<string[]> {
   const names: string[] = [];

@@ -4,6 +4,7 @@ import { defaultMarkdownParser } from "prosemirror-markdown";
 import { Schema } from "prosemirror-model";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { BLOCKNOTE } from "../src/schema/blocknote.ts";
 import { FULL, copyOf, node, paragraph, read, text, write, written } from "./editor.ts";
 import { basic, blockNote, classic, commonMark } from "./editors.ts";
@@ -78,7 +79,7 @@ describe("BlockNote", () => {
     expect(read(doc)).toBe("");
   });
 
-  it("[CNT1] [FMT1] opens random documents after they are rewritten into each other", () => {
+  it("[CNT1] [FMT1] opens random documents after they are rewritten into each other", LONG, () => {
     const content = fc.constantFrom("", "a", "b c", "- d", "e\nf", [
       { type: "text", text: "g", styles: { bold: true } },
     ]);

@@ -3,6 +3,7 @@ import { withoutContainers } from "@yarrow/replica";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { mergePatch } from "../src/diff/edit-json.ts";
 import { CONTAINERS_MAX, CONTAINERS_PER_WRITE_MAX, ITEMS_MAX } from "../src/limits.ts";
 import { applySharedPatch } from "../src/shared-patch.ts";
@@ -101,7 +102,7 @@ describe.each(Object.entries(WRITERS))("a shared write at a %s", (_, patch) => {
     expect(Y.encodeStateAsUpdate(doc)).toEqual(before);
   });
 
-  it("[REC1] gives the result of a merge patch for any JSON", () => {
+  it("[REC1] gives the result of a merge patch for any JSON", LONG, () => {
     const key = fc.constantFrom("a", "b", "id");
     const { object } = fc.letrec((tie) => ({
       object: fc.dictionary(key, tie("value"), { noNullPrototype: true }),

@@ -3,6 +3,7 @@ import * as fc from "fast-check";
 import Delta from "quill-delta";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { comment, copyOf, paragraph, read, shown, text, type, typed, write, written } from "./editor.ts";
 
 const DELTA = { format: "delta" };
@@ -17,7 +18,7 @@ describe("a Delta", () => {
       .insert({ image: "a.png" })
       .insert("\n");
 
-  it("[FMT5] turns any content into any other, and makes no edit if it is equal", () => {
+  it("[FMT5] turns any content into any other, and makes no edit if it is equal", LONG, () => {
     const insert = fc.constantFrom("a", "bc", "😀", "\n", { image: "d" }, { image: "e" }, { formula: "f" });
     const attributes = fc.constantFrom(undefined, { bold: true }, { link: "/g", bold: true }, { size: { px: 9 } });
     const delta = fc

@@ -2,6 +2,7 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { restoreBackup, restorePast, verifyBackup } from "../src/backup/offline.ts";
 import type { Peer } from "../src/api/peer.ts";
 import type { LogLine } from "../src/base/log.ts";
@@ -32,36 +33,40 @@ async function scene() {
   return { neighbour, file, above, listen };
 }
 
-it("[BAK15] a restored folder stays isolated, even if dialled, until it is started with peers or a cluster", async () => {
-  const { neighbour, file, above, listen } = await scene();
-  const data = join(above, "restored");
-  expect(await restoreBackup(file, data)).toMatchObject({ apart: true, clusterId: neighbour.status().clusterId });
+it(
+  "[BAK15] a restored folder stays isolated, even if dialled, until it is started with peers or a cluster",
+  LONG,
+  async () => {
+    const { neighbour, file, above, listen } = await scene();
+    const data = join(above, "restored");
+    expect(await restoreBackup(file, data)).toMatchObject({ apart: true, clusterId: neighbour.status().clusterId });
 
-  const lines: LogLine[] = [];
-  const refused = new Promise<void>((resolve) => {
-    neighbour.on("fact", (fact) => {
-      if (fact.kind === "link-refused" && fact.code === "YARROW_LINK_PAUSED") resolve();
+    const lines: LogLine[] = [];
+    const refused = new Promise<void>((resolve) => {
+      neighbour.on("fact", (fact) => {
+        if (fact.kind === "link-refused" && fact.code === "YARROW_LINK_PAUSED") resolve();
+      });
     });
-  });
-  const apart = await startPeer({ data, listen, log: (line) => lines.push(line) });
-  expect(apart.status()).toMatchObject({ apart: true, paused: true, state: "ready" });
-  expect(lines.filter(({ level }) => level === "warn")).toMatchObject([
-    { message: expect.stringContaining("is an isolated copy") },
-  ]);
-  await refused;
-  await write(apart, "only here: ");
-  expect([await read(apart), await read(neighbour)]).toEqual(["only here: then", "now, then"]);
-  await apart.close();
+    const apart = await startPeer({ data, listen, log: (line) => lines.push(line) });
+    expect(apart.status()).toMatchObject({ apart: true, paused: true, state: "ready" });
+    expect(lines.filter(({ level }) => level === "warn")).toMatchObject([
+      { message: expect.stringContaining("is an isolated copy") },
+    ]);
+    await refused;
+    await write(apart, "only here: ");
+    expect([await read(apart), await read(neighbour)]).toEqual(["only here: then", "now, then"]);
+    await apart.close();
 
-  const joined = await startPeer({ data, listen, cluster: "live" });
-  expect(joined.status()).toMatchObject({ apart: false, paused: false });
-  await until(() => isLinked(joined) && rootsEqual([joined, neighbour]));
-  await joined.close();
-  const again = await startPeer({ data, listen });
-  await until(() => isLinked(again));
-});
+    const joined = await startPeer({ data, listen, cluster: "live" });
+    expect(joined.status()).toMatchObject({ apart: false, paused: false });
+    await until(() => isLinked(joined) && rootsEqual([joined, neighbour]));
+    await joined.close();
+    const again = await startPeer({ data, listen });
+    await until(() => isLinked(again));
+  },
+);
 
-it("[BAK15] a point-in-time restore is isolated too, and a peer address ends that as well", async () => {
+it("[BAK15] a point-in-time restore is isolated too, and a peer address ends that as well", LONG, async () => {
   const { neighbour, file, above } = await scene();
   const { takenMs } = await verifyBackup(file);
   const data = join(above, "past");
@@ -76,30 +81,34 @@ it("[BAK15] a point-in-time restore is isolated too, and a peer address ends tha
   expect(await restorePast(file, other, { at: takenMs, cluster: "yesterday" })).toMatchObject({ apart: false });
 });
 
-it("[BAK16] a restored folder is given another cluster, keeps its history, and never mixes; or the same, and joins", async () => {
-  const { neighbour, file, above, listen } = await scene();
-  const data = join(above, "other");
-  const restored = await restoreBackup(file, data, { cluster: "yesterday" });
-  expect(restored).toMatchObject({ apart: false, manifest: { clusterId: neighbour.status().clusterId } });
-  expect(restored.clusterId).not.toBe(neighbour.status().clusterId);
-  const mismatch = new Promise<void>((resolve) => {
-    neighbour.on("fact", (fact) => {
-      if (fact.kind === "link-refused" && fact.code === "YARROW_CLUSTER_MISMATCH") resolve();
+it(
+  "[BAK16] a restored folder is given another cluster, keeps its history, and never mixes; or the same, and joins",
+  LONG,
+  async () => {
+    const { neighbour, file, above, listen } = await scene();
+    const data = join(above, "other");
+    const restored = await restoreBackup(file, data, { cluster: "yesterday" });
+    expect(restored).toMatchObject({ apart: false, manifest: { clusterId: neighbour.status().clusterId } });
+    expect(restored.clusterId).not.toBe(neighbour.status().clusterId);
+    const mismatch = new Promise<void>((resolve) => {
+      neighbour.on("fact", (fact) => {
+        if (fact.kind === "link-refused" && fact.code === "YARROW_CLUSTER_MISMATCH") resolve();
+      });
     });
-  });
-  const other = await startPeer({ data, listen, cluster: "yesterday" });
-  expect(other.status()).toMatchObject({ apart: false, clusterId: restored.clusterId });
-  await mismatch;
-  expect(await read(other)).toBe("then");
-  expect((await other.history("note"))?.entries).toHaveLength(1);
-  expect(await other.verify({ deep: true })).toMatchObject({ equal: true, local: { bad: [] } });
-  await other.close();
+    const other = await startPeer({ data, listen, cluster: "yesterday" });
+    expect(other.status()).toMatchObject({ apart: false, clusterId: restored.clusterId });
+    await mismatch;
+    expect(await read(other)).toBe("then");
+    expect((await other.history("note"))?.entries).toHaveLength(1);
+    expect(await other.verify({ deep: true })).toMatchObject({ equal: true, local: { bad: [] } });
+    await other.close();
 
-  const same = join(above, "same");
-  expect(await restoreBackup(file, same, { cluster: "live" })).toMatchObject({ apart: false });
-  const joined = await startPeer({ data: same, listen });
-  await until(() => isLinked(joined) && rootsEqual([joined, neighbour]));
-});
+    const same = join(above, "same");
+    expect(await restoreBackup(file, same, { cluster: "live" })).toMatchObject({ apart: false });
+    const joined = await startPeer({ data: same, listen });
+    await until(() => isLinked(joined) && rootsEqual([joined, neighbour]));
+  },
+);
 
 it("[BAK17] a manually copied folder starts isolated on request, regardless of other options, and stays isolated", async () => {
   const { neighbour, above } = await scene();

@@ -3,7 +3,7 @@ import { readdirSync } from "node:fs";
 import { DOCUMENT_BYTES_MAX } from "@yarrow/protocol";
 import { beforeAll, describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { seeds, sweep } from "../../../scripts/test/rounds.ts";
+import { LONG, seeds, sweep } from "../../../scripts/test/rounds.ts";
 import { SESSION_FRAME_BYTES_MAX } from "../src/base/limits.ts";
 import type { Peer } from "../src/api/peer.ts";
 import { createRandom } from "../../replica/test/document/random-edits.ts";
@@ -165,7 +165,7 @@ describe("frames of a browser", () => {
     expect(victim.text.toString()).toBe("1234");
   });
 
-  it("[BAD3] an update that takes Yjs seconds does not block the peer, and is read in a worker", async () => {
+  it("[BAD3] an update that takes Yjs seconds does not block the peer, and is read in a worker", LONG, async () => {
     const peer = await startPeer();
     const honest = await HonestClients.connect(peer);
     const reader = await RawClient.attached(peer.url ?? "", "attacked");
@@ -210,7 +210,7 @@ const NAMES: readonly (readonly [string, string])[] = [
 ];
 
 describe("names of documents", () => {
-  it.each(sweep(BAD_NAMES))("[BAD4] one %s is closed with 4400", async (_what, path) => {
+  it.each(sweep(BAD_NAMES))("[BAD4] one %s is closed with 4400", LONG, async (_what, path) => {
     // To its own peer: a denial that repeats another is held back.
     const peer = await startPeer();
     const honest = await HonestClients.connect(peer);

@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { callbackify } from "node:util";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { ensureKeyFile } from "../src/members/key-file.ts";
 import { startPeer, temporaryFolder, until } from "./peers.ts";
 
@@ -116,7 +117,7 @@ describe("catch-up", () => {
     await expect.poll(() => a.facts).toContain("catch-up-timed-out");
   });
 
-  it("[POD5] lets a folder that was restored from the archive go ahead too", async () => {
+  it("[POD5] lets a folder that was restored from the archive go ahead too", LONG, async () => {
     const archive = { url: pathToFileURL(temporaryFolder()).href, restoreIfEmpty: true };
     const lost = await startPeer({ cluster: "pods", archive });
     await write(lost, "archived");
@@ -130,17 +131,21 @@ describe("catch-up", () => {
   it.each([
     ["has an address", [0, 1, 2], () => [service()], "1 peer to link"],
     ["has no DNS record", [0, 1], () => [0, 1, 2].map(nameOf), "1 host name to resolve"],
-  ])("[POD5] keeps two empty pods unready while the pod with data is down and %s", async (_, up, peers, reason) => {
-    publish(...up);
-    const options = { peers: peers(), limits: SOON };
-    const empty = [await startPod(0, options), await startPod(1, options)];
-    await until(() => empty.every((pod) => linked(pod) === 1 && pod.facts.includes("catch-up-overdue")));
-    for (const pod of empty) await expect.poll(() => readiness(pod)).toBe(`503 catching up: waiting for ${reason}`);
-    publish(0, 1, 2);
-    const c = await startPod(2, { ...options, data: await folderWith("c") });
-    await until(() => empty.every(isReady));
-    expect([...empty, c].map(held)).toEqual([1, 1, 1]);
-  });
+  ])(
+    "[POD5] keeps two empty pods unready while the pod with data is down and %s",
+    LONG,
+    async (_, up, peers, reason) => {
+      publish(...up);
+      const options = { peers: peers(), limits: SOON };
+      const empty = [await startPod(0, options), await startPod(1, options)];
+      await until(() => empty.every((pod) => linked(pod) === 1 && pod.facts.includes("catch-up-overdue")));
+      for (const pod of empty) await expect.poll(() => readiness(pod)).toBe(`503 catching up: waiting for ${reason}`);
+      publish(0, 1, 2);
+      const c = await startPod(2, { ...options, data: await folderWith("c") });
+      await until(() => empty.every(isReady));
+      expect([...empty, c].map(held)).toEqual([1, 1, 1]);
+    },
+  );
 
   it("[POD5] keeps an isolated empty pod unready across a restart, until it has had one round", async () => {
     publish(0, 1, 2);

@@ -2,6 +2,7 @@
 import { getEventListeners } from "node:events";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { connectControl } from "../src/http/control-client.ts";
 import { CopiesMissingError } from "../src/documents/document-handle.ts";
 import type { DocumentHandle } from "../src/api/documents.ts";
@@ -77,28 +78,32 @@ it("[COP1, COP9] browsers are echoed and handles saved when another peer has the
   expect(copies.peers.map(({ peerId }) => peerId)).toEqual([second.peerId]);
 });
 
-it("[COP6] a peer without links degrades, reports it once, and waits for copies again when the other returns", async () => {
-  const lines: string[] = [];
-  const primary = await startPeer({
-    cluster: "copies",
-    durability: { copies: 1, whenMissing: "degrade", timeoutMs: 10_000 },
-    log: ({ level, message }) => void (level === "debug" ? undefined : lines.push(message)),
-  });
-  const handle = await primary.open("n");
-  for (const text of ["a", "b", "c"]) {
-    append(handle, text);
+it(
+  "[COP6] a peer without links degrades, reports it once, and waits for copies again when the other returns",
+  LONG,
+  async () => {
+    const lines: string[] = [];
+    const primary = await startPeer({
+      cluster: "copies",
+      durability: { copies: 1, whenMissing: "degrade", timeoutMs: 10_000 },
+      log: ({ level, message }) => void (level === "debug" ? undefined : lines.push(message)),
+    });
+    const handle = await primary.open("n");
+    for (const text of ["a", "b", "c"]) {
+      append(handle, text);
+      await handle.saved();
+    }
+    expect(primary.status().copies).toMatchObject({ state: "degraded", degradations: 1, skipped: 3, peers: [] });
+    expect(lines.filter((line) => line.includes("without waiting for them"))).toHaveLength(1);
+    const second = await startPeer({ cluster: "copies", peers: [primary.url ?? ""] });
+    await until(() => primary.status().copies.state === "synchronous");
+    expect(lines.filter((line) => line.includes("edits wait for them"))).toHaveLength(1);
+    expect(primary.status().copies.peers[0]?.peerId).toBe(second.peerId);
+    append(handle, "d");
     await handle.saved();
-  }
-  expect(primary.status().copies).toMatchObject({ state: "degraded", degradations: 1, skipped: 3, peers: [] });
-  expect(lines.filter((line) => line.includes("without waiting for them"))).toHaveLength(1);
-  const second = await startPeer({ cluster: "copies", peers: [primary.url ?? ""] });
-  await until(() => primary.status().copies.state === "synchronous");
-  expect(lines.filter((line) => line.includes("edits wait for them"))).toHaveLength(1);
-  expect(primary.status().copies.peers[0]?.peerId).toBe(second.peerId);
-  append(handle, "d");
-  await handle.saved();
-  expect((await second.show("n"))?.roots["body"]?.value).toBe("abcd");
-});
+    expect((await second.show("n"))?.roots["body"]?.value).toBe("abcd");
+  },
+);
 
 it("[COP12, HIS14] a revert and an import that wait for copies end on timeout or cancellation, and leave nothing behind", async () => {
   const data = temporaryFolder();

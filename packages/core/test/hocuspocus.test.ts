@@ -8,6 +8,7 @@ import { HocuspocusProvider as Provider3 } from "hocuspocus-provider-3";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { FIRST_FRAME_MS, HOCUSPOCUS_IDLE_MS, SIGN_IN_FAILURES_MAX } from "../src/base/limits.ts";
 import { speaksHocuspocus, tokenFrame } from "../src/sessions/hocuspocus-frames.ts";
 import { startPeer, until } from "./peers.ts";
@@ -111,7 +112,7 @@ describe.each(Object.keys(PROVIDERS))("@hocuspocus/provider %s", (release) => {
     expect(entries.flatMap(({ writers }) => writers.map(({ principal }) => principal))).toEqual(["ann"]);
   });
 
-  it("[HOC1, REL52] is visible again after a reconnect, and sees the other users", async () => {
+  it("[HOC1, REL52] is visible again after a reconnect, and sees the other users", LONG, async () => {
     const peer = await startPeer();
     const pages = ["Ann", "Bob", "Cid"].map((user) => {
       const { provider } = join({ url: peer.url, delay: 10, minDelay: 10 }, "notes", undefined, Provider);
@@ -354,7 +355,7 @@ describe("an unauthenticated client", () => {
   });
 });
 
-it("[AUT27] is delayed if many rejected clients share its address, and keeps its open documents", async () => {
+it("[AUT27] is delayed if many rejected clients share its address, and keeps its open documents", LONG, async () => {
   let refuse;
   const refusing = new Promise((resolve) => (refuse = resolve));
   const peer = await startPeer({

@@ -3,6 +3,7 @@ import { encodeFrame, encodeMessage } from "@yarrow/protocol";
 import type { Message, ProcessId } from "@yarrow/protocol";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import type { Peer } from "../src/api/peer.ts";
 import { rootsEqual, startPeer, temporaryFolder, until } from "./peers.ts";
 import { RawClient, helloOf } from "./raw-clients.ts";
@@ -29,7 +30,7 @@ async function writersAt(peer: Peer): Promise<{ readonly headers: Headers; reado
   return { headers: response.headers, body: await response.json() };
 }
 
-it("[ROL4, ROL5, ROL14, ROL15] all peers converge, and no endpoint of a follower accepts a write", async () => {
+it("[ROL4, ROL5, ROL14, ROL15] all peers converge, and no endpoint of a follower accepts a write", LONG, async () => {
   const peers = await startTree();
   const [primary, ...followers] = peers;
   const author = await connectSynced(urlOf(primary), "n");

@@ -6,6 +6,7 @@ import { Worker } from "node:worker_threads";
 import Database from "better-sqlite3";
 import { createConfig, REPLICA_DEFAULTS } from "@yarrow/replica";
 import { beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { createCounters } from "../src/base/counters.ts";
 import { BACKUPS_AT_ONCE_MAX, LOOP_BLOCKED_MS } from "../src/base/limits.ts";
 import { replicaBudgets, shareReplicaBudgets } from "../src/base/memory-budget.ts";
@@ -84,7 +85,7 @@ describe("worker threads", () => {
 });
 
 describe("the archive thread", () => {
-  it("[SHR1] [SHR2] serves every peer, while one of them fails and another closes", async () => {
+  it("[SHR1] [SHR2] serves every peer, while one of them fails and another closes", LONG, async () => {
     const running = watchThreads("archive");
     const [store, folders] = [temporaryFolder(), [0, 1, 2].map(() => temporaryFolder())];
     const [failing, closing, staying] = await startPeers(3, (at) => ({
@@ -114,7 +115,7 @@ describe("the archive thread", () => {
     expect(running()).toEqual([]);
   });
 
-  it("holds no connection while a peer is idle, and notices its next edit", async () => {
+  it("holds no connection while a peer is idle, and notices its next edit", LONG, async () => {
     const data = temporaryFolder();
     const opened = () =>
       fs.readdirSync("/dev/fd").filter((descriptor) => {
@@ -148,44 +149,54 @@ describe("queries", () => {
     expect(running()).toEqual([]);
   });
 
-  it("[SHR2] a peer whose document ends the projection thread moves to another, and alone reports it", async () => {
-    const running = watchThreads("projection");
-    const posted = vi.spyOn(Worker.prototype, "postMessage");
-    const errors = [];
-    const log = (at) => (line) => line.level === "error" && errors.push(at);
-    const [cause, other] = await startPeers(2, (at) => ({ query: true, log: log(at) }));
-    await Promise.all([namesIn(cause, "a"), namesIn(other, "b")]);
-    // This is the state that the thread leaves behind when it runs out of memory on the first peer's document.
-    const [{ setup }] = posted.mock.calls.find(([message]) => message.setup?.working !== undefined);
-    Atomics.store(setup.working, 0, 1);
-    await running()[0].terminate();
-    expect(await namesIn(other, "c")).toEqual(["b", "c"]);
-    expect(await namesIn(cause, "d")).toEqual(["a", "d"]);
-    expect(errors).toEqual([0]);
-    expect(running()).toHaveLength(2);
-  });
+  it(
+    "[SHR2] a peer whose document ends the projection thread moves to another, and alone reports it",
+    LONG,
+    async () => {
+      const running = watchThreads("projection");
+      const posted = vi.spyOn(Worker.prototype, "postMessage");
+      const errors = [];
+      const log = (at) => (line) => line.level === "error" && errors.push(at);
+      const [cause, other] = await startPeers(2, (at) => ({ query: true, log: log(at) }));
+      await Promise.all([namesIn(cause, "a"), namesIn(other, "b")]);
+      // This is the state that the thread leaves behind when it runs out of memory on the first peer's document.
+      const [{ setup }] = posted.mock.calls.find(([message]) => message.setup?.working !== undefined);
+      Atomics.store(setup.working, 0, 1);
+      await running()[0].terminate();
+      expect(await namesIn(other, "c")).toEqual(["b", "c"]);
+      expect(await namesIn(cause, "d")).toEqual(["a", "d"]);
+      expect(errors).toEqual([0]);
+      expect(running()).toHaveLength(2);
+    },
+  );
 
-  it("[SHR2] one peer's endless queries leave a process for the others, and closing cancels only its own", async () => {
-    const [flooding, other] = await startPeers(2, () => ({ query: true }));
-    await Promise.all([namesIn(flooding, "a"), namesIn(other, "b")]);
-    const outcomes = [];
-    const endless = (peer, at, signal) =>
-      peer.query(`${ENDLESS} -- ${at}`, [], { timeoutMs: 60_000, signal }).catch((error) => outcomes.push(error.code));
-    const flood = [1, 2, 3, 4].map((at) => endless(flooding, at));
-    expect(await namesIn(other, "c")).toEqual(["b", "c"]);
-    expect(outcomes).toEqual([]);
-    const cancel = new AbortController();
-    const own = endless(other, 0, cancel.signal);
-    await Promise.all([flooding.close(), ...flood]);
-    expect(await namesIn(other, "d")).toEqual(["b", "c", "d"]);
-    expect(outcomes).toEqual(Array(4).fill("YARROW_PEER_CLOSED"));
-    cancel.abort();
-    await own;
-  });
+  it(
+    "[SHR2] one peer's endless queries leave a process for the others, and closing cancels only its own",
+    LONG,
+    async () => {
+      const [flooding, other] = await startPeers(2, () => ({ query: true }));
+      await Promise.all([namesIn(flooding, "a"), namesIn(other, "b")]);
+      const outcomes = [];
+      const endless = (peer, at, signal) =>
+        peer
+          .query(`${ENDLESS} -- ${at}`, [], { timeoutMs: 60_000, signal })
+          .catch((error) => outcomes.push(error.code));
+      const flood = [1, 2, 3, 4].map((at) => endless(flooding, at));
+      expect(await namesIn(other, "c")).toEqual(["b", "c"]);
+      expect(outcomes).toEqual([]);
+      const cancel = new AbortController();
+      const own = endless(other, 0, cancel.signal);
+      await Promise.all([flooding.close(), ...flood]);
+      expect(await namesIn(other, "d")).toEqual(["b", "c", "d"]);
+      expect(outcomes).toEqual(Array(4).fill("YARROW_PEER_CLOSED"));
+      cancel.abort();
+      await own;
+    },
+  );
 });
 
 describe("backups", () => {
-  it("[SHR3] the peers of a process queue for a backup thread", async () => {
+  it("[SHR3] the peers of a process queue for a backup thread", LONG, async () => {
     const running = watchThreads("backup");
     const peers = await startPeers(BACKUPS_AT_ONCE_MAX + 2);
     const folder = temporaryFolder();

@@ -3,6 +3,7 @@ import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { temporaryFolder } from "./peers.ts";
 
 /** Every start pays for these. Import any other library, or the module that uses it, with `import()` on first use. */
@@ -19,7 +20,7 @@ function run(body: string): Promise<{ stdout: string; stderr: string }> {
   return promisify(execFile)(process.execPath, ["--eval", `(async () => { ${body} })()`], options);
 }
 
-test("[API60] a peer starts without the libraries and the code of features that it has not used", async () => {
+test("[API60] a peer starts without the libraries and the code of features that it has not used", LONG, async () => {
   const { stdout } = await run(`
     const loaded = [];
     require("node:module").registerHooks({ load: (url, context, next) => (loaded.push(url), next(url, context)) });
@@ -37,7 +38,7 @@ test("[API60] a peer starts without the libraries and the code of features that 
 test.each([
   ["before", 'const Y = require("yjs"), { createPeer } = require("@yarrow/core");'],
   ["after", 'const { createPeer } = await import("@yarrow/core"), Y = require("yjs");'],
-])("[API61] a program that requires Yjs %s Yarrow starts without a warning", async (_order, imports) => {
+])("[API61] a program that requires Yjs %s Yarrow starts without a warning", LONG, async (_order, imports) => {
   const output = await run(`${imports}
     const peer = await createPeer({ data: process.env.DATA });
     console.log((await peer.open("note")).doc instanceof Y.Doc);

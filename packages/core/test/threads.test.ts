@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { temporaryFolder } from "./peers.ts";
 
 const core = fileURLToPath(new URL("../", import.meta.url));
@@ -21,7 +22,7 @@ async function runInstalled(program: string): Promise<{ folder: string; lines: s
   return { folder, lines: stdout.trim().split("\n") };
 }
 
-test("[API40] a peer that lacks a thread's file is refused by name before anything is opened", async () => {
+test("[API40] a peer that lacks a thread's file is refused by name before anything is opened", LONG, async () => {
   const { folder, lines } = await runInstalled(`
     import { renameSync } from "node:fs";
     import { createPeer, verifyBackup } from "@yarrow/core";

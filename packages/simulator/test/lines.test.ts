@@ -40,7 +40,7 @@ describe("a steady line", () => {
       { kbit: 16, rttMs: 1_800, role: "follower" },
       { kbit: 32, rttMs: 5_000, role: "writer" },
     ]),
-  )("[LINE1, LINE2] carries five minutes of content within ten, on one link: %o", ({ role, ...settings }) => {
+  )("[LINE1, LINE2] carries five minutes of content within ten, on one link: %o", LONG, ({ role, ...settings }) => {
     const { star, site, office, cluster } = pair({ role });
     star.outage(site, settings, () => star.write(office, "report", (settings.kbit * 300_000) / 8));
     msUntil(star, () => statusOf(site).links[0]?.state === "open");
@@ -57,6 +57,7 @@ describe("a steady line", () => {
 
   test.each([false, true])(
     "[LINE1] keeps its link when one fragment suddenly outlasts every timeout (metered: %s)",
+    LONG,
     (metered) => {
       const { star, site, cluster, line } = pair({ metered });
       star.write(site, "first", 500_000);
@@ -76,7 +77,7 @@ describe.each(["site", "office"] as const)("a backlog at the %s", (holder) => {
     return { ...both, from: both[holder], to: holder === "site" ? both.office : both.site };
   }
 
-  test("[LINE3] arrives smallest first", () => {
+  test("[LINE3] arrives smallest first", LONG, () => {
     const { star, site, from, to } = scene();
     const notes = namesOf("note", 300);
     star.outage(site, SATELLITE, () => {
@@ -93,6 +94,7 @@ describe.each(["site", "office"] as const)("a backlog at the %s", (holder) => {
 
   test.each(sweep(["edited", "unchanged", "pushed", "pushed and edited", "restarted"]))(
     "[LINE4] crosses a dropping line about once: one large value, %s",
+    LONG,
     (kind) => {
       const { star, site, from, to, cluster, line } = scene();
       const write = () => star.write(from, "survey", 1_000_000);

@@ -1,13 +1,14 @@
 /** Plants a few bugs to keep `npm run simulate -- --planted` working. That command plants all of them. */
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { PLANTED_BUGS } from "../src/planted/bugs.ts";
 import { runPlanted } from "../src/planted/run-planted.ts";
 
 const QUICK = ["fence-without-writers", "follower-takes-writes", "echo-before-sync"];
 
 describe("a planted bug", () => {
-  test("is found by the checker that is responsible for it", async () => {
+  test("is found by the checker that is responsible for it", LONG, async () => {
     const bugs = PLANTED_BUGS.filter(({ name }) => QUICK.includes(name));
     const outcomes = await runPlanted({ bugs, seed: 1, seeds: 3, workers: 2 });
     expect(outcomes.map(({ bug, ok }) => [bug.name, ok])).toEqual(QUICK.map((name) => [name, true]));

@@ -3,6 +3,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { beforeEach, expect, it } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { restoreArchive } from "../../src/archive/offline.ts";
 import { showArchived } from "../../src/archive/show-archived.ts";
 import type { Peer } from "../../src/api/peer.ts";
@@ -24,7 +25,7 @@ async function tell(peer: Peer) {
   );
 }
 
-it("[ARC1] what was committed before and after the archive began is restored, deletions included", async () => {
+it("[ARC1] what was committed before and after the archive began is restored, deletions included", LONG, async () => {
   const above = temporaryFolder();
   const url = pathToFileURL(join(above, "archive")).href;
   const data = join(above, "a");
@@ -80,7 +81,7 @@ it("a document read from an archive carries no deleted text, and the text is sti
   expect(await bytesOf({ at })).toContain("confidential");
 });
 
-it("[ARC2] an object that is not as it was written is refused, and named", async () => {
+it("[ARC2] an object that is not as it was written is refused, and named", LONG, async () => {
   const above = temporaryFolder();
   const folder = join(above, "archive");
   const url = pathToFileURL(folder).href;

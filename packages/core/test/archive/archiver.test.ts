@@ -2,6 +2,7 @@
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { ArchiveReader } from "../../src/archive/archive-reader.ts";
 import { Archiver } from "../../src/archive/archiver.ts";
 import type { ObjectStore } from "../../src/archive/object-store/object-store.ts";
@@ -56,7 +57,7 @@ function silent(storage: MemoryStore): ObjectStore {
   });
 }
 
-it("[ARC12] client edits are uploaded while the comparison of the whole set waits for a response", async () => {
+it("[ARC12] client edits are uploaded while the comparison of the whole set waits for a response", LONG, async () => {
   const { peer, open } = await start();
   const storage = new MemoryStore();
   const stop = new AbortController();
@@ -70,17 +71,21 @@ it("[ARC12] client edits are uploaded while the comparison of the whole set wait
   expect(await holds(storage, "first")).toBe(false);
 });
 
-it("[ARC12] edits left from the last run are uploaded in the first pass, even if other peers' uploads are unknown", async () => {
-  const { peer, open, bringAll } = await start();
-  const storage = new MemoryStore();
-  await bringAll(storage);
-  const other = await startPeer({ cluster: "test", peers: [peer.url!] });
-  await write(peer, "own", "x");
-  await write(other, "of another", "x");
-  await until(() => rootsEqual([peer, other]));
-  await turn(open(silent(storage)), signal);
-  expect([await holds(storage, "own"), await holds(storage, "of another")]).toEqual([true, true]);
-});
+it(
+  "[ARC12] edits left from the last run are uploaded in the first pass, even if other peers' uploads are unknown",
+  LONG,
+  async () => {
+    const { peer, open, bringAll } = await start();
+    const storage = new MemoryStore();
+    await bringAll(storage);
+    const other = await startPeer({ cluster: "test", peers: [peer.url!] });
+    await write(peer, "own", "x");
+    await write(other, "of another", "x");
+    await until(() => rootsEqual([peer, other]));
+    await turn(open(silent(storage)), signal);
+    expect([await holds(storage, "own"), await holds(storage, "of another")]).toEqual([true, true]);
+  },
+);
 
 it("[ARC13] an emptied archive location is filled again", async () => {
   const { bringAll } = await start();

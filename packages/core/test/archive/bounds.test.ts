@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { beforeEach, expect, it } from "vitest";
 import * as Y from "yjs";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { ArchiveReader } from "../../src/archive/archive-reader.ts";
 import type { ArchiveReport } from "../../src/archive/archive-messages.ts";
 import { Archiver } from "../../src/archive/archiver.ts";
@@ -47,20 +48,24 @@ it("[ARC8] unarchived changes stay in the log for exactly one more day", () => {
   expect(archive.holdBack(10 * day)).toBe(9 * day);
 });
 
-it("[ARC9] a cluster does not write to another cluster's archive, and an isolated copy writes to none", async () => {
-  const above = temporaryFolder();
-  const url = pathToFileURL(join(above, "archive")).href;
-  const first = await startPeer({ cluster: "first", archive: { url } });
-  await write(first, "note", "x");
-  await archived(first);
-  const second = await startPeer({ cluster: "second", archive: { url } });
-  await until(() => second.status().archive?.failure?.includes("the archive of cluster") === true);
-  const copy = await startPeer({ cluster: "first", apart: true, archive: { url } });
-  await write(copy, "tried out", "x");
-  await until(() => copy.status().archive?.failure?.includes("isolated (apart)") === true);
-  expect(copy.status().archive).toMatchObject({ written: { objects: 0 } });
-  expect(second.status()).toMatchObject({ state: "ready", archive: { written: { objects: 0 } } });
-});
+it(
+  "[ARC9] a cluster does not write to another cluster's archive, and an isolated copy writes to none",
+  LONG,
+  async () => {
+    const above = temporaryFolder();
+    const url = pathToFileURL(join(above, "archive")).href;
+    const first = await startPeer({ cluster: "first", archive: { url } });
+    await write(first, "note", "x");
+    await archived(first);
+    const second = await startPeer({ cluster: "second", archive: { url } });
+    await until(() => second.status().archive?.failure?.includes("the archive of cluster") === true);
+    const copy = await startPeer({ cluster: "first", apart: true, archive: { url } });
+    await write(copy, "tried out", "x");
+    await until(() => copy.status().archive?.failure?.includes("isolated (apart)") === true);
+    expect(copy.status().archive).toMatchObject({ written: { objects: 0 } });
+    expect(second.status()).toMatchObject({ state: "ready", archive: { written: { objects: 0 } } });
+  },
+);
 
 it("[ARC9] an invalid archive setting is rejected before anything is opened", async () => {
   const day = 24 * 3_600_000;

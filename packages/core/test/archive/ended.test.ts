@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { beforeEach, expect, it, vi } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { ArchiveReader } from "../../src/archive/archive-reader.ts";
 import { Archiver } from "../../src/archive/archiver.ts";
 import { listContents, sourcesAt } from "../../src/archive/contents.ts";
@@ -57,6 +58,7 @@ async function startApart(...names) {
 
 it.each(["never", "before the edits", "after the edits"])(
   "[ARC15] a restored peer forwards or keeps edits to ended documents, with a base written %s",
+  LONG,
   async (when) => {
     const { here, there, addBase, restore } = await startApart("renamed", "shortened", "deleted", "seen", "erased");
     for (const name of ["renamed", "shortened"]) await here.rename(name, `${name}-new`);

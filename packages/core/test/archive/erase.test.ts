@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { beforeEach, expect, it } from "vitest";
 import * as Y from "yjs";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { encodeObject } from "../../src/archive/archive-object.ts";
 import { ArchiveReader } from "../../src/archive/archive-reader.ts";
 import { createRow } from "../../src/archive/archive-row.ts";
@@ -23,7 +24,7 @@ import { shortenArchiveDelays } from "../delays.ts";
 
 beforeEach(shortenArchiveDelays);
 
-it("[ARC10] [ARC11] nothing of it is left but its name, in log and base, and all else is as it was", async () => {
+it("[ARC10] [ARC11] nothing of it is left but its name, in log and base, and all else is as it was", LONG, async () => {
   const above = temporaryFolder();
   const folder = join(above, "archive");
   const url = pathToFileURL(folder).href;

@@ -67,7 +67,7 @@ it.each(
     ["a piece of the base", true, (keysOf) => keysOf("piece"), 0],
     ["the base and its log", true, (keysOf) => [...keysOf("base"), ...keysOf("log")], 0],
   ]),
-)("[ARC70] a loss is reported until a running peer has made up for it: %s", async (_, hasBase, choose, left) => {
+)("[ARC70] a loss is reported until a running peer has made up for it: %s", LONG, async (_, hasBase, choose, left) => {
   const { storage, reports, skip, audit, work, addBase, keysOf, bad, restore } = await setUp();
   if (hasBase) await addBase();
   expect(await bad()).toEqual([]);
@@ -93,20 +93,24 @@ it.each(
   expect(keysOf("manifest")).toHaveLength(1);
 });
 
-it("[ARC71] a loss that a base covers affects only the times before that base, before and after the audit", async () => {
-  const { url, storage, skip, audit, addBase, keysOf, bad, restore } = await setUp();
-  await addBase();
-  const [lost] = (await listContents(storage)).log;
-  await storage.remove([lost.key]);
-  expect(await bad()).toEqual([lost.key]);
-  for (const isAudited of [false, true]) {
-    if (isAudited) await (skip(20), audit());
-    expect((await restore()).documents.alive).toBe(3);
-    await expect(restore({ at: lost.oldestMs })).rejects.toMatchObject(DAMAGED);
-  }
-  expect(await verifyArchive(url)).toMatchObject({ bad: [], gaps: [{ fromMs: lost.oldestMs }] });
-  expect(keysOf("log")).toHaveLength(2);
-});
+it(
+  "[ARC71] a loss that a base covers affects only the times before that base, before and after the audit",
+  LONG,
+  async () => {
+    const { url, storage, skip, audit, addBase, keysOf, bad, restore } = await setUp();
+    await addBase();
+    const [lost] = (await listContents(storage)).log;
+    await storage.remove([lost.key]);
+    expect(await bad()).toEqual([lost.key]);
+    for (const isAudited of [false, true]) {
+      if (isAudited) await (skip(20), audit());
+      expect((await restore()).documents.alive).toBe(3);
+      await expect(restore({ at: lost.oldestMs })).rejects.toMatchObject(DAMAGED);
+    }
+    expect(await verifyArchive(url)).toMatchObject({ bad: [], gaps: [{ fromMs: lost.oldestMs }] });
+    expect(keysOf("log")).toHaveLength(2);
+  },
+);
 
 it("[ARC70] reading or listing an archive fails if a missing object may change the result", async () => {
   const { url, storage, skip, work } = await setUp();
@@ -126,7 +130,7 @@ it("[ARC70] reading or listing an archive fails if a missing object may change t
   await expect(showArchived(url, "b", { at: lost.newestMs })).rejects.toMatchObject(DAMAGED);
 });
 
-it("lost markers and manifests are damage, not an archive that does not exist yet", async () => {
+it("lost markers and manifests are damage, not an archive that does not exist yet", LONG, async () => {
   const { storage, skip, work, keysOf, bad, restore } = await setUp();
   await storage.remove(keysOf("about"));
   expect(await bad()).toEqual(["about/cluster", "about/since"]);
@@ -174,7 +178,7 @@ it("an archive without manifests opens whole, and the first peer to use it adds 
   expect((await restore()).documents.alive).toBe(3);
 });
 
-it("a peer that starts after a loss logs it, and reports a problem until it is repaired", async () => {
+it("a peer that starts after a loss logs it, and reports a problem until it is repaired", LONG, async () => {
   const { url, folder, storage, peer, keysOf, restore } = await setUp();
   await peer.close();
   vi.restoreAllMocks();

@@ -1,6 +1,7 @@
 /** A peer, a bucket, and a store that fails in every way it knows. */
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { restoreArchive } from "../../src/archive/offline.ts";
 import { showArchived } from "../../src/archive/show-archived.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
@@ -12,7 +13,7 @@ beforeEach(shortenArchiveDelays);
 
 afterEach(() => void vi.unstubAllEnvs());
 
-it("[ARC5] a peer brings its changes to a bucket, however the store answers meanwhile", async () => {
+it("[ARC5] a peer brings its changes to a bucket, however the store answers meanwhile", LONG, async () => {
   const double = await startS3Double();
   vi.stubEnv("AWS_ACCESS_KEY_ID", "key");
   vi.stubEnv("AWS_SECRET_ACCESS_KEY", "secret");

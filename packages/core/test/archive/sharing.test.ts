@@ -3,6 +3,7 @@ import { renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, it, vi } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { ArchiveReader } from "../../src/archive/archive-reader.ts";
 import { Archiver } from "../../src/archive/archiver.ts";
 import { listContents } from "../../src/archive/contents.ts";
@@ -42,7 +43,7 @@ it("[ARC4] shared changes are stored once, and other peers upload those that one
   clock.mockRestore();
 });
 
-it("[ARC4] running peers fill one archive, also with what one wrote that has none", async () => {
+it("[ARC4] running peers fill one archive, also with what one wrote that has none", LONG, async () => {
   const above = temporaryFolder();
   const url = pathToFileURL(join(above, "archive")).href;
   const [first, second, third] = await startLine(3, { archive: { url } });
@@ -59,21 +60,29 @@ it("[ARC4] running peers fill one archive, also with what one wrote that has non
   expect(documents.alive).toBe(31);
 });
 
-it("[ARC5] during an object store outage the peer keeps working, reports it, and catches up afterwards", async () => {
-  const above = temporaryFolder();
-  const folder = join(above, "archive");
-  const url = pathToFileURL(folder).href;
-  const peer = await startPeer({ cluster: "test", archive: { url } });
-  await write(peer, "before", "x");
-  await archived(peer);
-  renameSync(folder, `${folder} away`);
-  writeFileSync(folder, "a file where the folder was");
-  await write(peer, "meanwhile", "x");
-  await until(() => peer.status().archive?.failure !== undefined);
-  expect(peer.status()).toMatchObject({ state: "ready", archive: { waitingRows: 1 }, problems: [{ part: "archive" }] });
-  renameSync(folder, `${folder} no more`);
-  renameSync(`${folder} away`, folder);
-  await archived(peer);
-  expect(peer.status()).toMatchObject({ problems: [], archive: { failure: undefined, behindMs: 0 } });
-  expect((await restoreArchive(url, join(above, "new"))).documents.alive).toBe(2);
-});
+it(
+  "[ARC5] during an object store outage the peer keeps working, reports it, and catches up afterwards",
+  LONG,
+  async () => {
+    const above = temporaryFolder();
+    const folder = join(above, "archive");
+    const url = pathToFileURL(folder).href;
+    const peer = await startPeer({ cluster: "test", archive: { url } });
+    await write(peer, "before", "x");
+    await archived(peer);
+    renameSync(folder, `${folder} away`);
+    writeFileSync(folder, "a file where the folder was");
+    await write(peer, "meanwhile", "x");
+    await until(() => peer.status().archive?.failure !== undefined);
+    expect(peer.status()).toMatchObject({
+      state: "ready",
+      archive: { waitingRows: 1 },
+      problems: [{ part: "archive" }],
+    });
+    renameSync(folder, `${folder} no more`);
+    renameSync(`${folder} away`, folder);
+    await archived(peer);
+    expect(peer.status()).toMatchObject({ problems: [], archive: { failure: undefined, behindMs: 0 } });
+    expect((await restoreArchive(url, join(above, "new"))).documents.alive).toBe(2);
+  },
+);

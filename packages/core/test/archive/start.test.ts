@@ -3,6 +3,7 @@ import { existsSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { beforeEach, expect, it } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { restoreArchive, verifyArchive } from "../../src/archive/offline.ts";
 import { showArchived } from "../../src/archive/show-archived.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
@@ -46,42 +47,50 @@ it("[ARC72] an empty peer refuses to start next to its cluster's archive, unless
   expect(joined.status().problems).toEqual([]);
 });
 
-it("[ARC73] restoreIfEmpty restores before serving, continues the archive, and leaves an existing replica alone", async () => {
-  const { url, peer, breakStore } = await archiveOfOneNote();
-  await peer.close();
-  const data = temporaryFolder();
-  writeFileSync(join(data, "settings.yaml"), "");
-  const options = { data, archive: { url, restoreIfEmpty: true } };
-  const repair = breakStore();
-  await expect(startPeer(options)).rejects.toMatchObject({ code: expect.stringMatching(/^YARROW_ARCHIVE_/) });
-  repair();
-  const restored = await startPeer(options);
-  expect(restored.status()).toMatchObject({ state: "ready", apart: false });
-  await write(restored, "note", "eggs ");
-  await restored.close();
-  expect((await showArchived(url, "note")).roots).toMatchObject({ body: { value: "eggs milk" } });
-  breakStore();
-  expect((await startPeer(options)).peerId).toBe(restored.peerId);
-});
+it(
+  "[ARC73] restoreIfEmpty restores before serving, continues the archive, and leaves an existing replica alone",
+  LONG,
+  async () => {
+    const { url, peer, breakStore } = await archiveOfOneNote();
+    await peer.close();
+    const data = temporaryFolder();
+    writeFileSync(join(data, "settings.yaml"), "");
+    const options = { data, archive: { url, restoreIfEmpty: true } };
+    const repair = breakStore();
+    await expect(startPeer(options)).rejects.toMatchObject({ code: expect.stringMatching(/^YARROW_ARCHIVE_/) });
+    repair();
+    const restored = await startPeer(options);
+    expect(restored.status()).toMatchObject({ state: "ready", apart: false });
+    await write(restored, "note", "eggs ");
+    await restored.close();
+    expect((await showArchived(url, "note")).roots).toMatchObject({ body: { value: "eggs milk" } });
+    breakStore();
+    expect((await startPeer(options)).peerId).toBe(restored.peerId);
+  },
+);
 
-it("an empty peer that could not check the archive at its start reports the documents that it lacks", async () => {
-  const { url, peer, breakStore } = await archiveOfOneNote({ cluster: "shop" });
-  await peer.close();
-  const repair = breakStore();
-  const empty = await startPeer({ cluster: "shop", archive: { url } });
-  await until(() => problemOf(empty) !== undefined);
-  // No change is waiting, but an alert on the lag must still fire.
-  expect(empty.status().archive).toMatchObject({ isComplete: false, waitingRows: 0 });
-  expect(empty.status().archive.behindMs).toBeGreaterThan(0);
-  repair();
-  await until(() => problemOf(empty)?.includes('lacks, such as "note"'));
-  const data = join(temporaryFolder(), "data");
-  await restoreArchive(url, data);
-  await startPeer({ data, peers: [empty.url] });
-  await until(() => problemOf(empty) === undefined);
-});
+it(
+  "an empty peer that could not check the archive at its start reports the documents that it lacks",
+  LONG,
+  async () => {
+    const { url, peer, breakStore } = await archiveOfOneNote({ cluster: "shop" });
+    await peer.close();
+    const repair = breakStore();
+    const empty = await startPeer({ cluster: "shop", archive: { url } });
+    await until(() => problemOf(empty) !== undefined);
+    // No change is waiting, but an alert on the lag must still fire.
+    expect(empty.status().archive).toMatchObject({ isComplete: false, waitingRows: 0 });
+    expect(empty.status().archive.behindMs).toBeGreaterThan(0);
+    repair();
+    await until(() => problemOf(empty)?.includes('lacks, such as "note"'));
+    const data = join(temporaryFolder(), "data");
+    await restoreArchive(url, data);
+    await startPeer({ data, peers: [empty.url] });
+    await until(() => problemOf(empty) === undefined);
+  },
+);
 
-it("[ARC74] a restored folder that is isolated reports that it archives nothing", async () => {
+it("[ARC74] a restored folder that is isolated reports that it archives nothing", LONG, async () => {
   const { url, peer } = await archiveOfOneNote();
   await peer.close();
   const data = join(temporaryFolder(), "data");

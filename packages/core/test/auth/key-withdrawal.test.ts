@@ -1,5 +1,6 @@
 /** A peer whose identity provider rotates its keys, is down, or is misconfigured. */
 import { expect, it } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { authorizeByToken } from "../../src/index.ts";
 import { makeAuthority } from "../certificates.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
@@ -27,6 +28,7 @@ const WAYS = {
 
 it.each(Object.keys(WAYS))(
   "[AUT73] withdrawing a key closes its idle sessions and no others (passed %s)",
+  LONG,
   async (way) => {
     const [old, fresh] = [await makeSigner("old"), await makeSigner("fresh")];
     const provider = await startProvider([old, fresh]);

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { verifyBackup } from "../../src/backup/offline.ts";
 import { fetchBackup } from "../../src/backup/hand-over.ts";
 import { askPeer } from "../ask.ts";
@@ -9,24 +10,28 @@ import { startPeer, temporaryFolder, until } from "../peers.ts";
 /** What a command of another unit or container says: a folder of that path, and another one. */
 const WRONG_REGION = { device: "1", number: "1" };
 
-it("[BAK18] if the peer and the command see different folders, a backup is staged in the data folder and removed after download", async () => {
-  const data = temporaryFolder();
-  const peer = await startPeer({ data });
-  const wanted = join(temporaryFolder(), "notes.backup");
-  const body = { file: wanted, seen: { path: join(wanted, ".."), ...WRONG_REGION } };
-  const { offered } = (await askPeer(data, "POST", "/backup", body)).json() as { offered: string };
-  expect(existsSync(wanted)).toBe(false);
-  expect(peer.status().backup.last?.file).toBe(wanted);
-  const { bytes } = await askPeer(data, "GET", `/backup/${offered}`);
-  const given = (async function* () {
-    yield bytes;
-  })();
-  await fetchBackup({ bytes: given, size: bytes.length, file: wanted, force: false, onProgress: undefined });
-  expect((await verifyBackup(wanted)).peerId).toBe(peer.peerId);
-  expect(statSync(wanted).mode & 0o777).toBe(0o600);
-  await until(() => readdirSync(join(data, "hand-over")).length === 0);
-  expect((await askPeer(data, "GET", `/backup/${offered}`)).status).toBe(404);
-});
+it(
+  "[BAK18] if the peer and the command see different folders, a backup is staged in the data folder and removed after download",
+  LONG,
+  async () => {
+    const data = temporaryFolder();
+    const peer = await startPeer({ data });
+    const wanted = join(temporaryFolder(), "notes.backup");
+    const body = { file: wanted, seen: { path: join(wanted, ".."), ...WRONG_REGION } };
+    const { offered } = (await askPeer(data, "POST", "/backup", body)).json() as { offered: string };
+    expect(existsSync(wanted)).toBe(false);
+    expect(peer.status().backup.last?.file).toBe(wanted);
+    const { bytes } = await askPeer(data, "GET", `/backup/${offered}`);
+    const given = (async function* () {
+      yield bytes;
+    })();
+    await fetchBackup({ bytes: given, size: bytes.length, file: wanted, force: false, onProgress: undefined });
+    expect((await verifyBackup(wanted)).peerId).toBe(peer.peerId);
+    expect(statSync(wanted).mode & 0o777).toBe(0o600);
+    await until(() => readdirSync(join(data, "hand-over")).length === 0);
+    expect((await askPeer(data, "GET", `/backup/${offered}`)).status).toBe(404);
+  },
+);
 
 it("[BAK18] a caller that does not identify its folder gets the backup at the requested path", async () => {
   const data = temporaryFolder();

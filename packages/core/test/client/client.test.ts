@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { IndexeddbPersistence } from "y-indexeddb";
 import * as Y from "yjs";
-import { sweep } from "../../../../scripts/test/rounds.ts";
+import { LONG, sweep } from "../../../../scripts/test/rounds.ts";
 import type { Authorize } from "../../src/api/auth.ts";
 import type { Peer } from "../../src/api/peer.ts";
 import type { Deletion } from "../../../client/src/index.ts";
@@ -110,7 +110,7 @@ describe.each(TRANSPORTS)("the saved state, over %s", (transport) => {
     await until(() => note.state.readOnly);
   });
 
-  it("[WEB4] keeps a closed document connected until its edits are saved", async () => {
+  it("[WEB4] keeps a closed document connected until its edits are saved", LONG, async () => {
     const peer = await startPeer();
     const client = startClient({ peers: [peer.url!] });
     const note = client.open("note");
@@ -170,22 +170,26 @@ describe("an editor that calls the provider's connect and disconnect", () => {
 describe.each(sweep(TRANSPORTS))("failover, over %s", (transport) => {
   useTransport(transport);
 
-  it.each(["down", "frozen"] as const)("[WEB5] leaves a peer that is %s, and returns to it later", async (mode) => {
-    const [a, b] = await startTwo();
-    const wire = await Wire.to(a);
-    const note = await openConnected({ peers: [wire.url, b.url!] });
-    if (mode === "down") wire.cut();
-    else wire.mode = mode;
-    textOf(note).insert(0, "typed");
-    await note.saved();
-    expect(await storedText(b)).toBe("typed");
-    await until(() => note.state.peer === b.url);
-    wire.mode = "up";
-    await until(() => note.state.peer === wire.url);
-    expect(note.state.saved).toBe(true);
-  });
+  it.each(["down", "frozen"] as const)(
+    "[WEB5] leaves a peer that is %s, and returns to it later",
+    LONG,
+    async (mode) => {
+      const [a, b] = await startTwo();
+      const wire = await Wire.to(a);
+      const note = await openConnected({ peers: [wire.url, b.url!] });
+      if (mode === "down") wire.cut();
+      else wire.mode = mode;
+      textOf(note).insert(0, "typed");
+      await note.saved();
+      expect(await storedText(b)).toBe("typed");
+      await until(() => note.state.peer === b.url);
+      wire.mode = "up";
+      await until(() => note.state.peer === wire.url);
+      expect(note.state.saved).toBe(true);
+    },
+  );
 
-  it("[WEB5] leaves a follower at the first edit, and a peer that has not joined its cluster", async () => {
+  it("[WEB5] leaves a follower at the first edit, and a peer that has not joined its cluster", LONG, async () => {
     const writer = await startPeer({ cluster: "test" });
     const follower = await startPeer({ cluster: "test", role: "follower", peers: [writer.url!] });
     const nowhere = await Wire.to(writer);
@@ -220,7 +224,7 @@ describe.each(sweep(TRANSPORTS))("failover, over %s", (transport) => {
 describe.each(sweep(TRANSPORTS))("tokens, over %s", (transport) => {
   useTransport(transport);
 
-  it("[WEB8] are renewed when they expire, without losing an edit", async () => {
+  it("[WEB8] are renewed when they expire, without losing an edit", LONG, async () => {
     const peer = await startPeer({
       authorize: ({ token }) =>
         Number(token) > Date.now() ? { user: "ann", access: "write", until: Number(token) } : undefined,

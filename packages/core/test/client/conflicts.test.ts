@@ -1,6 +1,6 @@
 /** The client learns of the conflicts of its documents. */
 import { describe, expect, it } from "vitest";
-import { sweep } from "../../../../scripts/test/rounds.ts";
+import { LONG, sweep } from "../../../../scripts/test/rounds.ts";
 import { PLAN, MARKDOWN, edit, offlineUser, orphan, removeRoof, typing } from "../conflicts/outage.ts";
 import { startLine, startPeer, until } from "../peers.ts";
 import { TRANSPORTS, Wire, openConnected, useTransport } from "./clients.ts";
@@ -22,7 +22,7 @@ async function planAsUpdate() {
 describe.each(TRANSPORTS)("over %s", (transport) => {
   useTransport(transport);
 
-  it("[WEB28] a page hears when a conflict at another peer begins, grows and is dismissed", async () => {
+  it("[WEB28] a page hears when a conflict at another peer begins, grows and is dismissed", LONG, async () => {
     const [here, there] = await startLine(2);
     await there.write("a", PLAN, MARKDOWN);
     const note = await openConnected({ peers: [here.url] }, "a");

@@ -122,6 +122,7 @@ describe("a token function", () => {
 
   it.each(["Bad Gateway", `<html>${"<p>Überlastet €</p>\n".repeat(3_000)}`])(
     "[WEB20] may return an error page for a while, after which documents and lists recover (%#)",
+    LONG,
     async (page) => {
       const peer = await startPeer({ authorize: (asked) => (asked.token === "good" ? anyone(asked) : undefined) });
       let token = page;
@@ -151,7 +152,7 @@ describe("a peer that accepts no channels", () => {
 });
 
 describe("sync over HTTP", () => {
-  it("[WEB18] returns to a WebSocket when one is accepted again, without losing an edit", async () => {
+  it("[WEB18] returns to a WebSocket when one is accepted again, without losing an edit", LONG, async () => {
     const peer = await startPeer();
     const wire = await Wire.to(peer);
     wire.refusesUpgrades = true;
@@ -299,23 +300,28 @@ it("[WEB21] a list is refused by a peer that does not serve the HTTP API", async
   await expect.poll(list.getState).toMatchObject({ connection: "refused", error: { code: "invalid" } });
 });
 
-it("[WEB20] storage that works again receives the edits that were made meanwhile, also while offline", async () => {
-  const offline = randomUUID();
-  vi.stubGlobal("indexedDB", undefined);
-  onTestFinished(() => void vi.unstubAllGlobals());
-  const client = startClient({ peers: [], offline });
-  const note = client.open("note");
-  await until(() => note.state.storage === "failed");
-  textOf(note).insert(0, "kept");
-  vi.unstubAllGlobals();
-  await until(() => note.state.storage === "ready");
-  client.close();
-  const reloaded = startClient({ peers: [], offline }).open("note");
-  await expect.poll(() => textOf(reloaded).toJSON()).toBe("kept");
-});
+it(
+  "[WEB20] storage that works again receives the edits that were made meanwhile, also while offline",
+  LONG,
+  async () => {
+    const offline = randomUUID();
+    vi.stubGlobal("indexedDB", undefined);
+    onTestFinished(() => void vi.unstubAllGlobals());
+    const client = startClient({ peers: [], offline });
+    const note = client.open("note");
+    await until(() => note.state.storage === "failed");
+    textOf(note).insert(0, "kept");
+    vi.unstubAllGlobals();
+    await until(() => note.state.storage === "ready");
+    client.close();
+    const reloaded = startClient({ peers: [], offline }).open("note");
+    await expect.poll(() => textOf(reloaded).toJSON()).toBe("kept");
+  },
+);
 
 it.each(TRANSPORTS)(
   "[WEB22] a Node.js process exits once its documents and lists are closed (%s)",
+  LONG,
   async (transport) => {
     const peer = await startPeer({ authorize: anyone });
     const wire = await Wire.to(peer);

@@ -8,7 +8,7 @@ import * as prng from "lib0/prng";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import type { Peer } from "../../src/api/peer.ts";
-import { seeds } from "../../../../scripts/test/rounds.ts";
+import { LONG, seeds } from "../../../../scripts/test/rounds.ts";
 import type { ClientDocument } from "../../../client/src/index.ts";
 import { startPeer, until } from "../peers.ts";
 import { TRANSPORTS, Wire, startClient, storedText, textOf, useTransport } from "./clients.ts";
@@ -38,7 +38,7 @@ async function isStored(peer: Peer, { sv, ds }: Y.Snapshot): Promise<boolean> {
 describe.each(TRANSPORTS)("over %s", (transport) => {
   useTransport(transport);
 
-  it.each(SEEDS)("[WEB1] `saved` is never shown for an edit that the peer lacks, with seed %i", async (seed) => {
+  it.each(SEEDS)("[WEB1] `saved` is never shown for an edit that the peer lacks, with seed %i", LONG, async (seed) => {
     const random = prng.create(seed);
     const peer = await startPeer();
     const wire = await Wire.to(peer);

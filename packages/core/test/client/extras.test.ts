@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { expect, it } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import type { Authorize } from "../../src/api/auth.ts";
 import { createFetch, sendOfflineEdits } from "../../../client/src/extras.ts";
 import { startPeer, until } from "../peers.ts";
@@ -13,6 +14,7 @@ const append = { method: "POST", headers: { "content-type": "text/plain" }, body
 
 it.each(["down", "frozen"] as const)(
   "[WEB13] a write skips a peer that is %s, and later requests do too",
+  LONG,
   async (mode) => {
     const peer = await startPeer({ authorize });
     const wire = await Wire.to(peer);

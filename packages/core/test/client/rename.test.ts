@@ -5,7 +5,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
-import { sweep } from "../../../../scripts/test/rounds.ts";
+import { LONG, sweep } from "../../../../scripts/test/rounds.ts";
 import type { Authorize } from "../../src/api/auth.ts";
 import type { ClientDocument, Rename } from "../../../client/src/index.ts";
 import { RENAME_TRIES, TICK_MS } from "../../../client/src/wire/limits.ts";
@@ -301,6 +301,7 @@ describe("the lookup of a new name", () => {
 
   it.each([502, "drop", "a peer without the document", "a peer with the old document"] as const)(
     "[WEB23] is repeated for as long as it fails or lags (%s)",
+    LONG,
     async (fault) => {
       const [peer, lagging] = await Promise.all([startPeer(), startPeer()]);
       const note = startClient({ peers: [peer.url!], offline: randomUUID() }).open("old");

@@ -4,6 +4,7 @@ import { createServer } from "node:http";
 import { json } from "node:stream/consumers";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { createApplicationKey } from "../../src/auth/application-key.ts";
 import { signToken } from "../../src/auth/sign-token.ts";
 import { authorizeByToken } from "../../src/auth/token-authorize.ts";
@@ -90,7 +91,7 @@ describe("reading", () => {
     client.close();
   });
 
-  it("[COL1] in a page, follows more prefixes than it may hold requests open", async () => {
+  it("[COL1] in a page, follows more prefixes than it may hold requests open", LONG, async () => {
     const peer = await startPeer({ authorize });
     vi.stubGlobal("location", new URL("http://127.0.0.1"));
     const send = fetch;

@@ -1,6 +1,7 @@
 /** Finding, listing, restoring and dismissing conflicts, on real peers. */
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { askPeer } from "../ask.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { MARKDOWN, PLAN, contentOf, cut, edit, heal, offlineUser, orphan, patch, removeRoof } from "./outage.ts";
@@ -56,7 +57,7 @@ describe("after an outage", () => {
     for (const peer of peers) expect(await peer.conflicts()).toEqual([]);
   });
 
-  it("[CNF5] a conflict follows a rename at the other site, and goes with an erasure", async () => {
+  it("[CNF5] a conflict follows a rename at the other site, and goes with an erasure", LONG, async () => {
     const peers = await split();
     const [here, there] = peers;
     const user = await offlineUser(there);
@@ -266,7 +267,7 @@ describe("beyond the limit", () => {
     return peer.importUpdate("board", Y.encodeStateAsUpdate(doc));
   };
 
-  it("[CNF6] one version has the losing side, takes further conflicts, and can be restored", async () => {
+  it("[CNF6] one version has the losing side, takes further conflicts, and can be restored", LONG, async () => {
     const peer = await startPeer();
     await move(peer, 2_002, "won", 9);
     await move(peer, 1_001, "lost", 1);

@@ -2,7 +2,7 @@
 import { applySharedPatch } from "@yarrow/content/shared-patch";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { seeds } from "../../../../scripts/test/rounds.ts";
+import { LONG, seeds } from "../../../../scripts/test/rounds.ts";
 import { restoreValues } from "../faults/conflicts.ts";
 import { Random } from "../faults/random.ts";
 import { caller } from "../integration/application.ts";
@@ -139,21 +139,25 @@ describe("a value that nobody wrote", () => {
     expect([await valuesOf(peer), peer.status().conflicts]).toEqual([[], 0]);
   });
 
-  it("[CNF12] two sites that restore different sides lose neither, also in a text with many deletions", async () => {
-    const peers = await split();
-    const write = (peer, text) => peer.write("t", text, { format: "text" });
-    for (const line of ["ab", "a"]) await write(peers[0], `${line.repeat(300)} 10 mg`);
-    const texts = ["20", "30"].map((amount) => `${"a".repeat(300)} ${amount} mg`);
-    const restore = async (peer, text) =>
-      peer.restoreConflict("t", (await peer.conflicts()).find(({ value }) => value === text).id);
-    await heal(peers);
-    for (const act of [write, restore]) {
-      await cut(peers);
-      await Promise.all(peers.map((peer, index) => act(peer, texts[index])));
+  it(
+    "[CNF12] two sites that restore different sides lose neither, also in a text with many deletions",
+    LONG,
+    async () => {
+      const peers = await split();
+      const write = (peer, text) => peer.write("t", text, { format: "text" });
+      for (const line of ["ab", "a"]) await write(peers[0], `${line.repeat(300)} 10 mg`);
+      const texts = ["20", "30"].map((amount) => `${"a".repeat(300)} ${amount} mg`);
+      const restore = async (peer, text) =>
+        peer.restoreConflict("t", (await peer.conflicts()).find(({ value }) => value === text).id);
       await heal(peers);
-      for (const peer of peers) expect(await valuesOf(peer)).toEqual(texts.map((text) => JSON.stringify(text)));
-    }
-  });
+      for (const act of [write, restore]) {
+        await cut(peers);
+        await Promise.all(peers.map((peer, index) => act(peer, texts[index])));
+        await heal(peers);
+        for (const peer of peers) expect(await valuesOf(peer)).toEqual(texts.map((text) => JSON.stringify(text)));
+      }
+    },
+  );
 });
 
 it("[CNF1] a value that loses is listed although the winning side had it earlier", async () => {

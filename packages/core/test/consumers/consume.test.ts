@@ -141,20 +141,24 @@ describe("one peer", () => {
     expect(await run(data, [])).toEqual(["a", "b", "c", "d"]);
   });
 
-  test("[HOOK5] a restored copy delivers nothing while isolated, and everything once it is the only peer", async () => {
-    const [file, data] = [join(temporaryFolder(), "backup.db"), join(temporaryFolder(), "restored")];
-    const original = await startPeer();
-    await write(original, "a");
-    await original.backup(file);
-    await restoreBackup(file, data);
-    const peer = await startPeer({ data });
-    const record = recorder();
-    await record.join(peer);
-    await until(() => statusOf(peer).waiting === 1 && peer.status().problems.length > 0);
-    expect(statusOf(peer)).toMatchObject({ heldBy: "apart", delivered: 0 });
-    await peer.pauseLinks(false);
-    await until(() => record.events.length === 1 && peer.status().problems.length === 0);
-  });
+  test(
+    "[HOOK5] a restored copy delivers nothing while isolated, and everything once it is the only peer",
+    LONG,
+    async () => {
+      const [file, data] = [join(temporaryFolder(), "backup.db"), join(temporaryFolder(), "restored")];
+      const original = await startPeer();
+      await write(original, "a");
+      await original.backup(file);
+      await restoreBackup(file, data);
+      const peer = await startPeer({ data });
+      const record = recorder();
+      await record.join(peer);
+      await until(() => statusOf(peer).waiting === 1 && peer.status().problems.length > 0);
+      expect(statusOf(peer)).toMatchObject({ heldBy: "apart", delivered: 0 });
+      await peer.pauseLinks(false);
+      await until(() => record.events.length === 1 && peer.status().problems.length === 0);
+    },
+  );
 
   test("[HOOK4] the queue stays bounded while the handler hangs, and everything arrives afterwards", LONG, async () => {
     const peer = await startPeer({ durability: "normal" });
@@ -186,7 +190,7 @@ describe("one peer", () => {
     expect([...backlog.queue.keys()]).toEqual(["a"]);
   });
 
-  test("closing the peer aborts a running handler, and bad calls are rejected", async () => {
+  test("closing the peer aborts a running handler, and bad calls are rejected", LONG, async () => {
     const peer = await startPeer();
     const signals = [];
     await peer.consume("index", (_, { signal }) => new Promise(() => signals.push(signal)), { debounceMs: 0 });
@@ -244,41 +248,49 @@ describe("several peers", () => {
     expect(new Set(record.events.map(({ id }) => id)).size).toBe(record.events.length);
   });
 
-  test("[HOOK6] a deletion is repeated after an outage, even if the consumer that reported it has restarted", async () => {
-    const record = recorder();
-    const [here, there] = await startLine(2);
-    const consumers = [await record.join(here), await record.join(there)];
-    await write(here, "a");
-    await record.drain(here, there);
-    await there.pauseLinks(true);
-    await here.delete("a");
-    await until(() => record.events.at(-1).type === "document.deleted");
-    await write(there, "a");
-    await until(() => record.events.at(-1).type === "document.updated");
-    await Promise.all(consumers.map((consumer) => consumer.stop()));
-    await there.pauseLinks(false);
-    await until(() => rootsEqual([here, there]));
-    for (const peer of [here, there]) await record.join(peer);
-    await record.drain(here, there);
-    expect(record.events.at(-1)).toMatchObject({ name: "a", type: "document.deleted" });
-  });
+  test(
+    "[HOOK6] a deletion is repeated after an outage, even if the consumer that reported it has restarted",
+    LONG,
+    async () => {
+      const record = recorder();
+      const [here, there] = await startLine(2);
+      const consumers = [await record.join(here), await record.join(there)];
+      await write(here, "a");
+      await record.drain(here, there);
+      await there.pauseLinks(true);
+      await here.delete("a");
+      await until(() => record.events.at(-1).type === "document.deleted");
+      await write(there, "a");
+      await until(() => record.events.at(-1).type === "document.updated");
+      await Promise.all(consumers.map((consumer) => consumer.stop()));
+      await there.pauseLinks(false);
+      await until(() => rootsEqual([here, there]));
+      for (const peer of [here, there]) await record.join(peer);
+      await record.drain(here, there);
+      expect(record.events.at(-1)).toMatchObject({ name: "a", type: "document.deleted" });
+    },
+  );
 
-  test("[HOOK2] a group gets each event once, also across a partition, and coordination stores nothing", async () => {
-    const record = recorder({ debounceMs: 1_000 });
-    const [a, b, c] = await startGroup(3, record);
-    const names = (await Promise.all([a, b, c].map((peer, index) => writeMany(peer, `p${index}/`, 200)))).flat();
-    await record.drain(a, b, c);
-    await c.pauseLinks(true);
-    await until(() => statusOf(c).peers === 1 && statusOf(a).peers === 2);
-    names.push(...(await writeMany(a, "left", 50)), ...(await writeMany(c, "right", 50)));
-    await until(() => record.events.length >= names.length);
-    await c.pauseLinks(false);
-    await record.drain(a, b, c);
-    expect(record.names()).toEqual(names.sort(byName));
-    expect(a.status()).toMatchObject({ sessions: 0, documents: { alive: names.length + 2 } });
-  });
+  test(
+    "[HOOK2] a group gets each event once, also across a partition, and coordination stores nothing",
+    LONG,
+    async () => {
+      const record = recorder({ debounceMs: 1_000 });
+      const [a, b, c] = await startGroup(3, record);
+      const names = (await Promise.all([a, b, c].map((peer, index) => writeMany(peer, `p${index}/`, 200)))).flat();
+      await record.drain(a, b, c);
+      await c.pauseLinks(true);
+      await until(() => statusOf(c).peers === 1 && statusOf(a).peers === 2);
+      names.push(...(await writeMany(a, "left", 50)), ...(await writeMany(c, "right", 50)));
+      await until(() => record.events.length >= names.length);
+      await c.pauseLinks(false);
+      await record.drain(a, b, c);
+      expect(record.names()).toEqual(names.sort(byName));
+      expect(a.status()).toMatchObject({ sessions: 0, documents: { alive: names.length + 2 } });
+    },
+  );
 
-  test("[HOOK2] a follower takes over from a writer that cannot reach the receiver", async () => {
+  test("[HOOK2] a follower takes over from a writer that cannot reach the receiver", LONG, async () => {
     const record = recorder();
     const [writer, follower] = await startGroup(2, record);
     await follower.setRole("follower");
@@ -290,7 +302,7 @@ describe("several peers", () => {
     await until(() => writer.status().problems.length === 0);
   });
 
-  test("[HOOK5] a joining peer repeats nothing, but takes over what was undelivered when it joined", async () => {
+  test("[HOOK5] a joining peer repeats nothing, but takes over what was undelivered when it joined", LONG, async () => {
     const data = temporaryFolder();
     const before = await startPeer({ data, cluster: "test" });
     await writeMany(before, "older-than-the-group", 300);
@@ -309,7 +321,7 @@ describe("several peers", () => {
     expect(record.names()).toEqual([...delivered, "undelivered"]);
   });
 
-  test("[HOOK3] a peer that lost its folder and has no group to ask reports every document", async () => {
+  test("[HOOK3] a peer that lost its folder and has no group to ask reports every document", LONG, async () => {
     const source = await startPeer({ cluster: "test" });
     const names = await writeMany(source, "a", 20);
     const peer = await startPeer({ peers: [source.url] });
@@ -319,7 +331,7 @@ describe("several peers", () => {
     expect(record.names()).toEqual(names);
   });
 
-  test("a peer that enables a group later does not confirm events that it never delivered", async () => {
+  test("a peer that enables a group later does not confirm events that it never delivered", LONG, async () => {
     const data = temporaryFolder();
     const first = await startPeer({ cluster: "test" });
     const record = recorder();
@@ -338,7 +350,7 @@ describe("several peers", () => {
     expect(record.names()).toEqual(["a"]);
   });
 
-  test("[HOOK1] an event's token makes another peer wait for that state", async () => {
+  test("[HOOK1] an event's token makes another peer wait for that state", LONG, async () => {
     const [a, b] = await startLine(2);
     const record = recorder();
     await record.join(a);

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { createPeer } from "../../src/create-peer.ts";
 import { makeAuthority } from "../certificates.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
@@ -39,28 +40,34 @@ test("a request is signed with every secret, so that either verifies during a ro
   }
 });
 
-test("[HOOK4] documents that are always rejected block no others, and show as a problem until accepted", async () => {
-  const receiver = await startReceiver();
-  receiver.respond = ({ data }) => (data.name.startsWith("bad") ? 500 : 200);
-  const lines = [];
-  const url = `${receiver.url.replace("//", "//ann:hunter2@")}/private-path?key=private-key`;
-  const peer = await startPeer({ webhook: hook({ url }), log: (line) => lines.push(line) });
-  await writeMany(peer, "bad", 10);
-  await until(() => peer.status().problems.length > 0);
-  const good = await writeMany(peer, "good", 100);
-  await until(() => statusOf(peer).delivered === 100);
-  expect(receiver.names()).toEqual(good);
-  expect(receiver.accepted[0].headers.authorization).toBe(`Basic ${btoa("ann:hunter2")}`);
-  await until(() => statusOf(peer).failing === 10);
-  expect(statusOf(peer)).toMatchObject({ group: "webhook", origin: new URL(url).origin, delivered: 100 });
-  await until(() => peer.status().problems.length > 0);
-  expect(peer.status().problems).toMatchObject([{ part: "webhook", detail: expect.stringMatching(/bad\d: HTTP 500/) }]);
-  expect(JSON.stringify([lines, peer.status()])).not.toMatch(new RegExp(`hunter2|private-|${SECRET.slice(6, 30)}`));
+test(
+  "[HOOK4] documents that are always rejected block no others, and show as a problem until accepted",
+  LONG,
+  async () => {
+    const receiver = await startReceiver();
+    receiver.respond = ({ data }) => (data.name.startsWith("bad") ? 500 : 200);
+    const lines = [];
+    const url = `${receiver.url.replace("//", "//ann:hunter2@")}/private-path?key=private-key`;
+    const peer = await startPeer({ webhook: hook({ url }), log: (line) => lines.push(line) });
+    await writeMany(peer, "bad", 10);
+    await until(() => peer.status().problems.length > 0);
+    const good = await writeMany(peer, "good", 100);
+    await until(() => statusOf(peer).delivered === 100);
+    expect(receiver.names()).toEqual(good);
+    expect(receiver.accepted[0].headers.authorization).toBe(`Basic ${btoa("ann:hunter2")}`);
+    await until(() => statusOf(peer).failing === 10);
+    expect(statusOf(peer)).toMatchObject({ group: "webhook", origin: new URL(url).origin, delivered: 100 });
+    await until(() => peer.status().problems.length > 0);
+    expect(peer.status().problems).toMatchObject([
+      { part: "webhook", detail: expect.stringMatching(/bad\d: HTTP 500/) },
+    ]);
+    expect(JSON.stringify([lines, peer.status()])).not.toMatch(new RegExp(`hunter2|private-|${SECRET.slice(6, 30)}`));
 
-  receiver.respond = () => 200;
-  await until(() => statusOf(peer).waiting === 0 && peer.status().problems.length === 0);
-  expect(receiver.accepted).toHaveLength(110);
-});
+    receiver.respond = () => 200;
+    await until(() => statusOf(peer).waiting === 0 && peer.status().problems.length === 0);
+    expect(receiver.accepted).toHaveLength(110);
+  },
+);
 
 test("a redirect is a failure and is not followed", async () => {
   const [receiver, elsewhere] = [await startReceiver(), await startReceiver()];
@@ -92,7 +99,7 @@ test("an endless response body is cut off, and its status counts", async () => {
   expect(statusOf(peer).failures).toBe(0);
 });
 
-test("Retry-After pauses all deliveries", async () => {
+test("Retry-After pauses all deliveries", LONG, async () => {
   const receiver = await startReceiver();
   const times = [];
   receiver.respond = (_, response) =>

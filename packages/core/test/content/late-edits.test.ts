@@ -297,7 +297,7 @@ describe("late typing in a block with deleted content", () => {
     return Buffer.concat([(await peer.show(name)).update, ...docs.map((doc) => Y.encodeStateAsUpdate(doc))]).toString();
   };
 
-  it.each(["a", "z"])("[EDT9] brings none of it back under the name %s", async (last) => {
+  it.each(["a", "z"])("[EDT9] brings none of it back under the name %s", LONG, async (last) => {
     const peer = await startPeer();
     const rescues = Object.entries(BLOCKS).map(async ([kind, blocks]) => {
       const [first, name] = [`a ${kind}`, `${last} ${kind}`];

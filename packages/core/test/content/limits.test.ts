@@ -4,6 +4,7 @@ import { request } from "node:http";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { describe, expect, it } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { CONTENT_BYTES_MAX } from "../../../content/src/limits.ts";
 import { LARGE_SOURCE_CHARACTERS } from "../../src/content/limits.ts";
 import { SharedWorkers } from "../../src/engine/shared-workers.ts";
@@ -46,7 +47,7 @@ describe("large writes", () => {
 });
 
 describe("a conversion that is stopped", () => {
-  it("ends only its thread if it exceeds the heap limit", async () => {
+  it("ends only its thread if it exceeds the heap limit", LONG, async () => {
     const workers = new SharedWorkers(32);
     workers.join();
     const data = temporaryFolder();

@@ -10,6 +10,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { beforeAll, describe, expect, it } from "vitest";
 import * as Y from "yjs";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { createRandom } from "../../../replica/test/document/random-edits.ts";
 import { startSharedPeer } from "../peers.ts";
 import { KINDS, editAsUser, sharedRecord } from "./recorded-content.ts";
@@ -102,7 +103,7 @@ async function play(name, kind) {
 }
 
 describe("the recorded bytes", () => {
-  it.each(Object.keys(KINDS))("[CNT5] are those of writes, reverts and restores of %s", async (kind) => {
+  it.each(Object.keys(KINDS))("[CNT5] are those of writes, reverts and restores of %s", LONG, async (kind) => {
     const outcomes = (await Promise.all(SEEDS.map((seed) => play(`${kind} ${seed}`, KINDS[kind])))).flat();
     expect(outcomes).toEqual(recorded(outcomes));
   });

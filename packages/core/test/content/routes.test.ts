@@ -1,6 +1,7 @@
 /** Content over HTTP and in the embedding API, on real peers. */
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { TASKS } from "../../src/content/content-jobs.ts";
 import { askPeer } from "../ask.ts";
 import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../peers.ts";
@@ -88,7 +89,7 @@ describe("content over HTTP", () => {
     expect((await peer.show("a"))?.roots).toMatchObject({ list: { kind: "array" }, file: { value: { type: "doc" } } });
   });
 
-  it("[CNT4] rejects bad input with its cause, and changes nothing", async () => {
+  it("[CNT4] rejects bad input with its cause, and changes nothing", LONG, async () => {
     const { peer, ask } = await start();
     await ask("PUT", "/documents/a", "kept", MARKDOWN);
     await ask("PUT", "/documents/a?root=meta", { kept: true });

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { runInThisContext } from "node:vm";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { exportStates } from "../../src/index.ts";
 import { askPeer } from "../ask.ts";
 import { cut, heal, patch, split } from "../conflicts/outage.ts";
@@ -18,7 +19,7 @@ async function stored(peer, name) {
 }
 
 describe("shared writes", () => {
-  it("[REC2] [REC3] merge after an outage, also in documents that were renamed or created again", async () => {
+  it("[REC2] [REC3] merge after an outage, also in documents that were renamed or created again", LONG, async () => {
     const peers = await split();
     const [a, b] = peers;
     await patch(a, "plain", { checks: { seal: "todo", motor: "todo" } });

@@ -1,6 +1,6 @@
 /** Real Tiptap editors, in an emulated DOM, connected to real peers while a script rewrites their document. */
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { IS_FULL_RUN } from "../../../../scripts/test/rounds.ts";
+import { IS_FULL_RUN, LONG } from "../../../../scripts/test/rounds.ts";
 import { askPeer } from "../ask.ts";
 import { emulateDom } from "../emulated-dom.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
@@ -42,7 +42,7 @@ function rewrite(markdown, round) {
 }
 
 describe("typing in Tiptap while a script writes from stale reads", () => {
-  it("[CNT2] loses and misplaces no typed word during repeated rewrites", async () => {
+  it("[CNT2] loses and misplaces no typed word during repeated rewrites", LONG, async () => {
     emulateDom();
     const data = temporaryFolder();
     const here = await startPeer({ data, cluster: "test" });

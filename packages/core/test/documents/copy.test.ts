@@ -1,6 +1,7 @@
 /** Copying and renaming, alone and together with outages, editors and rights. */
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { startTenants, write } from "../http/prefix-tenants.ts";
 import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../peers.ts";
 
@@ -181,20 +182,24 @@ describe("a rename", () => {
     expect((await peers[0].show("b")).contentDigest).toBe((await peers[1].show("b")).contentDigest);
   });
 
-  it("forwards an edit that it did not see, which also stays in the history of the peer that took it", async () => {
-    const [here, there] = await startLine(2);
-    await write(here, "a", "base");
-    await until(() => rootsEqual([here, there]));
-    for (const peer of [here, there]) await peer.pauseLinks(true);
-    await here.rename("a", "b");
-    await write(there, "a", " late");
-    const [{ changedAt }] = there.documents();
-    await until(() => Date.now() > changedAt.getTime() + 1);
-    for (const peer of [here, there]) await peer.pauseLinks(false);
-    await until(async () => (await textOf(here, "b")) !== "base" && rootsEqual([here, there]));
-    expect([namesOf(there), await textOf(there, "b")]).toEqual([["b"], "base late"]);
-    expect((await there.at(changedAt).open("a")).roots.text.value).toBe("base late");
-  });
+  it(
+    "forwards an edit that it did not see, which also stays in the history of the peer that took it",
+    LONG,
+    async () => {
+      const [here, there] = await startLine(2);
+      await write(here, "a", "base");
+      await until(() => rootsEqual([here, there]));
+      for (const peer of [here, there]) await peer.pauseLinks(true);
+      await here.rename("a", "b");
+      await write(there, "a", " late");
+      const [{ changedAt }] = there.documents();
+      await until(() => Date.now() > changedAt.getTime() + 1);
+      for (const peer of [here, there]) await peer.pauseLinks(false);
+      await until(async () => (await textOf(here, "b")) !== "base" && rootsEqual([here, there]));
+      expect([namesOf(there), await textOf(there, "b")]).toEqual([["b"], "base late"]);
+      expect((await there.at(changedAt).open("a")).roots.text.value).toBe("base late");
+    },
+  );
 
   it("[CPY5] keeps the source until the copies exist, and a retry after a restart finishes it", async () => {
     const options = { data: temporaryFolder(), cluster: "test", durability: { copies: 1 } };

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { create, int32, oneOf } from "lib0/prng";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { seeds } from "../../../../scripts/test/rounds.ts";
+import { LONG, seeds } from "../../../../scripts/test/rounds.ts";
 import { exportStates } from "../../src/backup/export-documents.ts";
 import { rootsEqual, startPeer, temporaryFolder, until } from "../peers.ts";
 import { connectClient, connectSynced } from "../stock-client.ts";
@@ -40,7 +40,7 @@ const documentsOf = (peer) => ({
 });
 const live = (text) => ({ incarnation: 1, fence: [], update: typed(text) });
 
-it.each(seeds(3))("[MOV1] copying in both directions ends as replication does (seed %i)", async (seed) => {
+it.each(seeds(3))("[MOV1] copying in both directions ends as replication does (seed %i)", LONG, async (seed) => {
   const random = create(seed);
   const copied = [await site({ cluster: "same" }), await site({ cluster: "same" })];
   const first = await site({ cluster: "same" });
@@ -112,7 +112,7 @@ it.each(["delete", "erase", "recreate"])("[MOV2] a stale tab is rejected in the 
   expect((await connectSynced(fresh.url, "n")).text.toString()).toBe(how === "recreate" ? "new" : "");
 });
 
-it("[MOV3] versions and authors move with their document, across pages, and removals follow", async () => {
+it("[MOV3] versions and authors move with their document, across pages, and removals follow", LONG, async () => {
   const [old, fresh] = [await site({ cluster: "old", authors: true }), await site({ cluster: "new" })];
   for (const name of ["a", "b"]) await old.importUpdate(name, typed("text"), { principal: "ada" });
   const versions = await Promise.all(Array.from({ length: 60 }, (_, at) => old.saveVersion("a", { label: `v${at}` })));

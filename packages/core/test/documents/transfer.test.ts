@@ -6,6 +6,7 @@ import { DOCUMENT_BYTES_MAX, fromHex } from "@yarrow/protocol";
 import { contentDigest } from "@yarrow/replica";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { connectControl } from "../../src/http/control-client.ts";
 import type { Peer } from "../../src/api/peer.ts";
 import { countDocuments, exportDocuments } from "../../src/backup/export-documents.ts";
@@ -78,20 +79,24 @@ it("[API33] live documents are exported from a peer's folder or backup, and impo
   expect(other.status().root).not.toBe(root);
 });
 
-it("[API37] a V2-encoded update is imported with its content, and rejected if it expands beyond the limit", async () => {
-  const peer = await startPeer();
-  const doc = new Y.Doc();
-  doc.getText("body").insert(0, "from another server");
-  doc.getMap("map").set("nested", new Y.Array());
-  await peer.importUpdate("n", Y.encodeStateAsUpdateV2(doc));
-  expect(await textOf(peer, "n")).toBe("from another server");
-  expect((await peer.show("n"))?.contentDigest).toBe(contentDigest([Y.encodeStateAsUpdate(doc)], new Uint8Array()));
-  const [tooLarge, invalid] = ["YARROW_UPDATE_TOO_LARGE", "YARROW_UPDATE_INVALID"];
-  const bomb = fromHex("0000010100000100010000000541fed9c4090180dac4090000");
-  await expect(peer.importUpdate("n", bomb)).rejects.toMatchObject({ code: tooLarge });
-  const cut = Y.encodeStateAsUpdateV2(doc).slice(0, -3);
-  await expect(peer.importUpdate("n", cut)).rejects.toMatchObject({ code: invalid });
-});
+it(
+  "[API37] a V2-encoded update is imported with its content, and rejected if it expands beyond the limit",
+  LONG,
+  async () => {
+    const peer = await startPeer();
+    const doc = new Y.Doc();
+    doc.getText("body").insert(0, "from another server");
+    doc.getMap("map").set("nested", new Y.Array());
+    await peer.importUpdate("n", Y.encodeStateAsUpdateV2(doc));
+    expect(await textOf(peer, "n")).toBe("from another server");
+    expect((await peer.show("n"))?.contentDigest).toBe(contentDigest([Y.encodeStateAsUpdate(doc)], new Uint8Array()));
+    const [tooLarge, invalid] = ["YARROW_UPDATE_TOO_LARGE", "YARROW_UPDATE_INVALID"];
+    const bomb = fromHex("0000010100000100010000000541fed9c4090180dac4090000");
+    await expect(peer.importUpdate("n", bomb)).rejects.toMatchObject({ code: tooLarge });
+    const cut = Y.encodeStateAsUpdateV2(doc).slice(0, -3);
+    await expect(peer.importUpdate("n", cut)).rejects.toMatchObject({ code: invalid });
+  },
+);
 
 it("a session that uses encoding V2 gets that as its close reason", async () => {
   const peer = await startPeer();

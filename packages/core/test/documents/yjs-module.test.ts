@@ -157,7 +157,7 @@ const USE = [
   "  await peer.close();",
 ];
 
-it("[API35] a CommonJS program is given documents of the copy that it has required", async () => {
+it("[API35] a CommonJS program is given documents of the copy that it has required", LONG, async () => {
   const program = ["const Y = require(REQUIRED);", "import(CORE).then(async ({ createPeer }) => {", ...USE, "});"];
   const { stdout, stderr } = await runProgram("service.cjs", program);
   expect(JSON.parse(stdout)).toEqual([{ title: "buy milk" }]);
@@ -181,7 +181,7 @@ it(
   },
 );
 
-it("[API39] Yarrow itself works with the oldest Yjs that a package manager may give it", async () => {
+it("[API39] Yarrow itself works with the oldest Yjs that a package manager may give it", LONG, async () => {
   const hook = join(temporaryFolder(), "hook.mjs");
   const oldest = JSON.stringify(pathToFileURL(require.resolve("yjs-13.6.9").replace(/cjs$/, "mjs")).href);
   const swap = `(name, context, next) => (name === "yjs" ? { url: ${oldest}, shortCircuit: true } : next(name, context))`;

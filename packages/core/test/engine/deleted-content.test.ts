@@ -3,6 +3,7 @@ import { HocuspocusProvider } from "@hocuspocus/provider";
 import { expect, onTestFinished, test } from "vitest";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { exportDocuments } from "../../src/backup/export-documents.ts";
 import { rootsEqual, startPeer, temporaryFolder, until } from "../peers.ts";
 import { connectSynced } from "../stock-client.ts";
@@ -76,7 +77,7 @@ test.each([
   },
 );
 
-test("text deleted at another peer reaches neither open nor new readers", async () => {
+test("text deleted at another peer reaches neither open nor new readers", LONG, async () => {
   const source = await startPeer({ cluster: "test" });
   await source.pauseLinks(true);
   const written = await writeAndDelete(source);

@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { Worker } from "node:worker_threads";
 import { beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { WorkerPool } from "../../src/engine/worker-pool.ts";
 import type { PoolOptions } from "../../src/engine/worker-pool.ts";
 import type { JobResult } from "../../src/engine/jobs.ts";
@@ -116,7 +117,7 @@ describe("WorkerPool", () => {
     expect(await second).not.toBe(await first);
   });
 
-  it("starts with a peer only if that is configured", async () => {
+  it("starts with a peer only if that is configured", LONG, async () => {
     const threads = vi.fn<(thread: Worker) => void>();
     process.on("worker", threads);
     onTestFinished(() => void process.off("worker", threads));
@@ -173,7 +174,7 @@ describe("WorkerPool", () => {
     expect(threads).not.toHaveBeenCalled();
   });
 
-  it("sends waiting tasks together, and repeats them singly if their thread dies", async () => {
+  it("sends waiting tasks together, and repeats them singly if their thread dies", LONG, async () => {
     const peer = await startPeer();
     const names = ["a", "b", "c", "d"];
     await Promise.all(names.map((name) => peer.write(name, name, { format: "text" })));
@@ -188,7 +189,7 @@ describe("WorkerPool", () => {
     expect(posted.mock.calls.map(([{ kind }]) => kind)).toEqual(["task", "batch", "task", "task", "task"]);
   });
 
-  it("closes its thread's connection with the peer, while other peers keep the thread", async () => {
+  it("closes its thread's connection with the peer, while other peers keep the thread", LONG, async () => {
     createPool({ kind: "content" });
     const data = temporaryFolder();
     const peer = await startPeer({ data });

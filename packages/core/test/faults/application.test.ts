@@ -1,13 +1,13 @@
 /** Loading, events and revocation in the fault test; see README.md. */
 import { expect, it, vi } from "vitest";
-import { IS_FULL_RUN, sweep } from "../../../../scripts/test/rounds.ts";
+import { IS_FULL_RUN, LONG, sweep } from "../../../../scripts/test/rounds.ts";
 import { Revocations } from "../../src/revocations/revocations.ts";
 import { OPERATIONS } from "./operations.ts";
 import { Run, SHORT, runSeed } from "./run.ts";
 
 const named = (name) => OPERATIONS.find((operation) => operation.name === name);
 
-it("[APP9] [APP10] random operations and faults with an application", async () => {
+it("[APP9] [APP10] random operations and faults with an application", LONG, async () => {
   await expect(IS_FULL_RUN ? runSeed(8) : runSeed(14, SHORT)).resolves.toBeUndefined();
 });
 
@@ -36,7 +36,7 @@ it("[APP9] a deletion of an unloaded name keeps the edits of a site that has loa
   await expect(verified).resolves.toBeUndefined();
 });
 
-it("[APP21] a row that appears under a deleted name is loaded once by two cut-off sites", async () => {
+it("[APP21] a row that appears under a deleted name is loaded once by two cut-off sites", LONG, async () => {
   const run = new Run(4);
   const [here, , there] = run.sites.all;
   const place = { group: "plain", name: "a", other: "a" };
@@ -57,6 +57,7 @@ it("[APP21] a row that appears under a deleted name is loaded once by two cut-of
 
 it.each(sweep(["delete", "rename"]))(
   "[APP16] a cut-off site keeps what it has merged from another server, despite a concurrent %s",
+  LONG,
   async (ending) => {
     const run = new Run(2);
     const [here, , there] = run.sites.all;
@@ -76,6 +77,7 @@ it.each(sweep(["delete", "rename"]))(
 
 it.each(sweep([false, true]))(
   "[HOOK6] the application follows endings after which a cut-off site has reported edits (restart: %s)",
+  LONG,
   async (restarts) => {
     const run = new Run(4);
     const [here, , there] = run.sites.all;

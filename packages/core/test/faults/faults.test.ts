@@ -12,6 +12,7 @@ const LENGTH = IS_FULL_RUN ? {} : SHORT;
 
 it.each(IS_FULL_RUN ? [1, 2, 3, 4, 5, 6] : [3])(
   "[FLT1] random operations and faults lose, double and misattribute nothing (seed %i)",
+  LONG,
   async (seed) => {
     await expect(runSeed(seed, LENGTH)).resolves.toBeUndefined();
   },
@@ -19,11 +20,11 @@ it.each(IS_FULL_RUN ? [1, 2, 3, 4, 5, 6] : [3])(
 
 it.each(
   (IS_FULL_RUN ? OPERATIONS : [named("rename")]).map((operation, index) => [operation.name, operation, index + 1]),
-)("[FLT1] a stop after any commit of an operation loses nothing: %s", async (_name, operation, seed) => {
+)("[FLT1] a stop after any commit of an operation loses nothing: %s", LONG, async (_name, operation, seed) => {
   await expect(sweep(operation, seed, LENGTH)).resolves.toBeUndefined();
 });
 
-it("[FLT1] [LIN10] documents that two sites create under one name stay apart", async () => {
+it("[FLT1] [LIN10] documents that two sites create under one name stay apart", LONG, async () => {
   const run = new Run(1);
   const [here, , there] = run.sites.all;
   const verified = run.verify(async () => {
@@ -80,7 +81,7 @@ describe("the checks of the fault test", () => {
     await expect(failure).rejects.toThrow(/^lost: [^]*Replay: npm run simulate -- --features --seed 1$/);
   });
 
-  it("[FLT1] each fail when the cluster differs from the ledger in that respect", async () => {
+  it("[FLT1] each fail when the cluster differs from the ledger in that respect", LONG, async () => {
     const run = new Run(1);
     const { sites, ledger } = run;
     const [, there] = sites.all;

@@ -4,7 +4,7 @@
  */
 import { randomUUID } from "node:crypto";
 import { expect, it } from "vitest";
-import { IS_FULL_RUN } from "../../../../scripts/test/rounds.ts";
+import { IS_FULL_RUN, LONG } from "../../../../scripts/test/rounds.ts";
 import { sendOfflineEdits } from "../../../client/src/extras.ts";
 import { Wire, keptTexts, startClient, storedText, textOf } from "../client/clients.ts";
 import { useIndexedDb } from "../indexed-db.ts";
@@ -159,21 +159,25 @@ const OPERATIONS = [
   [2, (world) => world.named.size > 2 && world[world.erases ? "erase" : "delete"](world.used()[0])],
 ].flatMap(([weight, operation]) => Array(weight).fill(operation));
 
-it.each(SEEDS)("[FLT1] [WEB25] offline edits reach their own document or a kept version (seed %i)", async (seed) => {
-  const peer = await startPeer({ authorize: () => ({ user: "ann", access: "manage" }) });
-  const random = new Random(seed);
-  const laptops = [new Laptop(await Wire.to(peer)), new Laptop(await Wire.to(peer))];
-  const world = Object.assign(new World(peer, laptops, random), { erases: seed % 3 === 0 });
-  for (const name of NAMES.slice(0, 3)) {
-    await world.create(name);
-    for (const laptop of laptops) await laptop.open(laptop.tabs[0], name);
-  }
-  for (let step = 0; step < STEPS; step++) await random.pick(OPERATIONS)(world, random.pick(laptops));
-  for (const laptop of laptops) {
-    laptop.wire.mode = "up";
-    laptop.reload();
-    await sendOfflineEdits(laptop.tabs[0]);
-  }
-  const message = `${world.log.join("\n")}\nReplay with SEED=${seed}`;
-  await expect.poll(() => world.faults(), { message }).toEqual([]);
-});
+it.each(SEEDS)(
+  "[FLT1] [WEB25] offline edits reach their own document or a kept version (seed %i)",
+  LONG,
+  async (seed) => {
+    const peer = await startPeer({ authorize: () => ({ user: "ann", access: "manage" }) });
+    const random = new Random(seed);
+    const laptops = [new Laptop(await Wire.to(peer)), new Laptop(await Wire.to(peer))];
+    const world = Object.assign(new World(peer, laptops, random), { erases: seed % 3 === 0 });
+    for (const name of NAMES.slice(0, 3)) {
+      await world.create(name);
+      for (const laptop of laptops) await laptop.open(laptop.tabs[0], name);
+    }
+    for (let step = 0; step < STEPS; step++) await random.pick(OPERATIONS)(world, random.pick(laptops));
+    for (const laptop of laptops) {
+      laptop.wire.mode = "up";
+      laptop.reload();
+      await sendOfflineEdits(laptop.tabs[0]);
+    }
+    const message = `${world.log.join("\n")}\nReplay with SEED=${seed}`;
+    await expect.poll(() => world.faults(), { message }).toEqual([]);
+  },
+);

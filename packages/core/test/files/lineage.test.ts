@@ -142,7 +142,7 @@ it("[ATT8] a copy has files of its own under the same ids", async () => {
 it.each([
   ["its only name", [], "a"],
   ["a new name", ["b", "c"], "c"],
-])("[ATT9] erasing a document under %s leaves no bytes of any of its files", async (_how, renames, last) => {
+])("[ATT9] erasing a document under %s leaves no bytes of any of its files", LONG, async (_how, renames, last) => {
   const { here, there, folders } = await startPair();
   await add(here, "a", "present");
   await add(here, "a", "removed");
@@ -159,7 +159,7 @@ it.each([
   await isGone(...folders);
 });
 
-it("[ATT9] an erasure wins over a concurrent rename, and erasing a former name spares the files", async () => {
+it("[ATT9] an erasure wins over a concurrent rename, and erasing a former name spares the files", LONG, async () => {
   const { here, there, folders } = await startPair();
   await add(here, "a", "photo");
   await here.rename("a", "b");
@@ -202,7 +202,7 @@ it("[ATT9] after concurrent renames, files last until both documents are erased,
   await isGone(...folders);
 });
 
-it("[ATT10] a backup and a full export have the files of renamed and deleted documents", async () => {
+it("[ATT10] a backup and a full export have the files of renamed and deleted documents", LONG, async () => {
   const { peer, data } = await startWithDocument();
   for (const id of ["photo", "removed"]) await add(peer, "a", id);
   // More parts than a page of the export has.

@@ -1,7 +1,7 @@
 /** Checks real requests and responses of every route against the OpenAPI document. */
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { expect, it } from "vitest";
-import { sweep } from "../../../../scripts/test/rounds.ts";
+import { LONG, sweep } from "../../../../scripts/test/rounds.ts";
 import { orphan } from "../conflicts/outage.ts";
 import { ROUTES } from "../../src/http/route-list.ts";
 import { askPeer } from "../ask.ts";
@@ -96,6 +96,7 @@ function valuesOf(type, text) {
 
 it.each(sweep(["application/json", NDJSON]))(
   "[OAS1] every route responds as described, to Accept: %s",
+  LONG,
   async (accept) => {
     const { call, peer, token } = await startDescribedPeer();
     const conflict = await orphan(peer, "late", { name: "hidden" });

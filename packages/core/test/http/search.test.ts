@@ -1,5 +1,6 @@
 /** Full-text search, as one tenant among several sees it. */
 import { describe, expect, it } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { SEARCH_TEXT_LENGTH_MAX, SNIPPET_LENGTH } from "../../src/query/query-limits.ts";
 import { snippetOf } from "../../src/query/snippet.ts";
 import { startPeer } from "../peers.ts";
@@ -14,7 +15,7 @@ async function writeAll(peer, texts) {
 }
 
 describe("search", () => {
-  it("[TEN3] ranks the documents that have all words, and takes its text literally", async () => {
+  it("[TEN3] ranks the documents that have all words, and takes its text literally", LONG, async () => {
     const peer = await startPeer();
     const options = await writeAll(peer, {
       long: `plum tart ${"filler ".repeat(50)}`,
@@ -58,7 +59,7 @@ describe("search", () => {
       await expect(peer.search(text, more)).rejects.toMatchObject({ code: "YARROW_CONFIG_INVALID" });
   });
 
-  it("[TEN1, TEN4] answers a tenant the same, whatever other tenants write", async () => {
+  it("[TEN1, TEN4] answers a tenant the same, whatever other tenants write", LONG, async () => {
     const { peer, ask } = await startTenants();
     const own = await writeAll(peer, {
       "team/7/a": "merger plan",

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { SECRET, startReceiver, writeMany } from "../consumers/receiver.ts";
 import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../peers.ts";
 import { byToken, syncedTab } from "./application.ts";
@@ -17,7 +18,7 @@ async function follow(peer) {
   return seen;
 }
 
-test("[APP5] a webhook names the users who edited since the previous event, also on another peer", async () => {
+test("[APP5] a webhook names the users who edited since the previous event, also on another peer", LONG, async () => {
   const receiver = await startReceiver();
   const a = await startPeer({ cluster: "test", authorize: byToken });
   const webhook = { url: receiver.url, secret: SECRET, debounceMs: 0 };
@@ -58,7 +59,7 @@ test("[APP5] an edit during a delivery is named by the next event only", async (
   expect(events).toEqual([["ann"], ["bob"]]);
 });
 
-test("[APP5] a backlog keeps the latest 100 editors", async () => {
+test("[APP5] a backlog keeps the latest 100 editors", LONG, async () => {
   const peer = await startPeer();
   const users = Array.from({ length: 102 }, (_, index) => `user${index}`);
   for (const user of users.slice(0, -1)) await edit(peer, user);
@@ -69,7 +70,7 @@ test("[APP5] a backlog keeps the latest 100 editors", async () => {
   expect(seen.events).toEqual([users.slice(2)]);
 });
 
-test("[APP5] with authors, editors from the other side of a partition are named", async () => {
+test("[APP5] with authors, editors from the other side of a partition are named", LONG, async () => {
   const [a, b] = await startLine(2, { authors: true });
   await edit(b, "earlier");
   const seen = await follow(a);

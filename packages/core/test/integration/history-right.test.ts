@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import * as Y from "yjs";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { createApplicationKey } from "../../src/auth/application-key.ts";
 import { signToken } from "../../src/auth/sign-token.ts";
 import { authorizeByToken } from "../../src/auth/token-authorize.ts";
@@ -30,7 +31,7 @@ function reveals(bytes) {
   return [text, ...decoded].some((part) => part.includes(WORD));
 }
 
-test("[APP6] with history: false, no route that reads returns a deleted word", async () => {
+test("[APP6] with history: false, no route that reads returns a deleted word", LONG, async () => {
   const peer = await startPeer({ authorize: authorize(), authors: true });
   const { since, id, at, token } = await prepare(peer, "memo");
   const searches = ["", "format=update", "update=true", `at=${at}`, `version=${id}`, `since=${id}`];
@@ -132,7 +133,7 @@ test("[APP6] a running request ends when its grant loses the right to history", 
   expect(reveals(await polling.catch(() => ""))).toBe(false);
 });
 
-test("[APP6] with history: false, SQL and search read only current content", async () => {
+test("[APP6] with history: false, SQL and search read only current content", LONG, async () => {
   const peer = await startPeer({ authorize: authorize(), query: true });
   const patient = { timeoutMs: 60_000 };
   await peer.write("other", "Public paper 日本", { format: "text" });

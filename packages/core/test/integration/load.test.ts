@@ -2,6 +2,7 @@ import { HocuspocusProvider } from "@hocuspocus/provider";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { loadByUrl } from "../../src/loading/load-by-url.ts";
 import { LOAD_TIMEOUT_MS } from "../../src/loading/load-limits.ts";
 import { askPeer } from "../ask.ts";
@@ -174,7 +175,7 @@ describe("[APP8] failures", () => {
     expect([peer.documents({ deleted: true }), peer.counters().hookFailures.load]).toEqual([[], answers.length]);
   });
 
-  test("a user who is already typing loses nothing, and the failure is reported until it ends", async () => {
+  test("a user who is already typing loses nothing, and the failure is reported until it ends", LONG, async () => {
     const lines = [];
     const options = { authorize: byToken, log: (line) => lines.push(line) };
     const { peer, store } = await start(() => Promise.reject(new Error("the database is down")), options);
@@ -302,7 +303,7 @@ describe("[APP9] deleted documents and partitions", () => {
     expect([(await b.show("page")).state, store.calls]).toEqual(["deleted", []]);
   });
 
-  test("a deletion keeps the edits of a cut-off site, and also a page that it has only loaded", async () => {
+  test("a deletion keeps the edits of a cut-off site, and also a page that it has only loaded", LONG, async () => {
     const stored = { read: markdown("Stored"), edited: markdown("Stored") };
     const peers = await startLine(3, { load: ({ name }) => stored[name] ?? "empty" });
     const [a, b, c] = peers;
@@ -325,7 +326,7 @@ describe("[APP9] deleted documents and partitions", () => {
     await until(() => rootsEqual(peers));
   });
 
-  test("two sites that load during a partition get the content once, unless it differs", async () => {
+  test("two sites that load during a partition get the content once, unless it differs", LONG, async () => {
     const older = textDoc("older");
     const cases = {
       states: [update(older), update(textDoc(" newer", older))],

@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { createApplicationKey } from "../../src/auth/application-key.ts";
 import { RevocationList } from "../../src/auth/revocation-list.ts";
 import { authorizeByToken } from "../../src/auth/token-authorize.ts";
@@ -224,7 +225,7 @@ describe("[APP11] requests and limits", () => {
     for (const token of [reader, backend]) expect(await statuses(token)).toEqual([401, 401, 401, 401]);
   });
 
-  test("a user who has used their share leaves the quotas of others, also across a restart", async () => {
+  test("a user who has used their share leaves the quotas of others, also across a restart", LONG, async () => {
     vi.useFakeTimers({ toFake: ["Date"], now: Math.floor(Date.now() / DAY_MS) * DAY_MS, shouldAdvanceTime: true });
     onTestFinished(() => vi.useRealTimers());
     const data = temporaryFolder();

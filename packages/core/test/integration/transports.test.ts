@@ -1,6 +1,7 @@
 /** Loading and revocation for the client's shared connection, over a WebSocket and over HTTP. */
 import { describe, expect, test } from "vitest";
 import * as Y from "yjs";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { BUSY_TICKS, TICK_MS, TIMEOUT_TICKS } from "../../../client/src/wire/limits.ts";
 import { LOAD_KEEPALIVE_MS } from "../../src/loading/load-limits.ts";
 import { TRANSPORTS, startClient, textOf, useTransport } from "../client/clients.ts";
@@ -9,7 +10,7 @@ import { startPeer, until } from "../peers.ts";
 describe.each(TRANSPORTS)("over %s", (transport) => {
   useTransport(transport);
 
-  test("[APP8] a document stays connecting during a load that outlasts the client's timeout", async () => {
+  test("[APP8] a document stays connecting during a load that outlasts the client's timeout", LONG, async () => {
     const { promise: answer, resolve } = Promise.withResolvers();
     const peer = await startPeer({ load: () => answer });
     const note = startClient({ peers: [peer.url] }).open("slow");

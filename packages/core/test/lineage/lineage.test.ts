@@ -59,28 +59,32 @@ describe("a rename", () => {
     expect(problemsOf(peer)).toContain("authors");
   });
 
-  it("[LIN1] forwards edits, deletions, versions and authors from a disconnected site along a chain", async () => {
-    const { here, there, heal } = await startApart();
-    await append(there, "a", " late", "bob");
-    await edit(there, "a", (body) => body.delete(0, 1));
-    await there.saveVersion("a", { label: "there" });
-    await here.rename("a", "b");
-    await here.rename("b", "c");
-    await append(here, "a", "another document");
-    await heal();
-    for (const peer of [here, there]) {
-      await expect
-        .poll(() => authorsOf(peer, "c"))
-        .toEqual([
-          ["ase", "ann"],
-          [" late", "bob"],
-        ]);
-      await expect
-        .poll(() => Promise.all(["a", "b", "c"].map((name) => labelsOf(peer, name))))
-        .toEqual([[], [], ["there"]]);
-      expect([await textOf(peer, "a"), await peer.keptEdits()]).toEqual(["another document", []]);
-    }
-  });
+  it(
+    "[LIN1] forwards edits, deletions, versions and authors from a disconnected site along a chain",
+    LONG,
+    async () => {
+      const { here, there, heal } = await startApart();
+      await append(there, "a", " late", "bob");
+      await edit(there, "a", (body) => body.delete(0, 1));
+      await there.saveVersion("a", { label: "there" });
+      await here.rename("a", "b");
+      await here.rename("b", "c");
+      await append(here, "a", "another document");
+      await heal();
+      for (const peer of [here, there]) {
+        await expect
+          .poll(() => authorsOf(peer, "c"))
+          .toEqual([
+            ["ase", "ann"],
+            [" late", "bob"],
+          ]);
+        await expect
+          .poll(() => Promise.all(["a", "b", "c"].map((name) => labelsOf(peer, name))))
+          .toEqual([[], [], ["there"]]);
+        expect([await textOf(peer, "a"), await peer.keptEdits()]).toEqual(["another document", []]);
+      }
+    },
+  );
 
   it("[LIN1] does not bring back a version that the other site removed", async () => {
     const { here, there, heal, prepared } = await startApart({}, (peer) => peer.saveVersion("a", { label: "secret" }));
@@ -145,7 +149,7 @@ describe("a rename", () => {
     expect(due.mock.results.flatMap(({ value }) => value)).toEqual([]);
   });
 
-  it("[LIN2] in a circle at two sites leaves one document, with its version", async () => {
+  it("[LIN2] in a circle at two sites leaves one document, with its version", LONG, async () => {
     const { here, there, heal } = await startApart({}, (peer) => peer.saveVersion("a", { label: "first" }));
     for (const [from, to] of ["ab", "bc"]) await here.rename(from, to);
     for (const [from, to] of ["ac", "cb"]) await there.rename(from, to);
@@ -399,7 +403,7 @@ describe("an erasure", () => {
     expect([await textOf(there, "a"), await textOf(here, "b")]).toEqual(["new here", "new there"]);
   });
 
-  it("[LIN4] wins over a rename at another site, and over kept edits", async () => {
+  it("[LIN4] wins over a rename at another site, and over kept edits", LONG, async () => {
     const { here, there, heal, folders } = await startApart({}, (peer) => append(peer, "a", " TOPSECRET"));
     await there.saveVersion("a", { label: "first" });
     await there.rename("a", "b");
@@ -542,19 +546,23 @@ describe("a restore", () => {
     );
   });
 
-  it("[HIS10] at two sites gives each word once, although they lack different words and one has renamed", async () => {
-    const { here, there, heal, prepared } = await startApart({}, async (peer) => {
-      await append(peer, "a", " two three four five");
-      const { id } = await peer.saveVersion("a", { label: "first" });
-      await edit(peer, "a", (body) => body.delete(5, 15));
-      return id;
-    });
-    await edit(there, "a", (body) => body.delete(5, 4));
-    await there.restoreVersion("a", prepared);
-    await here.rename("a", "b");
-    await here.restoreVersion("b", prepared);
-    await heal();
-    await until(async () => (await textOf(there, "b")).includes("five"));
-    await expect.poll(() => textOf(here, "b")).toBe("base two three four five");
-  });
+  it(
+    "[HIS10] at two sites gives each word once, although they lack different words and one has renamed",
+    LONG,
+    async () => {
+      const { here, there, heal, prepared } = await startApart({}, async (peer) => {
+        await append(peer, "a", " two three four five");
+        const { id } = await peer.saveVersion("a", { label: "first" });
+        await edit(peer, "a", (body) => body.delete(5, 15));
+        return id;
+      });
+      await edit(there, "a", (body) => body.delete(5, 4));
+      await there.restoreVersion("a", prepared);
+      await here.rename("a", "b");
+      await here.restoreVersion("b", prepared);
+      await heal();
+      await until(async () => (await textOf(there, "b")).includes("five"));
+      await expect.poll(() => textOf(here, "b")).toBe("base two three four five");
+    },
+  );
 });

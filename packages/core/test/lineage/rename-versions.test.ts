@@ -1,5 +1,6 @@
 /** Versions and authors across renames. */
 import { expect, it } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { startLine, startPeer } from "../peers.ts";
 import { append, cut, synced, textOf } from "../versions/helpers.ts";
 
@@ -7,27 +8,31 @@ const labelsOf = async (peer, name) => (await peer.versions(name)).map(({ label 
 const changesOf = async (peer, name, options) =>
   (await peer.authors(name, options)).runs.map(({ text, by, change }) => [text, by, change]);
 
-it("[CPY7] versions follow a rename and a rename back, and still compare, restore and serve as a base", async () => {
-  const peer = await startPeer({ authors: true });
-  await append(peer, "a", "one two", "ann");
-  const { id, at } = await peer.saveVersion("a", { label: "first", principal: "ann" });
-  await append(peer, "a", " three", "bob");
-  for (const [from, to] of ["ab", "ba", "ab"]) {
-    await peer.rename(from, to);
-    expect(await peer.versions(to)).toMatchObject([{ id, at, label: "first", by: "ann" }]);
-    expect(await peer.versions(from)).toEqual([]);
-    expect(await changesOf(peer, to, { since: id })).toEqual([
-      ["one two", "ann", undefined],
-      [" three", "bob", "added"],
-    ]);
-  }
-  await append(peer, "a", "another document");
-  await expect(peer.openVersion("a", id)).rejects.toMatchObject({ code: "YARROW_VERSION_NOT_FOUND" });
-  await peer.write("b", "zero one two", { format: "text", base: id });
-  expect(await textOf(peer, "b")).toBe("zero one two three");
-  await peer.restoreVersion("b", id, { principal: "carol" });
-  expect(await changesOf(peer, "b", {})).toEqual([["one two", "ann", undefined]]);
-});
+it(
+  "[CPY7] versions follow a rename and a rename back, and still compare, restore and serve as a base",
+  LONG,
+  async () => {
+    const peer = await startPeer({ authors: true });
+    await append(peer, "a", "one two", "ann");
+    const { id, at } = await peer.saveVersion("a", { label: "first", principal: "ann" });
+    await append(peer, "a", " three", "bob");
+    for (const [from, to] of ["ab", "ba", "ab"]) {
+      await peer.rename(from, to);
+      expect(await peer.versions(to)).toMatchObject([{ id, at, label: "first", by: "ann" }]);
+      expect(await peer.versions(from)).toEqual([]);
+      expect(await changesOf(peer, to, { since: id })).toEqual([
+        ["one two", "ann", undefined],
+        [" three", "bob", "added"],
+      ]);
+    }
+    await append(peer, "a", "another document");
+    await expect(peer.openVersion("a", id)).rejects.toMatchObject({ code: "YARROW_VERSION_NOT_FOUND" });
+    await peer.write("b", "zero one two", { format: "text", base: id });
+    expect(await textOf(peer, "b")).toBe("zero one two three");
+    await peer.restoreVersion("b", id, { principal: "carol" });
+    expect(await changesOf(peer, "b", {})).toEqual([["one two", "ann", undefined]]);
+  },
+);
 
 it("[CPY7] a version from before a deletion moves too, and is compared line by line", async () => {
   const peer = await startPeer({ authors: true });

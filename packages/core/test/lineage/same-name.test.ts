@@ -1,7 +1,7 @@
 /** Disconnected sites that use one name for different documents, and then rename or erase them. */
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { sweep } from "../../../../scripts/test/rounds.ts";
+import { LONG, sweep } from "../../../../scripts/test/rounds.ts";
 import { exportStates } from "../../src/backup/export-documents.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { append, cut, filesWith, synced, textOf } from "../versions/helpers.ts";
@@ -97,7 +97,7 @@ describe("documents that only share a name", () => {
     expect(new Set((await keptOf(here)).map(([, text]) => text))).toEqual(new Set(["far", "near"]));
   });
 
-  it("[LIN10] leave the other one's edits, versions and pending updates under the old name", async () => {
+  it("[LIN10] leave the other one's edits, versions and pending updates under the old name", LONG, async () => {
     const { sites, heal } = await startSites(2);
     const [here, there] = sites;
     await cut(there);
@@ -158,7 +158,7 @@ describe("documents that only share a name", () => {
     expect([await textOf(here, "party"), await textOf(here, "board")]).toEqual(["Title.", "The board"]);
   });
 
-  it("[LIN10] are one document once they have merged", async () => {
+  it("[LIN10] are one document once they have merged", LONG, async () => {
     const { sites, heal } = await startSites(2);
     const [here, there] = sites;
     await cut(there);
@@ -171,7 +171,7 @@ describe("documents that only share a name", () => {
     await expect.poll(() => textOf(here, "party")).toBe("Title. late");
   });
 
-  it("[LIN10] each send their editors to their own new name", async () => {
+  it("[LIN10] each send their editors to their own new name", LONG, async () => {
     const { sites, heal } = await startSites(2);
     await cut(sites[1]);
     for (const [index, peer] of sites.entries()) {
@@ -188,7 +188,7 @@ describe("documents that only share a name", () => {
     expect(await to("templated", template)).toBe(undefined);
   });
 
-  it.each(["party", "untitled"])("[LIN4] [LIN10] survive the erasure of the other one, as %s", async (erased) => {
+  it.each(["party", "untitled"])("[LIN4] [LIN10] survive the erasure of the other one, as %s", LONG, async (erased) => {
     const { sites, folders, heal } = await startSites(2);
     const [here, there] = sites;
     await cut(there);
@@ -210,6 +210,7 @@ describe("documents that only share a name", () => {
 
 it.each(sweep(CREATIONS))(
   "[LIN1] edits follow the rename of a document that began with %s",
+  LONG,
   async (_how, create, options) => {
     const { sites, heal } = await startSites(2, options);
     const [here, there] = sites;
@@ -226,7 +227,7 @@ it.each(sweep(CREATIONS))(
   },
 );
 
-it("[LIN11] copies that two sites have loaded are one document if only one site renames it", async () => {
+it("[LIN11] copies that two sites have loaded are one document if only one site renames it", LONG, async () => {
   const { sites, folders, heal } = await startSites(2, { load });
   const [here, there] = sites;
   await cut(there);
@@ -259,7 +260,7 @@ describe("copies of a seed without an origin", () => {
     return { sites, heal };
   }
 
-  it("[LIN11] are one document if only one site renames it", async () => {
+  it("[LIN11] are one document if only one site renames it", LONG, async () => {
     const { sites, heal } = await splitAndType();
     await heal();
     await expect.poll(() => textOf(sites[0], "party")).toBe("Title. late");

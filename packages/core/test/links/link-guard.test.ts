@@ -10,6 +10,7 @@ import { fileURLToPath } from "node:url";
 import { encodeFrame, encodeMessage, LINK_SUBPROTOCOL } from "@yarrow/protocol";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { LINK_HANDSHAKE_BYTES_MAX } from "../../src/base/limits.ts";
 import { ensureKeyFile } from "../../src/members/key-file.ts";
 import { createCredentials, formatKey, readPublicKey } from "../../src/members/credentials.ts";
@@ -241,7 +242,7 @@ describe("a peer of a release before 0.2.0", () => {
     return line.split(" ");
   }
 
-  it("links when the same user runs it, but connections that its process forwards do not", async () => {
+  it("links when the same user runs it, but connections that its process forwards do not", LONG, async () => {
     const peer = await startPeer(AUTH);
     const [, forwarded] = await startOld(peer.url, "dial");
     await until(() => openLinks(peer).length === 1);

@@ -5,6 +5,7 @@ import { assert } from "@yarrow/protocol";
 import type { Event } from "@yarrow/replica";
 import { afterEach, describe, expect, it } from "vitest";
 import type { WebSocket } from "ws";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { createCounters } from "../../src/base/counters.ts";
 import { LINK_BUFFER_BYTES_MAX, LINK_CONGESTED_BYTES, LINK_HANDSHAKES_MAX } from "../../src/base/limits.ts";
 import { Problems } from "../../src/base/problems.ts";
@@ -155,7 +156,7 @@ describe("LinkSockets", () => {
     await near.next("link-drained");
   });
 
-  it("cuts off a link whose other end reads nothing at all", async () => {
+  it("cuts off a link whose other end reads nothing at all", LONG, async () => {
     const { near, far, nearId, farSocket } = await createPair();
     farSocket.pause();
     const frames = Array.from({ length: 32 }, () => new Uint8Array(1024 * 1024));

@@ -2,6 +2,7 @@
 import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { formatKey, parseTrust, readPublicKey, TrustedKeys } from "../../src/members/credentials.ts";
 import type { Peer } from "../../src/api/peer.ts";
 import type { LogLine } from "../../src/base/log.ts";
@@ -67,7 +68,7 @@ describe("a list of trusted keys", () => {
 });
 
 describe("peers with a list", () => {
-  it("[HND22, HND23] admit listed keys, reject others, and follow changes to the list", async () => {
+  it("[HND22, HND23] admit listed keys, reject others, and follow changes to the list", LONG, async () => {
     const [folderA, folderB, folderC] = [temporaryFolder(), temporaryFolder(), temporaryFolder()];
     const [keyA, keyB] = [formatKey(readPublicKey(folderA)), formatKey(readPublicKey(folderB))];
     const trust = join(folderA, "trusted");

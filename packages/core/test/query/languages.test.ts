@@ -4,6 +4,7 @@ import { join } from "node:path";
 import Database from "better-sqlite3";
 import * as fc from "fast-check";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { ProjectionTable, wipeProjection } from "../../src/query/projection-table.ts";
 import { runSearch } from "../../src/query/run-search.ts";
 import { indexedText, wordsOf } from "../../src/query/words.ts";
@@ -89,7 +90,7 @@ it.each([
   ["🙂", "🙂"],
 ])("[LNG1] %s is not found by %s", (text, words) => expect(openIndex(text).search(words)).toEqual([]));
 
-it("[LNG1] the index gets the same terms as searches and snippets, for any text", () => {
+it("[LNG1] the index gets the same terms as searches and snippets, for any text", LONG, () => {
   const unit = fc.oneof(
     fc.constantFrom(..."aZ9 _'é\u0301\u00ad\0語カกิ，⑴ﷺ\ud800".split("")),
     fc.string({ unit: "binary" }),
@@ -123,15 +124,19 @@ it("[ERA1] the terms of a removed document are scrubbed, also from an index that
   expect(readFileSync(join(folder, "query.db")).includes("zolwiatko")).toBe(false);
 });
 
-it("[LNG2] a projection of release 0.2.0 is rebuilt at startup, and SQL still matches the original text", async () => {
-  const data = temporaryFolder();
-  const before = await startPeer({ data });
-  const options = { after: await write(before, "note", "Grüße aus 東京都"), timeoutMs: 60_000 };
-  await before.search("aus", options);
-  await before.close();
-  new Database(join(data, "query.db")).exec("DROP TABLE search_index; PRAGMA user_version = 2").close();
-  const peer = await startPeer({ data });
-  expect((await peer.search("東京", { timeoutMs: 60_000 })).total).toBe(1);
-  const sql = "SELECT highlight(documents_fts, 1, '[', ']') FROM documents_fts WHERE documents_fts MATCH 'grüß*'";
-  expect((await peer.query(sql, [], { timeoutMs: 60_000 })).rows).toEqual([["[Grüße] aus 東京都"]]);
-});
+it(
+  "[LNG2] a projection of release 0.2.0 is rebuilt at startup, and SQL still matches the original text",
+  LONG,
+  async () => {
+    const data = temporaryFolder();
+    const before = await startPeer({ data });
+    const options = { after: await write(before, "note", "Grüße aus 東京都"), timeoutMs: 60_000 };
+    await before.search("aus", options);
+    await before.close();
+    new Database(join(data, "query.db")).exec("DROP TABLE search_index; PRAGMA user_version = 2").close();
+    const peer = await startPeer({ data });
+    expect((await peer.search("東京", { timeoutMs: 60_000 })).total).toBe(1);
+    const sql = "SELECT highlight(documents_fts, 1, '[', ']') FROM documents_fts WHERE documents_fts MATCH 'grüß*'";
+    expect((await peer.query(sql, [], { timeoutMs: 60_000 })).rows).toEqual([["[Grüße] aus 東京都"]]);
+  },
+);

@@ -3,6 +3,7 @@ import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import * as Y from "yjs";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { createPeer } from "../../src/create-peer.ts";
 import { CommitMarks } from "../../src/query/commit-marks.ts";
 import { OpenDocuments } from "../../src/query/open-documents.ts";
@@ -265,7 +266,7 @@ describe("failures", () => {
     expect(ends).toBe(1);
   });
 
-  it("a process that has grown large answers, whole, and is not asked again", async () => {
+  it("a process that has grown large answers, whole, and is not asked again", LONG, async () => {
     const file = join(temporaryFolder(), "query.db");
     new Database(file).exec("CREATE TABLE projection (sequence INTEGER, swept_through INTEGER)").close();
     let ends = 0;

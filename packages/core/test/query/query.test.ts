@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import Database from "better-sqlite3";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { createPeer } from "../../src/create-peer.ts";
 import type { Peer, QueryCell } from "../../src/index.ts";
 import { rootsEqual, startPeer, temporaryFolder, until } from "../peers.ts";
@@ -64,7 +65,7 @@ describe("the projection", () => {
     expect(await rowsOf(peer, joined)).toEqual([["recipes/soup"]]);
   });
 
-  it("[QRY2] is the same on every peer, and after a rebuild", async () => {
+  it("[QRY2] is the same on every peer, and after a rebuild", LONG, async () => {
     const data = temporaryFolder();
     const one = await startPeer({ data, cluster: "test" });
     const two = await startPeer({ cluster: "test", peers: [one.url ?? ""] });
@@ -84,7 +85,7 @@ describe("the projection", () => {
     expect(await rowsOf(one, "SELECT name FROM documents_fts WHERE documents_fts MATCH 'title'")).toHaveLength(7);
   });
 
-  it("[QRY6] is stored in the folder, and rebuilt if it is damaged or from another history", async () => {
+  it("[QRY6] is stored in the folder, and rebuilt if it is damaged or from another history", LONG, async () => {
     const data = temporaryFolder();
     const first = await startPeer({ data });
     await write(first, "n", "before");
@@ -112,7 +113,7 @@ describe("the projection", () => {
 });
 
 describe("tokens", () => {
-  it("[QRY19] a query with a token sees the write, on any peer and in its projection", async () => {
+  it("[QRY19] a query with a token sees the write, on any peer and in its projection", LONG, async () => {
     const one = await startPeer({ cluster: "test" });
     const two = await startPeer({ cluster: "test", peers: [one.url ?? ""], admin: "127.0.0.1:0" });
     await two.query("SELECT 1", [], PATIENT);

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { LINK_SUBPROTOCOL } from "@yarrow/protocol";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { WebSocket } from "ws";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { FileLimit } from "../../src/base/file-limit.ts";
 import { LINK_HANDSHAKES_MAX, REQUEST_GRACE_MS } from "../../src/base/limits.ts";
 import { PendingConnections } from "../../src/base/pending-connections.ts";
@@ -51,7 +52,7 @@ it.each([undefined, { shop: {} }])(
   },
 );
 
-it("[NET4] a member links while strangers hold every place for a handshake", async () => {
+it("[NET4] a member links while strangers hold every place for a handshake", LONG, async () => {
   const [first, second] = trusting();
   const office = await startPeer({ ...first, limits: { linksMax: 1, helloTimeoutMs: 3_600_000 } });
   const strangers = Array.from({ length: LINK_HANDSHAKES_MAX }, () => new WebSocket(office.url!, LINK_SUBPROTOCOL));

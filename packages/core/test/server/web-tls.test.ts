@@ -6,6 +6,7 @@ import { connect } from "node:tls";
 import { LINK_SUBPROTOCOL } from "@yarrow/protocol";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { WebSocket } from "ws";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { Problems } from "../../src/base/problems.ts";
 import { Certificate } from "../../src/base/certificate.ts";
 import { serveWebTls } from "../../src/server/web-tls.ts";
@@ -38,7 +39,7 @@ it("[AUT29] serves browsers and peers over TLS, and only readiness without it", 
   await until(async () => (await peer.show("note"))?.roots.body?.value === "by TLS");
 });
 
-it("[AUT29] a new certificate is taken over while sessions go on", async () => {
+it("[AUT29] a new certificate is taken over while sessions go on", LONG, async () => {
   const { ca, sign } = makeAuthority();
   const [files, next] = [sign("site"), sign("next")];
   const lines = [];
@@ -57,7 +58,7 @@ it("[AUT29] a new certificate is taken over while sessions go on", async () => {
   session.close();
 });
 
-it("[AUT28] a failed renewal is reported until one succeeds", async () => {
+it("[AUT28] a failed renewal is reported until one succeeds", LONG, async () => {
   vi.useFakeTimers({ toFake: ["setInterval"] });
   const { sign } = makeAuthority();
   const [files, next] = [sign("site"), sign("next")];

@@ -5,6 +5,7 @@ import { createServer } from "node:http";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { exportDocuments, spaceArchiveUrl, spaceFolder, summarizeArchive } from "../../src/index.ts";
 import { SqliteStore } from "../../src/store/sqlite-store.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
@@ -154,7 +155,7 @@ describe("failures", () => {
     expect([(await ask(host.url, "GET", "/documents")).status, namesOf(host)]).toEqual([503, ["a/1", "z/1"]]);
   });
 
-  it("[SPC9] a space that fails while it runs is started again, and the host carries on", async () => {
+  it("[SPC9] a space that fails while it runs is started again, and the host carries on", LONG, async () => {
     const data = temporaryFolder();
     const host = await startPeer({ data, spaces: { lost: {}, well: {} } });
     const [events, tab] = [[], await connectSynced(host.url, "well/a")];
@@ -277,7 +278,7 @@ describe("a folder that already holds a set", () => {
   });
 });
 
-it("[SPC15] each space has its own archive, backups and webhook deliveries, and is restored alone", async () => {
+it("[SPC15] each space has its own archive, backups and webhook deliveries, and is restored alone", LONG, async () => {
   const delivered = [];
   const receiver = createServer(async (request, response) => {
     delivered.push((await request.toArray()).join(""));

@@ -71,37 +71,41 @@ it("[SPC10] a link to a wrong address is refused with the reason, and copies not
   expect(storedNames(spaceFolder(data, "stray"))).toEqual([]);
 });
 
-it("[SPC11] names that a peer replicates into a space are stored, but never served, listed or queried", async () => {
-  const data = temporaryFolder();
-  const host = await startPeer({ data, spaces: { shop: {}, other: {} }, authorize: anyUser });
-  const space = host.space("shop");
-  const since = space.cursor();
-  const single = await startPeer({ peers: [space.url] });
-  await until(() => single.status().state === "ready");
-  const names = ["a", "other/planted", "shop/own", "shopping/b"];
-  for (const name of names) await put(single, name, "words");
-  await until(() => single.status().root === space.status().root);
-  expect(storedNames(spaceFolder(data, "shop"))).toEqual(names);
-  expect([namesOf(host), namesOf(space), namesOf(space, { prefix: "other/" })]).toEqual([
-    ["shop/own"],
-    ["shop/own"],
-    [],
-  ]);
-  expect(await host.show("other/planted")).toBeUndefined();
-  expect(await refusalOf(`${host.url}/shopping/b?token=ann`)).toMatch(/^4421 /);
-  const { token: after } = await put(space, "shop/own", "more words");
-  expect((await space.query("select name from documents", [], { after, timeoutMs: 60_000 })).rows).toEqual([
-    ["shop/own"],
-  ]);
-  expect((await space.search("words", { timeoutMs: 60_000 })).total).toBe(1);
-  expect((await space.at(new Date()).documents()).map(({ name }) => name)).toEqual(["shop/own"]);
-  expect((await ask(host.url, "GET", `/shop/changes?since=${since}`)).text).not.toMatch(/"a"|planted|shopping/);
+it(
+  "[SPC11] names that a peer replicates into a space are stored, but never served, listed or queried",
+  LONG,
+  async () => {
+    const data = temporaryFolder();
+    const host = await startPeer({ data, spaces: { shop: {}, other: {} }, authorize: anyUser });
+    const space = host.space("shop");
+    const since = space.cursor();
+    const single = await startPeer({ peers: [space.url] });
+    await until(() => single.status().state === "ready");
+    const names = ["a", "other/planted", "shop/own", "shopping/b"];
+    for (const name of names) await put(single, name, "words");
+    await until(() => single.status().root === space.status().root);
+    expect(storedNames(spaceFolder(data, "shop"))).toEqual(names);
+    expect([namesOf(host), namesOf(space), namesOf(space, { prefix: "other/" })]).toEqual([
+      ["shop/own"],
+      ["shop/own"],
+      [],
+    ]);
+    expect(await host.show("other/planted")).toBeUndefined();
+    expect(await refusalOf(`${host.url}/shopping/b?token=ann`)).toMatch(/^4421 /);
+    const { token: after } = await put(space, "shop/own", "more words");
+    expect((await space.query("select name from documents", [], { after, timeoutMs: 60_000 })).rows).toEqual([
+      ["shop/own"],
+    ]);
+    expect((await space.search("words", { timeoutMs: 60_000 })).total).toBe(1);
+    expect((await space.at(new Date()).documents()).map(({ name }) => name)).toEqual(["shop/own"]);
+    expect((await ask(host.url, "GET", `/shop/changes?since=${since}`)).text).not.toMatch(/"a"|planted|shopping/);
 
-  const quarantined = names.map((name) => ({ name }));
-  vi.spyOn(space, "quarantined").mockReturnValue(quarantined);
-  expect((await ask(host.url, "GET", "/shop/quarantine")).json).toEqual([{ name: "shop/own" }]);
-  expect((await ask(data, "GET", "/shop/quarantine")).json).toEqual(quarantined);
-});
+    const quarantined = names.map((name) => ({ name }));
+    vi.spyOn(space, "quarantined").mockReturnValue(quarantined);
+    expect((await ask(host.url, "GET", "/shop/quarantine")).json).toEqual([{ name: "shop/own" }]);
+    expect((await ask(data, "GET", "/shop/quarantine")).json).toEqual(quarantined);
+  },
+);
 
 it("[SPC16] one key serves the port, and a member of one space cannot link to another", async () => {
   const data = temporaryFolder();

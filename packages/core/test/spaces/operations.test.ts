@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { edited } from "../../../content/test/conflicts/sites.ts";
 import { endingMarks } from "../../../replica/src/document/fence-marks.ts";
 import { ROUTES } from "../../src/http/route-list.ts";
@@ -243,7 +244,7 @@ describe("[SPC23] a host with spaces and unlisted documents", () => {
     }
   });
 
-  it("runs a method that takes a prefix in its replica, and refuses a prefix that spans several", async () => {
+  it("runs a method that takes a prefix in its replica, and refuses a prefix that spans several", LONG, async () => {
     const { host } = await startHost();
     for (const [method, find] of Object.entries(BY_PREFIX)) {
       for (const prefix of Object.values(PREFIXES)) expect(await find(host, prefix), method).toEqual([`${prefix}a`]);

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { ERASURE_STEP } from "@yarrow/protocol";
 import { expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { exportStates } from "../../src/index.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { namesOf, put, textOf, updateOf } from "./hosts.ts";
@@ -28,21 +29,25 @@ function bytesIn(folder) {
   return files.map((file) => fs.readFileSync(join(folder, file), "latin1")).join();
 }
 
-it("[MOV11] an erasure in the space covers the old copy, and a repeat keeps what is created afterwards", async () => {
-  const texts = { "shop/copied": "first secret", "shop/left": "second secret", "shop/kept": "public words" };
-  const { data, host, copy } = await startUnsplit(texts);
-  await host.setSpaces({ shop: {} });
-  await copy(({ name }) => name !== "shop/left");
-  await expect(host.erase("shop/copied", { expects: "" })).rejects.toMatchObject({ code: "YARROW_DOCUMENT_CHANGED" });
-  expect(bytesIn(data)).toContain("first secret");
-  for (const name of ["shop/copied", "shop/left"]) expect(await host.erase(name)).toMatchObject({ was: "alive" });
-  expect(new Set(bytesIn(data).match(/secret|public words/g))).toEqual(new Set(["public words"]));
-  await expect(host.erase("shop/never")).rejects.toMatchObject({ code: "YARROW_DOCUMENT_NOT_FOUND" });
+it(
+  "[MOV11] an erasure in the space covers the old copy, and a repeat keeps what is created afterwards",
+  LONG,
+  async () => {
+    const texts = { "shop/copied": "first secret", "shop/left": "second secret", "shop/kept": "public words" };
+    const { data, host, copy } = await startUnsplit(texts);
+    await host.setSpaces({ shop: {} });
+    await copy(({ name }) => name !== "shop/left");
+    await expect(host.erase("shop/copied", { expects: "" })).rejects.toMatchObject({ code: "YARROW_DOCUMENT_CHANGED" });
+    expect(bytesIn(data)).toContain("first secret");
+    for (const name of ["shop/copied", "shop/left"]) expect(await host.erase(name)).toMatchObject({ was: "alive" });
+    expect(new Set(bytesIn(data).match(/secret|public words/g))).toEqual(new Set(["public words"]));
+    await expect(host.erase("shop/never")).rejects.toMatchObject({ code: "YARROW_DOCUMENT_NOT_FOUND" });
 
-  for (const name of ["shop/copied", "shop/left"]) await put(host, name, "new");
-  await copy();
-  expect([await textOf(host, "shop/copied"), await textOf(host, "shop/left")]).toEqual(["new", "new"]);
-});
+    for (const name of ["shop/copied", "shop/left"]) await put(host, name, "new");
+    await copy();
+    expect([await textOf(host, "shop/copied"), await textOf(host, "shop/left")]).toEqual(["new", "new"]);
+  },
+);
 
 it("[MOV11] an erasure on a peer that has only the space reaches the old copy, but no name outside it", async () => {
   const { host, oldStates, copy } = await startUnsplit({ "shop/a": "secret", outside: "kept" });

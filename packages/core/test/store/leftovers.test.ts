@@ -3,6 +3,7 @@ import { readFileSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import Database from "better-sqlite3";
 import { expect, it } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { Connection } from "../../src/store/connection.ts";
 import { SCHEMA_1 } from "../../src/store/schema.ts";
 import { ScrubSchedule } from "../../src/store/scrub-schedule.ts";
@@ -48,6 +49,7 @@ const FILES = [
 ] as const;
 it.each(FILES)(
   "[ERA1] finds deleted data in free pages, in gaps between rows and after the end of long rows: pages of %i bytes, seed %i, vacuum %s",
+  LONG,
   (pageBytes, seed, autoVacuum) => {
     const { folder, file, database } = create({ pageBytes, autoVacuum });
     database.exec("CREATE TABLE blob (id INTEGER PRIMARY KEY, content BLOB NOT NULL)");

@@ -4,6 +4,7 @@ import Database from "better-sqlite3";
 import { expect, test } from "vitest";
 import type { Store } from "@yarrow/replica";
 import { MemoryStore } from "@yarrow/replica/memory";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { append, plain, putDocument, readEverything, segment } from "../../../replica/test/store-samples.ts";
 import { readFacts } from "../../src/backup/read-database.ts";
 import { ReplicaSource } from "../../src/query/replica-source.ts";
@@ -72,7 +73,7 @@ function readLogs(store: Store): unknown {
   });
 }
 
-test("the log reads the same whether its index entries are in the table or still in memory", () => {
+test("the log reads the same whether its index entries are in the table or still in memory", LONG, () => {
   const folder = makeTemporaryFolder();
   let store = open(folder);
   const model = new MemoryStore({ peerId: store.readPeerId() });

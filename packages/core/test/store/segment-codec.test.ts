@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import type { LogSegment } from "@yarrow/replica";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { plain } from "../../../replica/test/store-samples.ts";
 import { decodeSegments, encodeSegments } from "../../src/store/segment-codec.ts";
 
@@ -10,7 +11,7 @@ const SEGMENTS: readonly LogSegment[] = [
   { source: "local", principal: "x", update: new Uint8Array(3_000_000).fill(3) },
 ];
 
-test("segments come back from their bytes", () => {
+test("segments come back from their bytes", LONG, () => {
   for (let count = 0; count <= SEGMENTS.length; count++) {
     const segments = SEGMENTS.slice(0, count);
     expect(plain(decodeSegments(encodeSegments(segments)))).toEqual(plain(segments));

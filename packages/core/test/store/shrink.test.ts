@@ -6,7 +6,7 @@ import { createInterface } from "node:readline";
 import Database from "better-sqlite3";
 import { StoreFullError } from "@yarrow/replica";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { rounds } from "../../../../scripts/test/rounds.ts";
+import { LONG, rounds } from "../../../../scripts/test/rounds.ts";
 import { verifyBackup } from "../../src/backup/verify-backup.ts";
 import { Connection } from "../../src/store/connection.ts";
 import { convertAtStartup } from "../../src/store/conversion.ts";
@@ -35,7 +35,7 @@ function emptied(documents?: number): { folder: string; file: string; snapshots:
 }
 
 describe("[STO80] compact", () => {
-  it.each(["new", "old"])("shrinks the replica and the query index of a running peer: %s files", async (age) => {
+  it.each(["new", "old"])("shrinks the replica and the query index of a running peer: %s files", LONG, async (age) => {
     const data = temporaryFolder();
     const files = ["yarrow.db", "query.db"].map((name) => join(data, name));
     const first = await startPeer({ data, query: true });

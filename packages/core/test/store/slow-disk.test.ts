@@ -6,6 +6,7 @@ import Database from "better-sqlite3";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import type { Peer } from "../../src/api/peer.ts";
 import type { PeerOptions } from "../../src/api/options.ts";
 import { BACKLOG_BYTES_MAX } from "../../src/base/limits.ts";
@@ -216,20 +217,24 @@ test("a write outside the engine's step resolves only when it is synced, without
 describe("a checkpoint", () => {
   const LARGE = "x".repeat(6_000_000);
 
-  test.each(["full", "normal"] as const)("[SYN6] never blocks the event loop, durability %s", async (durability) => {
-    const disk = slowDisk();
-    const data = temporaryFolder();
-    const peer = await startPeer({ data, durability });
-    // The log's header counts its restarts. Its size proves nothing, because one step may write several snapshots.
-    const restarts = (): number => fs.readFileSync(join(data, "yarrow.db-wal")).readUInt32BE(12);
-    const restartsBefore = restarts();
-    disk.inline = 0;
-    for (let round = 0; round < 3; round++) await write(peer, `n${round}`, LARGE);
-    await write(peer, "last", "x");
-    expect(disk.inline).toBe(0);
-    expect(fs.statSync(join(data, "yarrow.db")).size).toBeGreaterThan(2 * LARGE.length);
-    expect(restarts()).toBeGreaterThan(restartsBefore);
-  });
+  test.each(["full", "normal"] as const)(
+    "[SYN6] never blocks the event loop, durability %s",
+    LONG,
+    async (durability) => {
+      const disk = slowDisk();
+      const data = temporaryFolder();
+      const peer = await startPeer({ data, durability });
+      // The log's header counts its restarts. Its size proves nothing, because one step may write several snapshots.
+      const restarts = (): number => fs.readFileSync(join(data, "yarrow.db-wal")).readUInt32BE(12);
+      const restartsBefore = restarts();
+      disk.inline = 0;
+      for (let round = 0; round < 3; round++) await write(peer, `n${round}`, LARGE);
+      await write(peer, "last", "x");
+      expect(disk.inline).toBe(0);
+      expect(fs.statSync(join(data, "yarrow.db")).size).toBeGreaterThan(2 * LARGE.length);
+      expect(restarts()).toBeGreaterThan(restartsBefore);
+    },
+  );
 
   test("[SYN6] keeps the log until the database file is synced, and forever if that fails", async () => {
     const disk = slowDisk();

@@ -47,7 +47,7 @@ async function sendPending(peer, name, update) {
   (await RawClient.attached(peer.url, name)).send(syncFrame(1, update));
 }
 
-it("[TOP3] a large document is a problem until it shrinks, also after a restart", async () => {
+it("[TOP3] a large document is a problem until it shrinks, also after a restart", LONG, async () => {
   const options = { data: temporaryFolder(), query: false };
   let peer = await startPeer(options);
   await setBytes(peer, "album", 0.81);
@@ -57,7 +57,7 @@ it("[TOP3] a large document is a problem until it shrinks, also after a restart"
   await expectEnd(peer, options.data);
 });
 
-it("[TOP3] a document that is far from every limit is measured only when an operator asks", async () => {
+it("[TOP3] a document that is far from every limit is measured only when an operator asks", LONG, async () => {
   const data = temporaryFolder();
   const peer = await startPeer({ data, query: false });
   await limitsOf(data);
@@ -84,7 +84,7 @@ it("[TOP3] replaced content does not count as size", LONG, async () => {
   expect(logged.filter(({ message }) => message.includes("close to a limit"))).toEqual([]);
 });
 
-it("[TOP3] the 80th version is a problem, with the name of its space, until one is removed", async () => {
+it("[TOP3] the 80th version is a problem, with the name of its space, until one is removed", LONG, async () => {
   const options = { data: temporaryFolder(), spaces: { shop: {} }, durability: "normal" };
   let peer = await startPeer(options);
   await peer.write("shop/plan", "text", { format: "text" });
@@ -129,13 +129,19 @@ it("[TOP3] author records count for their document", async () => {
     .toContainEqual(expect.objectContaining({ name: "busy", limit: "authors" }));
 });
 
-it("[TOP3] the problem lasts while any document is close to a limit, even one that did not fit in the list", async () => {
-  const data = temporaryFolder();
-  const peer = await startPeer({ data, durability: "normal", limits: { pendingBytesMax: 1_000 } });
-  const names = Array.from({ length: WATCHED_DOCUMENTS_MAX + 1 }, (_, index) => `notes-${index}`);
-  await Promise.all(names.map((name, index) => sendPending(peer, name, dependentUpdates(index === 0 ? 810 : 900)[1])));
-  await until(async () => (await limitsOf(data)).filter(({ used }) => used > 900).length === WATCHED_DOCUMENTS_MAX);
-  await until(() => peer.status().documents.pending === names.length);
-  await Promise.all(names.slice(1).map((name) => peer.delete(name)));
-  await expect.poll(() => problemOf(peer) ?? "").toContain(': "notes-0" (pending);');
-});
+it(
+  "[TOP3] the problem lasts while any document is close to a limit, even one that did not fit in the list",
+  LONG,
+  async () => {
+    const data = temporaryFolder();
+    const peer = await startPeer({ data, durability: "normal", limits: { pendingBytesMax: 1_000 } });
+    const names = Array.from({ length: WATCHED_DOCUMENTS_MAX + 1 }, (_, index) => `notes-${index}`);
+    await Promise.all(
+      names.map((name, index) => sendPending(peer, name, dependentUpdates(index === 0 ? 810 : 900)[1])),
+    );
+    await until(async () => (await limitsOf(data)).filter(({ used }) => used > 900).length === WATCHED_DOCUMENTS_MAX);
+    await until(() => peer.status().documents.pending === names.length);
+    await Promise.all(names.slice(1).map((name) => peer.delete(name)));
+    await expect.poll(() => problemOf(peer) ?? "").toContain(': "notes-0" (pending);');
+  },
+);

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { SetWriter } from "@yarrow/replica";
 import { beforeEach, expect, it } from "vitest";
-import { sweep } from "../../../../scripts/test/rounds.ts";
+import { LONG, sweep } from "../../../../scripts/test/rounds.ts";
 import { ArchiveReader } from "../../src/archive/archive-reader.ts";
 import { eraseArchived } from "../../src/archive/erase-archived.ts";
 import { listArchived, restoreArchive } from "../../src/archive/offline.ts";
@@ -156,42 +156,46 @@ it("[VER5] erasing a document erases its versions and authors on every peer, als
   expect(filesWith(folders[1], "other text")).not.toEqual([]);
 });
 
-it("[VER6] backups and the archive carry versions and authors, and erasure removes them from the archive", async () => {
-  const folder = temporaryFolder();
-  const url = pathToFileURL(join(folder, "archive")).href;
-  const peer = await startPeer({ cluster: "test", authors: true, archive: { url } });
-  for (const name of ["erased", "deleted", "kept"]) {
-    await append(peer, name, `${name}-text`, `${name}-user`);
-    await peer.saveVersion(name, { label: `${name}-label` });
-  }
-  await peer.delete("deleted");
-  await archived(peer);
-  const found = async () => {
-    const rows = (
-      await Array.fromAsync(readDocuments(new ArchiveReader((await openArchive(url)).storage), Infinity))
-    ).flat();
-    const bytes = Buffer.concat(rows.flatMap((document) => document.rows.map(({ update }) => update)));
-    return [...new Set(bytes.toString("latin1").match(/(erased|deleted|kept)-(text|user|label)/g))].sort();
-  };
-  expect(await found()).toHaveLength(9);
-  expect((await listArchived(url)).map(({ name }) => name)).toEqual(["erased", "kept"]);
-  await peer.erase("erased");
-  expect(await found()).toHaveLength(6);
-  await peer.backup(join(folder, "backup.db"));
-  await peer.close();
-  await eraseArchived(url, "deleted");
-  expect(await found()).toEqual(["kept-label", "kept-text", "kept-user"]);
+it(
+  "[VER6] backups and the archive carry versions and authors, and erasure removes them from the archive",
+  LONG,
+  async () => {
+    const folder = temporaryFolder();
+    const url = pathToFileURL(join(folder, "archive")).href;
+    const peer = await startPeer({ cluster: "test", authors: true, archive: { url } });
+    for (const name of ["erased", "deleted", "kept"]) {
+      await append(peer, name, `${name}-text`, `${name}-user`);
+      await peer.saveVersion(name, { label: `${name}-label` });
+    }
+    await peer.delete("deleted");
+    await archived(peer);
+    const found = async () => {
+      const rows = (
+        await Array.fromAsync(readDocuments(new ArchiveReader((await openArchive(url)).storage), Infinity))
+      ).flat();
+      const bytes = Buffer.concat(rows.flatMap((document) => document.rows.map(({ update }) => update)));
+      return [...new Set(bytes.toString("latin1").match(/(erased|deleted|kept)-(text|user|label)/g))].sort();
+    };
+    expect(await found()).toHaveLength(9);
+    expect((await listArchived(url)).map(({ name }) => name)).toEqual(["erased", "kept"]);
+    await peer.erase("erased");
+    expect(await found()).toHaveLength(6);
+    await peer.backup(join(folder, "backup.db"));
+    await peer.close();
+    await eraseArchived(url, "deleted");
+    expect(await found()).toEqual(["kept-label", "kept-text", "kept-user"]);
 
-  await restoreBackup(join(folder, "backup.db"), join(folder, "b"));
-  await restoreArchive(url, join(folder, "c"));
-  for (const data of ["b", "c"]) {
-    const restored = await startPeer({ data: join(folder, data) });
-    expect([await labelsOf(restored, "kept"), await labelsOf(restored, "erased")]).toEqual([["kept-label"], []]);
-    expect((await restored.authors("kept")).runs[0].by).toBe("kept-user");
-  }
-});
+    await restoreBackup(join(folder, "backup.db"), join(folder, "b"));
+    await restoreArchive(url, join(folder, "c"));
+    for (const data of ["b", "c"]) {
+      const restored = await startPeer({ data: join(folder, data) });
+      expect([await labelsOf(restored, "kept"), await labelsOf(restored, "erased")]).toEqual([["kept-label"], []]);
+      expect((await restored.authors("kept")).runs[0].by).toBe("kept-user");
+    }
+  },
+);
 
-it("[VER7] input beyond a limit is refused and changes nothing", async () => {
+it("[VER7] input beyond a limit is refused and changes nothing", LONG, async () => {
   const peer = await startPeer({ authorize: byName });
   await append(peer, "a", "text");
   const saves = await Promise.allSettled(

@@ -2,6 +2,7 @@ import type { PeerId } from "@yarrow/protocol";
 import { DOCUMENT_BYTES_MAX, FENCE_IDS_MAX } from "@yarrow/protocol";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { Catalog } from "../../src/catalog/catalog.ts";
 import { commitChanges, mendDocument } from "../../src/catalog/commit.ts";
 import type { ReplicaConfig } from "../../src/config.ts";
@@ -268,7 +269,7 @@ describe("document limits", () => {
     expect(bench.catalog.offer(bench.catalog.staged(entry), scanned, "", "repair").outcome).toBe("accepted");
   });
 
-  it("full fences keep the same ids, regardless of arrival order", () => {
+  it("full fences keep the same ids, regardless of arrival order", LONG, () => {
     const fences = [false, true].map((backwards) => {
       const bench = new Bench();
       const ids = Array.from({ length: FENCE_IDS_MAX + 50 }, (_, i) => 3 * i);

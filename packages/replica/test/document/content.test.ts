@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import * as Y from "yjs";
-import { seeds } from "../../../../scripts/test/rounds.ts";
+import { LONG, seeds } from "../../../../scripts/test/rounds.ts";
 import { contentDigest } from "../../src/document/content-digest.ts";
 import { mergeUpdates } from "../../src/document/merge.ts";
 import { readRoots } from "../../src/document/read-roots.ts";
@@ -140,7 +140,7 @@ test("reading applies the given delete set", () => {
   expect(readRoots([text], Uint8Array.of(1, 1, 1, 0, 1))["t"]?.value).toBe("bc");
 });
 
-test("a document with 100,000 nested types has a digest", () => {
+test("a document with 100,000 nested types has a digest", LONG, () => {
   const update = written((doc) => doc.getArray("a").push(Array.from({ length: 130_000 }, () => new Y.Array())));
   expect(digestOf(update)).toMatch(/^[0-9a-f]{64}$/);
 });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import * as Y from "yjs";
-import { seeds } from "../../../../scripts/test/rounds.ts";
+import { LONG, seeds } from "../../../../scripts/test/rounds.ts";
 import { contentDigest } from "../../src/document/content-digest.ts";
 import { convertFromV2, isEncodingV2 } from "../../src/document/encoding-v2.ts";
 import { scanUpdate } from "../../src/document/scan-update.ts";
@@ -36,7 +36,7 @@ test("bytes that only begin like a V2 update are not reported as V2", () => {
 });
 
 // The other way to say much, by millions of structs, is refused in the test of imports (API37).
-test("a few bytes that expand beyond the document limit by repeating a key are rejected", () => {
+test("a few bytes that expand beyond the document limit by repeating a key are rejected", LONG, () => {
   const doc = new Y.Doc();
   const key = "k".repeat(1024 * 1024);
   for (let index = 0; index < 40; index++) doc.getText("t").insert(index, "x", { [key]: index });

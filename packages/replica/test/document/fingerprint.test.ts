@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { toHex, type ClusterId, type DocumentKey } from "@yarrow/protocol";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { fenceDigest } from "../../src/document/fence.ts";
 import {
   addDeletes,
@@ -50,7 +51,7 @@ test("all 53 bits of a client id count, and clocks, deletes and clusters are dis
   expect(new Set(prints).size).toBe(prints.length);
 });
 
-test("lanes are independent: a collision in one is not a collision in the others", () => {
+test("lanes are independent: a collision in one is not a collision in the others", LONG, () => {
   // With 32 bits a lane, some 100,000 values collide about once in each lane; a function of that lane would collide with it.
   const seen = [
     new Map<number, string>(),

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import * as Y from "yjs";
 import { toHex, type YarrowErrorCode } from "@yarrow/protocol";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { absorb } from "../../src/document/absorb.ts";
 import { compactUpdates } from "../../src/document/compact.ts";
 import { contentDigest } from "../../src/document/content-digest.ts";
@@ -244,35 +245,39 @@ function scatter(random: Random): Site[] {
   return sites;
 }
 
-test("[FP9] after lossy, repeated, reordered delivery, pairwise repair makes fingerprints and content equal", () => {
-  let sweeps = 0;
-  for (let seed = 1; seed <= 40; seed++) {
-    const random = createRandom(seed * 31);
-    const sites = scatter(random);
-    const prints = () => new Set(sites.map((site) => toHex(toBytes(site.lattice.fingerprint))));
-    for (let sweep = 0; sweep < 4 && prints().size > 1; sweep++) {
-      sweeps++;
-      for (const left of sites) {
-        for (const right of sites) {
-          if (left === right) continue;
-          const update = left.differenceFor(right.lattice);
-          right.receive(update);
+test(
+  "[FP9] after lossy, repeated, reordered delivery, pairwise repair makes fingerprints and content equal",
+  LONG,
+  () => {
+    let sweeps = 0;
+    for (let seed = 1; seed <= 40; seed++) {
+      const random = createRandom(seed * 31);
+      const sites = scatter(random);
+      const prints = () => new Set(sites.map((site) => toHex(toBytes(site.lattice.fingerprint))));
+      for (let sweep = 0; sweep < 4 && prints().size > 1; sweep++) {
+        sweeps++;
+        for (const left of sites) {
+          for (const right of sites) {
+            if (left === right) continue;
+            const update = left.differenceFor(right.lattice);
+            right.receive(update);
+          }
         }
       }
+      expect(prints().size, `seed ${seed}`).toBe(1);
+      for (const site of sites) {
+        expect([...site.lattice.fingerprint], `seed ${seed}`).toEqual([...site.lattice.recomputeFingerprint()]);
+        expect(site.pending, `seed ${seed}`).toEqual([]);
+      }
+      expect(new Set(sites.map((site) => site.digest())).size, `seed ${seed}`).toBe(1);
+      expect(sites[0]!.digest()).toMatch(/^[0-9a-f]{64}$/);
+      const contents = sites.slice(0, 3).map((site) => visibleContent(site.live!));
+      expect(contents[1], `seed ${seed}`).toEqual(contents[0]);
+      expect(contents[2], `seed ${seed}`).toEqual(contents[0]);
+      const stored = new Y.Doc();
+      Y.applyUpdate(stored, mergeUpdates(sites[3]!.log));
+      expect(visibleContent(stored), `seed ${seed}`).toEqual(contents[0]);
     }
-    expect(prints().size, `seed ${seed}`).toBe(1);
-    for (const site of sites) {
-      expect([...site.lattice.fingerprint], `seed ${seed}`).toEqual([...site.lattice.recomputeFingerprint()]);
-      expect(site.pending, `seed ${seed}`).toEqual([]);
-    }
-    expect(new Set(sites.map((site) => site.digest())).size, `seed ${seed}`).toBe(1);
-    expect(sites[0]!.digest()).toMatch(/^[0-9a-f]{64}$/);
-    const contents = sites.slice(0, 3).map((site) => visibleContent(site.live!));
-    expect(contents[1], `seed ${seed}`).toEqual(contents[0]);
-    expect(contents[2], `seed ${seed}`).toEqual(contents[0]);
-    const stored = new Y.Doc();
-    Y.applyUpdate(stored, mergeUpdates(sites[3]!.log));
-    expect(visibleContent(stored), `seed ${seed}`).toEqual(contents[0]);
-  }
-  expect(sweeps).toBeGreaterThan(30);
-});
+    expect(sweeps).toBeGreaterThan(30);
+  },
+);

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import * as Y from "yjs";
-import { seeds } from "../../../../scripts/test/rounds.ts";
+import { LONG, seeds } from "../../../../scripts/test/rounds.ts";
 import { compactUpdates } from "../../src/document/compact.ts";
 import { contentDigest } from "../../src/document/content-digest.ts";
 import { loadDoc } from "../../src/document/load-doc.ts";
@@ -17,29 +17,33 @@ function deleteSetOf(updates) {
   return merged.subarray(scanUpdate(merged).deleteSetOffset);
 }
 
-test("stripping changes no content, for new and returning readers, and leaves nothing that the delete set lists", () => {
-  for (const seed of seeds(300)) {
-    const random = createRandom(seed * 13);
-    const { updates } = randomSession(random, 1 + random.below(4), 40);
-    const deleteSet = deleteSetOf(updates);
-    const expected = digestOf(...updates);
-    const sparseAboveBytes = random.pick([0, 30, Infinity]);
-    const parts = random.chance(0.5) ? updates : [mergeUpdates(updates)];
-    const stripped = encodeWithoutDeleted(parts, NOTHING, deleteSet, sparseAboveBytes);
-    scanUpdate(stripped);
-    expect(digestOf(stripped), `seed ${seed}`).toBe(expected);
-    const { structs, ds } = Y.decodeUpdate(stripped);
-    const withContent = structs.filter((one) => one instanceof Y.Item && !(one.content instanceof Y.ContentDeleted));
-    for (const { id, length } of withContent) {
-      for (let at = 0; at < length; at++) expect(Y.isDeleted(ds, Y.createID(id.client, id.clock + at))).toBe(false);
+test(
+  "stripping changes no content, for new and returning readers, and leaves nothing that the delete set lists",
+  LONG,
+  () => {
+    for (const seed of seeds(300)) {
+      const random = createRandom(seed * 13);
+      const { updates } = randomSession(random, 1 + random.below(4), 40);
+      const deleteSet = deleteSetOf(updates);
+      const expected = digestOf(...updates);
+      const sparseAboveBytes = random.pick([0, 30, Infinity]);
+      const parts = random.chance(0.5) ? updates : [mergeUpdates(updates)];
+      const stripped = encodeWithoutDeleted(parts, NOTHING, deleteSet, sparseAboveBytes);
+      scanUpdate(stripped);
+      expect(digestOf(stripped), `seed ${seed}`).toBe(expected);
+      const { structs, ds } = Y.decodeUpdate(stripped);
+      const withContent = structs.filter((one) => one instanceof Y.Item && !(one.content instanceof Y.ContentDeleted));
+      for (const { id, length } of withContent) {
+        for (let at = 0; at < length; at++) expect(Y.isDeleted(ds, Y.createID(id.client, id.clock + at))).toBe(false);
+      }
+      const seen = updates.slice(0, random.below(updates.length));
+      const stateVector = Y.encodeStateVector(loadDoc(seen, NOTHING, { gc: true }));
+      expect(digestOf(...seen, encodeWithoutDeleted(updates, stateVector, deleteSet)), `seed ${seed}`).toBe(expected);
+      const rest = stripChange(mergeUpdates(updates.slice(seen.length)), decodeDeletes(deleteSet));
+      expect(digestOf(...seen, rest), `seed ${seed}`).toBe(expected);
     }
-    const seen = updates.slice(0, random.below(updates.length));
-    const stateVector = Y.encodeStateVector(loadDoc(seen, NOTHING, { gc: true }));
-    expect(digestOf(...seen, encodeWithoutDeleted(updates, stateVector, deleteSet)), `seed ${seed}`).toBe(expected);
-    const rest = stripChange(mergeUpdates(updates.slice(seen.length)), decodeDeletes(deleteSet));
-    expect(digestOf(...seen, rest), `seed ${seed}`).toBe(expected);
-  }
-});
+  },
+);
 
 test("a snapshot has no content that the delete set lists, and implies no other deletion", () => {
   for (const seed of seeds(300)) {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import * as Y from "yjs";
-import { seeds } from "../../../../scripts/test/rounds.ts";
+import { LONG, seeds } from "../../../../scripts/test/rounds.ts";
 import { absorb } from "../../src/document/absorb.ts";
 import { contentDigest } from "../../src/document/content-digest.ts";
 import { createFingerprintKey } from "../../src/document/fingerprint.ts";
@@ -19,7 +19,7 @@ function latticeOf(updates: readonly Uint8Array[]): Lattice {
   return lattice;
 }
 
-test("[AE21] the parts of a difference apply in order, each with the deletions of its own content", () => {
+test("[AE21] the parts of a difference apply in order, each with the deletions of its own content", LONG, () => {
   for (const seed of seeds(200)) {
     const random = createRandom(seed * 19);
     const { updates } = randomSession(random, 1 + random.below(4), 60);

@@ -1,6 +1,7 @@
 /** Snapshots, the history window, and joins that are encoded once. */
 import { describe, expect, it, vi } from "vitest";
 import * as Y from "yjs";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { doWork } from "../../src/work/do-work.ts";
 import { decodeStateVector } from "../../src/document/state-vector.ts";
 import type { Peer } from "./cluster.ts";
@@ -294,7 +295,7 @@ describe("the history window", () => {
     expect(new Inspector(peer.store, CLUSTER).complaints()).toEqual([]);
   });
 
-  it("is not held back by deletion rows, which are kept forever", () => {
+  it("is not held back by deletion rows, which are kept forever", LONG, () => {
     const cluster = new Cluster();
     const peer = cluster.add({ config: { historyMs: HISTORY_MS } });
     for (let i = 0; i < 1_050; i++) {

@@ -1,5 +1,6 @@
 /** Flipped bits on the disk: what survives is served, what is lost comes back from others. */
 import { describe, expect, it } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import type { MemoryStore } from "../../src/memory/memory-store.ts";
 import type { Peer } from "./cluster.ts";
 import { Cluster, Editor, textOf } from "./cluster.ts";
@@ -220,7 +221,7 @@ function restartedText(cluster: Cluster, peer: Peer): string | undefined {
   return textOf(restart(cluster, peer), "n", cluster.now);
 }
 
-it("[INC20] damage to a document that is never opened is found within a day, and repaired", () => {
+it("[INC20] damage to a document that is never opened is found within a day, and repaired", LONG, () => {
   const { cluster, a, b } = peers(false);
   const { id } = a.store.readDocument("n")!;
   const again = restart(cluster, a, b);

@@ -49,7 +49,7 @@ describe("[MEM30] an edit that seems to exceed the size limit waits for a compac
     expect(holds(cluster, peer, editor)).toBe(true);
   });
 
-  it("and is neither lost nor overtaken if its writer disconnects meanwhile", () => {
+  it("and is neither lost nor overtaken if its writer disconnects meanwhile", LONG, () => {
     const { cluster, peer, editor, replace } = open();
     for (let round = 0; round < 4; round++) replace(10, "abcd"[round]);
     editor.type(" and the end");
@@ -60,7 +60,7 @@ describe("[MEM30] an edit that seems to exceed the size limit waits for a compac
 });
 
 describe("a full document", () => {
-  it("rejects large edits without compacting for each one, and accepts edits that fit", () => {
+  it("rejects large edits without compacting for each one, and accepts edits that fit", LONG, () => {
     const { cluster, peer, editor } = open();
     editor.type("x".repeat(31 * MIB));
     cluster.run(60_000);

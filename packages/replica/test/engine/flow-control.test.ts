@@ -2,6 +2,7 @@
 import type { Message } from "@yarrow/protocol";
 import { decodeFrame, encodeFrame, encodeMessage } from "@yarrow/protocol";
 import { describe, expect, it } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import type { Peer } from "./cluster.ts";
 import { Cluster, Editor, textOf } from "./cluster.ts";
 
@@ -82,7 +83,7 @@ describe("a limited link", () => {
 });
 
 describe("a peer that reads nothing", () => {
-  it("[LNK14] uses at most the send budget plus one message, and is repaired when it reads again", () => {
+  it("[LNK14] uses at most the send budget plus one message, and is repaired when it reads again", LONG, () => {
     const { cluster, a, b } = linked();
     cluster.stalls = (from) => from === a;
     const text = noise(1_024 * KIB);

@@ -2,7 +2,7 @@
 import type { DocumentKey } from "@yarrow/protocol";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { sweep } from "../../../../scripts/test/rounds.ts";
+import { LONG, sweep } from "../../../../scripts/test/rounds.ts";
 import { boundsOf, isSparse, Slices, slicesOf } from "../../src/anti-entropy/slices.ts";
 import { documentKey } from "../../src/document/keys.ts";
 import type { Event } from "../../src/event.ts";
@@ -265,18 +265,22 @@ describe("a replica in initial sync", () => {
       [1, 2],
       [3, 0.1],
     ]),
-  )("is sent by %i others no faster than it takes in, at %f ms a document, and loses nothing", (count, msEach) => {
-    const cluster = new Cluster();
-    for (let i = 0; i < count; i++) fill(cluster, cluster.add(), numbered(8_000));
-    const b = cluster.add({ peers: cluster.peers.map(({ url }) => url) });
-    cluster.latencyMs = 1;
-    const slow = slowly(cluster, b, msEach);
-    cluster.records = true;
-    const took = cluster.until(() => slow.alive() === 8_000, 60_000);
-    expect(took).toBeLessThan(1.2 * 8_000 * msEach + 2_000);
-    expect(streamed(cluster.sent)).toHaveLength(8_000);
-    expect(b.facts("round-ended").map(({ result }) => result)).not.toContain("aborted");
-  });
+  )(
+    "is sent by %i others no faster than it takes in, at %f ms a document, and loses nothing",
+    LONG,
+    (count, msEach) => {
+      const cluster = new Cluster();
+      for (let i = 0; i < count; i++) fill(cluster, cluster.add(), numbered(8_000));
+      const b = cluster.add({ peers: cluster.peers.map(({ url }) => url) });
+      cluster.latencyMs = 1;
+      const slow = slowly(cluster, b, msEach);
+      cluster.records = true;
+      const took = cluster.until(() => slow.alive() === 8_000, 60_000);
+      expect(took).toBeLessThan(1.2 * 8_000 * msEach + 2_000);
+      expect(streamed(cluster.sent)).toHaveLength(8_000);
+      expect(b.facts("round-ended").map(({ result }) => result)).not.toContain("aborted");
+    },
+  );
 
   it("keeps only documents that are in use in memory", () => {
     const cluster = new Cluster();

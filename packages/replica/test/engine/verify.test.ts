@@ -1,6 +1,6 @@
 /** Proving that replicas are equal, or naming what differs. */
 import { describe, expect, it } from "vitest";
-import { sweep } from "../../../../scripts/test/rounds.ts";
+import { LONG, sweep } from "../../../../scripts/test/rounds.ts";
 import { createFingerprintKey, digestDocument } from "../../src/document/fingerprint.ts";
 import { documentKey } from "../../src/document/keys.ts";
 import { SetTree } from "../../src/set-tree/set-tree.ts";
@@ -33,7 +33,7 @@ function differ(cluster: Cluster, a: Peer): void {
 }
 
 describe("verification", () => {
-  it.each([false, true])("[AE13] equal replicas are reported as equal (deep: %s), over several pages", (deep) => {
+  it.each([false, true])("[AE13] equal replicas are reported as equal (deep: %s), over several pages", LONG, (deep) => {
     const { cluster, a, b } = pair(700);
     expect(verify(cluster, a, deep)).toMatchObject({
       equal: true,

@@ -2,7 +2,7 @@
 import type { Hello, ProcessId } from "@yarrow/protocol";
 import { decodeFrame, encodeFrame, encodeMessage } from "@yarrow/protocol";
 import { describe, expect, it } from "vitest";
-import { sweep } from "../../../../scripts/test/rounds.ts";
+import { LONG, sweep } from "../../../../scripts/test/rounds.ts";
 import { Cluster, Editor, peerIdOf } from "./cluster.ts";
 import {
   NOWHERE,
@@ -18,28 +18,32 @@ import {
 } from "./views-scene.ts";
 
 describe("full mesh or partial views", () => {
-  it("[MEM12] up to twelve peers form a mesh, more keep views of six, and fewer than twelve form a mesh again", () => {
-    const cluster = joined(12);
-    cluster.run(10_000);
-    for (const peer of cluster.peers) {
-      expect(linked(cluster, peer).length).toBe(11);
-      expect(membership(cluster, peer)).toMatchObject({ mode: "mesh", peers: 12, active: 11 });
-    }
-    for (let i = 0; i < 4; i++) cluster.add({ config: QUICK, peers: [cluster.peers[0]!.url] });
-    cluster.run(30_000);
-    for (const peer of cluster.peers) {
-      expect(linked(cluster, peer).length).toBeLessThanOrEqual(7);
-      expect(linked(cluster, peer).length).toBeGreaterThanOrEqual(4);
-      expect(membership(cluster, peer).mode).toBe("views");
-      // One or the other may not have been heard of yet.
-      expect(membership(cluster, peer).peers).toBeGreaterThan(13);
-      expect(membership(cluster, peer).peers).toBeLessThanOrEqual(16);
-    }
-    expect(isWhole(cluster) && isSymmetric(cluster)).toBe(true);
-    for (let i = 0; i < 5; i++) cluster.remove(cluster.peers.at(-1)!);
-    cluster.run(60_000);
-    for (const peer of cluster.peers) expect(linked(cluster, peer).length).toBe(10);
-  });
+  it(
+    "[MEM12] up to twelve peers form a mesh, more keep views of six, and fewer than twelve form a mesh again",
+    LONG,
+    () => {
+      const cluster = joined(12);
+      cluster.run(10_000);
+      for (const peer of cluster.peers) {
+        expect(linked(cluster, peer).length).toBe(11);
+        expect(membership(cluster, peer)).toMatchObject({ mode: "mesh", peers: 12, active: 11 });
+      }
+      for (let i = 0; i < 4; i++) cluster.add({ config: QUICK, peers: [cluster.peers[0]!.url] });
+      cluster.run(30_000);
+      for (const peer of cluster.peers) {
+        expect(linked(cluster, peer).length).toBeLessThanOrEqual(7);
+        expect(linked(cluster, peer).length).toBeGreaterThanOrEqual(4);
+        expect(membership(cluster, peer).mode).toBe("views");
+        // One or the other may not have been heard of yet.
+        expect(membership(cluster, peer).peers).toBeGreaterThan(13);
+        expect(membership(cluster, peer).peers).toBeLessThanOrEqual(16);
+      }
+      expect(isWhole(cluster) && isSymmetric(cluster)).toBe(true);
+      for (let i = 0; i < 5; i++) cluster.remove(cluster.peers.at(-1)!);
+      cluster.run(60_000);
+      for (const peer of cluster.peers) expect(linked(cluster, peer).length).toBe(10);
+    },
+  );
 
   it("[MEM12] a cluster that varies between eleven and thirteen peers keeps its mode", () => {
     const cluster = new Cluster();

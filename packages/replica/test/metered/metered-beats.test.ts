@@ -1,9 +1,10 @@
 import { describe, expect, it } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { Chain } from "../lag/truth.ts";
 import { arrange, MINUTE_MS, traffic } from "./scene.ts";
 
 describe("lag across a metered link", () => {
-  it("[METER4] is never below the true lag, through idleness, stalls and outages", () => {
+  it("[METER4] is never below the true lag, through idleness, stalls and outages", LONG, () => {
     const chain = new Chain(2, 20, { metered: true, config: { beatIntervalMs: 500 } });
     const { cluster, writer, followers } = chain;
     cluster.run(5_000);

@@ -4,6 +4,7 @@ import path from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { describe, expect, test } from "vitest";
+import { LONG } from "../../../../../scripts/test/rounds.ts";
 import { openObjectStore } from "../../../src/archive/object-store/open-object-store.ts";
 import { makeTemporaryFolder } from "../../store/temporary-folder.ts";
 import { describeObjectStore } from "./store-contract.ts";
@@ -15,7 +16,7 @@ describe("a folder", () => {
   describeObjectStore(() => openIn(path.join(makeTemporaryFolder(), "made", "when it is needed")));
 });
 
-test("kill -9 during a put leaves a whole object or none, and keeps all acknowledged objects", async () => {
+test("kill -9 during a put leaves a whole object or none, and keeps all acknowledged objects", LONG, async () => {
   const folder = makeTemporaryFolder();
   const storage = await openIn(folder);
   const told = [];

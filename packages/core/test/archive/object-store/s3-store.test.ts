@@ -2,6 +2,7 @@ import fs from "node:fs";
 import path from "node:path";
 import { inspect } from "node:util";
 import { describe, expect, test } from "vitest";
+import { LONG } from "../../../../../scripts/test/rounds.ts";
 import { openS3Store } from "../../../src/archive/object-store/s3-store.ts";
 import { makeTemporaryFolder } from "../../store/temporary-folder.ts";
 import { describeObjectStore } from "./store-contract.ts";
@@ -94,7 +95,7 @@ test("a request fails for now if the store is silent or asks for a long delay", 
   expect(double.requests).toHaveLength(1);
 });
 
-test("a store that times out gets a longer timeout on the next attempt", async () => {
+test("a store that times out gets a longer timeout on the next attempt", LONG, async () => {
   const double = await startS3Double();
   const storage = await openAt(double, { retryPolicy: { ...HURRY, answerMs: 50 } });
   double.isLasting = true;

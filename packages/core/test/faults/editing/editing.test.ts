@@ -1,7 +1,7 @@
 /** The guarantee for edits that meet after an outage, as users of real editors see it; see ../README.md. */
 import { expect, it, vi } from "vitest";
 import * as Y from "yjs";
-import { IS_FULL_RUN, sweep } from "../../../../../scripts/test/rounds.ts";
+import { IS_FULL_RUN, LONG, sweep } from "../../../../../scripts/test/rounds.ts";
 import { Searcher } from "../../../src/conflicts/searcher.ts";
 import { waitUntil } from "../sites.ts";
 import { dismissConflict, editInTab, restoreConflict, write } from "./actions.ts";
@@ -21,6 +21,7 @@ async function hideTyping(run, edit) {
 
 it.each(IS_FULL_RUN ? [1, 2, 3] : [1])(
   "[FLT2] [CNF1] [CNF3] [CNF4] [CNF7] every word is visible, was removed on purpose or is in a conflict (seed %i)",
+  LONG,
   async (seed) => {
     await expect(runEditingSeed(seed, IS_FULL_RUN ? {} : { steps: 25 })).resolves.toBeUndefined();
   },
@@ -39,7 +40,7 @@ it.each(
     ["a write and editors", [write, editInTab, editInTab]],
     ["an editor and writes", [editInTab, write, write]],
   ]),
-)("[FLT2] [CNF1] typing at a cut-off peer survives three moves of its paragraph by %s", async (_by, actions) => {
+)("[FLT2] [CNF1] typing at a cut-off peer survives three moves of its paragraph by %s", LONG, async (_by, actions) => {
   const run = new EditingRun(1);
   const [, , there] = run.sites.all;
   const verified = run.verify(async () => {
@@ -58,6 +59,7 @@ it.each(
 
 it.each(sweep(HIDING))(
   "[FLT2] [CNF3] a dismissed conflict does not return with a third site that has found it too: %s",
+  LONG,
   async (edit) => {
     const run = new EditingRun(1);
     const [first, second, third] = run.sites.all;
