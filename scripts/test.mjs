@@ -89,7 +89,9 @@ async function main(args) {
     done.push(await run(build));
     if (done[1].ok) env.TEST_THREADS_URL = new URL("../apps/peer/dist/", import.meta.url).href;
     env[isAll ? "TEST_ALL" : "TEST_QUICK"] = "1";
-    tests.args.push(...(isAll ? ["--reporter=default"] : ["--reporter=dot", "--tags-filter=!long"]));
+    tests.args.push(
+      ...(isAll ? ["--reporter=default"] : ["--reporter=dot", "--silent=passed-only", "--tags-filter=!long"]),
+    );
     // These run concurrently: installs wait for the network, tests wait for timers, and most checks use one core.
     const lanes = [checksAfterBuild, isAll ? [packages] : []];
     if (runsTests)

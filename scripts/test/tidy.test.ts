@@ -265,6 +265,7 @@ test("the rules read this repository, and find its packages", () => {
   const names = workspace.packages.map(({ name }) => name).toSorted();
   expect(names).toEqual([
     "bench",
+    "client",
     "content",
     "core",
     "examples",

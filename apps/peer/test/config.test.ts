@@ -67,6 +67,7 @@ describe("precedence", () => {
       listen: "127.0.0.1:4321",
       peer: [],
       discovery: true,
+      compression: true,
       history: 86_400_000,
       durability: "full",
       copies: 0,

@@ -46,7 +46,7 @@ export async function listDatabases(prefix: string): Promise<string[]> {
     return (await indexedDB.databases()).map(({ name }) => name!).filter((name) => name.startsWith(prefix));
   } catch (error) {
     // Chromium reports blocked site data as an UnknownError, so only the message tells.
-    if (error instanceof DOMException && !/SecurityError|denied/.test(String(error))) throw error;
+    if (error instanceof DOMException && !/SecurityError|denied/.test(`${error.name} ${error.message}`)) throw error;
     return [];
   }
 }

@@ -45,7 +45,7 @@ export async function ask(to, method, path, { token = "ann", body, headers: more
   sent.end(typeof body === "object" ? JSON.stringify(body) : body);
   const [response] = await once(sent, "response");
   const text = (await response.toArray()).join("");
-  const isJson = response.headers["content-type"] === "application/json";
+  const isJson = method !== "HEAD" && response.headers["content-type"] === "application/json";
   return { status: response.statusCode, text, json: isJson ? JSON.parse(text) : undefined };
 }
 

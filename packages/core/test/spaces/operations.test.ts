@@ -291,7 +291,11 @@ describe("[SPC23] a host with spaces and unlisted documents", () => {
       ask(data, route.split(" ")[0], route.split(" ")[1].replace("{name}", "two/a") + query);
     for (const [name, { scope, combine, routes = [] }] of ALL) {
       for (const route of routes) {
-        if (scope === "name")
+        if (route.startsWith("HEAD")) {
+          // Its response has no body, so it is compared with another method's.
+          const refused = await send(route.replace("HEAD", "DELETE"), "?space=_unlisted");
+          expect((await send(route, "?space=_unlisted&upload=x")).status, route).toBe(refused.status);
+        } else if (scope === "name")
           expect((await send(route, "?space=_unlisted")).json, route).toMatchObject({
             code: "YARROW_SPACE_MISMATCH",
           });
