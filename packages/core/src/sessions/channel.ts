@@ -24,6 +24,8 @@ export class Channel extends EventEmitter {
   bytesRead = 0;
   /** The user whose share of the upload budget this channel uses. */
   user = "";
+  /** False for a stock provider over HTTP. */
+  isYarrowClient = false;
   readonly #id: number;
   readonly #multiplexer: Multiplexer;
   /** The fragments of the message that is arriving. Undefined after a message has exceeded the size limit. */

@@ -145,7 +145,7 @@ export class HandOver {
   }
 
   #store(update: Uint8Array): void {
-    const verdict = this.#edits.take({ ...this.#session.writer(), wasSynced: this.#session.backsOff }, update);
+    const verdict = this.#edits.take(this.#session.writer(), update);
     if (verdict === undefined) return;
     this.#state = "storing";
     this.#await(verdict, (result) => this.#close(result));

@@ -384,6 +384,7 @@ export class SessionSockets {
     const writer: StaleSession["writer"] = () => ({
       ...session.info,
       client: session.ownClient ?? undefined,
+      wasSynced: socket instanceof Channel && socket.isYarrowClient,
       mayWrite: async (name) =>
         isWriting() && (name === session.info.name || (await mayWrite!(id, session.info, name))) && isWriting(),
     });

@@ -91,6 +91,8 @@ export class SharedConnection {
   #hasReportedName = false;
   #isStopping = false;
   #isClosed = false;
+  /** Only the `HttpSocket` of a stock provider opens a channel without a name. */
+  #hasStockProvider = false;
 
   constructor(parts: SharedConnectionParts, transport: Transport, changed: (state: ConnectionState) => void) {
     this.#parts = parts;
@@ -158,6 +160,7 @@ export class SharedConnection {
     const bytes = HEADER_BYTES + payload.length;
     // A null name stands for the document in the URL, which only the peer can tell from a proxy's path prefix.
     const name = given ?? this.#parts.name;
+    this.#hasStockProvider ||= given === null;
     this.#openings.set(id, { name, token: token ?? "", bytes });
     this.#openingBytes += bytes;
     this.#multiplexer.acknowledge(-bytes);
@@ -219,6 +222,7 @@ export class SharedConnection {
     this.#settle(id);
     if (this.#isClosed) return;
     const channel = new Channel(id, name, this.#multiplexer);
+    channel.isYarrowClient = !this.#hasStockProvider;
     this.#multiplexer.send(id, OPEN, EMPTY);
     const session = sessions.open(channel, channel, name, address, grant);
     if (grant !== undefined) authentication?.grants.hold(session, asking, name, grant);
