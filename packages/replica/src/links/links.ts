@@ -472,6 +472,7 @@ export class Links {
   }
 
   #send(link: Link, frames: readonly Uint8Array[]): void {
+    if (link.outgoing.presenceLeads && frames.length > 0) this.#send(link, []);
     const presence = link.outgoing.takePresenceFrames();
     const send = { type: "send", link: link.id, frames } as const;
     if (presence.length > 0) {

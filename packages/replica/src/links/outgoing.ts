@@ -69,6 +69,7 @@ export class Outgoing {
   #ready: Uint8Array[] = [];
   #readyBytes = 0;
   readonly #presence: Uint8Array[] = [];
+  #presenceLeads = false;
   readonly #live = new Lane();
   readonly #medium = new Lane();
   readonly #bulk = new Lane();
@@ -162,11 +163,20 @@ export class Outgoing {
   /** Queues a `presence` message for frames of its own, which need not wait for either peer's disk. */
   pushPresence(message: Uint8Array): void {
     if (this.#bucket === undefined && message.length <= MESSAGE_BYTES_UNCUT) this.#presence.push(message);
-    else this.push(message);
+    else {
+      this.#presenceLeads = this.#presence.length > 0;
+      this.push(message);
+    }
+  }
+
+  /** Whether the presence frames must leave before the step's other frames, which may hold a later `presence`. */
+  get presenceLeads(): boolean {
+    return this.#presenceLeads;
   }
 
   takePresenceFrames(): Uint8Array[] {
     if (this.#presence.length === 0) return [];
+    this.#presenceLeads = false;
     return packFrames(this.#presence.splice(0));
   }
 
