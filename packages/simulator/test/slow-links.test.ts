@@ -4,6 +4,7 @@ import { seeds } from "../../../scripts/test/rounds.ts";
 import { Cluster } from "../src/cluster.ts";
 import { edit } from "../src/editing.ts";
 import { checkEnd, settle } from "../src/ending.ts";
+import { Random } from "../src/random.ts";
 
 const KIB = 1024;
 const NAMES = ["plan", "minutes", "atlas"];
@@ -17,6 +18,8 @@ test.each(seeds(8))(
     const relayConfig = { editsCrowd: 0, presenceCrowd: 0 };
     const cluster = new Cluster({ seed, adversarial, replicaConfig: {}, relayConfig });
     const random = cluster.random.fork();
+    // Pastes must be incompressible to fill a link.
+    const noise = new Random(seed);
     const first = cluster.addPeer();
     const peers = [first, ...[1, 2].map(() => cluster.addPeer({ peers: [first.settings.url] }))];
     cluster.run(30_000);
@@ -29,7 +32,7 @@ test.each(seeds(8))(
     for (let turn = 0; turn < 300; turn++) {
       if (turn % 50 === 0) limit(random.pick([8 * KIB, 32 * KIB]));
       const { editor } = random.pick(tabs);
-      if (random.chance(0.08)) editor.map.set(`paste ${turn}`, "p".repeat(random.pick([2, 6, 40, 90]) * KIB));
+      if (random.chance(0.08)) editor.map.set(`paste ${turn}`, noise.bytes(random.pick([2, 6, 40, 90]) * KIB));
       else edit(editor);
       if (random.chance(0.02)) random.pickOrNone(cluster.network.all().filter((one) => one.betweenPeers))?.break();
       if (random.chance(0.005)) {

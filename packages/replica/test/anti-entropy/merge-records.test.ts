@@ -28,11 +28,11 @@ describe("merge records", () => {
     expect(records.list().at(-1)).toMatchObject({ documents: 4, bytes: 9, sinceMs: 121_000 });
   });
 
-  it("[ROL12] the newest 32 records are kept, and the time of the last convergence for 256 peers", () => {
+  it("[ROL12] the newest 32 records are kept, and the time of the last convergence for 4,096 peers", () => {
     const records = new MergeRecords();
     for (let number = 1; number <= 33; number++) records.received(linkTo(number), 1, 1, number);
     expect(records.list().map(({ atMs }) => atMs)).toEqual(Array.from({ length: 32 }, (_, i) => i + 2));
-    for (let number = 1; number <= 257; number++) records.equal(linkTo(number), 1_000 + number);
+    for (let number = 1; number <= 4_097; number++) records.equal(linkTo(number), 1_000 + number);
     records.received(linkTo(1), 1, 1, 100_000);
     expect(records.list().at(-1)?.sinceMs).toBeUndefined();
     records.received(linkTo(2), 1, 1, 100_000);

@@ -176,7 +176,7 @@ function newRound(): Round {
   const mark = { gap: 0, doubts: 0 };
   const limits = { sliceDocumentsMin: 1, sliceDocumentsMax: 1 };
   const timing = { now: 0, deadline: 1, phase: "descend", skipBusy: false, theirDocuments: 0, limits } as const;
-  return new Round({ id: 1, link: 1, mark, ...timing });
+  return new Round({ id: 1, link: 1, mark, order: "broad", ...timing });
 }
 
 describe("comparing two trees", () => {
