@@ -218,8 +218,12 @@ function describeOpenLinks({ links, lag, reconciler, merges, now }: StatusParts)
   }));
 }
 
-/** Lists addresses without a link. In a large cluster, only those configured, being dialled or reported as unreachable. */
-function describeMissingLinks({ links, lag, directory, membership, merges, now }: StatusParts): ReplicaLinkStatus[] {
+/**
+ * Lists addresses and former neighbours without a link. In a large cluster, only those configured, being dialled or
+ * reported as unreachable.
+ */
+function describeMissingLinks(parts: StatusParts): ReplicaLinkStatus[] {
+  const { links, directory, membership, now } = parts;
   const open = links.open();
   const indirect = membership.indirect();
   const described: ReplicaLinkStatus[] = [];
@@ -233,33 +237,52 @@ function describeMissingLinks({ links, lag, directory, membership, merges, now }
     // Sites behind NAT announce addresses that no other site can reach.
     const isHarmless = !target.configured && isUnreached(target) && (via !== undefined || !isExpected);
     described.push({
-      peerId: target.peerId,
-      publicKey: undefined,
-      protection: undefined,
-      protocol: undefined,
-      version: undefined,
-      unansweredMs: undefined,
-      url: target.url,
+      ...describeAbsent(parts, target.peerId, target.url),
       state: paused ? "paused" : isOut(target) ? "connecting" : "waiting",
-      equal: false,
-      lastEqualMs: merges.lastEqualMs(target.peerId, now),
       via,
-      rttMs: undefined,
-      ...lag.describeLink(undefined, target.peerId, now),
-      limit: links.rateLimits.of([target.url, target.peerId]),
-      metered: false,
-      congested: false,
-      catchUp: undefined,
-      differing: 0,
-      role: undefined,
-      feedsUs: false,
-      takesOurs: false,
-      theyHoldMore: 0,
-      weHoldMore: 0,
       trouble: paused || isHarmless ? undefined : target.trouble,
     });
   }
+  for (const peerId of membership.undiallable(now)) {
+    const paused = links.paused || links.isPausedByName(peerId);
+    if (!paused && !membership.linksToAll && !membership.isUnreachable(peerId)) continue;
+    const via = indirect.find((one) => one.peerId === peerId)?.via;
+    described.push({ ...describeAbsent(parts, peerId, undefined), state: paused ? "paused" : "waiting", via });
+  }
   return described;
+}
+
+function describeAbsent(
+  { links, lag, merges, now }: StatusParts,
+  peerId: PeerId | undefined,
+  url: string | undefined,
+): ReplicaLinkStatus {
+  return {
+    peerId,
+    publicKey: undefined,
+    protection: undefined,
+    protocol: undefined,
+    version: undefined,
+    unansweredMs: undefined,
+    url,
+    state: "waiting",
+    equal: false,
+    lastEqualMs: merges.lastEqualMs(peerId, now),
+    via: undefined,
+    rttMs: undefined,
+    ...lag.describeLink(undefined, peerId, now),
+    limit: links.rateLimits.of([url, peerId]),
+    metered: false,
+    congested: false,
+    catchUp: undefined,
+    differing: 0,
+    role: undefined,
+    feedsUs: false,
+    takesOurs: false,
+    theyHoldMore: 0,
+    weHoldMore: 0,
+    trouble: undefined,
+  };
 }
 
 function protectionOf({ key, dialled }: Link): ReplicaLinkStatus["protection"] {

@@ -122,6 +122,7 @@ export class Handshaker {
   #open(link: Link, said: Hello, now: number): void {
     const { processId, clusterId, adoptCluster, directory, peerId, peerName, config, admits } = this.#options;
     if (isMetered(link.sentHello!, said)) link.meter = new Meter(config, link, now);
+    link.advertises = said.addresses.length > 0;
     const hello = link.isOnOtherMachine ? { ...said, addresses: withoutLoopback(said.addresses) } : said;
     // Check again: this peer may have joined a cluster while it was waiting for the proof.
     const verdict = judgeHello({ processId, clusterId: clusterId() }, hello);

@@ -104,6 +104,8 @@ export class Link {
   local = false;
   /** Whether the connection is known to leave this machine, or passes through a proxy. */
   remote = false;
+  /** Whether the other peer has advertised an address, even one that is useless here. */
+  advertises = false;
   /** The time limit for the hello and proof, and again for the answer. */
   readonly helloTimeoutMs: number;
   /** Whether the other peer has proved the key in its hello. */

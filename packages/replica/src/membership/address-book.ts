@@ -4,9 +4,9 @@
  */
 import type { PeerId } from "@yarrow/protocol";
 import { normalPeerAddress } from "@yarrow/protocol";
-import type { AddressRow, Store } from "../store.ts";
+import type { Store } from "../store.ts";
 import { StoreFullError } from "../store.ts";
-import type { Roster } from "./roster.ts";
+import type { Roster, StoredMember } from "./roster.ts";
 
 /**
  * The minimum interval between writes with partial views. A view changes constantly, and an older one is just as
@@ -15,6 +15,8 @@ import type { Roster } from "./roster.ts";
 const VIEW_WRITE_MS = 60_000;
 /** Stored for a peer that has no address, because an empty list marks a forgotten peer. It is not a valid address. */
 const NO_ADDRESS = "";
+/** The same for a peer on another machine that advertised only loopback addresses. */
+const ONLY_LOOPBACK = "only loopback";
 
 export class AddressBook {
   readonly #store: Store;
@@ -29,7 +31,7 @@ export class AddressBook {
   }
 
   /** Returns the stored peers. Restores the newest `markersMax` markers of forgotten peers, and deletes the others. */
-  load(markersMax: number, now: number): AddressRow[] {
+  load(markersMax: number, now: number): StoredMember[] {
     const rows = this.#store.listAddresses().sort((a, b) => a.seenMs - b.seenMs);
     const markers = rows.filter(({ urls }) => urls.length === 0);
     for (const [index, { peerId }] of markers.entries()) {
@@ -37,7 +39,11 @@ export class AddressBook {
       else this.#roster.restoreForgotten(peerId, now);
     }
     const peers = rows.filter(({ urls }) => urls.length > 0);
-    return peers.map((row) => ({ ...row, urls: row.urls.flatMap((url) => normalPeerAddress(url) ?? []) }));
+    return peers.map((row) => ({
+      ...row,
+      advertises: row.urls.includes(ONLY_LOOPBACK),
+      urls: row.urls.flatMap((url) => normalPeerAddress(url) ?? []),
+    }));
   }
 
   /** Schedules a write for a peer that has changed or was forgotten. */
@@ -77,6 +83,7 @@ export class AddressBook {
     if (this.#roster.isForgotten(peerId)) this.#store.writeAddress({ peerId, urls: [], seenMs });
     else if (member !== undefined && member.urls.length > 0)
       this.#store.writeAddress({ peerId, urls: member.urls, seenMs });
+    else if (member?.advertises === true) this.#store.writeAddress({ peerId, urls: [ONLY_LOOPBACK], seenMs });
     else if (member?.role === "writer" && (this.#roster.isLinked(peerId) || this.#roster.isAwaited(member)))
       this.#store.writeAddress({ peerId, urls: [NO_ADDRESS], seenMs });
     else this.#store.deleteAddress(peerId);

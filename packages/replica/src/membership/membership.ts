@@ -119,8 +119,11 @@ export class Membership {
   linkOpened(link: Link, now: number): void {
     this.#relink(now);
     this.#exchange.linkOpened(link, now);
-    if (link.peerId !== undefined && this.#roster.get(link.peerId)?.urls.length === 0)
-      this.#book.changed(link.peerId, this.#views.mesh, now);
+    const member = link.peerId === undefined ? undefined : this.#roster.get(link.peerId);
+    if (member?.urls.length === 0) {
+      member.advertises = link.advertises;
+      this.#book.changed(member.peerId, this.#views.mesh, now);
+    }
     this.#dialler.linkOpened(now);
     this.#meteredDials.linkOpened(link);
     this.#changed(now);
@@ -210,6 +213,11 @@ export class Membership {
         if (peerId !== own && !this.#linked.has(peerId)) found.set(peerId, link.peerId!);
     }
     return [...found].map(([peerId, via]) => ({ peerId, via })).sort((a, b) => (a.peerId < b.peerId ? -1 : 1));
+  }
+
+  /** Former neighbours that advertised only loopback addresses, and so have to dial this peer again. */
+  undiallable(now: number): PeerId[] {
+    return this.#roster.undiallable(now).flatMap(({ peerId }) => (peerId === this.#parts.peerId ? [] : peerId));
   }
 
   /** The peer that is reported to be at an address. */

@@ -37,6 +37,8 @@ export interface Member {
   urls: readonly string[];
   /** The address at which this process last reached it. Newer addresses do not displace it. */
   dialled?: string;
+  /** Whether it advertised an address on its last link with this peer, even one that is useless here. */
+  advertises?: boolean | undefined;
   role: Role;
   /** When any peer last had a link to it, as far as we know, by the roster's clock. */
   heardAt: number;
@@ -55,6 +57,8 @@ export interface Member {
   /** Whether our last dial failed, with no news of the peer since. */
   failed: boolean;
 }
+
+export type StoredMember = AddressRow & Pick<Member, "advertises">;
 
 /** A report about a peer. */
 export interface Hearsay {
@@ -179,8 +183,8 @@ export class Roster {
   }
 
   /** Invariant 5. A follower without an address has no edits of its own and cannot be dialled, so it is not awaited. */
-  isAwaited({ heardAt, awaitedUntil, urls, role }: Member): boolean {
-    return heardAt <= awaitedUntil && (urls.length > 0 || role === "writer");
+  isAwaited({ heardAt, awaitedUntil, urls, role, advertises = false }: Member): boolean {
+    return heardAt <= awaitedUntil && (urls.length > 0 || advertises || role === "writer");
   }
 
   /** Records that the peer is linked right now. */
@@ -193,12 +197,13 @@ export class Roster {
    * Loads a stored peer, which is awaited but not passed on. It counts as just heard of, unless it `wasGone` already
    * before the restart.
    */
-  restore({ peerId, urls, seenMs }: AddressRow, now: number, wasGone = false): void {
+  restore({ peerId, urls, seenMs, advertises }: StoredMember, now: number, wasGone = false): void {
     const heardAt = this.clock(now) - (wasGone ? this.#parts.config.memberHorizonMs + 1 : 0);
     const times = { heardAt, awaitedUntil: heardAt, seenMs, knownSinceMs: undefined };
     this.#members.set(peerId, {
       peerId,
       urls,
+      advertises,
       role: "writer",
       ...times,
       witnessed: false,
@@ -260,6 +265,11 @@ export class Roster {
 
   lost(now: number): Member[] {
     return this.members().filter((member) => this.#groupOf(member, now) === "lost");
+  }
+
+  /** Returns the unlinked peers that advertised only addresses that are useless here. */
+  undiallable(now: number): Member[] {
+    return this.members().filter((member) => member.advertises === true && this.#groupOf(member, now) === "bare");
   }
 
   /** Returns the peers that seem alive and are not linked. */

@@ -83,6 +83,24 @@ it("[NET9] two sites that cannot reach each other are healthy while both reach t
   expect(row()).toMatchObject({ via: undefined, trouble: { code: "ECONNREFUSED" } });
 });
 
+it.each(["writer", "follower"] as const)("a %s with only a loopback address stays listed while it is away", (role) => {
+  const { cluster, office } = star(0);
+  cluster.locates = () => ({ remote: true });
+  const shop = cluster.add({ url: "ws://127.0.0.1:9", peers: [office.url], role });
+  const { peerId } = shop.replica;
+  const rows = (peer = office) => peer.replica.status(cluster.now).links;
+  cluster.run(1_000);
+  expect(rows()).toMatchObject([{ peerId, state: "open" }]);
+  cluster.remove(shop);
+  cluster.run(10 * MINUTE);
+  expect(rows()).toMatchObject([{ peerId, url: undefined, state: "waiting", lastEqualMs: expect.any(Number) }]);
+  cluster.remove(office);
+  const restarted = cluster.add({ store: office.store });
+  expect(rows(restarted)).toMatchObject([{ peerId, url: undefined, state: "waiting" }]);
+  cluster.step(restarted, { type: "forget-peer", peer: peerId });
+  expect(rows(restarted)).toEqual([]);
+});
+
 it("[NET10] the time of the last equality outlasts the link", () => {
   const { cluster, office, shops } = star(1);
   cluster.run(1_000);
