@@ -27,6 +27,8 @@ const WINDOW_IDLE_MS = 5_000;
 const SLOW_RATE = 512;
 /** A shorter delay says nothing about the line's rate, because a busy peer causes it too. */
 const SLOW_DELAY_MS_MIN = 50;
+/** Acknowledgements within this time count as arriving together. */
+const BURST_MS = 10;
 
 interface Flight {
   /** The message that the fragment is part of. */
@@ -50,6 +52,8 @@ export class SendWindow {
   /** The shortest sample, which approximates the round-trip time of the empty path. */
   #baseMs = Number.POSITIVE_INFINITY;
   #sampledAt = 0;
+  /** When the latest burst of acknowledgements began, the bytes then in flight, and the last of several fragments. */
+  #burst: { readonly at: number; readonly bytes: number; readonly last: Flight | undefined } | undefined;
 
   constructor(line: Line) {
     this.#line = line;
@@ -96,9 +100,28 @@ export class SendWindow {
   acknowledged(transfer: number, now: number): void {
     const [flight] = this.#flights;
     if (flight?.sentAt === undefined || flight.transfer > transfer) return;
+    if (this.#burst === undefined || now - this.#burst.at > BURST_MS)
+      this.#burst = {
+        at: now,
+        bytes: this.#inFlight,
+        last: this.#flights.length > 1 ? this.#flights.at(-1) : undefined,
+      };
     this.#land();
     this.#sampledAt = now;
-    const delayMs = Math.max(1, now - flight.sentAt);
+    this.#resize(flight, Math.max(1, now - flight.sentAt));
+    if (flight !== this.#burst.last) return;
+    // A slow line spaces acknowledgements out. If they all arrive together, the delay was that of a busy peer.
+    // The growth is bounded, because they also gather behind bulk traffic in the other direction.
+    this.#bytes = Math.max(this.#bytes, Math.min(2 * this.#burst.bytes, WINDOW_BYTES_RESTART));
+    this.#burst = undefined;
+  }
+
+  /** Frees the fragments that left before `time`, so that a lost acknowledgement cannot close the window forever. */
+  arrivedBefore(time: number): void {
+    while ((this.#flights[0]?.sentAt ?? time) < time) this.#land();
+  }
+
+  #resize(flight: Flight, delayMs: number): void {
     const line = this.#line;
     line.movedBytes += flight.bytes;
     line.sample(delayMs);
@@ -126,11 +149,6 @@ export class SendWindow {
       const grown = Math.min(wanted, 2 * flight.total, this.#bytes + flight.bytes, WINDOW_BYTES_MAX);
       this.#bytes = Math.max(this.#bytes, grown);
     }
-  }
-
-  /** Frees the fragments that left before `time`, so that a lost acknowledgement cannot close the window forever. */
-  arrivedBefore(time: number): void {
-    while ((this.#flights[0]?.sentAt ?? time) < time) this.#land();
   }
 
   #land(): void {
