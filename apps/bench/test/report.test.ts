@@ -4,6 +4,7 @@ import { mkdir, readFile, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { describeMachine } from "../src/machine.ts";
 import { RESULTS, type ReportPaths, writeReport } from "../src/report.ts";
 import { type SavedResult, publish } from "../src/results.ts";
@@ -98,25 +99,29 @@ const storm: SavedResult = {
   spans: [{ lane: "outage", fromSeconds: 10, toSeconds: 14 }],
 };
 
-test("the docs' report and figures are those that follow from the committed results, none of which is of a small size", async () => {
-  const docs = fileURLToPath(new URL("../../../docs/", import.meta.url));
-  const names = existsSync(RESULTS) ? (await readdir(RESULTS)).filter((name) => name.endsWith(".json")) : [];
-  expect(existsSync(join(docs, "BENCHMARKS.md"))).toBe(names.length > 0);
-  if (names.length === 0) return;
-  for (const name of names) {
-    const saved = JSON.parse(await readFile(join(RESULTS, name), "utf8")) as SavedResult;
-    expect([name, saved.small ?? false]).toEqual([name, false]);
-  }
-  await using scratch = await makeScratch("report");
-  const images = scratch.inside("images/benchmarks");
-  await writeReport({ report: scratch.inside("BENCHMARKS.md"), images });
-  for (const path of [
-    "BENCHMARKS.md",
-    ...(existsSync(images) ? await readdir(images) : []).map((name) => `images/benchmarks/${name}`),
-  ]) {
-    expect(await readFile(join(docs, path), "utf8"), path).toBe(await readFile(scratch.inside(path), "utf8"));
-  }
-});
+test(
+  "the docs' report and figures are those that follow from the committed results, none of which is of a small size",
+  LONG,
+  async () => {
+    const docs = fileURLToPath(new URL("../../../docs/", import.meta.url));
+    const names = existsSync(RESULTS) ? (await readdir(RESULTS)).filter((name) => name.endsWith(".json")) : [];
+    expect(existsSync(join(docs, "BENCHMARKS.md"))).toBe(names.length > 0);
+    if (names.length === 0) return;
+    for (const name of names) {
+      const saved = JSON.parse(await readFile(join(RESULTS, name), "utf8")) as SavedResult;
+      expect([name, saved.small ?? false]).toEqual([name, false]);
+    }
+    await using scratch = await makeScratch("report");
+    const images = scratch.inside("images/benchmarks");
+    await writeReport({ report: scratch.inside("BENCHMARKS.md"), images });
+    for (const path of [
+      "BENCHMARKS.md",
+      ...(existsSync(images) ? await readdir(images) : []).map((name) => `images/benchmarks/${name}`),
+    ]) {
+      expect(await readFile(join(docs, path), "utf8"), path).toBe(await readFile(scratch.inside(path), "utf8"));
+    }
+  },
+);
 
 test("the page says when a result comes from a smoke test, and repeats its notes", async () => {
   await using scratch = await makeScratch("report");

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import Database from "better-sqlite3";
 import { beforeAll, describe, expect, it } from "vitest";
-import { sweep } from "../../../scripts/test/rounds.ts";
+import { LONG, sweep } from "../../../scripts/test/rounds.ts";
 import { createPeer } from "../src/create-peer.ts";
 import type { Peer } from "../src/api/peer.ts";
 import { HonestClients } from "./honest-clients.ts";
@@ -57,7 +57,7 @@ describe("a data folder", () => {
     expect(await textOf(await startPeer({ data }), "n")).toBe("kept");
   });
 
-  it("that another process has open is refused, and the other process goes on", async () => {
+  it("that another process has open is refused, and the other process goes on", LONG, async () => {
     const data = temporaryFolder();
     const child = spawn(process.execPath, [join(import.meta.dirname, "listening-child.ts"), data], {
       stdio: ["ignore", "pipe", "inherit"],

@@ -115,29 +115,33 @@ describe("frames of a browser", () => {
     expect(new Set(codes)).toEqual(new Set([INVALID]));
   });
 
-  it("an update that is cut off anywhere but at its beginning closes its session, and nothing of it is taken", async () => {
-    const whole = sampleUpdate();
-    const frame = syncFrame(2, whole);
-    // Shorter ones are none of ours, and ignored: see FOREIGN.
-    const cutsOf = (length, from, cut) => Array.from({ length: length - from }, (_, index) => cut(index + from));
-    const cuts = [
-      ...cutsOf(whole.length, 1, (end) => [`cut off: update ${end}`, syncFrame(2, whole.subarray(0, end))]),
-      ...cutsOf(frame.length, 3, (end) => [`cut off: frame ${end}`, frame.subarray(0, end)]),
-    ];
-    const answers = await attack("cut off", () =>
-      Promise.all(
-        cuts.map(async ([document, bytes], index) => {
-          const attacker = await RawClient.attached(attacked.url ?? "", index === 0 ? "cut off" : document);
-          attacker.send(bytes);
-          return [document, (await attacker.closed).code];
-        }),
-      ),
-    );
-    expect(answers).toEqual(cuts.map(([document]) => [document, INVALID]));
-    const sender = await RawClient.attached(attacked.url ?? "", "sound");
-    sender.send(frame);
-    await until(() => namesOf(attacked).has("sound"));
-  });
+  it(
+    "an update that is cut off anywhere but at its beginning closes its session, and nothing of it is taken",
+    LONG,
+    async () => {
+      const whole = sampleUpdate();
+      const frame = syncFrame(2, whole);
+      // Shorter ones are none of ours, and ignored: see FOREIGN.
+      const cutsOf = (length, from, cut) => Array.from({ length: length - from }, (_, index) => cut(index + from));
+      const cuts = [
+        ...cutsOf(whole.length, 1, (end) => [`cut off: update ${end}`, syncFrame(2, whole.subarray(0, end))]),
+        ...cutsOf(frame.length, 3, (end) => [`cut off: frame ${end}`, frame.subarray(0, end)]),
+      ];
+      const answers = await attack("cut off", () =>
+        Promise.all(
+          cuts.map(async ([document, bytes], index) => {
+            const attacker = await RawClient.attached(attacked.url ?? "", index === 0 ? "cut off" : document);
+            attacker.send(bytes);
+            return [document, (await attacker.closed).code];
+          }),
+        ),
+      );
+      expect(answers).toEqual(cuts.map(([document]) => [document, INVALID]));
+      const sender = await RawClient.attached(attacked.url ?? "", "sound");
+      sender.send(frame);
+      await until(() => namesOf(attacked).has("sound"));
+    },
+  );
 
   it("[BAD2] an update with a gap from an unknown client triggers a sync request, is not stored, and harms no other client", async () => {
     const peer = await startPeer();

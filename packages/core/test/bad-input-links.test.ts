@@ -3,7 +3,7 @@ import { LINK_FRAME_BYTES_MAX, encodeFrame, encodeMessage } from "@yarrow/protoc
 import type { ClusterId, Hello, ProcessId, YarrowErrorCode } from "@yarrow/protocol";
 import type { Fact } from "@yarrow/replica";
 import { beforeAll, describe, expect, it } from "vitest";
-import { seeds } from "../../../scripts/test/rounds.ts";
+import { LONG, seeds } from "../../../scripts/test/rounds.ts";
 import { createRandom } from "../../replica/test/document/random-edits.ts";
 import { LINK_SOCKET_FRAME_BYTES_MAX } from "../src/base/limits.ts";
 import type { Peer } from "../src/api/peer.ts";
@@ -148,7 +148,7 @@ describe("links", () => {
     await checkPair(peers);
   });
 
-  it.each(seeds(5))("[BAD6] random bytes (seed %i) after a good hello end the link at most", async (seed) => {
+  it.each(seeds(5))("[BAD6] random bytes (seed %i) after a good hello end the link at most", LONG, async (seed) => {
     const random = createRandom(seed);
     const { peers, peer, honest } = await startPair();
     await honest.during(async () => {

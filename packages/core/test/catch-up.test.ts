@@ -84,7 +84,7 @@ const awaited = (peer) => peer.status().catchingUp?.waitingFor;
 const linked = (peer) => peer.status().links.filter(({ state }) => state === "open").length;
 
 describe("catch-up", () => {
-  it("[POD4] waits for a round with every address of the name, and then ignores link loss", async () => {
+  it("[POD4] waits for a round with every address of the name, and then ignores link loss", LONG, async () => {
     publish(0, 1, 2);
     const b = await startPod(1, { data: await folderWith("b"), discovery: false });
     const a = await startPod(0, { data: await folderWith("a"), discovery: false });

@@ -7,7 +7,7 @@ import * as release3 from "hocuspocus-provider-3";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
-import { sweep } from "../../../scripts/test/rounds.ts";
+import { LONG, sweep } from "../../../scripts/test/rounds.ts";
 import { STATELESS_BYTES_MAX } from "../src/base/limits.ts";
 import { startPeer, until } from "./peers.ts";
 import { syncFrame } from "./raw-clients.ts";
@@ -160,7 +160,7 @@ describe.each([3, 4])("sendToken() of provider %i", (release) => {
     expect([await stored(peer, "notes"), closes]).toEqual(["ab", []]);
   });
 
-  it("[HOC4] is requested when the token of one document on a shared socket expires", async () => {
+  it("[HOC4] is requested when the token of one document on a shared socket expires", LONG, async () => {
     const grants = { long: WRITER };
     const peer = await startPeer({ authorize: ({ token }) => grants[token] });
     const { open, closes } = connect(peer.url, release);

@@ -3,6 +3,7 @@ import { randomBytes, randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { WebSocket } from "ws";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import type { Peer } from "../src/api/peer.ts";
 import {
   CHANNELS_SUBPROTOCOL,
@@ -92,7 +93,7 @@ describe("a connection over HTTP", () => {
     expect(await httpSession(await startPeer({ authorize, hocuspocus: false })).status("receive=0")).toBe(403);
   });
 
-  it("[WEB19] is closed when too many newer ones have no session, unless it has one", async () => {
+  it("[WEB19] is closed when too many newer ones have no session, unless it has one", LONG, async () => {
     const peer = await startPeer({ authorize });
     const [used, idle] = [httpSession(peer), httpSession(peer)];
     await used.post("receive=0");

@@ -37,7 +37,7 @@ test("[API40] a peer that lacks a thread's file is refused by name before anythi
   expect(existsSync(join(folder, "data"))).toBe(false);
 });
 
-test("[API40] a large document is read although no thread can be started for it any more", async () => {
+test("[API40] a large document is read although no thread can be started for it any more", LONG, async () => {
   const { lines } = await runInstalled(`
     import { rmSync } from "node:fs";
     import { createPeer } from "@yarrow/core";

@@ -155,7 +155,7 @@ describe("slow links", () => {
     expect(beside).toBeLessThanOrEqual(2 * alone!);
   });
 
-  test("[LINE6] give up their key ranges to a fast one", () => {
+  test("[LINE6] give up their key ranges to a fast one", LONG, () => {
     const { star, site: neighbour, office, cluster } = pair({ dialsOnly: false });
     for (const name of namesOf("order", 300)) star.write(office, name, 1_000);
     const site = star.addSite({ kbit: 16, rttMs: 600 }, { discovery: false });

@@ -1,6 +1,6 @@
 /** Seeded runs in which pastes back up on rate-limited links, while connections break and peers crash. */
 import { expect, test } from "vitest";
-import { seeds } from "../../../scripts/test/rounds.ts";
+import { LONG, seeds } from "../../../scripts/test/rounds.ts";
 import { Cluster } from "../src/cluster.ts";
 import { edit } from "../src/editing.ts";
 import { checkEnd, settle } from "../src/ending.ts";
@@ -11,6 +11,7 @@ const NAMES = ["plan", "minutes", "atlas"];
 
 test.each(seeds(8))(
   "[FAIR1, FAIR3] peers converge and keep every acknowledged edit when edits overtake backlogs, seed %i",
+  LONG,
   (seed) => {
     // Even seeds also lose, duplicate and reorder frames.
     const adversarial = seed % 2 === 0;

@@ -1,6 +1,6 @@
 /** Two cut-off sites edit a small page in a real editor's binding, and users then open the merged page. */
 import { expect, it } from "vitest";
-import { IS_FULL_RUN, seeds } from "../../../../scripts/test/rounds.ts";
+import { IS_FULL_RUN, LONG, seeds } from "../../../../scripts/test/rounds.ts";
 import { Replay, outlineOf, textOf } from "../../src/conflicts.ts";
 import { Outline } from "../../src/index.ts";
 import { EDITORS, editApart, open, wordsIn } from "./bindings.ts";
@@ -27,6 +27,7 @@ function expectSearched(log, steps) {
 
 it.each(Object.keys(EDITORS))(
   "[CNF11] [CNF13] %s: every word that nobody deleted is visible or listed, and is visible once restored",
+  LONG,
   (editor) => {
     const counts = { merges: 0, repaired: 0, conflicting: 0, needless: 0 };
     for (const seed of seeds(300)) {

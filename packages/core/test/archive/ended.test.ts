@@ -83,7 +83,7 @@ it.each(["never", "before the edits", "after the edits"])(
   },
 );
 
-it("[ARC15] [LIN4] a restore does not bring back edits to the former name of an erased document", async () => {
+it("[ARC15] [LIN4] a restore does not bring back edits to the former name of an erased document", LONG, async () => {
   const { here, there, restore } = await startApart("a", "witness");
   await here.rename("a", "b");
   await here.erase("b");
@@ -94,29 +94,37 @@ it("[ARC15] [LIN4] a restore does not bring back edits to the former name of an 
   expect([peer.documents().map(({ name }) => name), await peer.keptEdits()]).toEqual([["witness"], []]);
 });
 
-it("[ARC15] a base drops the edits to a deleted document once they are older than the retention period", async () => {
-  const { here, there, addBase, restore } = await startApart("a");
-  await here.delete("a");
-  await append(there, "a", " UNSEEN");
-  await addBase();
-  expect(filesWith(await restore(), " UNSEEN")).not.toEqual([]);
-  await addBase(Infinity);
-  expect(filesWith(await restore(), " UNSEEN")).toEqual([]);
-});
+it(
+  "[ARC15] a base drops the edits to a deleted document once they are older than the retention period",
+  LONG,
+  async () => {
+    const { here, there, addBase, restore } = await startApart("a");
+    await here.delete("a");
+    await append(there, "a", " UNSEEN");
+    await addBase();
+    expect(filesWith(await restore(), " UNSEEN")).not.toEqual([]);
+    await addBase(Infinity);
+    expect(filesWith(await restore(), " UNSEEN")).toEqual([]);
+  },
+);
 
-it("[ARC15] the archive gets a renamed document and its versions no later than the end of its old name", async () => {
-  const [url, data] = [pathToFileURL(temporaryFolder()).href, join(temporaryFolder(), "new")];
-  const peer = await startPeer({ archive: { url } });
-  await append(peer, "old", "base");
-  await peer.saveVersion("old", { label: "first" });
-  await until(() => peer.status().archive.written.objects > 0 && peer.status().archive.waitingRows === 0);
-  await peer.rename("old", "new");
-  await peer.close();
-  await restoreArchive(url, data);
-  const restored = await startPeer({ data });
-  expect(await textOf(restored, "new")).toBe("base");
-  expect((await restored.versions("new")).map(({ label }) => label)).toEqual(["first"]);
-});
+it(
+  "[ARC15] the archive gets a renamed document and its versions no later than the end of its old name",
+  LONG,
+  async () => {
+    const [url, data] = [pathToFileURL(temporaryFolder()).href, join(temporaryFolder(), "new")];
+    const peer = await startPeer({ archive: { url } });
+    await append(peer, "old", "base");
+    await peer.saveVersion("old", { label: "first" });
+    await until(() => peer.status().archive.written.objects > 0 && peer.status().archive.waitingRows === 0);
+    await peer.rename("old", "new");
+    await peer.close();
+    await restoreArchive(url, data);
+    const restored = await startPeer({ data });
+    expect(await textOf(restored, "new")).toBe("base");
+    expect((await restored.versions("new")).map(({ label }) => label)).toEqual(["first"]);
+  },
+);
 
 it("[ARC15] the archive gets a renamed document also if a batch ends in the middle of the rename", async () => {
   const [url, folder] = [pathToFileURL(temporaryFolder()).href, temporaryFolder()];

@@ -1,7 +1,7 @@
 /** Merging, bases and tidying change nothing of what an archive tells, whoever does them, however often, and wherever they are cut off. */
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { seeds } from "../../../../scripts/test/rounds.ts";
+import { LONG, seeds } from "../../../../scripts/test/rounds.ts";
 import { encodeObject } from "../../src/archive/archive-object.ts";
 import { ArchiveReader } from "../../src/archive/archive-reader.ts";
 import { compareRows, createRow } from "../../src/archive/archive-row.ts";
@@ -59,7 +59,7 @@ class History {
   }
 }
 
-it.each(seeds(3))("[ARC3] seed %i: the state at every second is preserved", async (seed) => {
+it.each(seeds(3))("[ARC3] seed %i: the state at every second is preserved", LONG, async (seed) => {
   const random = createRandom(seed);
   const storage = new MemoryStore();
   const flaky = failing(storage, random, 0.01);

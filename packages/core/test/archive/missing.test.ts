@@ -151,7 +151,7 @@ it("lost markers and manifests are damage, not an archive that does not exist ye
   expect((await restore()).documents.alive).toBe(3);
 });
 
-it("a merge by a release without manifests is not a loss", async () => {
+it("a merge by a release without manifests is not a loss", LONG, async () => {
   const { storage, keysOf, bad, restore } = await setUp();
   const { log } = await listContents(storage);
   const keys = new KeyMaker("older", "01", () => Date.now() + 3 * 60_000);

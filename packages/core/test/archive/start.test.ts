@@ -29,23 +29,27 @@ async function archiveOfOneNote(options = {}) {
 
 const problemOf = (peer) => peer.status().problems.find(({ part }) => part === "archive")?.detail;
 
-it("[ARC72] an empty peer refuses to start next to its cluster's archive, unless something will fill it", async () => {
-  const { url, peer } = await archiveOfOneNote({ cluster: "shop" });
-  const data = join(temporaryFolder(), "data");
-  for (const cluster of ["shop", undefined]) {
-    await expect(startPeer({ data, cluster, archive: { url } })).rejects.toMatchObject({
-      code: "YARROW_CONFIG_INVALID",
-      hint: expect.stringContaining("--restore-if-empty"),
+it(
+  "[ARC72] an empty peer refuses to start next to its cluster's archive, unless something will fill it",
+  LONG,
+  async () => {
+    const { url, peer } = await archiveOfOneNote({ cluster: "shop" });
+    const data = join(temporaryFolder(), "data");
+    for (const cluster of ["shop", undefined]) {
+      await expect(startPeer({ data, cluster, archive: { url } })).rejects.toMatchObject({
+        code: "YARROW_CONFIG_INVALID",
+        hint: expect.stringContaining("--restore-if-empty"),
+      });
+    }
+    await expect(startPeer({ data, cluster: "other", archive: { url, restoreIfEmpty: true } })).rejects.toMatchObject({
+      code: "YARROW_CLUSTER_MISMATCH",
     });
-  }
-  await expect(startPeer({ data, cluster: "other", archive: { url, restoreIfEmpty: true } })).rejects.toMatchObject({
-    code: "YARROW_CLUSTER_MISMATCH",
-  });
-  expect(existsSync(data)).toBe(false);
-  const joined = await startPeer({ data, cluster: "shop", archive: { url }, peers: [peer.url] });
-  await archived(joined);
-  expect(joined.status().problems).toEqual([]);
-});
+    expect(existsSync(data)).toBe(false);
+    const joined = await startPeer({ data, cluster: "shop", archive: { url }, peers: [peer.url] });
+    await archived(joined);
+    expect(joined.status().problems).toEqual([]);
+  },
+);
 
 it(
   "[ARC73] restoreIfEmpty restores before serving, continues the archive, and leaves an existing replica alone",

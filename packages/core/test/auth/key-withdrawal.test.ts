@@ -61,30 +61,34 @@ it("[AUT74] a key withdrawn during a restart or a quiet period is not accepted e
   expect(await cutOff.ask(fresh)).toMatchObject({ user: "ann" });
 });
 
-it("[AUT73] withdrawing the last key closes its sessions, outlasts a restart in an outage, and is a problem", async () => {
-  const [old, fresh] = [await makeSigner("old"), await makeSigner("fresh")];
-  const provider = await startProvider([old]);
-  const folder = temporaryFolder();
-  const { time, authorize, tokenOf, ask } = setUp(provider, { folder, graceMs: 60 * MINUTE_MS });
-  const peer = await startPeer({ authorize });
-  const client = connectClient(peer.url, `a?token=${await tokenOf(old)}`);
-  await until(() => client.provider.synced);
-  provider.signers = [];
-  time.aheadMs += MINUTE_MS;
-  await until(() => client.closes.length > 0);
-  expect(client.closes[0]).toBe(4401);
-  expect(await ask(old)).toEqual({ refusal: "the token is not signed with a trusted key" });
-  const detail = expect.stringMatching(/its users cannot authenticate.*key set is empty/);
-  expect(peer.status().problems).toMatchObject([{ part: "auth", detail }]);
+it(
+  "[AUT73] withdrawing the last key closes its sessions, outlasts a restart in an outage, and is a problem",
+  LONG,
+  async () => {
+    const [old, fresh] = [await makeSigner("old"), await makeSigner("fresh")];
+    const provider = await startProvider([old]);
+    const folder = temporaryFolder();
+    const { time, authorize, tokenOf, ask } = setUp(provider, { folder, graceMs: 60 * MINUTE_MS });
+    const peer = await startPeer({ authorize });
+    const client = connectClient(peer.url, `a?token=${await tokenOf(old)}`);
+    await until(() => client.provider.synced);
+    provider.signers = [];
+    time.aheadMs += MINUTE_MS;
+    await until(() => client.closes.length > 0);
+    expect(client.closes[0]).toBe(4401);
+    expect(await ask(old)).toEqual({ refusal: "the token is not signed with a trusted key" });
+    const detail = expect.stringMatching(/its users cannot authenticate.*key set is empty/);
+    expect(peer.status().problems).toMatchObject([{ part: "auth", detail }]);
 
-  provider.isDown = true;
-  expect(await setUp(provider, { folder }).ask(old)).toHaveProperty("refusal");
+    provider.isDown = true;
+    expect(await setUp(provider, { folder }).ask(old)).toHaveProperty("refusal");
 
-  Object.assign(provider, { isDown: false, signers: [fresh] });
-  time.aheadMs += MINUTE_MS;
-  await until(() => peer.status().problems.length === 0);
-  expect(await ask(fresh)).toMatchObject({ user: "ann" });
-});
+    Object.assign(provider, { isDown: false, signers: [fresh] });
+    time.aheadMs += MINUTE_MS;
+    await until(() => peer.status().problems.length === 0);
+    expect(await ask(fresh)).toMatchObject({ user: "ann" });
+  },
+);
 
 it("[AUT75] keys that cannot be fetched are a problem before any token arrives, until the provider recovers", async () => {
   const provider = await startProvider([await makeSigner("one")]);

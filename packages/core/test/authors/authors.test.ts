@@ -1,6 +1,7 @@
 import { cpSync } from "node:fs";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { readAttributions, resolveAttributions } from "../../src/authors/authorship.ts";
 import { withSnapshot } from "../../src/history/open-history.ts";
 import { connectControl } from "../../src/http/control-client.ts";
@@ -41,6 +42,7 @@ it("[WHO1] authors are the same on every peer after a partition, and on a peer t
 
 it.each([true, false])(
   "[WHO2] a tab that carries another user's text is not named for it (authors: %s)",
+  LONG,
   async (authors) => {
     const [a, b] = await pair({ authors });
     await cut(a);

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import * as Y from "yjs";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { LEDGER_ROOT, formatAttributions } from "../../src/authors/attributions.ts";
 import { OBSOLETE_MAX, planPruning } from "../../src/authors/plan-pruning.ts";
 import { withSnapshot } from "../../src/history/open-history.ts";
@@ -21,23 +22,27 @@ function importRecords(peer, records) {
   });
 }
 
-it("[WHO20] the records of overwritten values do not grow with time or with renames, and the history keeps its names", async () => {
-  const [data, nextMinute] = [temporaryFolder(), movableDate()];
-  const peer = await startPeer({ data, authors: true });
-  await append(peer, "a", "Pumps", BOB);
-  const { runs } = await peer.authors("a", { root: "body" });
-  await using note = await peer.open("a", { principal: ANN });
-  await editEachMinute(note, 100, nextMinute, report);
-  await until(() => recordsOf(data, "a").some(({ to }) => to === 100));
-  await until(() => recordsOf(data, "a").length < 40);
-  const { entries } = await peer.history("a");
-  expect(new Set(entries.flatMap(({ writers }) => writers.map(({ principal }) => principal)))).toEqual(
-    new Set([ANN, BOB]),
-  );
-  await peer.rename("a", "b");
-  expect(recordsOf(data, "b").length).toBeLessThan(40);
-  expect((await peer.authors("b", { root: "body" })).runs).toEqual(runs);
-});
+it(
+  "[WHO20] the records of overwritten values do not grow with time or with renames, and the history keeps its names",
+  LONG,
+  async () => {
+    const [data, nextMinute] = [temporaryFolder(), movableDate()];
+    const peer = await startPeer({ data, authors: true });
+    await append(peer, "a", "Pumps", BOB);
+    const { runs } = await peer.authors("a", { root: "body" });
+    await using note = await peer.open("a", { principal: ANN });
+    await editEachMinute(note, 100, nextMinute, report);
+    await until(() => recordsOf(data, "a").some(({ to }) => to === 100));
+    await until(() => recordsOf(data, "a").length < 40);
+    const { entries } = await peer.history("a");
+    expect(new Set(entries.flatMap(({ writers }) => writers.map(({ principal }) => principal)))).toEqual(
+      new Set([ANN, BOB]),
+    );
+    await peer.rename("a", "b");
+    expect(recordsOf(data, "b").length).toBeLessThan(40);
+    expect((await peer.authors("b", { root: "body" })).runs).toEqual(runs);
+  },
+);
 
 it("[WHO20] a former name keeps a summary, while the new name and its versions keep every minute", async () => {
   const [data, nextMinute] = [temporaryFolder(), movableDate()];

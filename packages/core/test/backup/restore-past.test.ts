@@ -2,6 +2,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { restorePast } from "../../src/backup/offline.ts";
 import { restorePast as restoreHere } from "../../src/backup/restore-past.ts";
 import type { Peer } from "../../src/api/peer.ts";
@@ -36,59 +37,63 @@ async function tell(peer: Peer) {
   return { told, root: peer.status().root };
 }
 
-it("[HIS15] the restored folder is a valid peer with the earlier state, and receives newer edits once it is linked", async () => {
-  const live = await startPeer({ cluster: "live" });
-  await write(live, "kept", "as it was");
-  await write(live, "gone later", "still here");
-  await write(live, "came back", "first life");
-  await live.delete("came back");
-  await write(live, "came back", "second life");
-  await write(live, "gone before", "x");
-  await live.delete("gone before");
-  const then = await instant();
-  const before = await tell(live);
-  await write(live, "kept", "changed: ");
-  await write(live, "new", "not then");
-  await live.delete("gone later");
-  await live.delete("came back");
-  await write(live, "gone before", "back");
-  const above = temporaryFolder();
-  const file = join(above, "a.backup");
-  await live.backup(file);
+it(
+  "[HIS15] the restored folder is a valid peer with the earlier state, and receives newer edits once it is linked",
+  LONG,
+  async () => {
+    const live = await startPeer({ cluster: "live" });
+    await write(live, "kept", "as it was");
+    await write(live, "gone later", "still here");
+    await write(live, "came back", "first life");
+    await live.delete("came back");
+    await write(live, "came back", "second life");
+    await write(live, "gone before", "x");
+    await live.delete("gone before");
+    const then = await instant();
+    const before = await tell(live);
+    await write(live, "kept", "changed: ");
+    await write(live, "new", "not then");
+    await live.delete("gone later");
+    await live.delete("came back");
+    await write(live, "gone before", "back");
+    const above = temporaryFolder();
+    const file = join(above, "a.backup");
+    await live.backup(file);
 
-  const folder = join(above, "then");
-  const { peerId, documents, clusterId } = await restorePast(file, folder, { at: then });
-  expect(documents).toEqual({ alive: 3, deleted: 1, damaged: [] });
-  expect([peerId === live.peerId, clusterId]).toEqual([false, live.status().clusterId]);
-  const apart = await startPeer({ data: folder });
-  expect(apart.peerId).toBe(peerId);
-  const after = await tell(apart);
-  expect(after.told).toEqual(before.told);
-  expect(await apart.verify({ deep: true })).toMatchObject({ equal: true, local: { checked: 4, bad: [] } });
-  await apart.close();
+    const folder = join(above, "then");
+    const { peerId, documents, clusterId } = await restorePast(file, folder, { at: then });
+    expect(documents).toEqual({ alive: 3, deleted: 1, damaged: [] });
+    expect([peerId === live.peerId, clusterId]).toEqual([false, live.status().clusterId]);
+    const apart = await startPeer({ data: folder });
+    expect(apart.peerId).toBe(peerId);
+    const after = await tell(apart);
+    expect(after.told).toEqual(before.told);
+    expect(await apart.verify({ deep: true })).toMatchObject({ equal: true, local: { checked: 4, bad: [] } });
+    await apart.close();
 
-  const other = join(above, "other");
-  const elsewhere = restoreHere(
-    {
-      kind: "restore-past",
-      file,
-      folder: other,
-      timeMs: then,
-      clusterId: "ab".repeat(16) as never,
-      acceptDamage: false,
-    },
-    quiet(),
-  );
-  expect(elsewhere.clusterId).toBe("ab".repeat(16));
-  const stranger = await startPeer({ data: other });
-  const contents = ({ told }: Awaited<ReturnType<typeof tell>>) => told.map(({ contentDigest }) => contentDigest);
-  expect(contents(await tell(stranger))).toEqual(contents(before));
-  expect(await stranger.verify({ deep: true })).toMatchObject({ equal: true });
+    const other = join(above, "other");
+    const elsewhere = restoreHere(
+      {
+        kind: "restore-past",
+        file,
+        folder: other,
+        timeMs: then,
+        clusterId: "ab".repeat(16) as never,
+        acceptDamage: false,
+      },
+      quiet(),
+    );
+    expect(elsewhere.clusterId).toBe("ab".repeat(16));
+    const stranger = await startPeer({ data: other });
+    const contents = ({ told }: Awaited<ReturnType<typeof tell>>) => told.map(({ contentDigest }) => contentDigest);
+    expect(contents(await tell(stranger))).toEqual(contents(before));
+    expect(await stranger.verify({ deep: true })).toMatchObject({ equal: true });
 
-  const linked = await startPeer({ data: folder, peers: [live.url!] });
-  await until(() => rootsEqual([live, linked]));
-  expect((await tell(linked)).told).toEqual((await tell(live)).told);
-});
+    const linked = await startPeer({ data: folder, peers: [live.url!] });
+    await until(() => rootsEqual([live, linked]));
+    expect((await tell(linked)).told).toEqual((await tell(live)).told);
+  },
+);
 
 it("[HIS15] a time that the backup does not cover, or an occupied folder, is rejected and leaves no files", async () => {
   const live = await startPeer({ historyMs: 1, limits: { sweepIntervalMs: 20 } });

@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync, statSync, truncateSync, writeFil
 import { dirname, join } from "node:path";
 import Database from "better-sqlite3";
 import { expect, it, vi } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { Report } from "../../src/backup/progress.ts";
 import type { BackupProgress } from "../../src/api/backup.ts";
 import { verifyBackup } from "../../src/backup/verify-backup.ts";
@@ -166,7 +167,7 @@ it("a backup keeps to its rate", async () => {
   store.close();
 });
 
-it("any changed, missing or added byte of a backup is detected, and its pages are reported", async () => {
+it("any changed, missing or added byte of a backup is detected, and its pages are reported", LONG, async () => {
   const folder = makeTemporaryFolder();
   const file = join(makeTemporaryFolder(), "a.backup");
   const store = openFilled(folder, 600);

@@ -334,7 +334,7 @@ describe.each(sweep(TRANSPORTS))("offline copies, over %s", (transport) => {
     expect(await arrived).toBe(true);
   });
 
-  it("[WEB27] that load after the peer has answered reach the peer before they are merged", async () => {
+  it("[WEB27] that load after the peer has answered reach the peer before they are merged", LONG, async () => {
     const peer = await startPeer();
     const wire = await Wire.to(peer);
     const offline = randomUUID();

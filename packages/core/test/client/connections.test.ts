@@ -169,52 +169,60 @@ describe("sync over HTTP", () => {
     ["the least busy peer", 2, true, true],
     // Without that parameter, the client and the peer each see the other as one of release 0.3.0.
     ["the next peer, with polls that cannot be repeated", 3, false, false],
-  ])("[WEB18] keeps one connection behind a load balancer that picks %s", async (_, count, isByLoad, passesHold) => {
-    const peers = await startLine(count);
-    const loads = peers.map(() => 0);
-    let [turn, opened] = [0, 0];
-    const url = await startHttpProxy((path, forward) => {
-      if (path.endsWith("receive=0")) opened++;
-      const candidates = [...peers.keys()].filter((index) => !isByLoad || loads[index] === Math.min(...loads));
-      const index = candidates.length === 1 ? candidates[0]! : candidates[turn++ % candidates.length]!;
-      loads[index]!++;
-      return forward(peers[index]!, passesHold ? path : path.replace(/&hold=./, "")).finally(() => loads[index]!--);
-    });
-    // Without its ticks, the client does not give up on a peer that a busy machine has slowed down.
-    vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
-    onTestFinished(() => void vi.useRealTimers());
-    const note = await openConnected({ peers: [url] });
-    for (const letter of "abcdefghij") {
-      textOf(note).insert(textOf(note).length, letter);
-      await note.saved();
-    }
-    await expect.poll(() => storedText(peers.at(-1)!)).toBe("abcdefghij");
-    expect(opened).toBe(1);
-  });
+  ])(
+    "[WEB18] keeps one connection behind a load balancer that picks %s",
+    LONG,
+    async (_, count, isByLoad, passesHold) => {
+      const peers = await startLine(count);
+      const loads = peers.map(() => 0);
+      let [turn, opened] = [0, 0];
+      const url = await startHttpProxy((path, forward) => {
+        if (path.endsWith("receive=0")) opened++;
+        const candidates = [...peers.keys()].filter((index) => !isByLoad || loads[index] === Math.min(...loads));
+        const index = candidates.length === 1 ? candidates[0]! : candidates[turn++ % candidates.length]!;
+        loads[index]!++;
+        return forward(peers[index]!, passesHold ? path : path.replace(/&hold=./, "")).finally(() => loads[index]!--);
+      });
+      // Without its ticks, the client does not give up on a peer that a busy machine has slowed down.
+      vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+      onTestFinished(() => void vi.useRealTimers());
+      const note = await openConnected({ peers: [url] });
+      for (const letter of "abcdefghij") {
+        textOf(note).insert(textOf(note).length, letter);
+        await note.saved();
+      }
+      await expect.poll(() => storedText(peers.at(-1)!)).toBe("abcdefghij");
+      expect(opened).toBe(1);
+    },
+  );
 
-  it("[WEB19] loses no edit and reports none early when requests are lost, repeated or replayed late", async () => {
-    const peer = await startPeer();
-    let count = 0;
-    let earlier: (() => Promise<Response>) | undefined;
-    const faults = new Set<number>();
-    const url = await startHttpProxy(async (_path, forward) => {
-      const send = () => forward(peer);
-      const fault = ++count % 11 === 0 ? (count / 11) % 4 : -1;
-      faults.add(fault);
-      if (fault === 0) return new Response(null, { status: 204 });
-      if (fault === 1) return send().then(() => new Response(null, { status: 502 }));
-      if (fault === 2) await send();
-      if (fault === 3) await earlier?.();
-      earlier = send;
-      return send();
-    });
-    const note = startClient({ peers: [url] }).open("note");
-    while (faults.size < 5 || textOf(note).length < 12) {
-      textOf(note).insert(0, "x");
-      await note.saved();
-      expect(await storedText(peer)).toBe(textOf(note).toJSON());
-    }
-  });
+  it(
+    "[WEB19] loses no edit and reports none early when requests are lost, repeated or replayed late",
+    LONG,
+    async () => {
+      const peer = await startPeer();
+      let count = 0;
+      let earlier: (() => Promise<Response>) | undefined;
+      const faults = new Set<number>();
+      const url = await startHttpProxy(async (_path, forward) => {
+        const send = () => forward(peer);
+        const fault = ++count % 11 === 0 ? (count / 11) % 4 : -1;
+        faults.add(fault);
+        if (fault === 0) return new Response(null, { status: 204 });
+        if (fault === 1) return send().then(() => new Response(null, { status: 502 }));
+        if (fault === 2) await send();
+        if (fault === 3) await earlier?.();
+        earlier = send;
+        return send();
+      });
+      const note = startClient({ peers: [url] }).open("note");
+      while (faults.size < 5 || textOf(note).length < 12) {
+        textOf(note).insert(0, "x");
+        await note.saved();
+        expect(await storedText(peer)).toBe(textOf(note).toJSON());
+      }
+    },
+  );
 
   it("[WEB18] withdraws its poll for a misdirected send, and repeats it even if the send is slow", async () => {
     const { promise: isPolling, resolve: polled } = Promise.withResolvers<void>();

@@ -55,7 +55,7 @@ async function workOffline({ peer, wire }, client) {
 }
 const ARRIVED = { document: true, record: true, deletion: true, file: true };
 
-it("[WEB60] the outbox lists and sends the work of an earlier visit", async () => {
+it("[WEB60] the outbox lists and sends the work of an earlier visit", LONG, async () => {
   const device = await startDevice();
   const first = device.visit();
   const arrived = await workOffline(device, first);

@@ -110,7 +110,7 @@ describe("reading", () => {
     expect(heldMax).toBe(HELD_POLLS_MAX);
   });
 
-  it("[COL2] at another peer, transfers what has changed and a digest per record", async () => {
+  it("[COL2] at another peer, transfers what has changed and a digest per record", LONG, async () => {
     const [first, second] = await startLine(2, { authorize });
     await fill(first, 600, { text: "x".repeat(300) });
     const [near, far] = [await Wire.to(first), await Wire.to(second)];

@@ -45,7 +45,7 @@ async function dividedSites() {
 }
 
 describe("peers that are cut off from each other", () => {
-  it("[COL13] a device that only reads passes on a state so that the peer finds its conflicts", async () => {
+  it("[COL13] a device that only reads passes on a state so that the peer finds its conflicts", LONG, async () => {
     const { first, second, expectBothValues } = await dividedSites();
     const offline = crypto.randomUUID();
     (await loadPumps([first], { offline })).client.close();

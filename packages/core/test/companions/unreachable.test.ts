@@ -3,6 +3,7 @@ import { RESERVED_PREFIX } from "@yarrow/replica";
 import { expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { countDocuments, exportDocuments } from "../../src/backup/export-documents.ts";
 import { withSnapshot } from "../../src/history/open-history.ts";
 import { ROUTES } from "../../src/http/route-list.ts";
@@ -22,7 +23,7 @@ async function withCompanions() {
   return { peer, data, since, names: list().map(({ name }) => name) };
 }
 
-it("[VER3] companion documents appear in no list, count, feed, query or export", async () => {
+it("[VER3] companion documents appear in no list, count, feed, query or export", LONG, async () => {
   const { peer, data, since } = await withCompanions();
   await append(peer, "b", "text");
   const namesOf = (documents) => Array.from(documents, ({ name }) => name);

@@ -106,7 +106,7 @@ it("[CNF1] a field that arrives in a shared map which a write has replaced is no
   expect(JSON.stringify([conflicts, await peer.read("a", { ...JSON_FORMAT, root: "data" })])).toContain("late");
 });
 
-it("[CNF8] restoring kept edits leaves open the typing that is hidden within them", async () => {
+it("[CNF8] restoring kept edits leaves open the typing that is hidden within them", LONG, async () => {
   const peers = await split(3);
   const [deleter, here, there] = peers;
   await deleter.delete("a");

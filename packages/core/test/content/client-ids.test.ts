@@ -1,6 +1,7 @@
 /** The Yjs client ids that a peer writes under: their size, their number, and retries. */
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { editRoot } from "../../../content/src/convert.ts";
 import { recordEdit } from "../../../content/src/record-edit.ts";
 import { OlderPeers } from "../../src/documents/older-peers.ts";
@@ -159,7 +160,7 @@ describe("a repeated write", () => {
     expect(await contentOf(there, "a")).toBe("# Plan\n");
   });
 
-  it("[CNT3] undoes no later patch if a frequent writer repeats it across a partition", async () => {
+  it("[CNT3] undoes no later patch if a frequent writer repeats it across a partition", LONG, async () => {
     const [here, there] = await startLine(2);
     const baseOf = async (name) => (await here.read(name, { format: "json" })).base;
     const patch = async (name, n) => here.write(name, { n }, { ...PATCH, base: await baseOf(name) });

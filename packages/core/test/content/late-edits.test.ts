@@ -38,7 +38,7 @@ async function keptText(peer) {
 }
 
 describe("typing that arrives after its block has moved", () => {
-  it("[EDT1] [EDT8] follows the block, however often more of it arrives", async () => {
+  it("[EDT1] [EDT8] follows the block, however often more of it arrives", LONG, async () => {
     const { peer, send, write } = await start();
     await send(" Ear");
     await write(MOVED.replace("One day.", "One day. Ear"));
@@ -67,7 +67,7 @@ describe("typing that arrives after its block has moved", () => {
     await expect.poll(() => contentOf(peer)).toBe(MOVED.replace("day", "week"));
   });
 
-  it("[EDT8] follows the block from a site that was cut off", async () => {
+  it("[EDT8] follows the block from a site that was cut off", LONG, async () => {
     const [here, there] = await startLine(2);
     await there.waitFor((await here.write("a", OLD, MARKDOWN)).token);
     await here.pauseLinks(true);
@@ -176,7 +176,7 @@ describe("typing that arrives after its block has moved and its document was ren
     ["the site of the typing", (_here, there) => there.rename("a", "z")],
     ["both sites", (here, there) => Promise.all([here.rename("a", "z"), there.rename("a", "z")])],
     ["one site twice", (here) => here.rename("a", "b").then(() => here.rename("b", "z"))],
-  ])("[EDT8] is kept under the new name after a rename by %s", async (_by, rename) => {
+  ])("[EDT8] is kept under the new name after a rename by %s", LONG, async (_by, rename) => {
     const [here, there] = await split();
     await typeIn(there, "a", " Late");
     await rename(here, there);
@@ -222,7 +222,7 @@ describe("typing that arrives after its block has moved and its document was ren
     await expect.poll(() => keptBy(there)).toEqual([["c", LATE]]);
   });
 
-  it("[EDT8] is kept if the site of the write has deleted the document that the other renamed", async () => {
+  it("[EDT8] is kept if the site of the write has deleted the document that the other renamed", LONG, async () => {
     const [here, there] = await split();
     await here.delete("a");
     // The peer looks at its documents in order, so it has seen the deletion when it rescues this later typing.
@@ -257,7 +257,7 @@ describe("typing that arrives after its block has moved and its document was ren
     await expect.poll(texts).toContain("One day. Late");
   });
 
-  it("[EDT8] is kept each time more of it arrives, also after a restart", async () => {
+  it("[EDT8] is kept each time more of it arrives, also after a restart", LONG, async () => {
     const data = temporaryFolder();
     const { peer, user, write } = await start({ data });
     await write(MOVED);

@@ -108,19 +108,23 @@ describe("the recorded bytes", () => {
     expect(outcomes).toEqual(recorded(outcomes));
   });
 
-  it.each(["Markdown", "BlockNote", "ProseMirror JSON"])("[CNT5] are those of loads and seeds of %s", async (kind) => {
-    const { format, root, create } = KINDS[kind];
-    const outcomes = [];
-    for (const seed of SEEDS) {
-      const name = `loaded ${kind} ${seed}`;
-      loadable.set(name, { format, root, content: create(randomFor(name)) });
-      const [load, copy] = [recorder(name), recorder(`template from ${name}`)];
-      await load.step("load", peer.read(name, { format, root }));
-      await copy.step("seed", peer.seed(`template from ${name}`, await stored(name)));
-      outcomes.push(...load.outcomes, ...copy.outcomes);
-    }
-    expect(outcomes).toEqual(recorded(outcomes));
-  });
+  it.each(["Markdown", "BlockNote", "ProseMirror JSON"])(
+    "[CNT5] are those of loads and seeds of %s",
+    LONG,
+    async (kind) => {
+      const { format, root, create } = KINDS[kind];
+      const outcomes = [];
+      for (const seed of SEEDS) {
+        const name = `loaded ${kind} ${seed}`;
+        loadable.set(name, { format, root, content: create(randomFor(name)) });
+        const [load, copy] = [recorder(name), recorder(`template from ${name}`)];
+        await load.step("load", peer.read(name, { format, root }));
+        await copy.step("seed", peer.seed(`template from ${name}`, await stored(name)));
+        outcomes.push(...load.outcomes, ...copy.outcomes);
+      }
+      expect(outcomes).toEqual(recorded(outcomes));
+    },
+  );
 
   it("[CNT5] are those of a loaded update, and of empty content", async () => {
     loadable.set("update", { format: "update", content: Y.encodeStateAsUpdate(sharedRecord(createRandom(1))) });

@@ -44,40 +44,44 @@ it.each([undefined, null, 5])("[BAD4] %s is not a valid document name", async (n
 const updateIn = (documents: readonly ExportedDocument[], name: string): Uint8Array =>
   documents.find((document) => document.name === name)?.update ?? new Uint8Array();
 
-it("[API33] live documents are exported from a peer's folder or backup, and imported elsewhere as writes that merge", async () => {
-  const data = temporaryFolder();
-  const peer = await startPeer({ data });
-  for (let index = 0; index < 120; index++)
-    await write(peer, `notes/${String(index).padStart(3, "0")}`, `text ${index}`);
-  await write(peer, "gone", "x");
-  await peer.delete("gone");
-  const file = join(temporaryFolder(), "a.backup");
-  await peer.backup(file);
-  await write(peer, "notes/007", ", and more");
-  expect(countDocuments(data)).toBe(120);
-  const names = [...exportDocuments(data)].map(({ name }) => name);
-  expect(names).toEqual(peer.documents({ limit: 1_000 }).map(({ name }) => name));
-  expect([...exportDocuments(data, "notes/11")]).toHaveLength(10);
-  const now = [...exportDocuments(data)];
-  const then = [...exportDocuments(file)];
-  const other = await startPeer();
-  await write(other, "notes/007", "here: ");
-  await other.importUpdate("notes/007", updateIn(then, "notes/007"));
-  await other.importUpdate("notes/007", updateIn(now, "notes/007"), { principal: "importer" });
-  const merged = String(await textOf(other, "notes/007"));
-  expect(merged).toContain("here: ");
-  expect(merged).toContain("text 7, and more");
-  // The same bytes again are nothing new.
-  const { root } = other.status();
-  const cursor = other.cursor();
-  for (const { name, update } of now.slice(0, 9)) await other.importUpdate(name, update ?? new Uint8Array());
-  for (const { name, update } of now.slice(0, 8)) await other.importUpdate(name, update ?? new Uint8Array());
-  expect(other.cursor()).not.toBe(cursor);
-  const after = other.cursor();
-  for (const { name, update } of now.slice(0, 9)) await other.importUpdate(name, update ?? new Uint8Array());
-  expect(other.cursor()).toBe(after);
-  expect(other.status().root).not.toBe(root);
-});
+it(
+  "[API33] live documents are exported from a peer's folder or backup, and imported elsewhere as writes that merge",
+  LONG,
+  async () => {
+    const data = temporaryFolder();
+    const peer = await startPeer({ data });
+    for (let index = 0; index < 120; index++)
+      await write(peer, `notes/${String(index).padStart(3, "0")}`, `text ${index}`);
+    await write(peer, "gone", "x");
+    await peer.delete("gone");
+    const file = join(temporaryFolder(), "a.backup");
+    await peer.backup(file);
+    await write(peer, "notes/007", ", and more");
+    expect(countDocuments(data)).toBe(120);
+    const names = [...exportDocuments(data)].map(({ name }) => name);
+    expect(names).toEqual(peer.documents({ limit: 1_000 }).map(({ name }) => name));
+    expect([...exportDocuments(data, "notes/11")]).toHaveLength(10);
+    const now = [...exportDocuments(data)];
+    const then = [...exportDocuments(file)];
+    const other = await startPeer();
+    await write(other, "notes/007", "here: ");
+    await other.importUpdate("notes/007", updateIn(then, "notes/007"));
+    await other.importUpdate("notes/007", updateIn(now, "notes/007"), { principal: "importer" });
+    const merged = String(await textOf(other, "notes/007"));
+    expect(merged).toContain("here: ");
+    expect(merged).toContain("text 7, and more");
+    // The same bytes again are nothing new.
+    const { root } = other.status();
+    const cursor = other.cursor();
+    for (const { name, update } of now.slice(0, 9)) await other.importUpdate(name, update ?? new Uint8Array());
+    for (const { name, update } of now.slice(0, 8)) await other.importUpdate(name, update ?? new Uint8Array());
+    expect(other.cursor()).not.toBe(cursor);
+    const after = other.cursor();
+    for (const { name, update } of now.slice(0, 9)) await other.importUpdate(name, update ?? new Uint8Array());
+    expect(other.cursor()).toBe(after);
+    expect(other.status().root).not.toBe(root);
+  },
+);
 
 it(
   "[API37] a V2-encoded update is imported with its content, and rejected if it expands beyond the limit",

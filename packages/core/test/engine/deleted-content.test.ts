@@ -67,6 +67,7 @@ test.each([
   ["a document that a worker encodes", 700_000, true],
 ])(
   "[DOC70] deleted text in %s is sent to no reader or copy, and can still be reverted to",
+  LONG,
   async (_, padding, compacts) => {
     const data = temporaryFolder();
     const peer = await startPeer({ data });

@@ -2,6 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { IDBObjectStore } from "fake-indexeddb";
 import { expect, it, onTestFinished, vi } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { collection } from "../../../client/src/collection.ts";
 import { addFile, fileUrl, uploads } from "../../../client/src/files.ts";
 import { FILE_BYTES_MAX } from "../../src/files/limits.ts";
@@ -112,7 +113,7 @@ it("[ATT12] a pending file finds its document, whatever happened to the name mea
   await expect(fileUrl(second, "erased", ids.erased)).rejects.toMatchObject({ code: "unavailable" });
 });
 
-it("[ATT12] a record's pending file never goes to another document that has had or taken the name", async () => {
+it("[ATT12] a record's pending file never goes to another document that has had or taken the name", LONG, async () => {
   const { peer, wire, visit, rights } = await startDevice();
   rights.access = "manage";
   const [existing, created] = [

@@ -4,6 +4,7 @@ import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { expect, it, vi } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { PIECE_BYTES } from "../../src/companions/stored-file.ts";
 import { CopiesMissingError } from "../../src/documents/document-handle.ts";
 import { Writer } from "../../src/documents/writer.ts";
@@ -129,7 +130,7 @@ it.each(["is aborted", "is interrupted by a stop"])(
 it.each([
   ["size", [FILES_BYTES_MAX - 10]],
   ["number", Array.from({ length: FILES_MAX - 1 }, () => 0)],
-])("[ATT5] the %s of a document's files is limited, also for concurrent uploads", async (_limit, sizes) => {
+])("[ATT5] the %s of a document's files is limited, also for concurrent uploads", LONG, async (_limit, sizes) => {
   const { peer } = await startWithDocument();
   // The names of descriptions carry the sizes, so the bytes are not needed.
   const describe = (bytes, index) => {
@@ -177,7 +178,7 @@ it("[ATT1] a new follower gets files with its initial sync, and changes none", a
   await expect(follower.removeFile("a", "photo")).rejects.toMatchObject({ code: "YARROW_FOLLOWER" });
 });
 
-it("[ATT1] files are in no list of documents, change feed, query or search", async () => {
+it("[ATT1] files are in no list of documents, change feed, query or search", LONG, async () => {
   const { peer } = await startWithDocument({ query: true });
   const since = peer.cursor();
   await peer.addFile("a", Buffer.from("walrus"), { filename: "walrus.txt", type: "text/plain" });
@@ -194,7 +195,7 @@ it("[ATT1] files are in no list of documents, change feed, query or search", asy
   expect(JSON.stringify(await peer.search("walrus", patient))).not.toContain("walrus");
 });
 
-it("[ATT15] a file is on disk once, before and after its history expires", async () => {
+it("[ATT15] a file is on disk once, before and after its history expires", LONG, async () => {
   const { peer, data } = await startWithDocument();
   const content = contentOf("video", 16 * PIECE_BYTES);
   await peer.addFile("a", content, { id: "video" });

@@ -112,6 +112,7 @@ it("[ATT7] a deleted document keeps its files, and only a restore gives them to 
 
 it.each(["revert", "restoreConflict", "restoreConflict into a new document"])(
   "[ATT7] a file that was added during a deletion returns with %s",
+  LONG,
   async (how) => {
     const { here, there } = await startPair();
     await cut(there);

@@ -7,6 +7,7 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { Upload } from "tus-js-client";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { FILE_BYTES_MAX, RESUMABLE_IDLE_MS, RESUMABLE_PER_USER_MAX } from "../../src/files/limits.ts";
 import { startPeer, until } from "../peers.ts";
 import { append, filesWith, synced } from "../versions/helpers.ts";
@@ -223,7 +224,7 @@ it("[TUS4] the final offset is reported only after the commit and its replica ac
   expect(PHOTO.equals(await read(peer, "a", "p"))).toBe(true);
 });
 
-it("[TUS5] unfinished uploads count towards the limits of their document and their user", async () => {
+it("[TUS5] unfinished uploads count towards the limits of their document and their user", LONG, async () => {
   const { peer, call, create, post } = await startServer();
   for (let index = 0; index < 10; index++) await create(`a?file=${index}`, FILE_BYTES_MAX);
   expect(await (await post("a", FILE_BYTES_MAX)).json()).toMatchObject({ code: "YARROW_FILE_LIMIT" });

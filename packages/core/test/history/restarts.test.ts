@@ -1,7 +1,7 @@
 /** Random changes at two real peers, after which every recorded time must read as the peer served it then. */
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { seeds } from "../../../../scripts/test/rounds.ts";
+import { LONG, seeds } from "../../../../scripts/test/rounds.ts";
 import { createRandom, editRandomly, visibleContent } from "../../../replica/test/document/random-edits.ts";
 import { rootsEqual, startPeer, temporaryFolder, until } from "../peers.ts";
 
@@ -26,6 +26,7 @@ async function record(peer) {
 
 it.each(seeds(4))(
   "[HIS2, HIS8] history and reverts are exact across compactions and restarts, seed %i",
+  LONG,
   async (seed) => {
     const random = createRandom(seed);
     const other = await startPeer({ cluster: "test" });

@@ -129,7 +129,7 @@ it.each(sweep(["application/json", NDJSON]))(
   },
 );
 
-it("[OAS1] every format of every read, and a conditional read, is described", async () => {
+it("[OAS1] every format of every read, and a conditional read, is described", LONG, async () => {
   const { call, operationOf } = await startDescribedPeer();
   const markdown = "# Plan\n\n- [a **link**](https://example.com)";
   await call("PUT /documents/{name}", "/documents/rich", markdown, { "content-type": "text/markdown" });

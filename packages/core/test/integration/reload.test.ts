@@ -1,6 +1,7 @@
 import { HocuspocusProvider } from "@hocuspocus/provider";
 import { describe, expect, onTestFinished, test } from "vitest";
 import * as Y from "yjs";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { applySharedPatch } from "../../../content/src/shared-patch.ts";
 import { loadByUrl } from "../../src/loading/load-by-url.ts";
 import { skipConsumerDiscovery } from "../delays.ts";
@@ -92,7 +93,7 @@ describe("[APP16] a document that is opened again", () => {
     expect((await peer.show("page")).roots.data.value).toEqual({ checks: { ours: true } });
   });
 
-  test("stays usable while the application is silent or fails, and gets the state when it returns", async () => {
+  test("stays usable while the application is silent or fails, and gets the state when it returns", LONG, async () => {
     const { application, peer } = await start();
     const silence = Promise.withResolvers();
     application.answer = () => silence.promise;
@@ -236,14 +237,18 @@ describe.each(["delete", "erase"])("[APP21] after peer.%s", (end) => {
     expect(await read(peer)).toMatch(/^Monday\s*more/);
   });
 
-  test("a new row with Markdown is loaded, and the page does not open empty while the application fails", async () => {
-    const { application, peer } = await ended("empty");
-    application.answer = () => Promise.reject(new Error("the database is down"));
-    await expect(peer.open("page")).rejects.toMatchObject({ code: "YARROW_LOAD_FAILED" });
-    application.answer = () => ({ format: "markdown", content: "Anew" });
-    await using page = await peer.open("page");
-    expect(page.doc.getXmlFragment("default").toJSON()).toContain("Anew");
-  });
+  test(
+    "a new row with Markdown is loaded, and the page does not open empty while the application fails",
+    LONG,
+    async () => {
+      const { application, peer } = await ended("empty");
+      application.answer = () => Promise.reject(new Error("the database is down"));
+      await expect(peer.open("page")).rejects.toMatchObject({ code: "YARROW_LOAD_FAILED" });
+      application.answer = () => ({ format: "markdown", content: "Anew" });
+      await using page = await peer.open("page");
+      expect(page.doc.getXmlFragment("default").toJSON()).toContain("Anew");
+    },
+  );
 
   test.each([
     ["was never removed", update(MONDAY)],

@@ -385,7 +385,7 @@ describe("an update that waits for its base", () => {
 });
 
 describe("an erasure", () => {
-  it("[LIN4] reaches former names on every peer and in the archive, but not their new documents", async () => {
+  it("[LIN4] reaches former names on every peer and in the archive, but not their new documents", LONG, async () => {
     const url = `file://${temporaryFolder()}`;
     const { here, there, heal, folders } = await startApart({ archive: { url } }, async (peer) => {
       await append(peer, "a", " TOPSECRET");

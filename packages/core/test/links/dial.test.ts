@@ -10,6 +10,7 @@ import type { AddressInfo, Server, Socket } from "node:net";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { WebSocketServer } from "ws";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { dial } from "../../src/links/dial.ts";
 import { nextTimeoutMs } from "../../src/links/dials.ts";
 import { endpointOf, inTurn } from "../../src/links/tcp.ts";
@@ -95,15 +96,19 @@ describe("a failed dial", () => {
     });
   });
 
-  it("[LNK18] a certificate that is not trusted, TLS where there is none, and none where there is TLS", async () => {
-    const secure = await listen(createSecureServer(selfSigned()));
-    expect(await failureOf(`wss://localhost:${secure}`)).toMatchObject({
-      code: "DEPTH_ZERO_SELF_SIGNED_CERT",
-      reason: expect.stringContaining("remote certificate is not trusted"),
-    });
-    expect((await failureOf(`ws://localhost:${secure}`)).code).toMatch(/^(ECONNRESET|NOT_YARROW|HTTP_400)$/);
-    expect((await failureOf(`wss://localhost:${await answering(200)}`)).reason).toContain("does not use TLS");
-  });
+  it(
+    "[LNK18] a certificate that is not trusted, TLS where there is none, and none where there is TLS",
+    LONG,
+    async () => {
+      const secure = await listen(createSecureServer(selfSigned()));
+      expect(await failureOf(`wss://localhost:${secure}`)).toMatchObject({
+        code: "DEPTH_ZERO_SELF_SIGNED_CERT",
+        reason: expect.stringContaining("remote certificate is not trusted"),
+      });
+      expect((await failureOf(`ws://localhost:${secure}`)).code).toMatch(/^(ECONNRESET|NOT_YARROW|HTTP_400)$/);
+      expect((await failureOf(`wss://localhost:${await answering(200)}`)).reason).toContain("does not use TLS");
+    },
+  );
 
   it("a silent or trickling server times out", async () => {
     const silent = await listen(createServer((socket) => void socket.on("error", () => {})));

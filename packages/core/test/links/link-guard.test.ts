@@ -92,7 +92,7 @@ describe("[AUT30] the table of peer links in SECURITY.md", () => {
     { ...AUTH, insecureLinks: true },
   ];
 
-  it.each(Object.keys(CALLERS))("%s", async (caller) => {
+  it.each(Object.keys(CALLERS))("%s", LONG, async (caller) => {
     const cells = [];
     for (const options of columns) cells.push((await CALLERS[caller](await startPeer(options))) ? "yes" : "no");
     const key = join(temporaryFolder(), "shared.key");
@@ -251,7 +251,7 @@ describe("a peer of a release before 0.2.0", () => {
     expect((await stranger.closed).reason).toMatch(/^YARROW_CREDENTIAL_REFUSED/);
   });
 
-  it("is recognised when it is dialled", async () => {
+  it("is recognised when it is dialled", LONG, async () => {
     const [url] = await startOld("ws://127.0.0.1:1", "wait");
     const peer = await startPeer({ ...AUTH, listen: undefined, peers: [url] });
     await until(() => openLinks(peer).length === 1);

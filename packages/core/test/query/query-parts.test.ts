@@ -109,7 +109,7 @@ describe("the projector", () => {
     expect(projector.pass()).toMatchObject({ documents: 0, more: false });
   });
 
-  it("[QRY3] builds in bounded passes, goes on where it stood, and sweeps what left the log unseen", async () => {
+  it("[QRY3] builds in bounded passes, goes on where it stood, and sweeps what left the log unseen", LONG, async () => {
     const data = temporaryFolder();
     const peer = await createPeer({ data, historyMs: 0, durability: "normal" });
     onTestFinished(() => peer.close());

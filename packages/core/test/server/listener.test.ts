@@ -5,6 +5,7 @@ import type { Socket } from "node:net";
 import { LINK_SUBPROTOCOL } from "@yarrow/protocol";
 import { afterEach, describe, expect, it } from "vitest";
 import { WebSocket } from "ws";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { SESSIONS_MAX, SIGN_IN_FAILURES_MAX } from "../../src/base/limits.ts";
 import { Authorizer } from "../../src/auth/authorize.ts";
 import type { Authorize, UserLimitOptions } from "../../src/api/auth.ts";
@@ -234,22 +235,26 @@ describe("Listener", () => {
     ]);
   });
 
-  it("[LNK3] accepts a bad name, then closes with 4400; holds a repeat, and tells the operator once", async () => {
-    const refused: string[] = [];
-    const { port, opened } = await startListener({ nameRefused: (problem) => refused.push(problem) });
-    const first = dial(`ws://127.0.0.1:${port}/${"x".repeat(300)}`);
-    const [code, reason] = (await once(first, "close")) as [number, Buffer];
-    expect(code).toBe(4400);
-    expect(reason.toString()).toContain("256 bytes");
-    const second = dial(`ws://127.0.0.1:${port}/`);
-    await once(second, "open");
-    // A round trip later it is still open: the first one was closed before its own handshake could be answered.
-    second.ping();
-    await once(second, "pong");
-    expect(second.readyState).toBe(WebSocket.OPEN);
-    expect(refused).toEqual([expect.stringContaining("256 bytes")]);
-    expect(opened).toEqual([]);
-  });
+  it(
+    "[LNK3] accepts a bad name, then closes with 4400; holds a repeat, and tells the operator once",
+    LONG,
+    async () => {
+      const refused: string[] = [];
+      const { port, opened } = await startListener({ nameRefused: (problem) => refused.push(problem) });
+      const first = dial(`ws://127.0.0.1:${port}/${"x".repeat(300)}`);
+      const [code, reason] = (await once(first, "close")) as [number, Buffer];
+      expect(code).toBe(4400);
+      expect(reason.toString()).toContain("256 bytes");
+      const second = dial(`ws://127.0.0.1:${port}/`);
+      await once(second, "open");
+      // A round trip later it is still open: the first one was closed before its own handshake could be answered.
+      second.ping();
+      await once(second, "pong");
+      expect(second.readyState).toBe(WebSocket.OPEN);
+      expect(refused).toEqual([expect.stringContaining("256 bytes")]);
+      expect(opened).toEqual([]);
+    },
+  );
 
   it("[LNK9] answers health checks", async () => {
     let reason: string | undefined = "joining";

@@ -99,7 +99,7 @@ describe("the list", () => {
 });
 
 describe("failures", () => {
-  it("[SPC9] a damaged and a locked space affect only their own clients, and are retried", async () => {
+  it("[SPC9] a damaged and a locked space affect only their own clients, and are retried", LONG, async () => {
     const data = temporaryFolder();
     const damaged = join(spaceFolder(data, "damaged"), "yarrow.db");
     fs.mkdirSync(spaceFolder(data, "damaged"), { recursive: true });
@@ -221,7 +221,7 @@ describe("a folder that already holds a set", () => {
   const NAMES = ["a", "shop-7", "shop-7/a", "shop-7/b", "shop-7/\u{10FFFF}c", "shop-70/a", "shop-8/a", "z"];
   const KEPT = ["a", "shop-7", "shop-70/a", "z"];
 
-  it("[SPC6] keeps unlisted names, and stops serving the prefixes that are listed", async () => {
+  it("[SPC6] keeps unlisted names, and stops serving the prefixes that are listed", LONG, async () => {
     const data = temporaryFolder();
     const before = await startPeer({ data, query: true });
     const since = before.cursor();

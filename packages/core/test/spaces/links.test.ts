@@ -176,7 +176,7 @@ it.each([
   ["writer", true],
   ["writer", false],
   ["follower", false],
-])("[SPC17] a %s with discovery %s changes its peers without disconnecting clients", async (role, discovery) => {
+])("[SPC17] a %s with discovery %s changes its peers without disconnecting clients", LONG, async (role, discovery) => {
   const start = () => startPeer({ cluster: "acme", discovery: false, spaces: { shop: {} } });
   const [first, second] = [await start(), await start()];
   await put(first, "shop/first", "x");

@@ -228,7 +228,7 @@ it("[SPC23] the table has every route once, and this file runs every method that
 });
 
 describe("[SPC23] a host with spaces and unlisted documents", () => {
-  it("runs a method that takes a name in the replica of that name", async () => {
+  it("runs a method that takes a name in the replica of that name", LONG, async () => {
     const { host } = await startHost();
     for (const [method, check] of Object.entries(BY_NAME)) {
       for (const space of SPACES) {
@@ -269,7 +269,7 @@ describe("[SPC23] a host with spaces and unlisted documents", () => {
     await EVERYWHERE[method](host, replicas);
   });
 
-  it("lists the choices for a method that cannot cover several replicas", async () => {
+  it("lists the choices for a method that cannot cover several replicas", LONG, async () => {
     const { host, replicas } = await startHost();
     for (const [method, works] of Object.entries(IN_ONE)) {
       await expect(works(host), method).rejects.toMatchObject(REQUIRED);

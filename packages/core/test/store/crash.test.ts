@@ -5,7 +5,7 @@ import path from "node:path";
 import { createInterface } from "node:readline";
 import Database from "better-sqlite3";
 import { expect, test } from "vitest";
-import { rounds } from "../../../../scripts/test/rounds.ts";
+import { LONG, rounds } from "../../../../scripts/test/rounds.ts";
 import {
   append,
   plain,
@@ -75,7 +75,7 @@ test("[STO1] a store whose process died is read from its write-ahead log", () =>
   again.close();
 });
 
-test("a commit that the disk fails is never acknowledged, and the store stays failed", async () => {
+test("a commit that the disk fails is never acknowledged, and the store stays failed", LONG, async () => {
   const folder = makeTemporaryFolder();
   const child = spawnChild("failing-child.ts", folder, "ulimit -f 600;");
   if (child.stdout === null) throw new Error("the child's output is piped");

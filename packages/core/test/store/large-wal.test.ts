@@ -3,6 +3,7 @@ import { copyFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import Database from "better-sqlite3";
 import { expect, it, vi } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { IdleCheckpoint } from "../../src/store/idle-checkpoint.ts";
 import { HonestClients } from "../honest-clients.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
@@ -13,7 +14,7 @@ const WAL_BYTES_MIN = 24 * 1024 * 1024;
 const walBytes = (folder: string): number =>
   statSync(join(folder, "yarrow.db-wal"), { throwIfNoEntry: false })?.size ?? 0;
 
-it("a restart over a large write-ahead log has everything, and empties the log once it is idle", async () => {
+it("a restart over a large write-ahead log has everything, and empties the log once it is idle", LONG, async () => {
   const data = temporaryFolder();
   const first = await startPeer({ data });
   // A reader of another program keeps the log from being taken over into the database.

@@ -8,7 +8,7 @@ import fs from "node:fs";
 import { join } from "node:path";
 import Database from "better-sqlite3";
 import { expect, onTestFinished, test } from "vitest";
-import { rounds } from "../../../../scripts/test/rounds.ts";
+import { LONG, rounds } from "../../../../scripts/test/rounds.ts";
 import { openSqliteStore } from "../../src/store/open-store.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { connectSynced } from "../stock-client.ts";
@@ -57,7 +57,7 @@ function recover(folder: string): number | string {
   }
 }
 
-test("[SYN8] a power failure during any sync or checkpoint loses no edit that a client has seen", async () => {
+test("[SYN8] a power failure during any sync or checkpoint loses no edit that a client has seen", LONG, async () => {
   const disk = slowDisk();
   const [data, image] = [temporaryFolder(), temporaryFolder()];
   // Closing a descriptor of the database releases SQLite's locks, so these are closed after the peer.

@@ -173,7 +173,7 @@ describe("between a commit and its sync", () => {
     expect([reader.text, handle.doc.getText("body")].map(String)).toEqual(["", ""]);
   });
 
-  test("[SYN5] the backlog is bounded: at its limit the peer stops reading until the disk answers", async () => {
+  test("[SYN5] the backlog is bounded: at its limit the peer stops reading until the disk answers", LONG, async () => {
     const { disk, peer, reader } = await stalledEdit();
     const socket = new WebSocket(`${peer.url}/flood`);
     onTestFinished(() => socket.terminate());
@@ -236,7 +236,7 @@ describe("a checkpoint", () => {
     },
   );
 
-  test("[SYN6] keeps the log until the database file is synced, and forever if that fails", async () => {
+  test("[SYN6] keeps the log until the database file is synced, and forever if that fails", LONG, async () => {
     const disk = slowDisk();
     const data = temporaryFolder();
     const file = join(data, "yarrow.db");

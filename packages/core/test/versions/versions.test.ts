@@ -72,40 +72,44 @@ it("[VER1] a version is saved, listed, read, compared, restored and removed", as
   await expect(peer.openVersion("b", second.id)).rejects.toMatchObject({ code: "YARROW_VERSION_NOT_FOUND" });
 });
 
-it("[VER2] versions from both sides of a partition outlive the history, and reach a follower that joins later", async () => {
-  const [a, b] = await startLine(2, { historyMs: 1, limits: { sweepIntervalMs: 20 } });
-  await append(a, "a", "shared");
-  const before = Date.now();
-  await synced(a, b);
-  await cut(a);
-  await append(b, "a", " and more");
-  const [ofA, ofB] = [await a.saveVersion("a", { label: "final" }), await b.saveVersion("a", { label: "final" })];
-  await edit(b, "a", (body) => body.delete(0, body.length));
-  await a.pauseLinks(false);
-  await synced(a, b);
-  await b.compact();
-  await until(() =>
-    b
-      .at(before)
-      .open("a")
-      .then(
-        () => false,
-        ({ code }) => code === "YARROW_HISTORY_GONE",
-      ),
-  );
-  const late = await startPeer({ cluster: "test", peers: [b.url], role: "follower" });
-  await synced(a, late);
-  for (const peer of [a, b, late]) expect(await peer.versions("a")).toEqual([ofB, ofA]);
-  expect((await late.openVersion("a", ofB.id)).roots.body.value).toBe("shared and more");
-  for (const write of [
-    late.saveVersion("a", { label: "x" }),
-    late.restoreVersion("a", ofA.id),
-    late.removeVersion("a", ofA.id),
-  ])
-    await expect(write).rejects.toMatchObject({ code: "YARROW_FOLLOWER" });
-  await b.restoreVersion("a", ofB.id);
-  expect(await textOf(b, "a")).toBe("shared and more");
-});
+it(
+  "[VER2] versions from both sides of a partition outlive the history, and reach a follower that joins later",
+  LONG,
+  async () => {
+    const [a, b] = await startLine(2, { historyMs: 1, limits: { sweepIntervalMs: 20 } });
+    await append(a, "a", "shared");
+    const before = Date.now();
+    await synced(a, b);
+    await cut(a);
+    await append(b, "a", " and more");
+    const [ofA, ofB] = [await a.saveVersion("a", { label: "final" }), await b.saveVersion("a", { label: "final" })];
+    await edit(b, "a", (body) => body.delete(0, body.length));
+    await a.pauseLinks(false);
+    await synced(a, b);
+    await b.compact();
+    await until(() =>
+      b
+        .at(before)
+        .open("a")
+        .then(
+          () => false,
+          ({ code }) => code === "YARROW_HISTORY_GONE",
+        ),
+    );
+    const late = await startPeer({ cluster: "test", peers: [b.url], role: "follower" });
+    await synced(a, late);
+    for (const peer of [a, b, late]) expect(await peer.versions("a")).toEqual([ofB, ofA]);
+    expect((await late.openVersion("a", ofB.id)).roots.body.value).toBe("shared and more");
+    for (const write of [
+      late.saveVersion("a", { label: "x" }),
+      late.restoreVersion("a", ofA.id),
+      late.removeVersion("a", ofA.id),
+    ])
+      await expect(write).rejects.toMatchObject({ code: "YARROW_FOLLOWER" });
+    await b.restoreVersion("a", ofB.id);
+    expect(await textOf(b, "a")).toBe("shared and more");
+  },
+);
 
 it.each(
   sweep([

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import * as Y from "yjs";
 import { fromHex, toHex } from "@yarrow/protocol";
-import { seeds } from "../../../../scripts/test/rounds.ts";
+import { LONG, seeds } from "../../../../scripts/test/rounds.ts";
 import { absorb, absorbAny, type Absorbed } from "../../src/document/absorb.ts";
 import { createFingerprintKey, equalFingerprints } from "../../src/document/fingerprint.ts";
 import { clusterIdOf } from "../../src/document/keys.ts";
@@ -251,29 +251,33 @@ function scramble(updates: readonly Uint8Array[], random: Random): Uint8Array[] 
   return random.shuffle(sent);
 }
 
-test("[PEND7] whatever the order, grouping and repetition, the same updates lead to the same lattice and content", () => {
-  let waited = 0;
-  for (let seed = 100; seed < 115; seed++) {
-    const random = createRandom(seed);
-    const { updates } = randomSession(random, 3, 25);
-    const straight = new Store();
-    for (const update of updates) straight.receive(update);
-    const content = visibleContent(straight.doc());
-    expect(straight.pending, `seed ${seed}`).toEqual([]);
-    for (let order = 0; order < 2; order++) {
-      const store = new Store();
-      for (const update of scramble(updates, random)) {
-        store.receive(update);
-        if (store.pending.length > 0) waited++;
+test(
+  "[PEND7] whatever the order, grouping and repetition, the same updates lead to the same lattice and content",
+  LONG,
+  () => {
+    let waited = 0;
+    for (let seed = 100; seed < 115; seed++) {
+      const random = createRandom(seed);
+      const { updates } = randomSession(random, 3, 25);
+      const straight = new Store();
+      for (const update of updates) straight.receive(update);
+      const content = visibleContent(straight.doc());
+      expect(straight.pending, `seed ${seed}`).toEqual([]);
+      for (let order = 0; order < 2; order++) {
+        const store = new Store();
+        for (const update of scramble(updates, random)) {
+          store.receive(update);
+          if (store.pending.length > 0) waited++;
+        }
+        expect(store.pending, `seed ${seed}`).toEqual([]);
+        expect(toHex(store.lattice.encode()), `seed ${seed}`).toBe(toHex(straight.lattice.encode()));
+        expect(toHex(Y.encodeStateVector(store.doc()))).toBe(toHex(Y.encodeStateVector(straight.doc())));
+        expect(visibleContent(store.doc()), `seed ${seed}`).toEqual(content);
       }
-      expect(store.pending, `seed ${seed}`).toEqual([]);
-      expect(toHex(store.lattice.encode()), `seed ${seed}`).toBe(toHex(straight.lattice.encode()));
-      expect(toHex(Y.encodeStateVector(store.doc()))).toBe(toHex(Y.encodeStateVector(straight.doc())));
-      expect(visibleContent(store.doc()), `seed ${seed}`).toEqual(content);
     }
-  }
-  expect(waited).toBeGreaterThan(500);
-});
+    expect(waited).toBeGreaterThan(500);
+  },
+);
 
 test("20,000 clients that wait for each other in a chain are resolved in linear time", () => {
   const clients = 20_000;

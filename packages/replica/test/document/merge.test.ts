@@ -1,6 +1,7 @@
 import { expect, test, vi } from "vitest";
 import * as Y from "yjs";
 import { toHex } from "@yarrow/protocol";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { absorb } from "../../src/document/absorb.ts";
 import { contentDigest } from "../../src/document/content-digest.ts";
 import { doWork } from "../../src/work/do-work.ts";
@@ -66,7 +67,7 @@ test("a difference carries the delete set it is given, not that of its parts", (
   }
 });
 
-test("applying the difference to the document at any state vector gives the whole document", () => {
+test("applying the difference to the document at any state vector gives the whole document", LONG, () => {
   let cutStructs = 0;
   for (let seed = 1; seed <= 20; seed++) {
     const random = createRandom(seed * 7);

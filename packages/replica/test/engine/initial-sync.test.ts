@@ -228,7 +228,7 @@ describe("a replica in initial sync", () => {
     }
   });
 
-  it("stores fewer documents per step when steps are slow, and more when they are fast again", () => {
+  it("stores fewer documents per step when steps are slow, and more when they are fast again", LONG, () => {
     const cluster = new Cluster();
     const a = cluster.add();
     fill(cluster, a, numbered(4_000));

@@ -2,6 +2,7 @@
 import type { Message } from "@yarrow/protocol";
 import { decodeFrame } from "@yarrow/protocol";
 import { describe, expect, it } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { Cluster, peerIdOf } from "./cluster.ts";
 import { QUICK, Stranger, inViews, isSymmetric, isWhole, linked, pass } from "./views-scene.ts";
 
@@ -128,7 +129,7 @@ describe("peers that cannot be dialled, and partitions", () => {
     }
   });
 
-  it("two partitions join when a configured address that was unreachable comes up", () => {
+  it("two partitions join when a configured address that was unreachable comes up", LONG, () => {
     const cluster = new Cluster(4);
     const away = "ws://away:1";
     const first = cluster.add({ config: SMALL });

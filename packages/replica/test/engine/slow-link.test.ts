@@ -1,6 +1,6 @@
 /** Live edits on a slow link that also carries large transfers. All times are simulated. */
 import { describe, expect, it } from "vitest";
-import { sweep } from "../../../../scripts/test/rounds.ts";
+import { LONG, sweep } from "../../../../scripts/test/rounds.ts";
 import type { Peer } from "./cluster.ts";
 import { Cluster, Editor, textOf } from "./cluster.ts";
 
@@ -129,7 +129,7 @@ describe.each(sweep(["limited", "slow"]))("a %s link of 128 KiB/s", (link) => {
   });
 });
 
-it("[FAIR2] accepts a large broadcast that more broadcasts have overtaken than the receiver remembers", () => {
+it("[FAIR2] accepts a large broadcast that more broadcasts have overtaken than the receiver remembers", LONG, () => {
   const { cluster, upload, type, holds, sent } = scene({ link: "limited" });
   upload(1, 1_024 * KIB);
   for (let i = 0; i < 1_100; i++) {

@@ -85,7 +85,7 @@ describe("full mesh or partial views", () => {
     expect(cluster.peers.map((peer) => membership(cluster, peer).mode)).toEqual(cluster.peers.map(() => "views"));
   });
 
-  it("[MEM12] a peer beyond the twelfth that joins and leaves changes no other peer's mode", () => {
+  it("[MEM12] a peer beyond the twelfth that joins and leaves changes no other peer's mode", LONG, () => {
     const cluster = joined(14);
     cluster.run(20_000);
     const settled = cluster.peers.slice(0, 12);

@@ -1,6 +1,6 @@
 /** What a store tells of the past is what its replica served then. */
 import { describe, expect, it } from "vitest";
-import { seeds } from "../../../../scripts/test/rounds.ts";
+import { LONG, seeds } from "../../../../scripts/test/rounds.ts";
 import { canonicalText } from "../../src/document/canonical-value.ts";
 import { contentDigest } from "../../src/document/content-digest.ts";
 import { readRoots } from "../../src/document/read-roots.ts";
@@ -44,6 +44,7 @@ function describeContent(
 describe("earlier states", () => {
   it.each(seeds(2))(
     "[HIS2, HIS3] match what was served then, whatever was compacted and retired since, run %i",
+    LONG,
     (seed) => {
       const random = createRandom(seed);
       const cluster = new Cluster();

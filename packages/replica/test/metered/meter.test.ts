@@ -1,5 +1,6 @@
 import { FEATURE_METERING } from "@yarrow/protocol";
 import { describe, expect, it } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { withoutLoopback } from "../../src/membership/loopback.ts";
 import { Cluster, Editor, textOf } from "../engine/cluster.ts";
 import { arrange, MINUTE_MS, traffic } from "./scene.ts";
@@ -97,7 +98,7 @@ describe("discovery over metered links", () => {
     return { cluster, office, sites };
   }
 
-  it.each([3, 15, 28])("[METER2] repeats no member list with %i sites", (count) => {
+  it.each([3, 15, 28])("[METER2] repeats no member list with %i sites", LONG, (count) => {
     const { cluster, sites } = star(count);
     // An office with many links asks now and then whether one can be dropped.
     expect({ ...traffic(cluster, sites[0]!, 500_000), disconnect: undefined }).toEqual(TEN_EXCHANGES);

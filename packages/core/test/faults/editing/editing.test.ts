@@ -27,7 +27,7 @@ it.each(IS_FULL_RUN ? [1, 2, 3] : [1])(
   },
 );
 
-it("[FLT2] the test finds the loss when peers do not search for conflicts", async () => {
+it("[FLT2] the test finds the loss when peers do not search for conflicts", LONG, async () => {
   vi.spyOn(Searcher.prototype, "dueAfter").mockReturnValue([]);
   const run = new EditingRun(1);
   await expect(run.verify(() => hideTyping(run, "heading"))).rejects.toThrow(/^lost: [^]*--only editing --seed 1$/);
@@ -81,6 +81,7 @@ it.each(sweep(HIDING))(
 
 it.each(IS_FULL_RUN ? [1, 2] : [2])(
   "[FLT2] [CNF2] five users who type, format and undo while online cause no conflict (%i sites)",
+  LONG,
   async (siteCount) => {
     let rounds = IS_FULL_RUN ? 30 : 5;
     const pause = async (areEqual) => {
