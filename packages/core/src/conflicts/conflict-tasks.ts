@@ -107,7 +107,10 @@ function editFor(present: InspectedDocument, conflict: OpenConflict, schema: str
   const doc = rival?.container.doc ?? loadDoc(present.parts(), present.deleteSet(), { gc: false });
   const stateVector = Y.encodeStateVector(doc);
   const [options, { incarnation }] = [{ schema, fence: fenceOf(present.row) }, present.row];
-  if (rival?.isPartial) throw unrestorable(name, id, "the other edit has removed a part of this value");
+  if (rival?.isPartial) {
+    const hint = "Do not copy the listed value, which is incomplete. Ask its author, and write the value again.";
+    throw unrestorable(name, id, "the other edit has removed a part of this value", hint);
+  }
   if (rival !== undefined) return { update: chooseRival(rival, options)!, stateVector, incarnation };
   // A version of release 0.3.0 does not say which of its text is new.
   const shown = version !== undefined && version.unseen === undefined ? visibleText(doc) : undefined;
@@ -143,8 +146,13 @@ function withoutShown(part: HiddenContent, shown: string): HiddenContent[] {
   return left.length === 0 ? [] : [{ ...part, runs: left }];
 }
 
-function unrestorable(name: string, id: string, reason: string): YarrowError {
+function unrestorable(
+  name: string,
+  id: string,
+  reason: string,
+  hint = "Copy its content from the list of conflicts, and then dismiss it.",
+): YarrowError {
   return new YarrowError("YARROW_CONFLICT_UNRESTORABLE", `conflict ${id} of ${name} cannot be restored: ${reason}`, {
-    hint: "Copy its content from the list of conflicts, and then dismiss it.",
+    hint,
   });
 }
