@@ -3,8 +3,8 @@
  * until the connection breaks and loses what is in transit. A partition holds frames back. They continue when it heals,
  * unless one end has closed by then.
  *
- * In adversarial mode, frames between peers are also lost, duplicated and reordered, which TCP never does. Frames
- * with a fragment are only lost: fragments have no offset, so the protocol relies on the connection for their order.
+ * In adversarial mode, frames between peers are also lost, duplicated and reordered, which TCP never does. A frame
+ * with a fragment is only lost together with its connection, on which the protocol relies for the fragments' order.
  */
 import { decodeFrame } from "@yarrow/protocol";
 import { Traffic } from "./checkers/traffic.ts";
@@ -204,17 +204,18 @@ export class Connection {
       this.#network.overhear?.(bytes, way.from, way.to);
     }
     const adversarial = this.#network.adversarial && this.betweenPeers;
+    const hasFragment = (): boolean =>
+      decodeFrame(bytes).some(({ type }) => type === "fragment" || type === "deflated");
     if (adversarial && random.chance(0.01)) {
+      // Fragments have no offsets, because TCP loses one only together with all that follow it.
+      if (hasFragment()) return this.#breakInFrame(way);
       counters.framesDropped++;
       this.#account(way, -bytes.length, side);
       return;
     }
     if (this.#breaksInFrame) return this.#breakInFrame(way);
     const item = { bytes, note, code: 0 };
-    const isDisturbed = (): boolean =>
-      adversarial &&
-      random.chance(0.02) &&
-      decodeFrame(bytes).every(({ type }) => type !== "fragment" && type !== "deflated");
+    const isDisturbed = (): boolean => adversarial && random.chance(0.02) && !hasFragment();
     this.#schedule(way, side, item, isDisturbed());
     if (isDisturbed()) {
       counters.framesDuplicated++;
