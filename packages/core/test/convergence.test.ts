@@ -63,7 +63,12 @@ describe("peers on real sockets and disks", () => {
       });
 
       expect(deletes).toBeGreaterThan(0);
-      const report = await (peers[0] as Peer).verify({ deep: true, timeoutMs: 120_000 });
+      // If two peers have dialled each other, one link can replace the other during the comparison.
+      let report;
+      await until(async () => {
+        report = await (peers[0] as Peer).verify({ deep: true, timeoutMs: 120_000 });
+        return report.peers.length === links && report.peers.every(({ result }) => result !== "unreachable");
+      });
       expect(report, JSON.stringify(report)).toMatchObject({ equal: true, local: { bad: [] } });
       expect(report.peers.map(({ result }) => result)).toEqual(Array.from({ length: links }, () => "equal"));
       for (const name of names) {
