@@ -84,7 +84,7 @@ export class PeerVersions {
     return isVersionId(id) ? this.#run("readVersion", name, id) : undefined;
   };
 
-  /** `content` stands in for that of the version. `withFiles` says whether a deleted document's files come back. */
+  /** `content` replaces that of the version. `withFiles` says whether a deleted document's files come back. */
   async restore(
     name: string,
     id: string,

@@ -31,7 +31,7 @@ export function arrange(layout: string, options: Parameters<Cluster["add"]>[0] =
   cluster.run(20_000);
   cluster.records = true;
   const status = (peer: Peer) => peer.replica.status(cluster.now);
-  /** Ends a link for good. */
+  /** Ends a link permanently. */
   const sever = (from: Peer, to: Peer) => cluster.step(from, { type: "pause-links", peer: to.url, paused: true });
   return { cluster, peers, status, sever };
 }
