@@ -14,7 +14,8 @@ const S3_SERVER =
   process.env["YARROW_TEST_S3"] === undefined ? ["packages/core/test/archive/object-store/s3-server.test.ts"] : [];
 
 /** The tests with a real Python client, likewise. */
-const PYTHON = process.env["YARROW_TEST_PYTHON"] === undefined ? ["packages/core/test/content/pycrdt.test.ts"] : [];
+const PYTHON =
+  process.env["YARROW_TEST_PYTHON"] === undefined ? ["packages/core/test/features/content/pycrdt.test.ts"] : [];
 
 /** The tests with a real PostgreSQL server, likewise. */
 const POSTGRES = process.env["YARROW_TEST_POSTGRES"] === undefined ? ["apps/peer/test/postgresql.test.ts"] : [];

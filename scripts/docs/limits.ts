@@ -30,11 +30,11 @@ const CHAPTERS: readonly { readonly title: string; readonly about?: string; read
     modules: /^packages\/core\/src\/sessions\/connection-limits\.ts$/,
   },
   { title: "Queries", modules: /^packages\/core\/src\/(?:\w+\/)*query-limits\.ts$/ },
-  { title: "Conflicts", modules: /^packages\/core\/src\/conflicts\/limits\.ts$/ },
+  { title: "Conflicts", modules: /^packages\/core\/src\/features\/conflicts\/limits\.ts$/ },
   { title: "Collections", modules: /^packages\/client\/src\/wire\/collection-limits\.ts$/ },
-  { title: "Files", modules: /^packages\/(?:core|client)\/src\/files\/limits\.ts$/ },
+  { title: "Files", modules: /^packages\/(?:core\/src\/features|client\/src)\/files\/limits\.ts$/ },
   { title: "Outbox", modules: /^packages\/client\/src\/outbox\/limits\.ts$/ },
-  { title: "Loading", modules: /^packages\/core\/src\/loading\/load-limits\.ts$/ },
+  { title: "Loading", modules: /^packages\/core\/src\/features\/loading\/load-limits\.ts$/ },
 ];
 const TRADE_OFF = /\b(?:Higher|Lower|More|Fewer|Larger|Smaller): /;
 

@@ -115,8 +115,8 @@ describe("layers", () => {
     ['ask({ type: "import" });', 'type: "import"'],
     ['submit({ type: "edit" });', 'type: "edit"'],
   ])("a feature writes only through the writer, and not with %s", (code, use) => {
-    expectBroken("layers", { "packages/core/src/versions/save.ts": `\n${code}` }, [
-      `packages/core/src/versions/save.ts:2 ${use} bypasses the writer: use documents/writer.ts`,
+    expectBroken("layers", { "packages/core/src/features/versions/save.ts": `\n${code}` }, [
+      `packages/core/src/features/versions/save.ts:2 ${use} bypasses the writer: use documents/writer.ts`,
     ]);
   });
 

@@ -24,11 +24,11 @@ export const FIRST: readonly string[] = [
   // This uses every core. Running it alongside other tests would slow both down by half.
   "packages/simulator/test/hours.test.ts",
   // Queries have a timeout and a low CPU priority, so other tests would starve them.
-  "packages/core/test/query/query.test.ts",
+  "packages/core/test/features/query/query.test.ts",
 ];
 
 /** Files that run after the others. Each has one long test, which could not finish in time on a share of a core. */
 export const LAST: readonly string[] = [
   "apps/examples/test/inspection.test.ts",
-  "packages/core/test/collections/largest.test.ts",
+  "packages/core/test/features/collections/largest.test.ts",
 ];

@@ -20,11 +20,11 @@ const FILES = [
   "packages/replica/test/document/readable-document.test.ts",
   "packages/replica/test/document/seed.test.ts",
   "packages/replica/test/history/revert.test.ts",
-  "packages/core/test/authors/authors.test.ts",
+  "packages/core/test/features/authors/authors.test.ts",
   "packages/content/test/concurrent-writes.test.ts",
   "packages/content/test/markdown.test.ts",
   "packages/content/test/random-writes.test.ts",
-  "packages/core/test/content/text-formats.test.ts",
+  "packages/core/test/features/content/text-formats.test.ts",
   "packages/core/test/documents/copy.test.ts",
 ];
 

@@ -41,10 +41,13 @@ const CORE_SOURCES = "packages/core/src/";
  * The folders of `packages/core/src`, from the bottom up. A folder may import only those before it, type imports
  * included. Files directly in `src` wire the folders together and share the top layer with `threads`.
  */
-const CORE_FOLDERS =
-  "client base api scopes store companions auth members links engine sessions documents revocations authors history versions usage lineage files conflicts collections content loading query consumers backup archive http server spaces threads".split(
-    " ",
-  );
+const CORE_FOLDERS = [
+  ..."client base api scopes store companions auth members links engine sessions documents".split(" "),
+  ..."revocations authors history versions usage lineage files conflicts collections content loading query consumers"
+    .split(" ")
+    .map((feature) => `features/${feature}`),
+  ..."backup archive http server spaces threads".split(" "),
+];
 
 /** The same for each package whose folders are layers. */
 const FOLDERS: Readonly<Record<string, readonly string[]>> = {
@@ -139,7 +142,8 @@ function checkRelative(
 function checkFolders(importer: string, target: string, where: string): Violation[] {
   const [sources, folders] = Object.entries(FOLDERS).find(([path]) => importer.startsWith(path)) ?? [];
   if (sources === undefined || folders === undefined) return [];
-  const folderOf = (path: string): string => /^[^/]+(?=\/)/.exec(path.slice(sources.length))?.[0] ?? folders.at(-1)!;
+  const folderOf = (path: string): string =>
+    /^(?:features\/)?[^/]+(?=\/)/.exec(path.slice(sources.length))?.[0] ?? folders.at(-1)!;
   const [from, to] = [folderOf(importer), folderOf(target)];
   const unknown = [from, to].find((folder) => !folders.includes(folder));
   if (unknown !== undefined) return [{ rule: "layers", where, message: `${unknown}/ is not in the table of layers` }];

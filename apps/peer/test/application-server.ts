@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { connectControl } from "@yarrow/core/command";
-import { SECRET } from "../../../packages/core/test/consumers/receiver.ts";
+import { SECRET } from "../../../packages/core/test/features/consumers/receiver.ts";
 import { caller, readSigned, statusOf } from "../../../packages/core/test/integration/application.ts";
 import { IS_FULL_RUN } from "../../../scripts/test/rounds.ts";
 import { eventually } from "./command.ts";

@@ -1,7 +1,7 @@
 /** The daemon with an application's URLs. The rules themselves are tested in packages/core/test/integration. */
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { SECRET } from "../../../packages/core/test/consumers/receiver.ts";
+import { SECRET } from "../../../packages/core/test/features/consumers/receiver.ts";
 import { openTab, startApplication, syncedTab } from "../../../packages/core/test/integration/application.ts";
 import { until } from "../../../packages/core/test/peers.ts";
 import { LONG } from "../../../scripts/test/rounds.ts";

@@ -14,7 +14,7 @@ import { Server } from "@hocuspocus/server";
 import { Pool } from "pg";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import * as Y from "yjs";
-import { byName } from "../../../packages/core/test/consumers/receiver.ts";
+import { byName } from "../../../packages/core/test/features/consumers/receiver.ts";
 import { Random } from "../../../packages/core/test/faults/random.ts";
 import { temporaryFolder, until } from "../../../packages/core/test/peers.ts";
 import { seeds } from "../../../scripts/test/rounds.ts";

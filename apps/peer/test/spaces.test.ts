@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from "node:util";
 import { connect } from "@yarrow/core/client";
 import { createFetch } from "@yarrow/core/client/extras";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { SECRET, startReceiver } from "../../../packages/core/test/consumers/receiver.ts";
+import { SECRET, startReceiver } from "../../../packages/core/test/features/consumers/receiver.ts";
 import { LONG } from "../../../scripts/test/rounds.ts";
 import { eventually, Workbench } from "./command.ts";
 import { OldServer } from "./old-server.ts";

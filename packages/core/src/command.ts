@@ -29,8 +29,8 @@ export {
   spaceOf,
   UNLISTED,
 } from "./scopes/space-name.ts";
-export { fileTooLarge } from "./files/errors.ts";
-export { FILE_BYTES_MAX } from "./files/limits.ts";
+export { fileTooLarge } from "./features/files/errors.ts";
+export { FILE_BYTES_MAX } from "./features/files/limits.ts";
 export { shellQuote } from "./base/shell-quote.ts";
 export type { Access } from "./api/auth.ts";
 export type { ControlClient } from "./http/control-client.ts";
@@ -49,7 +49,7 @@ export { messageOf } from "./base/error-message.ts";
 export { defaultAuthorities, readAuthorities, setDefaultAuthorities } from "./base/trusted-authorities.ts";
 export { ensureKeyFile, publicKeyOfFile } from "./members/key-file.ts";
 export { Owner } from "./members/owner.ts";
-export { loadByUrl } from "./loading/load-by-url.ts";
+export { loadByUrl } from "./features/loading/load-by-url.ts";
 export { normalOrigin } from "./auth/origins.ts";
 export { checkImport, checkImportState, joinUpdates } from "./documents/prepare-import.ts";
 export { decodeSavedText, SavedTextDecoder } from "./base/text-decoding.ts";

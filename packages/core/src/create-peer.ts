@@ -27,7 +27,7 @@ import type { CheckedOptions } from "./options.ts";
 import { followInvitation, joinCluster } from "./join.ts";
 import type { Peer } from "./api/peer.ts";
 import type { PeerOptions } from "./api/options.ts";
-import { ArrivalTimes } from "./history/arrival-times.ts";
+import { ArrivalTimes } from "./features/history/arrival-times.ts";
 import { VERSION } from "./base/version.ts";
 import { settleTimerShape } from "./base/timer-shape.ts";
 import { RunningPeer } from "./peer.ts";

@@ -11,13 +11,13 @@ import type { Conflict } from "./api/conflicts.ts";
 import type { CopyResult } from "./api/copy.ts";
 import type { KeptVersion } from "./api/versions.ts";
 import type { PeerArchive } from "./archive/peer-archive.ts";
-import { AuthorRecorder } from "./authors/author-recorder.ts";
+import { AuthorRecorder } from "./features/authors/author-recorder.ts";
 import { NameLocks } from "./base/name-locks.ts";
 import type { Problems } from "./base/problems.ts";
 import { hasFiles } from "./companions/stored-file.ts";
-import { PeerConflicts } from "./conflicts/peer-conflicts.ts";
-import { LargeWork } from "./content/large-work.ts";
-import { PeerContent } from "./content/peer-content.ts";
+import { PeerConflicts } from "./features/conflicts/peer-conflicts.ts";
+import { LargeWork } from "./features/content/large-work.ts";
+import { PeerContent } from "./features/content/peer-content.ts";
 import { DocumentCopier } from "./documents/copy.ts";
 import type { CopyOptions } from "./documents/copy.ts";
 import { listDocuments } from "./documents/document-detail.ts";
@@ -28,28 +28,28 @@ import { OlderPeers } from "./documents/older-peers.ts";
 import { Seeds } from "./documents/seed-document.ts";
 import { Writer } from "./documents/writer.ts";
 import { NameQueue } from "./engine/name-queue.ts";
-import type { PeerFiles, PeerFilesParts } from "./files/peer-files.ts";
-import { UnfinishedUploads } from "./files/unfinished-uploads.ts";
-import { UploadFolder } from "./files/upload-folder.ts";
-import { Loader } from "./loading/loader.ts";
-import { Revocations } from "./revocations/revocations.ts";
-import type { RevocationsParts } from "./revocations/revocations.ts";
+import type { PeerFiles, PeerFilesParts } from "./features/files/peer-files.ts";
+import { UnfinishedUploads } from "./features/files/unfinished-uploads.ts";
+import { UploadFolder } from "./features/files/upload-folder.ts";
+import { Loader } from "./features/loading/loader.ts";
+import { Revocations } from "./features/revocations/revocations.ts";
+import type { RevocationsParts } from "./features/revocations/revocations.ts";
 import type { Counters } from "./base/counters.ts";
 import { TaskRunner } from "./engine/tasks.ts";
 import type { WorkerPool } from "./engine/worker-pool.ts";
-import type { ArrivalTimes } from "./history/arrival-times.ts";
-import { PeerHistory } from "./history/peer-history.ts";
-import { reachOf } from "./lineage/erasure-reach.ts";
-import { erasedFilesOf } from "./lineage/file-owners.ts";
-import { KeptEdits } from "./lineage/kept-edits.ts";
-import { Finisher } from "./lineage/finisher.ts";
-import { rename } from "./lineage/rename.ts";
-import type { RenameParts } from "./lineage/rename.ts";
-import { StaleEdits } from "./lineage/stale-edits.ts";
+import type { ArrivalTimes } from "./features/history/arrival-times.ts";
+import { PeerHistory } from "./features/history/peer-history.ts";
+import { reachOf } from "./features/lineage/erasure-reach.ts";
+import { erasedFilesOf } from "./features/lineage/file-owners.ts";
+import { KeptEdits } from "./features/lineage/kept-edits.ts";
+import { Finisher } from "./features/lineage/finisher.ts";
+import { rename } from "./features/lineage/rename.ts";
+import type { RenameParts } from "./features/lineage/rename.ts";
+import { StaleEdits } from "./features/lineage/stale-edits.ts";
 import type { CheckedOptions } from "./options.ts";
-import type { Queries } from "./query/queries.ts";
+import type { Queries } from "./features/query/queries.ts";
 import type { SqliteStore } from "./store/sqlite-store.ts";
-import { PeerVersions } from "./versions/peer-versions.ts";
+import { PeerVersions } from "./features/versions/peer-versions.ts";
 
 export interface FeatureParts extends Pick<RevocationsParts, "names" | "authentication"> {
   readonly counters: Counters;
@@ -170,7 +170,7 @@ export class Features {
 
   /** Loads its code on the first call. */
   readonly files = (): Promise<PeerFiles> =>
-    (this.#files ??= import("./files/peer-files.ts").then(({ PeerFiles }) => PeerFiles.load(this.#forFiles)));
+    (this.#files ??= import("./features/files/peer-files.ts").then(({ PeerFiles }) => PeerFiles.load(this.#forFiles)));
 
   readonly rename = (from: string, to: string, options?: CopyOptions): Promise<CopyResult> =>
     rename(this.#shared, from, to, options);

@@ -25,7 +25,7 @@ export type * from "./api/versions.ts";
 export type * from "./api/conflicts.ts";
 export type * from "./api/files.ts";
 export type * from "./api/authors.ts";
-export { HistoryGoneError } from "./history/history-gone.ts";
+export { HistoryGoneError } from "./features/history/history-gone.ts";
 export type { ClaimConditions, ClaimRule } from "./auth/claim-policy.ts";
 export type { IssuerOptions } from "./auth/issuers.ts";
 export type { TokenOptions } from "./auth/token-authorize.ts";

@@ -15,8 +15,8 @@ import type { ArchiveOptions } from "./api/archive.ts";
 import { BACKUP_EVERY_MS_MIN, BACKUPS_KEPT_MAX } from "./backup/schedule.ts";
 import type { BackupSchedule } from "./api/backup.ts";
 import { formatHostPort, isLoopback, parseHostPort } from "./base/host-port.ts";
-import { checkWebhook } from "./consumers/consumer-options.ts";
-import type { WebhookSettings } from "./consumers/consumer-options.ts";
+import { checkWebhook } from "./features/consumers/consumer-options.ts";
+import type { WebhookSettings } from "./features/consumers/consumer-options.ts";
 import type { HostPort } from "./base/host-port.ts";
 import { hashClusterName } from "./base/cluster-name.ts";
 import { SESSIONS_MAX } from "./base/limits.ts";
@@ -37,8 +37,8 @@ import type { DurabilityOptions, PeerOptions, YjsModule } from "./api/options.ts
 import type { LogLine } from "./base/log.ts";
 import { logAsWarnings } from "./base/warnings.ts";
 import { Slots } from "./base/shared-slots.ts";
-import { LOADS_RUNNING_MAX, LOAD_TIMEOUT_MS } from "./loading/load-limits.ts";
-import type { LoadHook } from "./loading/hook-calls.ts";
+import { LOADS_RUNNING_MAX, LOAD_TIMEOUT_MS } from "./features/loading/load-limits.ts";
+import type { LoadHook } from "./features/loading/hook-calls.ts";
 import { chooseYjs } from "./documents/yjs-module.ts";
 
 export interface CheckedOptions {

@@ -3,7 +3,7 @@ import { lastErasure } from "@yarrow/protocol";
 import { HandOvers } from "./backup/hand-over.ts";
 import { describeDocument } from "./documents/document-detail.ts";
 import { importUpdate } from "./documents/import-update.ts";
-import { ConflictCounts } from "./collections/conflict-counts.ts";
+import { ConflictCounts } from "./features/collections/conflict-counts.ts";
 import { CursorCipher } from "./http/prefix-cursors.ts";
 import type { Sources } from "./http/route.ts";
 import { addressesToDial } from "./members/inviter.ts";

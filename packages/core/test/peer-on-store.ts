@@ -8,7 +8,7 @@ import { createCredentials } from "../src/members/credentials.ts";
 import { Listener } from "../src/server/listener.ts";
 import { createClock } from "../src/base/clock.ts";
 import { checkOptions } from "../src/options.ts";
-import { ArrivalTimes } from "../src/history/arrival-times.ts";
+import { ArrivalTimes } from "../src/features/history/arrival-times.ts";
 import { RunningPeer } from "../src/peer.ts";
 import { openSqliteStore, recordBoot } from "../src/store/open-store.ts";
 import type { SqliteStore } from "../src/store/sqlite-store.ts";

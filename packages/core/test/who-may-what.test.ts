@@ -12,7 +12,7 @@ import { sweep } from "../../../scripts/test/rounds.ts";
 import { createApplicationKey } from "../src/auth/application-key.ts";
 import { signToken } from "../src/auth/sign-token.ts";
 import { authorizeByToken } from "../src/auth/token-authorize.ts";
-import { TUS } from "./files/tus.ts";
+import { TUS } from "./features/files/tus.ts";
 import { startSharedPeer, until } from "./peers.ts";
 
 const [visitors, machine] = tablesOf(readFileSync(new URL("../../../SECURITY.md", import.meta.url), "utf8"));

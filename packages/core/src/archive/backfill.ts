@@ -6,7 +6,7 @@ import type { ClusterId, DocumentKey } from "@yarrow/protocol";
 import { assert, isAlive, lastErasure, toHex } from "@yarrow/protocol";
 import { encodeDifference, Inspector, pastRecord, wholeDocument } from "@yarrow/replica";
 import type { DocumentRow, Store } from "@yarrow/replica";
-import { withSnapshot } from "../history/open-history.ts";
+import { withSnapshot } from "../features/history/open-history.ts";
 import type { Walk } from "./archive-mark.ts";
 import type { ArchiveReader, KeyRange } from "./archive-reader.ts";
 import { createRow } from "./archive-row.ts";

@@ -13,12 +13,12 @@ import { compareNames, encodeCopy, Inspector, isOriginMark, listVisible } from "
 import type { DocumentRow } from "@yarrow/replica";
 import type { DocumentState, ExportedState } from "../api/transfer.ts";
 import { companionName, familyOf } from "../companions/names.ts";
-import { exportedFilesOf } from "../lineage/export-files.ts";
+import { exportedFilesOf } from "../features/lineage/export-files.ts";
 import { spaceOf, UNLISTED } from "../scopes/space-name.ts";
 import { isDatabase } from "./manifest.ts";
 import { storedReplicas } from "./stored-spaces.ts";
 import { refuseInUse } from "./verify-backup.ts";
-import { withSnapshot, withFileSnapshot } from "../history/open-history.ts";
+import { withSnapshot, withFileSnapshot } from "../features/history/open-history.ts";
 import { translateError } from "../store/sqlite-error.ts";
 import { DATABASE_FILE, isCutToNothing } from "../store/database-file.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";

@@ -2,7 +2,7 @@
 import { YarrowError } from "@yarrow/protocol";
 import type { YarrowErrorCode } from "@yarrow/protocol";
 import { messageOf } from "../base/error-message.ts";
-import { ErasedError } from "../files/errors.ts";
+import { ErasedError } from "../features/files/errors.ts";
 import { Reply } from "./reply.ts";
 
 /** An error with an HTTP status. Any caller may see its message, so it must not name paths or other documents. */

@@ -1,5 +1,5 @@
 /** The headers of tus 1.0, the protocol for resumable uploads: https://tus.io/protocols/resumable-upload. */
-import { FILE_BYTES_MAX, RESUMABLE_METADATA_MAX } from "../files/limits.ts";
+import { FILE_BYTES_MAX, RESUMABLE_METADATA_MAX } from "../features/files/limits.ts";
 import type { CorsHeaders } from "./cors.ts";
 import { HttpError } from "./error-reply.ts";
 import type { HttpRequest } from "./guard.ts";

@@ -7,7 +7,7 @@ import type { Instant } from "../api/history.ts";
 import type { Peer } from "../api/peer.ts";
 import type { SpaceList } from "../api/spaces.ts";
 import { documentOfToken } from "../documents/fresh-reads.ts";
-import { revocationTokens } from "../revocations/tokens.ts";
+import { revocationTokens } from "../features/revocations/tokens.ts";
 import { listNames, requireAll } from "../scopes/combine.ts";
 import type { Outcome } from "../scopes/combine.ts";
 import { callMethod, createRoutedMethods } from "../scopes/operations.ts";

@@ -9,12 +9,12 @@ import type { Tasks } from "../engine/tasks.ts";
 /** These modules pull in most of the engine or large libraries, so they are loaded on demand. */
 const MODULES: Record<TaskModule, () => Promise<{ readonly TASKS: Tasks }>> = {
   copy: () => import("../documents/copy-content.ts"),
-  history: () => import("../history/history-jobs.ts"),
-  versions: () => import("../versions/version-tasks.ts"),
-  lineage: () => import("../lineage/plan.ts"),
-  collections: () => import("../collections/collection-tasks.ts"),
-  conflicts: () => import("../conflicts/conflict-tasks.ts"),
-  content: () => import("../content/content-jobs.ts"),
+  history: () => import("../features/history/history-jobs.ts"),
+  versions: () => import("../features/versions/version-tasks.ts"),
+  lineage: () => import("../features/lineage/plan.ts"),
+  collections: () => import("../features/collections/collection-tasks.ts"),
+  conflicts: () => import("../features/conflicts/conflict-tasks.ts"),
+  content: () => import("../features/content/content-jobs.ts"),
 };
 
 /** Importing a module again would resolve its path again. */

@@ -11,12 +11,12 @@ import { SharedBudget } from "../base/memory-budget.ts";
 import { ServedNames } from "../scopes/served-names.ts";
 import { serveTenants } from "../base/shared-thread.ts";
 import type { Tenant } from "../base/shared-thread.ts";
-import { OpenDocuments } from "../query/open-documents.ts";
-import type { ProjectionCommand, ProjectionReport, ProjectionSetup } from "../query/projection-message.ts";
-import { ProjectionTable, removeProjection, wipeProjection } from "../query/projection-table.ts";
-import { Projector } from "../query/projector.ts";
-import { PROJECTION_PAUSED_HEAP_BYTES_MAX } from "../query/query-limits.ts";
-import { ReplicaSource } from "../query/replica-source.ts";
+import { OpenDocuments } from "../features/query/open-documents.ts";
+import type { ProjectionCommand, ProjectionReport, ProjectionSetup } from "../features/query/projection-message.ts";
+import { ProjectionTable, removeProjection, wipeProjection } from "../features/query/projection-table.ts";
+import { Projector } from "../features/query/projector.ts";
+import { PROJECTION_PAUSED_HEAP_BYTES_MAX } from "../features/query/query-limits.ts";
+import { ReplicaSource } from "../features/query/replica-source.ts";
 
 type ProjectionTenant = Tenant<ProjectionSetup, ProjectionCommand, ProjectionReport>;
 

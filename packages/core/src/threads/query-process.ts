@@ -5,10 +5,10 @@
 import os from "node:os";
 import { createInterface } from "node:readline";
 import { startThread } from "../base/start-thread.ts";
-import { QUERY_MEMORY_BYTES_MAX } from "../query/query-limits.ts";
-import { runQuery } from "../query/run-query.ts";
-import type { QueryJob } from "../query/run-query.ts";
-import type { QueryReplyHead } from "../query/query-message.ts";
+import { QUERY_MEMORY_BYTES_MAX } from "../features/query/query-limits.ts";
+import { runQuery } from "../features/query/run-query.ts";
+import type { QueryJob } from "../features/query/run-query.ts";
+import type { QueryReplyHead } from "../features/query/query-message.ts";
 
 export interface QueryWatch {
   /**

@@ -12,7 +12,7 @@ import { restoreArchive } from "../../src/archive/offline.ts";
 import { writeBase } from "../../src/archive/write-base.ts";
 import { Writer } from "../../src/documents/writer.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
-import { append, cut, edit, filesWith, synced, textOf } from "../versions/helpers.ts";
+import { append, cut, edit, filesWith, synced, textOf } from "../features/versions/helpers.ts";
 import { turn } from "./archived.ts";
 import { shortenArchiveDelays } from "../delays.ts";
 

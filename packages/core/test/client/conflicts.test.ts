@@ -1,7 +1,7 @@
 /** The client learns of the conflicts of its documents. */
 import { describe, expect, it } from "vitest";
 import { LONG, sweep } from "../../../../scripts/test/rounds.ts";
-import { PLAN, MARKDOWN, edit, offlineUser, orphan, removeRoof, typing } from "../conflicts/outage.ts";
+import { PLAN, MARKDOWN, edit, offlineUser, orphan, removeRoof, typing } from "../features/conflicts/outage.ts";
 import { startLine, startPeer, until } from "../peers.ts";
 import { TRANSPORTS, Wire, openConnected, useTransport } from "./clients.ts";
 

@@ -5,11 +5,11 @@ import { WebSocket } from "ws";
 import * as Y from "yjs";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { countDocuments, exportDocuments } from "../../src/backup/export-documents.ts";
-import { withSnapshot } from "../../src/history/open-history.ts";
+import { withSnapshot } from "../../src/features/history/open-history.ts";
 import { ROUTES } from "../../src/http/route-list.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { connectClient } from "../stock-client.ts";
-import { append, call } from "../versions/helpers.ts";
+import { append, call } from "../features/versions/helpers.ts";
 
 async function withCompanions() {
   const data = temporaryFolder();

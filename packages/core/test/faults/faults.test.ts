@@ -1,7 +1,7 @@
 /** The fault test of the features above the engine; see README.md. */
 import { describe, expect, it, vi } from "vitest";
 import { IS_FULL_RUN, LONG } from "../../../../scripts/test/rounds.ts";
-import { Finisher } from "../../src/lineage/finisher.ts";
+import { Finisher } from "../../src/features/lineage/finisher.ts";
 import { check } from "./checks.ts";
 import { OPERATIONS } from "./operations.ts";
 import { Run, SHORT, runSeed, sweep } from "./run.ts";

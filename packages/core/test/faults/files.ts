@@ -2,7 +2,7 @@
 import { buffer } from "node:stream/consumers";
 import { YarrowError } from "@yarrow/protocol";
 import { PIECE_BYTES } from "../../src/companions/stored-file.ts";
-import { TUS } from "../files/tus.ts";
+import { TUS } from "../features/files/tus.ts";
 
 export const addFile = (context) =>
   prepareFile(context, (peer, id, content) => peer.addFile(context.name, content, { id, principal: context.user }));

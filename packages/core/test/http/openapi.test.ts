@@ -2,7 +2,7 @@
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { expect, it } from "vitest";
 import { LONG, sweep } from "../../../../scripts/test/rounds.ts";
-import { orphan } from "../conflicts/outage.ts";
+import { orphan } from "../features/conflicts/outage.ts";
 import { ROUTES } from "../../src/http/route-list.ts";
 import { askPeer } from "../ask.ts";
 import { startPeer, temporaryFolder } from "../peers.ts";

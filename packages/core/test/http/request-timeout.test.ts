@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { Server, request } from "node:http";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { uploads } from "../../src/base/upload-budget.ts";
-import { startWithDocument } from "../files/helpers.ts";
+import { startWithDocument } from "../features/files/helpers.ts";
 import { until } from "../peers.ts";
 
 const HALF = Buffer.alloc(100_000, "x");

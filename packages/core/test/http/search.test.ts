@@ -1,8 +1,8 @@
 /** Full-text search, as one tenant among several sees it. */
 import { describe, expect, it } from "vitest";
 import { LONG } from "../../../../scripts/test/rounds.ts";
-import { SEARCH_TEXT_LENGTH_MAX, SNIPPET_LENGTH } from "../../src/query/query-limits.ts";
-import { snippetOf } from "../../src/query/snippet.ts";
+import { SEARCH_TEXT_LENGTH_MAX, SNIPPET_LENGTH } from "../../src/features/query/query-limits.ts";
+import { snippetOf } from "../../src/features/query/snippet.ts";
 import { startPeer } from "../peers.ts";
 import { startTenants, write } from "./prefix-tenants.ts";
 

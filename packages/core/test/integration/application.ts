@@ -7,7 +7,7 @@ import { onTestFinished } from "vitest";
 import { WebSocket } from "ws";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
-import { SECRET, startReceiver } from "../consumers/receiver.ts";
+import { SECRET, startReceiver } from "../features/consumers/receiver.ts";
 import { until } from "../peers.ts";
 
 /** `answer(data, response)` returns a status, `[type, body, headers]`, a JSON value, or undefined to stay silent. */

@@ -7,7 +7,7 @@ import { edited } from "../../../content/test/conflicts/sites.ts";
 import { endingMarks } from "../../../replica/src/document/fence-marks.ts";
 import { ROUTES } from "../../src/http/route-list.ts";
 import { OPERATIONS, OTHER_OPERATIONS } from "../../src/scopes/operations.ts";
-import { contentOf, orphan } from "../conflicts/outage.ts";
+import { contentOf, orphan } from "../features/conflicts/outage.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { ask, hocuspocus, namesOf, put, textOf, updateOf } from "./hosts.ts";
 

@@ -2,7 +2,7 @@
 import { z } from "zod";
 import type { Conflict } from "../../api/conflicts.ts";
 import { DOCUMENTS_PAGE_MAX } from "../../base/limits.ts";
-import { conflictNotFound, visibleTo } from "../../conflicts/visibility.ts";
+import { conflictNotFound, visibleTo } from "../../features/conflicts/visibility.ts";
 import { errorReply } from "../error-reply.ts";
 import { list, prefixScope, route, text, waiting, whole } from "../route.ts";
 import type { Caller, RouteContext } from "../route.ts";

@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { WAIT_TIMEOUT_MS } from "../../base/limits.ts";
 import { documentOfToken } from "../../documents/fresh-reads.ts";
-import { QUERY_PARAMS_BYTES_MAX, QUERY_SQL_BYTES_MAX } from "../../query/query-limits.ts";
+import { QUERY_PARAMS_BYTES_MAX, QUERY_SQL_BYTES_MAX } from "../../features/query/query-limits.ts";
 import { HttpError } from "../error-reply.ts";
 import { Reply } from "../reply.ts";
 import { hostRoute, jsonBody, list, nothing, route, text, waiting } from "../route.ts";

@@ -5,7 +5,7 @@ import {
   QUERY_TIMEOUT_MS,
   SEARCH_RESULTS,
   SEARCH_RESULTS_MAX,
-} from "../../query/query-limits.ts";
+} from "../../features/query/query-limits.ts";
 import { list, prefixScope, route, text, whole } from "../route.ts";
 import { waitForWrite } from "./documents.ts";
 

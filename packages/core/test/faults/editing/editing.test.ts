@@ -2,7 +2,7 @@
 import { expect, it, vi } from "vitest";
 import * as Y from "yjs";
 import { IS_FULL_RUN, LONG, sweep } from "../../../../../scripts/test/rounds.ts";
-import { Searcher } from "../../../src/conflicts/searcher.ts";
+import { Searcher } from "../../../src/features/conflicts/searcher.ts";
 import { waitUntil } from "../sites.ts";
 import { dismissConflict, editInTab, restoreConflict, write } from "./actions.ts";
 import { TEXT_EDITS, editOnline } from "./online.ts";

@@ -1,0 +1,227 @@
+/**
+ * Records authors for `--authors`. It follows this peer's update log, which names the user of each local edit, and adds
+ * attributions to the documents' ledgers. It works in batches, so that a keystroke costs one more read of its log row.
+ *
+ * 1. The position in the log is stored only after the attributions before it. A crash therefore repeats attributions,
+ *    which is harmless, and loses none.
+ * 2. Recording starts at the end of the log when it is first enabled. Earlier releases logged the sender of an edit
+ *    even if another user had written it.
+ */
+import { performance } from "node:perf_hooks";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import type { ArrivalSequence, Fact } from "@yarrow/replica";
+import type { Problems } from "../../base/problems.ts";
+import { RateLimiter } from "../../base/rate-limiter.ts";
+import { eraOf } from "../../companions/names.ts";
+import { incarnationOf } from "../../companions/read-stored.ts";
+import type { NamedIncarnation } from "../../companions/records.ts";
+import type { HandleHost } from "../../documents/document-handle.ts";
+import { addAttributionsOf, ledgerName } from "./attributions.ts";
+import type { Attribution } from "./attributions.ts";
+import { LedgerPruner } from "./ledger-pruner.ts";
+import type { PrunerParts } from "./ledger-pruner.ts";
+import { LedgerWriter } from "./ledger-writer.ts";
+import type { LedgerHost } from "./ledger-writer.ts";
+
+/** The time between two batches while users keep typing. Other peers learn of an author up to this much later. */
+const RECORD_INTERVAL_MS = 10_000;
+/** A batch starts early once the peer has committed nothing for this long. */
+const IDLE_MS = 300;
+/** Early batches in a row. One more is allowed per interval, so that slow typing does not double the writes. */
+const EARLY_BATCHES_MAX = 10;
+/** Each row may hold a whole document. */
+const ROWS_PER_READ = 64;
+/** Reading yields to the event loop after this long. */
+const TURN_MS = 5;
+/** A batch ends after this many attributions. */
+const BATCH_ATTRIBUTIONS_MAX = 100_000;
+/** Ledgers that are written in one transaction. */
+const LEDGERS_AT_ONCE = 128;
+/** How long lost attributions are shown as a problem. */
+const PROBLEM_MS = 600_000;
+
+export interface RecorderParts extends LedgerHost, PrunerParts {
+  readonly isEnabled: boolean;
+  readonly host: Pick<HandleHost, "refusal" | "requests">;
+  readonly problems: Problems;
+  readonly historyMs: number;
+  readonly onFailed: (error: unknown) => void;
+}
+
+/** The attributions for one era of one document. */
+export interface Gathered {
+  readonly name: string;
+  readonly incarnation: number;
+  readonly attributions: Attribution[];
+}
+
+export class AuthorRecorder {
+  readonly #parts: RecorderParts;
+  readonly #ledgers: LedgerWriter;
+  readonly #pruner: LedgerPruner;
+  #through: ArrivalSequence = 0;
+  #timer: NodeJS.Timeout | undefined;
+  #running: Promise<void> | undefined;
+  #idle: NodeJS.Timeout | undefined;
+  readonly #early = new RateLimiter(EARLY_BATCHES_MAX, EARLY_BATCHES_MAX * RECORD_INTERVAL_MS);
+  /** Counts the batches that had attributions to write. */
+  #batches = 0;
+  #pruningBatches = 0;
+  #isStopped = false;
+
+  constructor(parts: RecorderParts) {
+    this.#parts = parts;
+    this.#ledgers = new LedgerWriter(parts);
+    this.#pruner = new LedgerPruner(parts, this.#ledgers, () => this.#isRecording());
+    const { store, isEnabled } = parts;
+    if (!isEnabled) return;
+    const stored = store.authorsMark.read();
+    this.#through = Math.min(stored ?? Number.POSITIVE_INFINITY, store.lastSequence());
+    if (stored === undefined) store.authorsMark.write(this.#through);
+  }
+
+  /** The last log row whose attributions are in the ledgers. Undefined while this peer records nothing. */
+  get through(): ArrivalSequence | undefined {
+    return this.#isRecording() ? this.#through : undefined;
+  }
+
+  /** Records what the previous process left in the log. */
+  start(): void {
+    this.#schedule();
+  }
+
+  observe(fact: Fact): void {
+    if (fact.kind === "committed" || fact.kind === "role") this.#schedule();
+  }
+
+  /** Records everything that is committed now. Never rejects. */
+  async flush(): Promise<void> {
+    while (this.#running !== undefined) await this.#running;
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    this.#running = this.#record().catch((error: unknown) => {
+      if (!this.#isStopped) this.#parts.onFailed(error);
+    });
+    await this.#running;
+    this.#running = undefined;
+  }
+
+  /** Shrinks all large ledgers, unless this peer records nothing. */
+  prune(): Promise<void> {
+    return this.#pruner.pruneAll();
+  }
+
+  /** Call it when a rename has copied the document's attributions or versions to its new names. */
+  handedOn(name: string): void {
+    this.#pruner.handedOn(name);
+  }
+
+  /** Call it when a rename to this place is complete. */
+  renamedTo(target: NamedIncarnation): Promise<void> {
+    return this.#pruner.returned(target);
+  }
+
+  get isEnabled(): boolean {
+    return this.#parts.isEnabled;
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    clearTimeout(this.#idle);
+    clearTimeout(this.#timer);
+  }
+
+  #isRecording(): boolean {
+    return this.#parts.isEnabled && !this.#isStopped && this.#parts.host.refusal() === undefined;
+  }
+
+  #schedule(): void {
+    if (!this.#isRecording()) return;
+    // The rows must be read before they leave a very short history window.
+    const delayMs = Math.min(RECORD_INTERVAL_MS, this.#parts.historyMs / 2);
+    this.#timer ??= setTimeout(() => void this.flush(), delayMs).unref();
+    this.#idle ??= setTimeout(() => void this.#flushEarly(), IDLE_MS).unref();
+    this.#idle.refresh();
+  }
+
+  async #flushEarly(): Promise<void> {
+    if (!this.#early.has("")) return;
+    const before = this.#batches;
+    await this.flush();
+    if (this.#batches > before) this.#early.take("");
+  }
+
+  async #record(): Promise<void> {
+    const { store } = this.#parts;
+    if (!this.#isRecording()) return;
+    for (const end = store.lastSequence(); this.#through < end;) {
+      const { gathered, through } = await this.#gather(end);
+      if (gathered.length > 0) this.#batches++;
+      for (let at = 0; at < gathered.length && !this.#isStopped; at += LEDGERS_AT_ONCE) {
+        const done = await Promise.all(gathered.slice(at, at + LEDGERS_AT_ONCE).map((one) => this.write(one)));
+        if (done.includes("postponed")) return this.#schedule();
+      }
+      if (this.#isStopped) return;
+      this.#through = through;
+      void this.#storePosition(gathered);
+    }
+  }
+
+  /** The position waits for the pruning that a batch has made due, so that a restart finds that work again. */
+  async #storePosition(gathered: readonly Gathered[]): Promise<void> {
+    const pruned = this.#pruner.finish(gathered.map(({ name }) => name));
+    this.#pruningBatches++;
+    try {
+      if (pruned !== undefined) await pruned;
+      if (--this.#pruningBatches === 0 && !this.#isStopped) this.#parts.store.authorsMark.write(this.#through);
+    } catch (error) {
+      if (!this.#isStopped) this.#parts.onFailed(error);
+    }
+  }
+
+  async #gather(end: ArrivalSequence): Promise<{ gathered: Gathered[]; through: ArrivalSequence }> {
+    const byDocument = new Map<number, Gathered>();
+    let through = this.#through;
+    let count = 0;
+    for (let turnAt = performance.now(); through < end && count < BATCH_ATTRIBUTIONS_MAX && !this.#isStopped;) {
+      // Reading during a disk sync would block the event loop.
+      await this.#parts.store.syncs.synced();
+      if (this.#isStopped) break;
+      const rows = this.#parts.store.readChanges(through, ROWS_PER_READ);
+      for (const row of rows) {
+        const { document, name, incarnation } = row;
+        const known = byDocument.get(document);
+        // Attributions from before an erasure are dropped.
+        const attributions =
+          known !== undefined && eraOf(known.incarnation) === eraOf(incarnation) ? known.attributions : [];
+        const before = attributions.length;
+        addAttributionsOf(row, attributions);
+        count += attributions.length - before;
+        if (before === 0 && attributions.length > 0) byDocument.set(document, { name, incarnation, attributions });
+      }
+      through = rows.at(-1)?.sequence ?? end;
+      if (performance.now() - turnAt < TURN_MS) continue;
+      await nextTurn();
+      turnAt = performance.now();
+    }
+    return { gathered: [...byDocument.values()], through };
+  }
+
+  /** A ledger that stays unwritable is reported and `skipped`, so that it holds up no other work. */
+  async write({ name, incarnation, attributions }: Gathered): Promise<"done" | "postponed" | "skipped"> {
+    const { store, host, problems } = this.#parts;
+    const isErased = (): boolean => eraOf(incarnationOf(store, name)) !== eraOf(incarnation);
+    if (isErased()) return "done";
+    const clocks = await this.#ledgers.append(ledgerName(name, incarnation), attributions);
+    if (!this.#isStopped) this.#pruner.appended(name, clocks);
+    if (clocks !== undefined) return "done";
+    if (this.#isStopped || store.full || host.refusal() !== undefined) return "postponed";
+    if (isErased()) return "done";
+    problems.report(
+      "authors",
+      `the author records of ${JSON.stringify(name)} are too large or quarantined`,
+      PROBLEM_MS,
+    );
+    return "skipped";
+  }
+}

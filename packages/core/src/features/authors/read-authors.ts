@@ -1,0 +1,47 @@
+/** Answers `Peer.authors` from one snapshot of the store, in the worker thread. */
+import { YarrowError } from "@yarrow/protocol";
+import { loadDoc } from "@yarrow/replica";
+import type { ArrivalSequence, Store } from "@yarrow/replica";
+import type * as Y from "yjs";
+import type { AuthorsOptions, DocumentAuthors } from "../../api/authors.ts";
+import { readExisting } from "../../companions/read-stored.ts";
+import { fenceOf } from "../../companions/records.ts";
+import { readKnownVersion, scopeOf } from "../../companions/stored-version.ts";
+import { attributionsIn, readAttributions, resolveAttributions } from "./authorship.ts";
+import type { Authorship } from "./authorship.ts";
+import { comparePieces, piecesOf, runsOf } from "./runs.ts";
+
+const NO_DELETES = new Uint8Array(0);
+
+export function readAuthors(
+  store: Store,
+  name: string,
+  options: AuthorsOptions,
+  recordedThrough?: ArrivalSequence,
+): DocumentAuthors {
+  const attributions = readAttributions(store, name, recordedThrough);
+  const fence = fenceOf(store.readDocument(name));
+  const load = (id: string | undefined): { readonly doc: Y.Doc; readonly authorship: Authorship } => {
+    const authorshipIn = (scope: string): Authorship => resolveAttributions(attributionsIn(attributions, scope, fence));
+    if (id !== undefined) {
+      const version = readKnownVersion(store, name, id);
+      return { doc: loadDoc([version.update], NO_DELETES, { gc: true }), authorship: authorshipIn(scopeOf(version)) };
+    }
+    const { parts, deleteSet, row } = readExisting(store, name);
+    return { doc: loadDoc(parts(), deleteSet(), { gc: true }), authorship: authorshipIn(String(row.incarnation)) };
+  };
+  const newer = load(options.version);
+  const older = options.since === undefined ? undefined : load(options.since);
+  const root = options.root ?? onlyRoot(name, [...newer.doc.share.keys(), ...(older?.doc.share.keys() ?? [])]);
+  const pieces = piecesOf(newer.doc, root);
+  if (older === undefined) return { root, runs: runsOf(pieces, () => newer.authorship) };
+  const compared = comparePieces(piecesOf(older.doc, root), pieces);
+  return { root, runs: runsOf(compared, ({ change }) => (change === "removed" ? older : newer).authorship) };
+}
+
+function onlyRoot(name: string, found: readonly string[]): string {
+  const roots = [...new Set(found)].sort();
+  if (roots.length <= 1) return roots[0] ?? "";
+  const listed = roots.slice(0, 10).map((root) => JSON.stringify(root));
+  throw new YarrowError("YARROW_CONFIG_INVALID", `${name} has ${roots.length} roots; choose one: ${listed.join(", ")}`);
+}

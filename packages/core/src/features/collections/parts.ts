@@ -1,0 +1,27 @@
+/** The parts of a peer that serve collections. The code that uses them loads with the HTTP API. */
+import type { Replica } from "@yarrow/replica";
+import type { UserLimits } from "../../auth/user-limits.ts";
+import type { PeerConflicts } from "../conflicts/peer-conflicts.ts";
+import type { Writer } from "../../documents/writer.ts";
+import type { TaskRunner } from "../../engine/tasks.ts";
+import type { WorkerPool } from "../../engine/worker-pool.ts";
+import type { StaleEditsPort } from "../../sessions/hand-over.ts";
+import type { SqliteStore } from "../../store/sqlite-store.ts";
+import type { ConflictCounts } from "./conflict-counts.ts";
+
+export interface CollectionParts {
+  readonly store: SqliteStore;
+  readonly replica: Pick<Replica, "read" | "notYet" | "mayLag" | "refusal">;
+  readonly clock: () => number;
+  readonly pool: WorkerPool;
+  readonly tasks: TaskRunner;
+  readonly counts: ConflictCounts;
+  readonly writer: Writer;
+  readonly conflicts: PeerConflicts;
+  readonly staleEdits: StaleEditsPort;
+  /** Undefined if authentication is off. */
+  readonly users: UserLimits | undefined;
+  readonly assertMayDelete: (name: string) => void;
+  /** After this, a read does not block on a disk sync. Errors: YARROW_PEER_CLOSED. */
+  readonly synced: () => Promise<void>;
+}

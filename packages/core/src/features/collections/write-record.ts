@@ -1,0 +1,231 @@
+/**
+ * Saves one write of a device, by the rules for an open document.
+ *
+ * 1. The fence decides whether an edit belongs to the document that has the name now. If it does not, it is handed over
+ *    like that of a stale tab, and so follows a rename or becomes a conflict.
+ * 2. A deletion ends only the incarnation that the device had, and marks only the device's content as seen. Every peer
+ *    then keeps the other edits, as after a deletion at a disconnected site. It follows the renames that this peer knows.
+ * 3. Nothing is written to an incarnation that is older than the device's.
+ * 4. A base adds what this peer lacks, but never content of another cluster, which a recovery may have removed on purpose.
+ * 5. A base deletes only what a user has deleted. Content that a merge has hidden must be found as a conflict.
+ */
+import { targetOf } from "@yarrow/client/wire";
+import type { Write, WriteResult } from "@yarrow/client/wire";
+import { YarrowError } from "@yarrow/protocol";
+import { MERGED_LIMITS, appliesTo, contributionOf, encodeStateVector, endingMarks } from "@yarrow/replica";
+import { mergeUpdates, scanUpdate, withoutContainers } from "@yarrow/replica";
+import type { Sender } from "@yarrow/replica";
+import { COPIES_TIMEOUT_MS } from "../../base/limits.ts";
+import { incarnationOf, readAlive } from "../../companions/read-stored.ts";
+import { fenceOf } from "../../companions/records.ts";
+import type { NamedIncarnation } from "../../companions/records.ts";
+import { EMPTY_UPDATE } from "../../documents/writer.ts";
+import type { RunTask } from "../../engine/tasks.ts";
+import { LineageReader } from "../lineage/destinations.ts";
+import { narrow, sharesHistory } from "../lineage/identity.ts";
+import { clusterTag } from "../../store/cluster-tag.ts";
+import type { TASKS } from "./collection-tasks.ts";
+import { covers, differenceFrom, extentOf, extentOfKnown, fromBase64 } from "./known-states.ts";
+import type { Extent } from "./known-states.ts";
+import type { CollectionParts } from "./parts.ts";
+
+/** A user who has been found to have the right to this write. */
+export interface RecordWriter {
+  readonly user: string;
+  readonly mayWrite: (name: string) => Promise<boolean>;
+  readonly mayDelete: (name: string) => Promise<boolean>;
+  readonly signal: AbortSignal;
+}
+
+const SAVED: WriteResult = { outcome: "saved" };
+const MOVED: WriteResult = { outcome: "later", message: "the record was created or deleted during the write" };
+const RENAMING: WriteResult = { outcome: "later", message: "a rename has not fully reached this peer yet" };
+const NEEDS_BASE: WriteResult = { outcome: "needs-base" };
+const LAGGING: WriteResult = {
+  outcome: "later",
+  message: "this peer has not received an earlier deletion of the name yet",
+};
+const ROLLED_BACK: WriteResult = {
+  outcome: "deleted",
+  message:
+    "the change was made to a version of the record that this peer's cluster does not have, as after a restore from a " +
+    "backup; discard the change and make it again",
+};
+/** A base has the edits of other users, so it gets no author. */
+const UNKNOWN_SENDER: Sender = { client: undefined, isSync: true };
+
+/** Errors: those of `Writer.submit` and `Writer.merge`. */
+export function writeRecord(parts: CollectionParts, write: Write, writer: RecordWriter): Promise<WriteResult> {
+  return new RecordWrite(parts, write, writer).run();
+}
+
+class RecordWrite {
+  readonly #parts: CollectionParts;
+  readonly #write: Write;
+  readonly #writer: RecordWriter;
+  readonly #base: Uint8Array;
+  /** What the device had. It is empty if the write has no base and the peer does not know its digest. */
+  readonly #content: Extent;
+  readonly #edit: Uint8Array | undefined;
+  readonly #run: RunTask<typeof TASKS>;
+
+  constructor(parts: CollectionParts, write: Write, writer: RecordWriter) {
+    this.#parts = parts;
+    this.#write = write;
+    this.#writer = writer;
+    const { name, base, known, update } = write;
+    this.#base = base === undefined ? EMPTY_UPDATE : fromBase64(base);
+    this.#content = (base === undefined ? extentOfKnown(name, known) : undefined) ?? extentOf(this.#base);
+    this.#edit = update === undefined ? undefined : fromBase64(update);
+    this.#run = parts.tasks.of("collections");
+  }
+
+  async run(): Promise<WriteResult> {
+    const { name, incarnation, base, creator, cluster } = this.#write;
+    const { store, synced } = this.#parts;
+    const [target, edit] = [targetOf(incarnation), this.#edit];
+    await synced();
+    if (base === undefined) return this.#runWithoutBase(target);
+    const present = incarnationOf(store, name);
+    if (present < target - 1) return this.#mayLag() ? LAGGING : ROLLED_BACK;
+    // An edit brings its base along to a name that was never written, where that can undo nothing.
+    const mayUndo = this.#content.clocks.size > 0 && (present > 0 || edit === undefined);
+    if (mayUndo && cluster !== undefined && cluster !== clusterTag(store)) return this.#runFromOtherCluster(target);
+    const hasEnded = present > target;
+    if (edit === undefined) {
+      if (hasEnded) return this.#write.delete ? this.#deleteRenamed({ name, incarnation: target }) : SAVED;
+      if (!(await this.#addBase(target))) return MOVED;
+      return this.#write.delete ? this.#delete({ name, incarnation: target }) : SAVED;
+    }
+    // The ids of its nested objects are derived from the incarnation, so they would pass for those of the ended document.
+    if (hasEnded && creator !== undefined && !fenceOf(store.readDocument(name)).has(creator))
+      return { outcome: "outdated" };
+    const latest = targetOf(present);
+    this.#parts.conflicts.noteBase(name, this.#base);
+    if ((await this.#addBase(latest)) && (await this.#submitEdit(edit, latest))) return SAVED;
+    return this.#handOver(edit);
+  }
+
+  /** Saves an edit of a living document that has all of the base. Anything else takes the base itself. */
+  async #runWithoutBase(target: number): Promise<WriteResult> {
+    const { name } = this.#write;
+    const [living, edit] = [readAlive(this.#parts.store, name), this.#edit];
+    if (edit === undefined || this.#content.clocks.size === 0 || living?.row.incarnation !== target) return NEEDS_BASE;
+    if (!living.covers(this.#content) || !appliesTo(living.clocks, scanUpdate(edit))) return NEEDS_BASE;
+    // The device has checked the edit against the deletions that it knows.
+    const knowsDeletions = covers(this.#content, { clocks: new Map(), deletes: living.deletes });
+    if (!knowsDeletions && (await this.#run("isInRemovedContainer", name, edit))) return NEEDS_BASE;
+    return (await this.#submitEdit(edit, target)) ? SAVED : NEEDS_BASE;
+  }
+
+  /** Rule 4. */
+  async #runFromOtherCluster(target: number): Promise<WriteResult> {
+    const { name, client, clients = [client] } = this.#write;
+    const [living, edit] = [readAlive(this.#parts.store, name), this.#edit];
+    if (edit === undefined && (!this.#write.delete || living === undefined)) return SAVED;
+    const isRelated = withoutContainers([...this.#content.clocks.keys()]).some((one) => living?.clocks.has(one));
+    if (living?.row.incarnation !== target || !isRelated) return ROLLED_BACK;
+    if (edit === undefined) return this.#delete({ name, incarnation: target });
+    const scanned = scanUpdate(edit);
+    const added = scanned.sections.filter((one) => one.end > (living.clocks.get(one.client) ?? 0));
+    const isOwn = withoutContainers(added.map((one) => one.client)).every((one) => clients.includes(one));
+    return isOwn && appliesTo(living.clocks, scanned) && (await this.#submitEdit(edit, target)) ? SAVED : ROLLED_BACK;
+  }
+
+  /** The peer may lag behind the one from which the device has its base. */
+  async #addBase(target: number): Promise<boolean> {
+    const { name, cluster, follower } = this.#write;
+    if (this.#content.clocks.size === 0) return true;
+    const living = readAlive(this.#parts.store, name);
+    if (living?.covers(this.#content)) return true;
+    // Rule 5. A base that would lose content is left to replication, unless the edit cannot do without it.
+    const isNeeded = living
+      ? this.#edit && !appliesTo(living.clocks, scanUpdate(this.#edit))
+      : (this.#edit ?? this.#write.delete);
+    let { deletes } = this.#content;
+    if (living !== undefined && cluster === undefined) {
+      const { deletions, losesContent } = await this.#run("examineBase", name, this.#base);
+      if (!isNeeded && (losesContent === "yes" || (losesContent === "perhaps" && this.#mayLag()))) return true;
+      ({ deletes } = extentOf(deletions));
+    }
+    const lacking = living ? differenceFrom(living, this.#base, deletes) : this.#base;
+    const lacksHidden = follower && !covers(this.#content, contributionOf(scanUpdate(lacking, MERGED_LIMITS)));
+    if (!isNeeded && lacksHidden && this.#mayLag()) return true;
+    return this.#submit(lacking, UNKNOWN_SENDER, target);
+  }
+
+  #mayLag(): boolean {
+    return this.#parts.replica.mayLag(this.#parts.clock());
+  }
+
+  #submitEdit(edit: Uint8Array, target: number): Promise<boolean> {
+    const { client, clients } = this.#write;
+    return this.#submit(edit, { client, clients, isSync: false }, target);
+  }
+
+  /** Resolves to false if the fence rejects the content, or `target` has ended. */
+  async #submit(update: Uint8Array, sender: Sender, target: number): Promise<boolean> {
+    const { store, writer, synced } = this.#parts;
+    const { name } = this.#write;
+    const { user: principal, signal } = this.#writer;
+    await synced();
+    const incarnation = incarnationOf(store, name);
+    if (incarnation > target) return false;
+    const edit = { update, sender, incarnation, stateVector: encodeStateVector(this.#content.clocks) };
+    const { state } = await writer.submit(name, edit, { principal, signal, timeoutMs: COPIES_TIMEOUT_MS });
+    return state === "saved";
+  }
+
+  async #handOver(edit: Uint8Array): Promise<WriteResult> {
+    const { store, staleEdits, synced } = this.#parts;
+    const { name, client, clients } = this.#write;
+    scanUpdate(edit);
+    const whole = mergeUpdates([this.#base, edit]);
+    await synced();
+    const [fence, living] = [fenceOf(store.readDocument(name)), readAlive(store, name)];
+    const { sections } = scanUpdate(whole, MERGED_LIMITS);
+    if (!sections.some((one) => fence.has(one.client) && !living?.clocks.has(one.client))) return MOVED;
+    const seen = await staleEdits.seen(name);
+    if (seen === "refused") throw new YarrowError("YARROW_FOLLOWER", `${name}: this peer takes no writes`);
+    const verdict = seen === "erased" ? seen : await staleEdits.take({ ...this.#writer, name, client, clients }, whole);
+    if (verdict === "saved" || verdict === "erased") return SAVED;
+    if (verdict === "later") return RENAMING;
+    return { outcome: "deleted", message: "the record was deleted, and the peer cannot keep this edit as a conflict" };
+  }
+
+  /** Concurrent renames leave a record under several names, and it is deleted under all of them. */
+  async #deleteRenamed(ended: NamedIncarnation): Promise<WriteResult> {
+    const { store } = this.#parts;
+    const { clocks } = this.#content;
+    const reader = new LineageReader(store);
+    const origins = narrow(reader.originsOf(ended), [...clocks.keys()]);
+    const { found, isIncomplete, cycle } = reader.following({ origins, clocks }).destinationsOf(ended);
+    if (isIncomplete || cycle !== undefined) return RENAMING;
+    // Another site may have created and renamed a different document of this name and incarnation.
+    const places = found.filter(({ name, isAlive }) => {
+      const living = isAlive && clocks.size > 0 && readAlive(store, name);
+      return living && sharesHistory(clocks, (client) => living.clocks.get(client) ?? 0);
+    });
+    for (const { name } of places) {
+      if (await this.#writer.mayDelete(name)) continue;
+      return { outcome: "denied", message: "the record was renamed, and you may not delete it under its new name" };
+    }
+    for (const place of places) if ((await this.#delete(place)) === MOVED) return MOVED;
+    return SAVED;
+  }
+
+  async #delete({ name, incarnation }: NamedIncarnation): Promise<WriteResult> {
+    const { store, writer, synced, assertMayDelete } = this.#parts;
+    assertMayDelete(name);
+    await synced();
+    const living = readAlive(store, name);
+    if (living?.row.incarnation !== incarnation) return incarnationOf(store, name) > incarnation ? MOVED : SAVED;
+    // The device's word counts only for content that exists, which also bounds the number of marks.
+    const seen = [...living.clocks].map(([client, clock]): [number, number] => {
+      return [client, Math.min(clock, this.#content.clocks.get(client) ?? 0)];
+    });
+    const fence = endingMarks(incarnation, "deleted", new Map(seen));
+    await writer.merge({ name, incarnation: incarnation + 1, fence }, { signal: this.#writer.signal });
+    return SAVED;
+  }
+}

@@ -1,0 +1,126 @@
+/** Knows which documents have open conflicts, and reports each new one. It is a handler of the queue of names. */
+import { performance } from "node:perf_hooks";
+import { isDeepStrictEqual } from "node:util";
+import type { Conflict } from "../../api/conflicts.ts";
+import { isLedger, ledgerRecord } from "../../companions/conflict-ledger.ts";
+import { incarnationOf } from "../../companions/read-stored.ts";
+import { KEPT_PREFIX, keptRecord, listAll, ownerKeyOf } from "../../companions/records.ts";
+import { isReservedName } from "@yarrow/replica";
+import type { Change, DueNames, Handler, NameQueue, Work } from "../../engine/name-queue.ts";
+import type { SqliteStore } from "../../store/sqlite-store.ts";
+import type { Listed } from "./open-conflicts.ts";
+
+export interface IndexParts {
+  readonly store: SqliteStore;
+  readonly queue: NameQueue;
+  readonly onConflict: (conflict: Conflict) => void;
+}
+
+/** What the index remembers of a conflict. */
+export interface Summary extends Pick<Conflict, "id" | "by"> {
+  /** That of its text, which grows if its author writes more. */
+  readonly length: number;
+  /** The key of an overwritten value. */
+  readonly field: string | number | undefined;
+}
+
+/** How long a record waits for its document to arrive. */
+const WAIT_MAX_MS = 600_000;
+/** The least time between two readings of a document that is edited while it has rivals. */
+const REREAD_MS = 2_000;
+
+export class ConflictIndex implements Handler {
+  readonly due: DueNames;
+  readonly #parts: IndexParts;
+  readonly #list: (name: string) => Promise<Listed>;
+  readonly #open = new Map<string, readonly Summary[]>();
+  /** For each document with rivals, when it was last read. */
+  readonly #withRivals = new Map<string, number>();
+  readonly #withLedger = new Set<string>();
+  /** Documents whose conflicts were there before this process started, and are not reported again. */
+  readonly #old = new Set<string>();
+  readonly #listeners = new Set<(name: string, count: number) => void>();
+  #total = 0;
+
+  constructor(parts: IndexParts, list: (name: string) => Promise<Listed>) {
+    this.#parts = parts;
+    this.#list = list;
+    this.due = parts.queue.register(this);
+  }
+
+  get total(): number {
+    return this.#total;
+  }
+
+  get names(): Iterable<string> {
+    return this.#open.keys();
+  }
+
+  of(name: string): readonly Summary[] {
+    return this.#open.get(name) ?? [];
+  }
+
+  onChanged(listener: (name: string, count: number) => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  hasLedger(name: string): boolean {
+    return this.#withLedger.has(name);
+  }
+
+  unfinished(): string[] {
+    const names = listAll(this.#parts.store, KEPT_PREFIX).flatMap(({ name }) => this.#ownerOf(name) ?? name);
+    for (const name of names) if (this.due.after(name) === undefined && !this.#open.has(name)) this.#old.add(name);
+    return names;
+  }
+
+  dueAfter({ name, kind }: Change): string[] {
+    if (!isReservedName(name)) {
+      return this.#withRivals.has(name) || (kind === "erased" && this.#open.has(name)) ? [name] : [];
+    }
+    const version = /\/(?:about|state)\/(v[0-9a-f]{24})$/.exec(name)?.[1];
+    const isRecord = name.startsWith(KEPT_PREFIX);
+    if (kind === "merged" || (!isRecord && version === undefined && !isLedger(name))) return [];
+    const owner = this.#ownerOf(name);
+    if (owner === undefined) return isRecord ? [name] : [];
+    if (version !== undefined && incarnationOf(this.#parts.store, keptRecord(owner, version)) === 0) return [];
+    this.#old.delete(owner);
+    if (this.#withRivals.has(owner)) this.#withRivals.set(owner, -REREAD_MS);
+    return [owner];
+  }
+
+  async handle(name: string, work: Work): Promise<boolean> {
+    const { store, onConflict } = this.#parts;
+    await store.syncs.synced();
+    if (isReservedName(name)) {
+      const owner = this.#ownerOf(name);
+      if (owner !== undefined) this.due.add(owner, store.lastSequence());
+      return owner !== undefined || work.ageMs > WAIT_MAX_MS;
+    }
+    if (incarnationOf(store, ledgerRecord(name)) > 0) this.#withLedger.add(name);
+    if (!work.isAwaited && performance.now() < (this.#withRivals.get(name) ?? -REREAD_MS) + REREAD_MS) return false;
+    // Set beforehand, so that an edit during the reading makes the name due again.
+    this.#withRivals.set(name, performance.now());
+    const isOld = this.#old.delete(name);
+    const { conflicts, hasRivals } = await this.#list(name);
+    if (!hasRivals) this.#withRivals.delete(name);
+    const [before, after] = [this.of(name), conflicts.map(summaryOf)];
+    this.#total += after.length - before.length;
+    if (after.length === 0) this.#open.delete(name);
+    else this.#open.set(name, after);
+    if (!isDeepStrictEqual(before, after)) for (const listener of this.#listeners) listener(name, after.length);
+    const known = new Set(before.map(({ id }) => id));
+    for (const conflict of conflicts) if (!isOld && !known.has(conflict.id)) onConflict(conflict);
+    return true;
+  }
+
+  #ownerOf(reserved: string): string | undefined {
+    const key = ownerKeyOf(reserved);
+    return key && this.#parts.store.readDocumentByKey(key)?.name;
+  }
+}
+
+function summaryOf({ id, by, kind, path, text }: Conflict): Summary {
+  return { id, by, length: text.length, field: kind === "overwritten" ? path?.at(-1) : undefined };
+}

@@ -1,0 +1,272 @@
+/** Reads the open conflicts of a document from its ledgers and kept versions, in the worker thread. */
+import {
+  assemble,
+  currentIn,
+  decodeFinding,
+  decodeIdSet,
+  describeHidden,
+  difference,
+  encodeIdSet,
+  isOutdated,
+  openRivals,
+  showRival,
+} from "@yarrow/content/conflicts";
+import { idSetOf, idsOf, intersection, pathOf, rangesOf, textOf, union, valueOf } from "@yarrow/content/conflicts";
+import type { Finding, HiddenContent, IdSet, RivalConflict } from "@yarrow/content/conflicts";
+import { YarrowError, isAlive } from "@yarrow/protocol";
+import { loadDoc } from "@yarrow/replica";
+import type { ArrivalSequence, Origin, Store } from "@yarrow/replica";
+import * as Y from "yjs";
+import type { Conflict } from "../../api/conflicts.ts";
+import { attributionsIn, readAttributions } from "../authors/authorship.ts";
+import { addEntries, readLedgers, removeEntries } from "../../companions/conflict-ledger.ts";
+import type { Entries, Ledger } from "../../companions/conflict-ledger.ts";
+import { incarnationOf, loadAlive } from "../../companions/read-stored.ts";
+import { fenceOf, keptRecord } from "../../companions/records.ts";
+import type { NamedIncarnation } from "../../companions/records.ts";
+import { holderOf, readVersion, scopeOf, versionSizes } from "../../companions/stored-version.ts";
+import type { StoredVersion } from "../../companions/stored-version.ts";
+import type { StateWrite } from "../../documents/writer.ts";
+import { LineageReader } from "../lineage/destinations.ts";
+import { ownershipOf } from "../lineage/file-owners.ts";
+import { ownIdentity } from "../lineage/identity.ts";
+import { removalOf } from "../versions/removal.ts";
+
+/** What the ledgers of a name say. */
+export interface Recorded {
+  readonly ledgers: readonly Ledger[];
+  readonly findings: readonly Finding[];
+  readonly resolved: IdSet;
+}
+
+export interface KeptVersion extends StoredVersion {
+  readonly id: string;
+}
+
+export interface OpenConflict {
+  readonly id: string;
+  readonly kind: Conflict["kind"];
+  readonly atMs: number;
+  /** One, unless it has `version` or `rival`. */
+  readonly parts: readonly HiddenContent[];
+  readonly ids: IdSet;
+  readonly version?: KeptVersion | undefined;
+  readonly rival?: RivalConflict;
+  /** Whether it arose in a deleted document, and another has the name now. */
+  readonly isFormer?: boolean;
+}
+
+export interface Listed {
+  readonly conflicts: Conflict[];
+  /** Whether an edit of the document can open or close some. */
+  readonly hasRivals: boolean;
+}
+
+/** The label of the versions that hold late typing. Release 0.3.0 marks them in no other way. */
+export const LATE_LABEL = "Edits in blocks that a write had moved or deleted";
+
+export const NO_IDS: IdSet = idSetOf([]);
+
+const FORMER = { kind: "deleted", isFormer: true } as const;
+
+export function readRecorded(store: Store, name: string): Recorded {
+  const ledgers = readLedgers(store, name);
+  return {
+    ledgers,
+    findings: ledgers.flatMap(({ findings }) => findings.map(decodeFinding)),
+    resolved: idSetOf(ledgers.flatMap(({ resolved }) => resolved.flatMap((entry) => rangesOf(decodeResolved(entry))))),
+  };
+}
+
+export function readKept(store: Store, name: string): KeptVersion[] {
+  return [...versionSizes(store, name).keys()].flatMap((id) => {
+    const version = incarnationOf(store, keptRecord(name, id)) > 0 ? readVersion(store, name, id) : undefined;
+    return version === undefined ? [] : { ...version, id };
+  });
+}
+
+/**
+ * The conflicts of an earlier document of the name are listed as `deleted`. Their paths mean nothing in the present
+ * one, unless that was restored from it.
+ */
+export function readOpen(
+  store: Store,
+  name: string,
+  present: () => Y.Doc | undefined = presentOf(store, name),
+  { ledgers, resolved }: Recorded = readRecorded(store, name),
+): OpenConflict[] {
+  const open: OpenConflict[] = [];
+  const versions = readKept(store, name).filter(({ conflict }) => conflict !== "none");
+  // Peers may each keep a state of a deleted document. What several of them have is listed with the largest.
+  let taken = resolved;
+  for (const version of versions.sort((left, right) => right.bytes - left.bytes || (left.id < right.id ? -1 : 1))) {
+    const doc = docOf(version);
+    const ids = difference(visibleIn(doc, unseenIn(version)), taken);
+    if (version.unseen !== undefined && ids.clients.size === 0 && version.waiting === undefined) continue;
+    taken = union(taken, ids);
+    const kind = version.conflict ?? (version.label === LATE_LABEL ? "orphaned" : "deleted");
+    const parts = partsOf(doc, version, version.unseen && ids);
+    const former = kind !== "deleted" && isOfFormer(store, name, holderOf(version), version.origins) && FORMER;
+    open.push({ id: version.id, kind: kind as Conflict["kind"], atMs: version.atMs, parts, ids, version, ...former });
+  }
+  for (const [isFormer, own] of Map.groupBy(ledgers, ({ holder, origins }) =>
+    isOfFormer(store, name, holder, origins),
+  )) {
+    const findings = own.flatMap((ledger) => ledger.findings.map(decodeFinding));
+    const doc = !isFormer && findings.some(({ rivals }) => rivals !== undefined) ? present() : undefined;
+    for (const rival of doc === undefined ? [] : openRivals(doc, findings, resolved))
+      open.push({ id: rival.id, kind: "overwritten", atMs: rival.atMs, parts: [], ids: rival.ids, rival });
+    for (const part of assemble(findings, taken)) {
+      const { id, place, atMs } = part;
+      open.push({
+        id,
+        kind: place.kind,
+        atMs,
+        parts: [part],
+        ids: difference(part.ids, taken),
+        ...(isFormer && FORMER),
+      });
+    }
+  }
+  return open.sort((left, right) => left.atMs - right.atMs || (left.id < right.id ? -1 : 1));
+}
+
+/** `recordedThrough` is the position of the author records; see `readAttributions`. */
+export function listOpen(store: Store, name: string, recordedThrough: ArrivalSequence | undefined): Listed {
+  const present = presentOf(store, name);
+  const known = readRecorded(store, name);
+  const open = readOpen(store, name, present, known);
+  const attributions = Map.groupBy(
+    open.length === 0 ? [] : readAttributions(store, name, recordedThrough),
+    ({ client }) => client,
+  );
+  const { ledgers } = known;
+  const [fence, holders] = [fenceOf(store.readDocument(name)), ledgers.map(({ holder }) => holder)];
+  const doc = open.some(({ kind }) => kind !== "deleted") ? present() : undefined;
+  const currentOf = doc && currentIn(doc);
+  const conflicts = open.map(({ id, kind, atMs, parts, version, rival }): Conflict => {
+    const scopes = version === undefined ? holders.map(String) : [scopeOf(version)];
+    const authors = (rival === undefined ? parts : [rival]).map((part) => {
+      const recorded = rangesOf(part.authored).flatMap(({ id: { client, clock }, length }) =>
+        scopes
+          .flatMap((scope) => attributionsIn(attributions.get(client) ?? [], scope, fence))
+          .filter(({ from, to }) => from < clock + length && clock < to),
+      );
+      return recorded.length > 0 ? recorded.map(({ user }) => user) : part.users.length > 0 ? part.users : [null];
+    });
+    const [by = null, ...others] = new Set(version?.by === undefined ? authors.flat() : [version.by]);
+    const origin = { by: others.length === 0 ? by : null, at: new Date(atMs) };
+    if (rival !== undefined) return { id, name, kind, ...showRival(rival), ...origin };
+    const shown = parts.map((part) => ({ root: part.place.root, path: pathOf(part), value: valueOf(part) }));
+    const text = parts.map(textOf).join("\n");
+    const content =
+      version === undefined
+        ? { ...shown[0]!, ...(kind !== "deleted" && currentOf?.(parts[0]!)) }
+        : { root: null, path: null, value: shown };
+    const conflict = { id, name, kind, ...content, text, ...origin };
+    return version === undefined ? conflict : { ...conflict, version: version.id };
+  });
+  const own = ledgers.filter(({ holder }) => holder >= incarnationOf(store, name));
+  const rivals = own.flatMap(({ findings }) => findings.map(decodeFinding)).filter((one) => one.rivals !== undefined);
+  return { conflicts, hasRivals: rivals.some((one) => present() === undefined || !isOutdated(present()!, one)) };
+}
+
+/** The writes that close whatever holds only these ids, and the given version. */
+export function resolve(
+  store: Store,
+  name: string,
+  ids: IdSet,
+  version?: string,
+  { ledgers, resolved }: Recorded = readRecorded(store, name),
+): StateWrite[] {
+  const all = union(resolved, ids);
+  const isSettled = (set: IdSet): boolean => difference(set, all).clients.size === 0;
+  const isSettledNow = (kept: KeptVersion): boolean =>
+    intersection(unseenIn(kept), ids).clients.size > 0 && isSettled(visibleIn(docOf(kept), unseenIn(kept)));
+  const versions = readKept(store, name).filter(
+    (kept) => kept.id === version || (kept.waiting === undefined && isSettledNow(kept)),
+  );
+  return [
+    ...(ids.clients.size === 0 ? [] : [markResolved(store, name, ids)]),
+    ...ledgers.flatMap((ledger) => {
+      const findings = ledger.findings.filter((entry) => isSettled(idsOf(decodeFinding(entry).pieces)));
+      return removeEntries(ledger, { findings });
+    }),
+    ...versions.flatMap(({ id }) => removalOf(store, name, id)),
+  ];
+}
+
+export function markResolved(store: Store, name: string, ids: IdSet): StateWrite {
+  const current = incarnationOf(store, name);
+  return addTo(
+    store,
+    { name, incarnation: isAlive(current) ? current : current - 1 },
+    { resolved: [encodeResolved(ids)] },
+  );
+}
+
+/** Adds entries to the ledger of this peer's own document in that place. */
+export function addTo(store: Store, place: NamedIncarnation, entries: Partial<Entries>): StateWrite {
+  return addEntries({ ...place, origins: ownIdentity(store, place).origins }, entries);
+}
+
+export function encodeResolved(ids: IdSet): Uint8Array {
+  return Buffer.from(encodeIdSet(ids), "base64");
+}
+
+function isOfFormer(store: Store, name: string, incarnation: number, origins: readonly Origin[] = []): boolean {
+  const current = incarnationOf(store, name);
+  if (incarnation >= current - 1) return false;
+  const { owners } = ownershipOf(new LineageReader(store), { name, incarnation, origins });
+  return !owners.some((owner) => owner.name === name && owner.incarnation >= current - 1);
+}
+
+/** Loads the document when it is first needed. */
+function presentOf(store: Store, name: string): () => Y.Doc | undefined {
+  let doc: Y.Doc | undefined;
+  return () => (doc ??= loadPresent(store, name));
+}
+
+/** The conflicts of a damaged document can still be listed. */
+function loadPresent(store: Store, name: string): Y.Doc | undefined {
+  try {
+    return loadAlive(store, name);
+  } catch (error) {
+    if (error instanceof YarrowError && error.code === "YARROW_DOCUMENT_QUARANTINED") return undefined;
+    throw error;
+  }
+}
+
+function decodeResolved(entry: Uint8Array): IdSet {
+  return decodeIdSet(Buffer.from(entry).toString("base64"));
+}
+
+function unseenIn({ unseen = [] }: StoredVersion): IdSet {
+  return idSetOf(unseen.map(([client, from, to]) => ({ id: Y.createID(client, from), length: to - from })));
+}
+
+export function docOf({ update }: StoredVersion): Y.Doc {
+  return loadDoc([update], new Uint8Array(), { gc: false });
+}
+
+/** A version stands only for what it shows. What a merge had already hidden in it is a conflict of its own. */
+export function visibleIn(doc: Y.Doc, ids: IdSet): IdSet {
+  return difference(ids, Y.createDeleteSetFromStructStore(doc.store));
+}
+
+/** Without `ids`, the version does not say which of its content is at stake, and all of it is. */
+export function partsOf(doc: Y.Doc, { update, atMs }: StoredVersion, ids: IdSet | undefined): HiddenContent[] {
+  const written = idSetOf(
+    [...Y.parseUpdateMeta(update).to].map(([client, length]) => ({ id: Y.createID(client, 0), length })),
+  );
+  const wanted = visibleIn(doc, intersection(written, ids ?? written));
+  const { findings } = describeHidden({
+    doc,
+    wanted,
+    hidden: wanted,
+    removed: NO_IDS,
+    named: NO_IDS,
+    atMs,
+  });
+  return assemble(findings, NO_IDS);
+}

@@ -1,0 +1,280 @@
+/** Conflicts on a running peer: the public methods. Each first finishes the searches that are due for its documents. */
+import { YarrowError } from "@yarrow/protocol";
+import { checkName, compareNames } from "@yarrow/replica";
+import type { Fact } from "@yarrow/replica";
+import { unlessAborted } from "../../base/unless-aborted.ts";
+import type {
+  Conflict,
+  ConflictsOptions,
+  DismissConflictsOptions,
+  RestoreConflictOptions,
+} from "../../api/conflicts.ts";
+import type { RevertOptions, RevertResult } from "../../api/history.ts";
+import type { AuthorRecorder } from "../authors/author-recorder.ts";
+import { incarnationOf } from "../../companions/read-stored.ts";
+import { keptRecord } from "../../companions/records.ts";
+import { isVersionId } from "../../companions/stored-version.ts";
+import type { FilesCopy } from "../../documents/copy.ts";
+import { checkPageLimit } from "../../documents/document-detail.ts";
+import { EMPTY_STATE, EMPTY_UPDATE } from "../../documents/writer.ts";
+import type { Edit, StateWrite } from "../../documents/writer.ts";
+import type { RunTask, TaskRunner } from "../../engine/tasks.ts";
+import type { ServedNames } from "../../scopes/served-names.ts";
+import type { PeerVersions } from "../versions/peer-versions.ts";
+import { markRestored } from "../history/mark-restored.ts";
+import { ConflictIndex } from "./conflict-index.ts";
+import type { IndexParts } from "./conflict-index.ts";
+import type { TASKS } from "./conflict-tasks.ts";
+import { DISMISSALS_AT_ONCE } from "./limits.ts";
+import type { Listed } from "./open-conflicts.ts";
+import { Searcher } from "./searcher.ts";
+import type { SearcherParts } from "./searcher.ts";
+import { visibleTo } from "./visibility.ts";
+import type { Viewer } from "./visibility.ts";
+
+export interface PeerConflictsParts extends SearcherParts, IndexParts {
+  readonly tasks: TaskRunner;
+  readonly names: ServedNames;
+  readonly recorder: AuthorRecorder;
+  readonly versions: PeerVersions;
+  /** The files that one user has added to a deleted document. */
+  readonly ownFilesOf: (
+    name: string,
+    only: { readonly by: string | undefined; readonly incarnation: number },
+  ) => Promise<FilesCopy | undefined>;
+  readonly settled: () => Promise<void>;
+  /** Lets the work on a large document take turns with other large work. */
+  readonly inTurn: <T>(name: string, work: () => Promise<T>) => Promise<T>;
+}
+
+type Chosen = readonly [name: string, ids: readonly string[]];
+
+const OPERATOR: Viewer = { user: undefined };
+const NO_EDIT: Edit = { update: EMPTY_UPDATE, incarnation: undefined, stateVector: EMPTY_STATE };
+
+export class PeerConflicts {
+  readonly #parts: PeerConflictsParts;
+  readonly #run: RunTask<typeof TASKS>;
+  readonly #index: ConflictIndex;
+  readonly #searcher: Searcher;
+
+  constructor(parts: PeerConflictsParts) {
+    this.#parts = parts;
+    const run = parts.tasks.of<typeof TASKS>("conflicts");
+    this.#run = (task, name, ...args) =>
+      task === "search" || task.endsWith("Restore")
+        ? parts.inTurn(name, () => run(task, name, ...args))
+        : run(task, name, ...args);
+    this.#index = new ConflictIndex(parts, (name) => this.#read(name));
+    this.#searcher = new Searcher(parts, this.#run, (name) => this.#index.hasLedger(name));
+  }
+
+  /** The open conflicts of all documents. */
+  get total(): number {
+    return this.#index.total;
+  }
+
+  observe(fact: Fact): void {
+    this.#searcher.observe(fact);
+  }
+
+  /** Calls the listener whenever the open conflicts of a document have changed on this peer. */
+  onChanged(listener: (name: string, count: number) => void): () => void {
+    return this.#index.onChanged(listener);
+  }
+
+  /** The number of conflicts found so far that a user may see, for each document under a prefix that has any. */
+  counts(prefix: string, viewer: Viewer): Map<string, number> {
+    const names = [...this.#index.names].filter((name) => name.startsWith(prefix));
+    const counts = names.map((name) => [name, this.countFor(name, viewer)] as const);
+    return new Map(counts.filter(([, count]) => count > 0));
+  }
+
+  /** Call it before a device's edit is submitted, with the state that the edit was made on. */
+  noteBase(name: string, base: Uint8Array): void {
+    this.#searcher.bases.add(name, base);
+  }
+
+  countFor(name: string, viewer: Viewer): number {
+    return this.#parts.names.has(name) ? visibleTo(viewer, this.#index.of(name)).length : 0;
+  }
+
+  /** Once `hurry` has aborted, this counts only the conflicts that have been found so far. */
+  async count(name: string, hurry?: AbortSignal): Promise<number> {
+    if (hurry === undefined) await this.#settle([name]);
+    else if (!hurry.aborted)
+      await unlessAborted(this.#settle([name]), hurry).catch((error: unknown) => {
+        if (!hurry.aborted) throw error;
+      });
+    return this.#index.of(name).length;
+  }
+
+  /** See `Peer.conflicts`. */
+  async list(options: ConflictsOptions = {}): Promise<Conflict[]> {
+    const { names } = this.#parts;
+    const { name, prefix = "", after, limit } = checkOptions(options);
+    if (name !== undefined) {
+      checkName(name);
+      // The index is due as long as it could not read the document, and then reading it here reports why.
+      const isEmpty = (await this.count(names.check(name))) === 0 && this.#index.due.after(name) === undefined;
+      return isEmpty ? [] : (await this.#read(name)).conflicts;
+    }
+    const isWanted = (one: string): boolean =>
+      one.startsWith(prefix) && (after === undefined || compareNames(one, after) > 0) && names.has(one);
+    await this.#settle(isWanted);
+    const page: Conflict[][] = [];
+    for (const one of [...this.#index.names].filter(isWanted).sort(compareNames)) {
+      const { conflicts } = await this.#read(one);
+      if (conflicts.length > 0 && page.push(conflicts) === limit) break;
+    }
+    return page.flat();
+  }
+
+  /** See `Peer.restoreConflict`. */
+  async restore(
+    name: string,
+    id: string,
+    options: RestoreConflictOptions = {},
+    viewer: Viewer = OPERATOR,
+  ): Promise<void> {
+    const { copies, timeoutMs, signal, principal } = options;
+    await this.#restore("prepareRestore", name, checkId(id), { copies, timeoutMs, signal, principal }, viewer);
+  }
+
+  /** See `Peer.restoreVersion`. */
+  restoreVersion(name: string, id: string, options: RevertOptions = {}): Promise<RevertResult> {
+    const { store, versions } = this.#parts;
+    const isKept = isVersionId(id) && store.syncs.peek(() => incarnationOf(store, keptRecord(name, id))) > 0;
+    return isKept ? this.#restore("prepareKeptRestore", name, id, options) : versions.restore(name, id, options);
+  }
+
+  /** See `Peer.dismissConflict`. */
+  async dismiss(name: string, id: string): Promise<boolean> {
+    this.#parts.writer.check(name);
+    await this.#settle([name]);
+    return (await this.#dismiss([[name, [checkId(id)]]])) > 0;
+  }
+
+  /** See `Peer.dismissConflicts`. `authorize` gives the caller's rights to a document, or undefined to skip it. */
+  async dismissAll(
+    options: DismissConflictsOptions,
+    viewer: Viewer = OPERATOR,
+    authorize?: (name: string) => Promise<Viewer | undefined>,
+  ): Promise<number> {
+    const { writer, names } = this.#parts;
+    const { prefix = "", field } = options ?? {};
+    if (typeof field !== "string" || field === "" || typeof prefix !== "string")
+      throw new YarrowError("YARROW_CONFIG_INVALID", "pass { field } or { prefix, field }, with the name of a field");
+    writer.check(prefix);
+    const isWanted = (name: string): boolean => name.startsWith(prefix) && names.has(name);
+    await this.#settle(isWanted);
+    const choose = async (name: string): Promise<Chosen[]> => {
+      const listed = visibleTo(viewer, this.#index.of(name)).filter((one) => one.field === field);
+      const writing = listed.length === 0 ? undefined : await (authorize?.(name) ?? viewer);
+      return writing === undefined ? [] : [[name, visibleTo(writing, listed).map(({ id }) => id)]];
+    };
+    let dismissed = 0;
+    for (const rest = [...this.#index.names].filter(isWanted); rest.length > 0;)
+      dismissed += await this.#dismiss((await Promise.all(rest.splice(-DISMISSALS_AT_ONCE).map(choose))).flat());
+    return dismissed;
+  }
+
+  /** All documents are read before any is written, so that they share one snapshot and one commit. */
+  async #dismiss(chosen: readonly Chosen[]): Promise<number> {
+    const prepared = await Promise.all(chosen.map(([name, ids]) => this.#run("prepareDismissal", name, new Set(ids))));
+    await Promise.all(chosen.map(([name], at) => this.#write(name, prepared[at]!.writes)));
+    await Promise.all(chosen.map(([name]) => this.#index.due.finish([name])));
+    return prepared.reduce((sum, { count }) => sum + count, 0);
+  }
+
+  /** If the peer stops between the edit and the resolution, the conflict stays open. */
+  async #restore(
+    task: "prepareRestore" | "prepareKeptRestore",
+    name: string,
+    id: string,
+    options: RevertOptions,
+    viewer: Viewer = OPERATOR,
+  ): Promise<RevertResult> {
+    // Without this right, a user gets back only their own copy and files of a deleted document.
+    const hasHistory = viewer.history !== false;
+    const { writer, versions, editorSchema } = this.#parts;
+    writer.check(name, options);
+    await this.#settle([name]);
+    const {
+      edit,
+      version,
+      state: content,
+      resolution,
+      files,
+    } = await writer.change(name, options, async (document) => {
+      const { source = 0, ...planned } = await this.#run(task, name, id, editorSchema, hasHistory);
+      const own =
+        hasHistory || source === 0
+          ? undefined
+          : await this.#parts.ownFilesOf(name, { by: viewer.user, incarnation: source });
+      const prepared = { ...planned, files: own };
+      if (prepared.version !== undefined) return prepared;
+      // Submitted as the lock is released, so that a second request finds the conflict closed.
+      let closing: Promise<void> | undefined;
+      const close = async (): Promise<void> => {
+        const marking = markRestored(
+          this.#parts,
+          name,
+          hasHistory ? source : 0,
+          incarnationOf(this.#parts.store, name),
+        );
+        await Promise.all([marking, this.#write(name, prepared.resolution)]);
+      };
+      const onCommitted = (): void => void (closing = close()).catch(() => undefined);
+      const { state } = await document.submit({ ...(prepared.edit ?? NO_EDIT), onCommitted }, options);
+      await closing;
+      return state === "moved" ? undefined : prepared;
+    });
+    let result: RevertResult = { changed: edit !== undefined, recreated: false };
+    if (version !== undefined) {
+      // A conflict must not replace a document that was created meanwhile.
+      const expects = task === "prepareRestore" ? "" : options.expects;
+      try {
+        result = await versions.restore(name, version, { ...options, expects }, { content, withFiles: hasHistory });
+      } catch (error) {
+        if (task !== "prepareRestore" || (error as YarrowError).code !== "YARROW_DOCUMENT_CHANGED") throw error;
+        return this.#restore(task, name, id, options, viewer);
+      }
+      await this.#write(name, resolution);
+    }
+    await files?.write({ name, incarnation: incarnationOf(this.#parts.store, name) }, options);
+    await this.#index.due.finish([name]);
+    return result;
+  }
+
+  #read(name: string): Promise<Listed> {
+    return this.#run("list", name, this.#parts.recorder.through);
+  }
+
+  async #write(name: string, writes: readonly StateWrite[]): Promise<void> {
+    await Promise.all(writes.map((write) => this.#parts.writer.merge(write, { copies: 0 }, name)));
+  }
+
+  async #settle(names: Parameters<ConflictIndex["due"]["finish"]>[0]): Promise<void> {
+    await this.#parts.settled();
+    await this.#searcher.due.finish(names);
+    await this.#index.due.finish(names);
+  }
+}
+
+/** JavaScript callers may pass anything. */
+function checkOptions(options: ConflictsOptions): ConflictsOptions {
+  const { name, prefix, after, limit } = options ?? {};
+  const isValid =
+    typeof options === "object" && [name, prefix, after].every((text) => typeof (text ?? "") === "string");
+  if (!isValid)
+    throw new YarrowError("YARROW_CONFIG_INVALID", "pass { name } or { prefix, after, limit }, with names as strings");
+  if (name !== undefined && [prefix, after, limit].some((other) => other !== undefined))
+    throw new YarrowError("YARROW_CONFIG_INVALID", "name cannot be combined with prefix, after or limit");
+  return { name, prefix, after, limit: limit === undefined ? undefined : checkPageLimit(limit) };
+}
+
+/** Anything but a string is the id of no conflict. */
+function checkId(id: unknown): string {
+  return typeof id === "string" ? id : "";
+}

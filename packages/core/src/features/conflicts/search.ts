@@ -1,0 +1,157 @@
+/**
+ * Searches a document's new log rows for hidden content, in the worker thread.
+ *
+ * The first replay starts from the latest snapshot, and usually finds nothing. Only otherwise does a second one read the
+ * whole log, to learn where the content was and who wrote it.
+ */
+import { performance } from "node:perf_hooks";
+import type { OutlineData } from "@yarrow/content";
+import {
+  ONLINE_MS,
+  Replay,
+  describeHidden,
+  describeRivals,
+  difference,
+  encodeIdSet,
+  idSetOf,
+  idsOf,
+  isOutdated,
+  outlineOf,
+} from "@yarrow/content/conflicts";
+import { union } from "@yarrow/content/conflicts";
+import type { Described, Finding, Hidden, IdSet } from "@yarrow/content/conflicts";
+import { isAlive } from "@yarrow/protocol";
+import type { Incarnation } from "@yarrow/protocol";
+import type { ArrivalSequence, Store } from "@yarrow/replica";
+import * as Y from "yjs";
+import type { NamedIncarnation } from "../../companions/records.ts";
+import type { SqliteStore } from "../../store/sqlite-store.ts";
+import { keepLateTyping } from "./late-typing.ts";
+import { readRecorded, resolve } from "./open-conflicts.ts";
+import { readLog, readWholeLog } from "./read-log.ts";
+import type { StoredRow } from "./read-log.ts";
+import { record } from "./record.ts";
+import type { Recording, Rules } from "./record.ts";
+
+export interface SearchOptions extends Rules {
+  readonly after: ArrivalSequence;
+  /** Later local edits have come from connected editors. */
+  readonly liveAfter: ArrivalSequence;
+  /** The states that devices have made the new edits on. */
+  readonly bases: readonly Uint8Array[];
+}
+
+export interface Searched extends Recording {
+  readonly through: ArrivalSequence;
+  readonly durationMs: number;
+  /** Whether anything was hidden, even if it is no conflict. Whatever is typed next to it is hidden too. */
+  readonly hasHidden: boolean;
+  /** The encoded ids of the shared types around hidden content that is not resolved. Undefined if there is none. */
+  readonly open?: string | undefined;
+  /** Undefined if the document does not exist. */
+  readonly current?: { readonly incarnation: Incarnation; readonly outline: OutlineData } | undefined;
+}
+
+export function search(store: SqliteStore, name: string, options: SearchOptions): Searched {
+  const { after } = options;
+  let searched: Searched = { writes: [], through: store.lastSequence(), hasHidden: false, durationMs: 0 };
+  const startedMs = performance.now();
+  const row = store.readDocument(name);
+  if (row === undefined) return searched;
+  for (let incarnation = row.incarnation; incarnation > 0; incarnation = store.incarnationBefore(row.id, incarnation)) {
+    const [first] = store.readLog(row.id, incarnation, after, 1);
+    if (first === undefined) break;
+    if (!isAlive(incarnation)) continue;
+    const place = { name, incarnation };
+    const start = Math.min(after, store.lastSequenceBefore(row.id, incarnation, first.arrivedMs - ONLINE_MS));
+    const { doc, hidden, hasRivals } = findHidden(store, place, start, options);
+    if (incarnation === row.incarnation) searched = { ...searched, current: { incarnation, outline: outlineOf(doc) } };
+    if (hidden.length > 0) searched = { ...searched, hasHidden: true };
+    const isOnline = hidden.every(({ wasOnline }) => wasOnline);
+    if (isOnline && !hasRivals) continue;
+    const known = readRecorded(store, name);
+    const wanted = difference(idSetOf(isOnline ? [] : hidden), known.resolved);
+    const hides = wanted.clients.size > 0;
+    if (!hides && !hasRivals) continue;
+    const rows = readWholeLog(store, place);
+    const { replay, all, ...described } = describe(rows, wanted, first.arrivedMs, options.schema);
+    const { findings, replaced } = withBases(described, rows, options);
+    const rivalries = (hasRivals ? replay.rivals.find((one) => (one as StoredRow).sequence > after) : []).filter(
+      ({ container }) => !options.ignored.some((key) => key === container._item?.parentSub),
+    );
+    findings.push(...describeRivals(rivalries, replay.arrivals, first.arrivedMs));
+    const outdated = idsOf(known.findings.filter((one) => isOutdated(doc, one)).flatMap(({ pieces }) => pieces));
+    const { writes, waitMs } = record(store, place, known, { findings, replaced }, options);
+    if (outdated.clients.size > 0) writes.push(...resolve(store, name, outdated));
+    const late =
+      hides && waitMs === undefined
+        ? keepLateTyping(store, place, { rows, replay, open: difference(all, known.resolved) })
+        : [];
+    const open = searched.open ?? (hides ? encodeIdSet(replay.containersOf(wanted)) : undefined);
+    searched = {
+      ...searched,
+      writes: [...searched.writes, ...writes, ...late],
+      waitMs: searched.waitMs ?? waitMs,
+      open,
+    };
+  }
+  return { ...searched, durationMs: performance.now() - startedMs };
+}
+
+/** Describes content that is known to be hidden. `all` also has what else the rows hide. */
+export function describe(
+  rows: readonly StoredRow[],
+  wanted: IdSet,
+  atMs: number,
+  schema: string | undefined,
+): Described & { readonly replay: Replay; readonly all: IdSet } {
+  const replay = new Replay([], schema);
+  const all = union(wanted, idSetOf(rows.flatMap((row) => replay.apply(row))));
+  const { doc, removed, named } = replay;
+  return { ...describeHidden({ doc, wanted, hidden: all, removed, named, replay, atMs }), replay, all };
+}
+
+/** Describes again what the log has left vague, as if it began with a device's base. */
+function withBases(described: Described, rows: readonly StoredRow[], { bases, schema }: SearchOptions): Described {
+  let { findings, replaced } = described;
+  const idsIn = (some: readonly Finding[]): IdSet => idsOf(some.flatMap(({ pieces }) => pieces));
+  for (const update of bases) {
+    const clocks = Y.parseUpdateMeta(update).to;
+    // A base is a device's word, and so never counts for content that it has itself.
+    const vague = findings.filter(
+      (one) => isVague(one) && one.pieces.every(({ id }) => id[1] >= (clocks.get(id[0]) ?? 0)),
+    );
+    if (vague.length === 0) continue;
+    const base = { ...rows[0]!, segments: [{ update, principal: "", source: "repair" as const }] };
+    const again = describe([base, ...rows], idsIn(vague), vague[0]!.atMs, schema);
+    const better = again.findings.filter(({ place }) => place.route !== null);
+    const covered = idsIn(better);
+    findings = [...better, ...findings.filter((one) => difference(idsIn([one]), covered).clients.size > 0)];
+    replaced = union(replaced, again.replaced);
+  }
+  return { findings, replaced };
+}
+
+/** Whether a finding lacks its place, or the fields that it has changed in an object. */
+function isVague({ place: { route, isChange, changes }, pieces: [first] }: Finding): boolean {
+  const isObject = first !== undefined && "value" in first.content && typeof first.content.value === "object";
+  return route === null || (isObject && isChange === true && changes === undefined);
+}
+
+/** The rows between `start` and `after` are replayed only to learn when their edits arrived. */
+function findHidden(
+  store: Store,
+  place: NamedIncarnation,
+  start: ArrivalSequence,
+  { after, liveAfter, schema }: SearchOptions,
+): { readonly doc: Y.Doc; readonly hidden: Hidden[]; readonly hasRivals: boolean } {
+  const { snapshot, rows } = readLog(store, place, start, liveAfter);
+  const earlier = rows.filter(({ sequence }) => sequence <= start).flatMap(({ segments }) => segments);
+  const replay = new Replay([...snapshot, ...earlier.map(({ update }) => update)], schema);
+  const hidden = rows.flatMap((row) => {
+    const found = row.sequence > start ? replay.apply(row) : [];
+    return row.sequence > after ? found : [];
+  });
+  const rivalries = replay.rivals.find((row) => (row as StoredRow).sequence > after);
+  return { doc: replay.doc, hidden, hasRivals: rivalries.some(({ wasOnline }) => !wasOnline) };
+}

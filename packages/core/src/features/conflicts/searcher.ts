@@ -1,0 +1,242 @@
+/**
+ * Decides when a document is searched for hidden content. It is a handler of the queue of names, which holds back the
+ * document's history until the search is done. Three checks come first, so that ordinary editing needs no search:
+ *
+ * 1. The replica reports only changes that may hide something, which plain typing next to visible text cannot.
+ *    Nor can its corrections (`TypedRun`), or a write that was computed from the state that it is committed to.
+ * 2. That does not hold next to hidden text, so every change of a document that has some is examined.
+ * 3. Changes are checked against the outline that the document's last search has left.
+ */
+import { performance } from "node:perf_hooks";
+import { Outline } from "@yarrow/content";
+import type { Incarnation } from "@yarrow/protocol";
+import { isReservedName } from "@yarrow/replica";
+import type { ArrivalSequence, Fact } from "@yarrow/replica";
+import type { Writer } from "../../documents/writer.ts";
+import type { Change, DueNames, Handler, NameQueue, Work } from "../../engine/name-queue.ts";
+import type { RunTask } from "../../engine/tasks.ts";
+import type { LogMark } from "../../store/log-mark.ts";
+import type { SqliteStore } from "../../store/sqlite-store.ts";
+import type { TASKS } from "./conflict-tasks.ts";
+import {
+  CHECK_BYTES_MAX,
+  CHECK_ROWS_MAX,
+  OFFLINE_NAMES_MAX,
+  OUTLINE_IDLE_MS,
+  OUTLINE_RANGES_MAX,
+  SEARCH_DELAY_MS,
+} from "./limits.ts";
+import {
+  SEARCH_MISSES_FREE,
+  SEARCH_PAUSE_FACTOR,
+  SEARCH_PAUSE_MAX_MS,
+  SEARCH_PAUSE_MIN_MS,
+  SEARCH_RETRY_MAX_MS,
+} from "./limits.ts";
+import type { Searched } from "./search.ts";
+import { WriteBases } from "./write-bases.ts";
+
+export interface SearcherParts {
+  readonly store: SqliteStore;
+  readonly writer: Writer;
+  readonly queue: NameQueue;
+  readonly editorSchema: string | undefined;
+  readonly ignoreConflicts: readonly string[];
+  readonly isFollower: () => boolean;
+  /** Merges what it can of the hidden content in the types with these encoded ids. Resolves to whether it has written anything. */
+  readonly carry: (name: string, ids: string) => Promise<boolean>;
+}
+
+/** After this many merges of late typing in a row, the other documents get their turn. */
+const MERGES_PER_TURN = 4;
+
+/** What the last search of a document has left. */
+interface Examined {
+  readonly incarnation: Incarnation;
+  readonly ranges: number;
+  readonly hasHidden: boolean;
+  /** The search has taken later local rows for edits of connected editors. */
+  readonly liveAfter: ArrivalSequence;
+  /** The searches in a row that have found nothing. */
+  readonly misses: number;
+  /** The time from which the next search may start, on the monotonic clock. */
+  readonly nextAtMs: number;
+  outline: Outline | undefined;
+  through: ArrivalSequence;
+  usedAtMs: number;
+}
+
+export class Searcher implements Handler {
+  readonly mark: LogMark;
+  readonly skipsPast: boolean = true;
+  readonly delayMs: number = SEARCH_DELAY_MS;
+  readonly due: DueNames;
+  readonly bases: WriteBases = new WriteBases((name) => this.due.after(name) !== undefined);
+  readonly #parts: SearcherParts;
+  readonly #run: RunTask<typeof TASKS>;
+  readonly #hasLedger: (name: string) => boolean;
+  /** Least recently used first. */
+  readonly #examined = new Map<string, Examined>();
+  #ranges = 0;
+  /** The log does not say how an edit came. Local rows after both positions are from connected editors. */
+  readonly #offlineThrough = new Map<string, ArrivalSequence>();
+  #unknownThrough: ArrivalSequence;
+
+  constructor(parts: SearcherParts, run: RunTask<typeof TASKS>, hasLedger: (name: string) => boolean) {
+    this.#parts = parts;
+    this.#run = run;
+    this.#hasLedger = hasLedger;
+    this.mark = parts.store.conflictsMark;
+    this.#unknownThrough = parts.store.lastSequence();
+    this.due = parts.queue.register(this);
+  }
+
+  observe(fact: Fact): void {
+    // An outline must follow every update except plain typing.
+    const examined = fact.kind === "merged" && fact.isBulk ? this.#examined.get(fact.name) : undefined;
+    if (examined !== undefined) examined.outline = undefined;
+    if (fact.kind === "merged" && !fact.isLive) this.#noteOffline(fact.name);
+    // An edit from before a link came up was not made online, and a follower checks no outlines.
+    else if (fact.kind === "link-up") this.#unknownThrough = this.#parts.store.lastSequence();
+    else if (fact.kind === "role") for (const name of this.#examined.keys()) this.#forget(name);
+  }
+
+  dueAfter({ name, kind }: Change): string[] {
+    const isWatched = (): boolean =>
+      this.due.after(name) !== undefined || this.#examined.get(name)?.hasHidden === true || this.#hasLedger(name);
+    const isDue = kind === "merged" ? !isReservedName(name) : kind === "written" && isWatched();
+    return isDue && !this.#parts.isFollower() ? [name] : [];
+  }
+
+  async handle(name: string, work: Work): Promise<boolean> {
+    const { store, writer, carry } = this.#parts;
+    await store.syncs.synced();
+    const last = this.#examined.get(name);
+    if (last !== undefined && this.#passes(name, last, work.after)) return true;
+    work.retryMs = work.isAwaited ? 0 : (last?.nextAtMs ?? 0) - performance.now();
+    if (work.retryMs > 0) return false;
+    work.atRisk = "a concurrent edit may have hidden them";
+    let searched = await this.#search(name, work);
+    // More typing can arrive between a merge and the search that follows it.
+    for (let merges = 1; searched.open !== undefined && (await carry(name, searched.open)); merges++) {
+      if (merges === MERGES_PER_TURN) return false;
+      searched = await this.#search(name, work);
+    }
+    const { writes, waitMs, through } = searched;
+    await Promise.all(writes.map((write) => writer.merge(write, { copies: 0 }, name)));
+    if (searched.open !== undefined) this.#noteOffline(name);
+    if (waitMs === undefined) {
+      const examined = this.#examined.get(name);
+      if (examined !== undefined) examined.through = through;
+      return true;
+    }
+    work.atRisk = "the document has reached the limit for conflicts; restore or dismiss some";
+    work.retryMs = waitMs;
+    return false;
+  }
+
+  /** A search that fails stays due, so its history is kept and the problem `unsaved` is reported. */
+  async #search(name: string, work: Work): Promise<Searched> {
+    const { editorSchema: schema, ignoreConflicts: ignored } = this.#parts;
+    const liveAfter = this.#liveAfter(name);
+    const startedMs = performance.now();
+    const misses = this.#examined.get(name)?.misses ?? 0;
+    this.#forget(name);
+    try {
+      const searched = await this.#run("search", name, {
+        after: work.after,
+        liveAfter,
+        schema,
+        ignored,
+        bases: this.bases.of(name),
+      });
+      this.#remember(name, searched, liveAfter, searched.open === undefined ? misses + 1 : 0);
+      return searched;
+    } catch (error) {
+      const waitsForUser = (error as { code?: unknown }).code === "YARROW_VERSION_LIMIT";
+      const backoffMs = waitsForUser ? 0 : Math.min(SEARCH_RETRY_MAX_MS, work.ageMs / 4);
+      work.retryMs = Math.max(backoffMs, pauseAfter(performance.now() - startedMs));
+      throw error;
+    }
+  }
+
+  /** Whether the outline proves that the new rows hide nothing. */
+  #passes(name: string, examined: Examined, after: ArrivalSequence): boolean {
+    const { store } = this.#parts;
+    const { outline, incarnation, through } = examined;
+    const row = store.readDocument(name);
+    // Without `through`, the search that has left the outline is not recorded yet.
+    examined.outline = undefined;
+    if (outline === undefined || through === 0 || row?.incarnation !== incarnation) return false;
+    // An offline edit may have arrived between the start of that search and its snapshot, and been skipped.
+    if (examined.hasHidden && examined.liveAfter < this.#liveAfter(name)) return false;
+    let [rows, bytes] = [0, 0];
+    for (let position = Math.max(after, through); position < row.lastSequence;) {
+      // One at a time, because any row may be large.
+      const [next] = store.readLog(row.id, incarnation, position, 1);
+      if (next === undefined) break;
+      if (next.segments === undefined || ++rows > CHECK_ROWS_MAX) return false;
+      const isLive = next.sequence > this.#liveAfter(name);
+      for (const { update, source } of next.segments)
+        if ((bytes += update.length) > CHECK_BYTES_MAX || !outline.admits(update, isLive && source !== "repair"))
+          return false;
+      position = next.sequence;
+    }
+    Object.assign(examined, { outline, through: row.lastSequence, usedAtMs: performance.now() });
+    this.#examined.delete(name);
+    this.#examined.set(name, examined);
+    return true;
+  }
+
+  #remember(
+    name: string,
+    { current, hasHidden, durationMs }: Searched,
+    liveAfter: ArrivalSequence,
+    misses: number,
+  ): void {
+    if (current === undefined) return;
+    const outline = new Outline(current.outline);
+    const ranges = outline.size;
+    const nextAtMs = misses > SEARCH_MISSES_FREE ? performance.now() + pauseAfter(durationMs) : 0;
+    const kept = ranges > OUTLINE_RANGES_MAX / 2 ? { outline: undefined, ranges: 1 } : { outline, ranges };
+    const [{ incarnation }, nowMs] = [current, performance.now()];
+    this.#examined.set(name, {
+      incarnation,
+      ...kept,
+      hasHidden,
+      liveAfter,
+      misses,
+      nextAtMs,
+      through: 0,
+      usedAtMs: nowMs,
+    });
+    this.#ranges += kept.ranges;
+    for (const [oldest, { usedAtMs }] of this.#examined) {
+      if (this.#ranges <= OUTLINE_RANGES_MAX && nowMs - usedAtMs < OUTLINE_IDLE_MS) break;
+      this.#forget(oldest);
+    }
+  }
+
+  #forget(name: string): void {
+    this.#ranges -= this.#examined.get(name)?.ranges ?? 0;
+    this.#examined.delete(name);
+  }
+
+  #liveAfter(name: string): ArrivalSequence {
+    return Math.max(this.#unknownThrough, this.#offlineThrough.get(name) ?? 0);
+  }
+
+  /** Nothing that the document has received so far can be part of a conflict that is skipped. */
+  #noteOffline(name: string): void {
+    const through = this.#parts.store.lastSequence();
+    if (this.#offlineThrough.size >= OFFLINE_NAMES_MAX) {
+      this.#offlineThrough.clear();
+      this.#unknownThrough = through;
+    }
+    this.#offlineThrough.set(name, through);
+  }
+}
+
+function pauseAfter(durationMs: number): number {
+  return Math.min(SEARCH_PAUSE_MAX_MS, Math.max(SEARCH_PAUSE_MIN_MS, SEARCH_PAUSE_FACTOR * durationMs));
+}

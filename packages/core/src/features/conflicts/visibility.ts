@@ -1,0 +1,24 @@
+/** Which conflicts a caller can see. */
+import { YarrowError } from "@yarrow/protocol";
+import type { Conflict } from "../../api/conflicts.ts";
+
+export interface Viewer {
+  readonly user: string | undefined;
+  readonly history?: boolean | undefined;
+}
+
+/** A user without `history` sees only their own. */
+export function visibleTo<One extends Pick<Conflict, "by">>(viewer: Viewer, conflicts: readonly One[]): One[] {
+  return conflicts.filter(({ by }) => viewer.history !== false || by === viewer.user);
+}
+
+export function conflictNotFound(name: string, id: unknown): YarrowError {
+  const shown = JSON.stringify(String(id).slice(0, 40));
+  return new YarrowError(
+    "YARROW_CONFLICT_NOT_FOUND",
+    `${name} has no open conflict with the id ${shown} on this peer`,
+    {
+      hint: "List the document's conflicts to get their ids. Another user may have restored or dismissed it.",
+    },
+  );
+}

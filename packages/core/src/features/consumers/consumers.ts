@@ -1,0 +1,166 @@
+/** The registry of a peer's consumers, including its webhook. The delivery code is loaded when the first one starts. */
+import path from "node:path";
+import { YarrowError } from "@yarrow/protocol";
+import type { Replica } from "@yarrow/replica";
+import type { ConsumeHandler, ConsumeOptions, Consumer, ConsumerStatus } from "../../api/consumers.ts";
+import type { LogLine } from "../../base/log.ts";
+import type { Problems } from "../../base/problems.ts";
+import type { ServedNames } from "../../scopes/served-names.ts";
+import type { Authorities } from "../../base/trusted-authorities.ts";
+import { encodeTokenText } from "../../documents/fresh-reads.ts";
+import type { AwarenessHost } from "../../documents/handle-awareness.ts";
+import type { SqliteStore } from "../../store/sqlite-store.ts";
+import { checkConsume, WEBHOOK_GROUP } from "./consumer-options.ts";
+import type { WebhookSettings } from "./consumer-options.ts";
+import type { Dispatcher, DispatcherHost, DispatcherOptions } from "./dispatcher.ts";
+import { shortHash } from "./event.ts";
+
+export interface ConsumersParts extends Pick<DispatcherHost, "settled" | "isOnlyLoaded" | "deletionHandled"> {
+  readonly options: {
+    readonly folder: string;
+    readonly peers: readonly string[];
+    readonly webhook: WebhookSettings | undefined;
+    readonly authorities: Authorities;
+    readonly log: (line: LogLine) => void;
+  };
+  readonly store: SqliteStore;
+  readonly names: ServedNames;
+  readonly replica: Replica;
+  readonly clock: () => number;
+  readonly awareness: AwarenessHost;
+  readonly problems: Problems;
+  readonly conflicts: DispatcherHost["conflicts"];
+}
+
+export class Consumers {
+  readonly #parts: ConsumersParts;
+  /** By group name in lower case, because some file systems ignore case. */
+  readonly #dispatchers = new Map<string, Dispatcher>();
+  readonly #prefixes = new WeakMap<Dispatcher, string>();
+  #draining: Promise<void> | undefined;
+  #isClosed = false;
+
+  constructor(parts: ConsumersParts) {
+    this.#parts = parts;
+  }
+
+  get status(): ConsumerStatus[] {
+    return Array.from(this.#dispatchers.values(), ({ status }) => status);
+  }
+
+  /** Starts the webhook, if there is one. */
+  async start(): Promise<void> {
+    const { webhook, authorities } = this.#parts.options;
+    if (webhook === undefined) return;
+    const { createWebhookHandler } = await import("./webhook.ts");
+    await this.#add({
+      ...webhook,
+      group: WEBHOOK_GROUP,
+      origin: webhook.url.origin,
+      scope: shortHash(WEBHOOK_GROUP, webhook.group ?? webhook.url.href, webhook.prefix),
+      handler: createWebhookHandler(webhook, authorities),
+    });
+  }
+
+  /** See `Peer.consume`. */
+  async consume(group: string, handler: ConsumeHandler, options: ConsumeOptions = {}): Promise<Consumer> {
+    const settings = checkConsume(group, handler, options);
+    return this.#add({ ...settings, group, handler, scope: shortHash(group, settings.prefix) });
+  }
+
+  /** Call this after every batch of the engine. */
+  wake(): void {
+    for (const dispatcher of this.#dispatchers.values()) dispatcher.wake();
+  }
+
+  /** Reports the consumers whose prefix has become a space. */
+  namesChanged(): void {
+    this.#reportProblems();
+  }
+
+  /** Reports a document again to every consumer. */
+  repeat(name: string): void {
+    for (const dispatcher of this.#dispatchers.values()) dispatcher.repeat(name);
+  }
+
+  /**
+   * Delivers the waiting events before the peer closes, while handlers can still read from it. `endEdits` is called
+   * first. Returns undefined if there is no consumer. Never rejects.
+   */
+  drain(endEdits: () => void): Promise<void> | undefined {
+    if (this.#dispatchers.size === 0 || this.#isClosed) return undefined;
+    const run = async (): Promise<void> => {
+      endEdits();
+      await this.#parts.settled();
+      await Promise.all(Array.from(this.#dispatchers.values(), (dispatcher) => dispatcher.drain()));
+    };
+    return (this.#draining ??= run());
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await Promise.all(Array.from(this.#dispatchers.values(), (dispatcher) => dispatcher.stop()));
+  }
+
+  async #add(options: Omit<DispatcherOptions, "file" | "onProblemChanged">): Promise<Consumer> {
+    const loaded = await import("./dispatcher.ts");
+    const key = options.group.toLowerCase();
+    if (this.#isClosed) throw new YarrowError("YARROW_PEER_CLOSED", "the peer is closed");
+    if (this.#dispatchers.has(key)) {
+      throw new YarrowError(
+        "YARROW_CONFIG_INVALID",
+        `consumer group ${options.group} is already running on this peer`,
+        {
+          hint: "Stop it first, or use the concurrency option to handle more events at once.",
+        },
+      );
+    }
+    const file = path.join(this.#parts.options.folder, `consumer-${key}.json`);
+    const onProblemChanged = (): void => this.#reportProblems();
+    const dispatcher = new loaded.Dispatcher(this.#host(), { ...options, file, onProblemChanged });
+    this.#dispatchers.set(key, dispatcher);
+    this.#prefixes.set(dispatcher, options.prefix);
+    const stop = async (): Promise<void> => {
+      await dispatcher.stop();
+      if (this.#dispatchers.get(key) === dispatcher) this.#dispatchers.delete(key);
+      this.#reportProblems();
+    };
+    return { flush: (name, how) => dispatcher.flush(name, how), stop, [Symbol.asyncDispose]: stop };
+  }
+
+  #host(): DispatcherHost {
+    const { store, names, awareness, replica, clock, options } = this.#parts;
+    return {
+      store,
+      names,
+      settled: this.#parts.settled,
+      isOnlyLoaded: this.#parts.isOnlyLoaded,
+      deletionHandled: this.#parts.deletionHandled,
+      synced: () => store.syncs.synced(),
+      awareness,
+      log: options.log,
+      conflicts: this.#parts.conflicts,
+      token: (name) => encodeTokenText(replica.stateToken(name, clock())),
+      cluster: () => {
+        const { filling, links } = replica.status(clock());
+        return { filling, hasLinks: links.length + options.peers.length + store.listAddresses().length > 0 };
+      },
+    };
+  }
+
+  #reportProblems(): void {
+    const details = { webhook: [] as string[], consumer: [] as string[] };
+    for (const [group, dispatcher] of this.#dispatchers) {
+      // Each space runs its own webhook, so only consumers are left behind.
+      const hasMoved = group !== WEBHOOK_GROUP && this.#parts.names.excludes(this.#prefixes.get(dispatcher) ?? "");
+      const problem = hasMoved ? "its prefix has become a space; stop it and call consume again" : dispatcher.problem;
+      if (problem === undefined) continue;
+      if (group === WEBHOOK_GROUP) details.webhook.push(problem);
+      else details.consumer.push(`group ${group}: ${problem}`);
+    }
+    for (const part of ["webhook", "consumer"] as const) {
+      if (details[part].length === 0) this.#parts.problems.end(part);
+      else this.#parts.problems.report(part, details[part].join("; "));
+    }
+  }
+}

@@ -1,0 +1,472 @@
+/**
+ * The delivery loop of one consumer: it takes debounced documents from the backlog, reserves them in the group, and
+ * calls the handler with bounded concurrency.
+ *
+ *     backlog ─▶ due ─▶ reserved in a round ─▶ granted ─▶ running ─▶ settled, or back to the backlog with a delay
+ *
+ * Invariants
+ * 1. This peer holds a document's reservation exactly while the document is granted or running.
+ * 2. A failure releases the reservation, so a peer that can reach the receiver takes over from one that cannot.
+ */
+import { setMaxListeners } from "node:events";
+import { setTimeout as delay } from "node:timers/promises";
+import { YarrowError, isAlive } from "@yarrow/protocol";
+import type { DocumentKey } from "@yarrow/protocol";
+import { checkName } from "@yarrow/replica";
+import type { DocumentRow, Phase, Store } from "@yarrow/replica";
+import type { ConsumeHandler, ConsumerStatus, FlushOptions } from "../../api/consumers.ts";
+import type { LogLine } from "../../base/log.ts";
+import type { ServedNames } from "../../scopes/served-names.ts";
+import { delays } from "../../base/delays.ts";
+import { unlessAborted } from "../../base/unless-aborted.ts";
+import { checkTimeout } from "../../documents/fresh-reads.ts";
+import type { AwarenessHost } from "../../documents/handle-awareness.ts";
+import { Backlog, stateOf } from "./backlog.ts";
+import type { BacklogOptions, Queued } from "./backlog.ts";
+import { Reservations } from "./reservations.ts";
+import type { Reservation, Judgement } from "./reservations.ts";
+import {
+  CONSUMER_BEHIND_MS,
+  CONSUMER_RESERVATIONS_MAX,
+  CONSUMER_DRAIN_MS,
+  CONSUMER_FLUSH_MS,
+} from "./consumer-limits.ts";
+import type { ConsumeSettings } from "./consumer-options.ts";
+import { findEditors } from "./editors.ts";
+import { eventIdOf, eventOf, shortHash } from "./event.ts";
+import { Flushes } from "./flushes.ts";
+import { CircuitBreaker, retryDelayMs } from "./retry-policy.ts";
+
+/** The peer's services that a consumer uses. */
+export interface DispatcherHost extends Pick<BacklogOptions, "isOnlyLoaded"> {
+  /** Called when the handler has accepted a deletion, before the event counts as delivered. Never rejects. */
+  readonly deletionHandled: (name: string) => Promise<void> | undefined;
+  readonly store: Store;
+  readonly names: ServedNames;
+  /** Resolves when the store can be read without blocking on a disk sync. */
+  readonly synced: () => Promise<void>;
+  /** Resolves when the edits that were submitted so far are committed. */
+  readonly settled: () => Promise<void>;
+  readonly awareness: AwarenessHost;
+  /** The number of a document's open conflicts, once its latest changes have been searched or `hurry` has aborted. */
+  readonly conflicts: (name: string, hurry: AbortSignal) => Promise<number>;
+  readonly log: (line: LogLine) => void;
+  /** The stage of the initial sync, and whether this peer has or expects links. */
+  readonly cluster: () => { readonly filling: string | undefined; readonly hasLinks: boolean };
+  /** A consistency token for a document's current state. */
+  readonly token: (name: string) => string;
+}
+
+export interface DispatcherOptions extends ConsumeSettings {
+  readonly group: string;
+  readonly origin?: string;
+  /** Peers with the same scope share the work. */
+  readonly scope: string;
+  readonly file: string;
+  readonly handler: ConsumeHandler;
+  readonly onProblemChanged: () => void;
+}
+
+interface Candidate {
+  readonly queued: Queued;
+  readonly row: DocumentRow;
+  readonly id: string;
+}
+
+const TICK_MS = 100;
+/** The shortest interval between saves. A crash repeats the deliveries since the last one. */
+const SAVE_MS = 200;
+/** How far ahead the cursor file announces deliveries, so that a peer knows after a crash when its last one was. */
+const ANNOUNCED_MS = 1_000;
+const STOP_GRACE_MS = 1_000;
+const LAST_RECEIPTS_MS = 20;
+/** A problem's text is updated at most this often, because every update is logged. */
+const PROBLEM_UPDATE_MS = 60_000;
+const REASON_LENGTH_MAX = 300;
+const ISOLATED = "events are not delivered from an isolated copy; start it with --peer or --cluster to resume";
+
+export class Dispatcher {
+  readonly #host: DispatcherHost;
+  readonly #options: DispatcherOptions;
+  readonly #backlog: Backlog;
+  readonly #reservations: Reservations;
+  readonly #flushes: Flushes;
+  readonly #breaker = new CircuitBreaker();
+  readonly #granted = new Map<DocumentKey, Queued>();
+  readonly #running = new Map<DocumentKey, { readonly abort: AbortController; readonly ended: Promise<void> }>();
+  /** A closing peer has little time, which must not be spent on waiting for a search. */
+  readonly #draining = new AbortController();
+  #phase: Phase | undefined;
+  #heldBy: ConsumerStatus["heldBy"];
+  #deliversFrom: number;
+  #delivered = 0;
+  #failures = 0;
+  #lastFailure: string | undefined;
+  #readFailure: string | undefined;
+  #saveFailure: string | undefined;
+  #problem: { readonly text: string; readonly at: number } | undefined;
+  #saveAt = 0;
+  #announcedMs = 0;
+  #timer: { readonly handle: NodeJS.Timeout; readonly at: number } | undefined;
+  #state: "running" | "stopping" | "stopped" = "running";
+  #stopping: Promise<void> | undefined;
+
+  constructor(host: DispatcherHost, options: DispatcherOptions) {
+    const now = performance.now();
+    this.#host = host;
+    this.#options = options;
+    this.#backlog = new Backlog(
+      { ...options, store: host.store, names: host.names, isOnlyLoaded: host.isOnlyLoaded },
+      now,
+    );
+    this.#flushes = new Flushes(this.#backlog);
+    if (this.#backlog.wasLost) {
+      const message = "a consumer's cursor is damaged or belongs to another database; checking all documents";
+      host.log({ level: "warn", message, fields: { group: options.group, file: options.file } });
+    }
+    const { hasLinks } = host.cluster();
+    this.#deliversFrom = now + (hasLinks ? delays.consumerDiscoveryMs : 0);
+    this.#phase = host.store.readPhase();
+    setMaxListeners(0, this.#draining.signal);
+    // An interrupted initial sync has left documents that only the other peers can account for.
+    if (this.#phase === "filling" && host.store.lastSequence() > 0) this.#heldBy = "filling";
+    this.#reservations = new Reservations({
+      host: host.awareness,
+      scope: options.scope,
+      hasLinks,
+      judge: ([key, id]) =>
+        this.#holds(key)
+          ? { verdict: "reserved" }
+          : (this.#backlog.outcomeOf(key, id) ?? { verdict: "free", isLoaded: this.#backlog.isLoaded(key, id) }),
+      onReceipt: (id, beganMs) => this.#backlog.receipts.add(id, beganMs),
+      onStuck: ([key, id]) => {
+        const queued = this.#backlog.reopen(key, id, performance.now());
+        // The member is about to fail again, and accepts only a delivery that clearly begins after that attempt.
+        if (queued !== undefined) queued.retryAt = performance.now() + retryDelayMs(1);
+        this.#schedule(0);
+      },
+    });
+    this.#save(now);
+    this.#schedule(0);
+  }
+
+  /** Why this consumer is not doing its job, or undefined. */
+  get problem(): string | undefined {
+    return this.#problem?.text;
+  }
+
+  get status(): ConsumerStatus {
+    let failing = 0;
+    let oldestMs = Infinity;
+    for (const { failures, sinceMs } of this.#backlog.queue.values()) {
+      if (failures > 0) failing += 1;
+      oldestMs = Math.min(oldestMs, sinceMs);
+    }
+    return {
+      group: this.#options.group,
+      origin: this.#options.origin,
+      heldBy: this.#heldBy,
+      peers: this.#reservations.size,
+      waiting: this.#backlog.queue.size,
+      failing,
+      behindMs: Math.max(0, Date.now() - oldestMs),
+      delivered: this.#delivered,
+      failures: this.#failures,
+      failure: failing > 0 ? this.#lastFailure : undefined,
+    };
+  }
+
+  /** Call this after every batch of the engine. */
+  wake(): void {
+    if (this.#timer === undefined && this.#backlog.canRead) this.#schedule(0);
+  }
+
+  /** See `Consumer.flush`. */
+  async flush(name: string | undefined, { timeoutMs = CONSUMER_FLUSH_MS, signal }: FlushOptions = {}): Promise<void> {
+    const { group, prefix } = this.#options;
+    checkTimeout(timeoutMs);
+    if (name !== undefined) {
+      checkName(name);
+      if (!name.startsWith(prefix) || !this.#host.names.has(name))
+        throw new YarrowError("YARROW_CONFIG_INVALID", `consumer group ${group} gets no events for ${name}`);
+    }
+    if (this.#state === "running") await this.#host.settled().then(this.#host.synced);
+    signal?.throwIfAborted();
+    if (this.#state !== "running") throw stopped();
+    const late = (): Error => {
+      const { failure, heldBy } = this.status;
+      const reason = failure ?? (heldBy === undefined ? "the handler is too slow" : `the peer is ${heldBy}`);
+      return new YarrowError(
+        "YARROW_TIMEOUT",
+        `consumer group ${group} was not flushed within ${timeoutMs} ms: ${reason}`,
+      );
+    };
+    const selects = (queued: Queued): boolean => name === undefined || queued.name === name;
+    this.#schedule(0);
+    await this.#flushes.wait({ through: this.#host.store.lastSequence(), selects }, timeoutMs, late, signal);
+  }
+
+  /** Delivers for a closing peer. Each document gets one attempt, because the cursor keeps the rest. Never rejects. */
+  async drain(): Promise<void> {
+    if (this.#state !== "running") return;
+    this.#draining.abort();
+    const selects = ({ failures }: Queued): boolean =>
+      failures === 0 && this.#heldBy === undefined && !this.#breaker.isOpen;
+    this.#schedule(0);
+    await this.#flushes.wait({ through: Infinity, selects }, CONSUMER_DRAIN_MS, stopped).catch(() => undefined);
+  }
+
+  /** See {@link Backlog.repeat}. */
+  repeat(name: string): void {
+    if (this.#state !== "running") return;
+    this.#backlog.repeat(name, performance.now());
+    this.#schedule(0);
+  }
+
+  stop(): Promise<void> {
+    return (this.#stopping ??= this.#stop());
+  }
+
+  async #stop(): Promise<void> {
+    this.#state = "stopping";
+    clearTimeout(this.#timer?.handle);
+    this.#granted.clear();
+    const running = [...this.#running.values()];
+    const grace = new AbortController();
+    const late = delay(STOP_GRACE_MS, undefined, grace).catch(() => undefined);
+    await Promise.race([Promise.all(running.map(({ ended }) => ended)), late]);
+    grace.abort();
+    // Let the last receipts reach the group before leaving it.
+    if (this.#reservations.size > 1) await delay(LAST_RECEIPTS_MS);
+    this.#state = "stopped";
+    this.#flushes.close(stopped());
+    for (const { abort } of this.#running.values()) abort.abort(new Error("the consumer was stopped"));
+    this.#reservations.close();
+    this.#announcedMs = this.#running.size > 0 ? Date.now() : 0;
+    this.#save(performance.now());
+  }
+
+  #schedule(afterMs: number): void {
+    const at = performance.now() + afterMs;
+    if (this.#state !== "running" || at >= (this.#timer?.at ?? Infinity)) return;
+    clearTimeout(this.#timer?.handle);
+    this.#timer = { handle: setTimeout(() => void this.#host.synced().then(() => this.#tick()), afterMs), at };
+  }
+
+  #tick(): void {
+    if (this.#state !== "running") return;
+    const now = performance.now();
+    const backlog = this.#backlog;
+    this.#timer = undefined;
+    try {
+      this.#updateHold(now);
+      backlog.read(now);
+      if (this.#heldBy === undefined && now >= this.#deliversFrom) this.#reserveDue(now);
+      if (backlog.isDirty && now >= this.#saveAt) this.#save(now);
+      if (backlog.canRead) this.#schedule(0);
+      this.#flushes.check();
+      this.#readFailure = undefined;
+    } catch (error) {
+      this.#readFailure = `cannot read the changes: ${reasonOf(error)}`;
+    }
+    this.#updateProblem(now);
+    const isIdle = backlog.queue.size === 0 && !backlog.isDirty && this.#flushes.isEmpty && this.#phase === undefined;
+    if (!isIdle || this.#readFailure !== undefined) this.#schedule(TICK_MS);
+  }
+
+  /** A new peer that has not found its cluster holds only its own edits, so it delivers them like any cut-off peer. */
+  #updateHold(now: number): void {
+    const phase = this.#host.store.readPhase();
+    if (phase !== this.#phase) this.#deliversFrom = now + delays.consumerDiscoveryMs;
+    this.#phase = phase;
+    if (phase !== "filling") {
+      this.#heldBy = phase === "apart" ? phase : undefined;
+      this.#backlog.closeBaseline();
+    } else if (this.#host.cluster().filling === "receiving") this.#heldBy = "filling";
+  }
+
+  #holds(key: DocumentKey): boolean {
+    return this.#granted.has(key) || this.#running.has(key);
+  }
+
+  #isDue(queued: Queued, now: number): boolean {
+    const { key, firstAt, lastAt, retryAt, tried } = queued;
+    if (this.#holds(key)) return false;
+    const { debounceMs, maxWaitMs } = this.#options;
+    const dueAt = Math.max(
+      retryAt,
+      this.#flushes.awaits(queued) ? 0 : Math.min(lastAt + debounceMs, firstAt + maxWaitMs),
+    );
+    return now >= dueAt || this.#backlog.receipts.isLatest(key, tried?.id);
+  }
+
+  #reserveDue(now: number): void {
+    if (this.#reservations.isAsking || this.#granted.size > 0 || this.#breaker.isPaused(now)) return;
+    const due = [...this.#backlog.queue.values()].filter((queued) => this.#isDue(queued, now));
+    const { receipts } = this.#backlog;
+    const candidates: Candidate[] = [];
+    // Documents that have failed least go first, so those that always fail cannot keep the breaker open.
+    for (const queued of due.sort((a, b) => a.failures - b.failures).slice(0, CONSUMER_RESERVATIONS_MAX)) {
+      const row = this.#host.store.readDocument(queued.name);
+      const id = row && eventIdOf(row);
+      if (row === undefined || id === undefined || receipts.isLatest(queued.key, id))
+        this.#backlog.settle(queued, row && stateOf(row), now);
+      else if (receipts.isLatest(queued.key, queued.tried?.id)) this.#backlog.settle(queued, queued.tried, now);
+      else candidates.push({ queued, row, id });
+    }
+    if (candidates.length === 0) return due.length > 0 ? this.#schedule(0) : undefined;
+    const reservations = candidates.map(({ row, id }): Reservation => [row.key, id]);
+    const stuck = candidates.flatMap(({ queued }, index) => (queued.repeat && queued.failures > 0 ? index : []));
+    this.#reservations.ask(reservations, stuck, (judgements) => {
+      if (this.#state !== "running") return;
+      for (const [index, candidate] of candidates.entries()) this.#apply(candidate, judgements[index]!);
+      this.#startGranted();
+    });
+  }
+
+  #apply({ queued, row, id }: Candidate, { verdict, beganMs, isLoaded }: Judgement): void {
+    const { receipts } = this.#backlog;
+    const now = performance.now();
+    queued.tried = { id, sequence: row.lastSequence };
+    if (isLoaded) queued.loadedId = id;
+    if (beganMs !== undefined) receipts.add(id, beganMs);
+    if (receipts.isLatest(queued.key, id) || (verdict === "old" && this.#backlog.isInherited(row))) {
+      this.#backlog.settle(queued, queued.tried, now);
+    } else if (verdict === "reserved") {
+      queued.retryAt = now + retryDelayMs(1);
+    } else if (!this.#breaker.isOpen || this.#granted.size + this.#running.size < this.#options.concurrency) {
+      // While the receiver is down for this peer, it takes only its probes and leaves the rest to the others.
+      this.#granted.set(queued.key, queued);
+    } else {
+      queued.retryAt = now + retryDelayMs(1);
+    }
+  }
+
+  #startGranted(): void {
+    if (this.#breaker.isPaused(performance.now())) this.#granted.clear();
+    for (const [key, queued] of this.#granted) {
+      if (this.#running.size >= this.#options.concurrency) return;
+      this.#granted.delete(key);
+      const abort = new AbortController();
+      // The handler starts in a later microtask, so that it finds the document running if it calls `stop`.
+      const ended = this.#host.synced().then(() => this.#deliver(queued, abort));
+      this.#running.set(key, { abort, ended });
+    }
+    this.#schedule(0);
+  }
+
+  /** Never rejects. It reports the state at this moment, which may be newer than the one that was reserved. */
+  async #deliver(queued: Queued, abort: AbortController): Promise<void> {
+    const { handler, timeoutMs } = this.#options;
+    const { signal } = abort;
+    const timer = setTimeout(() => abort.abort(new Error(`no response within ${timeoutMs} ms`)), timeoutMs);
+    try {
+      const row = this.#host.store.readDocument(queued.name);
+      if (row === undefined) return;
+      const id = eventIdOf(row);
+      const { receipts } = this.#backlog;
+      if (!receipts.isLatest(row.key, id)) {
+        const beganMs = Date.now();
+        const sentId = this.#sentId(queued, row, id);
+        this.#announce(beganMs);
+        const token = this.#host.token(row.name);
+        const isLoaded = this.#backlog.isLoaded(row.key, id);
+        queued.editors = await findEditors(this.#host, row, queued.editors, signal);
+        const conflicts = await unlessAborted(this.#host.conflicts(row.name, this.#draining.signal), signal);
+        const event = { ...eventOf(row, token, queued.editors.users, conflicts, isLoaded), id: sentId };
+        await unlessAborted(Promise.resolve(handler(event, { signal })), signal);
+        if (event.type !== "document.updated") await this.#host.deletionHandled(event.name);
+        this.#succeeded(row.key, id, beganMs);
+      }
+      this.#backlog.settle(queued, { id, sequence: row.lastSequence }, performance.now());
+    } catch (error) {
+      this.#failed(queued, error);
+    } finally {
+      clearTimeout(timer);
+      this.#running.delete(queued.key);
+      this.#startGranted();
+    }
+  }
+
+  /** A receiver may drop duplicates by their id, so an event that may have been delivered before another gets a new one. */
+  #sentId(queued: Queued, row: DocumentRow, id: string): string {
+    const { receipts } = this.#backlog;
+    if (receipts.beganMs(id) !== undefined) queued.repeat ??= String(Date.now());
+    if (queued.repeat !== undefined) return shortHash(id, queued.repeat);
+    if (isAlive(row.incarnation)) return id;
+    // A deletion at a site that is cut off has the same id, and this peer cannot know when it was delivered.
+    queued.followsApart ??= receipts.lastMs(row.key) >= this.#reservations.apartSinceMs;
+    return queued.followsApart ? shortHash(id, this.#host.store.readPeerId()) : id;
+  }
+
+  #announce(beganMs: number): void {
+    if (beganMs <= this.#announcedMs) return;
+    this.#announcedMs = beganMs + ANNOUNCED_MS;
+    this.#save(performance.now());
+  }
+
+  #succeeded(key: DocumentKey, id: string, beganMs: number): void {
+    this.#delivered += 1;
+    this.#breaker.succeeded();
+    this.#backlog.receipts.add(id, beganMs);
+    this.#backlog.receipts.delivered(key, id, Date.now());
+    this.#reservations.announceReceipt(id);
+  }
+
+  #failed(queued: Queued, error: unknown): void {
+    if (this.#state === "stopped") return;
+    const now = performance.now();
+    const fields = { group: this.#options.group, name: queued.name, detail: reasonOf(error) };
+    this.#failures += 1;
+    this.#lastFailure = `${fields.name}: ${fields.detail}`;
+    this.#breaker.failed(error, now);
+    this.#backlog.receipts.delivered(queued.key, "", Date.now());
+    this.#backlog.isDirty = true;
+    queued.failures += 1;
+    queued.retryAt = now + retryDelayMs(queued.failures);
+    this.#host.log({ level: "debug", message: "an event was not delivered; retrying later", fields });
+  }
+
+  #save(now: number): void {
+    // A long queue makes a large file, so it is saved less often.
+    this.#saveAt = now + SAVE_MS + this.#backlog.queue.size / 10;
+    try {
+      this.#backlog.save(this.#announcedMs);
+      this.#saveFailure = undefined;
+    } catch (error) {
+      this.#saveFailure = `cannot save the cursor: ${reasonOf(error)}`;
+    }
+  }
+
+  #updateProblem(now: number): void {
+    const text = this.#findProblem(now);
+    const known = this.#problem;
+    if (text === known?.text || (text !== undefined && now < (known?.at ?? -Infinity) + PROBLEM_UPDATE_MS)) return;
+    this.#problem = text === undefined ? undefined : { text, at: now };
+    this.#options.onProblemChanged();
+  }
+
+  #findProblem(now: number): string | undefined {
+    if (this.#heldBy === "apart") return ISOLATED;
+    const storageFailure = this.#readFailure ?? this.#saveFailure;
+    if (storageFailure !== undefined) return storageFailure;
+    const { failure, behindMs } = this.status;
+    // A single failed attempt is routine, and its retry follows within a second.
+    const keepsFailing = this.#breaker.isOpen || [...this.#backlog.queue.values()].some(({ failures }) => failures > 1);
+    if (failure !== undefined && keepsFailing) return `cannot deliver ${failure}`;
+    if (this.#heldBy !== undefined) return undefined;
+    const lateMs = Math.min(behindMs, now - this.#deliversFrom) - this.#options.maxWaitMs;
+    return lateMs > CONSUMER_BEHIND_MS
+      ? "deliveries are more than a minute behind; the receiver is too slow"
+      : undefined;
+  }
+}
+
+function stopped(): YarrowError {
+  return new YarrowError("YARROW_PEER_CLOSED", "the consumer was stopped");
+}
+
+function reasonOf(error: unknown): string {
+  const text = error instanceof Error ? error.message : typeof error === "string" ? error : "the handler threw a value";
+  return text.slice(0, REASON_LENGTH_MAX);
+}

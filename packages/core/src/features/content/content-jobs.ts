@@ -1,0 +1,230 @@
+/**
+ * Content jobs for the worker thread, which reads the document from the store itself.
+ *
+ * A write loads the document as it was at the base, edits that copy, and returns the resulting update. To Yjs the caller
+ * is then one more editor that was briefly offline. `record-edit.ts` merges its edit with everything written since.
+ */
+import { createHash } from "node:crypto";
+import { DELETED_SINCE, formatBase, parseBase, unknownBase } from "@yarrow/content";
+import type { Base } from "@yarrow/content";
+import { editRoot, recordEdit, renderRoot, restoreBlocks } from "@yarrow/content/algorithms";
+import type { LateContent } from "@yarrow/content/algorithms";
+import { decodeIdSet, encodeIdSet, union } from "@yarrow/content/conflicts";
+import type { HiddenByWrite } from "@yarrow/content/conflicts";
+import { YarrowError, isAlive } from "@yarrow/protocol";
+import type { Incarnation } from "@yarrow/protocol";
+import { decodeFence, decodeStateVector, findState, mergeUpdates, readSince } from "@yarrow/replica";
+import type { ArrivalSequence } from "@yarrow/replica";
+import { loadDoc } from "@yarrow/replica/content";
+import * as Y from "yjs";
+import { readRecorded, resolve } from "../conflicts/open-conflicts.ts";
+import { recordWrite } from "../conflicts/record-write.ts";
+import { emptyDocumentUpdate } from "../../documents/empty-document.ts";
+import { OwnClients } from "../../documents/own-clients.ts";
+import type {
+  Carried,
+  ContentEdit,
+  ContentRead,
+  PreparedEdit,
+  Removal,
+  RenderedContent,
+  VersionState,
+} from "./content-work.ts";
+import { snapshotTask, withSnapshot } from "../history/open-history.ts";
+import type { SqliteStore } from "../../store/sqlite-store.ts";
+import { keepPatched, takePatched } from "./patched-docs.ts";
+import type { LoadedDoc } from "./patched-docs.ts";
+import { readParts } from "./recent-states.ts";
+
+/** The current state of a document. It has no parts if the document is deleted or was never written. */
+interface Current extends Base {
+  readonly parts: readonly Uint8Array[];
+  /** Set instead of the parts, for a merge patch that follows another. */
+  readonly loaded?: LoadedDoc | undefined;
+  readonly fence?: Uint8Array | undefined;
+  /** The end of the log when it was read. */
+  readonly sequence?: ArrivalSequence;
+}
+
+interface Prepared extends PreparedEdit {
+  readonly hides: (HiddenByWrite & { readonly client: number }) | undefined;
+  /** After a write under own ids: the current state with the edit. */
+  readonly doc: Y.Doc | undefined;
+}
+
+/**
+ * Writes without a base that get a derived client id, per document and process. An occasional write is then applied
+ * once even if it is repeated at another peer, while a frequent writer soon stops adding ids.
+ */
+const DERIVED_WRITES_MAX = 4;
+
+export const TASKS = { read, edit, carry: snapshotTask(carry) };
+
+function read(folder: string, name: string, { root, format, update }: ContentRead): RenderedContent {
+  if (update !== undefined) return { format, ...renderRoot(load([update]), root, format), base: "", fingerprint: "" };
+  const current = withSnapshot(folder, (store) => readCurrent(store, name));
+  if (!isAlive(current.incarnation)) throw new YarrowError("YARROW_DOCUMENT_NOT_FOUND", `there is no document ${name}`);
+  const rendered = renderRoot(load(current.parts), root, format);
+  return { format, ...rendered, base: formatBase(current), fingerprint: current.fingerprint };
+}
+
+function edit(folder: string, name: string, request: ContentEdit): PreparedEdit {
+  const { base } = request;
+  const { current, parts } = withSnapshot(folder, (store) => {
+    const found = readCurrent(store, name, request);
+    return { current: found, parts: base === undefined ? found.parts : readBase(store, name, base, found) };
+  });
+  const { hides, doc, ...prepared } = prepare(name, request, current, parts);
+  if (doc !== undefined && prepared.update !== undefined && isFrequentPatch(request, current.incarnation)) {
+    const patch = prepared.update;
+    const bytes = parts.reduce((sum, { length }) => sum + length, patch.length + (current.loaded?.bytes ?? 0));
+    keepPatched(folder, name, { doc, bytes, patch, after: current.sequence ?? 0 });
+  }
+  const { principal = "", expects = "*", schema, ignored = [] } = request;
+  // A write with a stale precondition is about to be refused.
+  if (hides === undefined || !["*", current.fingerprint].includes(expects)) return prepared;
+  const segment = { update: prepared.update!, principal: "", source: "local" } as const;
+  const own = { ...segment, update: onlyClient(prepared.update!, hides.client), principal };
+  const place = { name, incarnation: current.incarnation };
+  return {
+    ...prepared,
+    conflicts: withSnapshot(folder, (store) => recordWrite(store, place, [segment, own], hides, { schema, ignored })),
+  };
+}
+
+/** Repeats a committed write, which carries the edits that have arrived in its removed blocks. Undefined if it cannot. */
+function carry(store: SqliteStore, name: string, removal: Removal): Carried | undefined {
+  const { request, ids, incarnation } = removal;
+  const isKnown = store.prunedThrough() <= removal.after && store.readDocument(name)?.incarnation === incarnation;
+  const since = isKnown ? readSince(store, removal, removal.sinceMs) : undefined;
+  if (since === undefined) return undefined;
+  const inside = encodeIdSet(union(decodeIdSet(ids.inside), readRecorded(store, name).resolved));
+  const restored = restoreBlocks({ ...ids, inside }, since.earlier, since.later);
+  if (restored === undefined || restored.late.added.clients.size === 0) return undefined;
+  const current = { ...readCurrent(store, name), parts: [...since.earlier, ...since.later] };
+  const repeated = unlessRefused(() =>
+    prepare(name, request, current, readBase(store, name, request.base!, current), restored.late),
+  );
+  const merged = repeated?.changed === true ? restored.toMerge(repeated.update!) : undefined;
+  if (merged === undefined && repeated?.changed !== false) return undefined;
+  return { edit: merged && { ...merged, incarnation }, resolution: resolve(store, name, restored.late.added) };
+}
+
+/** The part of an update that one client has written. */
+function onlyClient(update: Uint8Array, client: number): Uint8Array {
+  const others = [...Y.parseUpdateMeta(update).to].filter(([other]) => other !== client);
+  return Y.diffUpdate(update, Y.encodeStateVector(new Map(others)));
+}
+
+function unlessRefused<T>(attempt: () => T): T | undefined {
+  try {
+    return attempt();
+  } catch (error) {
+    if (error instanceof YarrowError) return undefined;
+    throw error;
+  }
+}
+
+function prepare(
+  name: string,
+  request: ContentEdit,
+  current: Current,
+  parts: readonly Uint8Array[],
+  late?: LateContent,
+): Prepared {
+  const { base, own, isWide, shared, isPlain = false } = request;
+  const { incarnation } = current;
+  const usesOwnIds = isPlain || isFrequent(request, incarnation);
+  const target = {
+    name,
+    incarnation: writtenIncarnation(incarnation),
+    fence: decodeFence(current.fence ?? new Uint8Array()),
+    current: typeof base === "object" ? [...current.parts, base.update] : current.parts,
+    base: parts,
+    loaded: current.loaded?.doc,
+    own: usesOwnIds ? (doc: Y.Doc) => new OwnClients(doc, writtenIncarnation(incarnation), own) : undefined,
+    isWide,
+    shared,
+    late,
+  };
+  const recorded = recordEdit(target, (doc, draft) => editRoot(doc, request, draft));
+  const { result, update, stateVector, removed, hidden, overwritten = [], client = 0 } = recorded;
+  const { sequence: after = 0, changedMs: sinceMs } = current;
+  const edited = update && typeof base === "object" ? withVersion(update, base, current) : update;
+  const isCreated = !isAlive(incarnation) && !isPlain;
+  return {
+    ...result,
+    update: edited ?? (isCreated ? emptyDocument(`${name}\0${target.incarnation}`) : undefined),
+    changed: recorded.changed || isCreated,
+    ownClient: edited !== update || recorded.carries === true ? recorded.client : undefined,
+    ends: recorded.ends ?? new Map(),
+    removal: removed && recorded.changed ? { name, incarnation, after, sinceMs, ids: removed } : undefined,
+    hides: hidden && hidden.clients.size + overwritten.length > 0 ? { hidden, overwritten, client } : undefined,
+    repeatBase: recorded.client === undefined ? undefined : formatBase(current),
+    madeOn: parts === current.parts ? current.fingerprint : undefined,
+    incarnation,
+    stateVector,
+    doc: recorded.edited,
+  };
+}
+
+function isFrequent({ base, own }: ContentEdit, incarnation: Incarnation): boolean {
+  return base === undefined && own?.incarnation === incarnation && own.count >= DERIVED_WRITES_MAX;
+}
+
+/** Only merge patches share a Y.Doc, because an edit fixes the type of its root, and theirs is always a map. */
+function isFrequentPatch(request: ContentEdit, incarnation: Incarnation): boolean {
+  return request.format === "merge-patch" && isFrequent(request, incarnation);
+}
+
+/** Empty content makes no Yjs edit, but writing it must still create the document. */
+function emptyDocument(scope: string): Uint8Array {
+  return emptyDocumentUpdate(createHash("sha256").update(scope).digest().readUint32BE());
+}
+
+function load(parts: readonly Uint8Array[]): Y.Doc {
+  return loadDoc(parts, new Uint8Array(), { gc: false });
+}
+
+/** A write to a document that does not exist starts the next incarnation. */
+function writtenIncarnation(incarnation: Incarnation): number {
+  return isAlive(incarnation) ? incarnation : incarnation + 1;
+}
+
+function readCurrent(store: SqliteStore, name: string, request?: ContentEdit): Current {
+  const row = store.readDocument(name);
+  if (row === undefined) return { incarnation: 0, fingerprint: "", changedMs: 0, parts: [] };
+  const { incarnation, lastArrivalMs: changedMs } = row;
+  const state = { incarnation, fingerprint: Buffer.from(row.fingerprint).toString("hex"), changedMs, fence: row.fence };
+  if (!isAlive(incarnation)) return { ...state, parts: [] };
+  const loaded = request && isFrequentPatch(request, incarnation) ? takePatched(store, row) : undefined;
+  const parts = loaded === undefined ? readParts(store, row) : [];
+  if (parts !== undefined) return { ...state, parts, loaded, sequence: store.lastSequence() };
+  throw new YarrowError("YARROW_DOCUMENT_QUARANTINED", `${name} cannot be read: part of it is damaged on this peer`);
+}
+
+function readBase(
+  store: SqliteStore,
+  name: string,
+  given: string | VersionState,
+  current: Current,
+): readonly Uint8Array[] {
+  const base = typeof given === "string" ? parseBase(given) : given;
+  if (base === undefined) throw unknownBase(name, "the base is malformed");
+  if (base.incarnation < current.incarnation) throw unknownBase(name, DELETED_SINCE);
+  if (base.incarnation > current.incarnation) throw unknownBase(name, "this peer does not have the base's document");
+  if ("update" in base) return [base.update];
+  if (base.fingerprint === current.fingerprint) return current.parts;
+  const parts = findState(store, name, { ...base, fingerprint: Buffer.from(base.fingerprint, "hex") });
+  if (parts !== undefined) return parts;
+  throw unknownBase(name, "the base is not in this peer's history: it has expired, or comes from another peer");
+}
+
+/** A version can arrive before the edits that it contains. The edit depends on those, so it brings them along. */
+function withVersion(update: Uint8Array, version: VersionState, current: Current): Uint8Array {
+  const known = Y.encodeStateVectorFromUpdate(mergeUpdates(current.parts));
+  const clocks = decodeStateVector(known);
+  const needed = decodeStateVector(Y.encodeStateVectorFromUpdate(version.update));
+  const isCovered = [...needed].every(([client, clock]) => clock <= (clocks.get(client) ?? 0));
+  return isCovered ? update : mergeUpdates([Y.diffUpdate(version.update, known), update]);
+}

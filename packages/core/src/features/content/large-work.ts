@@ -1,0 +1,44 @@
+/**
+ * Lets large conversions take turns with each other and with the search index. Converting, compacting and indexing a
+ * document near the limits take several hundred megabytes each, in three different threads.
+ */
+import { NameLocks } from "../../base/name-locks.ts";
+import type { HandleHost } from "../../documents/document-handle.ts";
+import type { WorkerPool } from "../../engine/worker-pool.ts";
+import type { SqliteStore } from "../../store/sqlite-store.ts";
+import { LARGE_DOCUMENT_BYTES, LARGE_SOURCE_CHARACTERS } from "./limits.ts";
+
+export interface LargeWorkParts {
+  readonly store: SqliteStore;
+  readonly host: HandleHost;
+  readonly pool: Pick<WorkerPool, "largeCompactionsEnded">;
+  readonly queries: { whilePaused<T>(work: () => Promise<T>): Promise<T> };
+}
+
+export class LargeWork {
+  readonly #parts: LargeWorkParts;
+  readonly #turns = new NameLocks();
+
+  constructor(parts: LargeWorkParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Runs `work` on a document and `length` characters or bytes of content. A write calls `release` when it is
+   * committed. Its turn then lasts until the document is compacted.
+   */
+  run<T>(name: string, length: number, work: (release: () => void) => Promise<T>): Promise<T> {
+    const { store, host, pool, queries } = this.#parts;
+    const row = store.syncs.peek(() => store.readDocument(name));
+    const storedBytes = row === undefined ? 0 : row.headBytes + row.tailBytes;
+    if (length < LARGE_SOURCE_CHARACTERS && storedBytes < LARGE_DOCUMENT_BYTES) return work(() => {});
+    return new Promise((resolve, reject) => {
+      const turn = async (): Promise<void> => {
+        await new Promise<void>((release) => void work(release).then(resolve, reject).finally(release));
+        await host.settled();
+        await pool.largeCompactionsEnded();
+      };
+      this.#turns.hold("", undefined, () => queries.whilePaused(turn)).catch(reject);
+    });
+  }
+}

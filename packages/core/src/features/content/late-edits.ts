@@ -1,0 +1,79 @@
+/**
+ * Merges typing that arrives inside a block after a write has moved or deleted it, such as typing from an offline tab.
+ *
+ * The search for conflicts finds such typing. While the peer that made the write remembers the request, it repeats the
+ * write, which carries the typing to the block's copy and resolves the conflict. Repeating it twice changes nothing.
+ */
+import { decodeIdSet, intersection } from "@yarrow/content";
+import type { Store } from "@yarrow/replica";
+import type { Writer } from "../../documents/writer.ts";
+import type { RunTask } from "../../engine/tasks.ts";
+import type { TASKS } from "./content-jobs.ts";
+import type { Removal } from "./content-work.ts";
+import type { LargeWork } from "./large-work.ts";
+import { REMEMBERED_CHARACTERS_MAX } from "./limits.ts";
+
+/** What a remembered write counts besides its content. */
+const ENTRY_CHARACTERS = 256;
+
+export class LateEdits {
+  readonly #store: Store;
+  readonly #writer: Writer;
+  readonly #run: RunTask<typeof TASKS>;
+  readonly #large: LargeWork;
+  /** Oldest first, each with its size. */
+  readonly #removals = new Map<Removal, number>();
+  #characters = 0;
+
+  constructor(store: Store, writer: Writer, run: RunTask<typeof TASKS>, large: LargeWork) {
+    this.#store = store;
+    this.#writer = writer;
+    this.#run = run;
+    this.#large = large;
+  }
+
+  /** Call it when the write is committed. */
+  remember(removal: Removal): void {
+    const { request, ids } = removal;
+    const baseBytes = typeof request.base === "object" ? request.base.update.length : 0;
+    const size = request.source.length + baseBytes + ids.blocks.length + ids.inside.length + ENTRY_CHARACTERS;
+    this.#removals.set(removal, size);
+    this.#characters += size;
+    for (const oldest of this.#removals.keys()) {
+      // A write cannot be repeated once its history has expired.
+      if (this.#characters <= REMEMBERED_CHARACTERS_MAX && oldest.after >= this.#store.prunedThrough()) break;
+      this.#forget(oldest);
+    }
+  }
+
+  /** `containers` are the encoded ids of the types around hidden content. Resolves to whether any was merged. */
+  async carry(name: string, containers: string): Promise<boolean> {
+    const reached = decodeIdSet(containers);
+    const removals = [...this.#removals.keys()].filter(
+      (removal) => removal.name === name && intersection(decodeIdSet(removal.ids.blocks), reached).clients.size > 0,
+    );
+    let hasMerged = false;
+    for (const removal of removals) if (await this.#repeat(removal)) hasMerged = true;
+    return hasMerged;
+  }
+
+  #repeat(removal: Removal): Promise<boolean> {
+    const { name } = removal;
+    return this.#writer.change(name, {}, async (document) => {
+      // If repeating the write exceeds the worker's limits, the typing stays a conflict.
+      const carried = await this.#large
+        .run(name, 0, () => this.#run("carry", name, removal))
+        .catch(() => this.#forget(removal));
+      if (carried === undefined) return false;
+      const outcome = carried.edit && (await document.submit(carried.edit, { copies: 0 }));
+      if (outcome?.state === "moved") return false;
+      await Promise.all(carried.resolution.map((write) => this.#writer.merge(write, { copies: 0 }, name)));
+      return true;
+    });
+  }
+
+  #forget(removal: Removal): undefined {
+    this.#characters -= this.#removals.get(removal) ?? 0;
+    this.#removals.delete(removal);
+  }
+}

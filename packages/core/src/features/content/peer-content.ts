@@ -1,0 +1,186 @@
+/**
+ * Reads and writes content on a running peer. Parsing, comparing and rendering happen in a worker thread, which is also
+ * the only place that loads the Markdown and ProseMirror libraries. The resulting update is an ordinary edit.
+ */
+import { CONTENT_BYTES_MAX, DELETED_SINCE, parseBase, stringifyJson, unknownBase } from "@yarrow/content";
+import { DOCUMENT_BYTES_MAX, YarrowError } from "@yarrow/protocol";
+import { checkName } from "@yarrow/replica";
+import type { ContentFormat, ContentWriteOptions, ReadOptions, ReadResult, WriteResult } from "../../api/content.ts";
+import type { PastDocument } from "../../api/history.ts";
+import { EMPTY_UPDATE } from "../../documents/writer.ts";
+import type { LockedDocument, Writer } from "../../documents/writer.ts";
+import type { ContentEdit, RenderedContent, VersionState } from "./content-work.ts";
+import type { RunTask, TaskRunner } from "../../engine/tasks.ts";
+import type { TASKS } from "./content-jobs.ts";
+import type { SqliteStore } from "../../store/sqlite-store.ts";
+import type { LargeWork } from "./large-work.ts";
+import { LateEdits } from "./late-edits.ts";
+import { QUEUED_CHARACTERS_MAX } from "./limits.ts";
+
+export interface PeerContentParts {
+  readonly store: SqliteStore;
+  readonly writer: Writer;
+  readonly large: LargeWork;
+  /** The configured schema specification as JSON text. */
+  readonly editorSchema: string | undefined;
+  readonly ignoreConflicts: readonly string[];
+  readonly tasks: TaskRunner;
+  readonly assertOpen: () => void;
+  readonly hasOlderPeers: () => boolean;
+  /** Returns undefined if the document has no version with this id. */
+  readonly readVersion: (name: string, id: string) => Promise<VersionState | undefined>;
+}
+
+export type SourceOptions = Omit<ContentWriteOptions, "format"> & Pick<ContentEdit, "format" | "isPlain">;
+
+const READ_FORMATS = ["markdown", "prosemirror", "json", "text", "delta"];
+const WRITE_FORMATS = [...READ_FORMATS, "merge-patch", "replace"];
+
+export class PeerContent {
+  readonly lateEdits: LateEdits;
+  readonly #parts: PeerContentParts;
+  readonly #run: RunTask<typeof TASKS>;
+  readonly #large: LargeWork;
+  #queuedCharacters = 0;
+
+  constructor(parts: PeerContentParts) {
+    this.#parts = parts;
+    this.#run = parts.tasks.of("content", unreadable);
+    this.#large = parts.large;
+    this.lateEdits = new LateEdits(parts.store, parts.writer, this.#run, this.#large);
+  }
+
+  /** See `Peer.read`. */
+  async read<Format extends ContentFormat>(name: string, options: ReadOptions<Format>): Promise<ReadResult<Format>> {
+    checkOptions(options, READ_FORMATS);
+    const { root, format, text, base, fingerprint } = await this.render(name, undefined, options);
+    const content: unknown = format === "markdown" || format === "text" ? text : JSON.parse(text);
+    return { root, content: content as ReadResult<Format>["content"], base, fingerprint };
+  }
+
+  /** Renders a whole document that is given as an update, such as a past state, or else the stored document. */
+  async render(name: string, update: Uint8Array | undefined, { root, format }: ReadOptions): Promise<RenderedContent> {
+    checkName(name);
+    this.#parts.assertOpen();
+    return this.#large.run(name, update?.length ?? 0, () => this.#run("read", name, { root, format, update }));
+  }
+
+  /** Renders a past state. Errors: YARROW_DOCUMENT_NOT_FOUND if the document did not exist at that time. */
+  async renderPast(
+    past: Pick<PastDocument, "name" | "state" | "update">,
+    options: ReadOptions,
+  ): Promise<RenderedContent> {
+    if (past.state === "alive") return this.render(past.name, past.update, options);
+    throw new YarrowError("YARROW_DOCUMENT_NOT_FOUND", `${past.name} did not exist at that time`);
+  }
+
+  /** See `Peer.write`. */
+  async write(name: string, content: unknown, options: ContentWriteOptions): Promise<WriteResult> {
+    checkOptions(options, WRITE_FORMATS);
+    return this.writeSource(name, sourceOf(content, options.format), options);
+  }
+
+  /** Like `write`, but takes JSON as text. */
+  async writeSource(name: string, source: string, options: SourceOptions): Promise<WriteResult> {
+    this.#parts.assertOpen();
+    checkName(name);
+    this.#parts.writer.check(name, options);
+    checkSize(
+      source,
+      options.format === "text" || options.format === "append" ? DOCUMENT_BYTES_MAX : CONTENT_BYTES_MAX,
+    );
+    if (this.#queuedCharacters + source.length > QUEUED_CHARACTERS_MAX)
+      throw new YarrowError("YARROW_PEER_BUSY", "too much content is waiting to be written; try again later");
+    let isCommitted = false;
+    const dequeue = (): void => {
+      if (!isCommitted) this.#queuedCharacters -= source.length;
+      isCommitted = true;
+    };
+    this.#queuedCharacters += source.length;
+    const written = this.#parts.writer.change(name, options, (document) => {
+      this.#parts.assertOpen();
+      return this.#large.run(name, source.length, async (endTurn) => {
+        const result = await this.#attempt(document, name, source, options, () => {
+          dequeue();
+          endTurn();
+        });
+        if (result === undefined && !isCommitted && options.base !== undefined) throw unknownBase(name, DELETED_SINCE);
+        return result;
+      });
+    });
+    return written.finally(dequeue);
+  }
+
+  /** Returns undefined if the document was deleted or created in the meantime. */
+  async #attempt(
+    document: LockedDocument,
+    name: string,
+    source: string,
+    options: SourceOptions,
+    onCommitted: () => void,
+  ): Promise<WriteResult | undefined> {
+    const { format, check = true, lossy, shared, isPlain, principal, expects, signal } = options;
+    const { editorSchema: schema, writer, store } = this.#parts;
+    signal?.throwIfAborted();
+    const base = options.base === undefined ? undefined : await this.#resolveBase(name, options.base);
+    const ids = { own: document.own, isPlain, isWide: this.#parts.hasOlderPeers() };
+    const rules = { schema, ignored: this.#parts.ignoreConflicts, check, lossy, shared };
+    const request = { root: options.root, format, source, base, principal, expects, ...rules, ...ids };
+    const answer = await this.#run("edit", name, request);
+    signal?.throwIfAborted();
+    const { root, others, warnings, changed, ownClient, incarnation, stateVector, madeOn } = answer;
+    const { update = EMPTY_UPDATE, ends, removal, repeatBase, conflicts = [] } = answer;
+    const sender = ownClient === undefined ? undefined : { client: ownClient, isSync: false };
+    const committed = (): void => {
+      onCommitted();
+      if (removal !== undefined && repeatBase !== undefined)
+        this.lateEdits.remember({ ...removal, request: { ...request, base: base ?? repeatBase, own: undefined } });
+    };
+    await Promise.all(conflicts.map((write) => writer.merge(write, { copies: 0 }, name)));
+    this.#parts.assertOpen();
+    if (removal !== undefined) store.removalMark(name).write(removal.after);
+    const own = changed && base === undefined ? ends : undefined;
+    const edit = { update, incarnation, stateVector, sender, madeOn, ends: own, onCommitted: committed };
+    const outcome = await document.submit(edit, options);
+    if (outcome.state !== "saved") return undefined;
+    return { root, changed, token: outcome.token, others, ...(warnings && { warnings }) };
+  }
+
+  async #resolveBase(name: string, base: string): Promise<string | VersionState> {
+    if (parseBase(base) !== undefined) return base;
+    const version = await this.#parts.readVersion(name, base);
+    if (version !== undefined) return { incarnation: version.incarnation, update: version.update };
+    throw unknownBase(name, "the base is neither the Yarrow-Base of a read nor the id of a version of this document");
+  }
+}
+
+/** JavaScript callers may pass anything. */
+function checkOptions(options: Partial<SourceOptions> | undefined, formats: readonly string[]): void {
+  if (!formats.includes(options?.format ?? "")) {
+    const message = `format must be one of ${formats.join(", ")}, not ${String(options?.format)}`;
+    throw new YarrowError("YARROW_CONFIG_INVALID", message);
+  }
+  for (const option of ["root", "base"] as const) {
+    if (options?.[option] !== undefined && typeof options[option] !== "string")
+      throw new YarrowError("YARROW_CONFIG_INVALID", `${option} must be a string`);
+  }
+}
+
+function sourceOf(content: unknown, format: ContentWriteOptions["format"]): string {
+  if (format === "markdown" || format === "text") {
+    if (typeof content === "string") return content;
+    throw new YarrowError("YARROW_CONTENT_INVALID", `${format} content must be a string, not ${typeof content}`);
+  }
+  return stringifyJson(content, format === "json" || format === "merge-patch");
+}
+
+function checkSize(source: string, bytesMax: number): void {
+  if (Buffer.byteLength(source) <= bytesMax) return;
+  throw new YarrowError("YARROW_UPDATE_TOO_LARGE", `the content is larger than the limit of ${bytesMax} bytes`, {
+    hint: "Split it across several documents.",
+  });
+}
+
+function unreadable(name: string, detail: string): YarrowError {
+  return new YarrowError("YARROW_DOCUMENT_QUARANTINED", `${name} cannot be converted: ${detail}`);
+}

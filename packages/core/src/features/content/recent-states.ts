@@ -1,0 +1,36 @@
+/**
+ * Remembers the merged state of small documents that change often, in the worker thread. Loading takes time for every
+ * log row after the store's snapshot, and a patch per second leaves over a thousand between two compactions.
+ */
+import { readAfter, readPast } from "@yarrow/replica";
+import type { DocumentRow } from "@yarrow/replica";
+import { loadDoc } from "@yarrow/replica/content";
+import * as Y from "yjs";
+import type { SqliteStore } from "../../store/sqlite-store.ts";
+
+/** More updates than this are merged and remembered. */
+const PARTS_MAX = 16;
+/** Larger documents are not remembered, because their log rows are a small part of the cost. */
+const BYTES_MAX = 256 * 1024;
+const DOCUMENTS_MAX = 128;
+
+const states = new Map<string, { readonly update: Uint8Array; readonly through: number }>();
+
+/** The updates that make up an existing document. Undefined if it is damaged. */
+export function readParts(store: SqliteStore, row: DocumentRow): readonly Uint8Array[] | undefined {
+  const key = `${store.folder}\0${row.name}`;
+  const known = states.get(key);
+  const parts = (known && readAfter(store, row, known.update, known.through)) ?? readStored(store, row.name);
+  if (parts === undefined || parts.length <= PARTS_MAX) return parts;
+  states.delete(key);
+  if (parts.reduce((sum, { length }) => sum + length, 0) > BYTES_MAX) return parts;
+  const update = Y.encodeStateAsUpdate(loadDoc(parts, new Uint8Array(), { gc: true }));
+  if (states.size >= DOCUMENTS_MAX) states.delete(states.keys().next().value!);
+  states.set(key, { update, through: store.lastSequence() });
+  return parts;
+}
+
+function readStored(store: SqliteStore, name: string): readonly Uint8Array[] | undefined {
+  const past = readPast(store, name, Math.max(store.lastArrivalMs(), store.prunedThroughMs()));
+  return past.state === "alive" && !past.damaged ? past.parts : undefined;
+}

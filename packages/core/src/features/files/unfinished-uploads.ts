@@ -1,0 +1,74 @@
+/**
+ * Removes the pieces of uploads that failed or were interrupted by a crash. Only the peer that wrote them does this: to
+ * any other, they look like a file whose description is still on its way.
+ */
+import { isAlive } from "@yarrow/protocol";
+import { describedIn, listPieces, unfinishedPrefix } from "../../companions/stored-file.ts";
+import { unlessFollower } from "../../documents/writer.ts";
+import type { Writer } from "../../documents/writer.ts";
+import type { DueNames, Handler, NameQueue, Work } from "../../engine/name-queue.ts";
+import type { SqliteStore } from "../../store/sqlite-store.ts";
+
+export interface UnfinishedUploadsParts {
+  readonly store: SqliteStore;
+  readonly writer: Writer;
+  readonly queue: NameQueue;
+  readonly isCatchingUp: () => boolean;
+  readonly settled: () => Promise<void>;
+  readonly assertOpen: () => void;
+}
+
+export class UnfinishedUploads implements Handler {
+  readonly #parts: UnfinishedUploadsParts;
+  readonly #due: DueNames;
+  readonly #running = new Set<string>();
+
+  constructor(parts: UnfinishedUploadsParts) {
+    this.#parts = parts;
+    this.#due = parts.queue.register(this);
+  }
+
+  /** Runs `write`, which must create `marker` before any piece. If it fails, the pieces are removed. */
+  async during(path: string, write: (marker: string) => Promise<void>): Promise<void> {
+    const marker = this.#prefix + path;
+    this.#running.add(marker);
+    try {
+      await write(marker);
+    } finally {
+      this.#running.delete(marker);
+      this.#due.add(marker, Number.MAX_SAFE_INTEGER);
+      await this.#due.finish([marker]);
+    }
+  }
+
+  dueAfter(): string[] {
+    return [];
+  }
+
+  unfinished(): string[] {
+    const query = { prefix: this.#prefix, limit: Number.MAX_SAFE_INTEGER, include: "alive" } as const;
+    return this.#parts.store.listDocuments(query).map(({ name }) => name);
+  }
+
+  async handle(marker: string, { isAwaited }: Work): Promise<boolean> {
+    const { store, writer, settled, assertOpen } = this.#parts;
+    if (this.#running.has(marker)) return true;
+    // The disk may be an old snapshot, and other peers may have the rest of the upload.
+    if (!isAwaited && this.#parts.isCatchingUp()) return false;
+    await settled();
+    await store.syncs.synced();
+    assertOpen();
+    const path = marker.slice(this.#prefix.length);
+    const pieces =
+      describedIn(store, path) > 0 ? [] : listPieces(store, path).filter((row) => isAlive(row.incarnation));
+    // A follower continues when it is promoted.
+    await Promise.all(pieces.map(({ name }) => writer.delete({ name })))
+      .then(() => writer.delete({ name: marker }))
+      .catch(unlessFollower);
+    return true;
+  }
+
+  get #prefix(): string {
+    return unfinishedPrefix(this.#parts.store.readPeerId());
+  }
+}

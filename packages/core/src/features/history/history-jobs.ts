@@ -1,0 +1,110 @@
+/**
+ * History jobs for the worker thread. The worker reads the store itself, so the rows never pass through the main
+ * thread.
+ */
+import { assert } from "@yarrow/protocol";
+import type { Incarnation } from "@yarrow/protocol";
+import {
+  contentDigest,
+  encodeCopy,
+  lastArrivalOf,
+  listPast,
+  pastRecord,
+  prepareRevert,
+  readHistory,
+  readPast,
+  readRoots,
+} from "@yarrow/replica";
+import type { HistoryPage, HistoryQuery, PastListing, PastQuery, PreparedRevert } from "@yarrow/replica";
+import type { RootContent } from "../../api/documents.ts";
+import { readAttributions, writersBy } from "../authors/authorship.ts";
+import { fenceOf } from "../../companions/records.ts";
+import type { SqliteStore } from "../../store/sqlite-store.ts";
+import type { ArrivalTime } from "./arrival-times.ts";
+import { snapshotTask } from "./open-history.ts";
+
+export type HistoryRequest =
+  | (ArrivalTime & {
+      readonly ask: "show";
+      readonly name: string;
+      readonly as: { readonly root: string; readonly kind: RootContent["kind"] } | undefined;
+    })
+  | (ArrivalTime & { readonly ask: "list"; readonly query: PastQuery })
+  | { readonly ask: "history"; readonly name: string; readonly query: HistoryQuery }
+  | (ArrivalTime & { readonly ask: "revert"; readonly name: string });
+
+export type HistoryAnswer =
+  /** The requested time is imprecise, and the content changed within its range. */
+  | { readonly state: "ambiguous" }
+  | HistoricalContent
+  | { readonly state: "listed"; readonly documents: readonly PastListing[] }
+  | { readonly state: "told"; readonly history: HistoryPage | undefined }
+  | PreparedRevert;
+
+export interface HistoricalContent {
+  readonly state: "shown";
+  readonly alive: boolean;
+  readonly incarnation: Incarnation;
+  readonly changedMs: number | undefined;
+  readonly whole: boolean;
+  readonly fingerprint: string;
+  readonly contentDigest: string;
+  readonly roots: Readonly<Record<string, RootContent>>;
+  readonly update: Uint8Array;
+}
+
+export const TASKS = {
+  answer: snapshotTask((store, _name: string, question: HistoryRequest) => answer(store, question)),
+};
+
+function answer(store: SqliteStore, question: HistoryRequest): HistoryAnswer {
+  if (question.ask !== "history" && isAmbiguous(store, question)) return { state: "ambiguous" };
+  switch (question.ask) {
+    case "show":
+      return show(store, question);
+    case "list": {
+      const documents = listPast(store, question.timeMs, question.query);
+      if (documents === undefined) return { state: "gone", oldestMs: store.prunedThroughMs() };
+      return { state: "listed", documents };
+    }
+    case "history": {
+      const writers = writersBy(readAttributions(store, question.name), fenceOf(store.readDocument(question.name)));
+      return { state: "told", history: readHistory(store, question.name, question.query, writers) };
+    }
+    case "revert":
+      return prepareRevert(store, question.name, question.timeMs);
+  }
+}
+
+/**
+ * Whether the possible meanings of the time give different results. A time that matches an arrival exactly is never
+ * ambiguous.
+ */
+function isAmbiguous(store: SqliteStore, question: Exclude<HistoryRequest, { ask: "history" }>): boolean {
+  const { timeMs, orUntilMs } = question;
+  if (orUntilMs === undefined) return false;
+  const lastChange = (ms: number): number =>
+    question.ask === "list" ? store.lastArrivalThrough(ms) : lastArrivalOf(store, question.name, ms);
+  const last = lastChange(timeMs);
+  return last !== timeMs && last !== lastChange(orUntilMs);
+}
+
+function show(store: SqliteStore, { name, timeMs, as }: Extract<HistoryRequest, { ask: "show" }>): HistoryAnswer {
+  const past = readPast(store, name, timeMs);
+  if (past.state === "gone" || past.state === "absent" || past.state === "erased") return past;
+  const { incarnation, changedMs, damaged, parts } = past;
+  const clusterId = store.readClusterId();
+  assert(clusterId !== undefined, "a store with documents has a cluster id");
+  const { fingerprint, deleteSet } = pastRecord(past, clusterId);
+  return {
+    state: "shown",
+    alive: past.state === "alive",
+    incarnation,
+    changedMs,
+    whole: !damaged,
+    fingerprint: Buffer.from(fingerprint).toString("hex"),
+    contentDigest: contentDigest(parts, deleteSet),
+    roots: { ...readRoots(parts, deleteSet, as) },
+    update: encodeCopy(parts, deleteSet, store.readKeepDeleted() === "now"),
+  };
+}

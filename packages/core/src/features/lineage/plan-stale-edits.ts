@@ -1,0 +1,122 @@
+/** Decides where the state of a stale tab goes. It runs in the worker thread; `stale-edits.ts` performs the plan. */
+import { toHex } from "@yarrow/protocol";
+import { MERGED_LIMITS, contributionOf, encodeCopy, encodeStateVector, readSeen } from "@yarrow/replica";
+import { scanUpdate, separateWaiting } from "@yarrow/replica";
+import type { SeparatedState, Store } from "@yarrow/replica";
+import * as Y from "yjs";
+import { readAlive } from "../../companions/read-stored.ts";
+import { fenceOf } from "../../companions/records.ts";
+import type { NamedIncarnation } from "../../companions/records.ts";
+import type { ClockRange } from "../../companions/stored-version.ts";
+import { LineageReader, idOf } from "./destinations.ts";
+import { keptId } from "./keep.ts";
+import type { KeptState } from "./keep.ts";
+import { endedIncarnations, matchCopy, seenClocks } from "./match-copy.ts";
+import type { Match } from "./match-copy.ts";
+import { describeWaiting, unlessSeen } from "./waiting.ts";
+
+export interface Forward extends NamedIncarnation {
+  /** What the document lacks, and the whole state. */
+  readonly update: Uint8Array;
+  readonly whole: Uint8Array;
+}
+
+export interface StalePlan {
+  readonly forwards: readonly Forward[];
+  /** The version for the case that the state cannot be forwarded. Undefined if there is nothing, or nowhere, to keep. */
+  readonly kept: (KeptState & { readonly place: NamedIncarnation }) | undefined;
+  /** The state has no living document to go to, or not all of it can go there. */
+  readonly mustKeep: boolean;
+}
+
+const KEPT_LABEL = "Edits of a browser that was offline";
+
+/**
+ * Whether a new name may lack something of a tab that has no unseen insertions: its deletions, or an edit that the
+ * rename has marked as seen but dropped, because both were in one batch.
+ */
+export function lacksStaleEdits(store: Store, name: string, update: Uint8Array): boolean {
+  const deletions = contributionOf(scanUpdate(update));
+  const row = store.readDocument(name)!;
+  const [incarnation = 0] = endedIncarnations(row.incarnation);
+  const seen = [...seenClocks(fenceOf(row), incarnation)];
+  const { found, isIncomplete } = new LineageReader(store).destinationsOf({ name, incarnation });
+  const lacks = (place: NamedIncarnation): boolean => {
+    const target = readAlive(store, place.name)!;
+    return !target.covers(deletions) || seen.some(([client, clock]) => (target.clocks.get(client) ?? 0) < clock);
+  };
+  return isIncomplete || found.some((place) => place.isAlive && lacks(place));
+}
+
+export function planStaleEdits(
+  store: Store,
+  name: string,
+  update: Uint8Array,
+  wasSynced?: boolean,
+): StalePlan | "erased" | "refused" | "later" {
+  const clusterId = store.readClusterId()!;
+  const whole = separateWaiting([update], clusterId);
+  const current = readAlive(store, name);
+  // A tab whose offline copy loaded late has also received the document that has the name now.
+  const fence = fenceOf(store.readDocument(name));
+  const foreign = new Map([...whole.clocks].filter(([client]) => current?.clocks.has(client) && !fence.has(client)));
+  const own = foreign.size === 0 ? whole : separateWaiting([without(update, foreign)], clusterId);
+  const match = matchCopy(store, name, [...own.clocks.keys()], own.clocks, wasSynced);
+  if (typeof match === "string") return match === "erased" ? match : "refused";
+  if (match.isErased) return "erased";
+  const { found, isIncomplete, cycle } = match.destinations;
+  if (isIncomplete || cycle !== undefined) return "later";
+  // A rename by an earlier release has no origins, and would take even a kept version along.
+  if (match.isTemplateOnly && found.some((place) => idOf(place) !== idOf(match))) return "refused";
+  // After a rename there and back, those writers belong to the same document.
+  const state = found.some((place) => place.isAlive && place.name === name) ? whole : own;
+  const waiting = unlessSeen(state.waiting, fence, match.incarnation);
+  const forwards = found.flatMap((place) => (place.isAlive && missingFrom(store, place, state)) || []);
+  const deleted = found.find((place) => !place.isAlive);
+  const canKeep = deleted !== undefined || !match.isPurged;
+  const kept = canKeep ? describeKept(store, { ...state, waiting }, match, deleted ?? match) : undefined;
+  return { forwards, kept, mustKeep: (deleted !== undefined && kept !== undefined) || waiting !== undefined };
+}
+
+function without(update: Uint8Array, clocks: ReadonlyMap<number, number>): Uint8Array {
+  return Y.diffUpdate(update, encodeStateVector(clocks));
+}
+
+function missingFrom(
+  store: Store,
+  { name, incarnation }: NamedIncarnation,
+  state: SeparatedState,
+): Forward | undefined {
+  const target = readAlive(store, name)!;
+  if (state.parts.every((part) => target.covers(contributionOf(scanUpdate(part, MERGED_LIMITS))))) return undefined;
+  const copy = encodeCopy(state.parts, state.deleteSet, store.readKeepDeleted() === "now");
+  return { name, incarnation, update: without(copy, target.clocks), whole: copy };
+}
+
+/** A tab's word is not marked as seen, because a forged one would keep a peer from saving the real edits. */
+function describeKept(
+  store: Store,
+  { parts, deleteSet, fingerprint: bytes, clocks, waiting }: SeparatedState,
+  { origins, destinations }: Match,
+  { name, incarnation }: NamedIncarnation,
+): StalePlan["kept"] {
+  const seenClock = readSeen(fenceOf(store.readDocument(name)), incarnation);
+  // Other sites may have forwarded a part of the state since.
+  const living = destinations.found.flatMap((place) => (place.isAlive ? readAlive(store, place.name)! : []));
+  const unseen = [...clocks].flatMap(([client, to]): ClockRange[] => {
+    const from = Math.max(seenClock(client), ...living.map((target) => target.clocks.get(client) ?? 0));
+    return from < to ? [[client, from, to]] : [];
+  });
+  if (waiting === undefined && unseen.length === 0) return undefined;
+  const fingerprint = toHex(bytes);
+  return {
+    id: keptId(incarnation, waiting === undefined ? fingerprint : `${fingerprint} ${describeWaiting(waiting)}`),
+    label: KEPT_LABEL,
+    fingerprint,
+    state: encodeCopy(parts, deleteSet, false),
+    waiting,
+    origins,
+    place: { name, incarnation },
+    unseen: unseen.sort(([left], [right]) => left - right),
+  };
+}

@@ -1,0 +1,119 @@
+/**
+ * Renames a document. The first commit creates the target and a record of the attempt, and the versions follow. The last
+ * commit ends the source and records where it went. Everything else, on this peer as on the others, is the work of
+ * `finisher.ts`: the authors, and whatever arrived in between or later.
+ *
+ * 1. The source ends only after the target is committed and has its required copies.
+ * 2. The target gets the source's Yjs items with their ids, so any two states of the document merge under any name. It
+ *    also gets the source's origins, by which other peers recognize their states of the document.
+ * 3. A retry recognizes its target by the record, which no user can write.
+ */
+import { YarrowError, isAlive } from "@yarrow/protocol";
+import { originMark, originsOf } from "@yarrow/replica";
+import type { Store } from "@yarrow/replica";
+import type { CopyResult } from "../../api/copy.ts";
+import type { AuthorRecorder } from "../authors/author-recorder.ts";
+import { VERSIONS_BYTES_MAX, VERSIONS_MAX } from "../../base/limits.ts";
+import { incarnationOf } from "../../companions/read-stored.ts";
+import { begunRecord, fenceOf, renamedRecords } from "../../companions/records.ts";
+import type { NamedIncarnation } from "../../companions/records.ts";
+import { versionSizes } from "../../companions/stored-version.ts";
+import { exists } from "../../documents/copy.ts";
+import type { CopyOptions, DocumentCopier } from "../../documents/copy.ts";
+import { deletedMeanwhile } from "../../documents/writer.ts";
+import type { Writer } from "../../documents/writer.ts";
+import type { TaskRunner } from "../../engine/tasks.ts";
+import type { TASKS } from "./plan.ts";
+import type { Finisher } from "./finisher.ts";
+
+export interface RenameParts {
+  readonly writer: Writer;
+  readonly settled: () => Promise<void>;
+  readonly store: Store;
+  readonly tasks: TaskRunner;
+  readonly copier: DocumentCopier;
+  readonly recorder: AuthorRecorder;
+  readonly finisher: Finisher;
+  /** A consistency token for a document's current state. */
+  readonly tokenOf: (name: string) => string;
+  readonly assertMayDelete: (name: string) => void;
+  readonly assertOpen: () => void;
+}
+
+/** See `Peer.rename`. */
+export async function rename(
+  parts: RenameParts,
+  from: string,
+  to: string,
+  options: CopyOptions = {},
+): Promise<CopyResult> {
+  const { store, writer, copier, assertOpen } = parts;
+  copier.check(from, to, options);
+  parts.assertMayDelete(from);
+  return writer.change(from, options, async () => {
+    await parts.settled();
+    assertOpen();
+    const [here, there] = [incarnationOf(store, from), incarnationOf(store, to)];
+    const source = { name: from, incarnation: isAlive(here) ? here : here - 1 };
+    const target = { name: to, incarnation: isAlive(there) ? there : there + 1 };
+    const isRetry = isAlive(there) && incarnationOf(store, begunRecord(source, target)) > 0;
+    if (isAlive(here) || !isRetry) await createTarget(parts, source, target, isRetry, options);
+    assertOpen();
+    options.signal?.throwIfAborted();
+    await writer.delete({ ...source, ending: "renamed", records: renamedRecords(source, target) });
+    await parts.recorder.flush();
+    await parts.finisher.settle([from]);
+    assertOpen();
+    await parts.recorder.renamedTo(target);
+    assertOpen();
+    return { token: parts.tokenOf(to) };
+  });
+}
+
+async function createTarget(
+  parts: RenameParts,
+  source: NamedIncarnation,
+  target: NamedIncarnation,
+  isRetry: boolean,
+  options: CopyOptions,
+): Promise<void> {
+  const { store, writer, copier, assertOpen } = parts;
+  const document = copier.source(source.name, options.expects);
+  if (!isRetry && isAlive(incarnationOf(store, target.name))) throw exists(target.name);
+  const versionBytes = isRetry ? 0 : checkVersions(store, source.name, target.name);
+  const update = (await copier.content(document, "rename"))!;
+  assertOpen();
+  options.signal?.throwIfAborted();
+  options.onWrite?.(update.length + versionBytes);
+  const origins = originsOf(fenceOf(document.row), source.incarnation);
+  const fence = origins.map((origin) => originMark(target.incarnation, origin));
+  const write = { ...target, update, fence, expects: isRetry ? "*" : "", records: [begunRecord(source, target)] };
+  const { copies, timeoutMs, signal } = options;
+  const { outcome } = await writer.merge(write, { copies, timeoutMs, signal }).catch((error: unknown) => {
+    if (!(error instanceof YarrowError) || error.code !== "YARROW_DOCUMENT_CHANGED") throw error;
+    throw isRetry ? deletedMeanwhile(target.name) : exists(target.name);
+  });
+  assertOpen();
+  const run = parts.tasks.of<typeof TASKS>("lineage");
+  for (const id of outcome === "merged" ? versionSizes(store, source.name).keys() : []) {
+    const writes = await run("planEarlyCopy", source.name, id, source.incarnation, target);
+    await Promise.all(
+      writes.map((one) => writer.merge(one, { copies, timeoutMs, signal }, `a version of ${target.name}`)),
+    );
+    assertOpen();
+  }
+  if (outcome === "superseded" || incarnationOf(store, target.name) !== target.incarnation)
+    throw deletedMeanwhile(target.name);
+}
+
+/** A deleted target may still have versions. Returns the size of those that move. Errors: YARROW_VERSION_LIMIT. */
+function checkVersions(store: Store, from: string, to: string): number {
+  const [moving, staying] = [versionSizes(store, from), versionSizes(store, to)];
+  const all = new Map([...staying, ...moving]);
+  const bytesOf = (sizes: Map<string, number>): number => [...sizes.values()].reduce((sum, size) => sum + size, 0);
+  if (all.size === moving.size || moving.size === 0) return bytesOf(moving);
+  if (all.size <= VERSIONS_MAX && bytesOf(all) <= VERSIONS_BYTES_MAX) return bytesOf(moving);
+  throw new YarrowError("YARROW_VERSION_LIMIT", `the versions of ${from} and ${to} together exceed the limit`, {
+    hint: `Remove versions, or erase the deleted document ${to}.`,
+  });
+}

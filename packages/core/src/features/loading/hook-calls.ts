@@ -1,0 +1,158 @@
+/** Calls the `load` hook within its limits of time, concurrency and memory, and reports its failures. */
+import { YarrowError, isAlive } from "@yarrow/protocol";
+import type { Replica } from "@yarrow/replica";
+import type { Load, LoadQuestion } from "../../api/load.ts";
+import type { Counters } from "../../base/counters.ts";
+import { HookHealth } from "../../base/hook-health.ts";
+import type { Problems } from "../../base/problems.ts";
+import type { Slots } from "../../base/shared-slots.ts";
+import { unlessAborted } from "../../base/unless-aborted.ts";
+import { incarnationOf } from "../../companions/read-stored.ts";
+import type { HandleHost } from "../../documents/document-handle.ts";
+import type { Writer } from "../../documents/writer.ts";
+import type { SqliteStore } from "../../store/sqlite-store.ts";
+import { LOAD_REFUSAL_LENGTH_MAX, LOAD_TIMEOUT_MS } from "./load-limits.ts";
+import { LoadMemory } from "./load-memory.ts";
+import { updateOf } from "./loaded-update.ts";
+import type { Converters } from "./loaded-update.ts";
+
+/** The `load` option. All spaces of a peer share the slots. */
+export interface LoadHook {
+  readonly load: Load;
+  readonly slots: Slots;
+}
+
+export interface LoaderParts extends Converters {
+  readonly hook: LoadHook;
+  readonly store: SqliteStore;
+  readonly replica: Pick<Replica, "notYet" | "stateVector">;
+  readonly clock: () => number;
+  readonly host: Pick<HandleHost, "settled" | "refusal">;
+  readonly writer: Writer;
+  readonly assertMayDelete: (name: string) => void;
+  /** The application's state of this document lacks edits that the peer has. */
+  readonly onBehind: (name: string) => void;
+  readonly problems: Problems;
+  readonly counters: Pick<Counters, "hookFailures">;
+}
+
+/** The reason with which a call is aborted when its answer is no longer needed. */
+export const ARRIVED: Error = new Error("the document has arrived");
+
+export class HookCalls {
+  readonly #parts: LoaderParts;
+  readonly #health = new HookHealth(() => this.#report());
+  #isClosed = false;
+  /** Until then, a failed reload has missed nothing. An application that cannot store Yjs bytes may fail on purpose. */
+  #hasReturnedBytes = false;
+
+  constructor(parts: LoaderParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Passes the answer to `store`, as an update or as undefined if there is nothing to store. `prepare` runs first, within
+   * the time for the wait, and resolves to false to skip the call. Errors: YARROW_LOAD_REFUSED, YARROW_LOAD_FAILED.
+   */
+  async ask(
+    question: Omit<LoadQuestion, "signal">,
+    abort: AbortController,
+    store: (update: Uint8Array | undefined) => Promise<void>,
+    prepare?: () => Promise<boolean>,
+  ): Promise<void> {
+    const { hook, host, replica, counters } = this.#parts;
+    const { signal } = abort;
+    const isMerge = question.reload === true && this.#exists(question.name);
+    const expire = (detail: string): NodeJS.Timeout =>
+      setTimeout(() => abort.abort(new Error(`${detail} within ${LOAD_TIMEOUT_MS / 1_000} s`)), LOAD_TIMEOUT_MS);
+    let timer = expire("the application could not be asked");
+    let wasAsked = false;
+    let refusal: string | undefined;
+    const memory = new LoadMemory(signal);
+    try {
+      if ((await prepare?.()) === false) return;
+      // The slot also covers the conversion, so that no further content is asked for while this load waits for memory.
+      await hook.slots.run(async () => {
+        clearTimeout(timer);
+        timer = expire("no answer");
+        wasAsked = true;
+        const answer = await unlessAborted((async () => hook.load({ ...question, signal }))(), signal);
+        clearTimeout(timer);
+        refusal = refusalOf(answer);
+        if (refusal !== undefined || (isMerge && isConverted(answer))) return;
+        this.#hasReturnedBytes ||= formatOf(answer) === "update";
+        const update = await updateOf(this.#parts, question.name, answer, memory);
+        await host.settled();
+        signal.throwIfAborted();
+        await store(update);
+      }, signal);
+      this.#health.answered();
+    } catch (cause) {
+      const error = loadFailure(question.name, replica.notYet() ?? describe(cause), cause);
+      if (wasAsked && !this.#isClosed && signal.reason !== ARRIVED && (!isMerge || this.#hasReturnedBytes)) {
+        counters.hookFailures.load += 1;
+        this.#health.failed(error.message);
+      }
+      throw error;
+    } finally {
+      clearTimeout(timer);
+      memory.release();
+    }
+    if (refusal !== undefined) throw new YarrowError("YARROW_LOAD_REFUSED", refusal);
+  }
+
+  /** Whether the application says that it has no content for a name. False if it fails. */
+  async isAbsent(name: string): Promise<boolean> {
+    const { load, slots } = this.#parts.hook;
+    const signal = AbortSignal.timeout(LOAD_TIMEOUT_MS);
+    const call = async (): Promise<boolean> => {
+      const answer = await load({ name, reload: true, signal });
+      return answer === "empty" || refusalOf(answer) !== undefined;
+    };
+    return slots.run(() => unlessAborted(call(), signal), signal).catch(() => false);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#health.close();
+  }
+
+  #exists(name: string): boolean {
+    const { store } = this.#parts;
+    return isAlive(store.syncs.peek(() => incarnationOf(store, name)));
+  }
+
+  #report(): void {
+    const { problem } = this.#health;
+    if (problem === undefined) this.#parts.problems.end("load");
+    else this.#parts.problems.report("load", problem);
+  }
+}
+
+export function loadFailure(name: string, reason: string, cause?: unknown): YarrowError {
+  return new YarrowError("YARROW_LOAD_FAILED", `cannot load ${JSON.stringify(name)}: ${reason}`, { cause });
+}
+
+export function isRefusal(error: unknown): error is YarrowError {
+  return error instanceof YarrowError && error.code === "YARROW_LOAD_REFUSED";
+}
+
+function refusalOf(answer: unknown): string | undefined {
+  const { refusal } = (answer ?? {}) as { readonly refusal?: unknown };
+  if (refusal === undefined || refusal === null) return undefined;
+  if (typeof refusal !== "string" || refusal === "") throw new Error("refusal must be a non-empty string");
+  return refusal.slice(0, LOAD_REFUSAL_LENGTH_MAX).toWellFormed();
+}
+
+function formatOf(answer: unknown): unknown {
+  return (answer as { readonly format?: unknown } | null | undefined)?.format;
+}
+
+function isConverted(answer: unknown): boolean {
+  const format = formatOf(answer);
+  return format === "markdown" || format === "prosemirror";
+}
+
+function describe(error: unknown): string {
+  return error instanceof Error ? error.message : typeof error === "string" ? error : "the hook threw a value";
+}

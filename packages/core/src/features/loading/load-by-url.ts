@@ -1,0 +1,75 @@
+/** A `load` function that asks the application over HTTP, for `yarrow serve --load-url`. */
+import { CONTENT_BYTES_MAX } from "@yarrow/content";
+import { DOCUMENT_BYTES_MAX } from "@yarrow/protocol";
+import type { ProseMirrorNode } from "../../api/content.ts";
+import type { Load, LoadAnswer } from "../../api/load.ts";
+import { checkEndpoint, describeStatus, discardResponse, postSigned, readResponse } from "../../base/signed-request.ts";
+import { decodeSavedText } from "../../base/text-decoding.ts";
+import { defaultAuthorities } from "../../base/trusted-authorities.ts";
+import { LoadMemory } from "./load-memory.ts";
+
+const UPDATE = "application/octet-stream";
+const MARKDOWN = "text/markdown";
+const TYPES = [UPDATE, MARKDOWN, "application/json"];
+const REFUSAL_BYTES_MAX = 64 * 1024;
+
+/** Errors: YARROW_CONFIG_INVALID. */
+export function loadByUrl({ url, secret }: { readonly url: string; readonly secret: string }): Load {
+  const endpoint = checkEndpoint("load hook", url, secret);
+  return async ({ name, reload, signal }) => {
+    const message = { type: "document.load", data: { name, reload } };
+    const response = await postSigned(endpoint, message, defaultAuthorities(), signal);
+    if (response.status === 204) return "empty";
+    const [given = "", ...parameters] = (response.headers.get("content-type") ?? "").split(";");
+    const type = given.trim().toLowerCase();
+    if (response.status === 403 && type === "application/json") return readRefusal(response);
+    const problem = problemOf(response, type);
+    if (problem !== undefined) {
+      await discardResponse(response);
+      throw new Error(problem);
+    }
+    const bytesMax = type === UPDATE ? DOCUMENT_BYTES_MAX : CONTENT_BYTES_MAX;
+    const body = await readResponse(response, bytesMax, async (bytes) => LoadMemory.of(signal)?.grow(bytes));
+    if (body.length === 0) throw new Error("the response is empty; answer 204 for a document without content");
+    if (type === UPDATE) return { format: "update", content: body };
+    const root = response.headers.get("yarrow-root") ?? undefined;
+    const text = decodeText(body, /charset="?([^";\s]+)/i.exec(parameters.join(";"))?.[1]);
+    if (type === MARKDOWN) return { format: "markdown", content: text, root };
+    try {
+      return { format: "prosemirror", content: JSON.parse(text) as ProseMirrorNode, root };
+    } catch {
+      throw new Error("the response is not JSON");
+    }
+  };
+}
+
+/** A framework's own 403 has no `refusal`, and is a failure. */
+async function readRefusal(response: Response): Promise<LoadAnswer> {
+  const body = await readResponse(response, REFUSAL_BYTES_MAX);
+  try {
+    const { refusal } = JSON.parse(body.toString()) as { readonly refusal?: unknown };
+    if (typeof refusal === "string") return { refusal };
+  } catch {}
+  throw new Error(describeStatus(response.status));
+}
+
+function problemOf({ status, headers }: Response, type: string): string | undefined {
+  if (status !== 200) return describeStatus(status);
+  if (!TYPES.includes(type)) return `the response has the type "${type.slice(0, 80)}"; send ${TYPES.join(", or ")}`;
+  const isEncoded = (headers.get("content-encoding") ?? "identity").toLowerCase() !== "identity";
+  return isEncoded ? "the response has a Content-Encoding; send it uncompressed" : undefined;
+}
+
+/** A byte-order mark overrides the declared charset, as it does in browsers. Garbled text must never be stored. */
+function decodeText(body: Buffer, charset = "utf-8"): string {
+  const hasMark = /^(?:efbbbf|fffe|feff)/.test(body.toString("hex", 0, 3));
+  if (hasMark || /^utf-?8$/i.test(charset)) {
+    const { text, isGarbled } = decodeSavedText(body);
+    if (!isGarbled) return text;
+  }
+  try {
+    return new TextDecoder(hasMark ? "utf-8" : charset, { fatal: true }).decode(body);
+  } catch {
+    throw new Error(`the response is not valid ${charset.slice(0, 40)}; declare its charset in the Content-Type`);
+  }
+}

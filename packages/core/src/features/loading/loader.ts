@@ -1,0 +1,207 @@
+/**
+ * Loads documents from the application's own store, with the `load` hook. `reloader.ts` asks again for
+ * documents that the peer already has.
+ *
+ * Invariants
+ * 1. The content of a name that was never written, deleted or erased is imported as the document's first
+ *    incarnation, so a deletion wins over it in any order, here and on other peers.
+ * 2. A failure or a refusal stores nothing, and lets no caller proceed.
+ * 3. Concurrent callers share one load. They proceed as soon as the document exists, wherever it came from.
+ * 4. A deleted name is loaded only for an editor or a write, and only if the application has been seen without content
+ *    for it since the deletion. Its row has then returned, and an empty document would overwrite it.
+ * 5. A peer in its initial sync does not load, because the cluster may have the document or its deletion.
+ */
+import { setTimeout as delay } from "node:timers/promises";
+import { isAlive } from "@yarrow/protocol";
+import type { Incarnation } from "@yarrow/protocol";
+import { checkName, endingMarks, isReservedName } from "@yarrow/replica";
+import type { ArrivalSequence } from "@yarrow/replica";
+import { unlessAborted } from "../../base/unless-aborted.ts";
+import { incarnationOf } from "../../companions/read-stored.ts";
+import { absentRecord } from "../../companions/records.ts";
+import type { Operation } from "../../scopes/operations.ts";
+import { ARRIVED, HookCalls, isRefusal, loadFailure } from "./hook-calls.ts";
+import type { LoaderParts } from "./hook-calls.ts";
+import { LOADS_WAITING_MAX, LOAD_RETRY_MS, RELOAD_WAIT_MS } from "./load-limits.ts";
+import { LoadedStates } from "./loaded-states.ts";
+import { Reloader } from "./reloader.ts";
+
+interface Running {
+  readonly done: Promise<void>;
+  readonly abort: AbortController;
+}
+
+/** How often waiting loads look for documents that have arrived, and for the end of the initial sync. */
+const POLL_MS = 100;
+/** Log rows that are examined each time. A load whose document is missed finds it when the application answers. */
+const POLL_ROWS = 2_000;
+
+export class Loader {
+  readonly states: LoadedStates;
+  readonly reloader: Reloader;
+  readonly #calls: HookCalls;
+  readonly #parts: LoaderParts;
+  readonly #running = new Map<string, Running>();
+  /** For each name whose load has just failed or been refused, resolves when it may be tried again. */
+  readonly #pauses = new Map<string, Promise<unknown>>();
+  #poll: NodeJS.Timeout | undefined;
+  #polledThrough: ArrivalSequence = 0;
+  #closed: Error | undefined;
+
+  constructor(parts: LoaderParts) {
+    this.#parts = parts;
+    this.#calls = new HookCalls(parts);
+    this.states = new LoadedStates(parts.store, parts.writer);
+    this.reloader = new Reloader(parts, this.#calls, this.states);
+  }
+
+  /** Whether using the name has to wait for a load. */
+  isNeeded(name: string): boolean {
+    return !isReservedName(name) && this.#incarnationOf(name) === 0;
+  }
+
+  /** Whether an editor or a write has to wait for a load; see invariant 4. */
+  isNeededToEdit(name: string): boolean {
+    const incarnation = this.#incarnationOf(name);
+    if (isAlive(incarnation) || isReservedName(name)) return false;
+    if (incarnation === 0) return true;
+    return this.#parts.host.refusal() === undefined && this.#incarnationOf(absentRecord({ name, incarnation })) > 0;
+  }
+
+  /** Whether loads wait for the initial sync, in which case a client is better served by another peer. */
+  get isJoining(): boolean {
+    return this.#parts.replica.notYet() !== undefined;
+  }
+
+  /**
+   * Resolves when the name is written, or the application has no content for it. `signal` ends only this caller's wait.
+   * Errors: YARROW_LOAD_FAILED, YARROW_LOAD_REFUSED.
+   */
+  async load(name: string, signal?: AbortSignal): Promise<void> {
+    if (this.#closed !== undefined) throw this.#closed;
+    if (this.isNeeded(name)) await this.loadToEdit(name, signal);
+  }
+
+  /** Like `load`, for an editor or a write. */
+  async loadToEdit(name: string, signal?: AbortSignal): Promise<void> {
+    if (this.#closed !== undefined) throw this.#closed;
+    if (!this.isNeededToEdit(name)) return;
+    signal?.throwIfAborted();
+    const { done } = this.#running.get(name) ?? this.#start(name);
+    return signal === undefined ? done : unlessAborted(done, signal);
+  }
+
+  /**
+   * Loads the documents that a method is about to use. Returns undefined if there is nothing to wait for, so that such
+   * calls keep their order.
+   */
+  loadFor(
+    { scope, skipsLoad, reloads, edits, hasTarget }: Operation,
+    args: readonly unknown[],
+  ): Promise<unknown> | undefined {
+    if (scope !== "name" || skipsLoad) return undefined;
+    const names = args.slice(0, hasTarget ? 2 : 1) as string[];
+    for (const name of names) checkName(name);
+    // The options, if there are any, come last.
+    const given = (args.at(-1) as { readonly signal?: unknown } | null | undefined)?.signal;
+    const signal = given instanceof AbortSignal ? given : undefined;
+    if (names.some((name) => this.isNeeded(name))) return Promise.all(names.map((name) => this.load(name, signal)));
+    if (edits && this.isNeededToEdit(names[0]!)) return this.loadToEdit(names[0]!, signal);
+    return reloads ? this.reloader.wait(names[0]!, signal) : undefined;
+  }
+
+  /**
+   * Call it when the application has handled the deletion of a name. Records whether its row is gone, and waits only
+   * briefly for the answer. Never rejects.
+   */
+  async noteDeletion(name: string): Promise<void> {
+    const { host, writer } = this.#parts;
+    const record = async (): Promise<void> => {
+      const incarnation = this.#incarnationOf(name);
+      if (isAlive(incarnation) || host.refusal() !== undefined || this.isNeededToEdit(name)) return;
+      if ((await this.#calls.isAbsent(name)) && this.#closed === undefined)
+        await writer.merge({ name: absentRecord({ name, incarnation }), incarnation: 2 }, { copies: 0 });
+    };
+    await unlessAborted(record(), AbortSignal.timeout(RELOAD_WAIT_MS)).catch(() => undefined);
+  }
+
+  /**
+   * Records the deletion of a name that was never loaded, which the application may still have. Without the record, the
+   * next reader would load it. Resolves to false if the name has been written.
+   */
+  readonly deleteUnloaded = async (name: string, expects: string | undefined): Promise<boolean> => {
+    // These preconditions need an existing document, so the caller is about to fail.
+    if ((expects !== undefined && expects !== "") || !this.isNeeded(name)) return false;
+    this.#parts.assertMayDelete(name);
+    await this.#parts.host.settled();
+    if (this.#closed !== undefined) throw this.#closed;
+    // The marks say that this peer has seen nothing, so the edits of a site that has loaded the document are kept.
+    const fence = endingMarks(1, "deleted", new Map());
+    return this.isNeeded(name) && this.states.import({ name, incarnation: 2, fence, update: new Uint8Array() });
+  };
+
+  close(reason: Error): void {
+    this.#closed ??= reason;
+    this.#calls.close();
+    this.reloader.close(reason);
+    clearInterval(this.#poll);
+    for (const { abort } of this.#running.values()) abort.abort(reason);
+  }
+
+  #incarnationOf(name: string): Incarnation {
+    const { store } = this.#parts;
+    return store.syncs.peek(() => incarnationOf(store, name));
+  }
+
+  #start(name: string): Running {
+    if (this.#running.size >= LOADS_WAITING_MAX) throw loadFailure(name, "too many documents are waiting to be loaded");
+    if (this.#running.size === 0) {
+      this.#polledThrough = this.#parts.store.lastSequence();
+      this.#poll = setInterval(() => this.#endArrived(), POLL_MS);
+    }
+    const abort = new AbortController();
+    const done = this.#run(name, abort).finally(() => {
+      this.#running.delete(name);
+      if (this.#running.size === 0) clearInterval(this.#poll);
+    });
+    this.#running.set(name, { done, abort });
+    return { done, abort };
+  }
+
+  async #run(name: string, abort: AbortController): Promise<void> {
+    const { host, replica } = this.#parts;
+    const { signal } = abort;
+    const before = this.#incarnationOf(name);
+    const isUnchanged = (): boolean => this.#incarnationOf(name) === before;
+    const prepare = async (): Promise<boolean> => {
+      await this.#pauses.get(name);
+      // A write that was submitted earlier may create the document.
+      await host.settled();
+      while (replica.notYet() !== undefined) await delay(POLL_MS, undefined, { signal });
+      signal.throwIfAborted();
+      if (!isUnchanged()) return false;
+      if (host.refusal() !== undefined) throw new Error("a follower cannot load documents; open it on a writer");
+      return true;
+    };
+    const store = async (update: Uint8Array | undefined): Promise<void> => {
+      if (update !== undefined && isUnchanged()) await this.states.import({ name, incarnation: before + 1, update });
+    };
+    try {
+      await this.#calls.ask(before === 0 ? { name } : { name, reload: true }, abort, store, prepare);
+    } catch (error) {
+      if (this.#closed !== undefined) throw this.#closed;
+      // A tab must still learn that its document was deleted, and hand over its edits.
+      if (!isUnchanged() || (before > 0 && isRefusal(error))) return;
+      const pause = delay(LOAD_RETRY_MS, undefined, { ref: false }).then(() => this.#pauses.delete(name));
+      this.#pauses.set(name, pause);
+      throw error;
+    }
+  }
+
+  #endArrived(): void {
+    const { store } = this.#parts;
+    const arrivals = store.syncs.peek(() => store.listArrivals(this.#polledThrough, POLL_ROWS));
+    this.#polledThrough = store.lastSequence();
+    for (const { name, incarnation } of arrivals) if (incarnation > 0) this.#running.get(name)?.abort.abort(ARRIVED);
+  }
+}

@@ -1,0 +1,47 @@
+/** Messages between the main thread and the projection thread. */
+import type { ArrivalSequence, DocumentId } from "@yarrow/replica";
+import type { NameScope } from "../../scopes/served-names.ts";
+
+export interface ProjectionSetup {
+  readonly folder: string;
+  /** Undefined: all names. */
+  readonly scope: NameScope | undefined;
+  /**
+   * Shared memory holding the id of the document being processed, or 0. It is still readable after the thread has died.
+   */
+  readonly working: Int32Array;
+  readonly unreadable: readonly DocumentId[];
+  /** The number of the last rebuild that an earlier thread has begun. */
+  readonly build: number;
+}
+
+export type ProjectionCommand =
+  /** Catch up with new commits. */
+  | { readonly kind: "follow"; readonly touched: readonly string[] }
+  /** Rebuild the projection from the stored documents. */
+  | { readonly kind: "rebuild"; readonly build: number; readonly scope: NameScope | undefined }
+  /** Catch up, then scrub removed content from the file. */
+  | { readonly kind: "wipe" }
+  /** Catch up, then return free space to the file system. */
+  | { readonly kind: "shrink" }
+  /** Finish the current pass, release memory, and start no pass until `resume`. */
+  | { readonly kind: "pause" }
+  | { readonly kind: "resume" };
+
+export type ProjectionReport =
+  /** Sent after each pass. `done` means that no work was left. */
+  | {
+      readonly kind: "progress";
+      /** The number of the last rebuild that the thread had begun before this pass. */
+      readonly build: number;
+      readonly sequence: ArrivalSequence;
+      readonly documents: number;
+      readonly ms: number;
+      /** Progress of the initial build, in document ids. Undefined once the projection is complete. */
+      readonly building: { readonly through: DocumentId; readonly last: DocumentId } | undefined;
+      readonly done: boolean;
+    }
+  | { readonly kind: "wiped" }
+  /** `failure` says why free space remains. */
+  | { readonly kind: "shrunk"; readonly failure: string | undefined }
+  | { readonly kind: "paused" };

@@ -1,0 +1,342 @@
+/**
+ * Supervises the projection thread from the main thread. It notifies the thread of commits at most once per
+ * PROJECTION_INTERVAL_MS, tracks its progress, and restarts it when it dies.
+ *
+ * 1. At most one `follow` is in flight. While nothing is committed, there are no timers and no messages.
+ * 2. If the thread dies or hangs on a document, its successor records that document as unreadable.
+ * 3. All peers of a process share the thread. A peer whose document crashed or hung it moves to a second thread, which
+ *    is shared by such peers only. The others continue in a new thread at once, without reporting a failure.
+ * 4. After `rebuild`, the state changes only with reports from that rebuild, which is repeated if the thread dies first.
+ */
+import { performance } from "node:perf_hooks";
+import type { Worker } from "node:worker_threads";
+import type { ArrivalSequence, DocumentId } from "@yarrow/replica";
+import { messageOf } from "../../base/error-message.ts";
+import { WORK_YOUNG_HEAP_MIB } from "../../base/limits.ts";
+import type { LogLine } from "../../base/log.ts";
+import type { ServedNames } from "../../scopes/served-names.ts";
+import { joinThread } from "../../base/shared-thread.ts";
+import type { Tenancy, TenantEnd } from "../../base/shared-thread.ts";
+import { startThread } from "../../base/start-thread.ts";
+import { CommitMarks } from "./commit-marks.ts";
+import type { ProjectionCommand, ProjectionReport, ProjectionSetup } from "./projection-message.ts";
+import {
+  PROJECTION_HEAP_MIB,
+  PROJECTION_INTERVAL_MS,
+  PROJECTION_LEAVE_MS,
+  PROJECTION_RETRY_MAX_MS,
+  PROJECTION_RETRY_MIN_MS,
+  PROJECTION_STUCK_MS,
+} from "./query-limits.ts";
+
+export interface ProjectionOptions {
+  readonly folder: string;
+  /** Default: all names. Call `rebuild` after they have changed. */
+  readonly names?: ServedNames;
+  readonly lastSequence: ArrivalSequence;
+  readonly log: (line: LogLine) => void;
+  readonly onProgress: (documents: number, ms: number) => void;
+}
+
+export type ProjectionState =
+  /** `through` and `last` are document ids: the one reached and the highest. */
+  | { readonly state: "building"; readonly through: number; readonly last: number }
+  | { readonly state: "ready" }
+  | { readonly state: "failing"; readonly detail: string };
+
+const CLOSED = "the peer is closed";
+
+export class Projection {
+  readonly #options: ProjectionOptions;
+  readonly #working = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+  readonly #unreadable = new Set<DocumentId>();
+  readonly #touched = new Set<string>();
+  #tenancy: Tenancy<ProjectionCommand> | undefined;
+  /** Resolves when no earlier tenancy uses the folder any more. */
+  #left: Promise<unknown> = Promise.resolve();
+  #isIsolated = false;
+  /** The number of reports so far, and that number when a shared thread last died. */
+  #reports = 0;
+  #reportsAtDeath: number | undefined;
+  readonly #marks: CommitMarks;
+  #sequence: ArrivalSequence = 0;
+  #state: ProjectionState = { state: "building", through: 0, last: 0 };
+  /** A `follow` or `rebuild` has been sent and has not finished yet. */
+  #following = false;
+  #dirty = false;
+  #timer: NodeJS.Timeout | undefined;
+  #stuck: NodeJS.Timeout | undefined;
+  #retryMs = PROJECTION_RETRY_MIN_MS;
+  readonly #waiting: (() => void)[] = [];
+  /** Callers waiting for the file to be scrubbed. */
+  readonly #wiping: (() => void)[] = [];
+  /** Callers waiting for the file to shrink. */
+  readonly #shrinking: ((failure: string | undefined) => void)[] = [];
+  /** Callers waiting for the thread to pause. */
+  readonly #pausing: (() => void)[] = [];
+  /** The number of the last rebuild that was requested, and of the last that the thread has reported on. */
+  #builds = 0;
+  #reportedBuild = 0;
+  #seen: ArrivalSequence = 0;
+  /** When the last `follow` was sent, on the performance clock. */
+  #followedMs = Number.NEGATIVE_INFINITY;
+  #closed = false;
+
+  constructor(options: ProjectionOptions) {
+    this.#options = options;
+    this.#marks = new CommitMarks(options.lastSequence, 0, performance.now());
+    this.#follow();
+  }
+
+  /** All changes up to this sequence are projected. */
+  get sequence(): ArrivalSequence {
+    return this.#sequence;
+  }
+
+  /** Identifies the projection's content: the same query on the same version gives the same rows. */
+  get version(): string {
+    return `${this.#builds}.${Math.max(this.#sequence, this.#seen)}`;
+  }
+
+  /** Records that a query saw everything up to `sequence`, possibly before the thread has reported it. */
+  seen(sequence: ArrivalSequence): void {
+    this.#seen = Math.max(this.#seen, sequence);
+  }
+
+  get state(): ProjectionState {
+    return this.#state;
+  }
+
+  /** The lag at `nowMs` (performance clock) of a projection that contains everything up to `sequence`. */
+  lagMs(sequence: ArrivalSequence = this.#sequence, nowMs: number = performance.now()): number {
+    return this.#marks.lagMs(sequence, nowMs);
+  }
+
+  /** Records that everything up to `sequence` is committed. */
+  committed(sequence: ArrivalSequence): void {
+    if (!this.#marks.committed(sequence, performance.now())) return;
+    this.#dirty = true;
+    this.#arm();
+  }
+
+  /** Schedules a document whose rows changed without a new log entry. */
+  touch(name: string): void {
+    this.#touched.add(name);
+    this.#dirty = true;
+    this.#arm();
+  }
+
+  /** Resolves when removed documents have been scrubbed from the file, or when the peer closes. */
+  async wipe(): Promise<void> {
+    if (this.#closed) return;
+    const wiped = new Promise<void>((resolve) => this.#wiping.push(resolve));
+    this.#send({ kind: "wipe" });
+    await wiped;
+  }
+
+  /** Resolves when the file has shrunk, or else to the reason why it has not. */
+  async shrink(): Promise<string | undefined> {
+    if (this.#closed) return CLOSED;
+    const shrunk = new Promise<string | undefined>((resolve) => this.#shrinking.push(resolve));
+    this.#send({ kind: "shrink" });
+    return shrunk;
+  }
+
+  /** Resolves when the thread has finished its current pass and released its memory. Call {@link resume} afterwards. */
+  async pause(): Promise<void> {
+    if (this.#tenancy === undefined) return;
+    const paused = new Promise<void>((resolve) => this.#pausing.push(resolve));
+    this.#tenancy.send({ kind: "pause" });
+    await paused;
+  }
+
+  resume(): void {
+    this.#tenancy?.send({ kind: "resume" });
+  }
+
+  /** Rebuilds the projection from the stored documents. */
+  rebuild(): void {
+    this.#builds++;
+    this.#seen = 0;
+    this.#unreadable.clear();
+    this.#state = { state: "building", through: 0, last: 0 };
+    this.#send({ kind: "rebuild", build: this.#builds, scope: this.#options.names?.scope });
+  }
+
+  /** Resolves at the next report, or when `signal` is aborted. */
+  changed(signal: AbortSignal): Promise<void> {
+    return new Promise((resolve) => {
+      this.#waiting.push(resolve);
+      signal.addEventListener("abort", () => resolve(), { once: true });
+    });
+  }
+
+  async close(): Promise<void> {
+    this.#closed = true;
+    clearTimeout(this.#timer);
+    this.#leave();
+    this.#wake();
+    this.#wiped();
+    this.#shrunk(CLOSED);
+    this.#paused();
+    await this.#left;
+  }
+
+  /** Schedules the next `follow`, immediately if the interval has already passed. */
+  #arm(delayMs: number = this.#followedMs + PROJECTION_INTERVAL_MS - performance.now()): void {
+    if (this.#timer !== undefined || this.#following || this.#closed) return;
+    this.#timer = setTimeout(
+      () => {
+        this.#timer = undefined;
+        this.#follow();
+      },
+      Math.max(0, delayMs),
+    ).unref();
+  }
+
+  #follow(): void {
+    this.#followedMs = performance.now();
+    this.#dirty = false;
+    // Repeat a pending rebuild or wipe, because the thread that received it may have died.
+    if (this.#tenancy === undefined && this.#reportedBuild < this.#builds)
+      this.#send({ kind: "rebuild", build: this.#builds, scope: this.#options.names?.scope });
+    if (this.#wiping.length > 0) this.#send({ kind: "wipe" });
+    const touched = [...this.#touched];
+    this.#touched.clear();
+    this.#send({ kind: "follow", touched });
+  }
+
+  #send(command: ProjectionCommand): void {
+    if (this.#closed) return;
+    this.#following = true;
+    try {
+      this.#tenancy ??= this.#join();
+    } catch (error) {
+      // The system may be out of threads for the moment, so retry later.
+      return this.#failed(messageOf(error));
+    }
+    this.#tenancy.send(command);
+  }
+
+  #join(): Tenancy<ProjectionCommand> {
+    Atomics.store(this.#working, 0, 0);
+    const { folder } = this.#options;
+    const setup: ProjectionSetup = {
+      folder,
+      scope: this.#options.names?.scope,
+      working: this.#working,
+      unreadable: [...this.#unreadable],
+      build: this.#reportedBuild,
+    };
+    const thread = { key: this.#isIsolated ? "isolated projection" : "projection", start: startProjectionThread };
+    const tenancy = joinThread<ProjectionCommand>(thread, setup, (report: ProjectionReport) => {
+      if (tenancy === this.#tenancy) this.#take(report);
+    });
+    void tenancy.ended.then((end) => tenancy === this.#tenancy && this.#ended(end));
+    this.#watch(tenancy);
+    return tenancy;
+  }
+
+  /** Stops using the thread. Its other tenants are interrupted only if it does not respond. */
+  #leave(): void {
+    clearInterval(this.#stuck);
+    const tenancy = this.#tenancy;
+    this.#tenancy = undefined;
+    if (tenancy === undefined) return;
+    const terminate = (): void => tenancy.terminate("the thread did not respond to a closing peer");
+    if (tenancy.hasOthers()) tenancy.leave();
+    else terminate();
+    const timer = setTimeout(terminate, PROJECTION_LEAVE_MS);
+    this.#left = Promise.all([this.#left, tenancy.ended]).then(() => clearTimeout(timer));
+  }
+
+  /** Treats the thread as hung if two consecutive checks find it on the same document with no report in between. */
+  #watch(tenancy: Tenancy<ProjectionCommand>): void {
+    let seen: { readonly id: DocumentId; readonly reports: number } = { id: 0, reports: 0 };
+    this.#stuck = setInterval(() => {
+      const id = Atomics.load(this.#working, 0);
+      if (id !== 0 && seen.id === id && seen.reports === this.#reports)
+        tenancy.terminate("the thread is stuck on one document");
+      seen = { id, reports: this.#reports };
+    }, PROJECTION_STUCK_MS).unref();
+  }
+
+  #take(report: ProjectionReport): void {
+    this.#reports++;
+    if (report.kind === "wiped") return this.#wiped();
+    if (report.kind === "shrunk") return this.#shrunk(report.failure);
+    if (report.kind === "paused") return this.#paused();
+    const { build, sequence, building, documents, ms, done } = report;
+    // This report was already on its way when the rebuild was requested.
+    if (build < this.#builds) return this.#options.onProgress(documents, ms);
+    this.#reportedBuild = build;
+    this.#retryMs = PROJECTION_RETRY_MIN_MS;
+    this.#sequence = sequence;
+    this.#marks.projected(sequence, performance.now());
+    this.#state =
+      building === undefined
+        ? { state: "ready" }
+        : { state: "building", through: building.through, last: building.last };
+    this.#options.onProgress(documents, ms);
+    this.#following = !done;
+    if (done && this.#dirty) this.#arm();
+    this.#wake();
+  }
+
+  /** Invariants 2 and 3. If the thread dies twice without a report in between, that is a failure for every peer. */
+  #ended({ failure = "the projection stopped", others = 0 }: TenantEnd): void {
+    clearInterval(this.#stuck);
+    this.#tenancy = undefined;
+    this.#paused();
+    const isCause = Atomics.load(this.#working, 0) !== 0;
+    if (others === 0) return this.#failed(failure);
+    this.#isIsolated ||= isCause;
+    if (isCause || this.#reportsAtDeath === this.#reports) return this.#failed(failure);
+    this.#reportsAtDeath = this.#reports;
+    this.#follow();
+    if (this.#shrinking.length > 0) this.#send({ kind: "shrink" });
+  }
+
+  /** Retries with exponential backoff. */
+  #failed(detail: string): void {
+    const document = Atomics.load(this.#working, 0);
+    if (document !== 0) this.#unreadable.add(document);
+    this.#state = { state: "failing", detail };
+    this.#shrunk(detail);
+    this.#options.log({
+      level: "error",
+      message: "updating the query projection failed; retrying",
+      fields: { detail, document: document === 0 ? undefined : document, inMs: this.#retryMs },
+    });
+    this.#following = false;
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    this.#arm(this.#retryMs);
+    this.#retryMs = Math.min(this.#retryMs * 2, PROJECTION_RETRY_MAX_MS);
+    this.#wake();
+  }
+
+  #wiped(): void {
+    for (const resolve of this.#wiping.splice(0)) resolve();
+  }
+
+  #shrunk(failure: string | undefined): void {
+    for (const resolve of this.#shrinking.splice(0)) resolve(failure);
+  }
+
+  #paused(): void {
+    for (const resolve of this.#pausing.splice(0)) resolve();
+  }
+
+  #wake(): void {
+    for (const resolve of this.#waiting.splice(0)) resolve();
+  }
+}
+
+function startProjectionThread(): Worker {
+  const worker = startThread("projection", {
+    resourceLimits: { maxYoungGenerationSizeMb: WORK_YOUNG_HEAP_MIB, maxOldGenerationSizeMb: PROJECTION_HEAP_MIB },
+  });
+  worker.unref();
+  return worker;
+}

@@ -1,0 +1,232 @@
+/**
+ * Keeps the query projection up to date with the replica, one pass at a time. It has no threads or timers of its own;
+ * `projection-thread.ts` drives it.
+ *
+ * 1. A pass reads one snapshot of the replica, then writes the results and its new position in one transaction. No
+ *    projected document is ever older than the stored position.
+ * 2. A pass projects each document once, however many of its changes it sees.
+ * 3. A sweep visits all documents while the log is also being followed. It runs for the initial build, and after log
+ *    rows were pruned before they were seen. It skips documents that are up to date, and resumes after an interruption.
+ * 4. A document that cannot be projected is recorded with the reason and does not hold up the others.
+ */
+import { ReadableDocument, isReservedName } from "@yarrow/replica/content";
+import type { ArrivalSequence, DocumentId, ReadableContent } from "@yarrow/replica";
+import { ServedNames } from "../../scopes/served-names.ts";
+import { formatCursor, parseCursor } from "../../documents/change-feed.ts";
+import { OpenDocuments } from "./open-documents.ts";
+import type { OpenDocument } from "./open-documents.ts";
+import type { ProjectionError, ProjectionPosition, ProjectionTable } from "./projection-table.ts";
+import {
+  PASS_BYTES_MAX,
+  PASS_DOCUMENTS_MAX,
+  PASS_ROWS_MAX,
+  PROJECTED_BODY_LENGTH_MAX,
+  PROJECTED_DOCUMENT_BYTES_MAX,
+} from "./query-limits.ts";
+import type { ReplicaSource, SourceDocument } from "./replica-source.ts";
+
+export interface Pass {
+  readonly position: ProjectionPosition;
+  /** Another pass should follow immediately. */
+  readonly more: boolean;
+  /** Documents that this pass wrote or removed. */
+  readonly documents: number;
+  /** The highest document id, at which a sweep ends. */
+  readonly lastDocument: DocumentId;
+}
+
+/** Publishes the id of the document being processed, or 0, so that the supervisor knows which one caused a crash. */
+type Announce = (id: DocumentId) => void;
+
+interface Loaded {
+  readonly document: SourceDocument;
+  /** The cached document to apply `parts` to. Undefined if `parts` is the whole document. */
+  readonly open: OpenDocument | undefined;
+  readonly parts: readonly Uint8Array[] | ProjectionError | "gone";
+}
+
+interface Gathered {
+  readonly loaded: Map<DocumentId, Loaded>;
+  readonly position: ProjectionPosition;
+  readonly more: boolean;
+  readonly lastDocument: DocumentId;
+}
+
+export class Projector {
+  readonly #source: ReplicaSource;
+  readonly #table: ProjectionTable;
+  readonly #open: OpenDocuments;
+  /** Documents that crashed or hung an earlier projector. */
+  readonly #unreadable: ReadonlySet<DocumentId>;
+  readonly #announce: Announce;
+  readonly #names: ServedNames;
+  readonly #touched = new Set<string>();
+
+  constructor(
+    source: ReplicaSource,
+    table: ProjectionTable,
+    unreadable: Iterable<DocumentId> = [],
+    announce: Announce = () => undefined,
+    open: OpenDocuments = new OpenDocuments(),
+    names: ServedNames = new ServedNames(),
+  ) {
+    table.requireScope(names.checksum);
+    this.#names = names;
+    this.#open = open;
+    this.#source = source;
+    this.#table = table;
+    this.#unreadable = new Set(unreadable);
+    this.#announce = announce;
+  }
+
+  /** Schedules a document whose rows changed without a new log entry, as they do in a repair. */
+  touch(name: string): void {
+    this.#touched.add(name);
+  }
+
+  /** Discards the projection, so that the next passes rebuild it. */
+  clear(): void {
+    this.#open.clear();
+    this.#table.transaction(() => this.#table.clear());
+  }
+
+  pass(): Pass {
+    const before = this.#position();
+    const { loaded, position, more, lastDocument } = this.#source.read(() => this.#gather(before));
+    const moved = position.sequence !== before.sequence || position.sweptThrough !== before.sweptThrough;
+    if (loaded.size > 0 || moved || before !== this.#table.position) {
+      this.#table.transaction(() => {
+        for (const each of loaded.values()) this.#project(each);
+        this.#table.moveTo(position);
+      });
+    }
+    this.#touched.clear();
+    return { position, more, documents: loaded.size, lastDocument };
+  }
+
+  /** The position to continue from. A position that the replica does not recognize forces a rebuild. */
+  #position(): ProjectionPosition {
+    const source = this.#source;
+    const boots = source.listBoots();
+    const sequence = source.lastSequence();
+    const start = (): ProjectionPosition => ({ cursor: formatCursor(boots, sequence), sequence, sweptThrough: 0 });
+    const { position } = this.#table;
+    if (position === undefined) return start();
+    const unpruned = {
+      listBoots: () => boots,
+      lastSequence: () => sequence,
+      prunedThrough: () => 0,
+    };
+    if (typeof parseCursor(position.cursor, unpruned) !== "number") {
+      this.clear();
+      return start();
+    }
+    // Log rows were pruned before they were seen, so only a sweep can find the documents that they changed.
+    return position.sequence < source.prunedThrough() ? start() : position;
+  }
+
+  #gather(before: ProjectionPosition): Gathered {
+    const source = this.#source;
+    const loaded = new Map<DocumentId, Loaded>();
+    const pruned = source.prunedThrough();
+    let bytes = 0;
+    const full = (): boolean => loaded.size >= PASS_DOCUMENTS_MAX || bytes >= PASS_BYTES_MAX;
+    const add = (document: SourceDocument | undefined): void => {
+      if (document === undefined || loaded.has(document.id)) return;
+      const one = this.#load(document, pruned);
+      if (typeof one.parts !== "string") for (const part of one.parts) bytes += part.length;
+      loaded.set(document.id, one);
+    };
+    for (const name of this.#touched) add(source.documentByName(name));
+    const changes = source.changes(before.sequence, PASS_ROWS_MAX);
+    let sequence = before.sequence;
+    let followed = true;
+    for (const change of changes) {
+      if (full() && !loaded.has(change.document)) {
+        followed = false;
+        break;
+      }
+      const document = loaded.has(change.document) ? undefined : source.document(change.document);
+      if (document !== undefined && this.#table.sequenceOf(document.id) !== document.lastSequence) add(document);
+      ({ sequence } = change);
+    }
+    if (followed && changes.length < PASS_ROWS_MAX) sequence = Math.max(sequence, source.lastSequence());
+    else followed = false;
+    const { sweptThrough } = before.sweptThrough === undefined ? before : this.#sweep(before.sweptThrough, full, add);
+    const position = { cursor: formatCursor(source.listBoots(), sequence), sequence, sweptThrough };
+    const lastDocument = sweptThrough === undefined ? 0 : source.lastDocumentId();
+    return { loaded, position, more: !followed || sweptThrough !== undefined, lastDocument };
+  }
+
+  #sweep(
+    after: DocumentId,
+    full: () => boolean,
+    add: (document: SourceDocument) => void,
+  ): { readonly sweptThrough: DocumentId | undefined } {
+    let sweptThrough = after;
+    const documents = this.#source.documentsAfter(after, PASS_DOCUMENTS_MAX);
+    for (const document of documents) {
+      if (full()) return { sweptThrough };
+      if (this.#table.sequenceOf(document.id) !== document.lastSequence) add(document);
+      sweptThrough = document.id;
+    }
+    return { sweptThrough: documents.length < PASS_DOCUMENTS_MAX ? undefined : sweptThrough };
+  }
+
+  #load(document: SourceDocument, prunedThrough: ArrivalSequence): Loaded {
+    // An even incarnation means deleted, and 0 means never created.
+    if (document.incarnation % 2 === 0 || isReservedName(document.name) || !this.#names.has(document.name))
+      return { document, open: undefined, parts: "gone" };
+    if (this.#unreadable.has(document.id)) return { document, open: undefined, parts: "unreadable" };
+    if (document.bytes > PROJECTED_DOCUMENT_BYTES_MAX) return { document, open: undefined, parts: "too large" };
+    const open = this.#touched.has(document.name) ? undefined : this.#open.find(document, prunedThrough);
+    return { document, open, parts: this.#source.parts(document, open?.sequence) ?? "damaged" };
+  }
+
+  #project({ document, open, parts }: Loaded): void {
+    if (parts === "gone") {
+      this.#open.drop(document.id);
+      this.#table.remove(document.id);
+    } else if (typeof parts === "string") {
+      this.#open.drop(document.id);
+      this.#table.write(document, parts);
+    } else {
+      this.#announce(document.id);
+      this.#write(document, this.#read(document, parts, open));
+      this.#announce(0);
+    }
+  }
+
+  #read(
+    document: SourceDocument,
+    parts: readonly Uint8Array[],
+    open: OpenDocument | undefined,
+  ): ReadableContent | ProjectionError {
+    // Drop it first, so that a document left half-updated by an error is not reused.
+    this.#open.drop(document.id);
+    try {
+      const readable = open?.document ?? new ReadableDocument(parts);
+      if (open !== undefined) readable.apply(parts);
+      const content = readable.read();
+      this.#open.keep(document, readable);
+      const tooLarge =
+        content.body.length > PROJECTED_BODY_LENGTH_MAX || content.text.length > PROJECTED_BODY_LENGTH_MAX;
+      return tooLarge ? "too large" : content;
+    } catch {
+      return "unreadable";
+    }
+  }
+
+  #write(document: SourceDocument, content: ReadableContent | ProjectionError): void {
+    try {
+      this.#table.write(document, content);
+    } catch (error) {
+      if (!isConstraint(error)) throw error;
+      this.#table.write(document, "unreadable");
+    }
+  }
+}
+
+function isConstraint(error: unknown): boolean {
+  return error instanceof Error && "code" in error && String(error.code).startsWith("SQLITE_CONSTRAINT_CHECK");
+}

@@ -1,0 +1,287 @@
+/**
+ * SQL queries and search over documents. Queries read a projection, which is a separate SQLite file with each document's content
+ * as JSON and text, and they run in subprocesses. Neither exists until the `query` option is set or the first query on
+ * this data folder is run.
+ *
+ * The projection is a separate file because tables in `yarrow.db` would make every write pay for a Y.Doc, JSON and a
+ * full-text index, or would make two writers contend for one lock. A thread follows the log over a read-only connection
+ * and writes the projection, which is never synced, migrated or backed up.
+ *
+ * Queries run in subprocesses because this driver cannot interrupt SQLite from JavaScript, and a thread inside a native
+ * call cannot be terminated. Each query gets a fresh connection, so it cannot affect the next one.
+ */
+import path from "node:path";
+import { performance } from "node:perf_hooks";
+import { YarrowError } from "@yarrow/protocol";
+import type { ArrivalSequence, Fact, Store } from "@yarrow/replica";
+import type { Counters } from "../../base/counters.ts";
+import type { Peer } from "../../api/peer.ts";
+import type { QueryOptions, QueryResult, QueryStatus } from "../../api/query.ts";
+import type { LogLine } from "../../base/log.ts";
+import type { ServedNames } from "../../scopes/served-names.ts";
+import type { SearchOptions, SearchResults } from "../../api/search.ts";
+import { checkSearch, within } from "./check-search.ts";
+import { checkQuery, invalid } from "./check-sql.ts";
+import type { QueryParams } from "../../api/query.ts";
+import { Projection } from "./projection.ts";
+import { PROJECTION_FILE } from "./projection-schema.ts";
+import { hasProjection, removeProjection } from "./projection-table.ts";
+import { tooLarge } from "./query-child.ts";
+import type { QueryReply } from "./query-child.ts";
+import { QueryQueue } from "./query-queue.ts";
+import type { QueryWork } from "./run-query.ts";
+import { SharedReplies } from "./shared-replies.ts";
+import {
+  QUERY_ANSWER_BYTES_MAX,
+  QUERY_ROWS,
+  QUERY_ROWS_MAX,
+  QUERY_TIMEOUT_MAX_MS,
+  QUERY_TIMEOUT_MS,
+} from "./query-limits.ts";
+
+export interface QueriesOptions {
+  readonly folder: string;
+  /** See `PeerOptions.query`. */
+  readonly enabled: boolean | undefined;
+  readonly peer: Pick<Peer, "status" | "waitFor">;
+  readonly store: Pick<Store, "lastSequence">;
+  readonly names: ServedNames;
+  readonly counters: Counters;
+  readonly log: (line: LogLine) => void;
+}
+
+/** A result whose rows are already serialized, so that they can be forwarded without parsing. */
+export interface QueryAnswer extends Omit<QueryResult, "rows"> {
+  /** The text of a JSON array of arrays. */
+  readonly rows: Buffer;
+}
+
+/** If the peer has died, a subprocess ends its own query this long after the largest allowed timeout. */
+const GRACE_MS = 1_000;
+
+export class Queries {
+  readonly #options: QueriesOptions;
+  readonly #queue = new QueryQueue();
+  readonly #shared = new SharedReplies();
+  readonly #file: string;
+  #projection: Projection | undefined;
+  #closedBy: Error | undefined;
+
+  constructor(options: QueriesOptions) {
+    this.#options = options;
+    this.#file = path.join(options.folder, PROJECTION_FILE);
+  }
+
+  /** Call once, when the store is open and nothing else in this process has the projection open. */
+  start(): void {
+    const { folder, enabled } = this.#options;
+    if (enabled === false) removeProjection(folder);
+    else if (enabled === true || hasProjection(folder)) this.#open();
+  }
+
+  get status(): QueryStatus {
+    const { enabled } = this.#options;
+    if (enabled === false) return { state: "off", lagMs: undefined, progress: undefined };
+    const projection = this.#projection;
+    if (projection === undefined) return { state: "idle", lagMs: undefined, progress: undefined };
+    const { state } = projection;
+    const progress = state.state === "building" ? state.through / Math.max(1, state.last) : undefined;
+    return {
+      state: state.state,
+      lagMs: state.state === "ready" ? Math.round(projection.lagMs()) : undefined,
+      progress,
+    };
+  }
+
+  /** Called after every batch. */
+  committed(): void {
+    this.#projection?.committed(this.#options.store.lastSequence());
+  }
+
+  observe(fact: Fact): void {
+    if (fact.kind === "quarantined" || fact.kind === "repaired") this.#projection?.touch(fact.name);
+  }
+
+  /** Errors: see `Peer.query`. */
+  async query(sql: string, params?: QueryParams, options?: QueryOptions): Promise<QueryResult> {
+    const { rows, ...answer } = await this.ask(sql, params, options);
+    return { ...answer, rows: JSON.parse(rows.toString()) as QueryResult["rows"] };
+  }
+
+  /**
+   * Like {@link query}, but accepts unvalidated input and leaves the rows serialized. `history` is false if the caller
+   * must not see deleted text.
+   */
+  ask(sql: unknown, params?: unknown, options: QueryOptions = {}, history = true): Promise<QueryAnswer> {
+    return this.#counted(() => {
+      const checked = checkQuery(sql, params);
+      const rowsMax = within(options.maxRows ?? QUERY_ROWS, 1, QUERY_ROWS_MAX, "maxRows");
+      return this.#run({ ...checked, rowsMax, bytesMax: QUERY_ANSWER_BYTES_MAX, history }, options, undefined);
+    });
+  }
+
+  /** See `Peer.search`. `user` is the application user, who gets a fair share of the queue. */
+  async search(text: string, options: SearchOptions = {}, user?: string): Promise<SearchResults> {
+    const { rows } = await this.#counted(() => this.#run({ search: checkSearch(text, options) }, options, user));
+    return JSON.parse(rows.toString()) as SearchResults;
+  }
+
+  /** Rebuilds the projection. Queries wait until it is complete. */
+  rebuild(): void {
+    this.#assertOn();
+    if (this.#projection === undefined) this.#open();
+    else this.#projection.rebuild();
+  }
+
+  /** The served names have changed, so an existing projection is rebuilt. */
+  namesChanged(): void {
+    this.#projection?.rebuild();
+  }
+
+  /** Scrubs removed documents from the projection's file. */
+  async wipe(): Promise<void> {
+    await this.#projection?.wipe();
+  }
+
+  /** Returns the free space of the projection's file to the file system. Resolves to the reason if some remains. */
+  async shrink(): Promise<string | undefined> {
+    const failure = await this.#projection?.shrink();
+    if (this.#closedBy !== undefined) throw this.#closedBy;
+    return failure;
+  }
+
+  /** Runs `work`, which needs much memory, while the projection is not updated. Calls must not overlap. */
+  async whilePaused<T>(work: () => Promise<T>): Promise<T> {
+    await this.#projection?.pause();
+    try {
+      return await work();
+    } finally {
+      this.#projection?.resume();
+    }
+  }
+
+  async close(reason: Error): Promise<void> {
+    this.#closedBy = reason;
+    this.#queue.close(reason);
+    await this.#projection?.close();
+  }
+
+  async #counted(run: () => Promise<QueryAnswer>): Promise<QueryAnswer> {
+    const { counters } = this.#options;
+    const started = performance.now();
+    counters.queries += 1;
+    try {
+      this.#assertOn();
+      return await run();
+    } catch (error) {
+      counters.queriesFailed += 1;
+      throw error;
+    } finally {
+      counters.queryMsTotal += performance.now() - started;
+    }
+  }
+
+  async #run(work: QueryWork, options: QueryOptions, user: string | undefined): Promise<QueryAnswer> {
+    const timeoutMs = within(options.timeoutMs ?? QUERY_TIMEOUT_MS, 1, QUERY_TIMEOUT_MAX_MS, "timeoutMs");
+    options.signal?.throwIfAborted();
+    const ended = new AbortController();
+    const timer = setTimeout(() => ended.abort(timedOut(timeoutMs)), timeoutMs);
+    const onAbort = (): void => ended.abort(options.signal?.reason);
+    options.signal?.addEventListener("abort", onAbort, { once: true });
+    try {
+      if (options.after !== undefined) {
+        await this.#options.peer.waitFor(options.after, { timeoutMs, signal: ended.signal });
+      }
+      const sequence = options.after === undefined ? 0 : this.#options.store.lastSequence();
+      for (;;) {
+        const projection = await this.#whole(sequence, ended.signal);
+        const askedMs = performance.now();
+        const job = { file: this.#file, ...work };
+        const key = JSON.stringify([projection.version, job, user]);
+        const grace = { timeoutMs: QUERY_TIMEOUT_MAX_MS + GRACE_MS };
+        const { reply, shared } = await this.#shared.reply(key, ended.signal, (nobodyWaits) =>
+          this.#queue.run({ ...job, ...grace }, nobodyWaits, user),
+        );
+        // A rebuild started in the meantime, so the rows are incomplete.
+        if (reply.outcome.kind === "rows" && reply.outcome.building) continue;
+        const replicaLagMs = this.#options.peer.status().lag.lagMs;
+        return { ...answerOf(reply, projection, shared ? askedMs : undefined), replicaLagMs };
+      }
+    } finally {
+      clearTimeout(timer);
+      options.signal?.removeEventListener("abort", onAbort);
+    }
+  }
+
+  /** Waits until the projection is complete and contains all changes up to `sequence`. */
+  async #whole(sequence: ArrivalSequence, ended: AbortSignal): Promise<Projection> {
+    const projection = this.#projection ?? this.#open();
+    while (projection.state.state !== "ready" || projection.sequence < sequence) {
+      await projection.changed(ended);
+      if (this.#closedBy !== undefined) throw this.#closedBy;
+      if (ended.aborted) throw ended.reason instanceof YarrowError ? notReady(projection) : ended.reason;
+    }
+    return projection;
+  }
+
+  #open(): Projection {
+    const { folder, names, store, counters, log } = this.#options;
+    this.#projection = new Projection({
+      folder,
+      names,
+      lastSequence: store.lastSequence(),
+      log,
+      onProgress: (documents, ms) => {
+        counters.projectedDocuments += documents;
+        counters.projectionMsTotal += ms;
+      },
+    });
+    return this.#projection;
+  }
+
+  #assertOn(): void {
+    if (this.#closedBy !== undefined) throw this.#closedBy;
+    if (this.#options.enabled !== false) return;
+    throw new YarrowError("YARROW_QUERY_OFF", "queries are disabled on this peer", {
+      hint: "Start it without --no-query (option query: false), or query another peer.",
+    });
+  }
+}
+
+/** `askedMs` is the time of this request if it shares the result of an earlier one. */
+function answerOf(
+  { outcome, rows }: QueryReply,
+  projection: Projection,
+  askedMs: number | undefined,
+): Omit<QueryAnswer, "replicaLagMs"> {
+  switch (outcome.kind) {
+    case "rows": {
+      const { columns, truncated, sequence, ms } = outcome;
+      projection.seen(sequence);
+      const projectionLagMs = Math.round(projection.lagMs(sequence, askedMs ?? performance.now() - ms));
+      return { columns, rows, truncated, projectionLagMs, ms: Math.round(ms) };
+    }
+    case "invalid":
+      throw invalid(outcome.detail);
+    case "too large":
+      throw tooLarge(outcome.detail);
+    case "failed":
+      throw new YarrowError("YARROW_QUERY_FAILED", `the projection cannot be read: ${outcome.detail}`, {
+        hint: "If this happens again, run `yarrow query --rebuild`.",
+      });
+  }
+}
+
+function timedOut(timeoutMs: number): YarrowError {
+  return new YarrowError("YARROW_QUERY_TIMEOUT", `the query took longer than ${timeoutMs} ms and was cancelled`, {
+    hint: "Narrow the query, or raise its timeout.",
+  });
+}
+
+function notReady({ state }: Projection): YarrowError {
+  const detail =
+    state.state === "building"
+      ? `the projection is being built: document ${state.through} of ${state.last || "all"}`
+      : `the projection is ${state.state}${state.state === "failing" ? `: ${state.detail}` : ""}`;
+  return new YarrowError("YARROW_QUERY_NOT_READY", detail, { hint: "Try again later." });
+}

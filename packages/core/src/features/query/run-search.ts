@@ -1,0 +1,101 @@
+/**
+ * Executes one full-text search in the query subprocess.
+ *
+ * FTS5 finds the matching documents, but its `rank` is not used. That score depends on how many documents of the whole
+ * index contain each word, so a tenant could work out from it which words other tenants use. BM25 is computed here
+ * instead, from the documents within the prefix only.
+ */
+import type Database from "better-sqlite3";
+import type { SearchResults } from "../../api/search.ts";
+import { snippetOf } from "./snippet.ts";
+import { phrasesOf } from "./words.ts";
+import type { SearchTerm } from "./words.ts";
+
+export interface Search {
+  readonly text: string;
+  readonly prefix: string;
+  /** The first name after those with the prefix, if there is one. */
+  readonly end: string | undefined;
+  readonly limit: number;
+  readonly offset: number;
+}
+
+interface Candidate {
+  readonly id: number;
+  /** The size of the text, which stands for its length in words. */
+  readonly bytes: number;
+  score: number;
+}
+
+/** BM25's usual parameters: how fast repetitions stop counting, and how much a document's length counts. */
+const K1 = 1.2;
+const B = 0.75;
+/** Every string sorts before a blob, so this ends a range that has no upper bound. */
+const NO_END = Buffer.alloc(0);
+const LAST_CHARACTER = String.fromCodePoint(0x10ffff);
+const IN_PREFIX = "name >= :prefix AND name < :end";
+
+/** The connection must be able to create temporary tables. */
+export function runSearch(database: Database.Database, { text, prefix, end, limit, offset }: Search): SearchResults {
+  const phrases = phrasesOf(text);
+  if (phrases.length === 0) return { results: [], total: 0 };
+  const range = { prefix, end: end ?? NO_END };
+  // The unary plus keeps SQLite from running the full-text query once per document of the prefix.
+  const candidates = database
+    .prepare<[object], Candidate>(
+      `SELECT d.id, octet_length(d.text) AS bytes, 0 AS score
+       FROM search_index f CROSS JOIN documents d ON d.id = f.rowid
+       WHERE search_index MATCH :match AND +f.rowid IN (SELECT id FROM documents WHERE ${IN_PREFIX}) ORDER BY d.name`,
+    )
+    .all({ ...range, match: matchOf(phrases) });
+  if (candidates.length > 0) score(database, range, phrases.flat(), candidates);
+  const read = database.prepare<[number], { name: string; text: string }>(
+    "SELECT name, text FROM documents WHERE id = ?",
+  );
+  const results = candidates
+    .sort((one, other) => other.score - one.score)
+    .slice(offset, offset + limit)
+    .map(({ id, score }) => {
+      const document = read.get(id)!;
+      return { name: document.name, score, ...snippetOf(document.text, text) };
+    });
+  return { results, total: candidates.length };
+}
+
+/** Terms contain no ASCII punctuation, and the quotes keep them from being read as operators. */
+function matchOf(phrases: readonly (readonly SearchTerm[])[]): string {
+  return phrases
+    .map((phrase) => phrase.map(({ term, isPrefix }) => `"${term}"${isPrefix ? "*" : ""}`).join(" + "))
+    .join(" ");
+}
+
+function score(
+  database: Database.Database,
+  range: object,
+  terms: readonly SearchTerm[],
+  candidates: readonly Candidate[],
+): void {
+  database.exec("CREATE VIRTUAL TABLE temp.occurrences USING fts5vocab (main, search_index, instance)");
+  const documents = database
+    .prepare<[object], number>(`SELECT count(*) FROM documents WHERE ${IN_PREFIX}`)
+    .pluck()
+    .get(range)!;
+  const occurrences = database
+    .prepare<[object], number>(
+      `SELECT doc FROM occurrences WHERE term BETWEEN :term AND :last
+       AND doc IN (SELECT id FROM documents WHERE ${IN_PREFIX})`,
+    )
+    .pluck();
+  const averageBytes = candidates.reduce((sum, { bytes }) => sum + bytes, 0) / candidates.length;
+  for (const { term, isPrefix } of new Map(terms.map((each) => [each.term, each])).values()) {
+    const last = isPrefix ? term + LAST_CHARACTER : term;
+    // GROUP BY would sort every occurrence in memory.
+    const counts = new Map<number, number>();
+    for (const id of occurrences.iterate({ ...range, term, last })) counts.set(id, (counts.get(id) ?? 0) + 1);
+    const rarity = Math.log(1 + (documents - counts.size + 0.5) / (counts.size + 0.5));
+    for (const candidate of candidates) {
+      const count = counts.get(candidate.id) ?? 0;
+      candidate.score += (rarity * count * (K1 + 1)) / (count + K1 * (1 - B + (B * candidate.bytes) / averageBytes));
+    }
+  }
+}

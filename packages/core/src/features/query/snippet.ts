@@ -1,0 +1,82 @@
+/**
+ * Search snippets: a short excerpt around the matching words, with their positions instead of markup.
+ *
+ * FTS5's own `snippet` takes time quadratic in the number of matches in a document, and marks them with strings that a
+ * document could also contain. This takes one pass.
+ */
+import type { SearchResult } from "../../api/search.ts";
+import { SNIPPET_LENGTH } from "./query-limits.ts";
+import { phrasesOf, wordsOf } from "./words.ts";
+
+interface Match {
+  readonly start: number;
+  readonly end: number;
+  readonly word: string;
+}
+
+const ELLIPSIS = "…";
+/** How much text is shown before the first match. */
+const LEAD_LENGTH = SNIPPET_LENGTH / 5;
+
+export function snippetOf(text: string, query: string): Pick<SearchResult, "snippet" | "highlights"> {
+  const wanted = new Set(phrasesOf(query).flatMap((phrase) => phrase.map(({ term }) => term)));
+  const first = bestStart(text, wanted);
+  const start = first <= LEAD_LENGTH ? 0 : wordStart(text, first - LEAD_LENGTH, first);
+  const end = wordEnd(text, start + SNIPPET_LENGTH);
+  const excerpt = text
+    .slice(start, end)
+    .replaceAll(/[\s\p{Cc}]+/gu, " ")
+    .trim()
+    .toWellFormed();
+  const snippet = (start > 0 ? ELLIPSIS : "") + excerpt + (end < text.length ? ELLIPSIS : "");
+  return { snippet, highlights: highlightsIn(snippet, wanted) };
+}
+
+/** Where the first passage with the most distinct query words begins. */
+function bestStart(text: string, wanted: ReadonlySet<string>): number {
+  /** The latest position of each word that is within reach. Reinserting keeps the map ordered by position. */
+  const latest = new Map<string, number>();
+  let best = { words: 0, start: 0 };
+  for (const { start, end, word } of matchesIn(text, wanted)) {
+    for (const [other, at] of latest)
+      if (other === word || end - at > SNIPPET_LENGTH - LEAD_LENGTH) latest.delete(other);
+    latest.set(word, start);
+    if (latest.size > best.words) best = { words: latest.size, start: Math.min(...latest.values()) };
+    if (best.words === wanted.size) break;
+  }
+  return best.start;
+}
+
+function* matchesIn(text: string, wanted: ReadonlySet<string>): Generator<Match> {
+  for (const { start, end, term, first } of wordsOf(text)) {
+    if (first !== undefined && first.term !== term && wanted.has(first.term))
+      yield { start, end: first.end, word: first.term };
+    if (wanted.has(term)) yield { start, end, word: term };
+  }
+}
+
+/** Merges the overlapping pairs of a Chinese, Japanese or Korean word. */
+function highlightsIn(snippet: string, wanted: ReadonlySet<string>): SearchResult["highlights"] {
+  const highlights: { start: number; end: number }[] = [];
+  for (const { start, end } of matchesIn(snippet, wanted)) {
+    const last = highlights.at(-1);
+    if (last !== undefined && start < last.end) last.end = Math.max(last.end, end);
+    else highlights.push({ start, end });
+  }
+  return highlights;
+}
+
+/** The position after the first space or full-width punctuation from `from` on, or `limit` if there is none before it. */
+function wordStart(text: string, from: number, limit: number): number {
+  const space = text.slice(from, limit).search(/[\s、。，；！？]/);
+  return space === -1 ? limit : from + space + 1;
+}
+
+/** The position of a space shortly before `limit`, or else the last character boundary. */
+function wordEnd(text: string, limit: number): number {
+  if (limit >= text.length) return text.length;
+  const from = limit - LEAD_LENGTH;
+  const space = text.slice(from, limit + 1).search(/\s\S*$/);
+  if (space !== -1) return from + space;
+  return text.codePointAt(limit - 1)! > 0xffff ? limit - 1 : limit;
+}

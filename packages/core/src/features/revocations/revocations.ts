@@ -1,0 +1,193 @@
+/**
+ * Writes a replica's revocation records, and applies those of all peers to this process's grants.
+ *
+ * Invariants
+ * 1. Stored records are read before any client is served, and a new record in the step that commits it.
+ * 2. A space's records apply only to its own names, because its members are trusted with nothing else.
+ * 3. A peer deletes only its own expired records, so a wrong clock cannot remove those of other peers.
+ * 4. The records of operators and of users are in separate documents, so users cannot fill the operators' one.
+ */
+import { YarrowError, isAlive } from "@yarrow/protocol";
+import type { ArrivalSequence, DocumentRow, Fact, Replica } from "@yarrow/replica";
+import * as Y from "yjs";
+import type { RevokeOptions } from "../../api/revoke.ts";
+import { RepeatedRevocations } from "../../auth/repeated-revocations.ts";
+import { RevocationList } from "../../auth/revocation-list.ts";
+import type { Revocation } from "../../auth/revocation-list.ts";
+import type { Revoker } from "../../auth/revoker.ts";
+import { REVOCATIONS_PREFIX } from "../../companions/names.ts";
+import { appendEdit } from "../../documents/append-edit.ts";
+import { continuedId } from "../../documents/own-clients.ts";
+import type { Writer } from "../../documents/writer.ts";
+import type { ServedNames } from "../../scopes/served-names.ts";
+import type { Authentication } from "../../sessions/authentication.ts";
+import type { SqliteStore } from "../../store/sqlite-store.ts";
+import { Quota } from "./quota.ts";
+import { RECORDS_ROOT, checkRevocation, dayOf, readRecords } from "./records.ts";
+
+export interface RevocationsParts {
+  readonly store: SqliteStore;
+  readonly replica: Pick<Replica, "read">;
+  readonly clock: () => number;
+  readonly writer: Writer;
+  readonly names: ServedNames;
+  /** Undefined if authentication is off. The peer can still write records for the others. */
+  readonly authentication: Authentication | undefined;
+}
+
+/** How far a document has been read. */
+interface Position {
+  readonly incarnation: number;
+  readonly sequence: ArrivalSequence;
+  readonly clocks: Map<number, number>;
+  /** Counted only for the documents of this peer. */
+  readonly quota: Quota;
+}
+
+interface Queued {
+  readonly record: Revocation;
+  readonly resolve: (token: Promise<string>) => void;
+}
+
+/** If a document has this many unread log rows, it is read as a whole instead. */
+const LOG_ROWS_MAX = 10_000;
+const DAY_MS = 86_400_000;
+const KEEP_MS = 90 * DAY_MS;
+
+export class Revocations {
+  readonly #parts: RevocationsParts;
+  readonly #list = new RevocationList();
+  readonly #positions = new Map<string, Position>();
+  /** The requests that wait for the next write, by the name of the document that gets their records. */
+  readonly #queued = new Map<string, Queued[]>();
+  /** Resolves when the records that have arrived so far are applied to the open sessions. */
+  #applied: Promise<unknown> = Promise.resolve();
+  #passes: RepeatedRevocations | undefined;
+  #expiry: NodeJS.Timeout | undefined;
+
+  constructor(parts: RevocationsParts) {
+    this.#parts = parts;
+  }
+
+  start(): void {
+    this.#apply(this.#readAll(), false);
+    this.#expiry = setInterval(() => this.#readAll(), DAY_MS).unref();
+  }
+
+  observe(fact: Fact): void {
+    if (fact.kind !== "reserved-changed" || !fact.name.startsWith(REVOCATIONS_PREFIX)) return;
+    const row = this.#parts.store.readDocument(fact.name);
+    if (row !== undefined) this.#apply(this.#read(row), true);
+  }
+
+  /** See `Peer.revoke`. */
+  async revoke(options: RevokeOptions = {}, revoker: Revoker = {}): Promise<string> {
+    const record = { ...checkRevocation(options, Date.now()), ...revoker };
+    const { names } = this.#parts;
+    const text = record.name ?? record.prefix ?? "";
+    // The record would not reach the peers that serve these names.
+    if (names.excludes(text) || this.#confine(record) === undefined) throw names.refusal(text);
+    this.#parts.writer.check("the revocation");
+    const { store } = this.#parts;
+    const name =
+      REVOCATIONS_PREFIX + dayOf(Date.now()) + (record.by === undefined ? "/" : "/users/") + store.readPeerId();
+    const queued = this.#queued.get(name) ?? this.#startBatch(name);
+    const token = await new Promise<string>((resolve) => queued.push({ record, resolve }));
+    await this.#applied;
+    return token;
+  }
+
+  close(): void {
+    clearInterval(this.#expiry);
+    this.#passes?.close();
+    this.#parts.authentication?.authorizer.revocations.delete(this.#list);
+  }
+
+  /** Requests join the returned list until it is their turn to be written. */
+  #startBatch(name: string): Queued[] {
+    const queued: Queued[] = [];
+    this.#queued.set(name, queued);
+    const token: Promise<string> = this.#parts.writer.change(name, {}, async (document) => {
+      this.#queued.delete(name);
+      const batch = this.#withinQuota(name, queued);
+      if (batch.length === 0) return "";
+      for (const { resolve } of batch) resolve(token);
+      const records = new Y.ContentAny(batch.map(({ record }) => JSON.stringify(record)));
+      const start = continuedId(document.own, this.#positions.get(name)?.clocks ?? new Map());
+      const outcome = await document.submit(appendEdit(start, RECORDS_ROOT, records), {});
+      if (outcome.state === "saved") return outcome.token;
+      throw new YarrowError("YARROW_PEER_BUSY", `the revocation was not stored: ${outcome.detail}; try again`);
+    });
+    return queued;
+  }
+
+  /** Rejects the requests that exceed the document's quota, and returns the others. */
+  #withinQuota(name: string, batch: readonly Queued[]): Queued[] {
+    // The document's own count changes only when the batch has been stored.
+    const quota = new Quota(this.#positions.get(name)?.quota);
+    return batch.filter(({ record, resolve }) => {
+      const refusal = quota.refusal(record);
+      if (refusal === undefined) quota.count(record);
+      else resolve(Promise.reject(refusal));
+      return refusal === undefined;
+    });
+  }
+
+  /** Rebuilds the list without the expired records, and returns its records. */
+  #readAll(): Revocation[] {
+    const { store, writer } = this.#parts;
+    const oldest = REVOCATIONS_PREFIX + dayOf(Date.now() - KEEP_MS);
+    const rows = store.listDocuments({ prefix: REVOCATIONS_PREFIX, limit: Number.MAX_SAFE_INTEGER, include: "alive" });
+    for (const { name } of rows.filter((row) => row.name < oldest && row.name.endsWith(store.readPeerId())))
+      writer.delete({ name }).catch(() => undefined);
+    this.#list.clear();
+    this.#positions.clear();
+    return rows.filter(({ name }) => name > oldest).flatMap((row) => this.#read(row));
+  }
+
+  /** Adds a document's unread records to the list, and returns them. */
+  #read(row: DocumentRow): Revocation[] {
+    const { name, incarnation, lastSequence: sequence } = row;
+    if (!isAlive(incarnation)) return [];
+    const known = this.#positions.get(name);
+    const position = known?.incarnation === incarnation ? known : undefined;
+    const clocks = position?.clocks ?? new Map<number, number>();
+    const quota = position?.quota ?? new Quota();
+    const { replica, clock, store } = this.#parts;
+    const updates = (position && this.#readLog(row, position.sequence)) ?? replica.read(name, clock())?.parts ?? [];
+    this.#positions.set(name, { incarnation, sequence, clocks, quota });
+    const stored = updates.flatMap((update) => readRecords(update, clocks));
+    if (name.endsWith(store.readPeerId())) for (const record of stored) quota.count(record);
+    const records = stored.flatMap((one) => this.#confine(one) ?? []);
+    for (const record of records) this.#list.add(record);
+    return records;
+  }
+
+  /** Returns undefined if the log may lack some of the rows. */
+  #readLog({ id, incarnation }: DocumentRow, after: ArrivalSequence): Uint8Array[] | undefined {
+    const { store } = this.#parts;
+    const rows = store.prunedThrough() > after ? [] : store.readLog(id, incarnation, after, LOG_ROWS_MAX);
+    if (rows.length === 0 || rows.length === LOG_ROWS_MAX) return undefined;
+    if (rows.some(({ segments }) => segments === undefined)) return undefined;
+    return rows.flatMap(({ segments = [] }) => segments.map(({ update }) => update));
+  }
+
+  /** Invariant 2. */
+  #confine(record: Revocation): Revocation | undefined {
+    const { scope } = this.#parts.names;
+    if (!("only" in scope)) return record;
+    const own = `${scope.only}/`;
+    if ((record.name ?? record.prefix ?? "").startsWith(own)) return record;
+    return record.name === undefined && own.startsWith(record.prefix ?? "") ? { ...record, prefix: own } : undefined;
+  }
+
+  #apply(records: readonly Revocation[], areNew: boolean): void {
+    const { authentication } = this.#parts;
+    if (authentication === undefined || records.length === 0) return;
+    authentication.authorizer.revocations.add(this.#list);
+    this.#passes ??= new RepeatedRevocations((matches) => authentication.grants.revoke(matches));
+    const applied = this.#passes.apply(records, areNew);
+    const earlier = this.#applied;
+    this.#applied = applied.then(() => earlier);
+  }
+}

@@ -1,0 +1,180 @@
+/**
+ * Named versions and authors on a running peer. A worker thread reads them from the store (`version-tasks.ts`), and
+ * changes are ordinary writes to companion documents.
+ */
+import { randomBytes } from "node:crypto";
+import { YarrowError } from "@yarrow/protocol";
+import { checkName } from "@yarrow/replica";
+import type { Store } from "@yarrow/replica";
+import type { AuthorsOptions, DocumentAuthors } from "../../api/authors.ts";
+import type { PastDocument, PastOptions, RevertOptions, RevertResult } from "../../api/history.ts";
+import type { SaveVersionOptions, Version } from "../../api/versions.ts";
+import type { AuthorRecorder } from "../authors/author-recorder.ts";
+import { VERSION_BYTES_MAX, VERSION_LABEL_MAX, VERSIONS_BYTES_MAX, VERSIONS_MAX } from "../../base/limits.ts";
+import { eraOf } from "../../companions/names.ts";
+import { incarnationOf } from "../../companions/read-stored.ts";
+import { EMPTY_STATE } from "../../documents/writer.ts";
+import type { Writer } from "../../documents/writer.ts";
+import type { RunTask, TaskRunner } from "../../engine/tasks.ts";
+import type { PeerHistory } from "../history/peer-history.ts";
+import {
+  describeVersion,
+  encodeValue,
+  isVersionId,
+  versionNames,
+  versionSizes,
+} from "../../companions/stored-version.ts";
+import type { NewVersion, StoredVersion, VersionNames } from "../../companions/stored-version.ts";
+import { removalOf } from "./removal.ts";
+import type { TASKS } from "./version-tasks.ts";
+
+export interface PeerVersionsParts {
+  readonly tasks: TaskRunner;
+  readonly store: Store;
+  readonly writer: Writer;
+  readonly settled: () => Promise<void>;
+  readonly history: PeerHistory;
+  readonly recorder: AuthorRecorder;
+  readonly assertOpen: () => void;
+}
+
+export class PeerVersions {
+  readonly #parts: PeerVersionsParts;
+  readonly #run: RunTask<typeof TASKS>;
+  /** Versions that are being saved, by id. They already count towards the limits. */
+  readonly #saving = new Map<string, { readonly name: string; readonly bytes: number }>();
+
+  constructor(parts: PeerVersionsParts) {
+    this.#parts = parts;
+    this.#run = parts.tasks.of("versions");
+  }
+
+  async save(name: string, options: Partial<SaveVersionOptions> = {}): Promise<Version> {
+    this.#check(name);
+    const { label, principal, copies, timeoutMs, signal, expects = "*" } = options;
+    checkLabel(label);
+    this.#parts.writer.check(name, options);
+    const id = `v${randomBytes(12).toString("hex")}`;
+    try {
+      this.#reserve(name, id, 0);
+      const { edit, ...captured } = await this.#run("capture", name);
+      signal?.throwIfAborted();
+      if (eraOf(incarnationOf(this.#parts.store, name)) !== eraOf(captured.incarnation)) {
+        throw new YarrowError("YARROW_DOCUMENT_DELETED", `${name} was erased while the version was being saved`);
+      }
+      if (expects !== "*" && expects !== captured.fingerprint)
+        throw new YarrowError("YARROW_DOCUMENT_CHANGED", `${name} does not have the expected fingerprint`);
+      this.#reserve(name, id, captured.bytes);
+      const description = { ...captured, label, by: principal || undefined, atMs: Date.now() };
+      const names = versionNames(name, captured.incarnation, id);
+      await this.#store(name, names, { edit, description }, { copies, timeoutMs, signal });
+      return describeVersion(id, description);
+    } finally {
+      this.#saving.delete(id);
+    }
+  }
+
+  async list(name: string): Promise<Version[]> {
+    this.#check(name);
+    return this.#run("list", name);
+  }
+
+  async open(name: string, id: string, { as }: PastOptions = {}): Promise<PastDocument> {
+    this.#check(name);
+    return this.#parts.history.withDoc(await this.#run("show", name, id, as));
+  }
+
+  /** The state of a version, as the base of a write. Undefined if there is no such version. */
+  readonly read = async (name: string, id: string): Promise<StoredVersion | undefined> => {
+    this.#check(name);
+    return isVersionId(id) ? this.#run("readVersion", name, id) : undefined;
+  };
+
+  /** `content` replaces that of the version. `withFiles` says whether a deleted document's files come back. */
+  async restore(
+    name: string,
+    id: string,
+    options: RevertOptions = {},
+    { content, withFiles = true }: { readonly content?: Uint8Array | undefined; readonly withFiles?: boolean } = {},
+  ): Promise<RevertResult> {
+    this.#check(name);
+    const { writer, history } = this.#parts;
+    let hasCaughtUp = false;
+    const result = await history.applyRevert(name, options, async () => {
+      const prepared = await this.#run("prepareRestore", name, id, content);
+      if (prepared.state !== "behind") return withFiles ? prepared : { ...prepared, source: 0 };
+      // These are other users' edits, so they are written without a name, as if they had been replicated.
+      const { timeoutMs, signal, copies } = options;
+      await writer.submit(name, prepared, { timeoutMs, signal, copies });
+      hasCaughtUp = true;
+      return undefined;
+    });
+    return { ...result, changed: result.changed || hasCaughtUp };
+  }
+
+  async remove(name: string, id: string): Promise<boolean> {
+    this.#check(name);
+    const { writer, store, settled } = this.#parts;
+    writer.check(name);
+    if (!isVersionId(id)) return false;
+    await settled();
+    this.#parts.assertOpen();
+    const writes = removalOf(store, name, id);
+    await Promise.all(writes.map((write) => writer.merge(write, { copies: 0 }, name)));
+    return writes.length > 0;
+  }
+
+  async authors(name: string, { root, since, version }: AuthorsOptions = {}): Promise<DocumentAuthors> {
+    this.#check(name);
+    return this.#run("authors", name, { root, since, version }, this.#parts.recorder.through);
+  }
+
+  #check(name: string): void {
+    this.#parts.assertOpen();
+    checkName(name);
+  }
+
+  /** Errors: YARROW_VERSION_LIMIT. Partitioned peers each apply the limits to the versions that they have. */
+  #reserve(name: string, id: string, bytes: number): void {
+    if (bytes > VERSION_BYTES_MAX) {
+      throw new YarrowError(
+        "YARROW_VERSION_LIMIT",
+        `${name} has ${bytes} bytes; a version can have at most ${VERSION_BYTES_MAX}`,
+      );
+    }
+    this.#saving.set(id, { name, bytes });
+    const sizes = versionSizes(this.#parts.store, name);
+    for (const [saving, version] of this.#saving) if (version.name === name) sizes.set(saving, version.bytes);
+    const total = [...sizes.values()].reduce((sum, size) => sum + size, 0);
+    if (sizes.size <= VERSIONS_MAX && total <= VERSIONS_BYTES_MAX) return;
+    const limit = sizes.size > VERSIONS_MAX ? `${VERSIONS_MAX} versions` : `${VERSIONS_BYTES_MAX} bytes of versions`;
+    throw new YarrowError("YARROW_VERSION_LIMIT", `${name} has reached the limit of ${limit}`, {
+      hint: "Remove versions that you no longer need.",
+    });
+  }
+
+  /** Both writes enter the same batch, and therefore the same transaction. */
+  async #store(name: string, names: VersionNames, version: NewVersion, options: RevertOptions): Promise<void> {
+    await Promise.all([
+      this.#create(name, names.state, version.edit, options),
+      this.#create(name, names.description, encodeValue(version.description), options),
+    ]);
+  }
+
+  async #create(name: string, companion: string, update: Uint8Array, options: RevertOptions): Promise<void> {
+    const edit = { update, incarnation: 0, stateVector: EMPTY_STATE };
+    const outcome = await this.#parts.writer.submit(companion, edit, options).catch((error: unknown) => {
+      if (error instanceof YarrowError)
+        error.message = error.message.replace(companion, () => `the version of ${name}`);
+      throw error;
+    });
+    if (outcome.state === "saved") return;
+    throw new YarrowError("YARROW_DOCUMENT_DELETED", `the version of ${name} was removed while it was being saved`);
+  }
+}
+
+function checkLabel(label: unknown): asserts label is string {
+  const length = typeof label === "string" ? Array.from(label.slice(0, 2 * VERSION_LABEL_MAX + 1)).length : 0;
+  if (length >= 1 && length <= VERSION_LABEL_MAX) return;
+  throw new YarrowError("YARROW_CONFIG_INVALID", `label must be a string of 1 to ${VERSION_LABEL_MAX} characters`);
+}

@@ -1,0 +1,104 @@
+/** The work on versions and authors that runs in the worker thread. Each task reads one snapshot of the store. */
+import { YarrowError, isAlive, toHex } from "@yarrow/protocol";
+import type { Incarnation } from "@yarrow/protocol";
+import { MERGED_LIMITS, contentDigest, contributionOf, encodeCopy } from "@yarrow/replica";
+import { mergeUpdates, originsOf, readRoots, revertEdit, scanUpdate } from "@yarrow/replica";
+import type { Origin, RevertEdit, Store } from "@yarrow/replica";
+import type { PastDetail, PastOptions } from "../../api/history.ts";
+import type { Version } from "../../api/versions.ts";
+import { planPruning } from "../authors/plan-pruning.ts";
+import { readAuthors } from "../authors/read-authors.ts";
+import { incarnationOf, readAlive, readExisting } from "../../companions/read-stored.ts";
+import { fenceOf } from "../../companions/records.ts";
+import { describeVersion, encodeValue, readDescription, readKnownVersion } from "../../companions/stored-version.ts";
+import { readVersion, versionSizes } from "../../companions/stored-version.ts";
+import { snapshotTask } from "../history/open-history.ts";
+
+export const TASKS = {
+  capture: snapshotTask(capture),
+  list: snapshotTask(list),
+  show: snapshotTask(show),
+  prepareRestore: snapshotTask(prepareRestore),
+  authors: snapshotTask(readAuthors),
+  planPruning: snapshotTask(planPruning),
+  readVersion: snapshotTask(readVersion),
+};
+
+/** The document's current state. `edit` creates the companion that holds it. */
+function capture(
+  store: Store,
+  name: string,
+): { incarnation: Incarnation; fingerprint: string; bytes: number; origins: Origin[]; edit: Uint8Array } {
+  const document = readExisting(store, name);
+  const { incarnation, fingerprint } = document.row;
+  const state = encodeCopy(document.parts(), document.deleteSet(), false);
+  return {
+    incarnation,
+    fingerprint: toHex(fingerprint),
+    bytes: state.length,
+    origins: originsOf(document.fence, incarnation),
+    edit: encodeValue(new Uint8Array(state)),
+  };
+}
+
+function list(store: Store, name: string): Version[] {
+  const versions = [...versionSizes(store, name).keys()].flatMap((id) => {
+    const description = readDescription(store, name, id);
+    return description === undefined ? [] : describeVersion(id, description);
+  });
+  return versions.sort((a, b) => b.at.getTime() - a.at.getTime() || (a.id < b.id ? -1 : 1));
+}
+
+function show(store: Store, name: string, id: string, as: PastOptions["as"]): PastDetail {
+  const { update, waiting, atMs, incarnation, fingerprint } = readKnownVersion(store, name, id);
+  const deleteSet = deleteSetOf(update);
+  return {
+    name,
+    at: new Date(atMs),
+    state: "alive",
+    incarnation,
+    fingerprint,
+    contentDigest: contentDigest([update], deleteSet),
+    roots: { ...readRoots([update], deleteSet, as) },
+    update: waiting === undefined ? update : mergeUpdates([update, waiting]),
+    whole: true,
+    changedAt: undefined,
+    firstAt: undefined,
+  };
+}
+
+/** `behind`: the version arrived before some of the edits in it, and this edit supplies them. */
+function prepareRestore(
+  store: Store,
+  name: string,
+  id: string,
+  content?: Uint8Array,
+): ((RevertEdit | { state: "same" }) & { source: Incarnation }) | ({ state: "behind" } & Omit<RevertEdit, "state">) {
+  const version = readKnownVersion(store, name, id);
+  const update = content ?? version.update;
+  const incarnation = incarnationOf(store, name);
+  const present = readAlive(store, name);
+  if (version.incarnation > (isAlive(incarnation) ? incarnation : incarnation + 1)) {
+    throw new YarrowError(
+      "YARROW_VERSION_NOT_FOUND",
+      `${name} was recreated elsewhere, and this peer has not caught up`,
+      {
+        hint: "Restore the version once this peer has synchronized, or on the peer that saved it.",
+      },
+    );
+  }
+  const isRelated = version.incarnation >= incarnation;
+  if (isRelated && present?.covers(contributionOf(scanUpdate(update, MERGED_LIMITS))) !== true) {
+    return { state: "behind", update, incarnation, stateVector: Uint8Array.of(0) };
+  }
+  const parts = present === undefined ? [] : [encodeCopy(present.parts(), present.deleteSet(), false)];
+  const edit = revertEdit({ incarnation, fence: fenceOf(store.readDocument(name)) }, [update], {
+    incarnation: isRelated ? "same" : "other",
+    parts,
+  });
+  return { ...edit, source: version.incarnation };
+}
+
+function deleteSetOf(update: Uint8Array): Uint8Array {
+  return update.subarray(scanUpdate(update, MERGED_LIMITS).deleteSetOffset);
+}

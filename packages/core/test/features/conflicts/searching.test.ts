@@ -1,0 +1,191 @@
+/** When a peer searches for conflicts, and which it skips. */
+import { afterEach, describe, expect, it, vi } from "vitest";
+import * as Y from "yjs";
+import { Searcher } from "../../../src/features/conflicts/searcher.ts";
+import { WorkerPool } from "../../../src/engine/worker-pool.ts";
+import { rootsEqual, startPeer, until } from "../../peers.ts";
+import { connectSynced } from "../../stock-client.ts";
+import { cut } from "../versions/helpers.ts";
+import { MARKDOWN, PLAN, contentOf, edit, offlineUser, removeRoof, textsOf, typing } from "./outage.ts";
+
+afterEach(() => vi.restoreAllMocks());
+
+const firstText = (doc) => doc.getXmlFragment("default").get(0).get(0);
+
+/** Returns a function that counts the searches since. */
+function countSearches() {
+  const run = vi.spyOn(WorkerPool.prototype, "run");
+  return () => run.mock.calls.filter(([job]) => job.module === "conflicts" && job.task === "search").length;
+}
+
+/** Makes an edit in a connected editor, and waits until the peer has it. */
+async function send(peer, { doc }, change) {
+  const { fingerprint } = await peer.show("a");
+  doc.transact(() => change(doc));
+  await until(async () => (await peer.show("a")).fingerprint !== fingerprint);
+}
+
+/** Editors that have sent their state, and have typed nothing yet. */
+async function startEditors(count) {
+  const peer = await startPeer();
+  await peer.write("a", PLAN, MARKDOWN);
+  const editors = await Promise.all(Array.from({ length: count }, () => connectSynced(peer.url, "a")));
+  return { peer, editors };
+}
+
+describe("typing in a paragraph at the moment when it is deleted", () => {
+  const hasEnded = (peer) => until(async () => !(await contentOf(peer)).includes("roof"));
+
+  it("[CNF2] is no conflict between two connected editors", async () => {
+    const { peer, editors } = await startEditors(2);
+    const [typist, remover] = editors;
+    removeRoof(remover.doc);
+    typing("Soon")(typist.doc);
+    await hasEnded(peer);
+    await until(
+      async () =>
+        Y.decodeStateVector(Y.encodeStateVectorFromUpdate((await peer.show("a")).update)).get(typist.doc.clientID) ===
+        4,
+    );
+    expect(await textsOf(peer)).toEqual([]);
+  });
+
+  it("[CNF2] is a conflict just after another site's edits arrive, when editors rewrite text by themselves", async () => {
+    const { peer, editors } = await startEditors(2);
+    const [typist, remover] = editors;
+    const site = await startPeer({ peers: [peer.url] });
+    await until(() => rootsEqual([peer, site]));
+    await cut(site);
+    await edit(site, (doc) => doc.getXmlFragment("default").push([new Y.XmlElement("paragraph")]));
+    const now = vi.spyOn(Date, "now").mockReturnValue(Date.now());
+    await site.pauseLinks(false);
+    await until(() => rootsEqual([peer, site]));
+    await site.close();
+    removeRoof(remover.doc);
+    typing("Soon")(typist.doc);
+    await expect.poll(() => textsOf(peer)).toEqual(["Soon"]);
+    now.mockRestore();
+  });
+
+  it("[CNF2] is a conflict if a program deletes it", async () => {
+    const { peer, editors } = await startEditors(1);
+    const program = await offlineUser(peer);
+    await send(peer, editors[0], typing("Soon"));
+    await program.send(removeRoof);
+    expect(await textsOf(peer)).toEqual(["Soon"]);
+  });
+
+  it("[CNF2] is a conflict if it comes from an offline copy that loads after the client has connected", async () => {
+    const { peer, editors } = await startEditors(1);
+    const copy = (await offlineUser(peer)).make(typing("Soon"));
+    const late = await connectSynced(peer.url, "a");
+    removeRoof(editors[0].doc);
+    Y.applyUpdate(late.doc, copy);
+    await expect.poll(() => textsOf(peer)).toEqual(["Soon"]);
+  });
+});
+
+it("[CNF10] typing and a new peer's catch-up need no search, and corrections only the first", async () => {
+  const searches = countSearches();
+  const { peer, editors } = await startEditors(1);
+  const type = async (change) => {
+    await send(peer, editors[0], change);
+    await peer.conflicts();
+  };
+  for (const words of [" It", " leaks"]) await type(typing(words));
+  expect(searches()).toBe(0);
+  for (let round = 0; round < 3; round++) {
+    await type((doc) => firstText(doc).delete(0, 1));
+    await type((doc) => doc.getXmlFragment("default").push([new Y.XmlElement("paragraph")]));
+  }
+  expect(searches()).toBe(1);
+  const newcomer = await startPeer({ peers: [peer.url] });
+  await until(() => rootsEqual([peer, newcomer]));
+  await newcomer.conflicts();
+  expect(searches()).toBe(1);
+});
+
+it("[CNF10] correcting fresh typing needs no search, until another user deletes its paragraph", async () => {
+  const [searches, peer] = [countSearches(), await startPeer()];
+  await peer.write("a", "Roof\n\nWalls", MARKDOWN);
+  const user = await offlineUser(peer);
+  const append = (words) => user.send((doc) => firstText(doc).insert(firstText(doc).length, words));
+  const backspace = () => user.send((doc) => firstText(doc).delete(firstText(doc).length - 1, 1));
+  await append(" leaj");
+  await backspace();
+  await append("kz");
+  await backspace();
+  expect({ conflicts: await textsOf(peer), searches: searches() }).toEqual({ conflicts: [], searches: 0 });
+  await edit(peer, (doc) => doc.getXmlFragment("default").delete(0, 1));
+  expect(await textsOf(peer)).toEqual([]);
+  await append("s badly");
+  expect(await textsOf(peer)).toEqual(["s badly"]);
+});
+
+it("[CNF10] a write needs a search only if the document has changed while it was computed", async () => {
+  const { run } = WorkerPool.prototype;
+  const [searches, peer] = [countSearches(), await startPeer()];
+  const patch = (stock) => peer.write("a", { stock }, { format: "merge-patch", root: "data" });
+  for (const stock of [1, 2, 3]) await patch(stock);
+  expect({ conflicts: await peer.conflicts(), searches: searches() }).toEqual({ conflicts: [], searches: 0 });
+  const user = await offlineUser(peer);
+  vi.mocked(WorkerPool.prototype.run).mockImplementationOnce(async function (job) {
+    const result = await run.call(this, job);
+    await user.send((doc) => doc.getMap("data").set("stock", 4));
+    await peer.conflicts();
+    return result;
+  });
+  await patch(5);
+  expect(await peer.conflicts()).toMatchObject([{ kind: "overwritten" }]);
+});
+
+it("[CNF10] the history of a document stays until it has been searched", async () => {
+  const peer = await startPeer({ historyMs: 1, limits: { sweepIntervalMs: 5 } });
+  const postponed = vi.spyOn(Searcher.prototype, "handle").mockResolvedValue(false);
+  await peer.write("a", PLAN, MARKDOWN);
+  const user = await offlineUser(peer);
+  await edit(peer, removeRoof);
+  await user.send(typing("Soon"));
+  // A client that has both edits lists the typing as deleted, after which a snapshot no longer has it.
+  Y.applyUpdate(user.doc, (await peer.show("a")).update);
+  await peer.importUpdate("a", Y.encodeStateAsUpdate(user.doc));
+  await peer.write("later", "Other work.", MARKDOWN);
+  await until(async () => (await peer.history("later")).entries.length === 0);
+  postponed.mockRestore();
+  expect(await textsOf(peer)).toEqual(["Soon"]);
+});
+
+it("[CNF17] a search that has failed for hours is reported as a problem, and finds the conflict once it works", async () => {
+  const peer = await startPeer({ historyMs: 1, limits: { sweepIntervalMs: 5 } });
+  const [{ run }, now] = [WorkerPool.prototype, performance.now.bind(performance)];
+  let hours = 0;
+  vi.spyOn(performance, "now").mockImplementation(() => now() + hours * 3_600_000);
+  const failing = vi.spyOn(WorkerPool.prototype, "run").mockImplementation(function (job, ...rest) {
+    return job.task === "search" ? Promise.reject(new Error("out of memory")) : run.call(this, job, ...rest);
+  });
+  await peer.write("a", PLAN, MARKDOWN);
+  const user = await offlineUser(peer);
+  await edit(peer, removeRoof);
+  await user.send(typing("Soon"));
+  hours += 2;
+  await expect.poll(() => JSON.stringify(peer.status().problems)).toMatch(/unsaved.*out of memory/);
+  failing.mockRestore();
+  hours += 1;
+  expect(await textsOf(peer)).toEqual(["Soon"]);
+});
+
+it("[CNF10] a large update of a document's only writer is searched only if its container has been deleted", async () => {
+  const [searches, peer, doc] = [countSearches(), await startPeer(), new Y.Doc()];
+  const shapes = doc.getMap("board").set("shapes", new Y.Map());
+  await peer.importUpdate("a", Y.encodeStateAsUpdate(doc));
+  const move = async (label) => {
+    let update;
+    doc.once("update", (made) => (update = made));
+    doc.transact(() => ["x", "y"].forEach((key) => shapes.set(key, label.repeat(20_000))));
+    await peer.importUpdate("a", update);
+    return (await peer.conflicts()).length;
+  };
+  expect([await move("a"), await move("b"), searches()]).toEqual([0, 0, 0]);
+  await edit(peer, (other) => other.getMap("board").delete("shapes"));
+  expect([await peer.conflicts(), await move("c")]).toEqual([[], 2]);
+});

@@ -1,0 +1,65 @@
+/** The order in which queries run, and what a rebuild reports. */
+import { join } from "node:path";
+import Database from "better-sqlite3";
+import { expect, it, onTestFinished } from "vitest";
+import { Projection } from "../../../src/features/query/projection.ts";
+import { PROJECTION_FILE } from "../../../src/features/query/projection-schema.ts";
+import { ProjectionTable } from "../../../src/features/query/projection-table.ts";
+import { QUERIES_WAITING_MAX } from "../../../src/features/query/query-limits.ts";
+import { QueryQueue } from "../../../src/features/query/query-queue.ts";
+import { write } from "../../http/prefix-tenants.ts";
+import { startPeer, temporaryFolder, until } from "../../peers.ts";
+
+const ENDLESS = "WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n";
+
+it("[TEN6] a user who floods the queue delays and displaces only their own queries", async () => {
+  const folder = temporaryFolder();
+  new ProjectionTable(folder).close();
+  const queue = new QueryQueue();
+  onTestFinished(() => queue.close(new Error("closed")));
+  const job = {
+    file: join(folder, PROJECTION_FILE),
+    params: [],
+    history: true,
+    rowsMax: 1,
+    bytesMax: 100,
+    timeoutMs: 60_000,
+  };
+  const run = (sql, user) => queue.run({ ...job, sql }, new AbortController().signal, user);
+  const refused = [];
+  for (let index = 0; index < 1 + QUERIES_WAITING_MAX; index++)
+    run(ENDLESS, "ann").catch(({ code }) => refused.push(code));
+  const finished = [];
+  await Promise.all(
+    ["bob", "bob", "bob", "eve", undefined].map(async (user) => {
+      await run("SELECT 1", user);
+      finished.push(user);
+    }),
+  );
+  expect(finished).toEqual(["bob", "bob", "eve", undefined, "bob"]);
+  expect(refused).toEqual(Array(4).fill("YARROW_QUERY_BUSY"));
+});
+
+it("a report from before a rebuild does not make the projection ready", async () => {
+  const folder = temporaryFolder();
+  const peer = await startPeer({ data: folder });
+  const states = [];
+  const onProgress = () => states.push(projection.state.state);
+  const projection = new Projection({ folder, lastSequence: 0, log: () => undefined, onProgress });
+  onTestFinished(() => projection.close());
+  await until(() => projection.state.state === "ready");
+  await write(peer, "a", "x");
+  states.length = 0;
+  projection.rebuild();
+  // Block this thread until the first rebuild has finished, so that its report is still undelivered.
+  const database = new Database(join(folder, PROJECTION_FILE), { readonly: true });
+  const isBuilt = database.prepare("SELECT count(*) FROM documents").pluck();
+  // The runner's timeout cannot interrupt a blocked thread, so this has its own against a hang.
+  const hangsAt = Date.now() + 300_000;
+  while (isBuilt.get() === 0 && Date.now() < hangsAt);
+  expect(isBuilt.get()).toBe(1);
+  database.close();
+  projection.rebuild();
+  await until(() => states.length === 2);
+  expect(states).toEqual(["building", "ready"]);
+});
