@@ -240,6 +240,14 @@ describe("spec", () => {
     ]);
   });
 
+  test("a rule has at most 80 words, including its indented lines", () => {
+    const rule = `- **GOS1**${" word".repeat(40)}\n  -${" word".repeat(40)}\n`;
+    expect(broken("spec", { "docs/SPEC.md": `${rule}\n## Next section\n` })).toEqual([]);
+    expectBroken("spec", { "docs/SPEC.md": `${rule}  more\n` }, [
+      "docs/SPEC.md:1 GOS1 has 81 words; split it into rules of at most 80",
+    ]);
+  });
+
   test("a missing specification does not pass", () => {
     const { "docs/SPEC.md": _spec, ...rest } = TIDY;
     expect(judgeOf("spec", plantWhole(rest))).toContain("docs/SPEC.md is missing");

@@ -2,7 +2,8 @@
  * Checks that the documentation and the tests agree. Every error code must have a heading in the reference and appear
  * in a test. Every SPEC rule must be named in a test title, and every id in a test title must be a SPEC rule.
  *
- * A rule of the specification is one list item of docs/SPEC.md: `- **REL3** One sentence.`
+ * A rule of the specification is one list item of docs/SPEC.md: `- **REL3** One sentence.` Its indented lines count
+ * towards its length.
  */
 import type { Node } from "oxc-parser";
 import { visit } from "./workspace.ts";
@@ -11,6 +12,8 @@ import type { Module, Rule, Violation, Workspace } from "./workspace.ts";
 const ERRORS = "packages/protocol/src/error.ts";
 const REFERENCE = "docs/reference/errors.md";
 const SPEC = "docs/SPEC.md";
+
+const RULE_WORDS_MAX = 80;
 
 const RULE_LINE = /^- \*\*([A-Z]{2,5}\d+)\*\* \S/;
 /** Matches a rule that is written in the wrong format. */
@@ -49,7 +52,8 @@ export const spec: Rule = (workspace) => {
 function readSpec(workspace: Workspace): { rules: Map<string, string>; violations: Violation[] } {
   const rules = new Map<string, string>();
   const violations: Violation[] = [];
-  for (const [index, line] of (workspace.files.get(SPEC) ?? "").split("\n").entries()) {
+  const lines = (workspace.files.get(SPEC) ?? "").split("\n");
+  for (const [index, line] of lines.entries()) {
     const where = `${SPEC}:${index + 1}`;
     const id = RULE_LINE.exec(line)?.[1];
     const stray = STRAY_RULE_LINE.exec(line)?.[1];
@@ -60,8 +64,21 @@ function readSpec(workspace: Workspace): { rules: Map<string, string>; violation
     const first = rules.get(id);
     if (first !== undefined) violations.push({ rule: "spec", where, message: `${id} is already defined at ${first}` });
     rules.set(id, where);
+    const words = countWords(lines, index);
+    if (words > RULE_WORDS_MAX) {
+      const message = `${id} has ${words} words; split it into rules of at most ${RULE_WORDS_MAX}`;
+      violations.push({ rule: "spec", where, message });
+    }
   }
   return { rules, violations };
+}
+
+/** Counts the words of the rule that begins at line `start`, without its id and the list markers. */
+function countWords(lines: readonly string[], start: number): number {
+  let end = start + 1;
+  while (lines[end]?.startsWith(" ")) end++;
+  const words = lines.slice(start, end).flatMap((line) => line.match(/\S+/g) ?? []);
+  return words.filter((word) => word !== "-").length - 1;
 }
 
 /** The SPEC ids in a module's test titles: the first argument of `test(…)`, `describe.each(…)(…)` and so on. */

@@ -109,7 +109,7 @@ async function startProxy(url) {
 }
 
 describe("the overview", () => {
-  test("[CON3] shows a link with its version, then as silent while it is still open, then as down", async () => {
+  test("[CON3, CON90] shows a link with its version, then as silent while it is still open, then as down", async () => {
     const proxy = await startProxy(shared.url);
     const other = await serve("other", "--peer", proxy.url, "--no-discovery");
     const page = await open(`${shared.admin}/console/`);

@@ -62,7 +62,7 @@ describe("[SPC23] without --space", () => {
     },
   );
 
-  test("verify gives the totals that the embedded peer gives", async () => {
+  test("[SPC91] verify gives the totals that the embedded peer gives", async () => {
     const { root, local } = await host.verify();
     expect(await json(["verify", "--data", data])).toMatchObject({
       equal: true,
@@ -74,7 +74,7 @@ describe("[SPC23] without --space", () => {
   test.each([
     ["demote", "promote", "role", ["follower", "writer"]],
     ["link pause", "link resume", "paused", [true, false]],
-  ])("%s and %s change every replica", async (first, second, key, values) => {
+  ])("[SPC91] %s and %s change every replica", async (first, second, key, values) => {
     for (const [index, command] of [first, second].entries()) {
       expect((await yarrow(...command.split(" "))).code).toBe(0);
       expect(SPACES.map((space) => host.space(space).status()[key])).toEqual(SPACES.map(() => values[index]));
@@ -88,7 +88,7 @@ describe("[SPC23] without --space", () => {
     ["expel", "abc"],
     ["link", "forget", "abc"],
     ["bridge", "ws://127.0.0.1:1"],
-  ])("%s lists the choices", async (...words) => {
+  ])("[SPC92] %s lists the choices", async (...words) => {
     expect(await yarrow(...words)).toMatchObject({ code: 2, stderr: expect.stringContaining("_unlisted, one, two") });
   });
 
@@ -161,7 +161,7 @@ describe("[SPC23] without --space", () => {
       });
   });
 
-  test("a command fails if a space is not running, and a promotion spares a configured follower", async () => {
+  test("[SPC91] a command fails if a space is not running, and a promotion spares a configured follower", async () => {
     const folder = place("partial");
     await using other = await createPeer({ data: join(folder, "spaces/locked") });
     await using peer = await createPeer({

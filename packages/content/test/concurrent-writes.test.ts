@@ -112,14 +112,14 @@ describe("a write that meets concurrent edits", () => {
     expect(read(race(old, edited, wanted))).toBe(read(written(expected, { schema })));
   });
 
-  it("[EDT1] keeps a cell in its column, and [EDT3] refuses to move columns past a new row", () => {
+  it("[EDT1] keeps a cell in its column, and [EDT91] refuses to move columns past a new row", () => {
     const [old, wanted] = [table("Due | Paid | Name", " |  | Zoe"), table("Paid | Due | Name", " |  | Zoe")];
     const doc = race(old, table("Due | Paid | Name", "9 |  | Zoe"), wanted);
     expect(read(doc)).toBe(read(written(table("Paid | Due | Name", " | 9 | Zoe"), { schema })));
     expect(() => race(old, `${old}| 1 | 2 | Kim |`, wanted)).toThrow("the base is out of date");
   });
 
-  it("[EDT3] refuses to make code of text that a user has formatted", () => {
+  it("[EDT91] refuses to make code of text that a user has formatted", () => {
     expect(() => race("let a = 1", "let **a** = 1", "```\nlet a = 1\n```")).toThrow("do not fit together");
   });
 
@@ -132,7 +132,7 @@ describe("a write that meets concurrent edits", () => {
     expect(read(start)).toBe("First one. So: Last one.\n");
   });
 
-  it("[EDT2] adds a sentence once if different users type at that place at two peers", () => {
+  it("[EDT90] adds a sentence once if different users type at that place at two peers", () => {
     const base = typed(paragraph("Start."));
     const sites = [2 ** 32 - 2 ** 27, 2 ** 32 - 2 ** 28].map((clientID, at) => {
       const doc = Object.assign(copyOf(base), { clientID });
@@ -151,7 +151,7 @@ describe("a write that meets concurrent edits", () => {
     expect(outline(doc)).toBe('paragraph("c ", comment("d")), paragraph("a"), paragraph("b")');
   });
 
-  it("[EDT2] keeps typing in a removed block when the write is repeated where that typing is unknown", () => {
+  it("[EDT90] keeps typing in a removed block when the write is repeated where that typing is unknown", () => {
     const base = typed(paragraph("Keep."), paragraph("Drop."));
     const [here, there] = [type(copyOf(base), [paragraph("Keep."), paragraph("Note: Drop.")]), copyOf(base)];
     write(here, "Keep.", { base });
@@ -273,7 +273,7 @@ describe("a JSON write", () => {
     expect(cells.get(2).get("source")).toBeInstanceOf(Y.Text);
   });
 
-  it("[EDT3] is refused if it replaces an object that someone has edited", () => {
+  it("[EDT91] is refused if it replaces an object that someone has edited", () => {
     const { doc, cells, base, content } = notebook();
     cells.get(1).get("source").insert(0, "x");
     const wanted = content.with(1, { ...content[1], id: "z" });

@@ -47,7 +47,7 @@ describe("an attribute", () => {
   it.each([
     ["an object", serializeSchema(optional)],
     ["a file", serializeSchema(JSON.parse(JSON.stringify(optional.spec)))],
-  ])("[FMT8] whose default is undefined is optional in a schema from %s", (_, schema) => {
+  ])("[FMT94] whose default is undefined is optional in a schema from %s", (_, schema) => {
     expect(read(written("![](a.png)", { schema }))).toBe("![](a.png)\n");
   });
 

@@ -19,7 +19,7 @@ describe("Markdown that expands", () => {
       ["a link with many runs of text", `[${"*a* ".repeat(100)}](${url})`, "characters in its links"],
       ["several embedded nodes", embedded.repeat(2), "250000 nodes"],
     ]),
-  )("[CNT4] is refused for %s", (_, markdown, cause) => {
+  )("[CNT91] is refused for %s", (_, markdown, cause) => {
     expect(() => written(markdown, { schema: FULL, lossy: true })).toThrow(cause);
   });
 });
@@ -35,11 +35,11 @@ describe("content with too many parts", () => {
         "nodes, attributes and marks",
       ],
     ]),
-  )("[CNT4] is refused for %s", (_, content, options, cause) => {
+  )("[CNT90] is refused for %s", (_, content, options, cause) => {
     expect(() => written(content, options)).toThrow(cause);
   });
 
-  it("[CNT4] accepts as many numbers as fit into a write", LONG, () => {
+  it("[CNT90] accepts as many numbers as fit into a write", LONG, () => {
     const doc = written(`{"mask":[${"0,".repeat(4_000_000)}0]}`, { format: "json" });
     expect(doc.getMap("data").get("mask")).toHaveLength(4_000_001);
   });

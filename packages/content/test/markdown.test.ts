@@ -61,7 +61,7 @@ describe("Markdown", () => {
     expect(read(written(markdown, { schema: FULL }))).toBe(markdown);
   });
 
-  it("gives the same document with a byte-order mark, CRLF, tabs and no final newline", () => {
+  it("[FMT91] gives the same document with a byte-order mark, CRLF, tabs and no final newline", () => {
     const clean = written("# A\n\n- b\n    - c\n\n```\nd\ne\n```\n");
     expect(write(clean, "\uFEFF#\tA\r\n\r\n-\tb\r\n\t- c\r\n\r\n```\r\nd\r\ne\r\n```")).toBeUndefined();
   });

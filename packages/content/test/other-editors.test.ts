@@ -200,7 +200,7 @@ describe("the schema of a document from an unknown editor", () => {
     ["a custom node with an underscore", "default", [node("my_note", [paragraph("Hot")])]],
     ["a custom mark with an underscore", "default", [paragraph(text("Hot", "my_mark"))]],
     ["only custom nodes", "default", [node("title", ["Hot"])]],
-  ])("[FMT2] is taken for Tiptap's if it has nothing but %s", (_, root, blocks) => {
+  ])("[FMT90] is taken for Tiptap's if it has nothing but %s", (_, root, blocks) => {
     const doc = written(node("doc", blocks), { format: "prosemirror", root, check: false });
     write(doc, `${read(doc)}\n- **new**`, { root });
     expect(doc.getXmlFragment(root).toJSON()).toContain("<bulletlist><listitem><paragraph><bold>new");
@@ -212,7 +212,7 @@ describe("the schema of a document from an unknown editor", () => {
     expect(basic.open(doc).toString()).toBe('doc(paragraph("Hot valve"), paragraph("- new"))');
   });
 
-  it("[FMT2] is BlockNote's if it has BlockNote's structure, whatever is configured", () => {
+  it("[FMT90] is BlockNote's if it has BlockNote's structure, whatever is configured", () => {
     for (const schema of [undefined, FULL, classic.spec]) {
       const doc = blockNote.fromBlocks([{ type: "paragraph", content: "one" }]);
       write(doc, "one\n\n- two", { schema });

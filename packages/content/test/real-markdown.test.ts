@@ -100,7 +100,7 @@ describe("a lossy write", () => {
     ["commonMark", "a<br>b\n===", "# a b", [1]],
     ["blockNote", '[a](/b "c")', "[a](/b)", [1]],
     ["blockNote", "1. a\n\n1) b", "1. a\n2. b", [3]],
-  ])("[FMT4] stores the closest match in %s for %j", (name, markdown, expected, lines) => {
+  ])("[FMT92, FMT93] stores the closest match in %s for %j", (name, markdown, expected, lines) => {
     const { spec: schema, root } = EDITORS[name];
     const options = { schema, root: schema && root };
     expect(() => written(markdown, options)).toThrow(/^line \d+: .*lossy=true/);
@@ -153,7 +153,7 @@ describe("a lossy write", () => {
     fc.assert(property, { numRuns: rounds(150) });
   });
 
-  it("is not needed for HTML, which is stored as text with a warning", () => {
+  it("[FMT91] is not needed for HTML, which is stored as text with a warning", () => {
     expect(warningsOf("<hr>\n\na\n<b>c", FULL, false)).toEqual([
       { line: 1, message: 'the HTML "<hr>" was stored as text' },
       { line: 4, message: 'the HTML "<b>" was stored as text' },

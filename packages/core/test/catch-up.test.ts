@@ -212,7 +212,7 @@ describe("catch-up", () => {
     expect(held(follower)).toBe(1);
   });
 
-  it("[POD4] makes a process with spaces wait for every space, over links with the shared key", async () => {
+  it("[POD91] makes a process with spaces wait for every space, over links with the shared key", async () => {
     publish(0, 1);
     const options = { spaces: { one: {}, two: {} }, peers: [0, 1].map(nameOf) };
     const a = await startPod(0, options);

@@ -62,7 +62,7 @@ describe.each(sweep([4, 3, 2]))("provider %i", (release) => {
     }
   });
 
-  it("[HOC3] gets close code 4404 at once for a deletion, also when it returns with its old copy", async () => {
+  it("[HOC3, HOC90] gets close code 4404 at once for a deletion, also when it returns with its old copy", async () => {
     const peer = await startPeer();
     const { open, closes } = connect(peer.url, release);
     const [gone, other] = [open("gone"), open("other")];
@@ -82,7 +82,7 @@ describe.each(sweep([4, 3, 2]))("provider %i", (release) => {
     expect(closes).toEqual([]);
   });
 
-  it("[HOC3] recovers from a temporary failure of one document without a reconnect", async () => {
+  it("[HOC91] recovers from a temporary failure of one document without a reconnect", async () => {
     let failure;
     const peer = await startPeer({ authorize: ({ name }) => (name === "late" && failure) || WRITER });
     const { open, closes } = connect(peer.url, release);

@@ -157,7 +157,7 @@ it("[HOC3] one connection carries many documents, each for itself", async () => 
   await until(() => peer.status().sessions === 0);
 });
 
-it("[HOC4] reconnects with a new token when its grant expires, and loses nothing", async () => {
+it("[HOC4, HOC91] reconnects with a new token when its grant expires, and loses nothing", async () => {
   const users = { old: { ...USERS.ann, until: Date.now() + 500 }, new: USERS.ann };
   const peer = await startPeer({ authorize: ({ token }) => users[token] });
   let token = "old";

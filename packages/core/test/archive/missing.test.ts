@@ -151,7 +151,7 @@ it("lost markers and manifests are damage, not an archive that does not exist ye
   expect((await restore()).documents.alive).toBe(3);
 });
 
-it("a merge by a release without manifests is not a loss", LONG, async () => {
+it("[ARC93] a merge by a release without manifests is not a loss", LONG, async () => {
   const { storage, keysOf, bad, restore } = await setUp();
   const { log } = await listContents(storage);
   const keys = new KeyMaker("older", "01", () => Date.now() + 3 * 60_000);
@@ -163,20 +163,24 @@ it("a merge by a release without manifests is not a loss", LONG, async () => {
   expect(keysOf("log")).toHaveLength(1);
 });
 
-it("an archive without manifests opens whole, and the first peer to use it adds what it had lost", LONG, async () => {
-  const { root, url, folder, peer, keysOf, bad, restore } = await setUp();
-  await peer.close();
-  vi.restoreAllMocks();
-  rmSync(join(root, "manifest"), { recursive: true });
-  for (const key of keysOf("log")) renameSync(join(root, key), join(root, key.replace("_m-", "-")));
-  expect(await bad()).toEqual([]);
-  expect((await restore()).documents.alive).toBe(3);
-  rmSync(join(root, keysOf("log")[0]));
-  const { hasManifest: _, ...mark } = JSON.parse(readFileSync(join(folder, "archive.json"), "utf8"));
-  writeFileSync(join(folder, "archive.json"), JSON.stringify(mark));
-  await archived(await startPeer({ data: folder, archive: { url } }));
-  expect((await restore()).documents.alive).toBe(3);
-});
+it(
+  "[ARC93] an archive without manifests opens whole, and the first peer to use it adds what it had lost",
+  LONG,
+  async () => {
+    const { root, url, folder, peer, keysOf, bad, restore } = await setUp();
+    await peer.close();
+    vi.restoreAllMocks();
+    rmSync(join(root, "manifest"), { recursive: true });
+    for (const key of keysOf("log")) renameSync(join(root, key), join(root, key.replace("_m-", "-")));
+    expect(await bad()).toEqual([]);
+    expect((await restore()).documents.alive).toBe(3);
+    rmSync(join(root, keysOf("log")[0]));
+    const { hasManifest: _, ...mark } = JSON.parse(readFileSync(join(folder, "archive.json"), "utf8"));
+    writeFileSync(join(folder, "archive.json"), JSON.stringify(mark));
+    await archived(await startPeer({ data: folder, archive: { url } }));
+    expect((await restore()).documents.alive).toBe(3);
+  },
+);
 
 it("a peer that starts after a loss logs it, and reports a problem until it is repaired", LONG, async () => {
   const { url, folder, storage, peer, keysOf, restore } = await setUp();

@@ -48,7 +48,7 @@ it.each([
   ["g/{groups}/*", '{"groups":["/sales/emea"]}', "g/emea/a", false],
   ["g/{groups}/*", '{"groups":["/"]}', "g//a", false],
   ["{groups}/{sub}/*", '{"groups":["/sales/bob"],"sub":"eve"}', "sales/bob/eve/a", false],
-])("[AUT76] the template %s with %s covers %s: %s", (template, claims, name, covers) => {
+])("[AUT76, AUT90] the template %s with %s covers %s: %s", (template, claims, name, covers) => {
   const access = policyOf({ documents: { [template]: "write" } }).accessTo(name, JSON.parse(claims));
   expect(access).toBe(covers ? "write" : undefined);
 });

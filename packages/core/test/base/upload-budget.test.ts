@@ -43,7 +43,7 @@ function scene() {
 }
 
 describe("the upload budget", () => {
-  it("[FAIR4] limits one user to a share, and lets other users and small uploads pass", () => {
+  it("[FAIR90] limits one user to a share, and lets other users and small uploads pass", () => {
     const { budget, start } = scene();
     const greedy = Array.from({ length: 100 }, () => start("will", 8 * MIB));
     for (const upload of greedy) upload.send();
@@ -54,7 +54,7 @@ describe("the upload budget", () => {
     expect(others.map(({ state, bytes }) => [state, bytes])).toEqual(others.map(({ size }) => ["sending", size]));
   });
 
-  it("[FAIR4] finishes interleaved uploads of many users within the budget and one upload", () => {
+  it("[FAIR90] finishes interleaved uploads of many users within the budget and one upload", () => {
     const { budget, start } = scene();
     const all = Array.from({ length: 40 }, (_, index) => start(`user ${index % 10}`, (1 + (index % 30)) * MIB));
     let most = 0;

@@ -122,7 +122,7 @@ describe("failures", () => {
     ]);
   });
 
-  it("[WEB5] include silence, which is probed first, and sooner while edits wait", () => {
+  it("[WEB90] include silence, which is probed first, and sooner while edits wait", () => {
     const { send, ticks, dial } = working();
     expect([ticks(), send("heard"), ticks(true)]).toEqual(["41: probe", "", "5: probe"]);
     expect([ticks(true), dial()]).toEqual(["8: retire, drop, wait 400, connecting unavailable", "open 1"]);
@@ -138,7 +138,7 @@ describe("failures", () => {
     expect([close(4521), dial()]).toEqual(["drop, wait 400, connecting unavailable", "open 1 hasOwnSpace"]);
   });
 
-  it("[WEB5] end in a return to the preferred peer, which is checked less often each time", () => {
+  it("[WEB91] end in a return to the preferred peer, which is checked less often each time", () => {
     const { send, ticks, dial, close } = working({ current: 1, random: () => 0 });
     expect(ticks()).toBe("11: check 0");
     expect([send({ type: "checked", peer: 0 }), dial()]).toEqual(["drop, wait 0, connecting", "open 0"]);

@@ -218,7 +218,7 @@ it("[WEB25] a new document from a template does not follow an earlier one from t
   expect([await storedText(peer, "public"), await peer.keptEdits()]).toEqual(["template", []]);
 });
 
-it("[HND3] edits of a synced document that has only a template follow its rename, and are not also kept", async () => {
+it("[HND90] edits of a synced document that has only a template follow its rename, and are not also kept", async () => {
   const peer = await startPeer();
   const template = Object.assign(new Y.Doc(), { clientID: 0 });
   template.getText("body").insert(0, "template");

@@ -102,7 +102,7 @@ test("keepDeleted sends deleted text everywhere, until the peer is started witho
   expect(await leaks(await startPeer({ data }), data, written)).toEqual([]);
 });
 
-test("[DOC70] a late edit to a deleted paragraph does not make compaction keep other deleted text", async () => {
+test("[DOC90] a late edit to a deleted paragraph does not make compaction keep other deleted text", async () => {
   const peer = await startPeer();
   const [online, offline] = [new Y.Doc(), new Y.Doc()];
   const body = online.getXmlFragment("rich");

@@ -115,7 +115,7 @@ test("[APP2] a page from a CSRF check or a proxy is a failure of the hook", asyn
   expect(peer.status().problems).toMatchObject([{ part: "auth", detail: expect.stringContaining("CSRF check") }]);
 });
 
-test("[APP2] a web server's page is a refusal once the application has admitted a user, but a firewall's is not", async () => {
+test("[APP90] a web server's page is a refusal once the application has admitted a user, but a firewall's is not", async () => {
   const { application, read } = await start();
   await read("bob");
   application.answer = refuseWith(401, "text/html", "<h1>401</h1><hr><center>nginx</center>");
@@ -124,7 +124,7 @@ test("[APP2] a web server's page is a refusal once the application has admitted 
   expect(await read("ann")).toBe(503);
 });
 
-test("[APP2] other pages are refusals, and a problem only until the application has admitted a user", async () => {
+test("[APP90] other pages are refusals, and a problem only until the application has admitted a user", async () => {
   const page = '<html><meta name="csrf-token"><script>let csrf = 1 < 2</script><h1>403 Forbidden</h1></html>';
   const { application, peer, read } = await start(refuseWith(403, "text/html", page));
   expect([await read("ann"), peer.status().problems.length]).toEqual([403, 1]);
@@ -136,7 +136,7 @@ test("[APP2] other pages are refusals, and a problem only until the application 
   }
 });
 
-test("[APP2] a request on a connection that the application has just closed is repeated on a new one", async () => {
+test("[APP91] a request on a connection that the application has just closed is repeated on a new one", async () => {
   const used = new WeakSet();
   const { application, peer, read } = await start((data, { socket }) => {
     if (used.has(socket)) return void socket.destroy();

@@ -52,7 +52,7 @@ test("[APP6] with history: false, no route that reads returns a deleted word", L
   expect(reveals(Y.encodeStateAsUpdate(tab.doc))).toBe(false);
 });
 
-test("[APP6] requests about history get 403, and all others still work", async () => {
+test("[APP92] requests about history get 403, and all others still work", async () => {
   const peer = await startPeer({ authorize: authorize(), authors: true });
   const { id, at } = await prepare(peer, "memo");
   const { base } = await peer.read("memo", { format: "markdown" });
@@ -78,7 +78,7 @@ test("[APP6] requests about history get 403, and all others still work", async (
     expect([request, await statusOf(ask(...request))]).toEqual([request, status]);
 });
 
-test("[APP6] a write cannot test what an earlier state contained, unless the user has read that state", async () => {
+test("[APP92] a write cannot test what an earlier state contained, unless the user has read that state", async () => {
   const peer = await startPeer({ authorize: ({ token }) => ({ user: token, access: "write", history: false }) });
   const [ann, bob] = [caller(peer, "ann"), caller(peer, "bob")];
   const baseOf = async (ask, search) => {
@@ -108,7 +108,7 @@ test("[APP6] a write cannot test what an earlier state contained, unless the use
   expect(await replace(ann, await baseOf(bob, ""), "Public")).toBe(200);
 });
 
-test("[APP6] a user cannot reach the history through a name for which they have the right", async () => {
+test("[APP92] a user cannot reach the history through a name for which they have the right", async () => {
   const peer = await startPeer({
     authorize: ({ name }) => ({ user: "ann", access: "manage", history: name.startsWith("own/") }),
   });

@@ -182,7 +182,7 @@ describe("a configured owner", () => {
     expect(standings(b)).toHaveLength(2);
   });
 
-  it("[POD3] logs it when pods that were cut off from each other have admitted two peers", async () => {
+  it("[POD90] logs it when pods that were cut off from each other have admitted two peers", async () => {
     const { a, b, lines, joinAt } = await startPods();
     await b.pauseLinks(true);
     await (await joinAtAndWait(a)).close();

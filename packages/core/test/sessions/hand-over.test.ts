@@ -169,7 +169,7 @@ describe("a stock provider", () => {
 });
 
 describe("the document of a stale tab", () => {
-  it("[HND3] is not a renamed one with which it shares only a template of client id 0", async () => {
+  it("[HND90] is not a renamed one with which it shares only a template of client id 0", async () => {
     const peer = await startPeer();
     const template = Object.assign(new Y.Doc(), { clientID: 0 });
     template.getText("body").insert(0, "T");
@@ -184,7 +184,7 @@ describe("the document of a stale tab", () => {
     expect([await storedText(peer, "b"), await keptTexts(peer)]).toEqual(["T", ["a: T secret"]]);
   });
 
-  it("[HND3] is not a renamed one that another page began from the same template", async () => {
+  it("[HND90] is not a renamed one that another page began from the same template", async () => {
     const peer = await startPeer();
     const template = new Y.Doc();
     template.getText("body").insert(0, "T");

@@ -42,7 +42,7 @@ describe("the list", () => {
     expect(fs.existsSync(data)).toBe(false);
   });
 
-  it("[SPC7] a new list starts and stops spaces, keeps their folders, and leaves the others alone", async () => {
+  it("[SPC7, SPC90] a new list starts and stops spaces, keeps their folders, and leaves the others alone", async () => {
     const host = await startPeer({ spaces: { stays: {}, leaves: {} } });
     const events = [];
     host.on("space", ({ name, running }) => events.push(`${name} ${running}`));
@@ -68,7 +68,7 @@ describe("the list", () => {
     expect(staying.closes).toEqual([]);
   });
 
-  it("[SPC8] closing a space disconnects its clients, which return with their edits when it opens", async () => {
+  it("[SPC8, SPC90] closing a space disconnects its clients, which return with their edits when it opens", async () => {
     const host = await startPeer({ spaces: { shop: {}, other: {} } });
     const tab = await connectSynced(host.url, "shop/a");
     const socket = hocuspocus(host.url);

@@ -269,7 +269,7 @@ describe("[SPC23] a host with spaces and unlisted documents", () => {
     await EVERYWHERE[method](host, replicas);
   });
 
-  it("lists the choices for a method that cannot cover several replicas", LONG, async () => {
+  it("[SPC93] lists the choices for a method that cannot cover several replicas", LONG, async () => {
     const { host, replicas } = await startHost();
     for (const [method, works] of Object.entries(IN_ONE)) {
       await expect(works(host), method).rejects.toMatchObject(REQUIRED);
@@ -285,7 +285,7 @@ describe("[SPC23] a host with spaces and unlisted documents", () => {
       expect((await ask(data, "GET", path)).json, path).toEqual({ conflicts: [] });
   });
 
-  it("answers no route for the unlisted documents alone", async () => {
+  it("[SPC93] answers no route for the unlisted documents alone", async () => {
     const { host, data, replicas } = await startHost();
     const send = (route, query = "") =>
       ask(data, route.split(" ")[0], route.split(" ")[1].replace("{name}", "two/a") + query);

@@ -49,7 +49,7 @@ async function stalledEdit(options: Partial<PeerOptions> = {}) {
 }
 
 describe("between a commit and its sync", () => {
-  test("[SYN1] no client, handle, feed, status or HTTP response sees the edit, and the event loop is free", async () => {
+  test("[SYN1, SYN90] no client, handle, feed, status or HTTP response sees the edit, and the event loop is free", async () => {
     const { disk, peer, reader, handle, before, moveCursor } = await stalledEdit({ admin: "127.0.0.1:0" });
     const answered: string[] = [];
     const note = <T>(what: string, answer: Promise<T>) => answer.finally(() => answered.push(what));

@@ -36,12 +36,12 @@ describe("[VER4] two sites that restore the same state get the text once", () =>
     ["typing at the same place", (t) => t.insert(4, "new")],
     ["typing that happens to start like the lost text", (t) => t.insert(4, "ten")],
     ["another deletion", (t) => t.delete(10, 4)],
-  ])("after %s at one of them", (_, edit) => {
+  ])("[VER90] after %s at one of them", (_, edit) => {
     const [a, b] = [restored(past, damaged), restored(past, edited(damaged, edit))];
     expect([textOf(a, b), textOf(b, a)]).toEqual([original, original]);
   });
 
-  it("with more changes than client ids", () => {
+  it("[VER90] with more changes than client ids", () => {
     const long = written("ab".repeat(500));
     const holed = edited(long, (t) => {
       for (let at = 0; at < 500; at++) t.delete(at, 1);

@@ -90,7 +90,7 @@ test("credentials come from the first source that has some", async () => {
   expect(await idOf({ config: `[default]\ncredential_process = ${command}` })).toBe("COMMAND");
 });
 
-test("the role of a container is asked for, and again before it is over", async () => {
+test("[ARC92] the role of a container is asked for, and again before it is over", async () => {
   const asked = [];
   let lastsMs = 60_000;
   const server = http.createServer(({ url, headers }, response) => {
@@ -120,7 +120,7 @@ test("the role of a container is asked for, and again before it is over", async 
   expect(asked).toHaveLength(3);
 });
 
-test("roles, web identity and SSO get temporary credentials from their service", async () => {
+test("[ARC92] roles, web identity and SSO get temporary credentials from their service", async () => {
   const sts = await startTokenService();
   const role = "arn:aws:iam::000000000000:role/archive";
   const tokenFile = path.join(makeTemporaryFolder(), "token");

@@ -50,7 +50,7 @@ describe("a bucket of a store that knows only the second kind of listing", () =>
   describeObjectStore(async () => openAt(await startS3Double({ listings: [2] }), { url: "s3://bucket" }));
 });
 
-test("transient failures are retried: an overloaded server, a truncated body, a closed connection, corrupt bytes", async () => {
+test("[ARC90] transient failures are retried: an overloaded server, a truncated body, a closed connection, corrupt bytes", async () => {
   const double = await startS3Double();
   const storage = await openAt(double);
   await storage.put("a", bytes);
@@ -95,7 +95,7 @@ test("a request fails for now if the store is silent or asks for a long delay", 
   expect(double.requests).toHaveLength(1);
 });
 
-test("a store that times out gets a longer timeout on the next attempt", LONG, async () => {
+test("[ARC90] a store that times out gets a longer timeout on the next attempt", LONG, async () => {
   const double = await startS3Double();
   const storage = await openAt(double, { retryPolicy: { ...HURRY, answerMs: 50 } });
   double.isLasting = true;
@@ -167,7 +167,7 @@ test("errors that need an operator are reported at once, with a remedy", async (
   }
 });
 
-test("clock skew is corrected from the store's clock", async () => {
+test("[ARC91] clock skew is corrected from the store's clock", async () => {
   const double = await startS3Double();
   const storage = await openAt(double);
   const storeMs = Date.now() + 10 * 3_600_000;
@@ -206,7 +206,7 @@ test("credentials that were changed in their file are taken from there", async (
   expect(await storage.get("a")).toEqual(bytes);
 });
 
-test("a bucket in another region is found there", async () => {
+test("[ARC91] a bucket in another region is found there", async () => {
   const double = await startS3Double();
   const regionOf = ({ headers }) => headers.authorization.split("/")[2];
   const deduplication = {

@@ -41,7 +41,7 @@ it("[WHO1] authors are the same on every peer after a partition, and on a peer t
 });
 
 it.each([true, false])(
-  "[WHO2] a tab that carries another user's text is not named for it (authors: %s)",
+  "[WHO2, WHO90] a tab that carries another user's text is not named for it (authors: %s)",
   LONG,
   async (authors) => {
     const [a, b] = await pair({ authors });

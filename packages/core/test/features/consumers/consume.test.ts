@@ -290,7 +290,7 @@ describe("several peers", () => {
     },
   );
 
-  test("[HOOK2] a follower takes over from a writer that cannot reach the receiver", LONG, async () => {
+  test("[HOOK2, HOOK90] a follower takes over from a writer that cannot reach the receiver", LONG, async () => {
     const record = recorder();
     const [writer, follower] = await startGroup(2, record);
     await follower.setRole("follower");
@@ -302,26 +302,30 @@ describe("several peers", () => {
     await until(() => writer.status().problems.length === 0);
   });
 
-  test("[HOOK5] a joining peer repeats nothing, but takes over what was undelivered when it joined", LONG, async () => {
-    const data = temporaryFolder();
-    const before = await startPeer({ data, cluster: "test" });
-    await writeMany(before, "older-than-the-group", 300);
-    await before.close();
-    const first = await startPeer({ data, cluster: "test" });
-    const record = recorder();
-    await record.join(first);
-    const delivered = await writeMany(first, "delivered", 300);
-    await record.drain(first);
-    record.isDown = (peer) => peer === first;
-    await write(first, "undelivered");
-    const joiner = await startPeer({ peers: [first.url] });
-    await record.join(joiner);
-    await until(() => record.names().includes("undelivered"));
-    await record.drain(first, joiner);
-    expect(record.names()).toEqual([...delivered, "undelivered"]);
-  });
+  test(
+    "[HOOK5, HOOK90] a joining peer repeats nothing, but takes over what was undelivered when it joined",
+    LONG,
+    async () => {
+      const data = temporaryFolder();
+      const before = await startPeer({ data, cluster: "test" });
+      await writeMany(before, "older-than-the-group", 300);
+      await before.close();
+      const first = await startPeer({ data, cluster: "test" });
+      const record = recorder();
+      await record.join(first);
+      const delivered = await writeMany(first, "delivered", 300);
+      await record.drain(first);
+      record.isDown = (peer) => peer === first;
+      await write(first, "undelivered");
+      const joiner = await startPeer({ peers: [first.url] });
+      await record.join(joiner);
+      await until(() => record.names().includes("undelivered"));
+      await record.drain(first, joiner);
+      expect(record.names()).toEqual([...delivered, "undelivered"]);
+    },
+  );
 
-  test("[HOOK3] a peer that lost its folder and has no group to ask reports every document", LONG, async () => {
+  test("[HOOK90] a peer that lost its folder and has no group to ask reports every document", LONG, async () => {
     const source = await startPeer({ cluster: "test" });
     const names = await writeMany(source, "a", 20);
     const peer = await startPeer({ peers: [source.url] });

@@ -125,7 +125,7 @@ describe("the client ids of a peer", () => {
     expect(record({ current: [Y.encodeStateAsUpdate(other)] }).client).not.toBe(client);
   });
 
-  it("[EDT6] equal those of release 0.2 while such a peer is known, whose writes are recognized afterwards", () => {
+  it("[EDT92] equal those of release 0.2 while such a peer is known, whose writes are recognized afterwards", () => {
     const edit = { format: "markdown", source: "# Plan\n\nOne **step**.", check: true };
     const record = (target) =>
       recordEdit({ name: "a", incarnation: 1, fence: new Set(), current: [], base: [], ...target }, (doc, draft) =>

@@ -198,7 +198,7 @@ describe("typing that arrives after its block has moved and its document was ren
     await expect.poll(() => there.conflicts()).toMatchObject([{ name: "z", text: " Late" }]);
   });
 
-  it("[EDT8] [LIN10] is a conflict under the old name if it met the write in a document that another site created", async () => {
+  it("[EDT93] [LIN10] is a conflict under the old name if it met the write in a document that another site created", async () => {
     const [here, there] = await startLine(2);
     await here.pauseLinks(true);
     for (const peer of [here, there]) await peer.write("a", OLD, MARKDOWN);

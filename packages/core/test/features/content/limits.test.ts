@@ -34,7 +34,7 @@ describe("a body above the limit of its format", () => {
 });
 
 describe("large writes", () => {
-  it("take turns, let small ones pass, and are found by a search afterwards", async () => {
+  it("[CNT93] take turns, let small ones pass, and are found by a search afterwards", async () => {
     const peer = await startPeer({ query: true });
     const large = (word) => peer.write(word, `${word} `.repeat(LARGE_SOURCE_CHARACTERS / 2), { format: "text" });
     const order = [];
@@ -47,7 +47,7 @@ describe("large writes", () => {
 });
 
 describe("a conversion that is stopped", () => {
-  it("ends only its thread if it exceeds the heap limit", LONG, async () => {
+  it("[CNT93] ends only its thread if it exceeds the heap limit", LONG, async () => {
     const workers = new SharedWorkers(32);
     workers.join();
     const data = temporaryFolder();
@@ -71,7 +71,7 @@ describe("a conversion that is stopped", () => {
   it.each([
     ["time", "YARROW_TIMEOUT"],
     ["memory", "YARROW_DOCUMENT_TOO_LARGE"],
-  ])("for lack of %s does not report the document as damaged", async (exceeded, code) => {
+  ])("[CNT93] for lack of %s does not report the document as damaged", async (exceeded, code) => {
     const pool = Object.assign(new WorkerPool(undefined), {
       run: async () => ({ kind: "failed", detail: "", exceeded }),
     });

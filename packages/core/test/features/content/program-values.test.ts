@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import * as Y from "yjs";
 import { startPeer } from "../../peers.ts";
 
-it("[CNT4] a write rejects values that JSON would turn into something else", async () => {
+it("[CNT92] a write rejects values that JSON would turn into something else", async () => {
   const peer = await startPeer();
   const bytes = [Uint8Array.of(1), Buffer.of(1), new ArrayBuffer(1), Float32Array.of(1)];
   const others = [

@@ -113,7 +113,7 @@ it("[ATT12] a pending file finds its document, whatever happened to the name mea
   await expect(fileUrl(second, "erased", ids.erased)).rejects.toMatchObject({ code: "unavailable" });
 });
 
-it("[ATT12] a record's pending file never goes to another document that has had or taken the name", LONG, async () => {
+it("[ATT90] a record's pending file never goes to another document that has had or taken the name", LONG, async () => {
   const { peer, wire, visit, rights } = await startDevice();
   rights.access = "manage";
   const [existing, created] = [
@@ -157,7 +157,7 @@ it("[ATT12] a record's pending file never goes to another document that has had 
   expect(await idsOf(peer, "p/erased", { deleted: true })).toEqual([]);
 });
 
-it("[ATT12] a file goes to the record that is shown, and not to an outdated offline copy of its name", async () => {
+it("[ATT90] a file goes to the record that is shown, and not to an outdated offline copy of its name", async () => {
   const { peer, wire, visit } = await startDevice();
   await put(peer, "p/1", { title: "first" });
   const first = visit();
@@ -177,7 +177,7 @@ it("[ATT12] a file goes to the record that is shown, and not to an outdated offl
   expect([await idsOf(peer, "p/1"), await idsOf(peer, "p/2")]).toEqual([[id], []]);
 });
 
-it("[ATT12] a file for a document that is not loaded goes to the offline copy's, unless a peer is reachable", async () => {
+it("[ATT90] a file for a document that is not loaded goes to the offline copy's, unless a peer is reachable", async () => {
   const { peer, wire, visit } = await startDevice();
   const names = ["deleted", "erased", "online"];
   for (const name of names) await append(peer, name, "text");

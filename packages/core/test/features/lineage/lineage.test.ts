@@ -248,7 +248,7 @@ describe("a deletion", () => {
     expect([await textOf(there, "a"), await there.keptEdits(), events]).toEqual(["base late", [], ["a", "a"]]);
   });
 
-  it("[LIN3] keeps only the edits that it had not seen if the fence has no room for its marks", LONG, async () => {
+  it("[LIN90] keeps only the edits that it had not seen if the fence has no room for its marks", LONG, async () => {
     const fence = Array.from({ length: 100_000 }, (_, n) => 2 ** 31 + n);
     const { here, there, heal } = await startApart({ authors: false }, (peer) =>
       peer.importState("full", { incarnation: 3, fence, update: updateOf("base", 7) }),
@@ -413,7 +413,7 @@ describe("an erasure", () => {
     expect([namesOf(here), await here.versions("b"), await here.keptEdits()]).toEqual([[], [], []]);
   });
 
-  it("[LIN4] of an old name leaves the renamed document whole, and reports it to users who may read it", async () => {
+  it("[LIN91] of an old name leaves the renamed document whole, and reports it to users who may read it", async () => {
     const { peer, ask } = await startTenants({ authors: true });
     await append(peer, "a", "text", "ann");
     await peer.saveVersion("a", { label: "first" });

@@ -83,7 +83,7 @@ describe("[APP7] loading", () => {
     expect(store.calls).toEqual(["new", "new"]);
   });
 
-  test("imports and seeds do not load", async () => {
+  test("[APP93] imports and seeds do not load", async () => {
     const data = temporaryFolder();
     const { peer, store } = await start(() => markdown("stored"), { data });
     await peer.importUpdate("a", textDoc("imported"));
@@ -94,7 +94,7 @@ describe("[APP7] loading", () => {
     expect([texts, store.calls]).toEqual([["imported", "seeded", "state", "command"], []]);
   });
 
-  test("an empty answer stores nothing", async () => {
+  test("[APP93] an empty answer stores nothing", async () => {
     const { peer, store } = await start(() => "empty");
     const tab = await syncedTab(peer, "page");
     store.answer = () => update(Y.encodeStateAsUpdate(new Y.Doc()));

@@ -203,7 +203,7 @@ describe("[APP20] a template that was edited after a document began from it", ()
   });
 });
 
-test("[APP16] a hook that never returns Yjs bytes may fail every reload", async () => {
+test("[APP95] a hook that never returns Yjs bytes may fail every reload", async () => {
   const load = ({ reload }) => (reload ? Promise.reject(new Error("no")) : { format: "markdown", content: "Once" });
   const peer = await startPeer({ load });
   for (let opened = 0; opened < 2; opened++) await (await peer.open("page")).close();

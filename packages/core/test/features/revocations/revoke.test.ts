@@ -225,7 +225,7 @@ describe("[APP11] requests and limits", () => {
     for (const token of [reader, backend]) expect(await statuses(token)).toEqual([401, 401, 401, 401]);
   });
 
-  test("a user who has used their share leaves the quotas of others, also across a restart", LONG, async () => {
+  test("[APP94] a user who has used their share leaves the quotas of others, also across a restart", LONG, async () => {
     vi.useFakeTimers({ toFake: ["Date"], now: Math.floor(Date.now() / DAY_MS) * DAY_MS, shouldAdvanceTime: true });
     onTestFinished(() => vi.useRealTimers());
     const data = temporaryFolder();
@@ -247,7 +247,7 @@ describe("[APP11] requests and limits", () => {
     await peer.revoke({ user: "tom" });
   });
 
-  test("one user gets 10,000 records a day, a thousand greedy users each get some, and the total is bounded", () => {
+  test("[APP94] one user gets 10,000 records a day, a thousand greedy users each get some, and the total is bounded", () => {
     const quota = new Quota();
     const takeAll = (by) => {
       let taken = 0;
@@ -267,7 +267,7 @@ describe("[APP11] requests and limits", () => {
     await expect(follower.revoke({ user: "bob" })).rejects.toMatchObject({ code: "YARROW_FOLLOWER" });
   });
 
-  test("a peer accepts 10,000 records a day, also across a restart, and they last 90 days", async () => {
+  test("[APP94] a peer accepts 10,000 records a day, also across a restart, and they last 90 days", async () => {
     const noon = Math.floor(Date.now() / DAY_MS) * DAY_MS + DAY_MS / 2;
     vi.useFakeTimers({ toFake: ["Date"], now: noon, shouldAdvanceTime: true });
     onTestFinished(() => vi.useRealTimers());
