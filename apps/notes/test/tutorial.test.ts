@@ -1,51 +1,14 @@
 /** Follows docs/guides/tiptap.md in bash and Chromium. Only the ports differ, and the packages are already installed. */
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { createServer } from "node:net";
-import type { AddressInfo } from "node:net";
+import { mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { launchBrowser } from "../../../scripts/browser.ts";
 import { visit } from "./visitor.ts";
 import type { Visitor } from "./visitor.ts";
+import { blocks, read, soon, startShell, withFreePorts } from "./walkthrough.ts";
 
-const read = (path: string) => readFileSync(join(import.meta.dirname, "../../..", path), "utf8");
 const [TUTORIAL = "", WALKTHROUGH = ""] = read("docs/guides/tiptap.md").split("\n## The complete application\n");
-const soon = <T>(look: () => T) => expect.poll(look, { interval: 100 });
-
-function blocks(page: string) {
-  return [...page.matchAll(/^```\w+(?: (\S+))?\n(.*?)^```$/gms)].map(([, file, code = ""]) => ({ file, code }));
-}
-
-async function withFreePorts(page: string) {
-  const ports = ["3000", "4321", "4322"];
-  const servers = ports.map(() => createServer().listen(0, "127.0.0.1"));
-  await Promise.all(servers.map((server) => once(server, "listening")));
-  const free = servers.map((server) => String((server.address() as AddressInfo).port));
-  await Promise.all(servers.map((server) => once(server.close(), "close")));
-  return page.replace(/\b(3000|4321|4322)\b/g, (port) => free[ports.indexOf(port)]!);
-}
-
-function startShell(folder: string) {
-  const shell = spawn("bash", { cwd: folder, detached: true });
-  let output = "";
-  let steps = 0;
-  for (const stream of [shell.stdout, shell.stderr]) stream.on("data", (chunk) => (output += chunk));
-  onTestFinished(async () => {
-    process.kill(-shell.pid!, "SIGKILL");
-    await once(shell, "close");
-    rmSync(folder, { recursive: true, force: true });
-  });
-  return {
-    output: () => output,
-    async run(commands: string) {
-      shell.stdin.write(`${commands}echo "step ${++steps} is done"\n`);
-      await soon(() => output).toContain(`step ${steps} is done`);
-    },
-  };
-}
 
 test("the tutorial has fewer than 60 lines of code, and installs every package that they import", () => {
   const code = blocks(TUTORIAL).flatMap(({ file, code }) => (file ? code.trimEnd().split("\n") : []));
@@ -63,7 +26,7 @@ test("the excerpts in the walkthrough are parts of the application", () => {
 });
 
 test("the tutorial's editor has login, cursors, failover and offline editing", async () => {
-  const page = await withFreePorts(TUTORIAL);
+  const page = await withFreePorts(TUTORIAL, ["3000", "4321", "4322"]);
   const commands = blocks(page).flatMap(({ file, code }) => (file ? [] : code));
   expect(commands).toHaveLength(6);
   const [, startPeers = "", startServer = "", killPeer = "", stopAll = "", startAgain = ""] = commands;

@@ -1,0 +1,42 @@
+/** Extracts the files and commands of a page of the manual, and runs them in bash as its reader does. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync, rmSync } from "node:fs";
+import { createServer } from "node:net";
+import type { AddressInfo } from "node:net";
+import { join } from "node:path";
+import { expect, onTestFinished } from "vitest";
+
+export const read = (path: string) => readFileSync(join(import.meta.dirname, "../../..", path), "utf8");
+export const soon = <T>(look: () => T) => expect.poll(look, { interval: 100 });
+
+export function blocks(page: string) {
+  return [...page.matchAll(/^```\w+(?: (\S+))?\n(.*?)^```$/gms)].map(([, file, code = ""]) => ({ file, code }));
+}
+
+export async function withFreePorts(page: string, ports: readonly string[]) {
+  const servers = ports.map(() => createServer().listen(0, "127.0.0.1"));
+  await Promise.all(servers.map((server) => once(server, "listening")));
+  const free = servers.map((server) => String((server.address() as AddressInfo).port));
+  await Promise.all(servers.map((server) => once(server.close(), "close")));
+  return page.replace(new RegExp(`\\b(${ports.join("|")})\\b`, "g"), (port) => free[ports.indexOf(port)]!);
+}
+
+export function startShell(folder: string) {
+  const shell = spawn("bash", { cwd: folder, detached: true });
+  let output = "";
+  let steps = 0;
+  for (const stream of [shell.stdout, shell.stderr]) stream.on("data", (chunk) => (output += chunk));
+  onTestFinished(async () => {
+    process.kill(-shell.pid!, "SIGKILL");
+    await once(shell, "close");
+    rmSync(folder, { recursive: true, force: true });
+  });
+  return {
+    output: () => output,
+    async run(commands: string) {
+      shell.stdin.write(`${commands}echo "step ${++steps} is done"\n`);
+      await soon(() => output).toContain(`step ${steps} is done`);
+    },
+  };
+}
