@@ -36,6 +36,8 @@ catalog:
   chrono-node: 2.10.3
   classic-level: 3.0.0
   commander: 15.1.0
+  csv-parse: 7.0.3
+  csv-stringify: 6.9.0
   diff: 9.0.0
   fast-check: 4.10.2
   jose: 6.3.1
