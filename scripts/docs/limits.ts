@@ -30,6 +30,7 @@ const CHAPTERS: readonly { readonly title: string; readonly about?: string; read
     modules: /^packages\/core\/src\/sessions\/connection-limits\.ts$/,
   },
   { title: "Queries", modules: /^packages\/core\/src\/(?:\w+\/)*query-limits\.ts$/ },
+  { title: "Records", modules: /^packages\/core\/src\/features\/records\/limits\.ts$/ },
   { title: "Conflicts", modules: /^packages\/core\/src\/features\/conflicts\/limits\.ts$/ },
   { title: "Collections", modules: /^packages\/client\/src\/wire\/collection-limits\.ts$/ },
   { title: "Files", modules: /^packages\/(?:core\/src\/features|client\/src)\/files\/limits\.ts$/ },

@@ -43,7 +43,7 @@ const CORE_SOURCES = "packages/core/src/";
  */
 const CORE_FOLDERS = [
   ..."client base api scopes store companions auth members links engine sessions documents".split(" "),
-  ..."revocations authors history versions usage lineage files conflicts collections content loading query consumers"
+  ..."revocations authors history versions usage lineage files conflicts collections content loading query records consumers"
     .split(" ")
     .map((feature) => `features/${feature}`),
   ..."backup archive http server spaces threads".split(" "),

@@ -1,4 +1,5 @@
 /** `@yarrow/client/wire`: the formats and limits that the peer shares with the client. It is not for applications. */
+export { readRoot } from "./collection/reader.ts";
 export * from "./wire/codes.ts";
 export * from "./wire/collection-limits.ts";
 export * from "./wire/collection-protocol.ts";

@@ -11,6 +11,8 @@ export type * from "./api/revoke.ts";
 export type * from "./api/sessions.ts";
 export type * from "./api/query.ts";
 export type * from "./api/search.ts";
+export type * from "./api/records.ts";
+export { RecordsFailedError } from "./features/records/write-records.ts";
 export type * from "./api/copy.ts";
 export type * from "./api/transfer.ts";
 export type * from "./api/backup.ts";

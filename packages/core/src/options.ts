@@ -15,6 +15,7 @@ import type { ArchiveOptions } from "./api/archive.ts";
 import { BACKUP_EVERY_MS_MIN, BACKUPS_KEPT_MAX } from "./backup/schedule.ts";
 import type { BackupSchedule } from "./api/backup.ts";
 import { formatHostPort, isLoopback, parseHostPort } from "./base/host-port.ts";
+import { checkIndexes } from "./features/query/check-where.ts";
 import { checkWebhook } from "./features/consumers/consumer-options.ts";
 import type { WebhookSettings } from "./features/consumers/consumer-options.ts";
 import type { HostPort } from "./base/host-port.ts";
@@ -87,6 +88,7 @@ export interface CheckedOptions {
   readonly catchUp: boolean;
   readonly join: Invitation | undefined;
   readonly query: boolean | undefined;
+  readonly indexes: readonly string[];
   readonly earlyWorker: boolean;
   readonly authors: boolean;
   readonly maxSessions: number;
@@ -135,6 +137,7 @@ const OPTIONS: { readonly [option in keyof Required<PeerOptions>]: true } = {
   catchUp: true,
   join: true,
   query: true,
+  indexes: true,
   earlyWorker: true,
   maxSessions: true,
   hocuspocus: true,
@@ -232,6 +235,7 @@ export function checkOptions(options: PeerOptions): CheckedOptions {
     catchUp: options.catchUp ?? false,
     join: options.join === undefined ? undefined : checkInvitation(options.join),
     query: options.query,
+    indexes: checkIndexes(checkTexts("indexes", options.indexes) ?? []),
     authors: options.authors ?? false,
     earlyWorker: options.earlyWorker ?? false,
     maxSessions: checkMaxSessions(options.maxSessions),

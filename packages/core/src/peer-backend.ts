@@ -11,6 +11,7 @@ import type { EraseReport } from "./api/documents.ts";
 import type { Peer } from "./api/peer.ts";
 import type { LinkStatus } from "./api/status.ts";
 import { notReady } from "./http/open-routes.ts";
+import { OPERATIONS } from "./scopes/operations.ts";
 import { createLinkTargets } from "./server/backend.ts";
 import type { PeerBackend } from "./server/hosting.ts";
 import type { PeerContext } from "./peer-context.ts";
@@ -60,6 +61,22 @@ export async function showDocument(
 ): ReturnType<Peer["show"]> {
   await running.synced();
   return describeDocument(running.parts.replica, running.services.pool, name, running.parts.clock(), options);
+}
+
+export function recordParts(running: PeerContext): Sources["records"] {
+  const { names, queries, features } = running.services;
+  const { writer, content, loader } = features;
+  return {
+    store: running.parts.store,
+    names,
+    queries,
+    writer,
+    content,
+    loader,
+    show: (name) => showDocument(running, name),
+    synced: () => running.synced(),
+    enter: (name) => running.enter(OPERATIONS.write, name),
+  };
 }
 
 /** See `PeerBackend.finishErasure`. */
@@ -137,6 +154,7 @@ function createSources(running: PeerContext): Sources {
       assertMayDelete: services.bridge.assertMayDelete,
       synced: () => running.synced(),
     },
+    records: recordParts(running),
     handOvers: new HandOvers(folder),
     probeLinks: () => services.loop.submit({ type: "probe-links" }),
     consoleUrl: () => running.frontend.consoleUrl(),

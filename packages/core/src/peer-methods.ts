@@ -14,9 +14,11 @@ import { checkPrincipal } from "./documents/writer.ts";
 import { LinkAdmin } from "./engine/link-admin.ts";
 import { importedFileName } from "./features/lineage/export-files.ts";
 import { renamedTo } from "./features/lineage/renamed-to.ts";
+import { listRecords } from "./features/records/list-records.ts";
+import { writeRecords } from "./features/records/write-records.ts";
 import { revocationTokens } from "./features/revocations/tokens.ts";
 import type { PeerContext } from "./peer-context.ts";
-import { finishErasure, showDocument } from "./peer-backend.ts";
+import { finishErasure, recordParts, showDocument } from "./peer-backend.ts";
 import { createStatusReader } from "./peer-status.ts";
 import { callMethod, createRoutedMethods, OPERATIONS, OTHER_OPERATIONS } from "./scopes/operations.ts";
 import type { RoutedMethod } from "./scopes/operations.ts";
@@ -158,6 +160,8 @@ function replicaMethods(running: PeerContext) {
     changes: (options) => feed.changes(options),
     consume: (...request) => consumers.consume(...request),
     search: (text, options) => queries.search(text, options),
+    records: (options) => listRecords(recordParts(running), options),
+    writeRecords: (...request) => writeRecords(recordParts(running), ...request),
     query: (...request) => queries.query(...request),
     rebuildProjection: () => queries.rebuild(),
     backup: (...request) => backups.write(...request),

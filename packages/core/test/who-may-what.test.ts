@@ -128,6 +128,8 @@ const REQUESTS = {
     const status = await ask("PUT", `/documents/${name}?root=body`, "put");
     expect(await ask("PUT", `/documents/${name}?root=page&format=markdown`, "# put")).toBe(status);
     expect(await savesRecord(ask, name, { update: "AAA=" })).toBe(status === 200);
+    const inBulk = await ask("POST", `/records?prefix=${name}`, { records: [{ name, value: {} }] });
+    expect(inBulk === 200).toBe(status === 200);
     expect(await ask("POST", `/files/${name}?file=added`, "bytes")).toBe(status);
     expect(await uploadInParts(ask, name)).toEqual(status === 200 ? [201, 200, 204, 204] : Array(4).fill(status));
     expect(await ask("DELETE", `/conflicts/${name}?conflict=none`)).toBe(status);
@@ -148,6 +150,7 @@ const REQUESTS = {
   "lists, queries": async (ask) => {
     const statuses = [
       await ask("GET", "/documents"),
+      await ask("GET", "/records"),
       await ask("POST", "/changes", {}),
       await ask("POST", "/documents", { writes: [] }),
       await ask("POST", "/query", { sql: "select 1", timeoutMs: 60_000 }),
@@ -164,6 +167,7 @@ const WITHIN_PREFIX = {
     const statuses = new Set();
     for (const path of [
       "/documents?",
+      "/records?",
       "/versions?",
       "/conflicts?",
       "/changes?waitMs=0&",

@@ -181,6 +181,19 @@ export type YarrowErrorCode =
    * `--history`, or restore a backup from that time.
    */
   | "YARROW_HISTORY_GONE"
+  // Records
+  /**
+   * Some [records](../guides/records.md) of `writeRecords` have failed, and the others are written. The error's `results`
+   * give the reason for each. Correct those records and send them again.
+   */
+  | "YARROW_RECORDS_FAILED"
+  /** The caller may not write to this record of `POST /records`. Check the token's rights or the `authorize` hook. */
+  | "YARROW_ACCESS_DENIED"
+  /**
+   * This record of `POST /records` was not written, because the user has reached their hourly limit of new documents or
+   * of bytes. Send it again later, import as the operator, or raise `--user-documents` or `--user-bytes`.
+   */
+  | "YARROW_USER_LIMIT"
   // Spaces
   /**
    * The document lies in no space that this peer lists, or there is no such space. Nothing was stored. WebSocket

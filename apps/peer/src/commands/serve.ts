@@ -90,6 +90,7 @@ function addStorageOptions(command: Command): void {
     .addOption(setting("copies", "<n>", String(CONFIG_DEFAULTS.copies)))
     .addOption(setting("when-missing", "<wait|degrade>", CONFIG_DEFAULTS["when-missing"]))
     .addOption(setting("copies-timeout", "<duration>", "10s"))
+    .addOption(setting("index", "<path>", undefined, "; may be repeated").argParser(collect))
     .addOption(new Option("--query [yes|no]", describe("query")))
     .option("--no-query", "disable SQL queries and remove the query index")
     .optionsGroup("Scheduled backups:")

@@ -176,6 +176,9 @@ export const configSchema = z.object({
   "catch-up": flag
     .describe("Report ready only after syncing with every peer behind --peer")
     .meta({ more: "For rolling upgrades. See [monitoring](../guides/monitoring.md)." }),
+  index: texts
+    .describe("Index this field of records, such as supplier.country")
+    .meta({ more: "See [records](../guides/records.md)." }),
   query: flag.describe("Build the SQL projection at startup instead of on the first query").meta({
     more: "`false` disables queries and search, and removes the projection. By default a projection is maintained once it has been used, also after a restart.",
   }),

@@ -158,6 +158,7 @@ function optionsFor(config: ServeConfig, { log, problems }: Around, metrics: Pee
     ...(config.admin === undefined ? {} : { admin: config.admin }),
     ...(config.join === undefined ? {} : { join: config.join }),
     ...(config.trust === undefined ? {} : { trust: config.trust }),
+    indexes: config.index,
     ...(config.query === undefined ? {} : { query: config.query }),
     ...(config.cluster === undefined ? {} : { cluster: config.cluster }),
     ...(config.advertise === undefined ? {} : { advertise: config.advertise }),

@@ -138,6 +138,8 @@ export interface PeerOptions<Doc = Y.Doc> {
    * on, also after a restart. `true` builds it at startup. `false` disables queries and removes the projection.
    */
   readonly query?: boolean;
+  /** Dotted paths of record fields, such as `supplier.country`, that get an index for `where` and for SQL. */
+  readonly indexes?: readonly string[] | undefined;
   /**
    * Starts the worker thread soon after startup, and loads the HTTP API, so that their first use does not wait. Meant
    * for long-running servers; costs about 20 MB. Default false.

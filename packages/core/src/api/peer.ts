@@ -25,6 +25,7 @@ import type { Counters } from "../base/counters.ts";
 import type { QueryParams, QueryOptions, QueryResult } from "./query.ts";
 import type { CopyMethods } from "./copy.ts";
 import type { TransferMethods } from "./transfer.ts";
+import type { RecordMethods } from "./records.ts";
 import type { RevokeOptions } from "./revoke.ts";
 import type { SearchMethods } from "./search.ts";
 import type { AuthorMethods } from "./authors.ts";
@@ -46,6 +47,7 @@ export interface Peer<Doc = Y.Doc>
     FileMethods,
     AuthorMethods,
     SearchMethods,
+    RecordMethods,
     CopyMethods,
     TransferMethods {
   readonly peerId: PeerId;

@@ -1,7 +1,10 @@
 /** Public types: SQL queries. */
 
 export interface QueryOptions {
-  /** The timeout in milliseconds, including time spent waiting. Default 5,000, at most 60,000. */
+  /**
+   * The timeout in milliseconds, including time spent waiting; at most 60,000. By default a query waits up to a minute
+   * for the projection to be built, and then has 5,000.
+   */
   readonly timeoutMs?: number | undefined;
   /** A consistency token from `saved`. The query waits, within its timeout, until its result includes that write. */
   readonly after?: string | undefined;

@@ -13,6 +13,7 @@ import type { LogLine } from "../base/log.ts";
 import type { Access, AskingRequest, AuthorizeGrant, AuthorizeRefusal, Authorize } from "../api/auth.ts";
 import { AuthHost } from "./auth-host.ts";
 import type { AuthHostParts, AuthPolicy } from "./auth-host.ts";
+import { isBackendGrant } from "./backend-token.ts";
 import type { GrantFilter, RevocationList, Subject } from "./revocation-list.ts";
 
 export type { Subject };
@@ -25,6 +26,8 @@ export interface Grant {
   readonly until: number;
   /** Set if the user must not see deleted text. */
   readonly history?: false;
+  /** Set for the backend token, which may create any number of documents. */
+  readonly isBackend?: true;
 }
 
 export interface Refused {
@@ -181,7 +184,7 @@ function readAnswer(answer: unknown): Grant | Refused {
     if (again === true) return { granted: false, because: "failed", reason: refusal };
     return { granted: false, because: "denied", reason: refusal, ...(forbidden === true ? { forbidden } : {}) };
   }
-  const grant = readGrant(answer);
+  const grant: Grant = { ...readGrant(answer), ...(isBackendGrant(answer) && { isBackend: true }) };
   const now = Date.now();
   return grant.until > now ? grant : expired(grant.until, now);
 }

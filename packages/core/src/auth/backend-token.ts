@@ -8,6 +8,7 @@ import type { AuthorizeGrant, AuthorizeQuestion } from "../api/auth.ts";
 import { isRevoking, noteManaged } from "./revoker.ts";
 
 const TOKEN_LENGTH_MIN = 32;
+const GRANTS = new WeakSet<object>();
 
 /** Returns the backend's grant, or undefined if the question has another token. */
 export type BackendCheck = (question: AuthorizeQuestion) => AuthorizeGrant | undefined;
@@ -26,8 +27,15 @@ export function checkBackendTokens(tokens: unknown): BackendCheck {
     const digest = digestOf(token ?? "");
     if (!digests.some((known) => timingSafeEqual(known, digest))) return undefined;
     if (isRevoking(request)) noteManaged(request, "", () => true);
-    return { user: "backend", access: "manage" };
+    const grant: AuthorizeGrant = { user: "backend", access: "manage" };
+    GRANTS.add(grant);
+    return grant;
   };
+}
+
+/** The name of the user proves nothing, because an application may have a user called "backend". */
+export function isBackendGrant(answer: object): boolean {
+  return GRANTS.has(answer);
 }
 
 function digestOf(token: string): Buffer {

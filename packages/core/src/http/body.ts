@@ -1,4 +1,5 @@
 /** Reads and validates request bodies: media type, size, completeness, charset and JSON schema. */
+import { isUtf8 } from "node:buffer";
 import { TextDecoder } from "node:util";
 import { YarrowError } from "@yarrow/protocol";
 import type { z } from "zod";
@@ -22,6 +23,7 @@ export interface Sender {
 }
 
 const [QUOTE, BACKSLASH, COMMA, BRACKET, BRACE] = Buffer.from('"\\,[{');
+const LONG_NUMBER = /[\s:,[-]\d{16}/;
 const AHEAD = "Mount the peer's handler ahead of middleware that reads bodies, such as express.json().";
 
 /** `received` gets the size of the body before it is parsed, so that invalid bodies also count against quotas. */
@@ -70,7 +72,7 @@ export async function readBody(
   signal.throwIfAborted();
   const bytes = await readBytes(request, { bytesMax, tooLarge, sender, signal });
   received(bytes.length);
-  if (schema !== undefined) return readJson(bytes, schema, spec.valuesMax);
+  if (schema !== undefined) return readJson(bytes, schema, spec);
   const charset = /charset="?([^"\s]+)/i.exec(parameters.join(";"))?.[1] ?? "utf-8";
   return { type, bytes, text: () => decodeText(bytes, charset) } satisfies RawBody;
 }
@@ -199,12 +201,15 @@ async function readBytes(request: HttpRequest, { bytesMax, tooLarge, sender, sig
   return bytes;
 }
 
-function readJson(bytes: Uint8Array, schema: z.ZodType, valuesMax = JSON_VALUES_MAX): unknown {
+function readJson(bytes: Uint8Array, schema: z.ZodType, spec: BodySpec<unknown>): unknown {
+  const { valuesMax = JSON_VALUES_MAX, isContent } = spec;
+  if (isContent && !isUtf8(bytes)) throw new HttpError(400, "the request is not valid UTF-8; nothing was changed");
   if (hasMoreValues(bytes, valuesMax))
     throw new HttpError(400, `the request has more than this route's limit of ${valuesMax} JSON values`);
   let body: unknown;
   try {
-    body = JSON.parse(new TextDecoder().decode(bytes));
+    const text = new TextDecoder().decode(bytes);
+    body = JSON.parse(text, isContent && LONG_NUMBER.test(text) ? keepDigits : undefined);
   } catch {
     throw new HttpError(400, "the request is not JSON");
   }
@@ -213,6 +218,12 @@ function readJson(bytes: Uint8Array, schema: z.ZodType, valuesMax = JSON_VALUES_
   const [issue] = read.error.issues;
   const where = issue === undefined || issue.path.length === 0 ? "the request" : issue.path.join(".");
   throw new HttpError(400, `${where}: ${issue?.message ?? "is invalid"}`);
+}
+
+/** Keeps the text of a number that parsing may have rounded, so that a write sees what the client has sent. */
+function keepDigits(_key: string, value: unknown, context?: { readonly source: string }): unknown {
+  if (typeof value !== "number" || Math.abs(value) <= Number.MAX_SAFE_INTEGER) return value;
+  return (JSON as unknown as { rawJSON(source: string): unknown }).rawJSON(context!.source);
 }
 
 /** Counts the separators outside strings, because parsing and validating take memory and time for each value. */

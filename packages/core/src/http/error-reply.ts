@@ -106,6 +106,8 @@ const SHOWN_TO_USERS: ReadonlySet<YarrowErrorCode> = new Set([
   "YARROW_FILE_INCOMPLETE",
   "YARROW_REVOCATION_LIMIT",
   "YARROW_LOAD_REFUSED",
+  "YARROW_ACCESS_DENIED",
+  "YARROW_USER_LIMIT",
   // `GET /changes` replaces this message for users who are limited to a prefix.
   "YARROW_CURSOR_LOST",
   "YARROW_QUERY_INVALID",

@@ -36,6 +36,8 @@ export interface Demand {
   readonly scope: Scope;
   /** Whether the request can reveal deleted text. */
   readonly history?: boolean;
+  /** An admitted caller needs the right only now, for one item of its request. A refusal is no failed authentication. */
+  readonly isForItem?: true;
   /** Aborted when the request is over. */
   readonly done: AbortSignal;
   /** Ends the request because its credential is no longer sufficient. */
@@ -44,7 +46,7 @@ export interface Demand {
 
 export interface Admitted extends Caller {
   /** Reauthorizes the caller if the grant has run out, and calls `Demand.revoke` if that fails. */
-  readonly renew?: () => Promise<void>;
+  readonly renew?: (() => Promise<void>) | undefined;
 }
 
 export interface Guard {
@@ -92,6 +94,15 @@ export class RequestAccess {
     if (!includes(admitted.right, right)) throw this.#guard.refuse(right);
     if (history && admitted.history === false) throw refuseHistory();
     this.#admitted.push(admitted);
+    return admitted;
+  }
+
+  /** Throws unless the caller, who has already been admitted, has the right at this moment. */
+  async check(request: HttpRequest, right: Right, scope: Scope): Promise<Caller> {
+    // The right of an operator is the same for every document.
+    const demand: Demand = { right, scope, isForItem: true, done: this.#done, revoke: () => undefined };
+    const admitted = this.isUser ? await this.#guard.admit(request, demand) : this.#admitted[0]!;
+    if (!includes(admitted.right, right)) throw this.#guard.refuse(right);
     return admitted;
   }
 

@@ -177,6 +177,7 @@ async function prepare(
       activity?.sent(actor, bytes);
     },
     demand: (right, scope) => access.demand(request, right, scope),
+    check: (right, scope) => access.check(request, right, scope),
     countBytes,
     principal: caller.user ?? (query as { readonly principal?: string }).principal ?? "",
     expects: route.conditional ? expectationOf(request, sources.peer, name ?? "") : undefined,
@@ -212,7 +213,7 @@ async function run(exchange: Exchange, route: Route, { context, handle, countSen
   }
   const work = Promise.resolve(handle(context)).then(async (result) => {
     // A completed write is reported as such, even if the credential has just run out.
-    if (!route.conditional && !includes(route.right, "write")) await access.confirm();
+    if (!route.conditional && !route.isBulkWrite && !includes(route.right, "write")) await access.confirm();
     return result;
   });
   if (route.kind === "long" && request.header("accept")?.includes(NDJSON) === true)

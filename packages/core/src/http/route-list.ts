@@ -19,6 +19,7 @@ import { historyRoutes } from "./routes/history.ts";
 import { copyRoutes } from "./routes/copy.ts";
 import { lineageRoutes } from "./routes/lineage.ts";
 import { importRoutes } from "./routes/import.ts";
+import { recordRoutes } from "./routes/records.ts";
 import { revokeRoutes } from "./routes/revoke.ts";
 import { searchRoutes } from "./routes/search.ts";
 import { topRoutes } from "./routes/top.ts";
@@ -41,6 +42,7 @@ export const ROUTES = {
   ...readingRoutes,
   ...listingRoutes,
   ...collectionRoutes,
+  ...recordRoutes,
   ...searchRoutes,
   ...documentRoutes,
   ...copyRoutes,

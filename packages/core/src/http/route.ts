@@ -21,6 +21,8 @@ import type { MemberAdmin } from "../members/member-admin.ts";
 import type { Peer } from "../api/peer.ts";
 import type { PeerOptions } from "../api/options.ts";
 import type { Queries } from "../features/query/queries.ts";
+import type { ListParts } from "../features/records/list-records.ts";
+import type { WriteParts } from "../features/records/write-records.ts";
 import type { PeerHistory } from "../features/history/peer-history.ts";
 import type { PeerVersions } from "../features/versions/peer-versions.ts";
 import type { Usage } from "../features/usage/top-report.ts";
@@ -94,6 +96,7 @@ export interface Sources extends HostSources {
   readonly feed: ChangeFeed;
   readonly cursors: CursorCipher;
   readonly collections: CollectionParts;
+  readonly records: ListParts & WriteParts;
   readonly queries: Queries;
   readonly handOvers: HandOvers;
   readonly members: MemberAdmin;
@@ -120,6 +123,8 @@ export interface RequestContext<Query, Body> {
   readonly sending: (bytes: number) => Promise<void>;
   /** Throws unless the caller also has this right. Call it before touching any document outside the route's scope. */
   readonly demand: (right: Right, scope: Scope) => Promise<Caller>;
+  /** Like `demand`, for one item of many. Its refusal or later withdrawal does not affect the rest of the request. */
+  readonly check: (right: Right, scope: Scope) => Promise<Caller>;
   /** Counts bytes against the user's quota. The request body is already counted. */
   readonly countBytes: (bytes: number) => void;
   /** The author to record: the authenticated user if there is one, otherwise the `principal` parameter or "". */
@@ -167,6 +172,8 @@ export interface BodySpec<Body> {
   readonly bytesMaxOf?: (type: string, search: URLSearchParams, isOperator: boolean) => number;
   /** The most values that a JSON body may have, if that is not `JSON_VALUES_MAX`. */
   readonly valuesMax?: number;
+  /** The JSON will be stored, so invalid UTF-8 is refused, and very large numbers are not rounded. */
+  readonly isContent?: true;
   /** The schema of a JSON body; undefined for a raw body. */
   readonly schema: z.ZodType<Body> | undefined;
   readonly streaming?: Streaming;
@@ -188,6 +195,8 @@ export function rawBody(types: readonly string[], bytesMax: number): BodySpec<Ra
 interface Described {
   /** The status of a success, if that has no body. */
   readonly emptyStatus?: number;
+  /** The route writes many items, and responds with 207 if any of them has failed. */
+  readonly isBulkWrite?: true;
   /** The headers that a request must have. */
   readonly requestHeaders?: Readonly<Record<string, string>>;
   readonly responseHeaders?: Readonly<Record<string, string>>;

@@ -33,6 +33,8 @@ export interface ServiceGuardParts {
 }
 
 const RETRY_LATER = { "retry-after": "30" };
+const IMPORT_MORE =
+  "To import more, run `yarrow records import` as the operator, or raise --user-documents or --user-bytes.";
 /** RFC 6750, section 3.1. Clients fetch a new token after 401, which would not help after 403. */
 const INVALID_TOKEN = { "www-authenticate": 'Bearer error="invalid_token"' };
 const INSUFFICIENT_SCOPE = { "www-authenticate": 'Bearer error="insufficient_scope"' };
@@ -54,20 +56,22 @@ export class ServiceGuard implements Guard {
     if (authentication === undefined) return { right: "manage", user: undefined };
     const { grants, attempts, users } = authentication;
     const client = clientOf(source);
-    if (!attempts.mayTry(client)) throw new HttpError(429, TOO_MANY_ATTEMPTS, RETRY_LATER);
+    const { isForItem } = demand;
+    if (!isForItem && !attempts.mayTry(client)) throw new HttpError(429, TOO_MANY_ATTEMPTS, RETRY_LATER);
     const { name } = demand.scope;
     // The watch starts inside the callback, so that no `recheck` can fall between the answer and the watch.
-    const [grant, renew] = await new Promise<[Grant, () => Promise<void>]>((resolve, reject) => {
+    const [grant, renew] = await new Promise<[Grant, Admitted["renew"]]>((resolve, reject) => {
       void grants.ask(source, subjectOf(demand.scope), (answer) => {
-        if (answer.granted) return resolve([answer, this.#watch(authentication, source, demand, answer)]);
-        attempts.refused(answer, client);
+        if (answer.granted)
+          return resolve([answer, isForItem ? undefined : this.#watch(authentication, source, demand, answer)]);
+        if (!isForItem) attempts.refused(answer, client);
         reject(errorFor(answer, source));
       });
     });
     if (method !== "GET" && method !== "HEAD" && includes(grant.access, demand.right)) {
       // Only a route that writes can create the document, so only then does it count against the document quota.
       const overQuota = users.refuseWrite(grant, includes(demand.right, "write") ? name : undefined);
-      if (overQuota !== undefined) throw new HttpError(429, overQuota, RETRY_LATER);
+      if (overQuota !== undefined) throw new HttpError(429, overQuota, RETRY_LATER, isForItem && IMPORT_MORE);
     }
     return { right: grant.access, user: grant.user, history: grant.history, renew };
   }

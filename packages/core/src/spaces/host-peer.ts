@@ -6,7 +6,9 @@ import { YarrowError } from "@yarrow/protocol";
 import type { Instant } from "../api/history.ts";
 import type { Peer } from "../api/peer.ts";
 import type { SpaceList } from "../api/spaces.ts";
+import { nameProblem } from "../base/document-name.ts";
 import { documentOfToken } from "../documents/fresh-reads.ts";
+import { namesOf } from "../features/records/write-records.ts";
 import { revocationTokens } from "../features/revocations/tokens.ts";
 import { listNames, requireAll } from "../scopes/combine.ts";
 import type { Outcome } from "../scopes/combine.ts";
@@ -33,6 +35,12 @@ export function createHostPeer(host: Host, plan: (spaces: SpaceList) => Plans): 
       directory.assertOpen();
       if (spaceOf(options.prefix ?? "") !== undefined) return routed.documents(options);
       return listAcrossSpaces(directory, "operator", options);
+    },
+    writeRecords: async (records, options) => {
+      directory.assertOpen();
+      const names = namesOf(records);
+      const name = names.find((one) => nameProblem(one) === undefined && directory.find(one)) ?? names[0];
+      return name === undefined ? [] : ofName(directory, name).writeRecords(records, options);
     },
     // `changes` checks the prefix, and a space rejects a cursor of another replica.
     cursor: () => directory.ofRoot("operator").peer.cursor(),

@@ -149,9 +149,12 @@ class PassRunner {
   }
 
   #opened(): Projector {
-    const { folder, unreadable, working } = this.#tenant.setup;
+    const { folder, indexes, unreadable, working } = this.#tenant.setup;
     const announce = (id: number): void => void Atomics.store(working, 0, id);
-    this.#table ??= new ProjectionTable(folder);
+    if (this.#table === undefined) {
+      this.#table = new ProjectionTable(folder);
+      this.#table.requireIndexes(indexes);
+    }
     return (this.#projector ??= new Projector(
       this.#source,
       this.#table,

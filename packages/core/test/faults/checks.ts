@@ -1,5 +1,6 @@
 /** What must hold once the cluster is healed. Each check returns its violations. */
 import { spawnSync } from "node:child_process";
+import { wrongLists } from "./bulk.ts";
 import { wrongConflicts } from "./conflicts.ts";
 import { wrongRichText } from "./content.ts";
 import { erasedFiles, wrongFiles } from "./files.ts";
@@ -21,6 +22,7 @@ export async function check(sites, ledger, names) {
     ...wrongVersions(view, ledger),
     ...(await wrongRichText(sites, ledger)),
     ...(await wrongConflicts(sites, ledger)),
+    ...(await wrongLists(sites)),
     ...(await wrongFiles(sites, ledger, names)),
     ...(await notErased(view, ledger, sites)),
   ];

@@ -56,6 +56,47 @@ it(
   },
 );
 
+it("[FLT1] [BLK1] bulk writes at cut-off sites give the same conflicts as single ones", LONG, async () => {
+  const run = new Run(1);
+  const [here, , there] = run.sites.all;
+  // The record before the outage, and the patch of each site.
+  const cases = Object.entries({
+    field: [{ n: 0 }, { n: 1 }, { n: 2 }],
+    equal: [{ n: 0 }, { n: 1 }, { n: 1 }],
+    nested: [{ n: 0 }, { size: { width: 1 } }, { size: { height: 2 } }],
+    removed: [{ size: { width: 1 } }, { size: null }, { size: { width: 2 } }],
+    created: [undefined, { n: 1 }, { n: 2 }],
+  });
+  const nameOf = (way, name) => `${run.sites.prefix}${way}/${name}`;
+  const write = async ({ peer, label: principal }, step) => {
+    const recordsOf = (way) =>
+      cases.map(([name, steps]) => ({ name: nameOf(way, name), value: steps[step] })).filter(({ value }) => value);
+    await peer.writeRecords(recordsOf("bulk"), { principal });
+    for (const { name, value } of recordsOf("single"))
+      await peer.write(name, value, { format: "merge-patch", shared: true, principal });
+  };
+  // Which of two values wins depends on the name, so the visible and the hidden ones are compared together.
+  const outcomeOf = async (name) => {
+    const conflicts = await here.peer.conflicts({ name });
+    const { n, ...rest } = (await here.peer.read(name, { format: "json" })).content;
+    const values = new Set([n, ...conflicts.map(({ value }) => value)]);
+    return { rest, values, conflicts: conflicts.map(({ kind, path }) => ({ kind, path })) };
+  };
+  await run.verify(async () => {
+    await write(here, 0);
+    await run.sites.settle();
+    await run.sites.cut(there);
+    await write(here, 1);
+    await write(there, 2);
+    await run.sites.connect(there);
+    await run.sites.settle();
+    const outcomesOf = (way) => Promise.all(cases.map(([name]) => outcomeOf(nameOf(way, name))));
+    const bulk = await outcomesOf("bulk");
+    expect(bulk).toEqual(await outcomesOf("single"));
+    expect(bulk.map(({ conflicts }) => conflicts.length)).toEqual([1, 0, 0, 1, 1]);
+  });
+});
+
 it("[FLT1] [COL13] tablets that move between three cut-off sites leave every hidden value listed", LONG, async () => {
   const run = new Run(2);
   const [, ...others] = run.sites.all;

@@ -31,6 +31,7 @@ const BODIES: Readonly<Record<string, object | string>> = {
   "POST /backup": {},
   "POST /changes": {},
   "POST /documents": { writes: [{ name: "record", incarnation: 0, base: "AAA=", update: "AAA=" }] },
+  "POST /records": { records: [{ name: "bulk", value: { n: 1 } }] },
   "POST /revoke": { user: "ann" },
   "POST /import/{name}": { incarnation: 2 },
   "POST /versions/{name}": { label: "first" },

@@ -38,6 +38,10 @@ const BY_NAME = {
     await host.write(name, "new", TEXT);
     expect(await textOf(own, name)).toBe("new");
   },
+  writeRecords: async (host, name, own) => {
+    await host.writeRecords([{ name, value: { n: 1 } }]);
+    expect((await own.show(name)).roots.data.value).toEqual({ n: 1 });
+  },
   seed: async (host, name, own) => {
     await host.seed(`${name}2`, updateOf("new"));
     expect(await textOf(own, `${name}2`)).toBe("new");
@@ -127,6 +131,7 @@ const BY_NAME = {
 /** Each returns the names that the method finds under a prefix. */
 const BY_PREFIX = {
   documents: (host, prefix) => namesOf(host, { prefix }),
+  records: async (host, prefix) => Array.fromAsync(host.records({ prefix }), ({ name }) => name),
   search: async (host, prefix) =>
     (await host.search("old", { prefix, timeoutMs: 60_000 })).results.map(({ name }) => name),
   keptEdits: async (host, prefix) => {

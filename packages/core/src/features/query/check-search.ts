@@ -22,7 +22,7 @@ export function within(value: number, min: number, max: number, name: string): n
   throw new YarrowError("YARROW_CONFIG_INVALID", `${name} must be a whole number from ${min} to ${max}, not ${value}`);
 }
 
-function checkText(text: string, lengthMax: number, name: string): string {
+export function checkText(text: string, lengthMax: number, name: string): string {
   if (typeof text === "string" && text.length <= lengthMax) return text.toWellFormed();
   throw new YarrowError("YARROW_CONFIG_INVALID", `${name} must be a string of at most ${lengthMax} characters`);
 }

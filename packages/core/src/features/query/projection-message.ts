@@ -6,6 +6,8 @@ export interface ProjectionSetup {
   readonly folder: string;
   /** Undefined: all names. */
   readonly scope: NameScope | undefined;
+  /** The fields of records that have an index. */
+  readonly indexes: readonly string[];
   /**
    * Shared memory holding the id of the document being processed, or 0. It is still readable after the thread has died.
    */

@@ -49,3 +49,11 @@ CREATE TABLE projection (
   swept_through INTEGER
 ) STRICT;
 `;
+
+/** Every string sorts before a blob, so this ends a range that has no upper bound. */
+export const NO_END: Buffer = Buffer.alloc(0);
+
+/** SQLite uses an index only for the very same expression, so this is the one that users write. See `checkIndexes`. */
+export function fieldExpression(path: string): string {
+  return `json_extract(body, '$.data.${path}')`;
+}

@@ -7,7 +7,7 @@ import { FreeSpaceScrubber } from "../../store/free-space-scrub.ts";
 import { sharePageCache } from "../../store/shared-page-cache.ts";
 import { convertToIncremental, countFreePages, createIncremental, isIncremental } from "../../store/vacuum.ts";
 import { createDataFile } from "../../base/private-file.ts";
-import { PROJECTION_FILE, PROJECTION_SCHEMA, PROJECTION_VERSION } from "./projection-schema.ts";
+import { PROJECTION_FILE, PROJECTION_SCHEMA, PROJECTION_VERSION, fieldExpression } from "./projection-schema.ts";
 import type { SourceDocument } from "./replica-source.ts";
 import { hasDictionaries, indexedText } from "./words.ts";
 
@@ -144,6 +144,17 @@ export class ProjectionTable {
       this.clear();
       this.#database.pragma(`application_id = ${checksum}`);
     });
+  }
+
+  /** Creates the missing indexes on these fields of records, and drops those on other fields. */
+  requireIndexes(paths: readonly string[]): void {
+    const database = this.#database;
+    // The names of indexes ignore case, and paths do not.
+    const wanted = new Map(paths.map((field) => [`field_${Buffer.from(field).toString("hex")}`, field]));
+    const existing = database.prepare<[], string>("SELECT name FROM sqlite_schema WHERE name GLOB 'field_*'").pluck();
+    for (const index of existing.all()) if (!wanted.delete(index)) database.exec(`DROP INDEX ${index}`);
+    for (const [index, field] of wanted)
+      database.exec(`CREATE INDEX ${index} ON documents (${fieldExpression(field)}, name)`);
   }
 
   /** Removes all rows. */

@@ -1,6 +1,6 @@
 /**
  * Supervises the projection thread from the main thread. It notifies the thread of commits at most once per
- * PROJECTION_INTERVAL_MS, tracks its progress, and restarts it when it dies.
+ * PROJECTION_INTERVAL_MS unless a query waits, tracks its progress, and restarts it when it dies.
  *
  * 1. At most one `follow` is in flight. While nothing is committed, there are no timers and no messages.
  * 2. If the thread dies or hangs on a document, its successor records that document as unreadable.
@@ -33,6 +33,7 @@ export interface ProjectionOptions {
   readonly folder: string;
   /** Default: all names. Call `rebuild` after they have changed. */
   readonly names?: ServedNames;
+  readonly indexes?: readonly string[];
   readonly lastSequence: ArrivalSequence;
   readonly log: (line: LogLine) => void;
   readonly onProgress: (documents: number, ms: number) => void;
@@ -67,7 +68,7 @@ export class Projection {
   #timer: NodeJS.Timeout | undefined;
   #stuck: NodeJS.Timeout | undefined;
   #retryMs = PROJECTION_RETRY_MIN_MS;
-  readonly #waiting: (() => void)[] = [];
+  readonly #waiting = new Set<() => void>();
   /** Callers waiting for the file to be scrubbed. */
   readonly #wiping: (() => void)[] = [];
   /** Callers waiting for the file to shrink. */
@@ -119,6 +120,14 @@ export class Projection {
     this.#arm();
   }
 
+  /** Catches up without waiting for the interval, unless a pass is running or a failed one waits for its retry. */
+  hurry(): void {
+    if (this.#following || this.#state.state === "failing") return;
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    this.#follow();
+  }
+
   /** Schedules a document whose rows changed without a new log entry. */
   touch(name: string): void {
     this.#touched.add(name);
@@ -166,8 +175,14 @@ export class Projection {
   /** Resolves at the next report, or when `signal` is aborted. */
   changed(signal: AbortSignal): Promise<void> {
     return new Promise((resolve) => {
-      this.#waiting.push(resolve);
-      signal.addEventListener("abort", () => resolve(), { once: true });
+      const wake = (): void => {
+        this.#waiting.delete(wake);
+        signal.removeEventListener("abort", wake);
+        resolve();
+      };
+      this.#waiting.add(wake);
+      signal.addEventListener("abort", wake);
+      if (signal.aborted) wake();
     });
   }
 
@@ -220,9 +235,10 @@ export class Projection {
 
   #join(): Tenancy<ProjectionCommand> {
     Atomics.store(this.#working, 0, 0);
-    const { folder } = this.#options;
+    const { folder, indexes = [] } = this.#options;
     const setup: ProjectionSetup = {
       folder,
+      indexes,
       scope: this.#options.names?.scope,
       working: this.#working,
       unreadable: [...this.#unreadable],
@@ -329,7 +345,7 @@ export class Projection {
   }
 
   #wake(): void {
-    for (const resolve of this.#waiting.splice(0)) resolve();
+    for (const wake of this.#waiting) wake();
   }
 }
 

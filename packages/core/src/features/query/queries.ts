@@ -13,6 +13,7 @@
 import path from "node:path";
 import { performance } from "node:perf_hooks";
 import { YarrowError } from "@yarrow/protocol";
+import { endOfPrefix } from "@yarrow/replica";
 import type { ArrivalSequence, Fact, Store } from "@yarrow/replica";
 import type { Counters } from "../../base/counters.ts";
 import type { Peer } from "../../api/peer.ts";
@@ -29,6 +30,7 @@ import { hasProjection, removeProjection } from "./projection-table.ts";
 import { tooLarge } from "./query-child.ts";
 import type { QueryReply } from "./query-child.ts";
 import { QueryQueue } from "./query-queue.ts";
+import type { Find } from "./run-find.ts";
 import type { QueryWork } from "./run-query.ts";
 import { SharedReplies } from "./shared-replies.ts";
 import {
@@ -43,6 +45,7 @@ export interface QueriesOptions {
   readonly folder: string;
   /** See `PeerOptions.query`. */
   readonly enabled: boolean | undefined;
+  readonly indexes: readonly string[];
   readonly peer: Pick<Peer, "status" | "waitFor">;
   readonly store: Pick<Store, "lastSequence">;
   readonly names: ServedNames;
@@ -55,6 +58,8 @@ export interface QueryAnswer extends Omit<QueryResult, "rows"> {
   /** The text of a JSON array of arrays. */
   readonly rows: Buffer;
 }
+
+type Answer = Omit<QueryAnswer, "replicaLagMs">;
 
 /** If the peer has died, a subprocess ends its own query this long after the largest allowed timeout. */
 const GRACE_MS = 1_000;
@@ -113,10 +118,12 @@ export class Queries {
    * must not see deleted text.
    */
   ask(sql: unknown, params?: unknown, options: QueryOptions = {}, history = true): Promise<QueryAnswer> {
-    return this.#counted(() => {
+    return this.#counted(async () => {
       const checked = checkQuery(sql, params);
       const rowsMax = within(options.maxRows ?? QUERY_ROWS, 1, QUERY_ROWS_MAX, "maxRows");
-      return this.#run({ ...checked, rowsMax, bytesMax: QUERY_ANSWER_BYTES_MAX, history }, options, undefined);
+      const statement = { ...checked, rowsMax, bytesMax: QUERY_ANSWER_BYTES_MAX, history };
+      const answer = await this.#run(statement, options, undefined);
+      return { ...answer, replicaLagMs: this.#options.peer.status().lag.lagMs };
     });
   }
 
@@ -124,6 +131,12 @@ export class Queries {
   async search(text: string, options: SearchOptions = {}, user?: string): Promise<SearchResults> {
     const { rows } = await this.#counted(() => this.#run({ search: checkSearch(text, options) }, options, user));
     return JSON.parse(rows.toString()) as SearchResults;
+  }
+
+  /** Resolves to the JSON of a page of records, which reflects every write that was committed before the call. */
+  async find(request: Omit<Find, "indexes" | "end">, options: QueryOptions, user?: string): Promise<Buffer> {
+    const find = { ...request, indexes: this.#options.indexes, end: endOfPrefix(request.prefix) };
+    return (await this.#counted(() => this.#run({ find }, options, user))).rows;
   }
 
   /** Rebuilds the projection. Queries wait until it is complete. */
@@ -166,7 +179,7 @@ export class Queries {
     await this.#projection?.close();
   }
 
-  async #counted(run: () => Promise<QueryAnswer>): Promise<QueryAnswer> {
+  async #counted<T>(run: () => Promise<T>): Promise<T> {
     const { counters } = this.#options;
     const started = performance.now();
     counters.queries += 1;
@@ -181,20 +194,34 @@ export class Queries {
     }
   }
 
-  async #run(work: QueryWork, options: QueryOptions, user: string | undefined): Promise<QueryAnswer> {
+  async #run(work: QueryWork, options: QueryOptions, user: string | undefined): Promise<Answer> {
     const timeoutMs = within(options.timeoutMs ?? QUERY_TIMEOUT_MS, 1, QUERY_TIMEOUT_MAX_MS, "timeoutMs");
     options.signal?.throwIfAborted();
     const ended = new AbortController();
-    const timer = setTimeout(() => ended.abort(timedOut(timeoutMs)), timeoutMs);
+    // The default timeout is meant for the query, so the time in which the projection catches up does not count.
+    const waitsUntilMs = options.timeoutMs === undefined ? performance.now() + QUERY_TIMEOUT_MAX_MS : 0;
+    let isWaiting = false;
+    const extend = (): boolean => {
+      const mayWait = isWaiting && this.#projection?.state.state !== "failing" && performance.now() < waitsUntilMs;
+      if (mayWait) timer.refresh();
+      return mayWait;
+    };
+    const timer = setTimeout(() => extend() || ended.abort(timedOut(timeoutMs)), timeoutMs);
     const onAbort = (): void => ended.abort(options.signal?.reason);
     options.signal?.addEventListener("abort", onAbort, { once: true });
     try {
       if (options.after !== undefined) {
         await this.#options.peer.waitFor(options.after, { timeoutMs, signal: ended.signal });
       }
-      const sequence = options.after === undefined ? 0 : this.#options.store.lastSequence();
+      const sequence = options.after !== undefined || "find" in work ? this.#options.store.lastSequence() : 0;
       for (;;) {
-        const projection = await this.#whole(sequence, ended.signal);
+        while (!this.#isWhole(sequence)) {
+          isWaiting = true;
+          await this.#advance(ended.signal);
+          extend();
+          isWaiting = false;
+        }
+        const projection = this.#projection!;
         const askedMs = performance.now();
         const job = { file: this.#file, ...work };
         const key = JSON.stringify([projection.version, job, user]);
@@ -204,8 +231,7 @@ export class Queries {
         );
         // A rebuild started in the meantime, so the rows are incomplete.
         if (reply.outcome.kind === "rows" && reply.outcome.building) continue;
-        const replicaLagMs = this.#options.peer.status().lag.lagMs;
-        return { ...answerOf(reply, projection, shared ? askedMs : undefined), replicaLagMs };
+        return answerOf(reply, projection, shared ? askedMs : undefined);
       }
     } finally {
       clearTimeout(timer);
@@ -213,22 +239,27 @@ export class Queries {
     }
   }
 
-  /** Waits until the projection is complete and contains all changes up to `sequence`. */
-  async #whole(sequence: ArrivalSequence, ended: AbortSignal): Promise<Projection> {
+  /** Whether the projection is complete and contains all changes up to `sequence`. */
+  #isWhole(sequence: ArrivalSequence): boolean {
+    return this.#projection?.state.state === "ready" && this.#projection.sequence >= sequence;
+  }
+
+  /** Waits for the next pass of the projection. */
+  async #advance(ended: AbortSignal): Promise<void> {
+    this.#assertOn();
     const projection = this.#projection ?? this.#open();
-    while (projection.state.state !== "ready" || projection.sequence < sequence) {
-      await projection.changed(ended);
-      if (this.#closedBy !== undefined) throw this.#closedBy;
-      if (ended.aborted) throw ended.reason instanceof YarrowError ? notReady(projection) : ended.reason;
-    }
-    return projection;
+    projection.hurry();
+    await projection.changed(ended);
+    if (this.#closedBy !== undefined) throw this.#closedBy;
+    if (ended.aborted) throw ended.reason instanceof YarrowError ? notReady(projection) : ended.reason;
   }
 
   #open(): Projection {
-    const { folder, names, store, counters, log } = this.#options;
+    const { folder, names, indexes, store, counters, log } = this.#options;
     this.#projection = new Projection({
       folder,
       names,
+      indexes,
       lastSequence: store.lastSequence(),
       log,
       onProgress: (documents, ms) => {
@@ -249,11 +280,7 @@ export class Queries {
 }
 
 /** `askedMs` is the time of this request if it shares the result of an earlier one. */
-function answerOf(
-  { outcome, rows }: QueryReply,
-  projection: Projection,
-  askedMs: number | undefined,
-): Omit<QueryAnswer, "replicaLagMs"> {
+function answerOf({ outcome, rows }: QueryReply, projection: Projection, askedMs: number | undefined): Answer {
   switch (outcome.kind) {
     case "rows": {
       const { columns, truncated, sequence, ms } = outcome;
@@ -282,6 +309,6 @@ function notReady({ state }: Projection): YarrowError {
   const detail =
     state.state === "building"
       ? `the projection is being built: document ${state.through} of ${state.last || "all"}`
-      : `the projection is ${state.state}${state.state === "failing" ? `: ${state.detail}` : ""}`;
-  return new YarrowError("YARROW_QUERY_NOT_READY", detail, { hint: "Try again later." });
+      : `the projection is ${state.state === "failing" ? `failing: ${state.detail}` : "catching up with recent writes"}`;
+  return new YarrowError("YARROW_QUERY_NOT_READY", detail, { hint: "Try again later, or raise the timeout." });
 }

@@ -58,7 +58,10 @@ export const QUERIES_WAITING_MAX = 64;
  * would have to wait. Higher: each takes another 70 MiB of memory and leaves less for the peer.
  */
 export const QUERY_PROCESSES_MAX = 2;
-/** The default and the largest timeout of a query, including time spent in the queue. */
+/**
+ * The default and the largest timeout of a query, including time spent in the queue. A query with the default first
+ * waits for the projection, for up to the largest timeout.
+ */
 export const QUERY_TIMEOUT_MS = 5_000;
 export const QUERY_TIMEOUT_MAX_MS = 60_000;
 /** The default and the largest number of rows in a result. */
@@ -78,6 +81,14 @@ export const QUERY_SHARED_BYTES_MAX = 64 * KIB;
 export const QUERY_SHARED_MAX = 256;
 /** A query subprocess is stopped after being idle for this long. */
 export const QUERY_IDLE_MS = 60_000;
+
+/** The most fields in the `where` of a request for records, and the longest value, in UTF-16 code units. */
+export const WHERE_FIELDS_MAX = 32;
+export const WHERE_VALUE_LENGTH_MAX = 64 * KIB;
+/** The longest dotted path of a field, in UTF-16 code units. */
+export const FIELD_PATH_LENGTH_MAX = 256;
+/** The most fields with an index. Each index makes updating the projection slower. */
+export const INDEXES_MAX = 32;
 
 /** The longest text of a search, in UTF-16 code units. */
 export const SEARCH_TEXT_LENGTH_MAX = 256;

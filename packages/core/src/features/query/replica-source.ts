@@ -8,7 +8,7 @@
  */
 import path from "node:path";
 import Database from "better-sqlite3";
-import type { ArrivalSequence, BootRow, DocumentId } from "@yarrow/replica";
+import type { ArrivalSequence, BootRow, DocumentId, Store } from "@yarrow/replica";
 import { Connection, withOpaqueParameters } from "../../store/connection.ts";
 import { DATABASE_FILE } from "../../store/database-file.ts";
 import { sharePageCache } from "../../store/shared-page-cache.ts";
@@ -121,21 +121,9 @@ export class ReplicaSource {
     return this.#number("SELECT max(id) FROM document");
   }
 
-  /**
-   * The updates of the current incarnation, oldest first, optionally only those after a sequence. Undefined if a row is
-   * damaged.
-   */
+  /** See {@link readUpdates}. */
   parts(document: SourceDocument, after?: ArrivalSequence): Uint8Array[] | undefined {
-    const { id, incarnation } = document;
-    const store = (this.#store ??= this.#openStore());
-    const head = after === undefined ? store.readSnapshot(id, incarnation, "head") : undefined;
-    if (head !== undefined && head.update === undefined) return undefined;
-    const parts = head?.update === undefined ? [] : [head.update];
-    for (const { segments } of store.readLog(id, incarnation, after ?? head?.sequence ?? 0, Number.MAX_SAFE_INTEGER)) {
-      if (segments === undefined) return undefined;
-      for (const { update } of segments) parts.push(update);
-    }
-    return parts;
+    return readUpdates((this.#store ??= this.#openStore()), document, after);
   }
 
   close(): void {
@@ -154,4 +142,23 @@ export class ReplicaSource {
     if (!this.#numbers.has(sql)) this.#numbers.set(sql, this.#database.prepare(sql).pluck());
     return Number(this.#numbers.get(sql)!.get() ?? 0);
   }
+}
+
+/**
+ * The updates of the current incarnation, oldest first, optionally only those after a sequence. Undefined if a row is
+ * damaged.
+ */
+export function readUpdates(
+  store: Store,
+  { id, incarnation }: Pick<SourceDocument, "id" | "incarnation">,
+  after?: ArrivalSequence,
+): Uint8Array[] | undefined {
+  const head = after === undefined ? store.readSnapshot(id, incarnation, "head") : undefined;
+  if (head !== undefined && head.update === undefined) return undefined;
+  const parts = head?.update === undefined ? [] : [head.update];
+  for (const { segments } of store.readLog(id, incarnation, after ?? head?.sequence ?? 0, Number.MAX_SAFE_INTEGER)) {
+    if (segments === undefined) return undefined;
+    for (const { update } of segments) parts.push(update);
+  }
+  return parts;
 }

@@ -1,5 +1,7 @@
 /**
- * Executes one SQL query or search. This must run only in the subprocess of `query-process.ts`, because a query may never finish.
+ * Executes one SQL query, search or request for records. This must run only in the subprocess of `query-process.ts`,
+ * because a query may never finish.
+ *
  * The driver has neither an authorizer nor a memory limit. Instead, the connection is read-only, the statement must be
  * a read (`check-sql.ts`), and a second thread kills the process if it uses too much memory (`query-watch.ts`).
  */
@@ -8,6 +10,8 @@ import Database from "better-sqlite3";
 import { messageOf } from "../../base/error-message.ts";
 import type { QueryParams } from "../../api/query.ts";
 import { readsOnlyCurrentTables } from "./current-tables.ts";
+import { runFind } from "./run-find.ts";
+import type { Find } from "./run-find.ts";
 import { runSearch } from "./run-search.ts";
 import type { Search } from "./run-search.ts";
 
@@ -20,7 +24,7 @@ interface Statement {
   readonly history: boolean;
 }
 
-export type QueryWork = Statement | { readonly search: Search };
+export type QueryWork = Statement | { readonly search: Search } | { readonly find: Find };
 
 export type QueryJob = QueryWork & {
   /** Path of the projection. */
@@ -43,7 +47,7 @@ export type QueryOutcome =
     }
   | { readonly kind: "invalid" | "too large" | "failed"; readonly detail: string };
 
-/** The outcome, and the rows as the text of a JSON array of arrays, or a search's results as JSON. Never throws. */
+/** The outcome, and the rows as the text of a JSON array of arrays, or the JSON of other results. Never throws. */
 export function runQuery(job: QueryJob): { readonly outcome: QueryOutcome; readonly rows: string } {
   let database: Database.Database | undefined;
   try {
@@ -71,7 +75,11 @@ function readSnapshot(database: Database.Database, job: QueryJob): ReturnType<ty
   const found =
     "sql" in job
       ? readRows(database, job)
-      : { columns: [], truncated: false, rows: JSON.stringify(runSearch(database, job.search)) };
+      : {
+          columns: [],
+          truncated: false,
+          rows: "find" in job ? runFind(database, job.find) : JSON.stringify(runSearch(database, job.search)),
+        };
   if ("outcome" in found) return found;
   const { rows, ...about } = found;
   const ms = performance.now() - started;

@@ -7,6 +7,7 @@
  */
 import type Database from "better-sqlite3";
 import type { SearchResults } from "../../api/search.ts";
+import { NO_END } from "./projection-schema.ts";
 import { snippetOf } from "./snippet.ts";
 import { phrasesOf } from "./words.ts";
 import type { SearchTerm } from "./words.ts";
@@ -30,8 +31,6 @@ interface Candidate {
 /** BM25's usual parameters: how fast repetitions stop counting, and how much a document's length counts. */
 const K1 = 1.2;
 const B = 0.75;
-/** Every string sorts before a blob, so this ends a range that has no upper bound. */
-const NO_END = Buffer.alloc(0);
 const LAST_CHARACTER = String.fromCodePoint(0x10ffff);
 const IN_PREFIX = "name >= :prefix AND name < :end";
 

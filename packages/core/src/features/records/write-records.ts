@@ -1,0 +1,140 @@
+/**
+ * Writes many records, each as an ordinary merge patch. Concurrent writes share their commits, so there is no second
+ * write path whose authors, conflicts or limits could differ. The writes to one name keep their order.
+ */
+import { setMaxListeners } from "node:events";
+import { stringifyJson } from "@yarrow/content";
+import { YarrowError } from "@yarrow/protocol";
+import { checkName } from "@yarrow/replica";
+import type { WriteOptions } from "../../api/documents.ts";
+import type { FailedRecord, JsonRecord, WrittenRecord } from "../../api/records.ts";
+import { NameLocks } from "../../base/name-locks.ts";
+import type { Writer } from "../../documents/writer.ts";
+import type { PeerContent } from "../content/peer-content.ts";
+import type { Loader } from "../loading/loader.ts";
+import { RECORDS_ASKING_MAX, RECORDS_WRITING_MAX } from "./limits.ts";
+
+export interface WriteParts {
+  readonly writer: Writer;
+  readonly content: PeerContent;
+  readonly loader: Loader | undefined;
+  /** Throws unless the peer is open and serves the name. */
+  readonly enter: (name: string) => void;
+}
+
+interface WriteRequest extends Omit<WriteOptions, "expects"> {
+  /** Resolves to the author, or throws if the caller may not write to the name. */
+  readonly authorize?: (name: string) => Promise<string>;
+  /** The message that the caller may see. */
+  readonly describe?: (error: YarrowError) => string;
+}
+
+type Result = WrittenRecord | FailedRecord;
+
+/** Some records of `writeRecords` have failed. The others are written. */
+export class RecordsFailedError extends YarrowError {
+  /** The result of every record, in the order of the call. */
+  readonly results: readonly (WrittenRecord | FailedRecord)[];
+
+  constructor(results: readonly (WrittenRecord | FailedRecord)[]) {
+    const failed = results.filter((result) => "error" in result);
+    const first = `the first is ${JSON.stringify(failed[0]?.name)}: ${failed[0]?.error}`;
+    super("YARROW_RECORDS_FAILED", `${failed.length} of ${results.length} records failed; ${first}`);
+    this.results = results;
+  }
+}
+
+const PATCH = { format: "merge-patch", root: "data", shared: true } as const;
+
+/** See `Peer.writeRecords`. */
+export async function writeRecords(
+  parts: WriteParts,
+  records: readonly unknown[],
+  { principal, copies, timeoutMs, signal }: WriteOptions = {},
+): Promise<readonly WrittenRecord[]> {
+  const results = await writeEach(parts, records, { principal, copies, timeoutMs, signal });
+  if (results.every((result) => "token" in result)) return results;
+  throw new RecordsFailedError(results);
+}
+
+/** Rejects only for a reason that concerns the whole call, such as its signal or the role of the peer. */
+export async function writeEach(
+  parts: WriteParts,
+  records: readonly unknown[],
+  request: WriteRequest,
+): Promise<Result[]> {
+  const names = namesOf(records);
+  const { copies, timeoutMs, describe = (error) => error.message } = request;
+  parts.writer.check("records", request);
+  const signal = request.signal && AbortSignal.any([request.signal]);
+  if (signal !== undefined) setMaxListeners(0, signal);
+  const [order, asking] = [new NameLocks(), new NameLocks()];
+  const write = async (index: number, name: string, onCommitted: () => void): Promise<Result> => {
+    try {
+      const source = sourceOf(records[index]);
+      const lane = String(index % RECORDS_ASKING_MAX);
+      const principal = await asking.hold(lane, undefined, () => admit(parts, name, request, signal));
+      const options = { ...PATCH, principal, copies, timeoutMs, signal, onCommitted };
+      const { changed, token } = await parts.content.writeSource(name, source, options);
+      return { name, changed, token };
+    } catch (error) {
+      signal?.throwIfAborted();
+      if (!(error instanceof YarrowError)) throw error;
+      return { name, error: describe(error), code: error.code };
+    }
+  };
+  const results: Promise<Result>[] = [];
+  const waiting = names.entries();
+  const work = async (): Promise<void> => {
+    // A record gives up its place at its commit, so that all records wait for their copies at the same time.
+    for (const [index, name] of waiting) {
+      const { promise: committed, resolve } = Promise.withResolvers<void>();
+      const result = (results[index] = order.hold(name, undefined, (release) => {
+        void committed.then(release);
+        return write(index, name, resolve);
+      }));
+      await Promise.race([committed, result]);
+    }
+  };
+  await Promise.allSettled(Array.from({ length: Math.min(RECORDS_WRITING_MAX, names.length) }, work));
+  return Promise.all(results);
+}
+
+/** A record without a name gets "". Errors: YARROW_CONFIG_INVALID. */
+export function namesOf(records: readonly unknown[]): string[] {
+  if (!Array.isArray(records))
+    throw new YarrowError("YARROW_CONFIG_INVALID", "records must be an array of objects with a name and a value");
+  return Array.from(records, (record?: Partial<JsonRecord>) => (typeof record?.name === "string" ? record.name : ""));
+}
+
+function sourceOf(record: unknown): string {
+  const { name, value, ...others } = (typeof record === "object" ? (record ?? {}) : {}) as Partial<JsonRecord>;
+  if (typeof name !== "string") throw new YarrowError("YARROW_NAME_INVALID", "a record needs a name that is a string");
+  checkName(name);
+  const [other] = Object.keys(others);
+  if (other !== undefined) {
+    const message = `a record has only a name and a value; move ${JSON.stringify(other.slice(0, 80))} into the value`;
+    throw new YarrowError("YARROW_CONTENT_INVALID", message);
+  }
+  const source = stringifyJson(value, true);
+  if (source.startsWith("{")) return source;
+  throw new YarrowError("YARROW_CONTENT_INVALID", "the value of a record must be a JSON object");
+}
+
+/** Resolves to the author. Access is checked first, so that no other error tells a stranger anything about the name. */
+async function admit(
+  { enter, loader }: WriteParts,
+  name: string,
+  { authorize, principal }: WriteRequest,
+  signal: AbortSignal | undefined,
+): Promise<string | undefined> {
+  signal?.throwIfAborted();
+  const author = (await authorize?.(name)) ?? principal;
+  enter(name);
+  if (loader?.isNeededToEdit(name) !== true) return author;
+  await loader.loadToEdit(name, signal);
+  // A load can take longer than a grant lasts.
+  await authorize?.(name);
+  enter(name);
+  return author;
+}

@@ -1,0 +1,38 @@
+/** Bulk writes of records. `checkSharedFields` looks for their fields. */
+import { isDeepStrictEqual } from "node:util";
+import { YarrowError } from "@yarrow/protocol";
+
+/** Each writer adds a field to the same records, whether or not it is cut off. This one may then rename a record. */
+export async function writeInBulk({ sites, peer, name, user, random, ledger }) {
+  const names = [0, 1, 2].map((index) => `${name}/bulk-${ledger.records.size + index}`);
+  for (const own of names) ledger.records.set(own, { names: [own], fields: [] });
+  const add = async (at, field) => {
+    const records = names.map((own) => ({ name: own, value: { photos: { [field]: { taken: true } }, last: field } }));
+    const results = await at
+      .writeRecords(records, { principal: user })
+      .catch((error) => error.results ?? Promise.reject(error));
+    for (const result of results) if (result.token) ledger.records.get(result.name).fields.push(field);
+    const failed = results.find(({ code }) => code);
+    if (failed) throw new YarrowError(failed.code, failed.error);
+  };
+  for (const site of sites.all) if (site.peer !== peer && site.peer.role === "writer") await add(site.peer, site.label);
+  const renames = random.chance(0.5);
+  return async (at) => {
+    await add(at, "here");
+    if (!renames) return;
+    ledger.records.get(names[0]).names.push(`${names[0]}-renamed`);
+    await at.rename(names[0], `${names[0]}-renamed`);
+  };
+}
+
+/** A list reads most records without Yjs, and must give the same values whatever has happened to them. */
+export async function wrongLists(sites) {
+  const violations = [];
+  for (const { peer, label } of sites.all) {
+    for await (const { name, value } of peer.records({ prefix: sites.prefix })) {
+      const shown = (await peer.show(name)).roots.data?.value ?? {};
+      if (!isDeepStrictEqual(value, shown)) violations.push(`disagreement: ${label} lists another value for ${name}`);
+    }
+  }
+  return violations;
+}
