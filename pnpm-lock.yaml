@@ -243,9 +243,6 @@ importers:
       react-dom:
         specifier: 19.3.1
         version: 19.3.1(react@19.3.1)
-      socket.io:
-        specifier: 4.8.4
-        version: 4.8.4(supports-color@7.2.0)
       ws:
         specifier: 'catalog:'
         version: 8.23.4
@@ -265,9 +262,6 @@ importers:
       esbuild:
         specifier: 0.28.2
         version: 0.28.2
-      socket.io-client:
-        specifier: 4.8.4
-        version: 4.8.4(supports-color@7.2.0)
 
   apps/notes:
     dependencies:
@@ -715,6 +709,12 @@ importers:
       react-dom:
         specifier: 19.3.1
         version: 19.3.1(react@19.3.1)
+      socket.io:
+        specifier: 4.8.4
+        version: 4.8.4(supports-color@7.2.0)
+      socket.io-client:
+        specifier: 4.8.4
+        version: 4.8.4(supports-color@7.2.0)
       standardwebhooks:
         specifier: 1.1.1
         version: 1.1.1
