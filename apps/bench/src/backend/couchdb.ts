@@ -1,0 +1,68 @@
+/** A CouchDB server with one public database, so that no measured request pays for checking a password. */
+import { kill } from "../processes.ts";
+import { launchCouchDb } from "../records/couchdb.ts";
+import { waitUntil } from "../waiting.ts";
+import { BATCH, WAIT_MS, askAt } from "./server.ts";
+import type { RecordServer } from "./server.ts";
+
+export async function startCouchDb(folder: string): Promise<RecordServer> {
+  const { ask, askAsAdmin, url, ...running } = await launch(folder);
+  // The client remembers each revision, which saves CouchDB the read before a change.
+  const revisions = new Map<string, string>();
+  const put = async (name: string, value: object): Promise<void> => {
+    const { rev } = await ask<{ rev: string }>("PUT", pathOf(name), { ...value, _rev: revisions.get(name) });
+    revisions.set(name, rev);
+  };
+  const find = async (serial: string): Promise<string[]> =>
+    (await ask<{ docs: { _id: string }[] }>("POST", "/db/_find", { selector: { serial } })).docs.map(({ _id }) => _id);
+  return {
+    ...running,
+    name: `CouchDB ${(await ask<{ version: string }>("GET", "/")).version}`,
+    create: ({ name, value }) => put(name, value),
+    createAll: (pumps) =>
+      ask("POST", "/db/_bulk_docs", { docs: pumps.map(({ name, value }) => ({ _id: name, ...value })) }),
+    change: ({ name, value }, status) => put(name, { ...value, status }),
+    read: (name) => ask("GET", pathOf(name)),
+    list: async () => {
+      for (let count = 0, after = {}; ;) {
+        const query = { include_docs: true, limit: BATCH, ...after };
+        const { rows } = await ask<{ rows: { id: string }[] }>("POST", "/db/_all_docs", query);
+        count += rows.length;
+        if (rows.length < BATCH) return count;
+        after = { start_key: rows.at(-1)!.id, skip: 1 };
+      }
+    },
+    index: async () => {
+      await askAsAdmin("POST", "/db/_index", { index: { fields: ["serial"] } });
+      await waitUntil(() => find("").then(() => true), { timeoutMs: WAIT_MS, describe: () => "the index" });
+    },
+    find,
+    startSecond: async (other) => {
+      const second = await launch(other);
+      return { ...second, fill: () => second.askAsAdmin("POST", "/_replicate", { source: url, target: second.url }) };
+    },
+  };
+}
+
+async function launch(folder: string) {
+  const password = crypto.randomUUID();
+  const { child, port } = await launchCouchDb(folder, password);
+  const askAsAdmin = askAt(port, `Basic ${btoa(`admin:${password}`)}`);
+  await waitUntil(() => askAsAdmin("GET", "/_users").then(() => true), {
+    timeoutMs: 120_000,
+    describe: () => "CouchDB",
+  });
+  await askAsAdmin("PUT", "/db");
+  await askAsAdmin("PUT", "/db/_security", {});
+  return {
+    ask: askAt(port),
+    askAsAdmin,
+    url: `http://127.0.0.1:${port}/db`,
+    pid: () => child.pid!,
+    [Symbol.asyncDispose]: () => kill(child, "SIGKILL"),
+  };
+}
+
+function pathOf(name: string): string {
+  return `/db/${encodeURIComponent(name)}`;
+}
