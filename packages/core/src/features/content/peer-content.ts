@@ -8,7 +8,7 @@ import { checkName } from "@yarrow/replica";
 import type { ContentFormat, ContentWriteOptions, ReadOptions, ReadResult, WriteResult } from "../../api/content.ts";
 import type { PastDocument } from "../../api/history.ts";
 import { EMPTY_UPDATE } from "../../documents/writer.ts";
-import type { LockedDocument, Writer } from "../../documents/writer.ts";
+import type { Edit, LockedDocument, Writer } from "../../documents/writer.ts";
 import type { ContentEdit, RenderedContent, VersionState } from "./content-work.ts";
 import type { RunTask, TaskRunner } from "../../engine/tasks.ts";
 import type { TASKS } from "./content-jobs.ts";
@@ -31,7 +31,9 @@ export interface PeerContentParts {
   readonly readVersion: (name: string, id: string) => Promise<VersionState | undefined>;
 }
 
-export type SourceOptions = Omit<ContentWriteOptions, "format"> & Pick<ContentEdit, "format" | "isPlain">;
+export type SourceOptions = Omit<ContentWriteOptions, "format"> &
+  Pick<ContentEdit, "format" | "isPlain"> &
+  Pick<Edit, "onCommitted">;
 
 const READ_FORMATS = ["markdown", "prosemirror", "json", "text", "delta"];
 const WRITE_FORMATS = [...READ_FORMATS, "merge-patch", "replace"];
@@ -103,6 +105,7 @@ export class PeerContent {
         const result = await this.#attempt(document, name, source, options, () => {
           dequeue();
           endTurn();
+          options.onCommitted?.();
         });
         if (result === undefined && !isCommitted && options.base !== undefined) throw unknownBase(name, DELETED_SINCE);
         return result;
