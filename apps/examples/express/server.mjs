@@ -23,7 +23,7 @@ chat.on("connection", (socket) => socket.on("message", (text) => socket.send(tex
 // Express does not handle WebSockets, so route them on the underlying server.
 const server = createServer(app);
 server.on("upgrade", (request, socket, head) => {
-  if (request.url.startsWith("/notes/")) peer.handleUpgrade(request, socket, head);
+  if (request.url.startsWith("/notes")) peer.handleUpgrade(request, socket, head);
   else if (request.url === "/chat")
     chat.handleUpgrade(request, socket, head, (client) => chat.emit("connection", client));
   else socket.destroy();

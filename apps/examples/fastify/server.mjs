@@ -26,7 +26,7 @@ await app.register(websocket, { options: { server: others } });
 app.get("/chat", { websocket: true }, (socket) => socket.on("message", (text) => socket.send(text)));
 
 app.server.on("upgrade", (request, socket, head) => {
-  if (request.url.startsWith("/notes/")) peer.handleUpgrade(request, socket, head);
+  if (request.url.startsWith("/notes")) peer.handleUpgrade(request, socket, head);
   else others.emit("upgrade", request, socket, head);
 });
 console.log(await app.listen({ port: process.env.PORT ?? 8080, host: "127.0.0.1" }));

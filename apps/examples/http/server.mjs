@@ -20,7 +20,7 @@ const chat = new WebSocketServer({ noServer: true });
 chat.on("connection", (socket) => socket.on("message", (text) => socket.send(text)));
 
 server.on("upgrade", (request, socket, head) => {
-  if (request.url.startsWith("/notes/")) peer.handleUpgrade(request, socket, head);
+  if (request.url.startsWith("/notes")) peer.handleUpgrade(request, socket, head);
   else if (request.url === "/chat")
     chat.handleUpgrade(request, socket, head, (client) => chat.emit("connection", client));
   else socket.destroy();

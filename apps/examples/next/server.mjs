@@ -24,9 +24,9 @@ const chat = new WebSocketServer({ noServer: true });
 chat.on("connection", (socket) => socket.on("message", (text) => socket.send(text)));
 
 // Next.js handles its own hot-reload WebSocket. It also closes any WebSocket whose path matches one of its pages, so no
-// page may start with /notes/.
+// page may start with /notes.
 server.on("upgrade", (request, socket, head) => {
-  if (request.url.startsWith("/notes/")) peer.handleUpgrade(request, socket, head);
+  if (request.url.startsWith("/notes")) peer.handleUpgrade(request, socket, head);
   else if (request.url === "/chat")
     chat.handleUpgrade(request, socket, head, (client) => chat.emit("connection", client));
 });

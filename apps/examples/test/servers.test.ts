@@ -40,7 +40,7 @@ async function hear(url: string, text?: string): Promise<string> {
 async function useAll(http: string, ws: string): Promise<void> {
   expect(await (await fetch(http)).text()).toContain("my pages");
   const ann = await connectSynced(ws, "notes/today?token=token-of-ann");
-  const rita = await connectSynced(ws, "notes/today?token=token-of-rita");
+  const rita = await connectSynced(ws, "notes%2Ftoday?token=token-of-rita");
   const nobody = connectClient(ws, "notes/today");
   ann.text.insert(0, "hello");
   await until(() => rita.text.toString() === "hello" && nobody.closes.length > 0);
