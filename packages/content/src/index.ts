@@ -1,6 +1,7 @@
 /** The types, limits and small functions that load no parser, so that the main thread can import them. */
 export { DELETED_SINCE, formatBase, parseBase, unknownBase } from "./base.ts";
 export type { Base } from "./base.ts";
+export { checkValue, parseJson } from "./formats/parse-json.ts";
 export { stringifyJson } from "./formats/stringify-json.ts";
 export { CONTENT_BYTES_MAX } from "./limits.ts";
 export { dropUnusedFormats } from "./model/unused-formats.ts";

@@ -7,6 +7,8 @@
  * @internal
  * @packageDocumentation
  */
+import type * as RecordChecks from "./features/records/record-checks.ts";
+
 export { ARCHIVE_KEEP_MS_MIN } from "./archive/archive-limits.ts";
 export { assertNew, assertNoFolder } from "./backup/assert-new.ts";
 export { BACKUP_SET_INDEX, backupInSet, isBackupSet, restoreTogether, storedReplicas } from "./backup/stored-spaces.ts";
@@ -59,4 +61,9 @@ export { COPIES_MAX, lastErasure, readPeerAddress, YarrowError } from "@yarrow/p
 /** See `archive/open-archive.ts`, which is loaded on demand. */
 export async function archivedReplicas(url: string): Promise<string[]> {
   return (await import("./archive/open-archive.ts")).archivedReplicas(url);
+}
+
+/** See `features/records/record-checks.ts`, which is loaded on demand. */
+export function loadRecordChecks(): Promise<typeof RecordChecks> {
+  return import("./features/records/record-checks.ts");
 }

@@ -76,6 +76,11 @@ export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, Ent
       others: "put set edit replace patch",
       load: async () => (await import("./write.ts")).defineWrite,
     },
+    records: {
+      summary: "Import and export records as CSV or JSON",
+      others: "record csv spreadsheet rows",
+      load: async () => (await import("./records.ts")).defineRecords,
+    },
     copy: {
       summary: "Copy a document to a new name",
       others: "cp duplicate clone fork",

@@ -72,7 +72,7 @@ export function defineImport(command: Command, end: (code: ExitCode) => void): v
   command
     .description(
       "Merge the output of `yarrow export`, other Yjs updates or another server's store into a running peer. Content that the peer " +
-        "already has is ignored, so an import is safe to repeat. A follower rejects imports.",
+        "already has is ignored, so an import is safe to repeat. A follower rejects imports. For CSV or plain JSON, use `yarrow records import`.",
     )
     .argument(
       "<place>",

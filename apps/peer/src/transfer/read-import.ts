@@ -7,7 +7,7 @@ import { readdir, readFile, stat } from "node:fs/promises";
 import { basename, join, relative, sep } from "node:path";
 import type { DocumentState } from "@yarrow/core";
 import { shellQuote, YarrowError, messageOf } from "@yarrow/core/command";
-import { readObjects } from "./read-objects.ts";
+import { FORM_HINT, readObjects } from "./read-objects.ts";
 import type { ReadObject } from "./read-objects.ts";
 import { DATABASE_FILE, LIST_FILE, UPDATE_SUFFIX } from "./write-export.ts";
 
@@ -172,7 +172,5 @@ function bytesOf(update: unknown): Uint8Array | undefined {
 }
 
 function invalid(place: string, line: number, what: string): YarrowError {
-  return new YarrowError("YARROW_UPDATE_INVALID", `line ${line} of ${place} ${what}`, {
-    hint: 'Each line has the form {"name":"notes/today","update":"…"}, where update is a Yjs V1 update in base64.',
-  });
+  return new YarrowError("YARROW_UPDATE_INVALID", `line ${line} of ${place} ${what}`, { hint: FORM_HINT });
 }

@@ -15,13 +15,23 @@ export interface ReadObject {
   readonly isGarbled: boolean;
 }
 
+const RECORDS_COMMAND = "yarrow records import FILE --into PREFIX --id-column NAME";
+
+export const FORM_HINT =
+  'Each line has the form {"name":"notes/today","update":"…"}, where update is a Yjs V1 update in base64. ' +
+  `For CSV or plain JSON, use: ${RECORDS_COMMAND}`;
+
 /** Enough bytes to identify the file type. */
 const HEAD_BYTES = 16;
 
 /** Magic numbers of formats that cannot be imported directly, with advice for each. */
 const OTHERS: readonly (readonly [head: string, advice: string])[] = [
   ["SQLite format 3\0", "is a backup or a database; import it with: yarrow export - --from FILE | yarrow import -"],
-  ["PK\u0003\u0004", "is a zip archive; unpack it, and import the file or folder that was in it"],
+  [
+    "PK\u0003\u0004",
+    "is a zip archive; unpack it, and import the file or folder that was in it. " +
+      `If it is a spreadsheet, save it as CSV and use: ${RECORDS_COMMAND}`,
+  ],
   ["\u00FD7zXZ\0", "is compressed with xz; unpack it with: xz -dc FILE | yarrow import -"],
   ["\u0028\u00B5\u002F\u00FD", "is compressed with zstd; unpack it with: zstd -dc FILE | yarrow import -"],
   ["BZh", "is compressed with bzip2; unpack it with: bzip2 -dc FILE | yarrow import -"],
@@ -36,14 +46,14 @@ export async function* readObjects(source: AsyncIterable<Buffer>, place: string)
     for await (const chunk of unpacked(counted(source, read), place)) {
       decoder ??= new SavedTextDecoder(chunk);
       for (const found of objects.read(decoder.decode(chunk)))
-        yield { ...found, value: parse(found), done: read.bytes, isGarbled: decoder.isGarbled };
+        yield { ...found, value: parseObject(found), done: read.bytes, isGarbled: decoder.isGarbled };
     }
     objects.end();
   } catch (error) {
     if (error instanceof JsonTextError)
       throw new YarrowError("YARROW_UPDATE_INVALID", `line ${error.line} of ${place} ${error.message}`, {
         cause: error,
-        hint: 'Each line has the form {"name":"notes/today","update":"…"}, where update is a Yjs V1 update in base64.',
+        hint: FORM_HINT,
       });
     if (error instanceof Error && "code" in error && String(error.code).startsWith("Z_"))
       throw new YarrowError("YARROW_UPDATE_INVALID", `${place} cannot be unpacked: ${error.message}`, { cause: error });
@@ -51,7 +61,8 @@ export async function* readObjects(source: AsyncIterable<Buffer>, place: string)
   }
 }
 
-function parse({ text, line }: FoundObject): Record<string, unknown> {
+/** Errors: {@link JsonTextError}. */
+export function parseObject({ text, line }: FoundObject): Record<string, unknown> {
   try {
     return JSON.parse(text) as Record<string, unknown>;
   } catch (error) {
@@ -82,7 +93,8 @@ async function* unpacked(source: AsyncIterable<Buffer>, place: string): AsyncGen
   yield* headFirst(pipeline(Readable.from(all), createGunzip(), () => {}));
 }
 
-async function* headFirst(source: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void> {
+/** Makes the first chunk long enough to identify the file type. */
+export async function* headFirst(source: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void> {
   let head: Buffer | undefined = Buffer.alloc(0);
   for await (const chunk of source) {
     if (head === undefined) yield chunk;

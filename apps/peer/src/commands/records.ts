@@ -1,0 +1,101 @@
+/** `yarrow records`: imports and exports records as CSV or JSON. */
+import { Option } from "commander";
+import type { Command } from "commander";
+import { withPeer } from "../control.ts";
+import { EXIT_CODES } from "../exit-code.ts";
+import type { ExitCode } from "../exit-code.ts";
+import { exportRecords } from "../records/export-records.ts";
+import { importRecords } from "../records/import-records.ts";
+import type { ImportOptions } from "../records/import-records.ts";
+import { printJson, printLine } from "../stdout.ts";
+import { note } from "../terminal/note.ts";
+import { printable } from "../terminal/paint.ts";
+import { createProgressBar } from "../terminal/progress-bar.ts";
+import { count, formatNumber } from "../terminal/quantity.ts";
+import { addHelp, examples } from "./help.ts";
+import { choiceOption, pathArgument, peerOptions } from "./options.ts";
+import type { ControlOptions } from "./options.ts";
+
+type ImportFlags = ControlOptions & Omit<ImportOptions, "place" | "note">;
+
+interface ExportFlags extends ControlOptions {
+  readonly prefix?: string;
+  readonly csv?: true;
+}
+
+const IMPORT_EXAMPLE = "yarrow records import items.csv --into items/ --id-column sku --data ./a";
+const EXPORT_EXAMPLE = "yarrow records export --prefix items/ --csv --data ./a > items.csv";
+
+export function defineRecords(command: Command, end: (code: ExitCode) => void): void {
+  command
+    .description("Import and export records as CSV or JSON. A record is a document with JSON in its root `data`.")
+    // Options belong to the subcommands. An option here means that the subcommand is missing.
+    .allowUnknownOption();
+  const importing = command
+    .command("import")
+    .description("Create or update one record for each row of a file.")
+    .argument("<file>", "CSV, a JSON array or JSON lines, or - for stdin", pathArgument)
+    .option("--into <prefix>", "put this prefix before each id, such as items/")
+    .option("--id-column <name>", "take each record's id from this column or field (not needed for an export)")
+    .addOption(
+      choiceOption("--decimal <mark>", "read numbers in CSV with this decimal mark", ["point", "comma"], {
+        ".": "point",
+        dot: "point",
+        ",": "comma",
+      }),
+    )
+    .addOption(
+      choiceOption("--date-order <order>", "read 01/02/2026 in CSV with the day or month first", ["dmy", "mdy"]),
+    )
+    .option("--encoding <name>", "read the file in this encoding (default: UTF-8, UTF-16 or Windows-1252)")
+    .option("--dry-run", "check the file and count the changes without writing them")
+    .action(async (file: string, flags: ImportFlags) => end(await importFile(file, flags)));
+  const exporting = command
+    .command("export")
+    .description("Print records to stdout, sorted by name.")
+    .option("--prefix <text>", "export only names that start with this prefix")
+    .addOption(new Option("--csv", "print CSV with a header line").conflicts("json"))
+    .action(async (flags: ExportFlags) => end(await exportAll(flags)));
+  for (const each of command.commands) peerOptions(each);
+  addHelp(
+    importing,
+    "The whole file is checked first, and only differences are written, so an import is safe to repeat. Dotted headers are nested fields. An empty cell removes its field. Fields and records that the file does not have are kept.",
+    "With --json: {records, changed, failed}. Exit code 1: the file is invalid, or the peer rejected a record.",
+    examples(IMPORT_EXAMPLE),
+  );
+  addHelp(
+    exporting,
+    "Prints one {name, value} per line, or with --json an array of them. In CSV, the column _name has the names, and an apostrophe precedes text that a spreadsheet would run as a formula.",
+    examples(EXPORT_EXAMPLE),
+  );
+  addHelp(command, examples(IMPORT_EXAMPLE, EXPORT_EXAMPLE));
+}
+
+async function importFile(file: string, flags: ImportFlags): Promise<ExitCode> {
+  const bar = createProgressBar(flags.json ?? false);
+  const options: ImportOptions = {
+    ...flags,
+    place: file === "-" ? "stdin" : file,
+    note: (text) => {
+      bar.end();
+      note(printable(text));
+    },
+  };
+  const result = await withPeer(flags, (peer) => importRecords(file, { peer, options, bar })).finally(() => bar.end());
+  const { records, changed, failed } = result;
+  // In a pipeline, this may be the only sign that the previous command failed.
+  if (records === 0) options.note(`${options.place} contains no records`);
+  const parts = [
+    `${flags.dryRun ? "would write" : "wrote"} ${count(changed, "record")}`,
+    `${formatNumber(records - changed - failed)} unchanged`,
+    ...(failed === 0 ? [] : [`${formatNumber(failed)} failed`]),
+  ];
+  await (flags.json ? printJson(result) : printLine(parts.join(", ")));
+  return failed === 0 ? EXIT_CODES.good : EXIT_CODES.failed;
+}
+
+async function exportAll(flags: ExportFlags): Promise<ExitCode> {
+  const format = flags.csv ? "csv" : flags.json ? "array" : "lines";
+  await withPeer(flags, (peer) => exportRecords(peer, flags.prefix ?? "", format));
+  return EXIT_CODES.good;
+}

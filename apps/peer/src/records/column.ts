@@ -1,0 +1,107 @@
+/**
+ * Infers the type of a table's column, and converts its cells.
+ *
+ * A column starts with every reading, and each cell rules out those that do not fit it. With none left, it is text.
+ * If two are left that disagree about a cell, the rest of the file decides, or else the user must.
+ */
+import { parseContainer } from "./fields.ts";
+import { excerpt, invalidLine } from "./source.ts";
+import type { ReadOptions } from "./source.ts";
+import { readBoolean, readDate, readNumber } from "./spellings.ts";
+
+const READERS = {
+  point: (text: string) => readNumber(text, "point"),
+  comma: (text: string) => readNumber(text, "comma"),
+  dmy: (text: string) => readDate(text, "dmy"),
+  mdy: (text: string) => readDate(text, "mdy"),
+  boolean: readBoolean,
+  json: parseContainer,
+} satisfies Record<string, (text: string) => unknown>;
+
+export type Reading = keyof typeof READERS;
+
+/** Text that the user may expect to become a number or a date, such as "$5", "(12.50)", "3 kg" or "3/15/24". */
+const QUANTITY = /^[-−(]?\p{Sc}?\s?\d[\d.,/:\s]{0,30}(?:[\p{Sc}%)-]|\s\p{L}{1,3})?$/u;
+const ISO_DATE = /^\d{4}-\d\d-\d\d$/;
+
+export class Column {
+  readonly header: string;
+  readonly #options: ReadOptions;
+  readonly #allowed: readonly Reading[];
+  readonly #noted = new Set<string>();
+  #readings: readonly Reading[];
+  /** The cell that made this a column of text. */
+  #misfit = "";
+  /** The number of cells that look like quantities, less the number of others. */
+  #balance = 0;
+
+  constructor(header: string, options: ReadOptions) {
+    const { decimal, dateOrder } = options;
+    this.header = header;
+    this.#options = options;
+    const numbers: Reading[] = decimal === undefined ? ["point", "comma"] : [decimal];
+    const dates: Reading[] = dateOrder === undefined ? ["dmy", "mdy"] : [dateOrder];
+    this.#allowed = this.#readings = [...numbers, ...dates, "boolean", "json"];
+  }
+
+  /** The only reading that fits all cells, if there is just one. */
+  get proven(): Reading | undefined {
+    return this.#readings.length === 1 ? this.#readings[0] : undefined;
+  }
+
+  observe(cell: string, line: number): void {
+    const text = cell.trim();
+    if (text === "") return;
+    this.#balance += QUANTITY.test(text) ? 1 : -1;
+    if (this.#readings.length === 0) return;
+    this.#readings = this.#readings.filter((reading) => READERS[reading](text) !== undefined);
+    if (this.#readings.length === 0) this.#misfit = `${excerpt(text)} on line ${line}`;
+  }
+
+  /**
+   * Converts a cell that is not empty. `stored` is a stored value of the field, whose type is kept if possible, so that
+   * a file with a few rows does not turn postal codes into numbers. `usual` are the readings that the file suggests.
+   */
+  convert(cell: string, line: number, stored: unknown, usual: (text: string) => readonly Reading[]): unknown {
+    const text = cell.trim();
+    const isText = this.#readings.length === 0;
+    if (typeof stored === "string" && !(ISO_DATE.test(stored) && (readDate(text, "dmy") ?? readDate(text, "mdy")))) {
+      if (!isText) this.noteOnce("is imported as text, like the stored values", excerpt(stored));
+      return cell;
+    }
+    const found = (isText && stored !== undefined ? this.#allowed : this.#readings)
+      .map((reading) => ({ reading, value: READERS[reading](text) }))
+      .filter(({ value }) => !isText || typeof value === typeof stored);
+    const [first, second = first] = found;
+    if (first === undefined || second === undefined) {
+      if (this.#balance >= 0 || stored !== undefined)
+        this.noteOnce("is imported as text, because not all its values are plain numbers or dates", this.#misfit);
+      return cell;
+    }
+    const chosen =
+      first.value === second.value ? [first] : found.filter(({ reading }) => usual(text).includes(reading));
+    if (chosen.length !== 1) throw this.#ambiguous(text, line, first.value, second.value);
+    const { value } = chosen[0]!;
+    if ((typeof value === "string" || first.value !== second.value) && String(value) !== text)
+      this.noteOnce("is converted", `${excerpt(text)} on line ${line} becomes ${String(value)}`);
+    return value;
+  }
+
+  noteOnce(what: string, example: string): void {
+    if (this.#noted.has(what)) return;
+    this.#noted.add(what);
+    this.#options.note(`the column ${excerpt(this.header)} ${what}: ${example}`);
+  }
+
+  #ambiguous(text: string, line: number, ...values: readonly unknown[]): Error {
+    const [one, other] = values.map(String);
+    const flags =
+      typeof values[0] === "number" ? ["--decimal point", "--decimal comma"] : ["--date-order dmy", "--date-order mdy"];
+    return invalidLine(
+      this.#options,
+      line,
+      `has ${excerpt(text)} in the column ${excerpt(this.header)}, which could mean ${one} or ${other}`,
+      `Add ${flags[0]} for ${one}, or ${flags[1]} for ${other}.`,
+    );
+  }
+}

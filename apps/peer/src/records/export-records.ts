@@ -1,0 +1,86 @@
+/** Prints the records under a prefix as JSON lines, a JSON array or CSV. */
+import { listNames, RECORDS_PAGE_MAX, YarrowError } from "@yarrow/core/command";
+import type { ResultOf } from "@yarrow/core/command";
+import { stringify } from "csv-stringify/sync";
+import type { ControlClient } from "../control.ts";
+import { usageError } from "../failure.ts";
+import { print } from "../stdout.ts";
+import { count } from "../terminal/quantity.ts";
+import { withSpinner } from "../terminal/spinner.ts";
+import { cellOf, guardFormulas, headerOf, leavesOf, NAME_COLUMN } from "./fields.ts";
+import { COLUMNS_MAX } from "./limits.ts";
+import { Spool } from "./spool.ts";
+
+type Pages = AsyncIterable<ResultOf<"GET /records">["records"]>;
+
+const PRINTERS = { lines: printJsonLines, array: printJsonArray, csv: printCsv };
+
+/** Errors: YARROW_DOCUMENT_QUARANTINED, after all readable records have been printed. */
+export async function exportRecords(peer: ControlClient, prefix: string, format: keyof typeof PRINTERS): Promise<void> {
+  const leftOut: string[] = [];
+  await PRINTERS[format](readPages(peer, prefix, leftOut));
+  if (leftOut.length === 0) return;
+  throw new YarrowError("YARROW_DOCUMENT_QUARANTINED", `the export lacks unreadable records: ${listNames(leftOut)}`, {
+    hint: "`yarrow quarantine list` shows the causes.",
+  });
+}
+
+async function* readPages(peer: ControlClient, prefix: string, leftOut: string[]): Pages {
+  let after: string | undefined;
+  do {
+    const query = { prefix, after, limit: RECORDS_PAGE_MAX };
+    const { records, next, unreadable = [] } = await peer.ask("GET /records", { query });
+    leftOut.push(...unreadable);
+    if (records.length > 0) yield records;
+    after = next ?? undefined;
+  } while (after !== undefined);
+}
+
+async function printJsonLines(pages: Pages): Promise<void> {
+  for await (const page of pages) await print(page.map((record) => `${JSON.stringify(record)}\n`).join(""));
+}
+
+async function printJsonArray(pages: Pages): Promise<void> {
+  let isEmpty = true;
+  for await (const page of pages) {
+    await print(`${isEmpty ? "[" : ","}\n${page.map((record) => JSON.stringify(record)).join(",\n")}`);
+    isEmpty = false;
+  }
+  await print(isEmpty ? "[]\n" : "\n]\n");
+}
+
+/** The rows wait in a spool, because the header needs the fields of all records. */
+async function printCsv(pages: Pages): Promise<void> {
+  using spool = new Spool();
+  const headers = await withSpinner("reading records", spoolRows(pages, spool));
+  // Without a byte order mark, Excel assumes a legacy code page.
+  await print(`\uFEFF${csvLine(headers.map(guardFormulas))}`);
+  for (const { text } of spool) {
+    const cells = JSON.parse(text) as (string | null)[];
+    await print(csvLine(headers.map((_, at) => cells[at] ?? "")));
+  }
+}
+
+/** Returns the headers. */
+async function spoolRows(pages: Pages, spool: Spool): Promise<string[]> {
+  const headers = [NAME_COLUMN];
+  const columns = new Map<string, number>();
+  for await (const page of pages) {
+    for (const { name, value } of page) {
+      const cells = [guardFormulas(name)];
+      for (const [path, leaf] of leavesOf(value)) {
+        const key = JSON.stringify(path);
+        if (!columns.has(key)) columns.set(key, headers.push(headerOf(path)) - 1);
+        cells[columns.get(key)!] = typeof leaf === "number" ? cellOf(leaf) : guardFormulas(cellOf(leaf));
+      }
+      if (headers.length > COLUMNS_MAX)
+        throw usageError(`the records need more than ${count(COLUMNS_MAX, "column")}`, "Export them without --csv.");
+      spool.add({ name, line: 0, text: JSON.stringify(cells) });
+    }
+  }
+  return headers;
+}
+
+function csvLine(cells: readonly string[]): string {
+  return stringify([cells], { record_delimiter: "windows", quoted_match: /^\s|\s$|[;\t\r\n]/ });
+}

@@ -1,0 +1,146 @@
+/**
+ * Imports a file of records in three passes: it reads the file, compares it with the stored records, and writes the
+ * differences. Every fault of the file shows in the first two, so a bad file writes nothing. A repeated import finds
+ * no differences where an earlier one has written, so it needs no saved position.
+ */
+import { loadRecordChecks, RECORDS_BYTES_MAX, RECORDS_PAGE_MAX, spaceOf, YarrowError } from "@yarrow/core/command";
+import type { ControlClient } from "../control.ts";
+import type { ProgressBar } from "../terminal/progress-bar.ts";
+import { count, formatBytes } from "../terminal/quantity.ts";
+import type { Fields } from "./fields.ts";
+import { BATCH_BYTES, SAMPLE_RECORDS } from "./limits.ts";
+import { readFile } from "./read-file.ts";
+import { invalidLine } from "./source.ts";
+import type { ReadOptions, Source, ToPatch } from "./source.ts";
+import { Spool } from "./spool.ts";
+import type { Spooled } from "./spool.ts";
+
+export interface ImportOptions extends ReadOptions {
+  readonly dryRun?: true;
+}
+
+export interface Imported {
+  readonly records: number;
+  /** Records that were created or changed. */
+  changed: number;
+  failed: number;
+}
+
+interface Job {
+  readonly peer: ControlClient;
+  readonly options: ImportOptions;
+  readonly bar: ProgressBar;
+}
+
+export async function importRecords(file: string, job: Job): Promise<Imported> {
+  using rows = new Spool();
+  using patches = new Spool();
+  const source = await readFile(file, rows, job.options, job.bar);
+  await compare(source, rows, patches, job);
+  const result = { records: rows.size, changed: 0, failed: 0 };
+  if (job.options.dryRun) return { ...result, changed: patches.size };
+  try {
+    await write(patches, result, job);
+    return result;
+  } catch (error) {
+    job.options.note(`stopped after writing ${count(result.changed, "record")}; run the import again to continue`);
+    throw error;
+  }
+}
+
+async function compare(source: Source, rows: Spool, patches: Spool, { peer, options, bar }: Job): Promise<void> {
+  const { checkValue } = await loadRecordChecks();
+  let toPatch: ToPatch | undefined;
+  let done = 0;
+  for (const batch of batchesOf(rows)) {
+    const prefix = prefixOf(batch, options);
+    toPatch ??= source.converter(await readSample(peer, prefix));
+    for await (const [{ name, line, text }, stored] of withStored(peer, prefix, batch)) {
+      // A root that is an array is compared by index, so that its export changes nothing either.
+      const value = toPatch(text, line, { ...stored });
+      if (stored !== undefined && Object.keys(value).length === 0) continue;
+      checkValue(value, `line ${line} of ${options.place}`);
+      const record = JSON.stringify({ name, value });
+      if (Buffer.byteLength(`{"records":[${record}]}`) > RECORDS_BYTES_MAX)
+        throw invalidLine(options, line, `is larger than ${formatBytes(RECORDS_BYTES_MAX)}`, "Split the record.");
+      patches.add({ name, line, text: record });
+    }
+    bar.at("checking records", (done += batch.length), rows.size);
+  }
+}
+
+async function write(patches: Spool, result: Imported, { peer, options, bar }: Job): Promise<void> {
+  let done = 0;
+  for (const batch of batchesOf(patches)) {
+    const records = batch.map(({ text }) => JSON.parse(text) as { name: string; value: Fields });
+    const query = { prefix: prefixOf(batch, options) };
+    const { results } = await peer.ask("POST /records", { query, body: { records } });
+    const failures = results.flatMap((each, at) =>
+      "error" in each ? [{ code: each.code, text: `line ${batch[at]!.line} of ${options.place}: ${each.error}` }] : [],
+    );
+    // The cause is then not in the records: the disk is full, other peers are missing, or a quota is used up.
+    if (failures.length === RECORDS_PAGE_MAX) throw new YarrowError(failures[0]!.code, failures[0]!.text);
+    for (const { code, text } of failures) options.note(`${code} ${text}`);
+    result.failed += failures.length;
+    result.changed += results.filter((each) => "changed" in each && each.changed).length;
+    bar.at("writing records", (done += batch.length), patches.size);
+  }
+}
+
+/** Splits the records into requests, each of which stays within one space. */
+function* batchesOf(spool: Spool): Generator<readonly Spooled[], void> {
+  let batch: Spooled[] = [];
+  let bytes = 0;
+  for (const row of spool) {
+    const size = Buffer.byteLength(row.text);
+    const isFull = batch.length === RECORDS_PAGE_MAX || bytes + size > BATCH_BYTES;
+    if (batch[0] !== undefined && (isFull || spaceOf(batch[0].name) !== spaceOf(row.name))) {
+      yield batch;
+      [batch, bytes] = [[], 0];
+    }
+    batch.push(row);
+    bytes += size;
+  }
+  if (batch.length > 0) yield batch;
+}
+
+/** The prefix selects the space, and must be long enough for a token that is limited to one. */
+function prefixOf(batch: readonly Spooled[], { into = "" }: ReadOptions): string {
+  if (into.includes("/")) return into;
+  const [first, last] = [batch[0]!.name, batch.at(-1)!.name];
+  let length = 0;
+  while (length < first.length && first[length] === last[length]) length += 1;
+  return first.slice(0, first.slice(0, length).lastIndexOf("/") + 1) || into;
+}
+
+/** Records without a common prefix may be unrelated, and say nothing about this file's fields. */
+async function readSample(peer: ControlClient, prefix: string): Promise<Fields[]> {
+  if (prefix === "") return [];
+  const { records } = await peer.ask("GET /records", { query: { prefix, limit: SAMPLE_RECORDS } });
+  return records.map(({ value }) => value);
+}
+
+/** Pairs each row with its stored record. It skips the parts of the peer's list in which the batch has no name. */
+async function* withStored(
+  peer: ControlClient,
+  prefix: string,
+  batch: readonly Spooled[],
+): AsyncGenerator<readonly [Spooled, Fields | undefined], void> {
+  let page = new Map<string, Fields>();
+  let listedTo: string | null = "";
+  for (const [at, row] of batch.entries()) {
+    while (listedTo !== null && isBefore(listedTo, row.name)) {
+      const start = [...row.name].slice(0, -1).join("");
+      const after: string = isBefore(listedTo, start) ? start : listedTo;
+      const query = { prefix, after: after || undefined, limit: Math.max(SAMPLE_RECORDS, batch.length - at) };
+      const { records, next } = await peer.ask("GET /records", { query });
+      page = new Map(records.map(({ name, value }) => [name, value]));
+      listedTo = next;
+    }
+    yield [row, page.get(row.name)];
+  }
+}
+
+function isBefore(a: string, b: string): boolean {
+  return Buffer.compare(Buffer.from(a), Buffer.from(b)) < 0;
+}

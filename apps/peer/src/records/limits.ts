@@ -1,0 +1,19 @@
+/** Limits of `yarrow records`. */
+
+/** The start of a file in which its format and header row are sought, in characters. */
+export const HEAD_CHARACTERS = 512 * 1024;
+
+/** The header must be among this many rows at the top of a table. */
+export const HEADER_ROWS_MAX = 50;
+
+/** Columns in a table, as in Excel. */
+export const COLUMNS_MAX = 16_384;
+
+/** Stored records that are read to learn how their fields are spelled and typed. */
+export const SAMPLE_RECORDS = 200;
+
+/** A request is sent once its records reach this size, in bytes. */
+export const BATCH_BYTES = 1024 * 1024;
+
+/** The length of a value that is quoted in a message, in characters. */
+export const EXCERPT_CHARACTERS = 60;

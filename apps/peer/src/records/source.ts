@@ -1,0 +1,52 @@
+/** What the importer needs from a file format, and the errors that concern a file. */
+import { YarrowError } from "@yarrow/core/command";
+import type { Fields } from "./fields.ts";
+import { EXCERPT_CHARACTERS } from "./limits.ts";
+
+export interface ReadOptions {
+  /** Names the file in messages. */
+  readonly place: string;
+  readonly into?: string;
+  readonly idColumn?: string;
+  readonly encoding?: string;
+  readonly decimal?: "point" | "comma";
+  readonly dateOrder?: "dmy" | "mdy";
+  /** Tells the user how something in the file was understood. */
+  readonly note: (text: string) => void;
+}
+
+export interface SourceRow {
+  readonly line: number;
+  /** The record's full name, which an export has. */
+  readonly name: string | undefined;
+  /** The value in the id column. */
+  readonly id: string | undefined;
+  /** The row in a form that {@link ToPatch} understands. */
+  readonly text: string;
+}
+
+/** Returns the merge patch that a row makes to a stored record, without the fields that stay the same. */
+export type ToPatch = (text: string, line: number, stored: Fields) => Fields;
+
+export interface Source {
+  readonly rows: AsyncIterable<SourceRow>;
+  /** Call this after the last row, because a column's type depends on all of them. `sample` are stored records. */
+  converter(sample: readonly Fields[]): ToPatch;
+}
+
+export function invalidFile(message: string, hint: string): YarrowError {
+  return new YarrowError("YARROW_CONTENT_INVALID", message, { hint: `${hint} Nothing was written.` });
+}
+
+/** `problem` continues the phrase "line 5 of FILE". */
+export function invalidLine({ place }: ReadOptions, line: number, problem: string, hint: string): YarrowError {
+  return invalidFile(`line ${line} of ${place} ${problem}`, hint);
+}
+
+export function excerpt(text: string): string {
+  return JSON.stringify(text.length > EXCERPT_CHARACTERS ? `${text.slice(0, EXCERPT_CHARACTERS)}…` : text);
+}
+
+export function countLineEnds(text: string): number {
+  return text.match(/\r\n?|\n/g)?.length ?? 0;
+}
