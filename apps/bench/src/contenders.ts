@@ -1,4 +1,4 @@
-/** Starts the servers under comparison: Yarrow, y-websocket-server, Hocuspocus and the baseline relay. */
+/** Starts the servers under comparison: Yarrow, y-websocket-server and Hocuspocus. */
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { mkdir, readFile } from "node:fs/promises";
@@ -6,7 +6,6 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { BASELINE } from "./baseline.ts";
 import { PeerProcess, YARROW, freePort, kill, launch } from "./processes.ts";
 import { waitUntil } from "./waiting.ts";
 import type { WorkCounts } from "./work-counts.ts";
@@ -21,8 +20,6 @@ export type Environment = Readonly<Record<string, string>>;
 export interface Server {
   /** Where clients write. */
   readonly url: string;
-  /** Where clients read, if that is another node. */
-  readonly readUrl?: string;
   /** All nodes, if clients are spread over them. */
   readonly urls?: readonly string[];
   /** Signs an access token, if the server requires one. */
@@ -50,7 +47,7 @@ export const yarrow: Contender = {
 };
 
 export const yWebsocketServer: Contender = {
-  name: "@y/websocket-server 0.1.1 + LevelDB",
+  name: "y-websocket-server",
   start: (folder, environment) =>
     startServer("@y/websocket-server", (port) => ({
       words: [process.execPath, join(Y_WEBSOCKET_SERVER, "src/server.js")],
@@ -59,7 +56,7 @@ export const yWebsocketServer: Contender = {
 };
 
 export const hocuspocus: Contender = {
-  name: "Hocuspocus + SQLite",
+  name: "Hocuspocus",
   start: (folder, environment = {}) => startHocuspocus(folder, environment),
 };
 
@@ -73,20 +70,20 @@ export async function linkedServerOf(peers: readonly PeerProcess[]): Promise<Ser
     const openLinks = async () => (await peer.status()).links.filter(({ state }) => state === "open").length;
     await waitUntil(async () => (await openLinks()) === peers.length - 1, { describe: () => "the peers to link" });
   }
-  return {
-    url: peers[0]!.url,
-    urls: peers.map(({ url }) => url),
-    pids: peers.map(({ pid }) => pid),
-    stop: async () => void (await Promise.all(peers.map((peer) => peer.stop()))),
-    close: async () => void (await Promise.all(peers.map((peer) => peer.kill()))),
-  };
+  return clusterOf(peers.map(serverOf));
 }
 
-/** See `baseline.ts`. */
-export const baseline: Contender = {
-  name: "baseline",
-  start: (folder, environment) => startBaseline(folder, [], environment),
-};
+/** Clients are spread over the nodes. The servers `beside` them only count towards the cost. */
+export function clusterOf(nodes: readonly Server[], ...beside: readonly Server[]): Server {
+  const all = [...nodes, ...beside];
+  return {
+    url: nodes[0]!.url,
+    urls: nodes.map(({ url }) => url),
+    pids: all.flatMap(({ pids }) => pids),
+    stop: async () => void (await Promise.all(all.map((server) => server.stop()))),
+    close: async () => void (await Promise.all(all.map((server) => server.close()))),
+  };
+}
 
 interface Launch {
   readonly words: readonly [command: string, ...words: string[]];
@@ -121,18 +118,6 @@ export async function startHocuspocus(folder: string, environment: Record<string
   return { ...server, url: `hocuspocus+${server.url}` };
 }
 
-export async function startBaseline(
-  folder: string,
-  firstNode: readonly string[] = [],
-  environment: Environment = {},
-): Promise<Server> {
-  await mkdir(folder, { recursive: true });
-  return startServer("the relay", (port) => ({
-    words: [process.execPath, BASELINE, join(folder, "log.sqlite"), String(port), ...firstNode],
-    environment,
-  }));
-}
-
 /** Resolves a path inside the competitors' folder. */
 export function competitor(path: string): string {
   return join(COMPETITORS, path);
@@ -163,10 +148,10 @@ export async function installCompetitors(say: (words: string) => void): Promise<
 /** Versions from the competitors' lockfile, for the results. */
 export async function competitorVersions(): Promise<string> {
   const lock = JSON.parse(await readFile(join(COMPETITORS, "package-lock.json"), "utf8")) as {
-    packages: Record<string, { version?: string } & Partial<Manifest>>;
+    packages: Record<string, { version?: string }>;
   };
-  const names = Object.keys(lock.packages[""]?.dependencies ?? {});
-  return names.map((name) => `${name} ${lock.packages[`node_modules/${name}`]?.version ?? "?"}`).join(", ");
+  const names = ["@hocuspocus/server", "@y/websocket-server"];
+  return names.map((name) => `${name} ${lock.packages[`node_modules/${name}`]?.version ?? "?"}`).join(" and ");
 }
 
 function canConnect(port: number): Promise<boolean> {

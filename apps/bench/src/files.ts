@@ -69,7 +69,7 @@ export async function runFiles({ mebibytes, progress }: FilesOptions): Promise<R
     workload: "files",
     summary: `a file of ${mebibytes} MiB on two linked peers`,
     options: { mebibytes },
-    tables: [{ title: "Adding a file", head: ["measure", "found", "goal"], rows }],
+    tables: [{ title: "Adding a file", head: ["measurement", "Yarrow", "goal"], rows }],
     checks: rows.map(([name, found, goal]) => ({
       name: `${name}: at most ${goal}`,
       good: found <= goal,

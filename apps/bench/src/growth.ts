@@ -1,143 +1,84 @@
-/**
- * Scaling benchmark. It measures an idle peer's memory, start-up time and disk use by number of documents, and the CPU
- * time of creating a document as the set grows. `size/folder.ts` fills the folders, and real peers serve
- * them.
- */
+/** Measures what grows with the number of documents: an idle peer's costs, a new peer's sync, a backup and a restore. */
 import { statSync } from "node:fs";
 import { join } from "node:path";
-import type { VisitorsQuestion } from "./compare/visitors.ts";
-import { startCrowd } from "./crowd.ts";
-import { PeerSet } from "./peer-set.ts";
-import type { PeerProcess } from "./processes.ts";
-import { processorSeconds } from "./processor-time.ts";
-import { type Progress, silent } from "./progress.ts";
 import { SIZE_LIMITS } from "./mesh-limits.ts";
-import { residentMB } from "./resident-memory.ts";
+import { PeerSet } from "./peer-set.ts";
+import { rootsEqual } from "./processes.ts";
+import type { Progress } from "./progress.ts";
+import { peakResidentMB, residentMB } from "./resident-memory.ts";
 import type { Check, Result } from "./results.ts";
 import { CLUSTER, fillFolder } from "./size/filled-folder.ts";
-import { median } from "./statistics.ts";
+import { formatCell } from "./table.ts";
 import { pause } from "./waiting.ts";
 
 export interface GrowthOptions {
   readonly documents: readonly number[];
-  /** How often each peer is started. The median time is reported. */
-  readonly starts?: number;
   /** Reuses the data folders kept by `size --cache`. Creating a million documents takes minutes. */
   readonly cache?: string | undefined;
-  readonly progress?: Progress;
+  readonly progress: Progress;
 }
 
-interface Point {
-  readonly documents: number;
-  readonly rssMB: number;
-  readonly startMs: number;
-  readonly diskMB: number;
-  readonly visitMs: number;
-}
+/** Figures by their label. */
+type Point = Readonly<Record<string, number>>;
 
 /** Time for a peer to become idle after starting. */
 const SETTLE_MS = 5_000;
-const VISITS = 2_000;
-/** The largest allowed ratio between a cost at any size and that cost at the smallest size. */
-const GROWTH_MAX = 1.5;
+const TIMEOUT_MS = 600_000;
 
 export async function runGrowth(options: GrowthOptions): Promise<Result> {
-  const { documents: counts, starts = 3, cache, progress = silent } = options;
-  await using set = await PeerSet.make(CLUSTER);
   const points: Point[] = [];
-  for (const documents of counts) points.push(await measure(set, documents, starts, cache, progress));
-  progress.end();
-  const series = (name: string, y: string, valueOf: (point: Point) => number) => ({
-    ...{ name, y, x: "documents" },
-    points: points.map((point) => [point.documents, Math.round(valueOf(point) * 1_000) / 1_000] as const),
-  });
+  for (const documents of options.documents) points.push(await measure(documents, options));
+  const judge = (what: string, limit: number): Check => {
+    const most = Math.max(...points.map((point) => point[what]!));
+    return { name: `${what}: under ${limit}`, good: most < limit, found: formatCell(most) };
+  };
   return {
     workload: "growth",
     summary: "resource use by number of one-line documents",
-    options: { documents: counts, starts },
+    options: { documents: options.documents },
     tables: [
       {
-        title: "By number of documents",
-        head: ["documents", "memory MB", "start-up ms", "disk MB", "CPU ms per new document"],
-        rows: points.map((point) => [point.documents, point.rssMB, point.startMs, point.diskMB, point.visitMs]),
+        title: "One run each",
+        head: ["documents", ...options.documents.map(formatCell)],
+        rows: Object.keys(points[0]!).map((what) => [what, ...points.map((point) => point[what])]),
       },
     ],
-    checks: [
-      judge(points, "memory", "MB", SIZE_LIMITS.residentMB, ({ rssMB }) => rssMB),
-      judge(points, "time to start", "ms", SIZE_LIMITS.startMs, ({ startMs }) => startMs),
-      judgeGrowth(
-        "cost of a new document as the set grows",
-        points.map(({ visitMs }) => visitMs),
-      ),
-    ],
-    series: [
-      series("memory", "MB resident", ({ rssMB }) => rssMB),
-      series("start", "ms", ({ startMs }) => startMs),
-      series("visit", "CPU ms", ({ visitMs }) => visitMs),
-    ],
+    checks: [judge("idle memory MB", SIZE_LIMITS.residentMB), judge("start, seconds", SIZE_LIMITS.startMs / 1_000)],
   };
 }
 
-async function measure(
-  set: PeerSet,
-  documents: number,
-  starts: number,
-  cache: string | undefined,
-  progress: Progress,
-): Promise<Point> {
-  const name = `of-${documents}`;
-  const folder = set.scratch.inside(name);
+async function measure(documents: number, { cache, progress }: GrowthOptions): Promise<Point> {
+  await using set = await PeerSet.make(CLUSTER);
+  const [folder, backup] = [set.scratch.inside("full"), set.scratch.inside("full.backup")];
   await fillFolder(folder, documents, cache, progress);
   const diskMB = statSync(join(folder, "yarrow.db")).size / 1e6;
-  const startsMs: number[] = [];
-  let rssMB = 0;
-  let visitMs = Number.NaN;
-  for (let start = 0; start < starts; start++) {
-    progress.say(`${documents.toLocaleString("en")} documents: start ${start + 1} of ${starts}`);
-    const startedMs = performance.now();
-    const peer = await set.add(name, { discovery: false });
-    startsMs.push(performance.now() - startedMs);
-    if (start === 0) {
-      await pause(SETTLE_MS);
-      rssMB = residentMB(peer.pid);
-    }
-    if (start === starts - 1) visitMs = await costOfVisit(peer);
-    await peer.stop();
-  }
-  return { documents, rssMB, startMs: median(startsMs), diskMB, visitMs };
-}
-
-/** CPU ms for a client that opens a new document, writes a line and disconnects. */
-async function costOfVisit(peer: PeerProcess): Promise<number> {
-  await using crowd = startCrowd<VisitorsQuestion, object>("compare/visitors");
-  const before = processorSeconds(peer.pid);
-  await crowd.ask({ url: peer.url, from: 0, to: VISITS });
-  return ((processorSeconds(peer.pid) - before) * 1_000) / VISITS;
-}
-
-function judgeGrowth(what: string, costs: readonly number[]): Check {
-  const [first = Number.NaN] = costs;
-  const times = Math.max(...costs) / first;
+  progress.say(`serving ${formatCell(documents)} documents`);
+  const [startSeconds, peer] = await timed(() => set.add("full", { discovery: false }));
+  await pause(SETTLE_MS);
+  const idleMB = residentMB(peer.pid);
+  const [syncSeconds, syncMB] = await timed(async () => {
+    await using empty = await set.add("empty", { peers: [peer.url] });
+    await rootsEqual([peer, empty], TIMEOUT_MS);
+    return peakResidentMB(empty.pid);
+  });
+  const run = async (...words: string[]): Promise<number> => {
+    const [seconds, { code, stderr }] = await timed(() => peer.runFor(TIMEOUT_MS, ...words));
+    if (code !== 0) throw new Error(`yarrow ${words[0]} failed: ${stderr}`);
+    return seconds;
+  };
   return {
-    name: `${what}: at most ${GROWTH_MAX} times the initial cost`,
-    good: times <= GROWTH_MAX,
-    found: `${times.toFixed(2)} times`,
+    "disk MB": diskMB,
+    "idle memory MB": idleMB,
+    "start, seconds": startSeconds,
+    "initial sync of a new peer, seconds": syncSeconds,
+    "peak memory of the new peer, MB": syncMB,
+    "backup, seconds": await run("backup", backup),
+    "restore, seconds": await run("restore", backup, "--data", set.scratch.inside("restored")),
   };
 }
 
-/** The limit for a million documents applies to every smaller size too. */
-function judge(
-  points: readonly Point[],
-  what: string,
-  unit: string,
-  limit: number,
-  valueOf: (point: Point) => number,
-): Check {
-  const most = Math.max(...points.map(valueOf));
-  const documents = Math.max(...points.map((point) => point.documents));
-  return {
-    name: `${what} of a peer of up to ${documents.toLocaleString("en")} documents: under ${limit.toLocaleString("en")} ${unit}`,
-    good: most < limit,
-    found: `at most ${most.toFixed(0)} ${unit}`,
-  };
+async function timed<T>(work: () => Promise<T>): Promise<[seconds: number, result: T]> {
+  const startedMs = performance.now();
+  const result = await work();
+  return [(performance.now() - startedMs) / 1_000, result];
 }

@@ -5,18 +5,14 @@ import { openLoadClient } from "./load-client.ts";
 export type WritersQuestion =
   | { readonly kind: "open"; readonly url: string; readonly documents: number; readonly windowUpdates: number }
   | { readonly kind: "start" }
-  | { readonly kind: "stop" }
   | { readonly kind: "count" };
 
 export interface WritersAnswer {
-  readonly sent: number;
   /** Updates echoed so far. */
   readonly echoed: number;
 }
 
-let sent = 0;
 let echoed = 0;
-let writing = false;
 const starts: (() => void)[] = [];
 
 answerQuestions(async (question: WritersQuestion): Promise<WritersAnswer> => {
@@ -25,22 +21,15 @@ answerQuestions(async (question: WritersQuestion): Promise<WritersAnswer> => {
       await openWriter(question.url, `ingest-${at}`, question.windowUpdates);
   }
   if (question.kind === "start") {
-    writing = true;
     for (const start of starts) start();
   }
-  if (question.kind === "stop") writing = false;
-  return { sent, echoed };
+  return { echoed };
 });
 
 async function openWriter(url: string, name: string, windowUpdates: number): Promise<void> {
   const client = await openLoadClient(url, name, ({ length }) => {
     echoed += length;
-    send(length);
+    client.strike(length);
   });
-  const send = (count: number) => {
-    if (!writing) return;
-    sent += count;
-    client.strike(count);
-  };
-  starts.push(() => send(windowUpdates));
+  starts.push(() => client.strike(windowUpdates));
 }

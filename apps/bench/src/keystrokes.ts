@@ -116,6 +116,8 @@ function readTime(bytes: Buffer, start: number): number {
   for (let at = start; at < start + STAMP_DIGITS; at++) {
     const digit = bytes[at]! - ZERO;
     if (digit >= 0 && digit <= 9) microseconds = 10 * microseconds + digit;
+    // A server that re-encodes its document leaves out a last digit that a backspace has deleted.
+    else if (at === start + STAMP_DIGITS - 1) microseconds *= 10;
     else if (bytes[at] !== POINT) return 0;
   }
   return microseconds / 1_000;

@@ -9,8 +9,8 @@ export interface Machine {
   readonly measuredAt: string;
   readonly cpu: string;
   readonly cores: number;
-  /** The one-minute load average before the run. Some results do not record it. */
-  readonly load?: number;
+  /** The one-minute load average before the run. */
+  readonly load: number;
   readonly memoryGiB: number;
   readonly system: string;
   readonly node: string;
@@ -19,7 +19,7 @@ export interface Machine {
 }
 
 /** Benchmark output does not count as a local change. */
-const WRITTEN_HERE = ["apps/bench/results", "docs"].map((path) => `:(top,exclude)${path}`);
+const WRITTEN_HERE = ["apps/bench/results", "docs", "README.md"].map((path) => `:(top,exclude)${path}`);
 const HERE = fileURLToPath(new URL(".", import.meta.url));
 
 /** Call this before a run, because the checkout may change while it runs. */

@@ -1,25 +1,18 @@
 /** `npm run bench -- <command>`. Exit codes: 0 success, 1 a check failed, 2 usage error or cannot run here. */
-import { basename, join } from "node:path";
+import { basename } from "node:path";
 import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
 import { type AgainstOptions, runAgainst } from "./against/against.ts";
 import { type AgeingOptions, runAgeing } from "./ageing/ageing.ts";
 import { ARCHIVED_DOCUMENTS, type ArchiveOptions, runArchive } from "./archive.ts";
-import { runAuthors } from "./authors.ts";
-import { type BackupOptions, runBackup } from "./backup.ts";
+import { type BackendOptions, runBackend } from "./backend/backend.ts";
 import { chaosResult, runChaos } from "./chaos.ts";
-import { type CompareOptions, resultNameOf, runComparison, selectRows } from "./compare/compare.ts";
+import { type CompareOptions, runComparison, selectRows } from "./compare/compare.ts";
 import { ROWS } from "./compare/rows.ts";
-import { runContent } from "./content.ts";
-import { runDocuments } from "./documents.ts";
 import { failoverResult, runFailover } from "./failover.ts";
-import { type FanoutOptions, runFanout } from "./fanout.ts";
 import { runLag } from "./lag.ts";
-import { type DeletionOptions, runDeletion } from "./deletion.ts";
 import { type FilesOptions, runFiles } from "./files.ts";
 import { runFolders } from "./folders.ts";
 import { runGossip } from "./gossip.ts";
-import { type IndexingOptions, runIndexing } from "./indexing.ts";
-import { type IngestOptions, runIngest } from "./ingest.ts";
 import { LINKS_PARTS, type LinksOptions, runLinks } from "./links/links.ts";
 import { describeMachine } from "./machine.ts";
 import { runMembership } from "./membership.ts";
@@ -29,34 +22,33 @@ import { runMoves } from "./move/moves.ts";
 import { runOrder } from "./order.ts";
 import { assertBuilt, endAllProcesses } from "./processes.ts";
 import { type Progress, makeProgress } from "./progress.ts";
-import { RESULTS, placesIn, writeReport } from "./report.ts";
-import { type QueryRunOptions, runQueries } from "./query.ts";
+import { PLAN } from "./report/plan.ts";
+import { writeReport } from "./report/report.ts";
+import { type RunOptions, runAll } from "./report/run.ts";
 import { type Result, isGood, publish } from "./results.ts";
 import { runGrowth } from "./growth.ts";
-import { runSimulation } from "./simulation.ts";
 import { type SizeOptions, runSize } from "./size/size.ts";
 import { slowDiskEnvironment } from "./slow-disk.ts";
 import { SPACES_ROWS, type SpacesOptions, runSpaces } from "./spaces/spaces.ts";
 import { runStart } from "./start.ts";
+import { watchStolenTime } from "./stolen-time.ts";
 import { stormResult } from "./storm/judge.ts";
 import { runStorm } from "./storm/storm.ts";
 import { readTrace } from "./trace-format.ts";
-import { type ReconnectOptions, runReconnect } from "./reconnect.ts";
 import { type StrangersOptions, runStrangers } from "./strangers.ts";
 import { runTrace, traceResult } from "./trace.ts";
 
 const EXAMPLES = `
 Examples:
-  npm run bench -- compare
+  npm run bench -- all
+  npm run bench -- all --only day-cluster
   npm run bench -- against main --quick
   BENCH_BUILD=../other-clone npm run bench -- compare --only day --servers yarrow --tabs 3000
   npm run bench -- trace path/to/friendsforever.json.gz
   npm run bench -- chaos --kills 200 --seed 7
   npm run bench -- --slow-disk 5 order
   npm run bench -- failover --kills 200 --copies 2
-  npm run bench -- fanout --runs 5 --json apps/bench/results/fanout.json
   npm run bench -- size --cache /var/tmp/folders
-  npm run bench -- all --quick
 
 Each command starts its own servers on loopback, in temporary folders, and stops them afterwards.
 Run one command at a time, or they will distort each other's results.`;
@@ -66,13 +58,12 @@ const SMALL = {
   gossip: { peers: [10, 50], seconds: 2 },
   membership: { peers: 100 },
   size: { documents: 20_000, streamed: 20_000 },
-  growth: { documents: [1, 20_000], starts: 1 },
-  simulation: { hours: 1, severeHours: 1 },
+  growth: { documents: [1, 2_000] },
   storm: { peers: 5, minutes: 1, rate: 40 },
 } as const;
 
-/** If set, each result is saved here as `<workload>.json`. */
-let resultsFolder: string | undefined;
+/** If a virtual machine's host takes more than 1 % of the CPU time, that alone can determine a 99th percentile. */
+const STOLEN_SHARE_MAX = 0.01;
 
 const program = new Command("bench")
   .description("Measure Yarrow's performance and fault tolerance, and compare it with other servers.")
@@ -85,6 +76,42 @@ const program = new Command("bench")
   .addHelpText("after", EXAMPLES)
   .showHelpAfterError()
   .exitOverride();
+
+program
+  .command("all")
+  .description("measure the published results, and generate the manual's figures from them")
+  .option("--only <list>", `repeat only some of: ${PLAN.map(({ name }) => name).join(", ")}`, words)
+  .option("--minutes <n>", "stop after this time", positive, 30)
+  .option("--out <folder>", "write the results and pages here instead of into the repository")
+  .option("--small", "run a smoke test at small sizes (needs --out)")
+  .action(async (options: RunOptions) => {
+    assertBuilt();
+    const missing = await runAll(options);
+    if (missing.length > 0) {
+      process.stderr.write(`Some results were not measured. Repeat the command with --only ${missing.join(",")}\n`);
+      process.exitCode = 1;
+    }
+    await writeReport(options.out);
+  });
+
+program
+  .command("report")
+  .description("generate the manual's figures from the saved results")
+  .option("--out <folder>", "use the folder of `all --out` instead of the repository")
+  .action(({ out }: { out?: string }) => writeReport(out));
+
+program
+  .command("compare")
+  .description("compare Yarrow with @y/websocket-server and Hocuspocus")
+  .option("--only <list>", `run only some of: ${ROWS.map(({ name }) => name).join(", ")}`, words)
+  .option("--servers <list>", "measure only some of: yarrow, websocket-server, hocuspocus", words)
+  .option("--tabs <list>", "sizes of the working day (default: 900,3000)", counts)
+  .option("--seconds <n>", "measured time per server", positive)
+  .option("--small", "run a smoke test at small sizes")
+  .action(async ({ only, ...chosen }: CompareOptions & { only?: string[] }) => {
+    for (const row of selectRows(only))
+      await conclude(row.name, (progress) => runComparison(row, { ...chosen, progress }), chosen.small);
+  });
 
 program
   .command("trace <file>")
@@ -144,28 +171,6 @@ program
   });
 
 program
-  .command("compare")
-  .description("compare Yarrow with @y/websocket-server, Hocuspocus and a minimal relay (up to 30 minutes)")
-  .option("--only <list>", `run only some of: ${ROWS.map(({ name }) => name).join(", ")}`, words)
-  .option("--servers <list>", "measure only some of: yarrow, websocket-server, hocuspocus, baseline", words)
-  .option("--tabs <list>", "sizes of the working day (default: 900,3000,9000)", counts)
-  .option("--seconds <n>", "measured time per server", positive)
-  .option("--redis <host:port>", "use this Redis for Hocuspocus instead of starting redis-server")
-  .option("--small", "run a smoke test at small sizes")
-  .option(
-    "--results <folder>",
-    "write results and the report here (default: apps/bench/results and docs; nowhere if you choose servers, sizes or a build)",
-  )
-  .action(async ({ results, only, ...chosen }: CompareOptions & { results?: string; only?: string[] }) => {
-    const changes = [chosen.small, chosen.servers, chosen.tabs, chosen.seconds, process.env["BENCH_BUILD"]];
-    resultsFolder = results ?? (changes.every((change) => change === undefined) ? RESULTS : undefined);
-    for (const row of selectRows(only)) {
-      await conclude(resultNameOf(row.name), (progress) => runComparison(row, { ...chosen, progress }), chosen.small);
-    }
-    if (resultsFolder !== undefined) process.stdout.write(`wrote ${await writeReport(placesIn(results))}\n`);
-  });
-
-program
   .command("move-space")
   .description("move a space to another group of peers while clients type")
   .option("--tabs <n>", "tabs", count, 100)
@@ -203,19 +208,6 @@ program
   });
 
 program
-  .command("fanout")
-  .description("measure delivery latency to many readers, against @y/websocket-server")
-  .option("--readers <n>", "readers", count, 100)
-  .option("--rate <n>", "updates per second", count, 200)
-  .option("--seconds <n>", "length of one run", count, 10)
-  .option("--runs <n>", "runs of each server, interleaved", count, 3)
-  .option("--saturated", "write as fast as the server allows, ignoring --rate")
-  .option("--no-apart", "do not pin the server and clients to separate cores")
-  .action(async (chosen: FanoutOptions) => {
-    await conclude("fanout", (progress) => runFanout({ ...chosen, progress }));
-  });
-
-program
   .command("strangers")
   .description("measure latency and memory under a flood of failed authentication attempts")
   .option("--per-second <n>", "failed attempts per second", count, 1_000)
@@ -224,68 +216,6 @@ program
   .option("--runs <n>", "number of rounds", count, 4)
   .action(async (chosen: StrangersOptions) => {
     await conclude("strangers", (progress) => runStrangers({ ...chosen, progress }));
-  });
-
-program
-  .command("reconnect")
-  .description("count the calls to an application's authorize and load URLs when all tabs connect at once")
-  .option("--tabs <n>", "tabs, two per user", count, 3_000)
-  .option("--documents <n>", "documents", count, 300)
-  .option("--delay-ms <ms>", "the application's response time", count, 20)
-  .action(async (chosen: ReconnectOptions) => {
-    await conclude("reconnect", () => runReconnect(chosen));
-  });
-
-program
-  .command("ingest")
-  .description("measure write throughput over many documents, against @y/websocket-server")
-  .option("--documents <n>", "documents", count, 100)
-  .option("--seconds <n>", "length of one run", count, 10)
-  .option("--runs <n>", "runs of each server, interleaved", count, 3)
-  .option("--window <n>", "updates that each writer keeps in flight", count, 64)
-  .option("--until-rest", "also count CPU time used after the writers stop (takes minutes)")
-  .action(async ({ window: windowUpdates, ...chosen }: IngestOptions & { window: number }) => {
-    await conclude("ingest", (progress) => runIngest({ ...chosen, windowUpdates, progress }));
-  });
-
-program
-  .command("documents")
-  .description("measure memory, restart time and initial sync with many small documents")
-  .option("--count <n>", "documents", count, 10_000)
-  .option("--settle <seconds>", "delay between the last client leaving and measuring memory", count, 60)
-  .action(async ({ count, settle: settleSeconds }: { count: number; settle: number }) => {
-    await conclude("documents", (progress) => runDocuments({ count, settleSeconds, progress }));
-  });
-
-program
-  .command("query")
-  .description("measure SQL queries on a follower, and their effect on the primary")
-  .option("--documents <n>", "documents", count, 100_000)
-  .option("--seconds <n>", "length of one phase", count, 20)
-  .option("--rounds <n>", "rounds of a phase without and one with queries", count, 3)
-  .option("--per-second <n>", "writes per second", count, 500)
-  .option("--queries-per-second <n>", "queries per second", count, 20)
-  .action(async (chosen: QueryRunOptions) => {
-    await conclude("query", (progress) => runQueries({ ...chosen, progress }));
-  });
-
-program
-  .command("indexing")
-  .description("measure the CPU time of building the search index, for three languages")
-  .option("--documents <n>", "documents of each language", count, 2_000)
-  .option("--runs <n>", "rebuilds to take the median of", count, 3)
-  .option("--against <folder>", "take turns with another built clone, and compare")
-  .action(async (chosen: Omit<IndexingOptions, "progress">) => {
-    await conclude("indexing", (progress) => runIndexing({ ...chosen, progress }));
-  });
-
-program
-  .command("deletion")
-  .description("measure the time to delete many documents")
-  .option("--documents <n>", "documents to delete", count, 100_000)
-  .option("--against <folder>", "take turns with another built clone, and compare")
-  .action(async (chosen: Omit<DeletionOptions, "progress">) => {
-    await conclude("deletion", (progress) => runDeletion({ ...chosen, progress }));
   });
 
 program
@@ -301,18 +231,6 @@ program
   .description("check that cloned and rolled-back data folders converge")
   .action(async () => {
     await conclude("folders", (progress) => runFolders({ progress }));
-  });
-
-program
-  .command("backup")
-  .description("measure backup and restore of a large replica under write load")
-  .option("--bytes <n>", "size of the replica", count, 1_000_000_000)
-  .option("--rate <n>", "updates per second", count, 500)
-  .option("--seconds <n>", "measured time before and after the backup", count, 15)
-  .option("--small", "run a smoke test with 20 MB")
-  .action(async ({ small = false, ...chosen }: BackupOptions & { small?: boolean }) => {
-    const options = small ? { ...chosen, bytes: 20_000_000 } : chosen;
-    await conclude("backup", (progress) => runBackup({ ...options, progress }), small);
   });
 
 program
@@ -337,19 +255,10 @@ program
   });
 
 program
-  .command("authors")
-  .description("measure the CPU time that --authors adds to typing")
-  .option("--typists <n>", "users, each in their own document", count, 100)
-  .option("--seconds <n>", "length of the measurement", count, 30)
-  .action(async (chosen: { typists: number; seconds: number }) => {
-    await conclude("authors", (progress) => runAuthors({ ...chosen, progress }));
-  });
-
-program
   .command("spaces")
-  .description("measure many spaces in one daemon, and two groups of peers (3 minutes, Linux only)")
+  .description("measure many spaces in one daemon (Linux only)")
   .option("--only <list>", `run only some of: ${Object.keys(SPACES_ROWS).join(", ")}`, words)
-  .option("--spaces <n>", "spaces in the idle and busy rows; the others use a quarter", count, 100)
+  .option("--spaces <n>", "spaces", count, 100)
   .option("--seconds <n>", "measured time per daemon", positive, 8)
   .action(async (chosen: SpacesOptions) => {
     await conclude("spaces", (progress) => runSpaces({ ...chosen, progress }));
@@ -364,14 +273,6 @@ program
   .option("--small", "run a smoke test with 10 and 50 peers")
   .action(async ({ small = false, ...chosen }: { peers: number[]; seconds: number; seed: number; small?: boolean }) => {
     await conclude("gossip", (progress) => runGossip({ ...chosen, ...(small ? SMALL.gossip : {}), progress }), small);
-  });
-
-program
-  .command("content")
-  .description("measure reading and writing 100 KB and 1 MB of Markdown over HTTP")
-  .option("--runs <n>", "runs to take the median of", count, 5)
-  .action(async ({ runs }: { runs: number }) => {
-    await conclude("content", (progress) => runContent({ runs, progress }));
   });
 
 program
@@ -447,6 +348,15 @@ program
   });
 
 program
+  .command("backend")
+  .description("write, read and find JSON records over HTTP, beside CouchDB if couchdb is on the PATH")
+  .option("--records <n>", "records of each kind of work", count, 5_000)
+  .option("--large <n>", "records of the import and the large table", count, 100_000)
+  .action(async (chosen: Omit<BackendOptions, "progress">) => {
+    await conclude("backend", (progress) => runBackend({ ...chosen, progress }));
+  });
+
+program
   .command("records")
   .description("load a collection in Chromium, and compare it with PouchDB if couchdb is on the PATH")
   .option("--records <n>", "records in the collection", count, 20_000)
@@ -461,52 +371,21 @@ program
   .description("replicate over poor and metered lines, beside CouchDB if couchdb is on the PATH")
   .option("--sites <n>", "metered sites of one office", count, 200)
   .addOption(new Option("--only <part>", "run one part").choices(LINKS_PARTS))
+  .option("--small", "run a smoke test with few records and short waits")
   .action(async (options: Omit<LinksOptions, "progress">) => {
-    await conclude("links", (progress) => runLinks({ ...options, progress }));
-  });
-
-program
-  .command("all")
-  .description("run the small-cluster workloads in turn (see also compare)")
-  .option("--quick", "run a smoke test at small sizes")
-  .option("--results <folder>", "write each result as JSON into this folder")
-  .action(async ({ quick = false, results }: { quick?: boolean; results?: string }) => {
-    resultsFolder = results;
-    await runAll(quick);
-  });
-
-program
-  .command("report")
-  .description("generate docs/BENCHMARKS.md and its charts from apps/bench/results")
-  .option("--results <folder>", "read results from this folder and write the report there")
-  .action(async ({ results }: { results?: string }) => {
-    process.stdout.write(`wrote ${await writeReport(placesIn(results))}\n`);
+    await conclude("links", (progress) => runLinks({ ...options, progress }), options.small);
   });
 
 program
   .command("growth")
-  .description("measure resource use as the number and size of documents grow")
-  .option("--documents <list>", "numbers of documents", counts, [100, 100_000, 250_000, 500_000, 1_000_000])
+  .description("measure resource use as the number of documents grows")
+  .option("--documents <list>", "numbers of documents", counts, [100, 1_000_000])
   .option("--cache <folder>", "use the data folders that `size --cache` keeps")
-  .option("--small", "run a smoke test with 1 and 20,000 documents")
+  .option("--small", "run a smoke test with 1 and 2,000 documents")
   .action(async ({ small = false, ...chosen }: { documents: number[]; cache?: string; small?: boolean }) => {
     const options = small ? { ...chosen, ...SMALL.growth } : chosen;
     await conclude("growth", (progress) => runGrowth({ ...options, progress }), small);
   });
-
-program
-  .command("simulation")
-  .description("run the simulator and record its counters for the report")
-  .option("--hours <n>", "hours", count, 1_000)
-  .option("--severe-hours <n>", "hours with more faults", count, 100)
-  .option("--seed <n>", "the first seed", count, 1)
-  .option("--small", "run a smoke test with one hour of each kind")
-  .action(
-    async ({ small = false, ...chosen }: { hours: number; severeHours: number; seed: number; small?: boolean }) => {
-      const options = small ? { ...chosen, ...SMALL.simulation } : chosen;
-      await conclude("simulation", (progress) => runSimulation({ ...options, progress }), small);
-    },
-  );
 
 for (const signal of ["SIGINT", "SIGTERM"] as const) {
   process.once(signal, () => void endAllProcesses().finally(() => process.exit(130)));
@@ -524,28 +403,8 @@ try {
   }
 } finally {
   await endAllProcesses();
-}
-
-async function runAll(quick: boolean): Promise<void> {
-  const short = quick ? { seconds: 2, runs: 1 } : {};
-  const chaos = { kills: quick ? 20 : 200 };
-  await conclude("folders", (progress) => runFolders({ progress }));
-  await conclude("backup", (progress) => runBackup({ bytes: quick ? 20_000_000 : 1_000_000_000, progress }));
-  await conclude("archive", (progress) => runArchive({ ...(quick ? { documents: [10_000] } : {}), progress }));
-  await conclude("lag", (progress) => runLag({ seconds: quick ? 2 : 20, progress }));
-  await conclude("chaos", async (progress) => chaosResult(await runChaos({ ...chaos, progress }), chaos));
-  const failover = { kills: quick ? 5 : 200, copies: 2 };
-  await conclude("failover", async (progress) =>
-    failoverResult(await runFailover({ ...failover, progress }), failover),
-  );
-  await conclude("fanout", (progress) => runFanout({ ...short, progress }));
-  await conclude("fanout", (progress) => runFanout({ ...short, saturated: true, progress }));
-  await conclude("ingest", (progress) => runIngest({ ...short, progress }));
-  await conclude("documents", (progress) =>
-    runDocuments({ ...(quick ? { count: 500, settleSeconds: 1 } : {}), progress }),
-  );
-  const order = await conclude("order", (progress) => runOrder({ progress }));
-  if (order === undefined) process.stderr.write("order: skipped, because strace is missing or not permitted\n");
+  // A workload that failed may have left timers or sockets behind.
+  setTimeout(() => process.exit(), 1_000).unref();
 }
 
 /** Runs a workload, publishes its result, and sets the exit code if a check failed. */
@@ -557,13 +416,18 @@ async function conclude<T extends Result | undefined>(
   assertBuilt();
   const machine = describeMachine();
   const progress = makeProgress(title);
+  const stolenShare = process.platform === "linux" ? watchStolenTime() : () => 0;
   const result = await run(progress);
   progress.end();
   if (result === undefined) return result;
   const { json, slowDisk } = program.opts<{ json?: string; slowDisk?: number }>();
   const slowed = slowDisk === undefined ? {} : { summary: `${result.summary}, with ${slowDisk} ms added to each sync` };
-  const marked = { ...result, ...slowed, ...(small ? { small } : {}) };
-  await publish(marked, machine, resultsFolder === undefined ? json : join(resultsFolder, `${result.workload}.json`));
+  const notes = [...(result.notes ?? [])];
+  const stolen = stolenShare();
+  if (stolen > STOLEN_SHARE_MAX)
+    notes.push(`The virtual machine's host took ${(100 * stolen).toFixed(1)} % of the CPU time, so timings are rough.`);
+  const marked: Result = { ...result, notes, ...slowed, ...(small ? { small } : {}) };
+  await publish(marked, machine, json);
   if (!isGood(result)) process.exitCode = 1;
   return result;
 }

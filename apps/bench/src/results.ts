@@ -1,5 +1,5 @@
 /** The result format shared by the terminal output, `--json` and the committed results. */
-import { mkdir, writeFile } from "node:fs/promises";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { type Machine, formatMachine } from "./machine.ts";
 import { type Cell, formatTable } from "./table.ts";
@@ -18,7 +18,7 @@ export interface Table {
   readonly rows: readonly (readonly Cell[])[];
 }
 
-/** Data points for a chart, in ascending order of x. */
+/** Data points, in ascending order of x. */
 export interface Series {
   readonly name: string;
   /** Axis labels with units, such as `peers` or `bytes per document`. */
@@ -27,7 +27,7 @@ export interface Series {
   readonly points: readonly (readonly [x: number, y: number])[];
 }
 
-/** A time interval, for a timeline chart. */
+/** A time interval, such as that of a fault. */
 export interface Span {
   readonly lane: string;
   readonly fromSeconds: number;
@@ -43,7 +43,7 @@ export interface Result {
   readonly options: Readonly<Record<string, unknown>>;
   readonly tables: readonly Table[];
   readonly checks: readonly Check[];
-  /** For plots; not printed. */
+  /** Raw data that is saved but not printed. */
   readonly series?: readonly Series[];
   readonly spans?: readonly Span[];
   /** The run used smoke-test sizes. */
@@ -65,9 +65,16 @@ export async function publish(result: Result, machine: Machine, jsonPath?: strin
   for (const table of result.tables) lines.push(table.title, formatTable(table.head, table.rows), "");
   for (const check of result.checks) lines.push(`${check.good ? "ok  " : "FAIL"}  ${check.name}: ${check.found}`);
   process.stdout.write(`${lines.join("\n")}\n`);
-  if (jsonPath === undefined) return;
-  await mkdir(dirname(jsonPath), { recursive: true });
-  await writeFile(jsonPath, formatResult(saved));
+  if (jsonPath !== undefined) await saveResult(saved, jsonPath);
+}
+
+export async function saveResult(result: SavedResult, path: string): Promise<void> {
+  await mkdir(dirname(path), { recursive: true });
+  await writeFile(path, formatResult(result));
+}
+
+export async function readResult(path: string): Promise<SavedResult> {
+  return JSON.parse(await readFile(path, "utf8")) as SavedResult;
 }
 
 /** JSON with one line for each table, check and series, which keeps files short and diffs readable. */

@@ -30,9 +30,9 @@ interface Cost {
 type Round = Readonly<Record<keyof typeof LABELS, Cost>>;
 
 const LABELS = {
-  hocuspocus: "Hocuspocus + SQLite",
-  embedded: "Yarrow, `createPeer`",
-  daemon: "Yarrow, `yarrow serve`",
+  daemon: "Yarrow",
+  embedded: "Yarrow, embedded",
+  hocuspocus: "Hocuspocus",
 };
 /** The largest allowed ratios of an embedded peer to Hocuspocus. */
 const RATIOS_MAX: Cost = { processorMs: 2, memoryMB: 1.25 };
@@ -65,10 +65,8 @@ export async function runStart({ rounds: count, progress }: StartOptions): Promi
   }
   const ratio = (server: keyof Round, figure: keyof Cost): number =>
     median(rounds.map((round) => round[server][figure] / round.hocuspocus[figure]));
-  const cells = (server: keyof Round, figure: keyof Cost): number[] => [
-    median(rounds.map((round) => round[server][figure])),
-    ratio(server, figure),
-  ];
+  const cells = (figure: keyof Cost): number[] =>
+    (Object.keys(LABELS) as (keyof Round)[]).map((server) => median(rounds.map((round) => round[server][figure])));
   const judge = (what: string, figure: keyof Cost): Check => ({
     name: `${what} to start an embedded peer: at most ${RATIOS_MAX[figure]} times that of Hocuspocus`,
     good: ratio("embedded", figure) <= RATIOS_MAX[figure],
@@ -81,12 +79,11 @@ export async function runStart({ rounds: count, progress }: StartOptions): Promi
     tables: [
       {
         title: "Medians",
-        head: ["server", "CPU ms", "CPU ratio", "memory MB", "memory ratio"],
-        rows: (Object.keys(LABELS) as (keyof Round)[]).map((server) => [
-          LABELS[server],
-          ...cells(server, "processorMs"),
-          ...cells(server, "memoryMB"),
-        ]),
+        head: ["measurement", ...Object.values(LABELS)],
+        rows: [
+          ["CPU ms", ...cells("processorMs")],
+          ["memory MB", ...cells("memoryMB")],
+        ],
       },
     ],
     checks: [judge("processor time", "processorMs"), judge("memory", "memoryMB")],

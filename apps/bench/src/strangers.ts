@@ -1,9 +1,10 @@
 /** Measures how a flood of failed authentication attempts affects the latency of authenticated clients. */
 import { execFileSync } from "node:child_process";
 import { startCrowd } from "./crowd.ts";
-import { FanoutWriter } from "./fanout-writer.ts";
+import { writePaced } from "./fanout-writer.ts";
 import type { ReadersAnswer, ReadersQuestion } from "./fanout-readers.ts";
 import { INSPECTABLE, collectedBytes } from "./heap.ts";
+import { openLoadClient } from "./load-client.ts";
 import { PeerSet } from "./peer-set.ts";
 import { YARROW } from "./processes.ts";
 import { type Progress, silent } from "./progress.ts";
@@ -43,7 +44,7 @@ export async function runStrangers(options: StrangersOptions): Promise<Result> {
   await using crowd = startCrowd<ReadersQuestion, ReadersAnswer>("fanout-readers");
   await using strangers = startCrowd<FloodQuestion, FloodAnswer>("strangers-requests");
   await crowd.ask({ kind: "open", url: peer.url, name, readers });
-  const writer = await FanoutWriter.open(peer.url, name);
+  const writer = await openLoadClient(peer.url, name, () => {});
   const found: Record<Who, number[]> = { none: [], "from one address": [], "from many addresses": [] };
   const memory: number[] = [];
   let unanswered = 0;
@@ -56,7 +57,7 @@ export async function runStrangers(options: StrangersOptions): Promise<Result> {
       fromEverywhere === undefined
         ? undefined
         : strangers.ask({ port: peer.options.port, perSecond, seconds, fromEverywhere });
-    await writer.write({ rate: UPDATES_PER_SECOND, saturated: false }, seconds);
+    await writePaced(writer, UPDATES_PER_SECOND, seconds);
     const knocked = await knocking;
     if (knocked !== undefined) unanswered += knocked.knocks - knocked.answered;
     found[who].push((await crowd.ask({ kind: "report" })).p50Ms);

@@ -1,11 +1,9 @@
 /** Tests the measurement tools: timestamps, clock ranges, quantiles and system call traces. */
 import { writeFileSync } from "node:fs";
-import { availableParallelism } from "node:os";
 import { describe, expect, test } from "vitest";
 import * as Y from "yjs";
 import { ClockSet, clocksOf } from "../src/clock-ranges.ts";
 import { KEYSTROKE_ROOT, KeystrokeWriter, readStamps } from "../src/keystrokes.ts";
-import { readList, shareProcessors } from "../src/processors.ts";
 import { makeScratch } from "../src/scratch.ts";
 import { median, quantile, seededRandom } from "../src/statistics.ts";
 import { watchStolenTime } from "../src/stolen-time.ts";
@@ -53,18 +51,12 @@ describe("wire", () => {
   });
 });
 
-describe("processors", () => {
-  test("a list of them is read as the kernel writes it", () => {
-    expect(readList("0,2-4,7")).toEqual([0, 2, 3, 4, 7]);
-  });
-
-  test("server and clients share none, and leave none unused", () => {
-    const shared = shareProcessors();
-    if (shared === undefined) return expect(availableParallelism() === 1 || process.platform !== "linux").toBe(true);
-    const [server, clients] = [readList(shared.server), readList(shared.clients)];
-    expect([...server, ...clients]).toEqual(readList(shared.all));
-    expect(Math.min(server.length, clients.length)).toBeGreaterThan(0);
-  });
+test("a keystroke still counts if a server has merged it with the backspace that follows", () => {
+  const [writer, doc] = [new KeystrokeWriter(7), new Y.Doc()];
+  for (const update of [writer.next(1.7e12), writer.backspace(), writer.next(1.8e12)]) Y.applyUpdate(doc, update);
+  const stamps: number[] = [];
+  readStamps(Buffer.from(Y.encodeStateAsUpdate(doc)), (stampMs) => stamps.push(stampMs));
+  expect(stamps).toEqual([1.7e12, 1.8e12]);
 });
 
 describe("clocks", () => {

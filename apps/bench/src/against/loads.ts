@@ -57,7 +57,7 @@ async function day(build: Build, { peers, tabs, seconds }: Sizes): Promise<Figur
 }
 
 async function ingest(build: Build, { seconds }: Sizes): Promise<Figure[]> {
-  const load = { documents: 100, windowUpdates: 64, seconds: seconds / 3, warmUpMs: 200 * seconds, untilRest: false };
+  const load = { documents: 100, windowUpdates: 64, seconds: seconds / 3, warmUpMs: 200 * seconds };
   const { cpuPerMillion, backgroundPerMillion } = await measureIngest(build.cluster(1), load);
   return [
     { what: "CPU µs per update", value: cpuPerMillion, ratioMax: RATIO_MAX },

@@ -1,5 +1,5 @@
 /** The rows of the comparison in which one heavy workload runs next to a user of another document. */
-import { type Contender, type Server, baseline, yarrow } from "../contenders.ts";
+import { type Contender, type Server, yarrow } from "../contenders.ts";
 import { startCrowd } from "../crowd.ts";
 import { KeystrokeWriter, clockMs } from "../keystrokes.ts";
 import { PeerProcess, freePort, rootsEqual } from "../processes.ts";
@@ -10,7 +10,7 @@ import { makeScratch } from "../scratch.ts";
 import { pause } from "../waiting.ts";
 import { type Bystander, openBystander } from "./bystander.ts";
 import type { CrowdAnswer, CrowdQuestion } from "./crowd-tabs.ts";
-import { type Line, atMost, byName } from "./lines.ts";
+import { CONTENDERS, type Line, byName } from "./lines.ts";
 import type { Row, Surroundings } from "./rows.ts";
 import { startSlowProxy } from "./slow-proxy.ts";
 import { writeLargeText } from "./typing.ts";
@@ -24,34 +24,21 @@ const MIB = 1024 * 1024;
 export const INTERFERENCE_ROWS: readonly Row[] = [
   {
     name: "crowd",
-    method: `**A crowded document.** Every tab moves its pointer and echoes the awareness states that it receives, as stock
-      providers do. One tab in ten types five keys per second. In this row and the next three, a user of another document
-      types 20 keys per second, and the worst delay of one of those is reported.`,
-    measure: async (surroundings) => {
-      const [cores, , bystander] = await measureCrowds(surroundings, 100, 5);
-      const [, keys, other] = await measureCrowds(surroundings, 500, 2);
-      return [{ ...cores, target: atMost(0.36) }, bystander, { ...keys, target: atMost(100) }, other];
-    },
+    summary: "many tabs in one document move their pointers, and a tenth of them type",
+    servers: CONTENDERS,
+    measure: (surroundings) => measureCrowds(surroundings, 500, 2),
   },
-  {
-    name: "rush",
-    method: `**A rush on a large document.** All tabs open one rich-text document at once, while a user types in it. A dash
-      means that the server did not answer every tab within 30 s.`,
-    measure: measureRushes,
-  },
+  { name: "rush", summary: "many tabs open one large document at once", servers: CONTENDERS, measure: measureRushes },
   {
     name: "slow-link",
-    method: `**A slow link.** Two peers are linked through a proxy that passes 128 KiB/s in each direction. No bandwidth limit
-      is configured. A file is stored on one peer, and the other user's keystrokes are read on the second. For the outage,
-      the proxy is closed while files are stored and the user types, and the delay counts from the reconnection. Only
-      Yarrow runs this row and the next.`,
+    summary: "large documents and keystrokes share a slow link that has no configured limit",
+    servers: [yarrow],
     measure: measureSlowLink,
   },
   {
     name: "uploads",
-    method: `**Large uploads.** Several clients each send a file at the same time. The peer is told that its container has
-      512 MiB, but the limit is not enforced. Memory is the peak resident size. In the second test, one user begins 100
-      messages of 8 MiB and never finishes them.`,
+    summary: "large updates arrive at once at a peer that is told that it has 512 MiB",
+    servers: [yarrow],
     measure: measureUploads,
   },
 ];
@@ -60,7 +47,7 @@ async function measureCrowds(
   { contenders, sizes }: Surroundings,
   full: number,
   movesPerSecond: number,
-): Promise<[Line, Line, Line]> {
+): Promise<Line[]> {
   const tabs = Math.ceil(full * sizes.share);
   const runs = await inTurn(contenders, async ({ url, pids }, bystander) => {
     await using crowd = startCrowd<CrowdQuestion, CrowdAnswer>("compare/crowd-tabs");
@@ -73,11 +60,15 @@ async function measureCrowds(
     const cores = (1_000 * (processorSeconds(...pids) - before.cpu)) / (performance.now() - before.atMs);
     return { cores, keys: result.keys!, worstMs };
   });
-  const what = `${tabs} tabs in one document, ${movesPerSecond} moves/s`;
+  const what = `${tabs} tabs`;
   const cutOff = new Set(runs.filter(({ keys }) => keys.isCutOff).map(({ contender }) => contender));
   return [
     { what: `${what}: cores used`, found: byName(runs, ({ cores }) => cores) },
-    { what: `${what}: keystroke p99 ms`, found: byName(runs, ({ keys }) => keys.p99Ms), cutOff },
+    {
+      what: `${what}: keystroke to another tab, 99th percentile ms`,
+      found: byName(runs, ({ keys }) => keys.p99Ms),
+      cutOff,
+    },
     { what: `${what}: ${BYSTANDER}`, found: byName(runs, ({ worstMs }) => worstMs) },
   ];
 }
@@ -102,12 +93,11 @@ async function measureRushes({ contenders, sizes }: Surroundings): Promise<Line[
   const what = `${tabs} tabs open ${(content.length / 1e6).toFixed(1)} MB at once`;
   return [
     { what: `${what}: seconds`, found: byName(runs, ({ result }) => result.seconds) },
-    { what: `${what}: ${BYSTANDER}`, found: byName(runs, ({ worstMs }) => worstMs), target: atMost(100) },
+    { what: `${what}: ${BYSTANDER}`, found: byName(runs, ({ worstMs }) => worstMs), limit: 100 },
   ];
 }
 
-async function measureSlowLink({ contenders, sizes: { share } }: Surroundings): Promise<Line[]> {
-  if (!contenders.includes(yarrow)) return [];
+async function measureSlowLink({ sizes: { share } }: Surroundings): Promise<Line[]> {
   await using scratch = await makeScratch("slow-link");
   await using near = await PeerProcess.start({
     data: scratch.inside("near"),
@@ -142,16 +132,15 @@ async function measureSlowLink({ contenders, sizes: { share } }: Surroundings): 
   const what = `${(bytes / MIB).toFixed(1)} MiB crosses a link of 128 KiB/s`;
   return [
     ours(`${what}: seconds`, crossing.result),
-    { ...ours(`${what}: ${BYSTANDER}`, crossing.worstMs), target: atMost(3_000) },
+    { ...ours(`${what}: ${BYSTANDER}`, crossing.worstMs), limit: 3_000 },
     {
       ...ours(`${files} MB waits after an outage: ${BYSTANDER}`, outage.worstMs - outage.result),
-      target: atMost(5_000),
+      limit: 5_000,
     },
   ];
 }
 
-async function measureUploads({ contenders, sizes: { share } }: Surroundings): Promise<Line[]> {
-  if (!contenders.includes(yarrow)) return [];
+async function measureUploads({ sizes: { share } }: Surroundings): Promise<Line[]> {
   const limited: Contender = {
     name: yarrow.name,
     start: (folder) =>
@@ -171,7 +160,7 @@ async function measureUploads({ contenders, sizes: { share } }: Surroundings): P
       {
         what: `${what}: memory MB`,
         found: byName(runs, ({ peakMB }) => peakMB),
-        target: atMost(Math.floor((512 * MIB) / 1e6)),
+        limit: Math.floor((512 * MIB) / 1e6),
       },
       { what: `${what}: ${BYSTANDER}`, found: byName(runs, ({ worstMs }) => worstMs) },
     ];
@@ -192,7 +181,7 @@ async function inTurn<T>(
   measure: (server: Server, bystander: Bystander) => Promise<T>,
 ): Promise<(T & { readonly contender: string })[]> {
   const runs: (T & { readonly contender: string })[] = [];
-  for (const contender of contenders.filter((one) => one !== baseline)) {
+  for (const contender of contenders) {
     await using scratch = await makeScratch("interference");
     const server = await contender.start(scratch.inside("data"));
     try {

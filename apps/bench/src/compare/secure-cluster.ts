@@ -3,14 +3,14 @@ import { execFileSync } from "node:child_process";
 import { createPrivateKey, sign } from "node:crypto";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { type Contender, linkedServerOf, yarrow } from "../contenders.ts";
+import { type Contender, linkedServerOf } from "../contenders.ts";
 import { PeerProcess, YARROW, freePort } from "../processes.ts";
 
 const PEERS = ["a", "b", "c"];
 
 /** Needs `openssl` on the PATH. */
 export const secureCluster: Contender = {
-  name: yarrow.name,
+  name: "Yarrow with TLS and tokens",
   start: async (folder) => {
     await mkdir(folder, { recursive: true });
     const run = (command: string, ...words: string[]): string =>

@@ -23,9 +23,7 @@ export type TabsQuestion =
     }
   | { readonly kind: "type"; readonly seconds: number }
   /** Drops all connections and reconnects them at once. */
-  | { readonly kind: "return" }
-  /** Connects one more tab for each existing one, all at once, while the others type. */
-  | { readonly kind: "join" };
+  | { readonly kind: "return" };
 
 export interface TabsAnswer {
   /** How long the step took. */
@@ -55,24 +53,21 @@ interface Document {
 
 class Tab {
   readonly document: Document;
-  readonly url: string;
   readonly #dialect: wire.Dialect;
   readonly #clientId = randomInt(2 ** 28, 2 ** 32);
   readonly #keystrokes: KeystrokeWriter | undefined;
   #keys = randomInt(KEYS_PER_BACKSPACE);
   #awarenessClock = 0;
-  #hasContent: boolean;
+  #hasContent = false;
   #isDialling = false;
   #socket: BareSocket | undefined;
   /** Receives the kind of each sync message. */
   #onSync: (kind: number | undefined) => void = () => {};
 
-  constructor(document: Document, url: string, { types = false, hasContent = false, token = "" }) {
+  constructor(document: Document, url: string, { types = false, token = "" }) {
     this.document = document;
-    this.url = url;
     this.#dialect = wire.dialectOf(url, token === "" ? document.name : `${document.name}?token=${token}`);
     this.#keystrokes = types ? new KeystrokeWriter(this.#clientId) : undefined;
-    this.#hasContent = hasContent;
   }
 
   get types(): boolean {
@@ -167,8 +162,7 @@ answerQuestions(async (question: TabsQuestion): Promise<TabsAnswer> => {
   if (question.kind === "open") {
     corrects = question.corrects;
     await open(question.tabs, question.urls, question.tokens);
-  } else if (question.kind === "join") await join();
-  else {
+  } else {
     for (const tab of tabs) tab.drop();
     await Promise.all(tabs.map((tab) => tab.connect()));
   }
@@ -208,14 +202,6 @@ async function type(seconds: number): Promise<TabsAnswer> {
   await drain(keys);
   // Cursors have no expected count, because a server may send only the latest of several moves.
   return { seconds, keys: keys.summarize(), cursors: cursors.summarize() };
-}
-
-async function join(): Promise<void> {
-  const stop = startTyping();
-  const joining = tabs.map(({ document, url }) => new Tab(document, url, { hasContent: true }));
-  await Promise.all(joining.map((tab) => tab.connect()));
-  stop();
-  for (const tab of joining) tab.drop();
 }
 
 function startTyping(): () => void {

@@ -1,39 +1,9 @@
-/** Generates a realistically typed text: runs of keystrokes at random positions, with backspaces, in small batches. */
+/** Generates realistic rich text, and reads typed text back. */
 import * as Y from "yjs";
 import { seededRandom } from "../statistics.ts";
 import { decodeSyncFrame } from "../wire.ts";
 
 const ROOT = "text";
-/** The probabilities that a keystroke moves the cursor, and that it is a backspace. */
-const LEAP = 0.02;
-const BACKSPACE = 0.05;
-/** Keystrokes per update. */
-const SENT_TOGETHER = 20;
-
-export interface TypedText {
-  readonly updates: readonly Uint8Array[];
-  readonly text: string;
-}
-
-/** The text is the same on every call, but the client id differs. */
-export function typeText(keystrokes: number): TypedText {
-  const random = seededRandom(keystrokes);
-  const doc = new Y.Doc();
-  const strokes: Uint8Array[] = [];
-  doc.on("update", (update: Uint8Array) => strokes.push(update));
-  const text = doc.getText(ROOT);
-  let cursor = 0;
-  while (strokes.length < keystrokes) {
-    if (random() < LEAP) cursor = Math.floor(random() * (text.length + 1));
-    if (cursor > 0 && random() < BACKSPACE) text.delete(--cursor, 1);
-    else text.insert(cursor++, String.fromCodePoint(97 + Math.floor(random() * 26)));
-  }
-  const updates: Uint8Array[] = [];
-  for (let at = 0; at < keystrokes; at += SENT_TOGETHER) {
-    updates.push(Y.mergeUpdates(strokes.slice(at, at + SENT_TOGETHER)));
-  }
-  return { updates, text: text.toString() };
-}
 
 export interface RichText {
   readonly update: Uint8Array;
@@ -86,7 +56,7 @@ export function textOfFrames(frames: readonly Buffer[]): string {
 }
 
 /** The text that results from applying these updates. */
-export function textOf(updates: readonly Uint8Array[]): string {
+function textOf(updates: readonly Uint8Array[]): string {
   const doc = new Y.Doc();
   for (const update of updates) Y.applyUpdate(doc, update);
   return doc.getText(ROOT).toString();

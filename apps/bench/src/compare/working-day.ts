@@ -4,10 +4,9 @@ import { type Crowd, startCrowd } from "../crowd.ts";
 import { backgroundSeconds, processorSeconds } from "../processor-time.ts";
 import { residentMB } from "../resident-memory.ts";
 import { makeScratch } from "../scratch.ts";
-import { DeadlineError, pause, within } from "../waiting.ts";
+import { DeadlineError, within } from "../waiting.ts";
 import type { WorkCounts } from "../work-counts.ts";
 import { KEY_INTERVAL_MS, type Latency, TABS_PER_TYPIST } from "./arrivals.ts";
-import { openBystander } from "./bystander.ts";
 import type { TabsAnswer, TabsQuestion } from "./tabs.ts";
 
 export interface DayOptions {
@@ -38,17 +37,13 @@ export interface Day {
   /** The time from dropping all connections until every tab has synced again, or until the wait ended. */
   readonly returnSeconds: number;
   readonly isReturnCutOff: boolean;
-  readonly returnCpuMsEach: number;
-  /** The worst delay of a user who stays connected meanwhile. Not measured on a server that needs tokens. */
-  readonly returnBystanderMs: number;
 }
 
 /** An overloaded server may never finish opening or readmitting 9,000 tabs. */
-const STEP_TIMEOUT_MS = 75_000;
-const SETTLE_MS = 1_000;
+export const STEP_TIMEOUT_MS = 75_000;
 
 export function measureDay(contender: Contender, options: DayOptions): Promise<Day> {
-  return withTabs(contender, options, async (crowd, { pids, url, tokenOf, countWork }) => {
+  return withTabs(contender, options, async (crowd, { pids, countWork }) => {
     const counted = await countWork?.();
     const before = { cpu: processorSeconds(...pids), background: backgroundSeconds(...pids), atMs: performance.now() };
     const { keys, cursors } = await crowd.ask({ kind: "type", seconds: options.seconds });
@@ -62,44 +57,9 @@ export function measureDay(contender: Contender, options: DayOptions): Promise<D
     const work = new Map(totals.map(([what, total]) => [what, (total - counted!.get(what)!) / keystrokes]));
     const { returnSecondsMax = STEP_TIMEOUT_MS / 1_000 } = options;
     const typed = { contender: contender.name, keys: keys!, cursors: cursors!, memoryMB, cores, backgroundCores, work };
-    const notBack = {
-      ...typed,
-      returnSeconds: Number.NaN,
-      isReturnCutOff: false,
-      returnCpuMsEach: Number.NaN,
-      returnBystanderMs: Number.NaN,
-    };
-    if (returnSecondsMax === 0) return notBack;
-    const comeBack = async (): Promise<TabsAnswer | undefined> => {
-      const answer = await within(crowd.ask({ kind: "return" }), 1_000 * returnSecondsMax, "the tabs").catch(
-        unlessLate,
-      );
-      // A tab counts as back when it has the server's answer. The server handles the tab's own answer after that.
-      await pause(SETTLE_MS);
-      return answer;
-    };
-    await using bystander = tokenOf === undefined ? await openBystander(url).catch(unlessLate) : undefined;
-    const { result: back, worstMs } = (await bystander?.during(comeBack)) ?? {
-      result: await comeBack(),
-      worstMs: Number.NaN,
-    };
-    if (back === undefined) return { ...notBack, returnSeconds: returnSecondsMax, isReturnCutOff: true };
-    const returnCpuMsEach = (1_000 * (processorSeconds(...pids) - cpu)) / options.tabs;
-    return {
-      ...typed,
-      returnSeconds: back.seconds,
-      isReturnCutOff: false,
-      returnCpuMsEach,
-      returnBystanderMs: worstMs,
-    };
-  });
-}
-
-/** The milliseconds per connection when as many tabs again connect at once, while the first ones type. */
-export function measureAdmission(contender: Contender, options: DayOptions): Promise<number> {
-  return withTabs(contender, options, async (crowd) => {
-    const { seconds } = await crowd.ask({ kind: "join" });
-    return (1_000 * seconds) / options.tabs;
+    if (returnSecondsMax === 0) return { ...typed, returnSeconds: Number.NaN, isReturnCutOff: false };
+    const back = await within(crowd.ask({ kind: "return" }), 1_000 * returnSecondsMax, "the tabs").catch(unlessLate);
+    return { ...typed, returnSeconds: back?.seconds ?? returnSecondsMax, isReturnCutOff: back === undefined };
   });
 }
 

@@ -15,6 +15,8 @@ export const LINKS_PARTS = ["lines", "traffic", "office"] as const;
 export interface LinksOptions {
   readonly sites: number;
   readonly only?: (typeof LINKS_PARTS)[number];
+  /** Use smoke-test sizes and waits. */
+  readonly small?: boolean;
   readonly progress: Progress;
 }
 
@@ -23,7 +25,8 @@ interface Part {
   readonly checks: readonly Check[];
 }
 
-export async function runLinks({ sites, only, progress }: LinksOptions): Promise<Result> {
+export async function runLinks({ sites, only, small, progress }: LinksOptions): Promise<Result> {
+  const share = small ? 0.02 : 1;
   const isRoot = process.getuid?.() === 0;
   let couchDbVersion = "(not run)";
   const startCouchDb: StartSite = async (place) => {
@@ -33,13 +36,12 @@ export async function runLinks({ sites, only, progress }: LinksOptions): Promise
   };
   const couchDb = hasCouchDb() ? startCouchDb : undefined;
   const runs = (part: LinksOptions["only"]): boolean => (only ?? part) === part;
-  progress.say("poor lines and traffic");
+  progress.say("measuring, which takes several minutes");
   const parts = await Promise.all([
-    ...(runs("lines") ? [linesPart(couchDb)] : []),
-    ...(runs("traffic") && isRoot ? [trafficPart(couchDb)] : []),
+    ...(runs("lines") ? [linesPart(couchDb, share)] : []),
+    ...(runs("traffic") && isRoot ? [trafficPart(couchDb, share)] : []),
   ]);
-  progress.say(`an office with ${sites} sites`);
-  if (runs("office")) parts.push(await officePart(sites));
+  if (runs("office")) parts.push(await officePart(sites, share));
   return {
     workload: "links",
     summary: "replication over slow, unreliable and metered lines",
@@ -53,14 +55,17 @@ export async function runLinks({ sites, only, progress }: LinksOptions): Promise
   };
 }
 
-async function linesPart(couchDb: StartSite | undefined): Promise<Part> {
+async function linesPart(couchDb: StartSite | undefined, share: number): Promise<Part> {
   const measure = async (start: StartSite) => {
-    const [dropping, slow, far] = await Promise.all([
-      droppingLine(start),
-      catchUp(start, deliveries(50), { kbit: 2.4, roundTripMs: 600 }),
-      catchUp(start, deliveries(50), { roundTripMs: 5_000 }),
+    const farLine = catchUp(start, deliveries(50 * share), { roundTripMs: 5_000 });
+    const [dropping, slow, far, ships] = await Promise.all([
+      droppingLine(start, 1_000_000 * share),
+      catchUp(start, deliveries(50 * share), { kbit: 2.4, roundTripMs: 600 }),
+      farLine,
+      // The shop's short times are measured when the other lines only wait.
+      farLine.then(() => besideShips(start)),
     ]);
-    return [dropping.notesSeconds, dropping.overhead, slow.seconds, far.seconds, await besideShips(start)];
+    return [dropping.notesSeconds, dropping.overhead, slow.seconds, far.seconds, ships];
   };
   // On loopback, discovery would find a way around the line.
   const yarrow: StartSite = (place) => YarrowSite.start(place, ["--no-discovery"]);
@@ -87,13 +92,13 @@ async function linesPart(couchDb: StartSite | undefined): Promise<Part> {
   };
 }
 
-async function trafficPart(couchDb: StartSite | undefined): Promise<Part> {
+async function trafficPart(couchDb: StartSite | undefined, share: number): Promise<Part> {
   const extra: Partial<Record<Use, string[]>> = {
     page: ["--insecure"],
     webhook: ["--webhook", `http://127.0.0.1:${WEBHOOK_PORT}/`],
   };
   const measure = async (start: (use: Use) => StartSite, uses: readonly Use[]) => {
-    const all = uses.map((use) => measureTraffic(start(use), use));
+    const all = uses.map((use) => measureTraffic(start(use), use, share));
     return new Map((await Promise.all(all)).map((traffic, at) => [uses[at]!, traffic]));
   };
   const yarrow = (flags: readonly string[], use: Use): StartSite => {
@@ -125,8 +130,8 @@ async function trafficPart(couchDb: StartSite | undefined): Promise<Part> {
   };
 }
 
-async function officePart(sites: number): Promise<Part> {
-  const { linked, idlePercent, perSiteMB, spreadSeconds } = await measureOffice(sites);
+async function officePart(sites: number, share: number): Promise<Part> {
+  const { linked, idlePercent, perSiteMB, spreadSeconds } = await measureOffice(sites, share);
   return {
     table: {
       title: "One office",

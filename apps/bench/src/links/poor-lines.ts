@@ -29,8 +29,8 @@ export async function catchUp(start: StartSite, records: Records, quality: LineQ
   return { earlySeconds, seconds: hasAll ? line.seconds : undefined, bytes: hasAll ? line.bytes : undefined };
 }
 
-export async function droppingLine(start: StartSite) {
-  const records = { chart: { image: noise("chart", 1_000_000) }, ...deliveries(NOTES) };
+export async function droppingLine(start: StartSite, chartBytes: number) {
+  const records = { chart: { image: noise("chart", chartBytes) }, ...deliveries(NOTES) };
   const [steady, dropping] = await Promise.all([
     catchUp(start, records, MOBILE),
     catchUp(start, records, { ...MOBILE, dropMs: DROP_MS }, NOTES),
@@ -40,6 +40,7 @@ export async function droppingLine(start: StartSite) {
 
 /** How many times as long a shop takes to catch up while two ships upload. */
 export async function besideShips(start: StartSite): Promise<number | undefined> {
+  using _turn = await takeTurn();
   await using scratch = await makeScratch("links");
   await using office = await start({ folder: scratch.inside("office") });
   await office.put(deliveries(NOTES));

@@ -26,7 +26,8 @@ export interface Site extends AsyncDisposable {
 
 export type StartSite = (place: Place) => Promise<Site>;
 
-const POLL_MS = 250;
+/** Asking costs CPU time, so the interval grows with the time waited. */
+const POLL = { msMin: 100, share: 0.02 };
 
 let lastTurn = Promise.resolve();
 
@@ -41,8 +42,11 @@ export async function takeTurn(): Promise<Disposable> {
 
 /** Waits until a site has this many records. Returns false at the time limit. */
 export async function receives(site: Site, count: number, limitMs: number): Promise<boolean> {
-  for (const end = performance.now() + limitMs; performance.now() < end; await pause(POLL_MS))
+  const startedMs = performance.now();
+  for (let waitedMs = 0; waitedMs < limitMs; waitedMs = performance.now() - startedMs) {
     if ((await site.count()) >= count) return true;
+    await pause(Math.max(POLL.msMin, POLL.share * waitedMs));
+  }
   return false;
 }
 

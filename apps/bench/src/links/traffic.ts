@@ -30,7 +30,8 @@ const SETTLE_MS = 120_000;
 const OFFICE_IP = "192.0.2.1";
 const NEIGHBOUR = fileURLToPath(new URL(`neighbour${extname(import.meta.url)}`, import.meta.url));
 
-export async function measureTraffic(start: StartSite, use: Use): Promise<Traffic> {
+/** `share` shortens the waits and reduces the records, for a smoke test. */
+export async function measureTraffic(start: StartSite, use: Use, share: number): Promise<Traffic> {
   using turn = await takeTurn();
   await using stack = new AsyncDisposableStack();
   const scratch = stack.use(await makeScratch("links"));
@@ -45,7 +46,7 @@ export async function measureTraffic(start: StartSite, use: Use): Promise<Traffi
   if (use === "webhook") for (const host of [there, here]) await beside(stack, host, use, String(WEBHOOK_PORT));
   const office = stack.use(await start({ folder: scratch.inside("office"), host: there, ip: OFFICE_IP }));
   const site = stack.use(await start({ folder: scratch.inside("site"), host: here }));
-  const count = use === "writer" ? RECORDS : 15;
+  const count = use === "writer" ? RECORDS * share : 15;
   const records = deliveries(count);
   await office.put(records);
   const first = await cost(async () => {
@@ -56,18 +57,18 @@ export async function measureTraffic(start: StartSite, use: Use): Promise<Traffi
   });
   if (use === "page") await beside(stack, there, use, `ws://${OFFICE_IP}:${office.port}`);
   const page = use === "page" ? await beside(stack, here, use, `ws://127.0.0.1:${site.port}`) : undefined;
-  await pause(SETTLE_MS);
-  const idle = await cost(() => pause(IDLE_SECONDS * 1_000));
+  await pause(SETTLE_MS * share);
+  const idle = await cost(() => pause(IDLE_SECONDS * 1_000 * share));
   const [changes, everyMs] = page === undefined ? [15, 3_000] : [100, 200];
   const changing = await cost(async () => {
-    for (let index = 0; index < changes; index++, await pause(everyMs)) {
+    for (let index = 0; index < changes; index++, await pause(everyMs * share)) {
       if (page === undefined) await office.change(`delivery-${index}`, "signed");
       else page.kill("SIGUSR2");
     }
   });
   let closedBytes = 0;
   await site.reconnect(() => pause(2_000).then(() => void (closedBytes = cable.bytes())));
-  await pause(60_000);
+  await pause(60_000 * share);
   const idlePerSecond = idle.bytes / idle.seconds;
   return {
     firstSync: first.bytes / JSON.stringify(Object.values(records)).length,

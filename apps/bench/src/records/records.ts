@@ -45,8 +45,13 @@ export async function runRecords({ records, progress }: RecordsOptions): Promise
     tables: [
       {
         title: "One run each",
-        head: ["system", "first sync s", "peak memory MB", "offline start s", "return MB"],
-        rows: all.map((one) => [one.name, one.syncSeconds, one.memoryMB, one.offlineSeconds, one.returnMB]),
+        head: ["measurement", ...all.map(({ name }) => name)],
+        rows: [
+          ["first sync, seconds", ...all.map((one) => one.syncSeconds)],
+          ["peak memory of the tab, MB", ...all.map((one) => one.memoryMB)],
+          ["offline start, seconds", ...all.map((one) => one.offlineSeconds)],
+          ["return at another server, MB", ...all.map((one) => one.returnMB)],
+        ],
       },
     ],
     checks: judge(all[0]!, all[1]),

@@ -1,7 +1,6 @@
 /** Starts daemons that host spaces, and reads what they use. */
-import { readdirSync, statSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
-import { join } from "node:path";
 import type { PeerSet } from "../peer-set.ts";
 import type { PeerOptions, PeerProcess, Status } from "../processes.ts";
 import { waitUntil } from "../waiting.ts";
@@ -53,15 +52,6 @@ export async function untilArchived(host: PeerProcess, spaces: readonly string[]
     };
     await waitUntil(isArchived, { describe: () => `the archive of ${space}` });
   }
-}
-
-/** Stops the daemon, so that no write-ahead log is left, and returns the size of its data folder. */
-export async function storedMB(host: PeerProcess): Promise<number> {
-  await host.stop();
-  const files = readdirSync(host.options.data, { recursive: true, withFileTypes: true }).filter((each) =>
-    each.isFile(),
-  );
-  return files.reduce((sum, { parentPath, name }) => sum + statSync(join(parentPath, name)).size, 0) / 1e6;
 }
 
 /** The threads or open file descriptors of a process. Linux only. */

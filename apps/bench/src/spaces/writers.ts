@@ -1,29 +1,22 @@
 /** Clients that each type into a document of their own, either at a fixed rate or as fast as they are acknowledged. */
-import { clockMs } from "../keystrokes.ts";
 import { type LoadClient, openLoadClient } from "../load-client.ts";
 import { pause, waitUntil } from "../waiting.ts";
 
 export class Writers implements Disposable {
-  /** The time from sending each update to its echo, since the last `reset`. */
-  echoMs: number[] = [];
   readonly #clients: LoadClient[] = [];
   #sent = 0;
   #echoed = 0;
   #repliesUntilMs = 0;
 
-  /** Spreads `count` writers evenly over the spaces. `urlOf` gives the address of the daemon that hosts a space. */
-  static async open(count: number, spaces: readonly string[], urlOf: (space: string) => string): Promise<Writers> {
+  /** Spreads `count` writers evenly over the spaces. */
+  static async open(count: number, spaces: readonly string[], url: string): Promise<Writers> {
     const writers = new Writers();
     for (let index = 0; index < count; index++) {
       const space = spaces[index % spaces.length]!;
       const received = (stampsMs: readonly number[]): void => writers.#received(index, stampsMs);
-      writers.#clients.push(await openLoadClient(urlOf(space), `${space}/note-${index}`, received));
+      writers.#clients.push(await openLoadClient(url, `${space}/note-${index}`, received));
     }
     return writers;
-  }
-
-  reset(): void {
-    this.echoMs = [];
   }
 
   /** The writers take turns to send `rate` updates per second in total. Resolves when all are acknowledged. */
@@ -57,8 +50,6 @@ export class Writers implements Disposable {
   }
 
   #received(index: number, stampsMs: readonly number[]): void {
-    const nowMs = clockMs();
-    for (const stampMs of stampsMs) this.echoMs.push(nowMs - stampMs);
     this.#echoed += stampsMs.length;
     if (performance.now() < this.#repliesUntilMs) this.#strike(index);
   }

@@ -1,4 +1,4 @@
-/** Turns a storm's report into tables, checks and chart series. */
+/** Turns a storm's report into tables, checks and time series. */
 import type { Check, Result, Series } from "../results.ts";
 import { median } from "../statistics.ts";
 import type { Cell } from "../table.ts";

@@ -1,0 +1,30 @@
+/** Three nodes of Yarrow and of Hocuspocus, without TLS or tokens. */
+import { join } from "node:path";
+import { type Contender, clusterOf, linkedServerOf, startHocuspocus, startServer, yarrow } from "../contenders.ts";
+import { PeerProcess, freePort } from "../processes.ts";
+
+const NODES = ["a", "b", "c"];
+
+export const yarrowCluster: Contender = {
+  name: yarrow.name,
+  start: async (folder) => {
+    const peers: PeerProcess[] = [];
+    for (const name of NODES) {
+      const options = { cluster: "day", peers: peers.map(({ url }) => url) };
+      peers.push(await PeerProcess.start({ data: join(folder, name), port: await freePort(), ...options }));
+    }
+    return linkedServerOf(peers);
+  },
+};
+
+/** Needs `redis-server` on the PATH. Redis only passes messages on, and stores nothing. */
+export const hocuspocusCluster: Contender = {
+  name: "Hocuspocus with Redis",
+  start: async (folder) => {
+    const redis = await startServer("Redis", (port) => ({
+      words: ["redis-server", "--bind", "127.0.0.1", "--port", String(port), "--save", "", "--appendonly", "no"],
+    }));
+    const environment = { REDIS_HOST: "127.0.0.1", REDIS_PORT: new URL(redis.url).port };
+    return clusterOf(await Promise.all(NODES.map((name) => startHocuspocus(join(folder, name), environment))), redis);
+  },
+};

@@ -1,0 +1,102 @@
+/** Derives the figures of the capacity planning guide from the results. */
+import { KEY_INTERVAL_MS, TABS_PER_TYPIST } from "../compare/arrivals.ts";
+import { dayLabel } from "../compare/day-rows.ts";
+import { formatCell, formatMarkdown } from "../table.ts";
+import type { Run } from "./figures.ts";
+import { wrap } from "./markdown.ts";
+
+const UPDATES_PER_TAB = 1_000 / KEY_INTERVAL_MS / TABS_PER_TYPIST;
+const HEAD = ["resource", "planning value", "basis"];
+const MILLION_USERS = { tabs: 100_000, documents: 20_000_000, documentKB: 44 };
+
+export function planningValues(run: Run): string[] {
+  const { day, spaces, growth } = run;
+  const count = spaces.size("spaces");
+  const used = `${day.option("tabs")} tabs used ${day.text(dayLabel(day.size("tabs"), "cores"))} cores`;
+  const rows = [
+    ["Open tabs, one in ten typing", plannedTabs(run), `The load for half a core; ${used}`],
+    ["Updates per second, one busy space", plannedRate(run, 1), "The keystrokes of those tabs"],
+    ...[someSpaces(run), count].map((busy) => [
+      `Updates per second in total, ${formatCell(busy)} busy spaces`,
+      plannedRate(run, busy),
+      `A quarter of the ${spaces.text(busy, "updates/s")} that saturated a peer, and no more than for one space`,
+    ]),
+    ["Mostly idle spaces", count, `They used ${spaces.text(count, "% of a core")} % of a core`],
+    ["Documents in one space", growth.option("documents", -1), "The largest size in the run, which is not a limit"],
+  ];
+  return [formatMarkdown(HEAD, rows)];
+}
+
+export function memoryUse({ day, spaces, growth, backend }: Run): string[] {
+  const [few, many, count] = [day.size("tabs"), day.size("tabs", -1), spaces.size("spaces")];
+  const dayMB = (tabs: number): number => day.number(dayLabel(tabs, "memory"));
+  const idleMB = growth.number("idle memory MB", growth.option("documents"));
+  const tabKB = (1_000 * (dayMB(many) - dayMB(few))) / (many - few);
+  const spaceMB = (spaces.number(count, "memory MB") - idleMB) / count;
+  const descriptors = Math.ceil(spaces.number(count, "descriptors") / count);
+  const rows = [
+    ["An idle peer", `${about(idleMB)} MB`],
+    [`A peer with ${formatCell(few)} tabs`, `${about(dayMB(few))} MB`],
+    ["Each further tab", `${about(tabKB)} KB and one descriptor`],
+    ["Each space, with an archive and one link", `${about(spaceMB)} MB and ${formatCell(descriptors)} descriptors`],
+    ["A peer that writes records", `${about(backend.number("without an index"))} MB`],
+    ["The same with SQL, including the query processes", `${about(backend.number("with an index"))} MB`],
+  ];
+  return [formatMarkdown(["item", "measured use"], rows)];
+}
+
+export function diskUse({ growth, files }: Run): string[] {
+  const bytes = (1e6 * growth.number("disk MB", growth.option("documents", -1))) / growth.size("documents", -1);
+  return [
+    wrap(`A document with one line of text takes about ${about(bytes)} bytes, including its metadata. A large file takes
+      ${files.text("disk, times the file's size")} times its size.`),
+  ];
+}
+
+export function millionUsers(run: Run): string[] {
+  const { tabs, documents, documentKB } = MILLION_USERS;
+  const [rate, totalGB] = [tabs * UPDATES_PER_TAB, (documents * documentKB) / 1e6];
+  const row = (label: string, cellOf: (groups: number, spaces: number) => string | number): (string | number)[] => [
+    label,
+    ...[1, someSpaces(run)].map((spaces) => cellOf(Math.ceil(rate / plannedRate(run, spaces)), spaces)),
+  ];
+  const rows = [
+    row(`Groups: ${formatCell(rate)} divided by the planned write rate`, (groups) => groups),
+    row("Spaces", (groups, spaces) => groups * spaces),
+    row("Peers, at three per group", (groups) => 3 * groups),
+    row("Tabs per peer", (groups) => about(tabs / groups / 3)),
+    row("Tabs per peer with one peer down", (groups) => about(tabs / groups / 2)),
+    row("Documents per space", (groups, spaces) => about(documents / groups / spaces)),
+    row("Documents on each peer's disk, without history", (groups) => `${about(totalGB / groups)} GB`),
+  ];
+  return [
+    wrap(`Assume that a tenth of the users have a tab open at the peak, that a tenth of those type five keys per second,
+      and that each user owns ${documents / 1e6} documents of ${documentKB} KB. That makes ${formatCell(tabs)} tabs,
+      ${formatCell(rate)} updates per second and ${totalGB} GB.`),
+    formatMarkdown(["", "one large space per group", `${formatCell(someSpaces(run))} spaces per group`], rows),
+  ];
+}
+
+function plannedTabs({ day }: Run): number {
+  const tabs = day.size("tabs");
+  return rounded(tabs / day.number(dayLabel(tabs, "cores")) / 2);
+}
+
+/** The writers of the spaces workload have no readers or cursors, so their rate is halved once more. */
+function plannedRate(run: Run, spaces: number): number {
+  const ofTabs = plannedTabs(run) * UPDATES_PER_TAB;
+  return spaces === 1 ? ofTabs : Math.min(ofTabs, rounded(run.spaces.number(spaces, "updates/s") / 4));
+}
+
+/** The middle size of the spaces workload. */
+function someSpaces({ spaces }: Run): number {
+  return Math.ceil(spaces.size("spaces") / 4);
+}
+
+function rounded(value: number): number {
+  return Number(value.toPrecision(2));
+}
+
+function about(value: number): string {
+  return Number.isFinite(value) ? rounded(value).toLocaleString("en-US") : formatCell(value);
+}

@@ -1,0 +1,66 @@
+/** Looks up figures in the saved results. A result that was not measured gives dashes, but a wrong label throws. */
+import type { SavedResult, Table } from "../results.ts";
+import { type Cell, formatCell } from "../table.ts";
+import type { ResultName } from "./plan.ts";
+
+/** The figures of every published result. */
+export type Run = Readonly<Record<ResultName, Figures>>;
+
+export class Figures {
+  readonly result: SavedResult | undefined;
+
+  constructor(result: SavedResult | undefined) {
+    this.result = result;
+  }
+
+  /** Without the columns of targets, which are meant for contributors. */
+  get tables(): Table[] {
+    return (this.result?.tables ?? []).map(({ title, head, rows }) => {
+      const isShown = (_: Cell, at: number): boolean => head[at] !== "goal";
+      return { title, head: head.filter(isShown), rows: rows.map((row) => row.filter(isShown)) };
+    });
+  }
+
+  /** `row` is the row's first cell, or undefined for the first row of the table that has the column. */
+  cell(row: Cell, column = "Yarrow"): Cell {
+    if (this.result === undefined) return undefined;
+    for (const { head, rows } of this.tables) {
+      const found = rows.find(([label]) => row === undefined || label === row);
+      if (found !== undefined && head.includes(column)) return found[head.indexOf(column)];
+    }
+    throw new Error(`The ${this.result.workload} result has no row "${row}" with a column "${column}".`);
+  }
+
+  text(row: Cell, column?: string): string {
+    return formatCell(this.cell(row, column));
+  }
+
+  number(row: Cell, column?: string): number {
+    return numberOf(this.cell(row, column));
+  }
+
+  /** An option of the run, or the element `at` of an option that is a list. */
+  size(name: string, at = 0): number {
+    return numberOf(this.#option(name, at));
+  }
+
+  option(name: string, at = 0): string {
+    return formatCell(this.#option(name, at));
+  }
+
+  #option(name: string, at: number): Cell {
+    if (this.result === undefined) return undefined;
+    if (!(name in this.result.options)) throw new Error(`The ${this.result.workload} result has no option "${name}".`);
+    return [this.result.options[name] as Cell | Cell[]].flat().at(at);
+  }
+}
+
+export function isOurs(column: string): boolean {
+  return column.startsWith("Yarrow");
+}
+
+/** A lower bound such as "over 5,000" gives its number, "unfinished" gives infinity, and an empty cell gives NaN. */
+export function numberOf(cell: Cell): number {
+  if (cell === "unfinished") return Infinity;
+  return typeof cell === "string" ? Number(cell.replaceAll(/over |,/gu, "")) : (cell ?? Number.NaN);
+}

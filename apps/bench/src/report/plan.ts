@@ -1,0 +1,48 @@
+/** The published results, with the commands that measure them. The sizes keep the run within 30 minutes on two cores. */
+
+export interface Measurement {
+  /** Names the result's file. */
+  readonly name: string;
+  /** The arguments of `npm run bench`. */
+  readonly command: string;
+  /** Further arguments for a smoke test, which override the sizes. */
+  readonly small: string;
+  /** The workload is stopped after this time. */
+  readonly minutesMax: number;
+  /**
+   * A `background` workload only counts bytes, and so the next one starts at once if that one `waits` for most of its
+   * time. Any other workload has the machine to itself.
+   */
+  readonly sharing?: "background" | "waits";
+}
+
+/** In the order in which they run. */
+export const PLAN = [
+  { name: "day-cluster", command: "compare --only day-cluster", small: "--small", minutesMax: 6 },
+  { name: "backend", command: "backend", small: "--records 100 --large 500", minutesMax: 7 },
+  { name: "records", command: "records", small: "--records 200", minutesMax: 3 },
+  { name: "traffic", command: "links --only traffic", small: "--small", minutesMax: 11, sharing: "background" },
+  { name: "lines", command: "links --only lines", small: "--small", minutesMax: 7, sharing: "waits" },
+  { name: "office", command: "links --only office", small: "--small --sites 3", minutesMax: 5, sharing: "waits" },
+  {
+    name: "day",
+    command: "compare --only day --tabs 1500,6000 --seconds 9",
+    small: "--tabs 30,90 --seconds 1",
+    minutesMax: 7,
+  },
+  { name: "spaces", command: "spaces --seconds 5", small: "--spaces 8 --seconds 0.3", minutesMax: 3 },
+  { name: "growth", command: "growth --documents 100,100000", small: "--small", minutesMax: 3 },
+  { name: "ingest", command: "compare --only ingest --seconds 5", small: "--seconds 0.5", minutesMax: 2 },
+  { name: "crash", command: "compare --only crash-steady", small: "--small", minutesMax: 2 },
+  {
+    name: "slow-disk",
+    command: "compare --only day-slow-disk --tabs 1500 --seconds 9",
+    small: "--tabs 30 --seconds 1",
+    minutesMax: 2,
+  },
+  { name: "start", command: "start --rounds 3", small: "--rounds 1", minutesMax: 3 },
+  { name: "files", command: "files", small: "--mebibytes 1", minutesMax: 2 },
+  { name: "crowd", command: "compare --only crowd", small: "--small", minutesMax: 3 },
+] as const satisfies readonly Measurement[];
+
+export type ResultName = (typeof PLAN)[number]["name"];

@@ -1,0 +1,95 @@
+/** Runs the plan. Each workload has its own process group, so that a failure or a hang costs only its own result. */
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { existsSync } from "node:fs";
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { installCompetitors } from "../contenders.ts";
+import { kill } from "../processes.ts";
+import { readResult, saveResult } from "../results.ts";
+import { makeScratch } from "../scratch.ts";
+import { type Measurement, PLAN } from "./plan.ts";
+import { REPOSITORY, RESULTS } from "./report.ts";
+
+export interface RunOptions {
+  /** Measures these results and keeps the others. Without it, all saved results are removed first. */
+  readonly only?: readonly string[];
+  /** The time limit of the whole run. */
+  readonly minutes: number;
+  /** A folder that takes the place of the repository's root for everything that is written. */
+  readonly out?: string;
+  readonly small?: boolean;
+}
+
+const MAIN = fileURLToPath(new URL("../main.js", import.meta.url));
+const PROGRAMS = ["couchdb", "redis-server", "curl", "ip", "nsenter", "cc"];
+
+/** Returns the names of the results that could not be measured. */
+export async function runAll(options: RunOptions): Promise<string[]> {
+  const { only, out, small } = options;
+  const unknown = only?.find((name) => !PLAN.some((one) => one.name === name));
+  if (unknown !== undefined) throw new Error(`There is no result ${unknown}. See "all --help" for the names.`);
+  if (out === undefined && (small || process.env["BENCH_BUILD"] !== undefined))
+    throw new Error("A smoke test or another build must not replace the published results. Add --out FOLDER.");
+  const absent = PROGRAMS.filter((name) => spawnSync("sh", ["-c", `command -v ${name}`]).status !== 0);
+  if (absent.length > 0) throw new Error(`Put these programs on the PATH: ${absent.join(", ")}.`);
+  if (process.getuid?.() !== 0) throw new Error("Run this command as root, because it creates network namespaces.");
+  await installCompetitors(say);
+  if (only === undefined) await rm(join(out ?? REPOSITORY, RESULTS), { recursive: true, force: true });
+  return runPlan(
+    PLAN.filter(({ name }) => only?.includes(name) ?? true),
+    options,
+  );
+}
+
+/** Like {@link runAll}, for any plan and any program that takes `--json FILE`. */
+export async function runPlan(plan: readonly Measurement[], options: RunOptions, program = MAIN): Promise<string[]> {
+  const { minutes, out = REPOSITORY, small = false } = options;
+  const endMs = performance.now() + 60_000 * minutes;
+  const missing: string[] = [];
+  const measure = async (one: Measurement): Promise<void> => {
+    const startedMs = performance.now();
+    await using scratch = await makeScratch("all");
+    const file = scratch.inside("result.json");
+    const words = `${one.command} ${small ? one.small : ""}`.trim().split(" ");
+    const limitMs = Math.min(60_000 * one.minutesMax, endMs - startedMs);
+    if (limitMs > 0) await runWithin(limitMs, [program, "--json", file, ...words], scratch.path);
+    // The exit code is no guide, because a workload that misses a target still has a result.
+    const isMeasured = existsSync(file);
+    if (isMeasured) await saveResult({ ...(await readResult(file)), small }, join(out, RESULTS, `${one.name}.json`));
+    else missing.push(one.name);
+    const tookMs = performance.now() - startedMs;
+    const failure = tookMs < limitMs ? "failed" : "ran out of time";
+    say(`${one.name} ${isMeasured ? "was saved" : failure} after ${Math.round(tookMs / 1_000)} s`);
+  };
+  const background: Promise<void>[] = [];
+  for (const one of plan) {
+    if (one.sharing === undefined) await Promise.all(background);
+    if (one.sharing === "background") background.push(measure(one));
+    else await measure(one);
+  }
+  await Promise.all(background);
+  return missing;
+}
+
+async function runWithin(limitMs: number, words: readonly string[], folder: string): Promise<void> {
+  const env = { ...process.env, TMPDIR: folder };
+  const child = spawn(process.execPath, words, { env, detached: true, stdio: ["ignore", "inherit", "inherit"] });
+  // SIGTERM lets the workload delete its network namespaces.
+  const stop = (): void => void kill(child, "SIGTERM");
+  const timer = setTimeout(stop, limitMs);
+  process.once("exit", stop);
+  await once(child, "exit");
+  clearTimeout(timer);
+  process.off("exit", stop);
+  try {
+    process.kill(-child.pid!, "SIGKILL");
+  } catch {
+    // The workload left no process behind.
+  }
+}
+
+function say(words: string): void {
+  process.stderr.write(`all: ${words}\n`);
+}

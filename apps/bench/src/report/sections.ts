@@ -1,0 +1,187 @@
+/** The question and method of each published result, in page order. A method describes the load, never the outcome. */
+import { RETURN_SECONDS_MAX, SLOW_SYNC_MS } from "../compare/day-rows.ts";
+import { CRASH_RATE, WRITERS } from "../compare/rows.ts";
+import { STEP_TIMEOUT_MS } from "../compare/working-day.ts";
+import { formatCell } from "../table.ts";
+import type { Figures } from "./figures.ts";
+import type { ResultName } from "./plan.ts";
+
+export interface Section {
+  readonly name: ResultName;
+  readonly title: string;
+  readonly question: string;
+  readonly method: (figures: Figures) => string;
+  readonly hasChart?: boolean;
+  /** Rows in which a lower figure is not better. */
+  readonly notCosts?: readonly string[];
+}
+
+export const SECTIONS: readonly Section[] = [
+  {
+    name: "day",
+    title: "Typing on one server",
+    question: "How many open editors does one server carry?",
+    hasChart: true,
+    method: (day) => `In this *working day*, each rich-text document has 44 KB and is open in three tabs. One tab in ten
+      types five keys per second, some of them backspaces, and moves its cursor with each key. Every tab renews its
+      awareness state every 15 s. Typing is measured for ${day.option("daySeconds")} s after a warm-up, and memory at its
+      end. Then all connections drop and return at once. The tabs are simulated in one process, and do not echo each
+      other's awareness states as y-websocket's provider does.
+
+      Hocuspocus stores its documents in SQLite and y-websocket-server in LevelDB, both with default settings. They show
+      an edit without waiting for the disk. The versions are ${day.option("versions")}.
+
+      "Over" marks a lower bound: keystrokes were still missing 5 s after typing ended, or the tabs were not back within
+      ${RETURN_SECONDS_MAX} s. A server has dashes if it did not open all tabs within ${STEP_TIMEOUT_MS / 1_000} s.`,
+  },
+  {
+    name: "day-cluster",
+    title: "Typing on three servers",
+    question: "What does replication cost?",
+    hasChart: true,
+    method: (
+      day,
+    ) => `The same working day runs for ${day.option("daySeconds")} s with each document's three tabs on three
+      different servers, without TLS or tokens. Yarrow runs as three linked peers, so a keystroke waits for a disk sync on
+      the typist's peer and on the reader's. Hocuspocus runs as three nodes with its Redis extension and one SQLite file
+      each. Memory and cores are the totals of all servers, including Redis.`,
+  },
+  {
+    name: "slow-disk",
+    title: "A slow disk",
+    question: "What happens on a network volume?",
+    method:
+      () => `The working day runs on one peer, while a preloaded library adds ${SLOW_SYNC_MS} ms to each disk sync.
+      A keystroke waits for the disk, and a cursor does not.`,
+  },
+  {
+    name: "crowd",
+    title: "A crowded document",
+    question: "Can hundreds of users share one document?",
+    method: () => `All tabs have the same document open. Each moves its pointer twice a second and echoes the awareness
+      states that it receives, as stock providers do. One tab in ten types five keys per second. Meanwhile, a user of another
+      document types 20 keys per second. A server has dashes if it failed under this load.`,
+  },
+  {
+    name: "ingest",
+    title: "Write throughput",
+    question: "How fast can programs write?",
+    notCosts: ["updates per second", "cores used"],
+    method: (ingest) => `Each of ${WRITERS.documents} documents has one writer that keeps ${WRITERS.windowUpdates} small
+      updates in flight. An update counts when the server echoes it. All three figures come from the same
+      ${ingest.option("seconds")} s after a warm-up. Many updates share each message and each commit here, so use the
+      working day to plan for people who type.`,
+  },
+  {
+    name: "crash",
+    title: "Edits lost in a crash",
+    question: "What does `kill -9` lose?",
+    method: (crash) => `Each of ${WRITERS.documents} documents has a writer and an observer, and the writers send
+      ${formatCell(CRASH_RATE)} updates per second in total. After ${2 * crash.size("seconds")} s the server is killed and
+      restarted. An edit is lost if the observer received it and the restarted server lacks it. This tests a process crash,
+      not a power failure. Hocuspocus saves a busy document periodically, so its loss depends on the moment of the kill.
+      y-websocket-server queues its writes, so its loss depends on whether its database keeps up.`,
+  },
+  {
+    name: "backend",
+    title: "Records on the server",
+    question: "What do JSON records cost over HTTP?",
+    method: (backend) => `Each server gets ${backend.option("records")} JSON records of ${backend.option("recordBytes")}
+      bytes over ${backend.option("connections")} HTTP connections, and syncs each write. The first table gives the CPU
+      time of all its processes per record or query, including deferred work. Bulk requests and pages have
+      ${backend.option("batch")} records. Both servers have an index on the field that is searched, and CouchDB runs with
+      Erlang's busy waiting turned off. The large table has ${backend.option("large")} records, which Yarrow imports from a
+      CSV file while a user types in another document.`,
+  },
+  {
+    name: "records",
+    title: "Records in the browser",
+    question: "How quickly does an offline application load its data?",
+    method: (
+      records,
+    ) => `A page in Chromium reads ${records.option("records")} records of ${records.option("recordBytes")}
+      bytes and draws the first 100. Times run from the navigation until the table is painted, in a browser that has just
+      started. The first sync stores the records in IndexedDB. For the offline start, the server is unreachable. Then
+      ${records.option("changes")} records change, and the page returns at a server that it has never used; that row counts
+      the bytes in both directions. PouchDB only pulls, in batches of ${records.option("batch")}, and its second server is a
+      second database.`,
+  },
+  {
+    name: "lines",
+    title: "Poor lines",
+    question: "Does a site catch up over a slow or unreliable line?",
+    method: (
+      lines,
+    ) => `A new site fetches records of about 400 bytes from an office, through a TCP relay that limits the
+      rate and adds delay. The line that drops and the shop's line have 200 kbit/s and a round trip of 200 ms. Each ship
+      uploads 2 MB at 32 kbit/s. The ships and the slowest line have a round trip of 600 ms. Yarrow's links use TLS.
+      CouchDB ${lines.option("couchDbVersion")} replicates continuously with its default settings and without TLS.
+      "Unfinished" means that the records had not arrived after ${lines.option("limitSeconds")} s. These transfers mostly
+      wait, so they run beside each other and beside the next workload.`,
+  },
+  {
+    name: "traffic",
+    title: "Traffic on a metered line",
+    question: "How much of a data plan does a site use?",
+    method: (
+      traffic,
+    ) => `An office and a site run in two network namespaces, joined by a line that loses no packets. The
+      figures are IP bytes in both directions together, with TLS for Yarrow and without it for CouchDB. The first sync
+      carries ${traffic.option("records")} records of about 400 bytes. Daily figures are extrapolated from
+      ${traffic.option("idleSeconds")} s on a link that has settled. The first column uses
+      [\`--metered\`](guides/slow-networks.md).`,
+  },
+  {
+    name: "office",
+    title: "One office with many sites",
+    question: "What do many sites cost the peer that they dial?",
+    method: (
+      office,
+    ) => `${office.option("sites")} metered sites dial one daemon. The sites are real peers that share one
+      process and do not sync each write to disk. CPU use, as a share of one core, and memory are those of the office. The
+      time is the longest that one of five changes took to reach every site. The mostly idle servers of the previous
+      workload may still be running.`,
+  },
+  {
+    name: "growth",
+    title: "Many documents",
+    question: "How do memory, initial sync and backups grow with the data?",
+    method:
+      () => `A peer starts on a folder of documents that each hold one line of text, and its memory is read 5 s after
+      it listens. Then an empty peer fetches all documents, and the first peer is backed up and restored into a new folder.
+      Each time includes the start of the process.`,
+  },
+  {
+    name: "spaces",
+    title: "Many spaces",
+    question: "What does a space for each tenant cost?",
+    method: (
+      spaces,
+    ) => `Each of ${spaces.option("spaces")} idle spaces has one document, an archive in a folder, and a link
+      to a second daemon. CPU use is measured soon after a restart, when each space still probes its configured address
+      more often than it will later. For the second table, ${spaces.option("writers")} writers are spread evenly over the
+      spaces, and each sends its next update when the last is acknowledged.`,
+  },
+  {
+    name: "files",
+    title: "Large files",
+    question: "Does an upload disturb users who type?",
+    method: (
+      files,
+    ) => `A file of ${files.option("mebibytes")} MiB is added to one of two linked peers, while a user types
+      there every 50 ms and another reads at the second peer. Extra memory is the peak above the size before the upload.
+      The second disk figure is taken after compaction. The file is then added again while the link's rate is limited.`,
+  },
+  {
+    name: "start",
+    title: "Starting a server",
+    question: "What does an empty server cost?",
+    method: (start) => `Each server starts on an empty data folder. Yarrow runs from a packed install, as the daemon and
+      embedded with \`createPeer\`. CPU time and memory are read 1 s after the server listens, and are the medians of
+      ${start.option("rounds")} starts.`,
+  },
+];
+
+export function linkTo({ title }: Section): string {
+  return `[${title}](#${title.toLowerCase().replaceAll(" ", "-")})`;
+}

@@ -1,0 +1,99 @@
+/** The section "Where Yarrow is slower or larger". Remove a weakness only when a measurement shows that it is gone. */
+import { SLOW_SYNC_MS, dayLabel } from "../compare/day-rows.ts";
+import { type Cell, formatCell, formatMarkdown } from "../table.ts";
+import { type Run, isOurs, numberOf } from "./figures.ts";
+import { bullets, wrap } from "./markdown.ts";
+import { SECTIONS, type Section, linkTo } from "./sections.ts";
+
+const UNMEASURED = [
+  `**Light loads.** A keystroke waits for a disk sync on each peer that it passes, which a server that stores later does
+    not. Yarrow also does more work for each connection and update than a relay that stores messages without reading them.`,
+  `**Encryption.** TLS and access tokens add CPU time and memory to the working day, and lengthen a mass reconnection
+    (\`compare --only day-secure\`). Recording authors adds CPU time to each keystroke.`,
+  `**Small documents.** Yarrow stores replication metadata with each document, which can outweigh a short text. Many short
+    sessions raise a peer's memory well above its idle size.`,
+  `**Large documents.** Users of other documents wait while several very large updates arrive at once, while many tabs open
+    one large document, and while large documents cross a slow link (\`compare --only uploads,rush,slow-link\`). Several of
+    the largest writes at once can exhaust a small container, especially with search. A peer keeps part of the memory that a
+    document of often overwritten values, such as a whiteboard, has needed.`,
+  `**Old stores.** Deletion markers and author records stay after compaction, so an old store is larger and starts more
+    slowly than a new one with the same content (\`ageing\`). With \`load\` and a consumer, a deletion can leave one more
+    permanent record.`,
+  `**Very many editing sessions.** Each session, and each write with a base, adds a client id to its document for good. With
+    very many of them, opening or renaming the document takes much time and memory, and blocks a peer that receives it.
+    Erasing a document with a very long history also blocks the peer.`,
+  `**Conflicts and renames.** Dismissing conflicts in bulk stalls other users, and a very large batch can time out. A rename
+    costs more with each earlier rename of the document.`,
+  `**Markdown and search.** The time to read or write Markdown grows with the whole document, even for a small change.
+    Indexing costs more for scripts other than Latin, and most for those without spaces, such as Chinese. Under a write
+    load, query results lag behind the documents, and some queries take far longer than the median.`,
+  `**Followers.** Each hop of a chain adds delay, and the lag that a follower reports can be imprecise (\`lag\`). An
+    idle follower without \`--metered\` also keeps its writer's CPU at work.`,
+  `**Large clusters.** Without \`--metered\`, the messages that announce open documents grow with the square of the number of
+    peers. Packet loss lengthens the slowest deliveries, and after a total outage peers wait out their backoff before they
+    link again (\`gossip\`, \`membership\`). A repair takes several round trips (\`size\`).`,
+  `**The archive.** Archiving a large store pauses the peer briefly, and a full restore needs much time and memory
+    (\`archive\`). Reading a past state is slow while many recent objects are not merged yet. A backup delays writes while
+    it runs.`,
+  `**Migrations.** Users notice a pause when their tabs switch servers, and a prefix is closed for the whole time that it is
+    being split into a space (\`move\`, \`move-space\`, \`split\`).`,
+];
+
+export function weaknesses(run: Run): string[] {
+  return [
+    "In these measurements, another system did better than Yarrow with its default settings. Lower is better.",
+    formatMarkdown(
+      ["result", "measurement", "Yarrow", "best other system"],
+      SECTIONS.flatMap((section) => lossesOf(section, run)),
+    ),
+    "The run also shows these costs:",
+    bullets(measured(run)),
+    wrap(`The following weaknesses are known, but this run does not measure them. Where a workload is named, you can
+      measure it with \`npm run bench\`.`),
+    bullets(UNMEASURED),
+  ];
+}
+
+/** The rows in which another system has a lower figure than Yarrow, or has one where Yarrow has none. */
+function lossesOf(section: Section, run: Run): Cell[][] {
+  const { tables } = run[section.name];
+  return tables.flatMap(({ title, head, rows }) =>
+    rows.flatMap((row) => {
+      const label = String(row[0]);
+      if (!head.includes("Yarrow") || section.notCosts?.includes(label)) return [];
+      const ours = row[head.indexOf("Yarrow")];
+      const [best] = head
+        .map((name, at) => ({ name, value: row[at] }))
+        // A lower bound is a text, and does not show that its system did better.
+        .filter(({ name, value }) => typeof value === "number" && !isOurs(name) && name !== "ratio")
+        .sort((a, b) => numberOf(a.value) - numberOf(b.value));
+      if (best === undefined || numberOf(ours) <= numberOf(best.value)) return [];
+      const what = tables.length > 1 ? `${title}: ${label}` : label;
+      return [[linkTo(section), what, ours, `${formatCell(best.value)} (${best.name})`]];
+    }),
+  );
+}
+
+function measured({ day, "slow-disk": slowDisk, spaces, files, growth, backend, office, records }: Run): string[] {
+  const [few, many, count] = [day.size("tabs"), day.size("tabs", -1), spaces.size("spaces")];
+  const documents = growth.option("documents", -1);
+  return [
+    `**One thread applies all edits of a peer,** so more cores do not raise its capacity. The 99th percentile of a keystroke
+      is ${day.text(dayLabel(few, "p99"))} ms with ${formatCell(few)} tabs, and ${day.text(dayLabel(many, "p99"))} ms with
+      ${formatCell(many)}. The latter need ${day.text(dayLabel(many, "back"))} s to reconnect.`,
+    `**Every edit waits for the disk.** With ${SLOW_SYNC_MS} ms added to each sync, the median keystroke takes
+      ${slowDisk.text(dayLabel(slowDisk.size("tabs"), "p50"))} ms instead of ${day.text(dayLabel(few, "p50"))} ms.`,
+    `**Each space commits separately.** One busy space takes ${spaces.text(1, "updates/s")} updates per second, and
+      ${formatCell(count)} take ${spaces.text(count, "updates/s")} together. While idle, they use
+      ${spaces.text(count, "% of a core")} % of a core.`,
+    `**Files share the disk with edits.** During an upload of ${files.option("mebibytes")} MiB, the slowest keystroke took
+      ${files.text("slowest keystroke between the peers, ms")} ms, and the daemon needed
+      ${files.text("extra memory of the sender, MB")} MB more. An embedded peer can need more than that.`,
+    `**Bulk work needs memory.** A new peer that fetches ${documents} documents peaks at
+      ${growth.text("peak memory of the new peer, MB", documents)} MB, and a peer that imports ${backend.option("large")}
+      records at ${backend.text("peak memory of the peer, MB", "value")} MB. A tab that loads ${records.option("records")}
+      records peaks at ${records.text("peak memory of the tab, MB")} MB.`,
+    `**An office sends each change to every site.** Reaching ${office.option("sites")} sites took up to
+      ${office.text(undefined, "seconds to reach all")} s.`,
+  ];
+}
