@@ -14,15 +14,16 @@ import type { Message, Presence } from "./message.ts";
 import { Reader } from "./reader.ts";
 import { decodeBody, TYPE_CODES } from "./decode-body.ts";
 import { encodeBody } from "./encode-body.ts";
+import { encodeWith } from "./encode-with.ts";
 import { LINK_FRAME_BYTES_MAX } from "./limits.ts";
 import { YarrowError } from "./error.ts";
 
 /** Encodes one message as its type byte and body, without the length prefix. */
 export function encodeMessage(message: Message): Uint8Array {
-  const encoder = encoding.createEncoder();
-  encoding.writeUint8(encoder, TYPE_CODES[message.type]);
-  encodeBody(encoder, message);
-  return encoding.toUint8Array(encoder);
+  return encodeWith((encoder) => {
+    encoding.writeUint8(encoder, TYPE_CODES[message.type]);
+    encodeBody(encoder, message);
+  });
 }
 
 /** Reads one encoded message. Returns undefined for a type this release does not know. Throws YARROW_FRAME_INVALID. */

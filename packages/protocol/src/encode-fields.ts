@@ -13,11 +13,15 @@ export function uint(encoder: Encoder, value: number): void {
 }
 
 export function raw(encoder: Encoder, bytes: Uint8Array): void {
-  encoding.writeUint8Array(encoder, bytes);
+  // lib0 takes a subarray, which makes V8 move a small array, such as an id, to a buffer outside its heap.
+  if (encoder.cpos + bytes.length > encoder.cbuf.length) return encoding.writeUint8Array(encoder, bytes);
+  encoder.cbuf.set(bytes, encoder.cpos);
+  encoder.cpos += bytes.length;
 }
 
 export function blob(encoder: Encoder, bytes: Uint8Array): void {
-  encoding.writeVarUint8Array(encoder, bytes);
+  uint(encoder, bytes.length);
+  raw(encoder, bytes);
 }
 
 export function text(encoder: Encoder, value: string): void {

@@ -103,6 +103,7 @@ export type {
   LinkPriority,
 } from "./membership-message.ts";
 export { decodeFrame, decodeMessage, decodePresenceFrame, encodeFrame, encodeMessage } from "./codec.ts";
+export { encodeWith } from "./encode-with.ts";
 export type { PartialUpdate } from "./decode-partial.ts";
 export { decodePartial } from "./decode-partial.ts";
 export type { Deflated, Kept, KeptUpdate, Remainder } from "./transfer-message.ts";

@@ -4,6 +4,7 @@
  * bytes.
  */
 import * as encoding from "lib0/encoding";
+import { encodeWith } from "@yarrow/protocol";
 import type { Ranges } from "./ranges.ts";
 
 /** Deleted ranges by client. */
@@ -11,23 +12,23 @@ export type DeleteSet = ReadonlyMap<number, Ranges>;
 
 /** `filter` selects the clients to write. The default is all of them. */
 export function encodeDeleteSet(deletes: DeleteSet, filter?: (client: number) => boolean): Uint8Array {
-  const encoder = encoding.createEncoder();
   const clients = new Float64Array(deletes.size);
   let count = 0;
   for (const [client, { size }] of deletes) if (size > 0 && (filter?.(client) ?? true)) clients[count++] = client;
   const chosen = clients.subarray(0, count).sort();
-  encoding.writeVarUint(encoder, chosen.length);
-  for (const client of chosen.reverse()) {
-    const flat = deletes.get(client)!.view();
-    encoding.writeVarUint(encoder, client);
-    encoding.writeVarUint(encoder, flat.length / 2);
-    for (let index = 0; index < flat.length; index += 2) {
-      const start = flat[index] as number;
-      encoding.writeVarUint(encoder, start);
-      encoding.writeVarUint(encoder, (flat[index + 1] as number) - start);
+  return encodeWith((encoder) => {
+    encoding.writeVarUint(encoder, chosen.length);
+    for (const client of chosen.reverse()) {
+      const flat = deletes.get(client)!.view();
+      encoding.writeVarUint(encoder, client);
+      encoding.writeVarUint(encoder, flat.length / 2);
+      for (let index = 0; index < flat.length; index += 2) {
+        const start = flat[index] as number;
+        encoding.writeVarUint(encoder, start);
+        encoding.writeVarUint(encoder, (flat[index + 1] as number) - start);
+      }
     }
-  }
-  return encoding.toUint8Array(encoder);
+  });
 }
 
 /** Adds ranges (sorted, possibly touching) to those of a client. */

@@ -5,21 +5,19 @@
  * no bytes.
  */
 import * as encoding from "lib0/encoding";
-import { FENCE_IDS_MAX } from "@yarrow/protocol";
+import { FENCE_IDS_MAX, encodeWith } from "@yarrow/protocol";
 import { ByteReader } from "./byte-reader.ts";
 import { digestFence, type FingerprintKey } from "./fingerprint.ts";
 import { CLIENT_ID_MAX } from "./update-limits.ts";
 
 export function encodeFence(fence: ReadonlySet<number>): Uint8Array {
-  // Nearly every fence is empty, and creating an encoder would cost more than writing the rest of the row.
-  if (fence.size === 0) return new Uint8Array(0);
-  const encoder = encoding.createEncoder();
-  let previous = 0;
-  for (const client of Float64Array.from(fence).sort()) {
-    encoding.writeVarUint(encoder, client - previous);
-    previous = client;
-  }
-  return encoding.toUint8Array(encoder);
+  return encodeWith((encoder) => {
+    let previous = 0;
+    for (const client of new Float64Array([...fence]).sort()) {
+      encoding.writeVarUint(encoder, client - previous);
+      previous = client;
+    }
+  });
 }
 
 /** Throws YARROW_FRAME_INVALID for anything that `encodeFence` does not write, or more than `FENCE_IDS_MAX` ids. */

@@ -42,6 +42,8 @@ export class Interest {
   readonly #metered: MeteredInterest;
   /** The documents that local sessions have open, by key. */
   readonly #own = new Map<DocumentKey, string>();
+  /** The same by name, so that a cursor move needs no hash. */
+  readonly #ownKeys = new Map<string, DocumentKey>();
   #version = 0;
   #toldAt = Number.NEGATIVE_INFINITY;
   #toldAll = false;
@@ -74,7 +76,9 @@ export class Interest {
 
   /** Records whether any local session has the document open. */
   look(name: string, looks: boolean): void {
-    const key = documentKey(name);
+    const key = this.#keyOf(name);
+    if (looks) this.#ownKeys.set(name, key);
+    else this.#ownKeys.delete(name);
     if (looks === this.#own.has(key)) return;
     if (looks) this.#own.set(key, name);
     else this.#own.delete(key);
@@ -88,7 +92,7 @@ export class Interest {
    * number of links, because a thousand processes may share one document.
    */
   choose(links: readonly Link[], { name, origin }: Presence, now: number): readonly Link[] {
-    const key = documentKey(name);
+    const key = this.#keyOf(name);
     const direct = this.#direct();
     const ways = new Set<LinkId>();
     this.#metered.addWays(ways, key, origin, now);
@@ -185,6 +189,10 @@ export class Interest {
 
   get #saysAnything(): boolean {
     return this.#own.size > 0 || this.#toldAll;
+  }
+
+  #keyOf(name: string): DocumentKey {
+    return this.#ownKeys.get(name) ?? documentKey(name);
   }
 
   /** The direct link to each neighbour. It takes precedence over a learned route. */
