@@ -214,7 +214,8 @@ export class Catalog {
     const isBulk = isOnLatest || isBulkOfOnlyWriter(scanned, entry.lattice);
     const absorbed = absorb(entry.lattice, scanned);
     const { accepted, remainder } = absorbed;
-    if (accepted !== scanned.bytes) entry.typed.end();
+    if (accepted === undefined && remainder === undefined) entry.typed.repeated();
+    else if (accepted !== scanned.bytes) entry.typed.end();
     staged.isBulk ||= isBulk;
     staged.mayHide ||= accepted !== undefined && !isFirst && !isBulk && !isPlain;
     const segments = accepted === undefined ? [] : attribute({ principal, source, update: accepted }, scanned, sender);

@@ -38,10 +38,14 @@ export class TypedRun {
   #client = -1;
   #start = 0;
   #end = 0;
+  /** The run before the last call of `follow`. */
+  #before: readonly [client: number, start: number, end: number] | undefined;
 
   /** Whether an update is plain typing, or a correction within the run. Call it before `absorb`. */
   follow(update: ScannedUpdate, deleted: DeleteSet, isRepair = false): boolean {
     const { sections, deletes } = update;
+    // A user who repeats a deletion has not seen the first one, but a repair repeats those that it has crossed.
+    this.#before = isRepair || deletes.length === 0 ? [this.#client, this.#start, this.#end] : undefined;
     const isInside = deletes.every(
       ({ client, ranges }) => this.#has(client, ranges[0]!, ranges.at(-1)!) && areVisible(ranges, deleted.get(client)),
     );
@@ -67,7 +71,13 @@ export class TypedRun {
     return true;
   }
 
-  /** Call it if that update is not accepted as it is, and for every change that `follow` does not get. */
+  /** Call it if that update had nothing new, as when anti-entropy and gossip both bring a keystroke. */
+  repeated(): void {
+    if (this.#before === undefined) this.end();
+    else [this.#client, this.#start, this.#end] = this.#before;
+  }
+
+  /** Call it if that update is accepted only in part, and for every change that `follow` does not get. */
   end(): void {
     this.#client = -1;
   }

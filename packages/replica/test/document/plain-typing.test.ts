@@ -34,3 +34,19 @@ it.each([
   for (const change of changes) doc.transact(() => change(text));
   expect(verdict).toBe(isPlain);
 });
+
+it.each([
+  ["a keystroke that arrives again", 0, false, true],
+  ["a backspace that a repair brings again", 1, true, true],
+  ["the same deletion by another user", 1, false, false],
+])("[CNF10] a run of typing judges the text after %s", (_title, repeated, isRepair, isPlain) => {
+  const [doc, run, updates] = [new Y.Doc(), new TypedRun(), []];
+  const text = doc.getMap("page").set("title", new Y.Text("old"));
+  doc.on("update", (update) => updates.push(scanUpdate(update)));
+  for (const change of [type, erase(1), type]) change(text);
+  for (const update of updates.slice(0, 2)) run.follow(update, new Map());
+  const deleted = new Map([[doc.clientID, Ranges.from(updates[1].deletes[0].ranges)]]);
+  run.follow(updates[repeated], deleted, isRepair);
+  run.repeated();
+  expect(run.follow(updates[2], deleted)).toBe(isPlain);
+});
