@@ -47,14 +47,12 @@ function answer(job: QueryJob): void {
   Atomics.notify(turn, 0);
   const { outcome, rows } = runQuery(job);
   Atomics.add(turn, 0, 1);
-  Atomics.notify(turn, 0);
   const body = Buffer.from(rows);
   // Exit after a large query, or its garbage would count against the memory limit of later queries. The result size is
   // checked too, because not all of that memory need be resident right now.
   const last = body.length > LARGE_ANSWER_BYTES || process.memoryUsage.rss() > QUERY_MEMORY_BYTES_MAX / 2;
   const head: QueryReplyHead = { outcome, bytes: body.length, last };
-  process.stdout.write(`${JSON.stringify(head)}\n`);
-  process.stdout.write(body, () => {
+  process.stdout.write(Buffer.concat([Buffer.from(`${JSON.stringify(head)}\n`), body]), () => {
     if (last) process.exit();
   });
 }

@@ -8,6 +8,8 @@ import type { QueryWatch } from "./query-process.ts";
 
 const { turn, bytesMax } = workerData as QueryWatch;
 const POLL_INTERVAL_MS = 20;
+/** Nothing ends a wait on this, so a burst of short queries wakes the thread only once per interval. */
+const pause = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
 
 for (;;) {
   // Sleep between queries, while the counter is even.
@@ -21,7 +23,7 @@ function watch(query: number): void {
   while (Atomics.load(turn, 0) === query) {
     if (process.memoryUsage.rss() > bytesMax) process.kill(process.pid, "SIGUSR2");
     if (performance.now() - started > Atomics.load(turn, 1)) process.kill(process.pid, "SIGKILL");
-    Atomics.wait(turn, 0, query, POLL_INTERVAL_MS);
+    Atomics.wait(pause, 0, 0, POLL_INTERVAL_MS);
   }
 }
 

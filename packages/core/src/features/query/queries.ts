@@ -8,7 +8,7 @@
  * and writes the projection, which is never synced, migrated or backed up.
  *
  * Queries run in subprocesses because this driver cannot interrupt SQLite from JavaScript, and a thread inside a native
- * call cannot be terminated. Each query gets a fresh connection, so it cannot affect the next one.
+ * call cannot be terminated. Each SQL query gets a fresh connection, so it cannot affect the next one.
  */
 import path from "node:path";
 import { performance } from "node:perf_hooks";

@@ -54,10 +54,12 @@ export const QUERY_PARAMS_BYTES_MAX = 1 * MIB;
 /** The most queries that may wait in the queue. Beyond that, the user with the most loses their newest. */
 export const QUERIES_WAITING_MAX = 64;
 /**
- * The most query subprocesses of one space. All spaces of a process together use one more. Each starts only when a query
- * would have to wait. Higher: each takes another 70 MiB of memory and leaves less for the peer.
+ * The most query subprocesses of one space. All spaces of a process together use one more.
+ * Higher: each takes another 70 MiB of memory and leaves less for the peer.
  */
 export const QUERY_PROCESSES_MAX = 2;
+/** How long a query waits for a busy subprocess before another one is started. Lower: short bursts take more memory. */
+export const QUERY_PROCESS_AFTER_MS = 250;
 /**
  * The default and the largest timeout of a query, including time spent in the queue. A query with the default first
  * waits for the projection, for up to the largest timeout.
@@ -85,6 +87,8 @@ export const QUERY_IDLE_MS = 60_000;
 /** The most fields in the `where` of a request for records, and the longest value, in UTF-16 code units. */
 export const WHERE_FIELDS_MAX = 32;
 export const WHERE_VALUE_LENGTH_MAX = 64 * KIB;
+/** How long requests for records share one connection to the projection. */
+export const FIND_CONNECTION_MS = 100;
 /** The longest dotted path of a field, in UTF-16 code units. */
 export const FIELD_PATH_LENGTH_MAX = 256;
 /** The most fields with an index. Each index makes updating the projection slower. */

@@ -6,6 +6,7 @@
  * 2. A user never occupies every process that the peer may use.
  * 3. When the queue is full, the longest lane loses its newest query.
  */
+import { performance } from "node:perf_hooks";
 import { YarrowError } from "@yarrow/protocol";
 import type { QueryChild, QueryReply } from "./query-child.ts";
 import { QUERIES_WAITING_MAX, QUERY_PROCESSES_MAX } from "./query-limits.ts";
@@ -16,6 +17,7 @@ import type { QueryJob } from "./run-query.ts";
 interface Waiting {
   readonly job: QueryJob;
   readonly user: string | undefined;
+  readonly queuedMs: number;
   readonly signal: AbortSignal;
   readonly onAbort: () => void;
   readonly resolve: (reply: QueryReply) => void;
@@ -38,7 +40,7 @@ export class QueryQueue {
     if (signal.aborted) return Promise.reject(signal.reason);
     return new Promise((resolve, reject) => {
       const onAbort = (): void => this.#cancel(waiting, signal.reason);
-      const waiting: Waiting = { job, user, signal, onAbort, resolve, reject };
+      const waiting: Waiting = { job, user, queuedMs: performance.now(), signal, onAbort, resolve, reject };
       signal.addEventListener("abort", onAbort, { once: true });
       const own = [...(this.#lanes.get(user) ?? []), waiting];
       this.#lanes.set(user, own);
@@ -76,13 +78,14 @@ export class QueryQueue {
     const found = [...this.#lanes].find(([user]) => this.#mayStart(user));
     if (found === undefined) return undefined;
     const [user, lane] = found;
-    return (child) => {
-      const waiting = lane[0]!;
+    const waiting = lane[0]!;
+    const start = (child: QueryChild): void => {
       this.#lanes.delete(user);
       this.#lanes.set(user, lane);
       this.#remove(waiting);
       void this.#start(child, waiting);
     };
+    return { queuedMs: waiting.queuedMs, start };
   }
 
   #mayStart(user: string | undefined): boolean {

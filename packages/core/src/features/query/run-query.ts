@@ -10,6 +10,7 @@ import Database from "better-sqlite3";
 import { messageOf } from "../../base/error-message.ts";
 import type { QueryParams } from "../../api/query.ts";
 import { readsOnlyCurrentTables } from "./current-tables.ts";
+import { openProjection, sharedProjection } from "./query-connection.ts";
 import { runFind } from "./run-find.ts";
 import type { Find } from "./run-find.ts";
 import { runSearch } from "./run-search.ts";
@@ -51,17 +52,15 @@ export type QueryOutcome =
 export function runQuery(job: QueryJob): { readonly outcome: QueryOutcome; readonly rows: string } {
   let database: Database.Database | undefined;
   try {
-    // Each query gets its own connection, so it cannot leave state behind. Opening one takes about 0.25 ms.
-    database = new Database(job.file, { readonly: true, fileMustExist: true });
+    database = "find" in job ? sharedProjection(job.file) : openProjection(job.file);
     // A search runs only our own statements, and needs temporary tables.
     if ("sql" in job) database.pragma("query_only = ON");
-    database.pragma("trusted_schema = OFF");
-    database.pragma("temp_store = MEMORY");
     return readSnapshot(database, job);
   } catch (error) {
     return { outcome: failure(error), rows: "[]" };
   } finally {
-    database?.close();
+    if (!("find" in job)) database?.close();
+    else if (database?.inTransaction) database.exec("ROLLBACK");
   }
 }
 

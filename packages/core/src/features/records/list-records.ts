@@ -105,7 +105,8 @@ async function readStored(
 /** Returns undefined if the document is large or damaged. It leaves the replica's cache to documents that are in use. */
 function readSmall(store: Store, row: DocumentRow): string | undefined {
   if (row.quarantined || row.headBytes + row.tailBytes > RECORD_DIRECT_BYTES_MAX) return undefined;
-  const updates = readUpdates(store, row);
+  // Most records have no snapshot, and looking for one would take a tenth of the time.
+  const updates = readUpdates(store, row, row.headBytes === 0 ? 0 : undefined);
   if (updates === undefined) return undefined;
   try {
     const root = readRoot(mergeUpdates(updates), "data");
