@@ -10,7 +10,7 @@ afterAll(() => bench.clean());
 
 test("[QRY17, CLI1] yarrow query prints a table, JSON or CSV, and refuses what does not read", LONG, async () => {
   const data = join(bench.folder, "query");
-  const peer = await bench.start(["serve", "--data", data, "--listen", "127.0.0.1:0", "--query"]);
+  const peer = await bench.start(["serve", "--data", data, "--listen", "127.0.0.1:0", "--query", "--index", "a.b"]);
   const query = (...words: string[]) => say(["query", "--data", data, ...words]);
   const table = await run([
     "query",
@@ -23,6 +23,8 @@ test("[QRY17, CLI1] yarrow query prints a table, JSON or CSV, and refuses what d
   expect(table.stderr).toBe("");
   expect(table.stdout.split("\n").slice(0, 2)).toEqual(["seven  word        none", "    7  a\\u{1b}[2J  null"]);
   expect(table.stdout).toMatch(/1 row; up to date, [\d.]+ m?s/);
+  const plan = await query("EXPLAIN QUERY PLAN SELECT 1 FROM documents WHERE json_extract(body, '$.data.a.b') = 1");
+  expect(plan.stdout).toContain("SEARCH");
   const named = await query("SELECT :word, :n + 1", "--param", "word=x,y", "--param", "n=1", "--csv");
   expect(named.stderr).toMatch(/^1 row; up to date, [\d.]+ m?s\n$/);
   expect(named.stdout).toBe(':word,:n + 1\r\n"x,y",2\r\n');

@@ -1,4 +1,5 @@
 /** `yarrow query`: runs SQL over the documents of a running peer. */
+import { setTimeout as sleep } from "node:timers/promises";
 import { UNLISTED, YarrowError } from "@yarrow/core/command";
 import type { QueryCell, QueryResult, QueryValue } from "@yarrow/core";
 import { Argument, Option } from "commander";
@@ -8,6 +9,7 @@ import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { print, printJson, printLine } from "../stdout.ts";
 import { ink, printable } from "../terminal/paint.ts";
+import { createProgressBar } from "../terminal/progress-bar.ts";
 import { count } from "../terminal/quantity.ts";
 import { formatTable } from "../terminal/table.ts";
 import { collect, durationArgument, peerOptions, wholeArgument } from "./options.ts";
@@ -29,6 +31,7 @@ const ROWS_DEFAULT = 1_000;
 const ROWS_MAX = 100_000;
 /** Tables truncate longer cells. JSON and CSV print them in full. */
 const CELL_LENGTH_MAX = 80;
+const PROGRESS_INTERVAL_MS = 500;
 
 export function defineQuery(command: Command, end: (code: ExitCode) => void): void {
   command
@@ -45,7 +48,11 @@ export function defineQuery(command: Command, end: (code: ExitCode) => void): vo
       "--after <token>",
       "wait until this peer has the write that a consistency token identifies (from `append --token` or `saved()`)",
     )
-    .option("--timeout <duration>", "cancel the query after this time (default: 5s)", durationArgument)
+    .option(
+      "--timeout <duration>",
+      "cancel the query after this time (default: 5s, once the index is built)",
+      durationArgument,
+    )
     .option("--max-rows <n>", "return at most this many rows (default: 1000)", wholeArgument(1, ROWS_MAX))
     .addOption(
       new Option("--all-spaces", "run the statement in each space of this peer, and concatenate the rows").conflicts([
@@ -66,7 +73,7 @@ const helpText: readonly Block[] = [
   "--all-spaces adds a first column, space. Sorting, LIMIT, aggregates and --timeout apply to each space separately, and --max-rows to the total. The command fails if a hosted space is not running.",
   "The table documents has the columns name, body (the content as JSON), text, kinds, bytes, changed_at (ms since 1970), incarnation, fingerprint and error; documents_fts has name and text, for MATCH.",
   examples(
-    `yarrow query "SELECT name, json_extract(body, '$.title') FROM documents" --data ./a`,
+    `yarrow query "SELECT name, json_extract(body, '$.data.title') FROM documents" --data ./a`,
     'yarrow query "SELECT name FROM documents_fts WHERE documents_fts MATCH ?" --param oranges --data ./a',
     'yarrow query "SELECT sum(bytes) FROM documents WHERE name LIKE :p" --param "p=notes/%" --json --data ./a',
     'yarrow query "SELECT count(*) FROM documents" --all-spaces --data ./hq',
@@ -94,15 +101,44 @@ async function query(sql: string | undefined, options: QueryOptions): Promise<Ex
   return EXIT_CODES.good;
 }
 
-function queryOne(sql: string, space: string | undefined, options: QueryOptions): Promise<QueryResult> {
+async function queryOne(sql: string, space: string | undefined, options: QueryOptions): Promise<QueryResult> {
   const { param = [], timeout, maxRows, after } = options;
-  return withPeer({ ...options, space }, (peer) =>
-    peer.query(sql, paramsFor(sql, param), {
-      ...(timeout === undefined ? {} : { timeoutMs: timeout }),
-      ...(maxRows === undefined ? {} : { maxRows }),
-      ...(after === undefined ? {} : { after }),
-    }),
-  );
+  const target = { ...options, space };
+  const answered = new AbortController();
+  const shown = showProgress(target, answered.signal);
+  try {
+    return await withPeer(target, async (peer) => {
+      for (let built = 0; ;) {
+        try {
+          return await peer.query(sql, paramsFor(sql, param), { timeoutMs: timeout, maxRows, after });
+        } catch (error) {
+          const isNotReady = error instanceof YarrowError && error.code === "YARROW_QUERY_NOT_READY";
+          if (!isNotReady || timeout !== undefined) throw error;
+          // One request waits for a minute at most. The command waits for as long as the build advances.
+          const { state, progress } = (await peer.ask("GET /status")).query;
+          const reached = state === "ready" ? 1 : (progress ?? 0);
+          if (reached <= built) throw error;
+          built = reached;
+        }
+      }
+    });
+  } finally {
+    answered.abort();
+    await shown;
+  }
+}
+
+/** Shows how far the index is built, until the signal is aborted. Never rejects, because the query reports failures. */
+async function showProgress(target: QueryOptions, signal: AbortSignal): Promise<void> {
+  const bar = createProgressBar(target.json === true);
+  const poll = async (): Promise<void> => {
+    for (;;) {
+      await sleep(PROGRESS_INTERVAL_MS, undefined, { signal });
+      const { progress } = (await withPeer(target, (peer) => peer.ask("GET /status", { signal }))).query;
+      if (progress) bar.at("building the query index", Math.floor(100 * progress), 100);
+    }
+  };
+  await poll().catch(() => bar.end());
 }
 
 /** Queries one space at a time, because they share the peer's query processes. Reports the highest lags. */
