@@ -1,12 +1,20 @@
 /** The order in which queries run, and what a rebuild reports. */
 import { join } from "node:path";
 import Database from "better-sqlite3";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { LONG } from "../../../../../scripts/test/rounds.ts";
+import { createCounters } from "../../../src/base/counters.ts";
 import { Projection } from "../../../src/features/query/projection.ts";
 import { PROJECTION_FILE } from "../../../src/features/query/projection-schema.ts";
 import { ProjectionTable } from "../../../src/features/query/projection-table.ts";
-import { QUERIES_WAITING_MAX } from "../../../src/features/query/query-limits.ts";
+import { Queries } from "../../../src/features/query/queries.ts";
+import {
+  QUERIES_WAITING_MAX,
+  QUERY_TIMEOUT_MAX_MS,
+  QUERY_TIMEOUT_MS,
+} from "../../../src/features/query/query-limits.ts";
 import { QueryQueue } from "../../../src/features/query/query-queue.ts";
+import { ServedNames } from "../../../src/scopes/served-names.ts";
 import { write } from "../../http/prefix-tenants.ts";
 import { startPeer, temporaryFolder, until } from "../../peers.ts";
 
@@ -62,4 +70,31 @@ it("a report from before a rebuild does not make the projection ready", async ()
   projection.rebuild();
   await until(() => states.length === 2);
   expect(states).toEqual(["building", "ready"]);
+});
+
+it("[QRY21] a query waits for the projection for a minute, or for the timeout that it was given", LONG, async () => {
+  const folder = temporaryFolder();
+  const peer = await startPeer({ data: folder });
+  await write(peer, "a", "x");
+  const parts = { folder, peer, names: new ServedNames(), counters: createCounters(), log: () => undefined };
+  const queries = new Queries({ ...parts, enabled: true, indexes: [], store: { lastSequence: () => 0 } });
+  onTestFinished(() => queries.close(new Error("closed")));
+  onTestFinished(() => void vi.useRealTimers());
+  queries.start();
+  const ask = (options = {}) =>
+    queries.query("SELECT name FROM documents", [], options).then(
+      ({ rows }) => rows,
+      ({ code }) => code,
+    );
+  const outcomes = await queries.whilePaused(async () => {
+    queries.rebuild();
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+    const early = ask();
+    await vi.advanceTimersByTimeAsync(QUERY_TIMEOUT_MAX_MS / 2);
+    const late = [ask(), ask({ timeoutMs: QUERY_TIMEOUT_MS })];
+    await vi.advanceTimersByTimeAsync(QUERY_TIMEOUT_MAX_MS / 2);
+    vi.useRealTimers();
+    return [early, ...late];
+  });
+  expect(await Promise.all(outcomes)).toEqual(["YARROW_QUERY_NOT_READY", [["a"]], "YARROW_QUERY_NOT_READY"]);
 });

@@ -5,6 +5,8 @@ import { expect, it } from "vitest";
 import * as Y from "yjs";
 import { LONG } from "../../../../../scripts/test/rounds.ts";
 import { checkWhere } from "../../../src/features/query/check-where.ts";
+import { ProjectionTable, removeProjection } from "../../../src/features/query/projection-table.ts";
+import { runQuery } from "../../../src/features/query/run-query.ts";
 import { statementOf } from "../../../src/features/query/run-find.ts";
 import { RECORDS_PAGE_BYTES, TURN_RECORDS_MAX } from "../../../src/features/records/limits.ts";
 import { startPeer, temporaryFolder } from "../../peers.ts";
@@ -125,4 +127,29 @@ it("[BLK5] indexes follow the setting, serve `where` and SQL, and keep nothing e
     await peer.close();
     expect(readFileSync(join(data, "query.db")).includes("confidential")).toBe(false);
   }
+});
+
+it("[BLK4] consecutive finds notice that the projection's file has been replaced", () => {
+  const folder = temporaryFolder();
+  const find = { conditions: checkWhere({ n: 1 }), indexes: [], prefix: "", after: "", limit: 9, bytesMax: 99 };
+  for (const name of ["old", "new"]) {
+    removeProjection(folder);
+    const table = new ProjectionTable(folder);
+    const document = { id: 1, name, incarnation: 1, fingerprint: "", bytes: 0, lastArrivalMs: 0, lastSequence: 1 };
+    table.transaction(() => table.write(document, { kinds: "{}", body: '{"data":{"n":1}}', text: "" }));
+    const { rows } = runQuery({ file: join(folder, "query.db"), find });
+    table.close();
+    expect(namesOf(JSON.parse(rows).records)).toEqual([name]);
+  }
+});
+
+it("the SQL guide's examples find records", LONG, async () => {
+  const peer = await startPeer();
+  const lamp = { title: "Lamp", price: 9, stock: 2, tags: ["sale"], supplier: { country: "DE" } };
+  await peer.writeRecords(recordsOf({ "items/1": lamp, "orders/1": { item: 1 } }));
+  const guide = readFileSync(new URL("../../../../../docs/guides/sql.md", import.meta.url), "utf8");
+  const rows = [];
+  for (const sql of /## Query records.*?```sql\n(.*?)```/s.exec(guide)[1].split("\n\n"))
+    rows.push(...(await peer.query(sql, [], { timeoutMs: 60_000 })).rows);
+  expect(rows).toEqual([["items/1", 9], ["DE", 2], ["items/1"], ["orders/1", "Lamp"]]);
 });

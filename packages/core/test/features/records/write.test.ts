@@ -2,9 +2,9 @@
 import { expect, it } from "vitest";
 import * as Y from "yjs";
 import { LONG } from "../../../../../scripts/test/rounds.ts";
-import { RECORDS_ASKING_MAX, RECORDS_PAGE_MAX } from "../../../src/features/records/limits.ts";
+import { RECORDS_ASKING_MAX, RECORDS_PAGE_MAX, RECORDS_WRITING_MAX } from "../../../src/features/records/limits.ts";
 import { RecordsFailedError } from "../../../src/index.ts";
-import { startLine, startPeer, temporaryFolder } from "../../peers.ts";
+import { startLine, startPeer, temporaryFolder, until } from "../../peers.ts";
 import { anyUser, ask } from "../../spaces/hosts.ts";
 import { get, list, namesOf, numbered, outcomesOf, post, recordsOf } from "./requests.ts";
 
@@ -67,6 +67,16 @@ it("[BLK1] waits for copies, and a follower lists records but takes none", LONG,
   expect(await list(other)).toEqual(records);
   expect(await list(other, { where: { n: 1 } })).toEqual([records[1]]);
   await expect(other.writeRecords(records)).rejects.toMatchObject({ code: "YARROW_FOLLOWER" });
+});
+
+it("[BLK1] commits every record while copies are missing, and stops waiting when it is aborted", LONG, async () => {
+  const peer = await startPeer();
+  const records = numbered("a/", RECORDS_WRITING_MAX + 1);
+  const stop = new AbortController();
+  const written = peer.writeRecords(records, { copies: 1, timeoutMs: 600_000, signal: stop.signal }).catch((e) => e);
+  await until(() => peer.documents({ limit: 1_000 }).length === records.length);
+  stop.abort();
+  expect(await written).toBe(stop.signal.reason);
 });
 
 it("[BLK1] loads a few records at a time before it patches them", async () => {
