@@ -58,7 +58,7 @@ export const QUERIES_WAITING_MAX = 64;
  * Higher: each takes another 70 MiB of memory and leaves less for the peer.
  */
 export const QUERY_PROCESSES_MAX = 2;
-/** How long a query waits for a busy subprocess before another one is started. Lower: short bursts take more memory. */
+/** How long a query waits behind others of its lane before a second subprocess starts. Lower: bursts take more memory. */
 export const QUERY_PROCESS_AFTER_MS = 250;
 /**
  * The default and the largest timeout of a query, including time spent in the queue. A query with the default first

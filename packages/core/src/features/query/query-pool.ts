@@ -1,18 +1,16 @@
 /**
  * The query subprocesses, shared by all peers of a process. The first starts with the first query and stays until it
- * has been idle for a while. Another starts only for a query that has waited, so that one runaway query does not block
- * the rest, while a burst of short ones takes no more memory.
- *
- * Peers take turns, and there is one process more than a peer may use, so that no peer occupies them all.
+ * has been idle for a while. Another starts only while queries are waiting, so that one runaway query does not block
+ * the rest. Peers take turns, and there is one process more than a peer may use, so that no peer occupies them all.
  */
 import { performance } from "node:perf_hooks";
 import { QueryChild } from "./query-child.ts";
-import { QUERY_IDLE_MS, QUERY_PROCESSES_MAX, QUERY_PROCESS_AFTER_MS } from "./query-limits.ts";
+import { QUERY_IDLE_MS, QUERY_PROCESSES_MAX } from "./query-limits.ts";
 
 /** A peer's queue of queries. */
 export interface PoolUser {
-  /** Returns the next query, or undefined if none may start now. `queuedMs` is on the performance clock. */
-  next(): { readonly queuedMs: number; readonly start: (child: QueryChild) => void } | undefined;
+  /** Returns the next query, or undefined if none may start now. Until `waitsUntilMs`, it gets no new process. */
+  next(): { readonly waitsUntilMs: number; readonly start: (child: QueryChild) => void } | undefined;
 }
 
 const children = new Set<QueryChild>();
@@ -35,22 +33,24 @@ export function leavePool(user: PoolUser): void {
 /** Starts as many waiting queries as the processes allow. */
 export function dispatchQueries(): void {
   clearTimeout(timer);
+  let againMs = Infinity;
   // A peer that is moved to the end is visited again by this loop.
   for (const user of users) {
     const query = user.next();
     if (query === undefined) continue;
     const free = [...children].find(({ isFree }) => isFree);
     if (free === undefined && children.size > QUERY_PROCESSES_MAX) break;
-    const leftMs = query.queuedMs + QUERY_PROCESS_AFTER_MS - performance.now();
-    if (free === undefined && children.size > 0 && leftMs > 0) {
-      timer = setTimeout(dispatchQueries, leftMs).unref();
-      return;
+    const leftMs = query.waitsUntilMs - performance.now();
+    if (free === undefined && leftMs > 0) {
+      againMs = Math.min(againMs, leftMs);
+      continue;
     }
     users.delete(user);
     users.add(user);
     query.start(free ?? startChild());
   }
-  if (children.size > 0) timer = setTimeout(endIdle, QUERY_IDLE_MS).unref();
+  if (againMs < Infinity) timer = setTimeout(dispatchQueries, againMs).unref();
+  else if (children.size > 0) timer = setTimeout(endIdle, QUERY_IDLE_MS).unref();
 }
 
 function startChild(): QueryChild {

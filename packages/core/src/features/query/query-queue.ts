@@ -9,7 +9,7 @@
 import { performance } from "node:perf_hooks";
 import { YarrowError } from "@yarrow/protocol";
 import type { QueryChild, QueryReply } from "./query-child.ts";
-import { QUERIES_WAITING_MAX, QUERY_PROCESSES_MAX } from "./query-limits.ts";
+import { QUERIES_WAITING_MAX, QUERY_PROCESSES_MAX, QUERY_PROCESS_AFTER_MS } from "./query-limits.ts";
 import { dispatchQueries, joinPool, leavePool } from "./query-pool.ts";
 import type { PoolUser } from "./query-pool.ts";
 import type { QueryJob } from "./run-query.ts";
@@ -85,7 +85,9 @@ export class QueryQueue {
       this.#remove(waiting);
       void this.#start(child, waiting);
     };
-    return { queuedMs: waiting.queuedMs, start };
+    // A burst of short queries in one lane is not worth the memory of another process.
+    const isBurst = this.#lanes.size === 1 && [...this.#running.keys()].some((each) => each.user === user);
+    return { waitsUntilMs: isBurst ? waiting.queuedMs + QUERY_PROCESS_AFTER_MS : 0, start };
   }
 
   #mayStart(user: string | undefined): boolean {

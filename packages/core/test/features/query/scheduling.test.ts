@@ -48,6 +48,13 @@ it("[TEN6] a user who floods the queue delays and displaces only their own queri
   expect(refused).toEqual(Array(4).fill("YARROW_QUERY_BUSY"));
 });
 
+it("[QRY9] a query behind an endless one of its lane gets a second process", LONG, async () => {
+  const peer = await startPeer();
+  const options = { timeoutMs: QUERY_TIMEOUT_MAX_MS };
+  const endless = peer.query(ENDLESS, [], options).catch(({ code }) => code);
+  expect(await Promise.race([endless, peer.query("SELECT 1", [], options)])).toMatchObject({ rows: [[1]] });
+});
+
 it("a report from before a rebuild does not make the projection ready", async () => {
   const folder = temporaryFolder();
   const peer = await startPeer({ data: folder });
@@ -88,11 +95,13 @@ it("[QRY21] a query waits for the projection for a minute, or for the timeout th
     );
   const outcomes = await queries.whilePaused(async () => {
     queries.rebuild();
-    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "Date"] });
+    const clock = vi.spyOn(performance, "now").mockImplementation(() => Date.now());
     const early = ask();
     await vi.advanceTimersByTimeAsync(QUERY_TIMEOUT_MAX_MS / 2);
     const late = [ask(), ask({ timeoutMs: QUERY_TIMEOUT_MS })];
     await vi.advanceTimersByTimeAsync(QUERY_TIMEOUT_MAX_MS / 2);
+    clock.mockRestore();
     vi.useRealTimers();
     return [early, ...late];
   });
