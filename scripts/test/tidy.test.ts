@@ -180,6 +180,13 @@ describe("links", () => {
     ]);
   });
 
+  test("only the index of the guides may link to the specification", () => {
+    const page = "See [GOS1](../SPEC.md).\n";
+    expectBroken("links", { "docs/guides/gossip.md": page, "docs/guides/README.md": page }, [
+      "docs/guides/gossip.md links to SPEC; state the facts instead",
+    ]);
+  });
+
   test("a page that code names is there", () => {
     expectBroken("links", { "packages/core/src/worker.ts": "// See docs/gone.md and docs/SPEC.md.\n" }, [
       "packages/core/src/worker.ts names docs/gone.md, which does not exist",

@@ -1,4 +1,7 @@
-/** Broken-link check: Markdown links, and pages named in source code, must point to existing files and headings. */
+/**
+ * Broken-link check: Markdown links, and pages named in source code, must point to existing files and headings. A guide
+ * must not link to the specification, which is written for contributors.
+ */
 import { posix } from "node:path";
 import type { Rule, Violation, Workspace } from "./workspace.ts";
 
@@ -7,6 +10,7 @@ const LINK = /\]\(([^)\s]+)\)/g;
 const EXTERNAL = /^[a-z]+:/;
 /** The workspace lists only text files, so links to images cannot be checked. */
 const PICTURE = /\.(?:png|svg)$/;
+const GUIDE = /^docs\/guides\/(?!README)/;
 const NAMED_PAGE = /\bdocs\/[\w/-]+\.md\b/g;
 
 export const links: Rule = (workspace) => {
@@ -16,6 +20,7 @@ export const links: Rule = (workspace) => {
     if (!path.endsWith(".md")) continue;
     for (const [, target = ""] of text.replaceAll(FENCED, "").matchAll(LINK)) {
       if (!EXTERNAL.test(target) && !isThere(workspace, path, target)) report(path, `${target} is a broken link`);
+      if (GUIDE.test(path) && target.startsWith("../SPEC.md")) report(path, "links to SPEC; state the facts instead");
     }
   }
   for (const { path, text } of workspace.modules.values()) {
