@@ -48,5 +48,5 @@ test("[OPS20] the README's page writes with Yarrow's client, and reads with the 
   await writer.locator("input").fill("Hello");
   await writer.keyboard.press("Enter");
   for (const page of [writer, reader]) await soon(() => page.locator("pre").textContent()).toBe("Hello\n");
-  await soon(() => writer.locator("p").textContent()).toBe("Saved");
+  await expect.poll(() => writer.locator("p").textContent()).toBe("Saved");
 });
