@@ -3,6 +3,7 @@ import { isUtf8 } from "node:buffer";
 import { TextDecoder } from "node:util";
 import { YarrowError } from "@yarrow/protocol";
 import type { z } from "zod";
+import { childController } from "../base/child-controller.ts";
 import { JSON_VALUES_MAX } from "../base/limits.ts";
 import { unlessAborted } from "../base/unless-aborted.ts";
 import { uploads } from "../base/upload-budget.ts";
@@ -65,7 +66,7 @@ export async function readBody(
     const chunks = streamChunks(request, streaming, { sender, signal, received });
     return { type: request.header("content-type"), bytes, chunks } satisfies StreamedBody;
   }
-  const tooLarge =
+  const tooLarge = (): Error =>
     schema === undefined
       ? new YarrowError("YARROW_UPDATE_TOO_LARGE", `the body is larger than the limit of ${bytesMax} bytes`)
       : new HttpError(413, `the body is larger than this route's limit of ${bytesMax} bytes`);
@@ -98,8 +99,8 @@ async function* chunksWithinBudget(
   memoryBytes = Number.POSITIVE_INFINITY,
 ): AsyncGenerator<Uint8Array, void> {
   signal.throwIfAborted();
-  const refused = new AbortController();
-  const ended = AbortSignal.any([signal, refused.signal]);
+  const refused = childController(signal);
+  const ended = refused.signal;
   let resume = (): void => undefined;
   const upload = uploads.begin(user, { resume: () => resume(), refuse: (why) => refused.abort(refusalOf(why)) });
   const release = (): void => upload.release();
@@ -167,7 +168,7 @@ function refusalOf(why: UploadRefusal): HttpError {
 
 interface Reading {
   readonly bytesMax: number;
-  readonly tooLarge: Error;
+  readonly tooLarge: () => Error;
   readonly sender: Sender;
   readonly signal: AbortSignal;
 }
@@ -175,20 +176,20 @@ interface Reading {
 /** Returns the complete body or throws. A part of a body must never reach a handler: a PUT would delete the rest. */
 async function readBytes(request: HttpRequest, { bytesMax, tooLarge, sender, signal }: Reading): Promise<Uint8Array> {
   const declared = Number(request.header("content-length") ?? 0);
-  if (declared > bytesMax) throw tooLarge;
+  if (declared > bytesMax) throw tooLarge();
   const chunks: Uint8Array[] = [];
   let length = 0;
   try {
     await readWithinBudget(request, sender, signal, (chunk) => {
       length += chunk.length;
-      if (length > bytesMax) throw tooLarge;
+      if (length > bytesMax) throw tooLarge();
       chunks.push(chunk);
     });
   } catch (error) {
     // A read that is still pending keeps the array alive for as long as the client keeps its connection.
     chunks.length = 0;
     signal.throwIfAborted();
-    throw error === tooLarge || error instanceof HttpError ? error : cutOff();
+    throw length > bytesMax || error instanceof HttpError ? error : cutOff();
   }
   checkLength(request, length);
   // Copy into a dedicated buffer, because the replica keeps the bytes that it is given.

@@ -8,6 +8,7 @@
  * 2. Once a credential has expired or been withdrawn, no write begins and no further content is produced.
  */
 import type { AskingRequest } from "../api/auth.ts";
+import { childController } from "../base/child-controller.ts";
 import { HttpError } from "./error-reply.ts";
 import { includes } from "./rights.ts";
 import type { Right } from "./rights.ts";
@@ -73,13 +74,15 @@ export class RequestAccess {
   readonly signal: AbortSignal;
   readonly #guard: Guard;
   readonly #done: AbortSignal;
-  readonly #revoked = new AbortController();
+  readonly #ended: AbortController;
+  #revocation: HttpError | undefined;
   readonly #admitted: Admitted[] = [];
 
   constructor(guard: Guard, done: AbortSignal) {
     this.#guard = guard;
     this.#done = done;
-    this.signal = AbortSignal.any([done, this.#revoked.signal]);
+    this.#ended = childController(done);
+    this.signal = this.#ended.signal;
   }
 
   /** Whether the caller is an application user; see `Caller.user`. */
@@ -89,7 +92,7 @@ export class RequestAccess {
 
   /** Throws unless the caller has the right. From then on, losing it aborts {@link signal}. */
   async demand(request: HttpRequest, right: Right, scope: Scope, history = false): Promise<Caller> {
-    const revoke = (reason: HttpError): void => this.#revoked.abort(reason);
+    const revoke = (reason: HttpError): void => this.#ended.abort((this.#revocation ??= reason));
     const admitted = await this.#guard.admit(request, { right, scope, history, done: this.#done, revoke });
     if (!includes(admitted.right, right)) throw this.#guard.refuse(right);
     if (history && admitted.history === false) throw refuseHistory();
@@ -112,6 +115,6 @@ export class RequestAccess {
    */
   async confirm(): Promise<void> {
     for (const { renew } of this.#admitted) await renew?.();
-    this.#revoked.signal.throwIfAborted();
+    if (this.#revocation !== undefined) throw this.#revocation;
   }
 }

@@ -8,6 +8,9 @@ import { progressCounter } from "./request-timeout.ts";
 import { endResponse, targetOf } from "../base/http-messages.ts";
 import { LINGER_IDLE_MS } from "../base/limits.ts";
 
+/** The default reason of an abort. All requests share it, because a new one would capture a stack trace. */
+const ENDED: unknown = AbortSignal.abort().reason;
+
 /** Routes without a document name also match with a trailing slash. */
 export function withoutLastSlash(path: string): string {
   return path.length > 1 && path.endsWith("/") ? path.slice(0, -1) : path;
@@ -23,9 +26,9 @@ export async function serve(
   respond: (request: HttpRequest, done: AbortSignal) => Promise<Reply>,
 ): Promise<void> {
   const done = new AbortController();
-  response.once("close", () => done.abort());
+  response.once("close", () => done.abort(ENDED));
   // Middleware may have kept the request until after the client disconnected, and then there is no further event.
-  if (response.closed) done.abort();
+  if (response.closed) done.abort(ENDED);
   response.on("error", () => undefined);
   try {
     const reply = await respond(requestOf(message), done.signal);
