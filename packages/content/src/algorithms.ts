@@ -1,4 +1,4 @@
-/** The conversions and merges. They load the Markdown and ProseMirror libraries, and run in a worker thread. */
+/** The conversions and merges. They load the Markdown and ProseMirror libraries, so import them on demand. */
 export { editRoot, renderRoot } from "./convert.ts";
 export { restoreBlocks } from "./merge/removed-content.ts";
 export type { LateContent, RemovedIds } from "./merge/removed-content.ts";

@@ -8,7 +8,7 @@ import type { WorkerPool } from "../engine/worker-pool.ts";
 import type { JobResult, DescribeWork } from "../engine/jobs.ts";
 
 /** Larger documents are decoded in the worker thread, which takes about 100 ms to start. */
-const INLINE_BYTES_MAX = 512;
+const INLINE_BYTES_MAX = 2 * 1024;
 
 /**
  * Returns undefined if the name was never written. Errors: YARROW_DOCUMENT_QUARANTINED if the content cannot be read.

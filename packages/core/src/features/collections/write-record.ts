@@ -28,6 +28,7 @@ import type { TASKS } from "./collection-tasks.ts";
 import { covers, differenceFrom, extentOf, extentOfKnown, fromBase64 } from "./known-states.ts";
 import type { Extent } from "./known-states.ts";
 import type { CollectionParts } from "./parts.ts";
+import { fingerprintIfPlain } from "./plain-edit.ts";
 
 /** A user who has been found to have the right to this write. */
 export interface RecordWriter {
@@ -171,7 +172,8 @@ class RecordWrite {
     await synced();
     const incarnation = incarnationOf(store, name);
     if (incarnation > target) return false;
-    const edit = { update, sender, incarnation, stateVector: encodeStateVector(this.#content.clocks) };
+    const madeOn = sender.isSync ? undefined : fingerprintIfPlain(this.#parts, name, update);
+    const edit = { update, sender, incarnation, madeOn, stateVector: encodeStateVector(this.#content.clocks) };
     const { state } = await writer.submit(name, edit, { principal, signal, timeoutMs: COPIES_TIMEOUT_MS });
     return state === "saved";
   }

@@ -14,7 +14,7 @@ import type { HiddenByWrite } from "@yarrow/content/conflicts";
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import { decodeFence, decodeStateVector, findState, mergeUpdates, readSince } from "@yarrow/replica";
-import type { ArrivalSequence } from "@yarrow/replica";
+import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
 import { loadDoc } from "@yarrow/replica/content";
 import * as Y from "yjs";
 import { readRecorded, resolve } from "../conflicts/open-conflicts.ts";
@@ -32,9 +32,10 @@ import type {
 } from "./content-work.ts";
 import { snapshotTask, withSnapshot } from "../history/open-history.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
+import { SMALL_DOCUMENT_BYTES_MAX } from "./limits.ts";
 import { keepPatched, takePatched } from "./patched-docs.ts";
 import type { LoadedDoc } from "./patched-docs.ts";
-import { readParts } from "./recent-states.ts";
+import { readParts, readStored } from "./recent-states.ts";
 
 /** The current state of a document. It has no parts if the document is deleted or was never written. */
 interface Current extends Base {
@@ -59,6 +60,21 @@ interface Prepared extends PreparedEdit {
 const DERIVED_WRITES_MAX = 4;
 
 export const TASKS = { read, edit, carry: snapshotTask(carry) };
+
+/** Prepares a write without a base on the main thread. Returns undefined if the document is too large for that. */
+export function editSmall(store: SqliteStore, name: string, request: ContentEdit): PreparedEdit | undefined {
+  const row = store.readDocument(name);
+  if (row !== undefined && row.headBytes + row.tailBytes > SMALL_DOCUMENT_BYTES_MAX) return undefined;
+  const parts = row !== undefined && isAlive(row.incarnation) ? readStored(store, row) : [];
+  if (parts === undefined) return undefined;
+  const { incarnation, fingerprint, changedMs, fence } = stateOf(row);
+  return prepare(
+    name,
+    request,
+    { incarnation, fingerprint, changedMs, fence, parts, sequence: store.lastSequence() },
+    parts,
+  );
+}
 
 function read(folder: string, name: string, { root, format, update }: ContentRead): RenderedContent {
   if (update !== undefined) return { format, ...renderRoot(load([update]), root, format), base: "", fingerprint: "" };
@@ -193,14 +209,18 @@ function writtenIncarnation(incarnation: Incarnation): number {
 
 function readCurrent(store: SqliteStore, name: string, request?: ContentEdit): Current {
   const row = store.readDocument(name);
-  if (row === undefined) return { incarnation: 0, fingerprint: "", changedMs: 0, parts: [] };
-  const { incarnation, lastArrivalMs: changedMs } = row;
-  const state = { incarnation, fingerprint: Buffer.from(row.fingerprint).toString("hex"), changedMs, fence: row.fence };
-  if (!isAlive(incarnation)) return { ...state, parts: [] };
-  const loaded = request && isFrequentPatch(request, incarnation) ? takePatched(store, row) : undefined;
+  const state = stateOf(row);
+  if (row === undefined || !isAlive(row.incarnation)) return { ...state, parts: [] };
+  const loaded = request && isFrequentPatch(request, row.incarnation) ? takePatched(store, row) : undefined;
   const parts = loaded === undefined ? readParts(store, row) : [];
   if (parts !== undefined) return { ...state, parts, loaded, sequence: store.lastSequence() };
   throw new YarrowError("YARROW_DOCUMENT_QUARANTINED", `${name} cannot be read: part of it is damaged on this peer`);
+}
+
+function stateOf(row: DocumentRow | undefined): Omit<Current, "parts"> {
+  if (row === undefined) return { incarnation: 0, fingerprint: "", changedMs: 0 };
+  const { incarnation, lastArrivalMs: changedMs, fence } = row;
+  return { incarnation, fingerprint: Buffer.from(row.fingerprint).toString("hex"), changedMs, fence };
 }
 
 function readBase(

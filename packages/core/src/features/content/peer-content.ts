@@ -1,6 +1,6 @@
 /**
- * Reads and writes content on a running peer. Parsing, comparing and rendering happen in a worker thread, which is also
- * the only place that loads the Markdown and ProseMirror libraries. The resulting update is an ordinary edit.
+ * Reads and writes content on a running peer. Parsing, comparing and rendering happen in a worker thread, except for
+ * small JSON writes. The resulting update is an ordinary edit.
  */
 import { CONTENT_BYTES_MAX, DELETED_SINCE, parseBase, stringifyJson, unknownBase } from "@yarrow/content";
 import { DOCUMENT_BYTES_MAX, YarrowError } from "@yarrow/protocol";
@@ -12,20 +12,19 @@ import type { Edit, LockedDocument, Writer } from "../../documents/writer.ts";
 import type { ContentEdit, RenderedContent, VersionState } from "./content-work.ts";
 import type { RunTask, TaskRunner } from "../../engine/tasks.ts";
 import type { TASKS } from "./content-jobs.ts";
-import type { SqliteStore } from "../../store/sqlite-store.ts";
 import type { LargeWork } from "./large-work.ts";
 import { LateEdits } from "./late-edits.ts";
 import { QUEUED_CHARACTERS_MAX } from "./limits.ts";
+import { SmallWrites } from "./small-writes.ts";
+import type { SmallWritesParts } from "./small-writes.ts";
 
-export interface PeerContentParts {
-  readonly store: SqliteStore;
+export interface PeerContentParts extends SmallWritesParts {
   readonly writer: Writer;
   readonly large: LargeWork;
   /** The configured schema specification as JSON text. */
   readonly editorSchema: string | undefined;
   readonly ignoreConflicts: readonly string[];
   readonly tasks: TaskRunner;
-  readonly assertOpen: () => void;
   readonly hasOlderPeers: () => boolean;
   /** Returns undefined if the document has no version with this id. */
   readonly readVersion: (name: string, id: string) => Promise<VersionState | undefined>;
@@ -43,12 +42,14 @@ export class PeerContent {
   readonly #parts: PeerContentParts;
   readonly #run: RunTask<typeof TASKS>;
   readonly #large: LargeWork;
+  readonly #small: SmallWrites;
   #queuedCharacters = 0;
 
   constructor(parts: PeerContentParts) {
     this.#parts = parts;
     this.#run = parts.tasks.of("content", unreadable);
     this.#large = parts.large;
+    this.#small = new SmallWrites(parts);
     this.lateEdits = new LateEdits(parts.store, parts.writer, this.#run, this.#large);
   }
 
@@ -129,7 +130,7 @@ export class PeerContent {
     const ids = { own: document.own, isPlain, isWide: this.#parts.hasOlderPeers() };
     const rules = { schema, ignored: this.#parts.ignoreConflicts, check, lossy, shared };
     const request = { root: options.root, format, source, base, principal, expects, ...rules, ...ids };
-    const answer = await this.#run("edit", name, request);
+    const answer = (await this.#small.prepare(name, request)) ?? (await this.#run("edit", name, request));
     signal?.throwIfAborted();
     const { root, others, warnings, changed, ownClient, incarnation, stateVector, madeOn } = answer;
     const { update = EMPTY_UPDATE, ends, removal, repeatBase, conflicts = [] } = answer;

@@ -20,7 +20,7 @@ const states = new Map<string, { readonly update: Uint8Array; readonly through: 
 export function readParts(store: SqliteStore, row: DocumentRow): readonly Uint8Array[] | undefined {
   const key = `${store.folder}\0${row.name}`;
   const known = states.get(key);
-  const parts = (known && readAfter(store, row, known.update, known.through)) ?? readStored(store, row.name);
+  const parts = (known && readAfter(store, row, known.update, known.through)) ?? readStored(store, row);
   if (parts === undefined || parts.length <= PARTS_MAX) return parts;
   states.delete(key);
   if (parts.reduce((sum, { length }) => sum + length, 0) > BYTES_MAX) return parts;
@@ -30,7 +30,15 @@ export function readParts(store: SqliteStore, row: DocumentRow): readonly Uint8A
   return parts;
 }
 
-function readStored(store: SqliteStore, name: string): readonly Uint8Array[] | undefined {
-  const past = readPast(store, name, Math.max(store.lastArrivalMs(), store.prunedThroughMs()));
+/** Like {@link readParts}, but it remembers nothing. */
+export function readStored(store: SqliteStore, row: DocumentRow): readonly Uint8Array[] | undefined {
+  // Most records have a few log rows and no snapshot. The size proves that no row is missing or damaged.
+  if (row.headBytes === 0 && !row.quarantined) {
+    const rows = store.readLog(row.id, row.incarnation, 0, PARTS_MAX);
+    const parts = rows.flatMap(({ segments = [] }) => segments.map(({ update }) => update));
+    const bytes = parts.reduce((sum, { length }) => sum + length, 0);
+    if (rows.at(-1)?.sequence === row.lastSequence && bytes === row.tailBytes) return parts;
+  }
+  const past = readPast(store, row.name, Math.max(store.lastArrivalMs(), store.prunedThroughMs()));
   return past.state === "alive" && !past.damaged ? past.parts : undefined;
 }

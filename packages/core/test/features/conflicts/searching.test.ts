@@ -1,10 +1,13 @@
 /** When a peer searches for conflicts, and which it skips. */
+import { applySharedPatch } from "@yarrow/content/shared-patch";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import * as Y from "yjs";
 import { Searcher } from "../../../src/features/conflicts/searcher.ts";
+import { SmallWrites } from "../../../src/features/content/small-writes.ts";
 import { WorkerPool } from "../../../src/engine/worker-pool.ts";
 import { rootsEqual, startPeer, until } from "../../peers.ts";
 import { connectSynced } from "../../stock-client.ts";
+import { authorize, base64, post, put } from "../collections/collections.ts";
 import { cut } from "../versions/helpers.ts";
 import { MARKDOWN, PLAN, contentOf, edit, offlineUser, removeRoof, textsOf, typing } from "./outage.ts";
 
@@ -123,14 +126,14 @@ it("[CNF10] correcting fresh typing needs no search, until another user deletes 
 });
 
 it("[CNF10] a write needs a search only if the document has changed while it was computed", async () => {
-  const { run } = WorkerPool.prototype;
+  const { prepare } = SmallWrites.prototype;
   const [searches, peer] = [countSearches(), await startPeer()];
   const patch = (stock) => peer.write("a", { stock }, { format: "merge-patch", root: "data" });
   for (const stock of [1, 2, 3]) await patch(stock);
   expect({ conflicts: await peer.conflicts(), searches: searches() }).toEqual({ conflicts: [], searches: 0 });
   const user = await offlineUser(peer);
-  vi.mocked(WorkerPool.prototype.run).mockImplementationOnce(async function (job) {
-    const result = await run.call(this, job);
+  vi.spyOn(SmallWrites.prototype, "prepare").mockImplementationOnce(async function (...write) {
+    const result = await prepare.apply(this, write);
     await user.send((doc) => doc.getMap("data").set("stock", 4));
     await peer.conflicts();
     return result;
@@ -138,6 +141,30 @@ it("[CNF10] a write needs a search only if the document has changed while it was
   await patch(5);
   expect(await peer.conflicts()).toMatchObject([{ kind: "overwritten" }]);
 });
+
+it.each([
+  ["another field", { site: "B" }, false],
+  ["the field that it changes", { status: "ok" }, true],
+  ["the field that it adds", { note: "quiet" }, true],
+  ["the nested field that it adds", { checks: { motor: "ok" } }, true],
+  ["the object around a field", { checks: null }, true],
+])(
+  "[CNF10] a device's write is searched only if it can conflict, after a change to %s",
+  async (_, other, conflicts) => {
+    const [searches, peer, doc] = [countSearches(), await startPeer({ authorize }), new Y.Doc()];
+    await put(peer, "a", { site: "A", status: "new", checks: { seal: "ok" } });
+    const { update: base } = await peer.show("a");
+    await put(peer, "a", other);
+    Y.applyUpdate(doc, base);
+    const write = { name: "a", incarnation: 1, base: base64(base), client: doc.clientID };
+    doc.once("update", (update) => (write.update = base64(update)));
+    applySharedPatch(doc, { status: "worn", note: "loud", checks: { motor: "hot" } });
+    const { results } = await (await post(peer, "/documents", { writes: [write] })).json();
+    expect(results).toEqual([{ outcome: "saved" }]);
+    expect(await peer.conflicts()).toHaveLength(conflicts ? 1 : 0);
+    expect(searches() > 0).toBe(conflicts);
+  },
+);
 
 it("[CNF10] the history of a document stays until it has been searched", async () => {
   const peer = await startPeer({ historyMs: 1, limits: { sweepIntervalMs: 5 } });

@@ -1,0 +1,67 @@
+/**
+ * Computes small JSON writes on the main thread. The edit takes a fraction of a millisecond, and a worker thread would
+ * add several times that for messages and its own snapshot of the store, besides the memory of a second heap.
+ *
+ * The sizes bound the time of one write. Writes that wait together are computed in slices, so that they share a commit
+ * and live edits get a step in between.
+ */
+import { performance } from "node:perf_hooks";
+import { YarrowError } from "@yarrow/protocol";
+import type { SqliteStore } from "../../store/sqlite-store.ts";
+import type { editSmall } from "./content-jobs.ts";
+import type { ContentEdit, PreparedEdit } from "./content-work.ts";
+import { SMALL_SOURCE_CHARACTERS_MAX, SMALL_WRITES_SLICE_MS } from "./limits.ts";
+
+export interface SmallWritesParts {
+  readonly store: SqliteStore;
+  readonly settled: () => Promise<void>;
+  readonly assertOpen: () => void;
+}
+
+const JSON_FORMATS: readonly ContentEdit["format"][] = ["merge-patch", "json", "any-json"];
+
+let loading: Promise<{ readonly editSmall: typeof editSmall }> | undefined;
+
+export class SmallWrites {
+  readonly #parts: SmallWritesParts;
+  readonly #waiting: (() => void)[] = [];
+
+  constructor(parts: SmallWritesParts) {
+    this.#parts = parts;
+  }
+
+  /** Resolves to undefined if the write is left to the worker thread. */
+  async prepare(name: string, request: ContentEdit): Promise<PreparedEdit | undefined> {
+    const { base, format, source } = request;
+    if (base !== undefined || !JSON_FORMATS.includes(format) || source.length > SMALL_SOURCE_CHARACTERS_MAX)
+      return undefined;
+    const { store, settled, assertOpen } = this.#parts;
+    const jobs = await (loading ??= import("./content-jobs.ts"));
+    // The store must include the caller's earlier edits.
+    await settled();
+    return new Promise((resolve, reject) => {
+      const compute = (): void => {
+        try {
+          assertOpen();
+          resolve(jobs.editSmall(store, name, request));
+        } catch (error) {
+          // The worker reports content that Yjs cannot read.
+          if (error instanceof YarrowError) reject(error);
+          else resolve(undefined);
+        }
+      };
+      if (this.#waiting.push(compute) === 1) void this.#drain();
+    });
+  }
+
+  async #drain(): Promise<void> {
+    const { store, settled } = this.#parts;
+    for (; ; await settled()) {
+      await store.syncs.synced();
+      const endsAtMs = performance.now() + SMALL_WRITES_SLICE_MS;
+      do this.#waiting.shift()!();
+      while (this.#waiting.length > 0 && performance.now() < endsAtMs);
+      if (this.#waiting.length === 0) return;
+    }
+  }
+}
