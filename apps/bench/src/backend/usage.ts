@@ -29,9 +29,14 @@ export async function untilIdle(pids: readonly number[]): Promise<number> {
   return used;
 }
 
-/** The sum of each process's peak, so pages that they share count several times. */
+/** The sum of each process's peak. The mapped files of children are left out, because they share them with the server. */
 export function peakMB(pid: number): number {
-  return withDescendants([pid]).reduce((sum, one) => sum + peakResidentMB(one.pid), 0);
+  const [, ...children] = withDescendants([pid]);
+  return children.reduce((sum, child) => sum + peakResidentMB(child.pid) - mappedMB(child.pid), peakResidentMB(pid));
+}
+
+function mappedMB(pid: number): number {
+  return (Number(/^RssFile:\s+(\d+) kB$/mu.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]) * 1024) / 1e6;
 }
 
 function usedMs(pids: readonly number[]): number {
