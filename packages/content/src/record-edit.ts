@@ -35,7 +35,7 @@ export interface EditTarget {
   readonly base: readonly Uint8Array[];
   /** Set to write under this process's own ids. The base must be the current state. */
   readonly own?: ((doc: Y.Doc) => OwnIds) | undefined;
-  /** With `own`: the current state, if it is loaded already. It is edited in place. */
+  /** The base, if it is loaded already. It is edited in place. */
   readonly loaded?: Y.Doc | undefined;
   /** Set if the peer repeats a write by itself. The write is refused unless it carries all of this. */
   readonly late?: LateContent | undefined;

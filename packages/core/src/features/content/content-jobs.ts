@@ -32,7 +32,7 @@ import type {
 } from "./content-work.ts";
 import { snapshotTask, withSnapshot } from "../history/open-history.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
-import { SMALL_DOCUMENT_BYTES_MAX } from "./limits.ts";
+import { SMALL_DOCUMENT_BYTES_MAX, SMALL_VALUES_MAX } from "./limits.ts";
 import { keepPatched, takePatched } from "./patched-docs.ts";
 import type { LoadedDoc } from "./patched-docs.ts";
 import { readParts, readStored } from "./recent-states.ts";
@@ -40,7 +40,7 @@ import { readParts, readStored } from "./recent-states.ts";
 /** The current state of a document. It has no parts if the document is deleted or was never written. */
 interface Current extends Base {
   readonly parts: readonly Uint8Array[];
-  /** Set instead of the parts, for a merge patch that follows another. */
+  /** Set if the document is loaded already. A merge patch that follows another then has no parts. */
   readonly loaded?: LoadedDoc | undefined;
   readonly fence?: Uint8Array | undefined;
   /** The end of the log when it was read. */
@@ -64,16 +64,30 @@ export const TASKS = { read, edit, carry: snapshotTask(carry) };
 /** Prepares a write without a base on the main thread. Returns undefined if the document is too large for that. */
 export function editSmall(store: SqliteStore, name: string, request: ContentEdit): PreparedEdit | undefined {
   const row = store.readDocument(name);
-  if (row !== undefined && row.headBytes + row.tailBytes > SMALL_DOCUMENT_BYTES_MAX) return undefined;
+  const bytes = row === undefined ? 0 : row.headBytes + row.tailBytes;
+  if (bytes > SMALL_DOCUMENT_BYTES_MAX) return undefined;
   const parts = row !== undefined && isAlive(row.incarnation) ? readStored(store, row) : [];
   if (parts === undefined) return undefined;
-  const { incarnation, fingerprint, changedMs, fence } = stateOf(row);
-  return prepare(
-    name,
-    request,
-    { incarnation, fingerprint, changedMs, fence, parts, sequence: store.lastSequence() },
-    parts,
-  );
+  const loaded = { doc: load(parts), bytes };
+  if (storedValues(loaded.doc) > SMALL_VALUES_MAX) return undefined;
+  return prepare(name, request, { parts, loaded, sequence: store.lastSequence(), ...stateOf(row) }, parts);
+}
+
+/** Shared text counts as infinite, because comparing even a short one with a new string can take long. */
+function storedValues({ store }: Y.Doc): number {
+  let count = 0;
+  for (const struct of [...store.clients.values()].flat()) {
+    if (!(struct instanceof Y.Item) || struct.deleted) continue;
+    const { content } = struct;
+    if (content instanceof Y.ContentType || content instanceof Y.ContentBinary) count++;
+    else count += content instanceof Y.ContentAny ? valuesIn(content.arr) : Number.POSITIVE_INFINITY;
+  }
+  return count;
+}
+
+function valuesIn(value: unknown): number {
+  if (typeof value !== "object" || value === null) return 0;
+  return Object.values(value).reduce((sum: number, field) => sum + 1 + valuesIn(field), 0);
 }
 
 function read(folder: string, name: string, { root, format, update }: ContentRead): RenderedContent {

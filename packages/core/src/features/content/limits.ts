@@ -14,5 +14,7 @@ export const LARGE_DOCUMENT_BYTES = 2 * 1024 * 1024;
 export const SMALL_SOURCE_CHARACTERS_MAX = 2 * 1024;
 /** The stored size up to which a write may load its document on the main thread. */
 export const SMALL_DOCUMENT_BYTES_MAX = 4 * 1024;
+/** The values in such a write, and in its document. Comparing arrays of a thousand numbers can take 100 ms. */
+export const SMALL_VALUES_MAX = 128;
 /** Small writes yield to live edits after this time. Lower: an import needs more commits. */
 export const SMALL_WRITES_SLICE_MS = 8;

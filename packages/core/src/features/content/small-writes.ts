@@ -10,7 +10,7 @@ import { YarrowError } from "@yarrow/protocol";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import type { editSmall } from "./content-jobs.ts";
 import type { ContentEdit, PreparedEdit } from "./content-work.ts";
-import { SMALL_SOURCE_CHARACTERS_MAX, SMALL_WRITES_SLICE_MS } from "./limits.ts";
+import { SMALL_SOURCE_CHARACTERS_MAX, SMALL_VALUES_MAX, SMALL_WRITES_SLICE_MS } from "./limits.ts";
 
 export interface SmallWritesParts {
   readonly store: SqliteStore;
@@ -32,9 +32,7 @@ export class SmallWrites {
 
   /** Resolves to undefined if the write is left to the worker thread. */
   async prepare(name: string, request: ContentEdit): Promise<PreparedEdit | undefined> {
-    const { base, format, source } = request;
-    if (base !== undefined || !JSON_FORMATS.includes(format) || source.length > SMALL_SOURCE_CHARACTERS_MAX)
-      return undefined;
+    if (!isSmall(request)) return undefined;
     const { store, settled, assertOpen } = this.#parts;
     const jobs = await (loading ??= import("./content-jobs.ts"));
     // The store must include the caller's earlier edits.
@@ -64,4 +62,10 @@ export class SmallWrites {
       if (this.#waiting.length === 0) return;
     }
   }
+}
+
+function isSmall({ base, format, source }: ContentEdit): boolean {
+  if (base !== undefined || !JSON_FORMATS.includes(format) || source.length > SMALL_SOURCE_CHARACTERS_MAX) return false;
+  // Every nested value follows one of these characters.
+  return (source.match(/[,[{]/g)?.length ?? 0) <= SMALL_VALUES_MAX;
 }

@@ -1,7 +1,11 @@
 /** Which writes are computed on the main thread, and how they share it. */
 import { afterEach, expect, it, vi } from "vitest";
 import { WorkerPool } from "../../../src/engine/worker-pool.ts";
-import { SMALL_DOCUMENT_BYTES_MAX, SMALL_SOURCE_CHARACTERS_MAX } from "../../../src/features/content/limits.ts";
+import {
+  SMALL_DOCUMENT_BYTES_MAX,
+  SMALL_SOURCE_CHARACTERS_MAX,
+  SMALL_VALUES_MAX,
+} from "../../../src/features/content/limits.ts";
 import { startPeer } from "../../peers.ts";
 import { put, stateOf, stored } from "../collections/collections.ts";
 
@@ -9,11 +13,12 @@ afterEach(() => vi.restoreAllMocks());
 
 it.each([
   ["a small patch of a small record", 10, 10, 0],
-  ["a large patch", 10, SMALL_SOURCE_CHARACTERS_MAX, 1],
-  ["a small patch of a large record", SMALL_DOCUMENT_BYTES_MAX, 10, 1],
-])("[CNT93] only large JSON needs a worker thread: %s", async (_, storedLength, patchLength, jobs) => {
+  ["a large patch", 10, "x".repeat(SMALL_SOURCE_CHARACTERS_MAX), 1],
+  ["a small patch of a large record", "x".repeat(SMALL_DOCUMENT_BYTES_MAX), 10, 1],
+  ["a patch with many values", 10, new Array(SMALL_VALUES_MAX).fill(0), 1],
+  ["a small patch of a record with many values", new Array(SMALL_VALUES_MAX).fill(0), 10, 1],
+])("[CNT93] only large JSON needs a worker thread: %s", async (_, old, added, jobs) => {
   const peer = await startPeer();
-  const [old, added] = ["x".repeat(storedLength), "y".repeat(patchLength)];
   await peer.importUpdate("a", stateOf({ old }));
   const run = vi.spyOn(WorkerPool.prototype, "run");
   await put(peer, "a", { added });
