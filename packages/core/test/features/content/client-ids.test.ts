@@ -45,22 +45,28 @@ describe("the client ids of a peer", () => {
     expect(await contentOf(peer, "a", { format: "json" })).toEqual({ status: "s39", done: 39, at: { n: 39 } });
   });
 
-  it("[EDT7] continue from what is stored when a series of patches is interrupted", async () => {
-    const peer = await startPeer();
-    const patch = (value, options?) => peer.write("a", value, { ...PATCH, ...options });
-    let n = 0;
-    const series = async () => {
-      for (const end = n + 6; n < end;) await patch({ at: { n: ++n } });
-    };
-    await series();
-    await expect(patch({ at: { refused: 1 } }, { expects: "0".repeat(32) })).rejects.toThrow("fingerprint");
-    await series();
-    const doc = await stored(peer, "a");
-    doc.getMap("data").set("at", { ...doc.getMap("data").get("at"), other: 1 });
-    await peer.importUpdate("a", Y.encodeStateAsUpdate(doc));
-    await series();
-    expect(await contentOf(peer, "a", { format: "json" })).toEqual({ at: { n: 18, other: 1 } });
-  });
+  // The worker thread, which patches the larger document, keeps it loaded.
+  it.each([0, 5_000])(
+    "[EDT7] continue from what is stored when a series of patches is interrupted: %i bytes",
+    async (bytes) => {
+      const peer = await startPeer();
+      const patch = (value, options?) => peer.write("a", value, { ...PATCH, ...options });
+      const padding = "x".repeat(bytes);
+      await patch({ padding });
+      let n = 0;
+      const series = async () => {
+        for (const end = n + 6; n < end;) await patch({ at: { n: ++n } });
+      };
+      await series();
+      await expect(patch({ at: { refused: 1 } }, { expects: "0".repeat(32) })).rejects.toThrow("fingerprint");
+      await series();
+      const doc = await stored(peer, "a");
+      doc.getMap("data").set("at", { ...doc.getMap("data").get("at"), other: 1 });
+      await peer.importUpdate("a", Y.encodeStateAsUpdate(doc));
+      await series();
+      expect(await contentOf(peer, "a", { format: "json" })).toEqual({ padding, at: { n: 18, other: 1 } });
+    },
+  );
 
   it("[EDT7] are reused for Markdown and plain text, also after a failed precondition", async () => {
     const data = temporaryFolder();
