@@ -75,7 +75,8 @@ export function ledgerName({ name, incarnation, origins }: LedgerPlace): string 
 }
 
 export function addEntries(place: LedgerPlace, entries: Partial<Entries>): LedgerWrite {
-  const doc = new Y.Doc();
+  // A random guid would cost more than the rest of this function.
+  const doc = new Y.Doc({ guid: "" });
   for (const list of LISTS) doc.getArray(list).push((entries[list] ?? []).map((entry) => new Uint8Array(entry)));
   const update = Y.encodeStateAsUpdate(doc);
   return { name: ledgerName(place), incarnation: 1, update, records: [ledgerRecord(place.name)] };
