@@ -51,6 +51,7 @@ describe("import", () => {
   test.each([
     ["a clean file", CLEAN],
     ["semicolons and decimal commas", GERMAN],
+    ["quotes around all cells", GERMAN.replaceAll(/[^;\r\n]+/g, '"$&"')],
     ["a sep= line", `sep=^\n${CLEAN.replaceAll(",", "^")}`],
     ["a byte order mark", `\uFEFF${CLEAN}`],
     ["UTF-16 with tabs", Buffer.from(`\uFEFF${CLEAN.replaceAll(",", "\t")}`, "utf16le")],
@@ -89,6 +90,7 @@ describe("import", () => {
     ["1,234|2.5|1,23,456", [1234, 2.5, 123456]],
     ["1,234|2,5|1\u00A0000|−3", [1.234, 2.5, 1000, -3]],
     ["1'234.5|1.5e3|0.30000000000000004", [1234.5, 1500, 0.1 + 0.2]],
+    ["(1,234.50)|2.25-|１２．５", [-1234.5, -2.25, 12.5]],
     ["TRUE|false|WAHR", [true, false, true]],
     ["1/2/2026|1/31/2026|3 Feb 2026|March 4, 2026", ["2026-01-02", "2026-01-31", "2026-02-03", "2026-03-04"]],
     ["[1]|{}", [[1], {}]],
@@ -117,6 +119,10 @@ describe("import", () => {
 
   test("[CSV2] a note names the cell that keeps a column from being numeric", async () => {
     expect((await table().load(columnOf([1, "n/a", 3]))).stderr).toMatch(/"v" is imported as text.*"n\/a" on line 3/);
+  });
+
+  test("[CSV2] a note says that a column may hold dates as serial numbers", async () => {
+    expect((await table().load(columnOf([46053, 45000]))).stderr).toContain("if they stand for dates");
   });
 
   test.each([
@@ -195,6 +201,8 @@ describe("import", () => {
       { ...before, zip: "10115", unitPrice: 2, gone: undefined },
       { sku: "b", zip: "80331", unitPrice: "ask" },
     ]);
+    await load("sku,unitPrice\nc,3");
+    expect(await values()).toContainEqual({ sku: "c", unitPrice: 3 });
   });
 
   test("[CSV4] an import that was cut short writes the rest when it is run again", LONG, async () => {

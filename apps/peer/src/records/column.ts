@@ -20,8 +20,10 @@ const READERS = {
 
 export type Reading = keyof typeof READERS;
 
-/** Text that the user may expect to become a number or a date, such as "$5", "(12.50)", "3 kg" or "3/15/24". */
+/** Text that the user may expect to become a number or a date, such as "$5", "(12)", "3 kg" or "3/15/24". */
 const QUANTITY = /^[-−(]?\p{Sc}?\s?\d[\d.,/:\s]{0,30}(?:[\p{Sc}%)-]|\s\p{L}{1,3})?$/u;
+/** The numbers that spreadsheets keep for the days from 2009 to 2036. */
+const SERIAL_DATE = /^4\d{4}$/;
 const ISO_DATE = /^\d{4}-\d\d-\d\d$/;
 
 export class Column {
@@ -34,6 +36,7 @@ export class Column {
   #misfit = "";
   /** The number of cells that look like quantities, less the number of others. */
   #balance = 0;
+  #mayBeSerialDates = true;
 
   constructor(header: string, options: ReadOptions) {
     const { decimal, dateOrder } = options;
@@ -52,6 +55,7 @@ export class Column {
   observe(cell: string, line: number): void {
     const text = cell.trim();
     if (text === "") return;
+    this.#mayBeSerialDates &&= SERIAL_DATE.test(text);
     this.#balance += QUANTITY.test(text) ? 1 : -1;
     if (this.#readings.length === 0) return;
     this.#readings = this.#readings.filter((reading) => READERS[reading](text) !== undefined);
@@ -84,6 +88,8 @@ export class Column {
     const { value } = chosen[0]!;
     if ((typeof value === "string" || first.value !== second.value) && String(value) !== text)
       this.noteOnce("is converted", `${excerpt(text)} on line ${line} becomes ${String(value)}`);
+    if (this.#mayBeSerialDates && stored === undefined)
+      this.noteOnce("is imported as numbers; if they stand for dates, format them as dates first", excerpt(text));
     return value;
   }
 

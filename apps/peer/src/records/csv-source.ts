@@ -128,8 +128,11 @@ export class CsvSource implements Source {
   /** Outer fields come first, as {@link setField} requires. */
   #targets(sample: readonly Fields[]): Target[] {
     const examples = new Map<string, unknown>();
-    for (const [path, value] of sample.flatMap((record) => [...leavesOf(record)]))
-      if (cellOf(value) !== "") examples.set(headerOf(path), value);
+    for (const [path, value] of sample.flatMap((record) => [...leavesOf(record)])) {
+      const header = headerOf(path);
+      // One "n/a" among numbers does not make a field text.
+      if (cellOf(value) !== "" && typeof (examples.get(header) ?? "") === "string") examples.set(header, value);
+    }
     const known = new Map([...examples.keys()].map((header) => [foldHeader(header), header]));
     const alike = Map.groupBy(this.#columns.values(), ({ header }) => foldHeader(header));
     const idHeader = this.#columns.get(this.#idAt)?.header;

@@ -4,10 +4,13 @@
 const DIGITS_MAX = 15;
 
 const NUMBERS = { point: numberPattern(".", ","), comma: numberPattern(",", ".") };
+/** "(12.50)" and "12.50-". Without decimals, these forms may be a footnote or a range. */
+const ACCOUNTING_NEGATIVE = /^\((.+[.,]\d\d)\)$|^(.+[.,]\d\d)-$/;
 const MONTHS = "january february march april may june july august september october november december".split(" ");
 
 export function readNumber(text: string, decimal: "point" | "comma"): number | undefined {
-  const match = NUMBERS[decimal].exec(text);
+  const plain = text.replaceAll(/[，-９]/g, (fullWidth) => fullWidth.normalize("NFKC"));
+  const match = NUMBERS[decimal].exec(plain.replace(ACCOUNTING_NEGATIVE, "-$1$2"));
   if (match === null) return undefined;
   const [, sign, grouped = "", fraction, exponent = ""] = match;
   // "612 345 678" may be a phone number, and "12E3" an article number.
