@@ -70,7 +70,7 @@ test(
     expect(target.documents({ prefix: "old/" })).toHaveLength(2);
     expect(await say(["import", place("files"), "--data", place("target")])).toMatchObject({
       code: 1,
-      stderr: "skipped because it was deleted here: ü\n",
+      stderr: expect.stringMatching(/^(?:merging documents: \d+ %\n)*skipped because it was deleted here: ü\n$/),
     });
   },
 );
