@@ -86,7 +86,10 @@ export class QueryQueue {
       void this.#start(child, waiting);
     };
     // A burst of short queries in one lane is not worth the memory of another process.
-    const isBurst = this.#lanes.size === 1 && [...this.#running.keys()].some((each) => each.user === user);
+    const isBurst =
+      this.#lanes.size === 1 &&
+      lane.length <= QUERIES_WAITING_MAX &&
+      [...this.#running.keys()].some((each) => each.user === user);
     return { waitsUntilMs: isBurst ? waiting.queuedMs + QUERY_PROCESS_AFTER_MS : 0, start };
   }
 
