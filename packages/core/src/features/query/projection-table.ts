@@ -146,9 +146,10 @@ export class ProjectionTable {
     });
   }
 
-  /** Creates the missing indexes on these fields of records, and drops those on other fields. */
+  /** Creates the indexes for finding records by these fields, and drops those on other fields. */
   requireIndexes(paths: readonly string[]): void {
     const database = this.#database;
+    database.exec("CREATE INDEX IF NOT EXISTS without_body ON documents (name) WHERE error IS NOT NULL");
     // The names of indexes ignore case, and paths do not.
     const wanted = new Map(paths.map((field) => [`field_${Buffer.from(field).toString("hex")}`, field]));
     const existing = database.prepare<[], string>("SELECT name FROM sqlite_schema WHERE name GLOB 'field_*'").pluck();

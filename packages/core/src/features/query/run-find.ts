@@ -23,9 +23,17 @@ export interface Find {
   readonly bytesMax: number;
 }
 
-/** Returns the JSON of `{ records, next }`. */
+/**
+ * Returns the JSON of `{ records, next }`. If the search reaches a document without a body, it stops there, and the JSON
+ * begins with that name as `unexamined`.
+ */
 export function runFind(database: Database.Database, find: Find): string {
-  const { sql, params } = statementOf(find);
+  const range = rangeOf(find);
+  const unexamined = database
+    .prepare<unknown[], string>(`SELECT name FROM documents WHERE error IS NOT NULL AND ${range.sql} ORDER BY name`)
+    .pluck()
+    .get(range.params);
+  const { sql, params } = statementOf({ ...find, end: unexamined ?? find.end });
   const statement = database.prepare<unknown[], [name: string, value: string]>(sql).raw(true);
   const records: string[] = [];
   let bytes = 0;
@@ -37,14 +45,14 @@ export function runFind(database: Database.Database, find: Find): string {
     next = name;
     break;
   }
-  return `{"records":[${records.join(",")}],"next":${JSON.stringify(next)}}\n`;
+  const stop = next === null && unexamined !== undefined ? `"unexamined":${JSON.stringify(unexamined)},` : "";
+  return `{${stop}"records":[${records.join(",")}],"next":${JSON.stringify(next)}}\n`;
 }
 
-export function statementOf({ conditions, indexes, prefix, end, after }: Find): { sql: string; params: unknown[] } {
-  // SQLite would use only one of two lower bounds to position the index.
-  const isContinued = Buffer.from(after).compare(Buffer.from(prefix)) >= 0;
-  const terms = [isContinued ? "name > ?" : "name >= ?", "name < ?"];
-  const params: unknown[] = [isContinued ? after : prefix, end ?? NO_END];
+export function statementOf(find: Find): { sql: string; params: unknown[] } {
+  const { conditions, indexes } = find;
+  const { sql: range, params } = rangeOf(find);
+  const terms = [range];
   for (const { path, json } of conditions) {
     // Bodies are canonical JSON, so equal values have equal text. The index alone cannot tell true from 1.
     terms.push("body -> ? = ?");
@@ -60,4 +68,10 @@ export function statementOf({ conditions, indexes, prefix, end, after }: Find): 
     params.push(json);
   }
   return { sql: `SELECT name, body -> '$.data' FROM documents WHERE ${terms.join(" AND ")} ORDER BY name`, params };
+}
+
+/** It has one lower bound, because SQLite would use only one of two to position the index. */
+function rangeOf({ prefix, end, after }: Find): { sql: string; params: unknown[] } {
+  const [operator, start] = Buffer.from(after).compare(Buffer.from(prefix)) >= 0 ? [">", after] : [">=", prefix];
+  return { sql: `name ${operator} ? AND name < ?`, params: [start, end ?? NO_END] };
 }

@@ -1,6 +1,6 @@
 /**
  * Lists records from the store, or finds them in the query projection. Both give a value as `peer.show` and SQL do.
- * Pages are JSON text, so that the HTTP route never parses them.
+ * Pages are JSON text, so that the HTTP route need not parse them.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { RECORD_DIRECT_BYTES_MAX, readRoot } from "@yarrow/client/wire";
@@ -17,6 +17,7 @@ import { checkText } from "../query/check-search.ts";
 import { checkWhere } from "../query/check-where.ts";
 import type { Queries } from "../query/queries.ts";
 import { readUpdates } from "../query/replica-source.ts";
+import type { Condition } from "../query/run-find.ts";
 import { RECORDS_PAGE_BYTES, RECORDS_PAGE_MAX, TURN_RECORDS_MAX, TURN_RECORD_BYTES } from "./limits.ts";
 
 export interface ListParts {
@@ -50,7 +51,7 @@ export async function* listRecords<Value>(
   const unreadable: string[] = [];
   for (let after: string | null = ""; after !== null;) {
     const text = await readPage(parts, { prefix, where, timeoutMs, signal, after, limit: RECORDS_PAGE_MAX });
-    const page = JSON.parse(text.toString()) as Page<Value>;
+    const page = JSON.parse(text) as Page<Value>;
     yield* page.records;
     unreadable.push(...(page.unreadable ?? []));
     after = page.next;
@@ -60,15 +61,46 @@ export async function* listRecords<Value>(
 }
 
 /** Resolves to the JSON of a {@link Page}. */
-export async function readPage(parts: ListParts, request: PageRequest): Promise<string | Buffer> {
+export async function readPage(parts: ListParts, request: PageRequest): Promise<string> {
   const { where = {}, after = "", limit, timeoutMs, signal, user } = request;
   const prefix = checkText(request.prefix ?? "", NAME_BYTES_MAX, "prefix");
   const conditions = checkWhere(where);
   if (parts.names.excludes(prefix)) throw parts.names.refusal(prefix);
   if (conditions.length === 0) return readStored(parts, { prefix, after, limit }, signal);
-  await parts.synced();
-  const find = { prefix, after, limit, conditions, bytesMax: RECORDS_PAGE_BYTES };
-  return parts.queries.find(find, { timeoutMs, signal }, user);
+  const records: string[] = [];
+  const unreadable: string[] = [];
+  for (let last = after, left = limit, bytesMax = RECORDS_PAGE_BYTES; ;) {
+    await parts.synced();
+    const find = { prefix, after: last, limit: left, conditions, bytesMax };
+    const text = (await parts.queries.find(find, { timeoutMs, signal }, user)).toString();
+    if (last === after && text.startsWith('{"records"')) return text;
+    const found = JSON.parse(text) as Page<unknown> & { readonly unexamined?: string };
+    records.push(...found.records.map((record) => JSON.stringify(record)));
+    if (found.unexamined === undefined) return pageText(records, found.next, unreadable);
+    // The projection has no body for a document that is too large or damaged, so the store must answer for it.
+    last = found.unexamined;
+    const value = await readInWorker(parts.show, last, unreadable);
+    const isMatch = value !== undefined && matches(JSON.parse(value), conditions);
+    if (isMatch) records.push(recordText(last, value));
+    left -= found.records.length + 1;
+    bytesMax -= text.length + (isMatch ? value.length : 0);
+    if (left === 0 || bytesMax <= 0) return pageText(records, last, unreadable);
+  }
+}
+
+function matches(record: unknown, conditions: readonly Condition[]): boolean {
+  const fieldOf = (value: unknown, key: string): unknown =>
+    value instanceof Object && !Array.isArray(value) ? Object.getOwnPropertyDescriptor(value, key)?.value : undefined;
+  return conditions.every(({ path, json }) => path.split(".").reduce(fieldOf, record) === JSON.parse(json));
+}
+
+function recordText(name: string, value: string): string {
+  return `{"name":${JSON.stringify(name)},"value":${value}}`;
+}
+
+function pageText(records: readonly string[], next: string | null, unreadable: readonly string[]): string {
+  const rest = JSON.stringify({ next, ...(unreadable.length > 0 && { unreadable }) });
+  return `{"records":[${records.join(",")}],${rest.slice(1)}\n`;
 }
 
 async function readStored(
@@ -78,24 +110,20 @@ async function readStored(
 ): Promise<string> {
   const records: string[] = [];
   const unreadable: string[] = [];
-  const page = (next: string | null): string => {
-    const rest = JSON.stringify({ next, ...(unreadable.length > 0 && { unreadable }) });
-    return `{"records":[${records.join(",")}],${rest.slice(1)}\n`;
-  };
   for (let last = after, left = limit, bytes = 0; ; await nextTurn()) {
     await synced();
     signal?.throwIfAborted();
     const query = { prefix, after: last, limit: Math.min(left, TURN_RECORDS_MAX), include: "alive" } as const;
     const rows = names.list(query, query.limit, (narrowed) => listVisible(store, narrowed));
-    if (rows.length === 0) return page(null);
+    if (rows.length === 0) return pageText(records, null, unreadable);
     const turnEnd = bytes + TURN_RECORD_BYTES;
     for (const row of rows) {
       last = row.name;
       const small = readSmall(store, row);
       const value = small ?? (await readInWorker(show, last, unreadable));
-      if (value !== undefined) records.push(`{"name":${JSON.stringify(last)},"value":${value}}`);
+      if (value !== undefined) records.push(recordText(last, value));
       bytes += Math.max(row.headBytes + row.tailBytes, value?.length ?? 0);
-      if (--left === 0 || bytes >= RECORDS_PAGE_BYTES) return page(last);
+      if (--left === 0 || bytes >= RECORDS_PAGE_BYTES) return pageText(records, last, unreadable);
       // After a wait, the remaining rows may describe documents that have been deleted.
       if (small === undefined || bytes >= turnEnd) break;
     }

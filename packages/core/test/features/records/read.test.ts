@@ -6,9 +6,11 @@ import * as Y from "yjs";
 import { LONG } from "../../../../../scripts/test/rounds.ts";
 import { checkWhere } from "../../../src/features/query/check-where.ts";
 import { ProjectionTable, removeProjection } from "../../../src/features/query/projection-table.ts";
+import { PROJECTED_DOCUMENT_BYTES_MAX } from "../../../src/features/query/query-limits.ts";
 import { runQuery } from "../../../src/features/query/run-query.ts";
 import { statementOf } from "../../../src/features/query/run-find.ts";
 import { RECORDS_PAGE_BYTES, TURN_RECORDS_MAX } from "../../../src/features/records/limits.ts";
+import { Random } from "../../faults/random.ts";
 import { startPeer, temporaryFolder } from "../../peers.ts";
 import { get, list, namesOf, numbered, recordsOf } from "./requests.ts";
 
@@ -153,3 +155,61 @@ it("the SQL guide's examples find records", LONG, async () => {
     rows.push(...(await peer.query(sql, [], { timeoutMs: 60_000 })).rows);
   expect(rows).toEqual([["items/1", 9], ["DE", 2], ["items/1"], ["orders/1", "Lamp"]]);
 });
+
+it("[BLK4] `where` also finds a record that is too large for the projection", LONG, async () => {
+  const data = temporaryFolder();
+  const peer = await startPeer({ data, indexes: ["even"] });
+  const records = numbered("", 5);
+  await peer.writeRecords(records);
+  const doc = new Y.Doc();
+  doc.getText("manual").insert(0, " ".repeat(PROJECTED_DOCUMENT_BYTES_MAX));
+  await peer.importUpdate("0002", Y.encodeStateAsUpdate(doc));
+  const even = records.filter(({ value }) => value.even);
+  expect(await pagesOf(data, { where: '{"even":true}' })).toEqual([even]);
+  expect(await pagesOf(data, { where: '{"even":true}', limit: 2 })).toEqual([even.slice(0, 2), even.slice(2)]);
+  expect(namesOf(await list(peer, { where: { even: false } }))).toEqual(["0001", "0003"]);
+  const sql = "SELECT name FROM documents WHERE error IS NOT NULL AND name > '' AND name < 'a' ORDER BY name";
+  const rowsOf = async (text) => (await peer.query(text, [], { timeoutMs: 60_000 })).rows;
+  expect(await rowsOf(sql)).toEqual([["0002"]]);
+  expect(String(await rowsOf(`EXPLAIN QUERY PLAN ${sql}`))).toContain("without_body");
+});
+
+/** Sets or removes a random field or element, at a random depth. */
+function editAtRandom(type, random) {
+  const key = type instanceof Y.Map ? random.pick(["a", "b"]) : Math.floor(random.next() * type.length);
+  const old = type.get(key);
+  const value = random.pick([random.next(), { plain: [1] }, new Y.Map([["a", 0]]), Y.Array.from([1, 2])]);
+  if (old instanceof Y.AbstractType && random.chance(0.6)) editAtRandom(old, random);
+  else if (old !== undefined && random.chance(0.4)) type.delete(key);
+  else if (type instanceof Y.Map) type.set(key, value);
+  else type.insert(random.pick([key, type.length]), [value]);
+}
+
+it.each([1, 2])(
+  "[BLK3] lists, `where` and `show` agree after concurrent, late and compacted edits (seed %i)",
+  LONG,
+  async (seed) => {
+    const [peer, random] = [await startPeer(), new Random(seed)];
+    const records = namesOf(numbered("", 40)).map((name) => {
+      const unsent = [];
+      const docs = [1, 2].map((clientID) => Object.assign(new Y.Doc(), { clientID }));
+      for (const doc of docs) doc.on("update", (update, origin) => origin || unsent.push(update));
+      return { name, docs, unsent };
+    });
+    await peer.writeRecords(records.map(({ name }) => ({ name, value: { all: true } })));
+    const step = async ({ name, docs, unsent }) => {
+      const [doc, other] = random.shuffled(docs);
+      if (random.chance(0.7)) Y.applyUpdate(doc, Y.encodeStateAsUpdate(other), other);
+      editAtRandom(doc.getMap("data"), random);
+      // An update that stays behind makes later ones pending.
+      for (const update of unsent.splice(random.chance(0.3) ? 1 : 0)) await peer.importUpdate(name, update);
+      return { name, value: (await peer.show(name)).roots.data.value };
+    };
+    for (let round = 1; round <= 10; round++) {
+      const shown = await Promise.all(records.map(step));
+      if (round % 4 === 0) await peer.compact();
+      expect(await list(peer)).toEqual(shown);
+      expect(await list(peer, { where: { all: true } })).toEqual(shown);
+    }
+  },
+);
