@@ -10,7 +10,7 @@
 export type YarrowErrorCode =
   // Input
   /**
-   * A client, handle or peer sent bytes that are not a valid Yjs update (rule [DOC1](../SPEC.md)), or a program edited
+   * A client, handle or peer sent bytes that are not a valid Yjs update, or a program edited
    * a handle's Y.Doc after it had been replaced. The peer stores none of the update and closes a client's session with
    * code 4400. Look for a modified or broken client. In an embedding program, read `handle.doc` again after the
    * `replaced` event, and never throw inside a Yjs listener.
