@@ -140,8 +140,7 @@ export interface ReplicaConfig {
   readonly digestIntervalMs: number;
   /**
    * Interval of the heartbeats from which followers measure their lag. Higher: the measured lag is less precise, by the
-   * same amount. Lower: more messages to each follower. Heartbeats write nothing to disk. They took 2 % of a busy
-   * processor, with four followers as with one.
+   * same amount. Lower: more messages to each follower. Heartbeats write nothing to disk.
    */
   readonly beatIntervalMs: number;
   /** Shortest interval between a follower's lag reports. Higher: a writer's `status` shows the lag later. */

@@ -37,7 +37,7 @@ export interface ReplicaLinkStatus {
   readonly protection: "peers" | "server" | "none" | undefined;
   /** The newest version of the peer protocol that the other side supports. */
   readonly protocol: number | undefined;
-  /** The other peer's Yarrow version. Undefined while there is no link, and for 0.1.0, which does not report it. */
+  /** The other peer's Yarrow version. Undefined while there is no link, or if it reports none. */
   readonly version: string | undefined;
   /** How long a ping has been waiting while nothing was received; 0 if none is. Undefined while there is no link. */
   readonly unansweredMs: number | undefined;

@@ -73,7 +73,7 @@ export function defineExport(command: Command, end: (code: ExitCode) => void): v
 const helpText: readonly Block[] = [
   "Damaged documents are skipped and listed, and the exit code is then 1. With --json: {documents, bytes, damaged[]}, and with --full also {deleted}.",
   'Each line has the form {"name":"notes/today","update":"…"}, where update is a Yjs V1 update in base64.',
-  "With --full, lines have the keys name, incarnation, fence, content and companion instead. `yarrow import` merges them as replication would, so deleted documents stay deleted. Releases before 0.2.0 reject such an export.",
+  "With --full, lines have the keys name, incarnation, fence, content and companion instead. `yarrow import` merges them as replication would, so deleted documents stay deleted.",
   examples(
     "yarrow export notes.jsonl --data ./a",
     "yarrow export ./updates --format update --data ./a --prefix notes/",

@@ -142,7 +142,7 @@ export interface PeerOptions<Doc = Y.Doc> {
   readonly indexes?: readonly string[] | undefined;
   /**
    * Starts the worker thread soon after startup, and loads the HTTP API, so that their first use does not wait. Meant
-   * for long-running servers; costs about 20 MB. Default false.
+   * for long-running servers; uses more memory. Default false.
    */
   readonly earlyWorker?: boolean;
   /**
@@ -158,7 +158,7 @@ export interface PeerOptions<Doc = Y.Doc> {
   /**
    * Web origins that may use this peer (CORS), such as `https://notes.example`, or "*" for any. Pages on this machine
    * and non-browser clients are always allowed. If unset, pages served through the same proxy are allowed too, and with
-   * `insecure` any page is. A data folder created by 0.1.0 allows all origins and logs them.
+   * `insecure` any page is.
    */
   readonly allowOrigins?: readonly string[];
   /**

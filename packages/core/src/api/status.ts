@@ -149,7 +149,7 @@ export interface PeerPlace {
 
 export interface LinkStatus {
   readonly peerId: PeerId | undefined;
-  /** The name that the other peer last told. Undefined before the first link, and for releases before 0.4.0. */
+  /** The name that the other peer last told. Undefined before the first link, or if it reports none. */
   readonly name: string | undefined;
   /** The other peer's authenticated public key (`ed25519:…`), if it has proved one. */
   readonly publicKey: string | undefined;
@@ -160,7 +160,7 @@ export interface LinkStatus {
   readonly protection: "peers" | "server" | "none" | undefined;
   /** The newest version of the peer protocol that the other peer supports. */
   readonly protocol: number | undefined;
-  /** The other peer's Yarrow version. Undefined while there is no link, and for 0.1.0, which does not report it. */
+  /** The other peer's Yarrow version. Undefined while there is no link, or if it reports none. */
   readonly version: string | undefined;
   /** How long a ping has been waiting while nothing was received; 0 if none is. Undefined while there is no link. */
   readonly unansweredMs: number | undefined;

@@ -157,7 +157,7 @@ export const WORK_BATCH_JOB_BYTES_MAX = 16 * 1024;
 export const WORK_BATCH_MS = 10;
 /** Worker threads of a process for each kind of job. One space uses only one of them. Higher: more memory at once. */
 export const WORK_THREADS_MAX = 3;
-/** Young-generation heap of a worker thread. More made no measured job faster, and is held until the worker exits. */
+/** Young-generation heap of a worker thread. Higher: more memory is held until the worker exits. */
 export const WORK_YOUNG_HEAP_MIB = 16;
 /**
  * Heap of a worker thread that converts content. The largest writes take the process to about 1 GB, and to 1.15 GB while
@@ -174,7 +174,7 @@ export const LOOP_DELAY_WINDOW_MS = 5_000;
 
 /**
  * The write-ahead log is truncated after this time without a commit. It is longer than a typing pause because a growing
- * log must also sync the file size, which makes each commit about 50 % slower.
+ * log must also sync the file size, which makes each commit slower.
  */
 export const IDLE_CHECKPOINT_MS = 30_000;
 
