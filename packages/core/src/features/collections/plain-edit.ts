@@ -6,8 +6,10 @@
 import { toHex } from "@yarrow/protocol";
 import { loadDoc, scanUpdate } from "@yarrow/replica";
 import * as Y from "yjs";
-import { SMALL_DOCUMENT_BYTES_MAX } from "../content/limits.ts";
 import type { CollectionParts } from "./parts.ts";
+
+/** A larger record is not loaded on the main thread, and so is searched. */
+const INLINE_BYTES_MAX = 4 * 1024;
 
 /** The fingerprint of the present state if the edit hides nothing in it. Undefined if only a search can tell. */
 export function fingerprintIfPlain(
@@ -16,7 +18,7 @@ export function fingerprintIfPlain(
   edit: Uint8Array,
 ): string | undefined {
   const row = store.readDocument(name);
-  if (row === undefined || row.headBytes + row.tailBytes + edit.length > SMALL_DOCUMENT_BYTES_MAX) return undefined;
+  if (row === undefined || row.headBytes + row.tailBytes + edit.length > INLINE_BYTES_MAX) return undefined;
   try {
     // Yjs may decode only what has been validated.
     scanUpdate(edit);
