@@ -26,7 +26,7 @@ export interface Grant {
   readonly until: number;
   /** Set if the user must not see deleted text. */
   readonly history?: false;
-  /** Set for the backend token, which may create any number of documents. */
+  /** Set for the backend token, which may create any number of records in bulk. */
   readonly isBackend?: true;
 }
 

@@ -16,8 +16,6 @@ const HOUR_MS = 3_600_000;
  */
 const CREATED_MAX = 10_000;
 
-type Holder = Pick<Grant, "user" | "access" | "isBackend">;
-
 export interface UserLimitParts {
   /** Whether a document with this name has ever existed. */
   readonly isKnown: (name: string) => boolean;
@@ -42,20 +40,20 @@ export class UserLimits {
   }
 
   /** Why the user may not open another session now, or undefined if they may. */
-  refuseSession(grant: Holder, name: string): string | undefined {
+  refuseSession(grant: Pick<Grant, "user" | "access">, name: string): string | undefined {
     if ((this.#sessions.get(grant.user) ?? 0) < this.#sessionsMax) return this.refuseWrite(grant, name);
     this.#parts.counters.userRefusals.sessions += 1;
     return `you have reached the limit of ${this.#sessionsMax} open documents`;
   }
 
   /** Why the user may not write to the document now, or undefined if they may. Readers are not limited. */
-  refuseWrite({ user, access, isBackend }: Holder, name: string | undefined): string | undefined {
+  refuseWrite({ user, access }: Pick<Grant, "user" | "access">, name: string | undefined): string | undefined {
     if (access === "read") return undefined;
     if (!this.#bytes.has(user)) {
       this.#parts.counters.userRefusals.bytes += 1;
       return `you have reached the limit of ${this.#bytes.limit} bytes per hour`;
     }
-    if (name === undefined || isBackend || this.#parts.isKnown(name)) return undefined;
+    if (name === undefined || this.#parts.isKnown(name)) return undefined;
     const created = JSON.stringify([user, name]);
     if (this.#created.get(created)) return undefined;
     if (!this.#documents.has(user)) {

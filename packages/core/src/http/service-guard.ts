@@ -70,7 +70,8 @@ export class ServiceGuard implements Guard {
     });
     if (method !== "GET" && method !== "HEAD" && includes(grant.access, demand.right)) {
       // Only a route that writes can create the document, so only then does it count against the document quota.
-      const overQuota = users.refuseWrite(grant, includes(demand.right, "write") ? name : undefined);
+      const isCounted = includes(demand.right, "write") && !(isForItem && grant.isBackend);
+      const overQuota = users.refuseWrite(grant, isCounted ? name : undefined);
       if (overQuota !== undefined) throw new HttpError(429, overQuota, RETRY_LATER, isForItem && IMPORT_MORE);
     }
     return { right: grant.access, user: grant.user, history: grant.history, renew };

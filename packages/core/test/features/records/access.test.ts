@@ -7,7 +7,7 @@ import { signToken } from "../../../src/auth/sign-token.ts";
 import { SIGN_IN_FAILURES_MAX } from "../../../src/base/limits.ts";
 import { authorizeByToken } from "../../../src/index.ts";
 import { startPeer, temporaryFolder } from "../../peers.ts";
-import { anyUser } from "../../spaces/hosts.ts";
+import { anyUser, ask } from "../../spaces/hosts.ts";
 import { get, namesOf, numbered, outcomesOf, post, recordsOf } from "./requests.ts";
 
 it("[BLK6] a tenant gets the same responses whether or not other tenants have records", LONG, async () => {
@@ -75,6 +75,7 @@ it("[BLK7] only the operator and the backend token may create any number of reco
   expect(outcomesOf(results)).toEqual([true, true, "YARROW_USER_LIMIT"]);
   expect(results[2].error).toMatch(/2 new documents per hour.*yarrow records import/);
   expect((await post(peer.url, {}, numbered("b/", 3), backendToken)).status).toBe(200);
+  expect((await ask(peer.url, "PUT", "/documents/single", { token: backendToken, body: "x" })).status).toBe(429);
   expect((await post(data, {}, numbered("c/", 3))).status).toBe(200);
   expect((await post(peer.url, {}, recordsOf({ "c/0000": { n: 5 } }), "backend")).status).toBe(200);
 });
