@@ -52,6 +52,7 @@ describe("import", () => {
     ["a clean file", CLEAN],
     ["semicolons and decimal commas", GERMAN],
     ["quotes around all cells", GERMAN.replaceAll(/[^;\r\n]+/g, '"$&"')],
+    ["quotes in titles", `"Best" prices\r24" Geräte;\r"open\r${GERMAN}`],
     ["a sep= line", `sep=^\n${CLEAN.replaceAll(",", "^")}`],
     ["a byte order mark", `\uFEFF${CLEAN}`],
     ["UTF-16 with tabs", Buffer.from(`\uFEFF${CLEAN.replaceAll(",", "\t")}`, "utf16le")],
@@ -107,6 +108,7 @@ describe("import", () => {
     "1|+49301",
     "1|612 345 678",
     "1|12E3",
+    '24" monitor|TV 32"',
     "1|1e+999",
     "1.5|1,5",
     "1.1.2026|30.2.2026",
@@ -119,6 +121,14 @@ describe("import", () => {
 
   test("[CSV2] a note names the cell that keeps a column from being numeric", async () => {
     expect((await table().load(columnOf([1, "n/a", 3]))).stderr).toMatch(/"v" is imported as text.*"n\/a" on line 3/);
+  });
+
+  test.each([
+    ["sku,ean\na,4.00638E+12", /may have lost digits.* line 2/],
+    ['sku,name,price\na,"Screen,5\nb,Lamp,6\nc,TV 24",7', /may have swallowed rows.* line 2/],
+    ["sku,v\na,1\nTotal,1\nb,2", /line 3 looks like a row of totals/],
+  ])("[CSV2] a note points out likely damage in %j", async (content, note) => {
+    expect(await table().load(content)).toMatchObject({ code: 0, stderr: expect.stringMatching(note) });
   });
 
   test("[CSV2] a note says that a column may hold dates as serial numbers", async () => {
@@ -158,6 +168,7 @@ describe("import", () => {
     ["sku,v\na,1\nb", /line 3 .* 1 cell instead of 2/],
     ["sku,v\na,1\nsku,v", /line 3 .* repeats the header/],
     ["sku,v\na,1\nTotal,1", /line 3 .* totals/],
+    ["sku,v\na,1\nTotal,1\nAs of 2026,", /line 3 .* is a row of totals/],
     ["sku,v\na,1\n4.00638E+12,1", /line 3 .* lost digits/],
     [`sku,v\na,1\n${"b".repeat(256)},1`, /line 3 .* invalid id/],
     ["sku,v,v\na,1,2", /line 1 .* "v" twice/],
@@ -254,7 +265,20 @@ describe("export", () => {
   test.each([[[]], [["--json"]], [["--csv"]]])("[CSV5] importing an export %j changes nothing", async (flags) => {
     const data = join(bench.folder, `embedded-${++counter}`);
     await using peer = await createPeer({ data });
-    const texts = ["", " a ", "1,234", "12", "true", "01/02/2026", "[1]", "a\r\nb", "e\u0301", "=1", '"', "\u00A0"];
+    const texts = [
+      "",
+      " a ",
+      "1,234",
+      "12",
+      "true",
+      "01/02/2026",
+      "[1]",
+      '"a",\r\n"b"',
+      "e\u0301",
+      "=1",
+      '"',
+      "\u00A0",
+    ];
     const values = [
       ...[...texts, null, 1.234, 1e21, true, [], [null], {}, { w: null }, { w: 1 }].map((v) => ({ v })),
       { "a.b": 1, a: { b: 2 }, A: 3, " a": 4, "": 5, _name: 6, '["a"]': 7, sku: "other" },

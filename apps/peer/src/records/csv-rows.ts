@@ -2,6 +2,7 @@
 import { pipeline, Readable } from "node:stream";
 import { RECORDS_BYTES_MAX } from "@yarrow/core/command";
 import { CsvError, parse } from "csv-parse";
+import { parse as parseAll } from "csv-parse/sync";
 import { usageError } from "../failure.ts";
 import { foldHeader, NAME_COLUMN, unguardFormulas } from "./fields.ts";
 import { HEADER_ROWS_MAX } from "./limits.ts";
@@ -16,7 +17,12 @@ export interface CsvRow {
 
 export interface Header extends CsvRow {
   readonly separator: string;
+  /** The number of characters above the header. */
+  readonly start: number;
 }
+
+/** As in Excel, a quote inside a cell that does not begin with one is plain text, such as an inch mark. */
+const DIALECT = { record_delimiter: ["\r\n", "\n", "\r"], relax_column_count: true, relax_quotes: true, trim: true };
 
 const SEPARATORS = [",", ";", "\t", "|"];
 
@@ -24,13 +30,17 @@ const SEPARATORS = [",", ";", "\t", "|"];
 const SEPARATOR_LINE = /^"?sep=(.)"?[,;\t]*(?=[\r\n])/i;
 
 /** The header is the fullest row near the top that has the id column, so titles above it are passed over. */
-export async function findHeader(head: string, options: ReadOptions): Promise<Header> {
+export function findHeader(head: string, options: ReadOptions): Header {
   const { idColumn, place } = options;
   const declared = SEPARATOR_LINE.exec(head)?.[1];
   const rows: Header[] = [];
-  for (const separator of declared === undefined ? SEPARATORS : [declared]) {
-    const reader = createReader(separator, { to: HEADER_ROWS_MAX, relax_quotes: true, skip_records_with_error: true });
-    for await (const row of reader.read([head.replace(SEPARATOR_LINE, "")])) rows.push({ ...row, separator });
+  const bytes = Buffer.from(head);
+  // Each line is tried by itself, so that a stray quote in a title cannot hide the header.
+  for (const [index, start] of lineStarts(head).entries()) {
+    if (index === 0 && declared !== undefined) continue;
+    const rest = bytes.subarray(Buffer.byteLength(head.slice(0, start)));
+    for (const separator of declared === undefined ? SEPARATORS : [declared])
+      rows.push({ line: index + 1, start, separator, cells: firstRow(rest, separator) });
   }
   const byWidth = rows.toSorted((a, b) => filled(b).length - filled(a).length);
   const having = (name: string): Header | undefined => byWidth.find(({ cells }) => findColumn(cells, name) !== -1);
@@ -54,16 +64,28 @@ export function findColumn(headers: readonly string[], name: string): number {
   return headers.includes(name) ? headers.indexOf(name) : headers.findIndex((each) => foldHeader(each) === folded);
 }
 
-/** Yields the rows below the header that are not empty. Errors: YARROW_CONTENT_INVALID, with the line. */
+/** Yields the data rows that are not empty. `text` begins with the header. Errors: YARROW_CONTENT_INVALID, with the line. */
 export async function* readRows(
   text: AsyncIterable<string>,
   header: Header,
   options: ReadOptions,
 ): AsyncGenerator<CsvRow, void> {
-  // Quotes are strict here, because one that is left open would silently swallow the following rows.
-  const reader = createReader(header.separator, { max_record_size: RECORDS_BYTES_MAX });
+  // The parser's own count takes a CRLF inside quotes for two lines.
+  let line = header.line;
+  const toRow = ({ record, raw }: { readonly record: string[]; readonly raw: string }): CsvRow => {
+    // A quote that is left open swallows the rows up to the next one, so cells of several lines must be quoted exactly.
+    if (record.some((cell) => countLineEnds(cell) > 0 && !raw.includes(`"${cell.replaceAll('"', '""')}"`)))
+      throw new CsvError("CSV_INVALID_CLOSING_QUOTE", "a quote is misplaced");
+    const row = { line, cells: record.map(unguardFormulas) };
+    line += 1 + countLineEnds(record.join());
+    return row;
+  };
+  const settings = { ...DIALECT, delimiter: header.separator, max_record_size: RECORDS_BYTES_MAX, raw: true };
+  const parser = parse({ ...settings, on_record: toRow as never });
+  // An error in either stream ends the iteration over the parser.
+  const rows: AsyncIterable<CsvRow> = pipeline(Readable.from(text), parser, () => {});
   try {
-    for await (const row of reader.read(text)) if (row.line > header.line && filled(row).length > 0) yield row;
+    for await (const row of rows) if (row.line > header.line && filled(row).length > 0) yield row;
   } catch (error) {
     if (!(error instanceof CsvError)) throw error;
     const problem =
@@ -71,35 +93,25 @@ export async function* readRows(
         ? "is larger than a record may be, or has a quote that is never closed"
         : "has a quote that is misplaced or never closed";
     const hint = 'Put a cell that contains quotes in quotes, and double those inside it, as in "5"" nail".';
-    throw invalidLine(options, reader.line(), problem, hint);
+    throw invalidLine(options, line, problem, hint);
   }
 }
 
-interface Reader {
-  read(text: Iterable<string> | AsyncIterable<string>): AsyncIterable<CsvRow>;
-  /** The line on which the next row begins. */
-  line(): number;
+function lineStarts(head: string): number[] {
+  const [starts, lineEnd] = [[0], /\r\n?|\n/g];
+  while (starts.length < HEADER_ROWS_MAX && lineEnd.test(head)) starts.push(lineEnd.lastIndex);
+  return starts;
 }
 
-function createReader(separator: string, settings: object): Reader {
-  // The parser's own count takes a CRLF inside quotes for two lines.
-  let line = 1;
-  const parser = parse({
-    ...settings,
-    delimiter: separator,
-    record_delimiter: ["\r\n", "\n", "\r"],
-    relax_column_count: true,
-    trim: true,
-    on_record: (cells) => {
-      const row: CsvRow = { line, cells: cells.map(unguardFormulas) };
-      line += 1 + countLineEnds(cells.join());
-      return row as never;
-    },
-  });
-  // An error in either stream ends the iteration over the parser.
-  return { read: (text) => pipeline(Readable.from(text), parser, () => {}), line: () => line };
+function firstRow(bytes: Buffer, delimiter: string): string[] {
+  try {
+    return parseAll(bytes, { ...DIALECT, delimiter, to: 1 })[0]?.map(unguardFormulas) ?? [];
+  } catch (error) {
+    if (error instanceof CsvError) return [];
+    throw error;
+  }
 }
 
-function filled({ cells }: CsvRow): string[] {
+export function filled({ cells }: CsvRow): string[] {
   return cells.filter((cell) => cell.trim() !== "");
 }

@@ -2,7 +2,7 @@
 import { count } from "../terminal/quantity.ts";
 import { Column } from "./column.ts";
 import type { Reading } from "./column.ts";
-import { findColumn } from "./csv-rows.ts";
+import { filled, findColumn } from "./csv-rows.ts";
 import type { CsvRow, Header } from "./csv-rows.ts";
 import {
   cellOf,
@@ -80,6 +80,13 @@ export class CsvSource implements Source {
           column.noteOnce("keeps the stored values that a spreadsheet has shortened", found);
           continue;
         }
+        if (isAbbreviated(now))
+          column.noteOnce(
+            "may have lost digits; format it as text in the spreadsheet",
+            `${excerpt(now)} on line ${line}`,
+          );
+        if (now.includes("\n") && now.split(this.#header.separator).length >= targets.length)
+          column.noteOnce("may have swallowed rows after a stray quote", `${excerpt(now)} on line ${line}`);
         let value: unknown = now === "" ? null : now;
         if (now !== "" && (at !== this.#idAt || this.#hasIntegerIds))
           value = column.convert(cell, line, exported === "" ? example : before, usual);
@@ -92,7 +99,8 @@ export class CsvSource implements Source {
   }
 
   async *#read(rows: AsyncIterable<CsvRow>): AsyncGenerator<SourceRow, void> {
-    let last: SourceRow | undefined;
+    // The line of a row of totals that only footnotes have followed.
+    let totalsLine: number | undefined;
     for await (const row of rows) {
       const { line, cells } = row;
       this.#checkShape(row);
@@ -103,10 +111,14 @@ export class CsvSource implements Source {
       }
       this.#hasIntegerIds &&= /^(?:0|[1-9]\d*)?$/.test(id ?? "");
       for (const [at, column] of this.#columns) column.observe(cells[at] ?? "", line);
-      yield (last = { line, name, id, text: JSON.stringify(cells) });
+      if (name === undefined && TOTALS.test(id ?? "")) {
+        this.#options.note(`line ${line} looks like a row of totals`);
+        totalsLine = line;
+      } else if (filled(row).length > 1 || this.#columns.size === 1) totalsLine = undefined;
+      yield { line, name, id, text: JSON.stringify(cells) };
     }
-    if (last !== undefined && last.name === undefined && TOTALS.test(last.id ?? ""))
-      throw invalidLine(this.#options, last.line, "is a row of totals", "Remove it, or move it up if it is a record.");
+    if (totalsLine !== undefined)
+      throw invalidLine(this.#options, totalsLine, "is a row of totals", "Remove it, or move it up if it is a record.");
   }
 
   #checkShape({ line, cells }: CsvRow): void {

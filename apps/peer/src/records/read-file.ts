@@ -54,14 +54,14 @@ async function openSource(text: AsyncGenerator<string, void>, options: ReadOptio
     if (next.done) break;
     head += next.value;
   }
-  async function* whole(): AsyncGenerator<string, void> {
-    yield head;
+  async function* textFrom(start: number): AsyncGenerator<string, void> {
+    yield head.slice(start);
     yield* text;
   }
   if (/^\s*(?:$|\{|\[\s*[{\]])/.test(head) || /\.(?:nd)?jsonl?$/i.test(options.place))
-    return jsonSource(whole(), (await loadRecordChecks()).parseJson, options);
-  const header = await findHeader(head, options);
-  return new CsvSource(header, readRows(whole(), header, options), options);
+    return jsonSource(textFrom(0), (await loadRecordChecks()).parseJson, options);
+  const header = findHeader(head, options);
+  return new CsvSource(header, readRows(textFrom(header.start), header, options), options);
 }
 
 /** An exported record keeps its name if that lies under `--into`, whatever its id column says. */

@@ -42,7 +42,7 @@ export function readBoolean(text: string): boolean | undefined {
 
 /** Whether this is how a spreadsheet abbreviates a long number, such as 4.00638E+12 for a barcode. */
 export function isAbbreviated(text: string): boolean {
-  return /^\d(?:[.,]\d+)?E\+\d\d$/.test(text);
+  return /^\d(?:[.,]\d+)?E\+[1-9]\d$/.test(text);
 }
 
 /** Whether a spreadsheet makes `cell` out of the digits in `original` by dropping leading zeros or final digits. */
