@@ -39,8 +39,8 @@ export interface Day {
   readonly isReturnCutOff: boolean;
 }
 
-/** An overloaded server may never finish opening or readmitting 9,000 tabs. */
-export const STEP_TIMEOUT_MS = 75_000;
+/** An overloaded server may never finish opening or readmitting its tabs. */
+export const STEP_TIMEOUT_MS = 120_000;
 
 export function measureDay(contender: Contender, options: DayOptions): Promise<Day> {
   return withTabs(contender, options, async (crowd, { pids, countWork }) => {

@@ -69,7 +69,8 @@ async function linesPart(couchDb: StartSite | undefined, share: number): Promise
   };
   // On loopback, discovery would find a way around the line.
   const yarrow: StartSite = (place) => YarrowSite.start(place, ["--no-discovery"]);
-  const [ours, theirs] = await Promise.all([measure(yarrow), couchDb && measure(couchDb)]);
+  // CouchDB starts first, because its transfers can last until the time limit.
+  const [theirs, ours] = await Promise.all([couchDb && measure(couchDb), measure(yarrow)]);
   const goals = [
     ["Drops every 20 s: seconds for 100 records beside one of 1 MB", DROP_MS / 1_000],
     ["Drops every 20 s: bytes for all, relative to a steady line", 1.3],
@@ -104,11 +105,13 @@ async function trafficPart(couchDb: StartSite | undefined, share: number): Promi
   const yarrow = (flags: readonly string[], use: Use): StartSite => {
     return (place) => YarrowSite.start(place, [...flags, ...(extra[use] ?? [])]);
   };
-  const columns = await Promise.all([
-    measure((use) => yarrow(["--metered"], use), ["writer", "follower", "page", "webhook"]),
-    measure((use) => yarrow([], use), ["writer", "follower"]),
+  // The runs start in this order, so that the short ones come last.
+  const [theirs, ordinary, metered] = await Promise.all([
     couchDb && measure(() => couchDb, ["writer", "follower"]),
+    measure((use) => yarrow([], use), ["writer", "follower"]),
+    measure((use) => yarrow(["--metered"], use), ["writer", "webhook", "page", "follower"]),
   ]);
+  const columns = [metered, ordinary, theirs];
   const rows: readonly (readonly [name: string, use: Use, figure: keyof Traffic, goal?: number])[] = [
     ["Idle writer: MB a day", "writer", "idleMBPerDay", 0.7],
     ["Idle follower: MB a day", "follower", "idleMBPerDay", 0.7],
@@ -126,7 +129,7 @@ async function trafficPart(couchDb: StartSite | undefined, share: number): Promi
       head: ["traffic", "Yarrow, metered", "Yarrow", "CouchDB"],
       rows: rows.map(([name, use, figure]) => [name, ...columns.map((column) => column?.get(use)?.[figure])]),
     },
-    checks: rows.flatMap(([name, use, figure, goal]) => (goal ? atMost(name, columns[0].get(use)![figure], goal) : [])),
+    checks: rows.flatMap(([name, use, figure, goal]) => (goal ? atMost(name, metered.get(use)![figure], goal) : [])),
   };
 }
 

@@ -12,13 +12,14 @@ import { type StartSite, deliveries, receives, takeTurn } from "./site.ts";
 /** `page`: one user at each end has the same document open. `webhook`: both ends are in one webhook group. */
 export type Use = "writer" | "follower" | "page" | "webhook";
 
+/** Changes are not measured for a follower, and reconnecting only for a writer. */
 export interface Traffic {
   /** The bytes of the first sync, divided by those of the records as JSON. */
   readonly firstSync: number;
   readonly idleMBPerDay: number;
   /** Beyond the idle traffic. With a page open, a change is a keystroke and its cursor. */
-  readonly bytesPerChange: number;
-  readonly reconnectKB: number;
+  readonly bytesPerChange?: number;
+  readonly reconnectKB?: number;
 }
 
 export const RECORDS = 1_000;
@@ -59,6 +60,12 @@ export async function measureTraffic(start: StartSite, use: Use, share: number):
   const page = use === "page" ? await beside(stack, here, use, `ws://127.0.0.1:${site.port}`) : undefined;
   await pause(SETTLE_MS * share);
   const idle = await cost(() => pause(IDLE_SECONDS * 1_000 * share));
+  const idlePerSecond = idle.bytes / idle.seconds;
+  const resting = {
+    firstSync: first.bytes / JSON.stringify(Object.values(records)).length,
+    idleMBPerDay: (idlePerSecond * 86_400) / 1e6,
+  };
+  if (use === "follower") return resting;
   const [changes, everyMs] = page === undefined ? [15, 3_000] : [100, 200];
   const changing = await cost(async () => {
     for (let index = 0; index < changes; index++, await pause(everyMs * share)) {
@@ -66,16 +73,12 @@ export async function measureTraffic(start: StartSite, use: Use, share: number):
       else page.kill("SIGUSR2");
     }
   });
+  const bytesPerChange = (changing.bytes - idlePerSecond * changing.seconds) / changes;
+  if (use !== "writer") return { ...resting, bytesPerChange };
   let closedBytes = 0;
   await site.reconnect(() => pause(2_000).then(() => void (closedBytes = cable.bytes())));
   await pause(60_000 * share);
-  const idlePerSecond = idle.bytes / idle.seconds;
-  return {
-    firstSync: first.bytes / JSON.stringify(Object.values(records)).length,
-    idleMBPerDay: (idlePerSecond * 86_400) / 1e6,
-    bytesPerChange: (changing.bytes - idlePerSecond * changing.seconds) / changes,
-    reconnectKB: (cable.bytes() - closedBytes) / 1_000,
-  };
+  return { ...resting, bytesPerChange, reconnectKB: (cable.bytes() - closedBytes) / 1_000 };
 }
 
 async function beside(stack: AsyncDisposableStack, host: Host, ...words: string[]): Promise<ChildProcess> {

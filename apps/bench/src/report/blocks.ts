@@ -25,24 +25,21 @@ export const BLOCKS: readonly Block[] = [
   { path: "docs/guides/slow-networks.md", name: "data plan", write: dataPlan },
 ];
 
-/** Shows the smaller load, because the delays of a saturated machine say little. */
+/** Leaves out the largest load, because the delays of an overloaded machine say little. */
 function headline({ "day-cluster": day }: Run): string[] {
-  const tabs = day.size("tabs");
-  const figures = [
-    ["Keystroke to a tab on another server, median", "p50", " ms"],
-    ["The same, 99th percentile", "p99", " ms"],
-    ["Cores used by all servers", "cores", ""],
-    ["Memory of all servers", "memory", " MB"],
-  ] as const;
-  const rows = figures.map(([label, figure, unit]) => [
-    label,
-    ...["Yarrow", hocuspocusCluster.name].map((server) => `${day.text(dayLabel(tabs, figure), server)}${unit}`),
-  ]);
+  const figures = ["p50", "p99", "cores", "memory"] as const;
+  const rows = [day.size("tabs", 0), day.size("tabs", 1)].flatMap((tabs) =>
+    ["Yarrow", hocuspocusCluster.name].map((server) => [
+      tabs,
+      server,
+      ...figures.map((figure) => day.cell(dayLabel(tabs, figure), server)),
+    ]),
+  );
   return [
-    wrap(`In this benchmark, ${formatCell(tabs)} tabs have ${formatCell(tabs / 3)} documents open on three servers, and a
-      tenth of the tabs type. The servers and the tabs share ${formatCell(day.result?.machine.cores)} cores. Only Yarrow
-      syncs each keystroke to disk before showing it.`),
-    formatMarkdown(["", "Yarrow, three linked peers", "Hocuspocus, three nodes with Redis"], rows),
+    wrap(`This benchmark compares three linked peers with three Hocuspocus nodes. Each document has a tab on every server,
+      and a tenth of the tabs type. The delay runs from a keystroke to a tab on another server, and only Yarrow syncs it to
+      disk on the way. All servers and tabs share ${formatCell(day.result?.machine.cores)} cores.`),
+    formatMarkdown(["tabs", "servers", "median delay, ms", "99th percentile, ms", "cores used", "memory, MB"], rows),
   ];
 }
 

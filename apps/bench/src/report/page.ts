@@ -28,7 +28,8 @@ const FAULT_TESTS = [
 ];
 
 export function benchmarksPage(run: Run): string {
-  const machine = PLAN.map(({ name }) => run[name].result?.machine).find(Boolean);
+  const machines = PLAN.flatMap(({ name }) => run[name].result?.machine ?? []);
+  const [machine] = machines.sort((a, b) => a.measuredAt.localeCompare(b.measuredAt));
   if (machine === undefined) throw new Error('There are no results. Run "npm run bench -- all" first.');
   const parts = [
     "# Benchmarks",

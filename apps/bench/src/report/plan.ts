@@ -1,4 +1,4 @@
-/** The published results, with the commands that measure them. The sizes keep the run within 30 minutes on two cores. */
+/** The published results, with the commands that measure them. The sizes are chosen for 30 minutes on two cores. */
 
 export interface Measurement {
   /** Names the result's file. */
@@ -18,19 +18,24 @@ export interface Measurement {
 
 /** In the order in which they run. */
 export const PLAN = [
-  { name: "day-cluster", command: "compare --only day-cluster", small: "--small", minutesMax: 6 },
-  { name: "backend", command: "backend", small: "--records 100 --large 500", minutesMax: 7 },
-  { name: "records", command: "records", small: "--records 200", minutesMax: 3 },
+  {
+    name: "day-cluster",
+    command: "compare --only day-cluster --tabs 300,900,3000 --seconds 12",
+    small: "--tabs 30,90 --seconds 1",
+    minutesMax: 8,
+  },
+  { name: "backend", command: "backend", small: "--records 100 --large 500", minutesMax: 9 },
+  { name: "records", command: "records", small: "--records 200", minutesMax: 4 },
   { name: "traffic", command: "links --only traffic", small: "--small", minutesMax: 11, sharing: "background" },
   { name: "lines", command: "links --only lines", small: "--small", minutesMax: 7, sharing: "waits" },
   { name: "office", command: "links --only office", small: "--small --sites 3", minutesMax: 5, sharing: "waits" },
   {
     name: "day",
-    command: "compare --only day --tabs 1500,6000 --seconds 9",
+    command: "compare --only day --tabs 1500,4500 --seconds 9",
     small: "--tabs 30,90 --seconds 1",
     minutesMax: 7,
   },
-  { name: "spaces", command: "spaces --seconds 5", small: "--spaces 8 --seconds 0.3", minutesMax: 3 },
+  { name: "spaces", command: "spaces --seconds 4", small: "--spaces 8 --seconds 0.3", minutesMax: 3 },
   { name: "growth", command: "growth --documents 100,100000", small: "--small", minutesMax: 3 },
   { name: "ingest", command: "compare --only ingest --seconds 5", small: "--seconds 0.5", minutesMax: 2 },
   { name: "crash", command: "compare --only crash-steady", small: "--small", minutesMax: 2 },

@@ -89,9 +89,12 @@ export const SECTIONS: readonly Section[] = [
     method: (backend) => `Each server gets ${backend.option("records")} JSON records of ${backend.option("recordBytes")}
       bytes over ${backend.option("connections")} HTTP connections, and syncs each write. The first table gives the CPU
       time of all its processes per record or query, including deferred work. Bulk requests and pages have
-      ${backend.option("batch")} records. Both servers have an index on the field that is searched, and CouchDB runs with
+      ${backend.option("batch")} records. Both servers have an index on the field that is searched, and ${backend.option("couchDb")} runs with
       Erlang's busy waiting turned off. The large table has ${backend.option("large")} records, which Yarrow imports from a
-      CSV file while a user types in another document.`,
+      CSV file while a user types in another document.
+
+      Each server starts cold, so Yarrow's first row includes compiling its code. Memory is the peak resident size, to
+      which child processes add theirs without mapped files.`,
   },
   {
     name: "records",
