@@ -1,6 +1,6 @@
 /**
  * A minimal WebSocket client (RFC 6455) that allocates no object per message. With `ws`, a message costs the client
- * more than it costs the baseline server, so a saturated run would measure the client. It supports only unfragmented,
+ * more than it costs a fast server, so a saturated run would measure the client. It supports only unfragmented,
  * uncompressed messages, which is all that the measured servers send.
  */
 import { randomBytes } from "node:crypto";

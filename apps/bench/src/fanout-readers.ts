@@ -10,7 +10,6 @@ const LATENCIES_MAX = 8_000_000;
 export type ReadersQuestion =
   | { readonly kind: "open"; readonly url: string; readonly name: string; readonly readers: number }
   | { readonly kind: "reset" }
-  | { readonly kind: "count" }
   | { readonly kind: "report" };
 
 export interface ReadersAnswer {
