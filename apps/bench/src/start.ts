@@ -4,7 +4,8 @@
  */
 import { execFile } from "node:child_process";
 import { once } from "node:events";
-import { writeFile } from "node:fs/promises";
+import { existsSync } from "node:fs";
+import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { competitor, installCompetitors } from "./contenders.ts";
@@ -95,7 +96,11 @@ async function installPacked(folder: string): Promise<void> {
   const env = { ...process.env, YARROW_BUILT: "1" };
   const npm = async (cwd: string, ...words: string[]): Promise<string> =>
     (await promisify(execFile)("npm", words, { cwd, env })).stdout.trim();
+  const assembled = join(BUILD, "lib");
+  const wasAssembled = existsSync(assembled);
   const tarball = await npm(BUILD, "pack", "--silent", "--pack-destination", folder);
+  // The unused-code check fails in a clone that has this folder.
+  if (!wasAssembled) await rm(assembled, { recursive: true });
   await writeFile(join(folder, "package.json"), "{}");
   await npm(folder, "install", "--ignore-scripts", "--no-audit", "--no-fund", join(folder, tarball));
 }

@@ -37,7 +37,7 @@ export const PLAN = [
   },
   { name: "spaces", command: "spaces --seconds 4", small: "--spaces 8 --seconds 0.3", minutesMax: 3 },
   { name: "growth", command: "growth --documents 100,100000", small: "--small", minutesMax: 3 },
-  { name: "ingest", command: "compare --only ingest --seconds 5", small: "--seconds 0.5", minutesMax: 2 },
+  { name: "ingest", command: "compare --only ingest --seconds 5", small: "--seconds 2", minutesMax: 2 },
   { name: "crash", command: "compare --only crash-steady", small: "--small", minutesMax: 2 },
   {
     name: "slow-disk",
