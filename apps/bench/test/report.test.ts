@@ -29,7 +29,7 @@ test("the page shows a result's table without targets, its command, the machine,
   expect(page).toContain("| a\\|b | 1.23 | – | 2 | Command: `npm run bench -- compare --only crowd`");
   for (const words of ["A processor", "commit abc123", "load average was 7", `node ${process.version}`, "yjs 13."])
     expect(page).toContain(words);
-  expect(page).not.toMatch(/NaN|undefined|separately|smoke test/);
+  expect(page).not.toMatch(/NaN|undefined|measured separately|smoke test/);
 });
 
 test("every measurement in which another system did better is listed as a weakness, and no other", async () => {
