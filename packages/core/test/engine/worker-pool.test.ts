@@ -142,7 +142,7 @@ describe("WorkerPool", () => {
   it("of a peer survives the loss of its thread, and waiting callers get an error", async () => {
     const peer = await startPeer();
     const handle = await peer.open("n");
-    const text = "x".repeat(1_000);
+    const text = "x".repeat(5_000);
     handle.doc.getText("body").insert(0, text);
     await handle.saved();
     const thread = nextThread();
@@ -155,7 +155,7 @@ describe("WorkerPool", () => {
     // A document this large is compacted, and encoded for who joins, in a thread too.
     handle.doc.getText("body").insert(0, "y".repeat(200_000));
     await handle.saved();
-    expect((await connectSynced(peer.url ?? "", "n")).text.length).toBe(201_000);
+    expect((await connectSynced(peer.url ?? "", "n")).text.length).toBe(205_000);
     expect(peer.status().state).toBe("ready");
   });
 
