@@ -1,6 +1,7 @@
 /** Tests the measurement tools: timestamps, clock ranges, quantiles and system call traces. */
 import { writeFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import * as Y from "yjs";
 import { ClockSet, clocksOf } from "../src/clock-ranges.ts";
 import { KEYSTROKE_ROOT, KeystrokeWriter, readStamps } from "../src/keystrokes.ts";
@@ -71,7 +72,7 @@ describe("clocks", () => {
     ]);
   });
 
-  test("ranges that touch become one, in any order", () => {
+  test("ranges that touch become one, in any order", LONG, () => {
     const random = seededRandom(4);
     for (let round = 0; round < 200; round++) {
       const set = new ClockSet();

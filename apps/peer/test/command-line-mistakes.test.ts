@@ -4,6 +4,7 @@ import { readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { createPeer } from "@yarrow/core";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { parseInstant } from "../src/config/instant.ts";
 import { COMMAND, Workbench } from "./command.ts";
 import { say } from "./say.ts";
@@ -48,12 +49,12 @@ test("an export does not replace the backup that it reads, under any path", asyn
   expect(readFileSync(backup).equals(before)).toBe(true);
 });
 
-test("an argument that is not UTF-8 is rejected, but a literal U+FFFD is accepted", () => {
+test("an argument that is not UTF-8 is rejected, but a literal U+FFFD is accepted", LONG, () => {
   expect(inShell(String.raw`append note "$(printf 'caf\351')" --data data`).stderr).toContain("is not UTF-8");
   expect(inShell("append note \uFFFD --data data").stderr).toContain("YARROW_PEER_NOT_RUNNING");
 });
 
-test("[CLI3] a write error on stdout is reported once", () => {
+test("[CLI3] a write error on stdout is reported once", LONG, () => {
   const { status, stderr } = inShell("export - --from notes.backup >/dev/full");
   expect([status, stderr.match(/ENOSPC/g)]).toEqual([1, ["ENOSPC"]]);
 });

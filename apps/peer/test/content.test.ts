@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createPeer } from "@yarrow/core";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { readEditorSchema } from "../src/serve/read-editor-schema.ts";
 import { say } from "./say.ts";
 
@@ -32,7 +33,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-test("write and show exchange Markdown, and a base preserves edits made in between", async () => {
+test("write and show exchange Markdown, and a base preserves edits made in between", LONG, async () => {
   const first = await yarrow("write", "plan", file("PLAN.MD", "\uFEFFone **two**\r\n"));
   expect(first).toMatchObject({ code: 0, stdout: 'wrote the root "default" of plan\n' });
   const { base, content } = JSON.parse((await yarrow("show", "plan", "--format", "markdown", "--json")).stdout);

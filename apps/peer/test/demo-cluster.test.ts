@@ -1,7 +1,8 @@
 import { expect, it } from "vitest";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { DemoCluster } from "../src/demo/demo-cluster.ts";
 
-it("a demo whose peers are not ready in time says which, and leaves no process behind", async () => {
+it("a demo whose peers are not ready in time says which, and leaves no process behind", LONG, async () => {
   const ports = { playground: 0, firstPeer: 0, firstAdmin: 0 };
   const cluster = new DemoCluster({ peers: 1, data: undefined, ports, readyTimeoutMs: 1 });
   try {

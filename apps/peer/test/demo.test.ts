@@ -119,7 +119,7 @@ describe("the demo", () => {
     },
   );
 
-  test("[CLI25] its peers end with it, even when it is killed", async () => {
+  test("[CLI25] its peers end with it, even when it is killed", LONG, async () => {
     const { demo, ready } = await startDemo("--peers", "1", "--data", join(bench.folder, "orphans"));
     await demo.end("SIGKILL");
     const alive = await eventually(
@@ -129,7 +129,7 @@ describe("the demo", () => {
     expect(alive).toBe(false);
   });
 
-  test("[CLI25] a port that was asked for and is taken is refused", async () => {
+  test("[CLI25] a port that was asked for and is taken is refused", LONG, async () => {
     const other = createServer();
     other.listen(0, "127.0.0.1");
     await once(other, "listening");
@@ -143,19 +143,23 @@ describe("the demo", () => {
 });
 
 describe("the playground's server", () => {
-  test("answers its own page only: a foreign Host or Origin is refused, and paths stay inside the page", async () => {
-    const { demo, ready } = await startDemo("--peers", "1");
-    const ask = (path: string, headers: Record<string, string>, method = "GET") =>
-      statusOf(`${ready.playground}${path}`, method, headers);
-    expect(await ask("/api/peers", { host: "evil.example" })).toBe(403);
-    expect(await ask("/api/peers/A/pause", { origin: "http://evil.example" }, "POST")).toBe(403);
-    expect(await ask("/api/peers/A/pause", {}, "GET")).toBe(404);
-    expect(await ask("/api/peers", {}, "DELETE")).toBe(405);
-    expect(await ask("/api/peers", { host: `localhost:${new URL(ready.playground).port}` })).toBe(200);
-    expect([404, 503]).toContain(await ask("/..%2f..%2fpackage.json", {}));
-    expect(await ask("/%ff", {})).toBe(400);
-    expect(await demo.end("SIGINT")).toBe(0);
-  });
+  test(
+    "answers its own page only: a foreign Host or Origin is refused, and paths stay inside the page",
+    LONG,
+    async () => {
+      const { demo, ready } = await startDemo("--peers", "1");
+      const ask = (path: string, headers: Record<string, string>, method = "GET") =>
+        statusOf(`${ready.playground}${path}`, method, headers);
+      expect(await ask("/api/peers", { host: "evil.example" })).toBe(403);
+      expect(await ask("/api/peers/A/pause", { origin: "http://evil.example" }, "POST")).toBe(403);
+      expect(await ask("/api/peers/A/pause", {}, "GET")).toBe(404);
+      expect(await ask("/api/peers", {}, "DELETE")).toBe(405);
+      expect(await ask("/api/peers", { host: `localhost:${new URL(ready.playground).port}` })).toBe(200);
+      expect([404, 503]).toContain(await ask("/..%2f..%2fpackage.json", {}));
+      expect(await ask("/%ff", {})).toBe(400);
+      expect(await demo.end("SIGINT")).toBe(0);
+    },
+  );
 });
 
 /** `fetch` does not let one choose Host and Origin. */

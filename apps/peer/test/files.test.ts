@@ -3,9 +3,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createPeer } from "@yarrow/core";
 import { expect, onTestFinished, test } from "vitest";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { say } from "./say.ts";
 
-test("[ATT1] files on the command line", async () => {
+test("[ATT1] files on the command line", LONG, async () => {
   const folder = mkdtempSync(join(tmpdir(), "yarrow-files-"));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const [data, path] = [join(folder, "data"), join(folder, "Seal.JPG")];

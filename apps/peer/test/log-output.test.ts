@@ -4,6 +4,7 @@ import { closeSync, constants, openSync, readSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
 import { afterAll, describe, expect, test } from "vitest";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { LOG_WAITING_BYTES_MAX, LogOutput } from "../src/log-output.ts";
 import { COMMAND, Workbench } from "./command.ts";
 
@@ -65,41 +66,45 @@ describe("a peer", () => {
   const bench = new Workbench();
   afterAll(() => bench.clean());
 
-  test("[OPS11] starts and serves while the pipe of its log is full, and its lines come out whole once that is read", async () => {
-    const pipe = join(bench.folder, "log");
-    execFileSync("bash", ["-c", 'mkfifo "$0"', pipe]);
-    const reader = openSync(pipe, constants.O_RDONLY | constants.O_NONBLOCK);
-    const writer = openSync(pipe, constants.O_WRONLY | constants.O_NONBLOCK);
-    const log = openSync(pipe, constants.O_WRONLY);
-    const filled = untilRefused(() => writeSync(writer, "\n".repeat(4_096)));
-    const child = spawn(
-      process.execPath,
-      [COMMAND, "serve", "--data", join(bench.folder, "a"), "--listen", "127.0.0.1:0"],
-      { stdio: ["ignore", "pipe", log] },
-    );
-    const exited = once(child, "exit");
-    closeSync(log);
-    const [line] = await once(child.stdout as Readable, "data");
-    const url = (JSON.parse(String(line)) as { url: string }).url.replace("ws:", "http:");
-    expect((await fetch(`${url}/healthz`)).status).toBe(200);
-    const chunk = Buffer.alloc(filled);
-    let text = "";
-    const read = (): number => {
-      const count = readSync(reader, chunk);
-      text += chunk.toString("utf8", 0, count);
-      return count;
-    };
-    untilRefused(read);
-    child.kill("SIGTERM");
-    expect(await exited).toEqual([0, null]);
-    untilRefused(read);
-    for (const descriptor of [reader, writer]) closeSync(descriptor);
-    const messages = text
-      .trim()
-      .split("\n")
-      .map((each) => (JSON.parse(each) as { msg: string }).msg);
-    expect(messages).toEqual(["created an empty replica", "created a new cluster", "closing", "closed"]);
-  });
+  test(
+    "[OPS11] starts and serves while the pipe of its log is full, and its lines come out whole once that is read",
+    LONG,
+    async () => {
+      const pipe = join(bench.folder, "log");
+      execFileSync("bash", ["-c", 'mkfifo "$0"', pipe]);
+      const reader = openSync(pipe, constants.O_RDONLY | constants.O_NONBLOCK);
+      const writer = openSync(pipe, constants.O_WRONLY | constants.O_NONBLOCK);
+      const log = openSync(pipe, constants.O_WRONLY);
+      const filled = untilRefused(() => writeSync(writer, "\n".repeat(4_096)));
+      const child = spawn(
+        process.execPath,
+        [COMMAND, "serve", "--data", join(bench.folder, "a"), "--listen", "127.0.0.1:0"],
+        { stdio: ["ignore", "pipe", log] },
+      );
+      const exited = once(child, "exit");
+      closeSync(log);
+      const [line] = await once(child.stdout as Readable, "data");
+      const url = (JSON.parse(String(line)) as { url: string }).url.replace("ws:", "http:");
+      expect((await fetch(`${url}/healthz`)).status).toBe(200);
+      const chunk = Buffer.alloc(filled);
+      let text = "";
+      const read = (): number => {
+        const count = readSync(reader, chunk);
+        text += chunk.toString("utf8", 0, count);
+        return count;
+      };
+      untilRefused(read);
+      child.kill("SIGTERM");
+      expect(await exited).toEqual([0, null]);
+      untilRefused(read);
+      for (const descriptor of [reader, writer]) closeSync(descriptor);
+      const messages = text
+        .trim()
+        .split("\n")
+        .map((each) => (JSON.parse(each) as { msg: string }).msg);
+      expect(messages).toEqual(["created an empty replica", "created a new cluster", "closing", "closed"]);
+    },
+  );
 });
 
 /** Reads or writes until nothing more comes or fits; the bytes in all. */

@@ -124,7 +124,7 @@ test("[CLI61] a LevelDB that a server has open is read, and the server goes on",
   await server.close();
 });
 
-test("[CLI61] of a LevelDB that its server goes on changing, no table is copied twice", async () => {
+test("[CLI61] of a LevelDB that its server goes on changing, no table is copied twice", LONG, async () => {
   cpSync(place("y-leveldb"), place("busy"), { recursive: true });
   const server = new ClassicLevel<string, Buffer>(place("busy"), { valueEncoding: "buffer" });
   for (let piece = 0; piece < 24; piece++) await server.put(`piece ${piece}`, randomBytes(1_048_576));

@@ -189,16 +189,20 @@ describe("import", () => {
     expect(await values()).toEqual([]);
   });
 
-  test("[CSV3] a record that the peer rejects is reported with its line, and the others are written", async () => {
-    const { load, values, prefix } = table();
-    await daemon.yarrow("append", `${prefix}b`, "text", "--root", "data");
-    expect(await load("sku\nc\nb\na")).toMatchObject({
-      code: 1,
-      stdout: "wrote 2 records, 0 unchanged, 1 failed\n",
-      stderr: expect.stringContaining("line 3"),
-    });
-    expect(await values()).toEqual([{ sku: "a" }, {}, { sku: "c" }]);
-  });
+  test(
+    "[CSV3] a record that the peer rejects is reported with its line, and the others are written",
+    LONG,
+    async () => {
+      const { load, values, prefix } = table();
+      await daemon.yarrow("append", `${prefix}b`, "text", "--root", "data");
+      expect(await load("sku\nc\nb\na")).toMatchObject({
+        code: 1,
+        stdout: "wrote 2 records, 0 unchanged, 1 failed\n",
+        stderr: expect.stringContaining("line 3"),
+      });
+      expect(await values()).toEqual([{ sku: "a" }, {}, { sku: "c" }]);
+    },
+  );
 
   test("[CSV4] an update keeps the stored names and types of fields, and an empty cell removes its field", async () => {
     const { load, values } = table();

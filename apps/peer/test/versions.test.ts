@@ -3,9 +3,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createPeer } from "@yarrow/core";
 import { expect, onTestFinished, test } from "vitest";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { say } from "./say.ts";
 
-test("[VER1] versions and authors on the command line", async () => {
+test("[VER1] versions and authors on the command line", LONG, async () => {
   const data = mkdtempSync(join(tmpdir(), "yarrow-versions-"));
   onTestFinished(() => rmSync(data, { recursive: true, force: true }));
   await using peer = await createPeer({ data, authors: true });

@@ -48,7 +48,7 @@ const saved = (...pages) => until(() => pages.every((page) => page.isSynced && p
 const stored = async (peer, name) => (await peer.show(name)).roots.body.value;
 
 describe.each(sweep([4, 3, 2]))("provider %i", (release) => {
-  it("[HOC71, HOC1] has the content when it reports `synced`, also of a large document", async () => {
+  it("[HOC71, HOC1] has the content when it reports `synced`, also of a large document", LONG, async () => {
     const peer = await startPeer();
     const writer = connect(peer.url).open("long");
     writer.text.insert(0, "x".repeat(900_000));
@@ -202,7 +202,7 @@ it("[HOC8] a large offline copy and a stateless message may precede the token", 
   expect([(await stored(peer, "notes")).length, page.events, closes]).toEqual([2_000_000, ["read-write", "early"], []]);
 });
 
-it("[HOC6] a broadcast reaches the pages on every peer once, unless it is local or too large", async () => {
+it("[HOC6] a broadcast reaches the pages on every peer once, unless it is local or too large", LONG, async () => {
   const warnings = [];
   const first = await startPeer({ cluster: "chat", log: ({ message }) => warnings.push(message) });
   const second = await startPeer({ cluster: "chat", peers: [first.url] });

@@ -3,6 +3,7 @@ import { createServer } from "node:net";
 import type { AddressInfo } from "node:net";
 import { RELAY_DEFAULTS } from "@yarrow/relay";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import { createPeer } from "../src/create-peer.ts";
 import type { Peer } from "../src/api/peer.ts";
 import type { Change, DocumentHandle } from "../src/api/documents.ts";
@@ -88,7 +89,7 @@ describe("createPeer", () => {
     expect(rootsEqual([founder, joiner])).toBe(true);
   });
 
-  it("[API5] is not ready while no peer is reachable, and asks browsers to retry", async () => {
+  it("[API5] is not ready while no peer is reachable, and asks browsers to retry", LONG, async () => {
     const joiner = await startPeer({ peers: ["ws://127.0.0.1:1"] });
     expect(joiner.status()).toMatchObject({ state: "joining", clusterId: undefined });
     const ready = await fetch(`${joiner.url?.replace("ws:", "http:")}/readyz`);

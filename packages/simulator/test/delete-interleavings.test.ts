@@ -3,6 +3,7 @@
  * together and apart. What was deleted never comes back; nothing of the new document is lost.
  */
 import { describe, expect, test } from "vitest";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import type { Browser } from "../src/browser.ts";
 import { Scene } from "./scene.ts";
 
@@ -28,7 +29,7 @@ function withTwoTabs(): { scene: Scene; atA: Browser; atB: Browser } {
 }
 
 describe("while the peers are linked", () => {
-  test("1. delete; the stale tab connects to the same peer: it is rejected, and its page is then empty", () => {
+  test("1. delete; the stale tab connects to the same peer: it is rejected, and its page is then empty", LONG, () => {
     const { scene, stale } = withStaleTab();
     scene.delete(scene.b).comeBack(stale, scene.b);
     expect(stale.turnedAway).toBe(1);

@@ -1,5 +1,6 @@
 /** The simulated disk tracks its own corruption, so that checkers tolerate it only while it lasts. */
 import { expect, test } from "vitest";
+import { LONG } from "../../../scripts/test/rounds.ts";
 import type { SimulatedPeer } from "../src/peer.ts";
 import { Scene } from "./scene.ts";
 
@@ -26,7 +27,7 @@ function readAll(scene: Scene, peer: SimulatedPeer): void {
   scene.while();
 }
 
-test("a power loss that undoes a repair restores the damage, which is then repaired again", () => {
+test("a power loss that undoes a repair restores the damage, which is then repaired again", LONG, () => {
   const scene = repaired();
   const { b } = scene;
   b.crash(REPAIR_TRANSACTIONS);

@@ -134,7 +134,7 @@ describe.each(["site", "office"] as const)("a backlog at the %s", (holder) => {
 });
 
 describe("slow links", () => {
-  test("[LINE6] do not delay the catch-up of a fast one", () => {
+  test("[LINE6] do not delay the catch-up of a fast one", LONG, () => {
     const [alone, beside] = [0, 4].map((count) => {
       const star = new Star(1);
       // The office drives the rounds with the sites that have a higher process id.

@@ -14,7 +14,7 @@ describe("a planted bug", () => {
     expect(outcomes.map(({ bug, ok }) => [bug.name, ok])).toEqual(QUICK.map((name) => [name, true]));
   });
 
-  test("that no longer matches the source is reported as a failure", async () => {
+  test("that no longer matches the source is reported as a failure", LONG, async () => {
     const [first] = PLANTED_BUGS;
     const bug = { ...first!, from: "this line is nowhere" };
     const [outcome] = await runPlanted({ bugs: [bug], seed: 1, seeds: 1, workers: 1 });

@@ -63,23 +63,27 @@ it("[ARC1] what was committed before and after the archive began is restored, de
   expect(await copy.verify({ deep: true })).toMatchObject({ equal: true, local: { checked: 5, bad: [] } });
 });
 
-it("a document read from an archive carries no deleted text, and the text is still there at an earlier time", async () => {
-  const url = pathToFileURL(temporaryFolder()).href;
-  const live = await startPeer({ archive: { url } });
-  await archived(live);
-  await write(live, "note", "public confidential");
-  await archived(live);
-  const at = Date.now();
-  await until(() => Date.now() > at);
-  await using note = await live.open("note");
-  note.doc.getText("body").delete(6, 13);
-  await note.saved();
-  await archived(live);
-  const bytesOf = async (options) => Buffer.from((await showArchived(url, "note", options)).update).toString();
-  expect(await bytesOf({})).toContain("public");
-  expect(await bytesOf({})).not.toContain("confidential");
-  expect(await bytesOf({ at })).toContain("confidential");
-});
+it(
+  "a document read from an archive carries no deleted text, and the text is still there at an earlier time",
+  LONG,
+  async () => {
+    const url = pathToFileURL(temporaryFolder()).href;
+    const live = await startPeer({ archive: { url } });
+    await archived(live);
+    await write(live, "note", "public confidential");
+    await archived(live);
+    const at = Date.now();
+    await until(() => Date.now() > at);
+    await using note = await live.open("note");
+    note.doc.getText("body").delete(6, 13);
+    await note.saved();
+    await archived(live);
+    const bytesOf = async (options) => Buffer.from((await showArchived(url, "note", options)).update).toString();
+    expect(await bytesOf({})).toContain("public");
+    expect(await bytesOf({})).not.toContain("confidential");
+    expect(await bytesOf({ at })).toContain("confidential");
+  },
+);
 
 it("[ARC2] an object that is not as it was written is refused, and named", LONG, async () => {
   const above = temporaryFolder();

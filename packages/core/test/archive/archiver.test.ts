@@ -132,7 +132,7 @@ it.each([false, true])(
   },
 );
 
-it("[ARC11] an erasure is applied by a peer that was offline until the name was reused", async () => {
+it("[ARC11] an erasure is applied by a peer that was offline until the name was reused", LONG, async () => {
   const { peer, folder, bringAll } = await start();
   const storage = new MemoryStore();
   await write(peer, "private", "the secret");

@@ -126,7 +126,7 @@ it(
   },
 );
 
-it("[ARC15] the archive gets a renamed document also if a batch ends in the middle of the rename", async () => {
+it("[ARC15] the archive gets a renamed document also if a batch ends in the middle of the rename", LONG, async () => {
   const [url, folder] = [pathToFileURL(temporaryFolder()).href, temporaryFolder()];
   const peer = await startPeer({ data: folder });
   const archiver = Archiver.open({ folder, storage: await openObjectStore(url), keepMs: undefined, report: () => {} });

@@ -112,7 +112,7 @@ it(
   },
 );
 
-it("[ARC70] reading or listing an archive fails if a missing object may change the result", async () => {
+it("[ARC70] reading or listing an archive fails if a missing object may change the result", LONG, async () => {
   const { url, storage, skip, work } = await setUp();
   const [, lost] = (await listContents(storage)).log;
   await storage.remove([lost.key]);

@@ -13,7 +13,7 @@ import { archived, turn, write } from "./archived.ts";
 import { MemoryStore } from "./memory-store.ts";
 
 // Turn by turn: left to themselves on a busy machine, peers rightly bring what another is seconds late with.
-it("[ARC4] shared changes are stored once, and other peers upload those that one peer cannot", async () => {
+it("[ARC4] shared changes are stored once, and other peers upload those that one peer cannot", LONG, async () => {
   const { signal } = new AbortController();
   const storage = new MemoryStore();
   const peers = [];

@@ -379,31 +379,35 @@ describe.each(sweep(TRANSPORTS))("offline copies, over %s", (transport) => {
     expect([note.state.storage, await storedText(peer)]).toEqual(["failed", "kept"]);
   });
 
-  it("[WEB10] hand over unsaved text of a deleted document in every tab, which stays deleted until it is written again", async () => {
-    const peer = await startPeer();
-    await write(peer, "note", "old");
-    const wire = await Wire.to(peer);
-    const offline = randomUUID();
-    const client = startClient({ peers: [wire.url], offline });
-    const tabs = [client.open("note")];
-    await until(() => textOf(tabs[0]!).length === 3);
-    tabs.push(startClient({ peers: [], offline }).open("note"));
-    const deletions = tabs.map((tab) => new Promise<Deletion>((resolve) => tab.on("deleted", resolve)));
-    await until(() => textOf(tabs[1]!).length === 3);
-    wire.cut();
-    textOf(tabs[0]!).insert(3, " and unsaved");
-    await peer.delete("note");
-    wire.mode = "up";
-    await expect(tabs[0]!.saved()).rejects.toMatchObject({ code: "deleted" });
-    for (const deletion of await Promise.all(deletions))
-      expect([textOf(deletion).toJSON(), deletion.unsaved]).toEqual(["old and unsaved", true]);
-    await expect.poll(() => copiesOf(offline)).toEqual([]);
-    expect([(await peer.show("note"))?.state, await keptTexts(peer)]).toEqual(["deleted", ["note: old and unsaved"]]);
-    const again = client.open("note");
-    textOf(again).insert(0, "new");
-    await again.saved();
-    expect(await storedText(peer)).toBe("new");
-  });
+  it(
+    "[WEB10] hand over unsaved text of a deleted document in every tab, which stays deleted until it is written again",
+    LONG,
+    async () => {
+      const peer = await startPeer();
+      await write(peer, "note", "old");
+      const wire = await Wire.to(peer);
+      const offline = randomUUID();
+      const client = startClient({ peers: [wire.url], offline });
+      const tabs = [client.open("note")];
+      await until(() => textOf(tabs[0]!).length === 3);
+      tabs.push(startClient({ peers: [], offline }).open("note"));
+      const deletions = tabs.map((tab) => new Promise<Deletion>((resolve) => tab.on("deleted", resolve)));
+      await until(() => textOf(tabs[1]!).length === 3);
+      wire.cut();
+      textOf(tabs[0]!).insert(3, " and unsaved");
+      await peer.delete("note");
+      wire.mode = "up";
+      await expect(tabs[0]!.saved()).rejects.toMatchObject({ code: "deleted" });
+      for (const deletion of await Promise.all(deletions))
+        expect([textOf(deletion).toJSON(), deletion.unsaved]).toEqual(["old and unsaved", true]);
+      await expect.poll(() => copiesOf(offline)).toEqual([]);
+      expect([(await peer.show("note"))?.state, await keptTexts(peer)]).toEqual(["deleted", ["note: old and unsaved"]]);
+      const again = client.open("note");
+      textOf(again).insert(0, "new");
+      await again.saved();
+      expect(await storedText(peer)).toBe("new");
+    },
+  );
 });
 
 describe("a live list", () => {

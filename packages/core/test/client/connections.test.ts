@@ -33,7 +33,7 @@ describe.each(sweep(TRANSPORTS))("a connection over %s", (transport) => {
     return { peer, wire, opened };
   }
 
-  it("[WEB16] carries 300 documents with one token, which appears in no URL", async () => {
+  it("[WEB16] carries 300 documents with one token, which appears in no URL", LONG, async () => {
     const { peer, wire, opened } = await start((asked) => (asked.token === "secret" ? anyone(asked) : undefined));
     const token = vi.fn<() => Promise<string>>(async () => "secret");
     const client = startClient({ peers: [wire.url], token });
@@ -83,29 +83,33 @@ describe.each(sweep(TRANSPORTS))("a connection over %s", (transport) => {
     },
   );
 
-  it("[WEB17] delivers a small document before a large one that was opened first, and carries awareness", async () => {
-    const { peer, wire } = await start(anyone);
-    const content = new Y.Doc();
-    content.getMap().set("file", new Uint8Array(8 * 2 ** 20).fill(7));
-    await peer.importUpdate("large", Y.encodeStateAsUpdate(content));
-    const client = startClient({ peers: [wire.url], token: "t" });
-    const large = client.open("large");
-    let small: ClientDocument | undefined;
-    let received = 0;
-    wire.allow = (bytes, toPeer) => {
-      if (!toPeer && (received += bytes) > 100_000) small ??= client.open("small");
-      return bytes;
-    };
-    const hadSmall = new Promise((resolve) => large.provider.once("sync", () => resolve(small?.state.loaded)));
-    expect(await hadSmall).toBe(true);
-    expect(Buffer.from(large.doc.getMap().get("file") as Uint8Array).equals(Buffer.alloc(8 * 2 ** 20, 7))).toBe(true);
+  it(
+    "[WEB17] delivers a small document before a large one that was opened first, and carries awareness",
+    LONG,
+    async () => {
+      const { peer, wire } = await start(anyone);
+      const content = new Y.Doc();
+      content.getMap().set("file", new Uint8Array(8 * 2 ** 20).fill(7));
+      await peer.importUpdate("large", Y.encodeStateAsUpdate(content));
+      const client = startClient({ peers: [wire.url], token: "t" });
+      const large = client.open("large");
+      let small: ClientDocument | undefined;
+      let received = 0;
+      wire.allow = (bytes, toPeer) => {
+        if (!toPeer && (received += bytes) > 100_000) small ??= client.open("small");
+        return bytes;
+      };
+      const hadSmall = new Promise((resolve) => large.provider.once("sync", () => resolve(small?.state.loaded)));
+      expect(await hadSmall).toBe(true);
+      expect(Buffer.from(large.doc.getMap().get("file") as Uint8Array).equals(Buffer.alloc(8 * 2 ** 20, 7))).toBe(true);
 
-    const other = await openConnected({ peers: [peer.url!], token: "t" }, "small");
-    small!.provider.awareness.setLocalState({ cursor: 3 });
-    await expect.poll(() => other.provider.awareness.getStates().get(small!.doc.clientID)).toEqual({ cursor: 3 });
-    client.close();
-    await until(() => !other.provider.awareness.getStates().has(small!.doc.clientID));
-  });
+      const other = await openConnected({ peers: [peer.url!], token: "t" }, "small");
+      small!.provider.awareness.setLocalState({ cursor: 3 });
+      await expect.poll(() => other.provider.awareness.getStates().get(small!.doc.clientID)).toEqual({ cursor: 3 });
+      client.close();
+      await until(() => !other.provider.awareness.getStates().has(small!.doc.clientID));
+    },
+  );
 });
 
 describe("a token function", () => {

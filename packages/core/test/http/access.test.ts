@@ -5,6 +5,7 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import { decodeToken } from "@yarrow/replica";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { StoreFullError } from "../../../replica/src/store.ts";
 import { encodeToken } from "../../../replica/src/lag/token.ts";
 import { connectUrl } from "../../src/http/control-client.ts";
@@ -208,7 +209,7 @@ describe("a user limited to one prefix", () => {
     }
   });
 
-  it("is not shown paths or addresses by an erasure", async () => {
+  it("is not shown paths or addresses by an erasure", LONG, async () => {
     const { peer, ask, put } = await start({ peers: ["ws://127.0.0.1:1"], cluster: "c" });
     await until(() => peer.status().state === "ready");
     await put("team/a", "x");

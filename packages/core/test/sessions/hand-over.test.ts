@@ -6,7 +6,7 @@ import { seenMarks } from "@yarrow/replica";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
-import { sweep } from "../../../../scripts/test/rounds.ts";
+import { LONG, sweep } from "../../../../scripts/test/rounds.ts";
 import { VERSIONS_MAX } from "../../src/base/limits.ts";
 import { TRANSPORTS, Wire, keptTexts, startClient, storedText, textOf, useTransport } from "../client/clients.ts";
 import { useIndexedDb } from "../indexed-db.ts";
@@ -288,16 +288,22 @@ describe("access and limits", () => {
     await expect.poll(() => annsText(peer, "b")).toBe("own ");
   });
 
-  it("[HND4] a follower, and a document with too many versions, take nothing and do not say `saved`", async () => {
-    const peer = await startPeer({ cluster: "test" });
-    const follower = await startPeer({ cluster: "test", role: "follower", peers: [peer.url] });
-    const copy = await offlineCopy(peer, "a");
-    await Promise.all(Array.from({ length: VERSIONS_MAX }, (_, index) => peer.saveVersion("a", { label: `${index}` })));
-    await peer.delete("a");
-    await until(async () => (await follower.show("a"))?.state === "deleted");
-    expect([await visit(follower, "a", copy), await visit(peer, "a", copy)]).toEqual(["4404", "4404"]);
-    expect(await keptTexts(peer)).toEqual([]);
-  });
+  it(
+    "[HND4] a follower, and a document with too many versions, take nothing and do not say `saved`",
+    LONG,
+    async () => {
+      const peer = await startPeer({ cluster: "test" });
+      const follower = await startPeer({ cluster: "test", role: "follower", peers: [peer.url] });
+      const copy = await offlineCopy(peer, "a");
+      await Promise.all(
+        Array.from({ length: VERSIONS_MAX }, (_, index) => peer.saveVersion("a", { label: `${index}` })),
+      );
+      await peer.delete("a");
+      await until(async () => (await follower.show("a"))?.state === "deleted");
+      expect([await visit(follower, "a", copy), await visit(peer, "a", copy)]).toEqual(["4404", "4404"]);
+      expect(await keptTexts(peer)).toEqual([]);
+    },
+  );
 
   it.each(sweep([Uint8Array.of(0, 1, 3, 9, 9, 9), undefined]))(
     "[HND4] a client that answers with %o is closed all the same",

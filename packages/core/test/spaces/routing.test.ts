@@ -2,6 +2,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { WebSocket } from "ws";
 import { spaceFolder, spaceNameProblem } from "../../src/scopes/space-name.ts";
 import { ROUTES } from "../../src/http/route-list.ts";
@@ -84,7 +85,7 @@ describe("HTTP", () => {
       expect(spaceNameProblem(segment), segment).toBeDefined();
   });
 
-  it("[SPC5] finds the space by name, prefix, consistency token, path or parameter", async () => {
+  it("[SPC5] finds the space by name, prefix, consistency token, path or parameter", LONG, async () => {
     const { host, stored } = await startHost({ authorize: anyUser });
     const get = (path) => ask(host.url, "GET", path);
     const listed = async (path) => (await get(path)).json.documents.map(({ name }) => name);

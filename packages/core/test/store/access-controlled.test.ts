@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import Database from "better-sqlite3";
 import { expect, it } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { restoreBackup, restorePast } from "../../src/index.ts";
 import { startPeer, temporaryFolder } from "../peers.ts";
 
@@ -12,18 +13,22 @@ function schemaOf(folder) {
   return schema;
 }
 
-it("[STO70] a folder stays at schema 1 until it uses authentication, and then it and its restores have schema 1001", async () => {
-  const [data, work] = [temporaryFolder(), temporaryFolder()];
-  await (await startPeer({ data })).close();
-  expect(schemaOf(data)).toBe("1");
-  await (await startPeer({ data, authorize: () => undefined })).close();
-  expect(schemaOf(data)).toBe("1001");
-  const peer = await startPeer({ data });
-  const file = join(work, "backup");
-  const { takenMs, schema } = await peer.backup(file);
-  await peer.close();
-  expect([schemaOf(data), schema]).toEqual(["1001", 1001]);
-  await restoreBackup(file, join(work, "whole"));
-  await restorePast(file, join(work, "past"), { at: takenMs });
-  expect([schemaOf(join(work, "whole")), schemaOf(join(work, "past"))]).toEqual(["1001", "1001"]);
-});
+it(
+  "[STO70] a folder stays at schema 1 until it uses authentication, and then it and its restores have schema 1001",
+  LONG,
+  async () => {
+    const [data, work] = [temporaryFolder(), temporaryFolder()];
+    await (await startPeer({ data })).close();
+    expect(schemaOf(data)).toBe("1");
+    await (await startPeer({ data, authorize: () => undefined })).close();
+    expect(schemaOf(data)).toBe("1001");
+    const peer = await startPeer({ data });
+    const file = join(work, "backup");
+    const { takenMs, schema } = await peer.backup(file);
+    await peer.close();
+    expect([schemaOf(data), schema]).toEqual(["1001", 1001]);
+    await restoreBackup(file, join(work, "whole"));
+    await restorePast(file, join(work, "past"), { at: takenMs });
+    expect([schemaOf(join(work, "whole")), schemaOf(join(work, "past"))]).toEqual(["1001", "1001"]);
+  },
+);

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import type { NodePath } from "@yarrow/protocol";
 import { append, bytes, keyOf } from "../../../replica/test/store-samples.ts";
 import { openSqliteStore } from "../../src/store/open-store.ts";
@@ -14,7 +15,7 @@ function timed<T>(body: () => T): { readonly result: T; readonly ms: string } {
   return { result, ms: `${(performance.now() - start).toFixed(1)} ms` };
 }
 
-test("ten thousand documents open, list and count", async ({ annotate }) => {
+test("ten thousand documents open, list and count", LONG, async ({ annotate }) => {
   const folder = makeTemporaryFolder();
   const open = () => openSqliteStore({ folder, durability: "full", now: () => 1 });
   const filling = open();

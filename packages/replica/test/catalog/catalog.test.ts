@@ -185,7 +185,7 @@ describe("pending updates", () => {
     expect(bench.catalog.entry("n", 0).lattice.stateVector).toEqual(new Map([[1, 3]]));
   });
 
-  it("stay few when they arrive in reverse order, or alternate between dependent clients", () => {
+  it("stay few when they arrive in reverse order, or alternate between dependent clients", LONG, () => {
     const bench = new Bench();
     const turns = takingTurns(1_500);
     for (const update of [...typed("x".repeat(1_500), 9), ...turns].reverse()) {

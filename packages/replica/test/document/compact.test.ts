@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import * as Y from "yjs";
-import { seeds } from "../../../../scripts/test/rounds.ts";
+import { LONG, seeds } from "../../../../scripts/test/rounds.ts";
 import { collectUpdates } from "../../src/document/compact.ts";
 import { contentDigest } from "../../src/document/content-digest.ts";
 import { createRandom, editRandomly, randomSession } from "./random-edits.ts";
@@ -35,7 +35,7 @@ test("a snapshot is no larger than what a Y.Doc makes of the same edits", () => 
   }
 });
 
-test("edits that were concurrent with a snapshot merge into it as they would into its updates", () => {
+test("edits that were concurrent with a snapshot merge into it as they would into its updates", LONG, () => {
   for (const seed of seeds(300)) {
     const random = createRandom(seed * 29);
     const { updates } = randomSession(random, 2 + random.below(3), 60);

@@ -277,7 +277,7 @@ describe("the compaction of a long tail", () => {
 });
 
 describe("the history window", () => {
-  it("removes a bounded number of a document's rows per step, and the rest soon after", () => {
+  it("removes a bounded number of a document's rows per step, and the rest soon after", LONG, () => {
     const { cluster, peer, writer } = written(0, { compactTailBytes: 1e9 });
     for (let i = 0; i < 2_100; i++) {
       writer.type(".");

@@ -2,6 +2,7 @@ import { digest as sha256 } from "lib0/hash/sha256";
 import { encodeUtf8 } from "lib0/string";
 import { toHex } from "@yarrow/protocol";
 import { expect, it } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { createRandom } from "../document/random-edits.ts";
 import { Cluster, Editor } from "./cluster.ts";
 
@@ -32,7 +33,7 @@ function traceOf(seed: number): string {
   return toHex(sha256(encodeUtf8(trace)));
 }
 
-it("the same seed and the same events give the same effects", () => {
+it("the same seed and the same events give the same effects", LONG, () => {
   const first = traceOf(1);
   expect(traceOf(1)).toBe(first);
   expect(traceOf(2)).not.toBe(first);

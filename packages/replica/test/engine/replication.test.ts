@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { Cluster, Editor, textOf } from "./cluster.ts";
 
 describe("one peer", () => {
@@ -54,7 +55,7 @@ describe("several peers", () => {
     expect(texts[0]?.length).toBeGreaterThan(150);
   });
 
-  it("[AE2] fills an empty replica", () => {
+  it("[AE2] fills an empty replica", LONG, () => {
     const cluster = new Cluster();
     const a = cluster.add();
     for (let i = 0; i < 1_000; i++) new Editor(cluster, a, `doc ${i}`).type(`text ${i}`);

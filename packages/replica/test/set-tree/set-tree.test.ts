@@ -2,6 +2,7 @@ import type { DocumentKey, Message, PeerId } from "@yarrow/protocol";
 import { NODES_PER_MESSAGE_MAX, toHex } from "@yarrow/protocol";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { Responder } from "../../src/anti-entropy/responder.ts";
 import { PATHS_IN_BREADTH_MAX, Round } from "../../src/anti-entropy/round.ts";
 import { createFingerprintKey, digestDocument, sumContribution } from "../../src/document/fingerprint.ts";
@@ -242,31 +243,35 @@ describe("comparing two trees", () => {
     );
   });
 
-  it("with sums each request descends two levels, and nodes that do not fit in a reply are requested again", () => {
-    const [here, there] = [newStore(), newStore()];
-    const items = Array.from({ length: 20_000 }, (_, i) => ({ key: documentKey(`${i}`), digest: digestOf(1) }));
-    const [mine, theirs] = [new SetTree(here, KEY, 32), new SetTree(there, KEY, 32)];
-    for (const [store, tree] of [
-      [here, mine],
-      [there, theirs],
-    ] as const) {
-      for (let from = 0; from < items.length; from += 250) {
-        tree.begin();
-        store.transaction(() => tree.replaceAll(items.slice(from, from + 250)));
+  it(
+    "with sums each request descends two levels, and nodes that do not fit in a reply are requested again",
+    LONG,
+    () => {
+      const [here, there] = [newStore(), newStore()];
+      const items = Array.from({ length: 20_000 }, (_, i) => ({ key: documentKey(`${i}`), digest: digestOf(1) }));
+      const [mine, theirs] = [new SetTree(here, KEY, 32), new SetTree(there, KEY, 32)];
+      for (const [store, tree] of [
+        [here, mine],
+        [there, theirs],
+      ] as const) {
+        for (let from = 0; from < items.length; from += 250) {
+          tree.begin();
+          store.transaction(() => tree.replaceAll(items.slice(from, from + 250)));
+        }
       }
-    }
-    put(here, mine, items[7]!.key, 2);
-    const { keys, questions } = differing(mine, theirs);
-    expect([...keys]).toEqual([items[7]!.key]);
-    // Leaves lie three levels down.
-    expect(questions).toBe(2);
-    expect(differing(mine, theirs, false).questions).toBe(4);
-    for (const { key: at } of items.slice(0, 5_000)) put(here, mine, at, 3);
-    const many = differing(mine, theirs);
-    expect(many.keys.size).toBe(5_000);
-    // 4,096 leaves, of which nearly all differ.
-    expect(many.questions).toBeLessThan(2 * Math.ceil(4_096 / NODES_PER_MESSAGE_MAX));
-  });
+      put(here, mine, items[7]!.key, 2);
+      const { keys, questions } = differing(mine, theirs);
+      expect([...keys]).toEqual([items[7]!.key]);
+      // Leaves lie three levels down.
+      expect(questions).toBe(2);
+      expect(differing(mine, theirs, false).questions).toBe(4);
+      for (const { key: at } of items.slice(0, 5_000)) put(here, mine, at, 3);
+      const many = differing(mine, theirs);
+      expect(many.keys.size).toBe(5_000);
+      // 4,096 leaves, of which nearly all differ.
+      expect(many.questions).toBeLessThan(2 * Math.ceil(4_096 / NODES_PER_MESSAGE_MAX));
+    },
+  );
 });
 
 it("a tree of 20,000 documents has the same root after a reload", () => {

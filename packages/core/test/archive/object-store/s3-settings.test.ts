@@ -4,6 +4,7 @@ import http from "node:http";
 import path from "node:path";
 import { inspect } from "node:util";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { LONG } from "../../../../../scripts/test/rounds.ts";
 import { CredentialSource } from "../../../src/archive/object-store/credentials.ts";
 import { readS3Address, urlOf } from "../../../src/archive/object-store/s3-address.ts";
 import { readProfile } from "../../../src/archive/object-store/shared-config.ts";
@@ -90,7 +91,7 @@ test("credentials come from the first source that has some", async () => {
   expect(await idOf({ config: `[default]\ncredential_process = ${command}` })).toBe("COMMAND");
 });
 
-test("[ARC92] the role of a container is asked for, and again before it is over", async () => {
+test("[ARC92] the role of a container is asked for, and again before it is over", LONG, async () => {
   const asked = [];
   let lastsMs = 60_000;
   const server = http.createServer(({ url, headers }, response) => {

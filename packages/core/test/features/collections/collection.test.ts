@@ -28,7 +28,7 @@ import {
 } from "./collections.ts";
 
 describe("reading", () => {
-  it("[COL1] has every document under the prefix, sorted, and keeps unchanged records identical", async () => {
+  it("[COL1] has every document under the prefix, sorted, and keeps unchanged records identical", LONG, async () => {
     const peer = await startPeer({ authorize });
     for (const name of ["pumps/b", "pumps/a", "pumps/c", "valves/a"]) await put(peer, name, { tags: [name] });
     await peer.write("pumps/text", "no data", { format: "text", root: "body" });
@@ -61,7 +61,7 @@ describe("reading", () => {
     expect(shown(pumps)).toEqual({ 1: { note: "hi", bytes: "AQI=", large }, 2: [1, 2] });
   });
 
-  it("[COL1] cuts off a record that is nested too deeply, and shows the others", async () => {
+  it("[COL1] cuts off a record that is nested too deeply, and shows the others", LONG, async () => {
     const peer = await startPeer({ authorize, query: false });
     const doc = new Y.Doc();
     doc.transact(() => {
@@ -73,7 +73,7 @@ describe("reading", () => {
     expect(shown(pumps)).toMatchObject({ deep: { in: { in: {} } }, flat: { a: 1 } });
   });
 
-  it("[COL2] behind a load balancer without affinity, compares once with each peer", async () => {
+  it("[COL2] behind a load balancer without affinity, compares once with each peer", LONG, async () => {
     const peers = await startLine(2, { authorize });
     const bodies: object[] = [];
     const balancer = createServer(async (request, response) => {
@@ -251,7 +251,7 @@ describe("writing", () => {
     expect(shown(pumps)).toEqual({ 1: { parts: ["seal"] }, old: { another: true } });
   });
 
-  it("[COL5] saves writes to records that have grown too large for one response", async () => {
+  it("[COL5] saves writes to records that have grown too large for one response", LONG, async () => {
     const peer = await startPeer({ authorize, query: false });
     await fill(peer, 3, { a: 1 });
     const { pumps, reconnect } = await goOffline(peer);
@@ -321,7 +321,7 @@ describe("renames and deletions while the device is offline", () => {
     await expect.poll(() => keptValues(peer)).toEqual([{ checks: { seal: "ok" }, note: "unseen" }]);
   });
 
-  it("[COL6] a deletion follows a rename, and is refused without the right to the new name", async () => {
+  it("[COL6] a deletion follows a rename, and is refused without the right to the new name", LONG, async () => {
     const peer = await startPeer({
       authorize: ({ name }) => ({ user: "ann", access: name === "pumps/locked" ? "write" : "manage" }),
     });
@@ -393,7 +393,7 @@ describe("access", () => {
     expect([pumps.state.error?.code, shown(pumps)]).toEqual(["denied", { 1: { note: "public" } }]);
   });
 
-  it("[COL7] reveals nothing outside the token's prefix, and stops when the token is revoked", async () => {
+  it("[COL7] reveals nothing outside the token's prefix, and stops when the token is revoked", LONG, async () => {
     const key = createApplicationKey();
     const host = await startPeer({
       authorize: authorizeByToken({ issuers: [{ keys: [key.publicKey] }] }),

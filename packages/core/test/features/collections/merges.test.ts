@@ -118,7 +118,7 @@ describe("peers that are cut off from each other", () => {
   });
 });
 
-it("[COL13] a record that was created offline does not replace one that its user has not seen", async () => {
+it("[COL13] a record that was created offline does not replace one that its user has not seen", LONG, async () => {
   const peer = await startPeer({ authorize });
   const { pumps, reconnect } = await goOffline(peer);
   await pumps.patch("pumps/1", { owner: "ann", parts: ["seal"] });

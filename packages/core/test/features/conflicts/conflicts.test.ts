@@ -72,28 +72,32 @@ describe("after an outage", () => {
     await expect.poll(async () => [await there.conflicts(), there.status().conflicts]).toEqual([[], 0]);
   });
 
-  it("[CNF7] [CNF8] edits to a deleted document recreate it, or are added to the document that has its name", async () => {
-    const peers = await split();
-    const [here, there] = peers;
-    for (const peer of peers) await peer.write("b", PLAN, MARKDOWN);
-    await heal(peers);
-    await cut(peers);
-    const { id: saved } = await here.saveVersion("a", { label: "before" });
-    for (const name of ["a", "b"]) await here.delete(name);
-    await here.restoreVersion("a", saved);
-    await edit(here, (doc) => doc.getXmlFragment("default").get(0).get(0).insert(0, "Ship. "));
-    for (const name of ["a", "b"]) await edit(there, typing(" It leaks."), { name });
-    await heal(peers);
-    await until(async () => (await here.conflicts()).length === 2);
-    const [conflicts, kept] = [await here.conflicts(), await here.keptEdits()];
-    expect(conflicts).toMatchObject(
-      kept.map(({ name, id }) => ({ name, kind: "deleted", text: " It leaks.", version: id })),
-    );
-    for (const { name, id } of conflicts) await here.restoreConflict(name, id);
-    const whole = PLAN.replace("repair.", "repair. It leaks.");
-    expect([await contentOf(here), await contentOf(here, "b")]).toEqual([`Ship. ${whole}`, whole]);
-    expect([await here.conflicts(), await here.keptEdits()]).toEqual([[], []]);
-  });
+  it(
+    "[CNF7] [CNF8] edits to a deleted document recreate it, or are added to the document that has its name",
+    LONG,
+    async () => {
+      const peers = await split();
+      const [here, there] = peers;
+      for (const peer of peers) await peer.write("b", PLAN, MARKDOWN);
+      await heal(peers);
+      await cut(peers);
+      const { id: saved } = await here.saveVersion("a", { label: "before" });
+      for (const name of ["a", "b"]) await here.delete(name);
+      await here.restoreVersion("a", saved);
+      await edit(here, (doc) => doc.getXmlFragment("default").get(0).get(0).insert(0, "Ship. "));
+      for (const name of ["a", "b"]) await edit(there, typing(" It leaks."), { name });
+      await heal(peers);
+      await until(async () => (await here.conflicts()).length === 2);
+      const [conflicts, kept] = [await here.conflicts(), await here.keptEdits()];
+      expect(conflicts).toMatchObject(
+        kept.map(({ name, id }) => ({ name, kind: "deleted", text: " It leaks.", version: id })),
+      );
+      for (const { name, id } of conflicts) await here.restoreConflict(name, id);
+      const whole = PLAN.replace("repair.", "repair. It leaks.");
+      expect([await contentOf(here), await contentOf(here, "b")]).toEqual([`Ship. ${whole}`, whole]);
+      expect([await here.conflicts(), await here.keptEdits()]).toEqual([[], []]);
+    },
+  );
 });
 
 it("[CNF1] a field that arrives in a shared map which a write has replaced is not lost", async () => {

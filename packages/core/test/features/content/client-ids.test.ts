@@ -22,7 +22,7 @@ const clientsOf = async (peer, name) => [...(await stored(peer, name)).store.cli
 const contentOf = async (peer, name, options = MARKDOWN) => (await peer.read(name, options)).content;
 
 describe("the client ids of a peer", () => {
-  it("[EDT6] have 32 bits in writes, seeds and handles", async () => {
+  it("[EDT6] have 32 bits in writes, seeds and handles", LONG, async () => {
     const peer = await startPeer();
     const seed = new Y.Doc();
     seed.getText("text").insert(0, "seed");
@@ -68,7 +68,7 @@ describe("the client ids of a peer", () => {
     },
   );
 
-  it("[EDT7] are reused for Markdown and plain text, also after a failed precondition", async () => {
+  it("[EDT7] are reused for Markdown and plain text, also after a failed precondition", LONG, async () => {
     const data = temporaryFolder();
     const peer = await startPeer({ data });
     const round = async (n) => {

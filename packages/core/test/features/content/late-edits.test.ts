@@ -58,14 +58,18 @@ describe("typing that arrives after its block has moved", () => {
     await expect.poll(() => contentOf(peer)).toBe(`${MOVED} Early`);
   });
 
-  it("[EDT8] replaces the word that it replaced, even if the tab then lists the whole block as deleted", async () => {
-    const { peer, user, send } = await start();
-    await peer.write("a", MOVED, MARKDOWN);
-    await send((first) => first.applyDelta([{ retain: 4 }, { delete: 3 }, { insert: "week" }]));
-    Y.applyUpdate(user, (await peer.show("a")).update);
-    await peer.importUpdate("a", Y.encodeStateAsUpdate(user));
-    await expect.poll(() => contentOf(peer)).toBe(MOVED.replace("day", "week"));
-  });
+  it(
+    "[EDT8] replaces the word that it replaced, even if the tab then lists the whole block as deleted",
+    LONG,
+    async () => {
+      const { peer, user, send } = await start();
+      await peer.write("a", MOVED, MARKDOWN);
+      await send((first) => first.applyDelta([{ retain: 4 }, { delete: 3 }, { insert: "week" }]));
+      Y.applyUpdate(user, (await peer.show("a")).update);
+      await peer.importUpdate("a", Y.encodeStateAsUpdate(user));
+      await expect.poll(() => contentOf(peer)).toBe(MOVED.replace("day", "week"));
+    },
+  );
 
   it("[EDT8] follows the block from a site that was cut off", LONG, async () => {
     const [here, there] = await startLine(2);
@@ -81,7 +85,7 @@ describe("typing that arrives after its block has moved", () => {
     await until(() => rootsEqual([here, there]));
   });
 
-  it("[EDT8] is kept as a version and reported after a restart", async () => {
+  it("[EDT8] is kept as a version and reported after a restart", LONG, async () => {
     const data = temporaryFolder();
     const { peer, send, write } = await start({ data });
     await write(MOVED);
@@ -185,18 +189,22 @@ describe("typing that arrives after its block has moved and its document was ren
     expect((await here.read("z", MARKDOWN)).content.trim()).toBe(MOVED);
   });
 
-  it("[EDT8] is kept if it met the write under the old name, at a site that had not heard of the rename", async () => {
-    const [here, there] = await startLine(2);
-    await here.write("a", OLD, MARKDOWN);
-    const { update } = await here.show("a");
-    await there.waitFor((await here.write("a", MOVED, MARKDOWN)).token);
-    await here.pauseLinks(true);
-    await here.rename("a", "z");
-    await there.importUpdate("a", typedInto(update));
-    await here.pauseLinks(false);
-    await expect.poll(() => keptBy(there)).toEqual([["z", LATE]]);
-    await expect.poll(() => there.conflicts()).toMatchObject([{ name: "z", text: " Late" }]);
-  });
+  it(
+    "[EDT8] is kept if it met the write under the old name, at a site that had not heard of the rename",
+    LONG,
+    async () => {
+      const [here, there] = await startLine(2);
+      await here.write("a", OLD, MARKDOWN);
+      const { update } = await here.show("a");
+      await there.waitFor((await here.write("a", MOVED, MARKDOWN)).token);
+      await here.pauseLinks(true);
+      await here.rename("a", "z");
+      await there.importUpdate("a", typedInto(update));
+      await here.pauseLinks(false);
+      await expect.poll(() => keptBy(there)).toEqual([["z", LATE]]);
+      await expect.poll(() => there.conflicts()).toMatchObject([{ name: "z", text: " Late" }]);
+    },
+  );
 
   it("[EDT93] [LIN10] is a conflict under the old name if it met the write in a document that another site created", async () => {
     const [here, there] = await startLine(2);

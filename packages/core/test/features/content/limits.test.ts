@@ -34,7 +34,7 @@ describe("a body above the limit of its format", () => {
 });
 
 describe("large writes", () => {
-  it("[CNT93] take turns, let small ones pass, and are found by a search afterwards", async () => {
+  it("[CNT93] take turns, let small ones pass, and are found by a search afterwards", LONG, async () => {
     const peer = await startPeer({ query: true });
     const large = (word) => peer.write(word, `${word} `.repeat(LARGE_SOURCE_CHARACTERS / 2), { format: "text" });
     const order = [];

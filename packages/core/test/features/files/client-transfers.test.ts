@@ -51,7 +51,7 @@ function intercept(answer) {
     );
 }
 
-it("[WEB63] an upload and a download resume on a line that keeps dropping", async () => {
+it("[WEB63] an upload and a download resume on a line that keeps dropping", LONG, async () => {
   const { peer, wire, visit } = await startDevice();
   const sent = meter(wire, true, 400_001);
   const client = visit();

@@ -86,7 +86,7 @@ describe("a rename", () => {
     },
   );
 
-  it("[LIN1] does not bring back a version that the other site removed", async () => {
+  it("[LIN1] does not bring back a version that the other site removed", LONG, async () => {
     const { here, there, heal, prepared } = await startApart({}, (peer) => peer.saveVersion("a", { label: "secret" }));
     await there.removeVersion("a", prepared.id);
     await here.rename("a", "b");
@@ -296,7 +296,7 @@ describe("a deletion", () => {
     },
   );
 
-  it("[LIN3] keeps edits even if the history is pruned in the step that commits the deletion", async () => {
+  it("[LIN3] keeps edits even if the history is pruned in the step that commits the deletion", LONG, async () => {
     const { here, there, heal } = await startApart({ authors: false, historyMs: 1, limits: { sweepIntervalMs: 1 } });
     await append(there, "a", " late");
     await here.delete("a");
@@ -523,28 +523,32 @@ describe("a restore", () => {
     expect([codes, namesOf(peer)]).toEqual([["YARROW_DOCUMENT_DELETED", "YARROW_DOCUMENT_DELETED"], []]);
   });
 
-  it("[HIS10] leaves equal and similar paragraphs in place after the document was deleted and restored", async () => {
-    const { here, there, heal, prepared } = await startApart({}, async (peer) => {
-      await peer.write("plan", "The first step.\n\nThe second step.\n\nThe third step.\n", markdown);
-      const { id } = await peer.saveVersion("plan", { label: "first" });
-      await peer.delete("plan");
-      await peer.restoreVersion("plan", id);
-      await peer.write(
-        "plan",
-        "New.\n\nThe very first step.\n\nThe second step.\n\nThe third step.\n\nEnd.\n",
-        markdown,
+  it(
+    "[HIS10] leaves equal and similar paragraphs in place after the document was deleted and restored",
+    LONG,
+    async () => {
+      const { here, there, heal, prepared } = await startApart({}, async (peer) => {
+        await peer.write("plan", "The first step.\n\nThe second step.\n\nThe third step.\n", markdown);
+        const { id } = await peer.saveVersion("plan", { label: "first" });
+        await peer.delete("plan");
+        await peer.restoreVersion("plan", id);
+        await peer.write(
+          "plan",
+          "New.\n\nThe very first step.\n\nThe second step.\n\nThe third step.\n\nEnd.\n",
+          markdown,
+        );
+        return id;
+      });
+      await edit(there, "plan", (_body, doc) => {
+        for (const index of [1, 2]) doc.getXmlFragment("default").get(index).get(0).insert(0, `TYPED${index} `);
+      });
+      await here.restoreVersion("plan", prepared);
+      await heal();
+      expect((await here.read("plan", markdown)).content).toBe(
+        "TYPED1 The first step.\n\nTYPED2 The second step.\n\nThe third step.\n",
       );
-      return id;
-    });
-    await edit(there, "plan", (_body, doc) => {
-      for (const index of [1, 2]) doc.getXmlFragment("default").get(index).get(0).insert(0, `TYPED${index} `);
-    });
-    await here.restoreVersion("plan", prepared);
-    await heal();
-    expect((await here.read("plan", markdown)).content).toBe(
-      "TYPED1 The first step.\n\nTYPED2 The second step.\n\nThe third step.\n",
-    );
-  });
+    },
+  );
 
   it(
     "[HIS10] at two sites gives each word once, although they lack different words and one has renamed",

@@ -139,7 +139,7 @@ describe("documents that only share a name", () => {
     expect(await keptOf(first)).toEqual([["untitled", "Title. board"]]);
   });
 
-  it("[LIN10] stay apart if one has no origin, and ends before the sites reconnect", async () => {
+  it("[LIN10] stay apart if one has no origin, and ends before the sites reconnect", LONG, async () => {
     const { sites, heal } = await startSites(2);
     const [here, there] = sites;
     await cut(there);

@@ -61,7 +61,7 @@ describe("[APP7] loading", () => {
     expect([provider.document.getText("text").toString(), store.calls]).toEqual(["stored", ["page"]]);
   });
 
-  test("every read and write by name waits, and so does the target of a copy", async () => {
+  test("every read and write by name waits, and so does the target of a copy", LONG, async () => {
     const { peer, store } = await start(({ name }) => (name.startsWith("new") ? "empty" : update(textDoc("stored"))), {
       authorize: byToken,
     });
@@ -103,7 +103,7 @@ describe("[APP7] loading", () => {
     await until(() => peer.documents().length === 1);
   });
 
-  test("at most 16 loads run at once in all spaces, and they delay no other document", async () => {
+  test("at most 16 loads run at once in all spaces, and they delay no other document", LONG, async () => {
     const answer = Promise.withResolvers();
     const { peer, store } = await start(() => answer.promise, { spaces: { a: {}, b: {} } });
     await peer.importUpdate("a/here", textDoc("here"));
