@@ -5,7 +5,7 @@ import { describeMachine } from "../src/machine.ts";
 import { Figures } from "../src/report/figures.ts";
 import { replaceBlock } from "../src/report/markdown.ts";
 import { PLAN } from "../src/report/plan.ts";
-import { generate } from "../src/report/report.ts";
+import { REPOSITORY, generate, readRun } from "../src/report/report.ts";
 import { SECTIONS } from "../src/report/sections.ts";
 import { readResult, saveResult } from "../src/results.ts";
 import { makeScratch } from "../src/scratch.ts";
@@ -85,4 +85,11 @@ test("a saved result has one table per line", async () => {
   await saveResult(result, path);
   expect(await readResult(path)).toEqual(result);
   expect(await readFile(path, "utf8")).toContain(`\n    ${JSON.stringify(result.tables[0])}\n`);
+});
+
+test("the manual's figures follow from the committed results, none of which is missing or of a small size", async () => {
+  const run = await readRun();
+  for (const [path, text] of await generate(run))
+    expect(await readFile(REPOSITORY + path, "utf8"), `${path}: run "npm run bench -- report"`).toBe(text);
+  expect(PLAN.map(({ name }) => name).filter((name) => run[name].result?.small !== false)).toEqual([]);
 });

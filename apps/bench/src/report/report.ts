@@ -15,7 +15,7 @@ import { SECTIONS } from "./sections.ts";
 export const REPOSITORY = fileURLToPath(new URL("../../../../", import.meta.url));
 export const RESULTS = "apps/bench/results";
 
-async function readRun(root = REPOSITORY): Promise<Run> {
+export async function readRun(root = REPOSITORY): Promise<Run> {
   const entries = PLAN.map(async ({ name }) => {
     const file = join(root, RESULTS, `${name}.json`);
     return [name, new Figures(existsSync(file) ? await readResult(file) : undefined)];
