@@ -81,7 +81,7 @@ program
   .command("all")
   .description("measure the published results, and generate the manual's figures from them")
   .option("--only <list>", `repeat only some of: ${PLAN.map(({ name }) => name).join(", ")}`, words)
-  .option("--minutes <n>", "stop after this time", positive, 30)
+  .option("--minutes <n>", "stop after this time", positive, 45)
   .option("--out <folder>", "write the results and pages here instead of into the repository")
   .option("--small", "run a smoke test at small sizes (needs --out)")
   .action(async (options: RunOptions) => {

@@ -6,15 +6,17 @@ import type { Run } from "./figures.ts";
 import { wrap } from "./markdown.ts";
 
 const UPDATES_PER_TAB = 1_000 / KEY_INTERVAL_MS / TABS_PER_TYPIST;
+const KEYSTROKE_MS_MAX = 100;
 const HEAD = ["resource", "planning value", "basis"];
 const MILLION_USERS = { tabs: 100_000, documents: 20_000_000, documentKB: 44 };
 
 export function planningValues(run: Run): string[] {
   const { day, spaces, growth } = run;
   const count = spaces.size("spaces");
-  const used = `${day.option("tabs")} tabs used ${day.text(dayLabel(day.size("tabs"), "cores"))} cores`;
+  const tabs = carriedTabs(run);
+  const carried = `${formatCell(tabs)} tabs at which 99 % of keystrokes took at most ${day.text(dayLabel(tabs, "p99"))} ms`;
   const rows = [
-    ["Open tabs, one in ten typing", plannedTabs(run), `The load for half a core; ${used}`],
+    ["Open tabs, one in ten typing", plannedTabs(run), `Half of the ${carried}`],
     ["Updates per second, one busy space", plannedRate(run, 1), "The keystrokes of those tabs"],
     ...[someSpaces(run), count].map((busy) => [
       `Updates per second in total, ${formatCell(busy)} busy spaces`,
@@ -39,8 +41,11 @@ export function memoryUse({ day, spaces, growth, backend }: Run): string[] {
     [`A peer with ${formatCell(few)} tabs`, `${about(dayMB(few))} MB`],
     ["Each further tab", `${about(tabKB)} KB and one descriptor`],
     ["Each space, with an archive and one link", `${about(spaceMB)} MB and ${formatCell(descriptors)} descriptors`],
-    ["A peer that writes records", `${about(backend.number("without an index"))} MB`],
-    ["The same with SQL, including the query processes", `${about(backend.number("with an index"))} MB`],
+    ["A peer that writes records, also in bulk", `${about(backend.number("without an index"))} MB`],
+    [
+      "A peer with SQL and single writes, including the query processes",
+      `${about(backend.number("with an index"))} MB`,
+    ],
   ];
   return [formatMarkdown(["item", "measured use"], rows)];
 }
@@ -77,9 +82,14 @@ export function millionUsers(run: Run): string[] {
   ];
 }
 
-function plannedTabs({ day }: Run): number {
-  const tabs = day.size("tabs");
-  return rounded(tabs / day.number(dayLabel(tabs, "cores")) / 2);
+/** The larger load, if the peer kept up with it. CPU use is no guide, because a busier peer makes larger batches. */
+function carriedTabs({ day }: Run): number {
+  const many = day.size("tabs", -1);
+  return day.number(dayLabel(many, "p99")) <= KEYSTROKE_MS_MAX ? many : day.size("tabs");
+}
+
+function plannedTabs(run: Run): number {
+  return carriedTabs(run) / 2;
 }
 
 /** The writers of the spaces workload have no readers or cursors, so their rate is halved once more. */

@@ -8,6 +8,10 @@ import { SECTIONS, type Section, linkTo } from "./sections.ts";
 const UNMEASURED = [
   `**Light loads.** A keystroke waits for a disk sync on each peer that it passes, which a server that stores later does
     not. Yarrow also does more work for each connection and update than a relay that stores messages without reading them.`,
+  `**After a start.** Node.js compiles the peer's code while it serves its first load, which takes CPU time and lengthens
+    the slowest keystrokes. The short runs on this page include that cost for every server.`,
+  `**Editing other than typing.** New paragraphs and deletions of older text start the thread that searches for conflicts,
+    which needs more memory than the working day shows.`,
   `**Encryption.** TLS and access tokens add CPU time and memory to the working day, and lengthen a mass reconnection
     (\`compare --only day-secure\`). Recording authors adds CPU time to each keystroke.`,
   `**Small documents.** Yarrow stores replication metadata with each document, which can outweigh a short text. Many short
@@ -19,7 +23,7 @@ const UNMEASURED = [
   `**Old stores.** Deletion markers and author records stay after compaction, so an old store is larger and starts more
     slowly than a new one with the same content (\`ageing\`). With \`load\` and a consumer, a deletion can leave one more
     permanent record.`,
-  `**Very many editing sessions.** Each session, and each write with a base, adds a client id to its document for good. With
+  `**Very many editing sessions.** Each session, and each write with a base, adds a client id to its document permanently. With
     very many of them, opening or renaming the document takes much time and memory, and blocks a peer that receives it.
     Erasing a document with a very long history also blocks the peer.`,
   `**Conflicts and renames.** Dismissing conflicts in bulk stalls other users, and a very large batch can time out. A rename
