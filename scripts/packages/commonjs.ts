@@ -52,6 +52,8 @@ test("runs two peers and a client", async () => {
   note.doc.getArray("items").push([new Y.Map([["done", true]])]);
   await there.waitFor(await note.saved());
   expect((await there.show("note"))?.roots.items.value).toEqual([{ done: true }]);
+  // Jest loads the further modules synchronously. On a busy machine, that would outlast the timeout of a link.
+  await there.close();
   expect((await here.backup("./here.backup")).documents.alive).toBe(1);
 
   await here.write("page", "# Title", { format: "markdown" });
@@ -73,7 +75,6 @@ test("runs two peers and a client", async () => {
 
   await expect(createPeer({ data: "./here" })).rejects.toBeInstanceOf(YarrowError);
   expect(CommandError).toBe(YarrowError);
-  await there.close();
   await here.close();
   for (const warning of warnings) expect(warning).not.toHaveBeenCalled();
 }, 300_000);
