@@ -73,7 +73,7 @@ const helpText: readonly Block[] = [
   "--all-spaces adds a first column, space. Sorting, LIMIT, aggregates and --timeout apply to each space separately, and --max-rows to the total. The command fails if a hosted space is not running.",
   "The table documents has the columns name, body (the content as JSON), text, kinds, bytes, changed_at (ms since 1970), incarnation, fingerprint and error; documents_fts has name and text, for MATCH.",
   examples(
-    `yarrow query "SELECT name, json_extract(body, '$.data.title') FROM documents" --data ./a`,
+    `yarrow query "SELECT name, json_extract(body, '$.data.sku') FROM documents" --data ./a`,
     'yarrow query "SELECT name FROM documents_fts WHERE documents_fts MATCH ?" --param oranges --data ./a',
     'yarrow query "SELECT sum(bytes) FROM documents WHERE name LIKE :p" --param "p=notes/%" --json --data ./a',
     'yarrow query "SELECT count(*) FROM documents" --all-spaces --data ./hq',
