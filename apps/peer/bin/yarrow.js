@@ -6,7 +6,7 @@ var parts = found.split(".").map(Number);
 if (parts[0] > 22 || (parts[0] === 22 && parts[1] >= 14)) {
   // Assume failure until the command returns, because Node also exits when its event loop simply runs empty.
   process.exitCode = 1;
-  import("../dist/main.js")
+  (process.argv[2] === "serve" ? import("../dist/daemon.js") : import("../dist/main.js"))
     .then(function (main) {
       return main.runCommandLine(process.argv.slice(2));
     })

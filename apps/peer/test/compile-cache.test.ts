@@ -66,6 +66,13 @@ describe("the compile cache", () => {
     expect(await running.end()).toBe(0);
   });
 
+  it("has only a few files, because the daemon has a bundle of its own", async () => {
+    const { home, own } = createHome();
+    expect(await startAndStop(home)).toBe(0);
+    // Most of them are the modules of better-sqlite3, which is not bundled.
+    expect(readdirSync(own, { recursive: true }).length).toBeLessThan(40);
+  });
+
   it("does not keep a daemon from running if its folder is missing or unusable", LONG, async () => {
     const { home, own } = createHome();
     const missing = join(home, "missing");

@@ -4,7 +4,6 @@ import type { Command } from "commander";
 import { SETTINGS, SETTING_GROUPS, shownDefault, variableOf } from "../config/config-schema.ts";
 import type { ConfigKey, Setting } from "../config/config-schema.ts";
 import type { ExitCode } from "../exit-code.ts";
-import { useCompileCache } from "../serve/compile-cache.ts";
 import type { StartOptions } from "../serve/run-peer.ts";
 import { collect } from "./options.ts";
 import { examples, addHelp } from "./help.ts";
@@ -24,7 +23,6 @@ export function defineServe(command: Command, end: (code: ExitCode) => void): vo
     .option("--config <file>", "read settings from this YAML file (default: YARROW_CONFIG, if set)")
     .addOption(new Option("--end-with-parent").hideHelp())
     .action(async () => {
-      useCompileCache();
       // Imported on demand, because `--help` needs neither the logger nor the metrics.
       const { runPeer } = await import("../serve/run-peer.ts");
       end(await runPeer(givenFlags(command), command.opts<StartOptions>()));

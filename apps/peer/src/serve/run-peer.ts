@@ -75,8 +75,6 @@ async function serve(config: ServeConfig, around: Around, reasons: readonly Prom
   metrics?.follow(peer);
   around.settings.follow(peer);
   const collect = exposedGc();
-  // Start-up leaves the heap just short of its first full collection, which would otherwise delay the first client.
-  collect?.();
   const stopCollecting = collectWhenIdle(collect, { peer: withCachedSessions(peer) });
   if (collect !== undefined) peer.on("fact", collectDuringBulk(collect));
   peer.on("fact", countApiWrites);
