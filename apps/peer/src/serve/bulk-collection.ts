@@ -7,7 +7,7 @@
 import type { Fact } from "@yarrow/core";
 
 /** Commits with smaller updates, on average, allocate enough on the heap to cause collections themselves. */
-const LARGE_UPDATE_BYTES = 64 * 1024;
+const LARGE_UPDATE_BYTES = 16 * 1024;
 /** Bytes of large updates between two collections. */
 const COLLECTION_BYTES = 1024 * 1024;
 

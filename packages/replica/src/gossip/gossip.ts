@@ -205,7 +205,8 @@ export class Gossip {
   }
 
   #remember(origin: ProcessId, link: LinkId): void {
-    this.#routes.delete(origin);
+    // As in `by-origin.ts`, the order of use is maintained only once the table is half full.
+    if (2 * this.#routes.size > this.#routesMax) this.#routes.delete(origin);
     this.#routes.set(origin, link);
     if (this.#routes.size <= this.#routesMax) return;
     for (const oldest of this.#routes.keys()) {

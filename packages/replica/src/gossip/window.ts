@@ -26,7 +26,9 @@ export class Window {
   /** Returns true the first time a number is given. */
   add(number: number): boolean {
     if (this.has(number)) return false;
-    this.#beyond.add(number);
+    // Passing each number through the set would make V8 allocate a new table for almost every message.
+    if (number === this.#mark + 1) this.#mark++;
+    else this.#beyond.add(number);
     if (this.#beyond.size > this.#max) this.#mark = this.#skipped = this.#lowestBeyond() - 1;
     while (this.#beyond.delete(this.#mark + 1)) this.#mark++;
     return true;
