@@ -7,7 +7,7 @@
 import { PRESENCE_STATES_MAX, PRESENCE_STATE_BYTES_MAX } from "@yarrow/protocol";
 import type { PresenceState } from "@yarrow/protocol";
 import * as string from "lib0/string";
-import { depthOf } from "./presence-decode.ts";
+import { isDeeperThan } from "./presence-decode.ts";
 
 /** The initial state of a y-protocols client. */
 export const EMPTY_STATE = "{}";
@@ -31,7 +31,7 @@ export interface RelayedState extends PresenceState {
 export function isBrief(state: string): boolean {
   if (state.length > PRESENCE_STATE_BYTES_MAX || !state.trimStart().startsWith("{")) return false;
   const bytes = state.length * BYTES_PER_UNIT_MAX <= PRESENCE_STATE_BYTES_MAX ? 0 : string.encodeUtf8(state).length;
-  return bytes <= PRESENCE_STATE_BYTES_MAX && depthOf(state) <= BRIEF_DEPTH_MAX;
+  return bytes <= PRESENCE_STATE_BYTES_MAX && !isDeeperThan(state, BRIEF_DEPTH_MAX);
 }
 
 /** Packs states into messages. A client's pieces always stay in one message. */

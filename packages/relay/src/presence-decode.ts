@@ -62,7 +62,7 @@ export function decodePresence(
 /** Validates a state's JSON text. Returns undefined if it is acceptable. */
 export function faultOfState(state: string, config: RelayConfig): "too-deep" | "malformed" | undefined {
   if (state === GONE) return undefined;
-  if (depthOf(state) > config.presenceDepthMax) return "too-deep";
+  if (isDeeperThan(state, config.presenceDepthMax)) return "too-deep";
   try {
     JSON.parse(state);
     return undefined;
@@ -79,8 +79,20 @@ const CLOSE_ARRAY = 0x5d;
 const OPEN_OBJECT = 0x7b;
 const CLOSE_OBJECT = 0x7d;
 
+/** Whether brackets outside strings are nested more deeply than this. */
+export function isDeeperThan(json: string, depth: number): boolean {
+  // Most states have fewer brackets than that, and counting them is faster than reading each character.
+  return countUpTo(json, "{", depth + 1) + countUpTo(json, "[", depth + 1) > depth && depthOf(json) > depth;
+}
+
+function countUpTo(text: string, character: string, max: number): number {
+  let count = 0;
+  for (let at = text.indexOf(character); at !== -1 && count < max; at = text.indexOf(character, at + 1)) count++;
+  return count;
+}
+
 /** The deepest nesting of brackets outside strings. For valid JSON, this is the nesting depth of the value. */
-export function depthOf(json: string): number {
+function depthOf(json: string): number {
   let depth = 0;
   let deepest = 0;
   let inString = false;

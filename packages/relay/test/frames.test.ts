@@ -158,6 +158,8 @@ describe("hostile frames", () => {
       expect(desk.frame(1, awareness([index, 1, state])).presence(1)).toEqual([[index, 1, state]]);
     }
     expect(desk.frame(1, awareness([7, 1, DEEP])).presence(1)).toEqual([[7, 1, "{}"]]);
+    const mixed = `${'{"a":['.repeat(32)}{}${"]}".repeat(32)}`;
+    expect(desk.frame(1, awareness([7, 2, mixed])).presence(1)).toEqual([[7, 2, "{}"]]);
   });
 
   it("[REL15] random bytes never do more than close their session", () => {
