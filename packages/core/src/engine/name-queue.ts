@@ -92,6 +92,8 @@ interface Due {
 interface Lane {
   readonly handler: Handler;
   readonly due: Map<string, Due>;
+  /** The part of `due` whose edits are at risk. A report reads only these, because `due` can be very large. */
+  readonly atRisk: Map<string, Due>;
   wakeAtMs: number;
   replayAfter?: ArrivalSequence;
   timer?: NodeJS.Timeout;
@@ -131,7 +133,7 @@ export class NameQueue {
 
   /** Call it before `start`. */
   register(handler: Handler): DueNames {
-    const lane: Lane = { handler, due: new Map(), wakeAtMs: Infinity };
+    const lane: Lane = { handler, due: new Map(), atRisk: new Map(), wakeAtMs: Infinity };
     this.#lanes.push(lane);
     return {
       add: (name, after) => this.#add(lane, [name], after),
@@ -266,6 +268,7 @@ export class NameQueue {
     try {
       if (await lane.handler.handle(name, work)) {
         lane.due.delete(name);
+        lane.atRisk.delete(name);
         if (due.againAfter !== Infinity) this.#add(lane, [name], due.againAfter);
         return;
       }
@@ -274,15 +277,16 @@ export class NameQueue {
       const detail = error instanceof YarrowError && error.code === "YARROW_FOLLOWER" ? "promote it" : messageOf(error);
       if (work.atRisk !== undefined) due.atRisk = `${work.atRisk} (${detail})`;
     }
+    if (due.atRisk === undefined) lane.atRisk.delete(name);
+    else lane.atRisk.set(name, due);
     const backoffMs = Math.min(RETRY_MAX_MS, Math.max(RETRY_MS, work.ageMs / 4));
     due.notBeforeMs = performance.now() + (work.retryMs ?? 0);
     due.atMs = Math.max(due.notBeforeMs, Math.min(due.atMs, performance.now() + backoffMs));
   }
 
   #report(): void {
-    const isStuck = ([, due]: [string, Due]): boolean =>
-      due.atRisk !== undefined && performance.now() - due.sinceMs > AT_RISK_MS;
-    const [first, ...others] = this.#lanes.flatMap(({ due }) => [...due].filter(isStuck));
+    const isStuck = ([, due]: [string, Due]): boolean => performance.now() - due.sinceMs > AT_RISK_MS;
+    const [first, ...others] = this.#lanes.flatMap(({ atRisk }) => [...atRisk].filter(isStuck));
     if (first === undefined) return this.#problems.end("unsaved");
     const more = others.length > 0 ? `; ${others.length} more documents are affected` : "";
     const [name, { atRisk }] = first;
