@@ -233,7 +233,7 @@ function assembleLinks(
   },
 ) {
   const { now } = options;
-  const directory = createDirectory(options);
+  const directory = createDirectory(options, () => membership);
   const common = { ...options, ...hooks, directory };
   const isCatchingUp = (): boolean => readiness.isWaiting;
   const membership: Membership = new Membership({ ...common, isCatchingUp, links: () => links }, now);
@@ -257,8 +257,8 @@ function assembleLinks(
 }
 
 /** Creates the address directory with the configured peers. */
-function createDirectory({ config, random, peers, now }: PartsOptions): Directory {
-  const directory = new Directory(config, random);
+function createDirectory({ config, random, peers, now }: PartsOptions, membership: () => Membership): Directory {
+  const directory = new Directory(config, random, (target) => membership().isUnshared(target));
   for (const url of peers) directory.add(url, { configured: true, now });
   return directory;
 }

@@ -350,6 +350,8 @@ export interface Store {
   removeOrphans(): void;
 
   counts(): StoreCounts;
+  /** The same as in `counts`, without measuring the files. */
+  countQuarantined(): number;
 }
 
 /** `now`: the peer was last started with `keepDeleted`. `formerly`: only at an earlier start. */

@@ -302,6 +302,7 @@ function documents(current: Current): void {
       store.addPending(1, segment("q"));
       store.addPending(2, segment("r"));
     });
+    expect(store.countQuarantined()).toBe(1);
     const counts = { alive: 3, deleted: 1, quarantined: 1, pending: 3, logRows: 6, bytes: 0 };
     expect(counted(store)).toEqual(counts);
     expect(store.counts().bytes).toBeGreaterThan(0);

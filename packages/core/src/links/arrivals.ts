@@ -4,15 +4,14 @@
  */
 import type { Socket } from "node:net";
 import type { WebSocket } from "ws";
+import { onInterval } from "../base/shared-timer.ts";
 import { tcpOf } from "./tcp.ts";
 
 /** How often the sockets of all links are checked for bytes of an incomplete frame. */
 const ARRIVALS_POLL_MS = 2_000;
 
 export class Arrivals {
-  readonly #checks = new Set<() => void>();
   readonly #pollMs: number;
-  #timer: NodeJS.Timeout | undefined;
 
   constructor(pollMs: number = ARRIVALS_POLL_MS) {
     this.#pollMs = pollMs;
@@ -28,15 +27,8 @@ export class Arrivals {
       bytes = tcp.bytesRead;
       hasFrame = false;
     };
-    this.#checks.add(check);
-    this.#timer ??= setInterval(() => this.#checks.forEach((one) => one()), this.#pollMs).unref();
     // A proxy may send control frames of its own, which say nothing about the other peer.
     for (const event of ["message", "ping", "pong"]) webSocket.on(event, () => (hasFrame = true));
-    webSocket.once("close", () => {
-      this.#checks.delete(check);
-      if (this.#checks.size > 0) return;
-      clearInterval(this.#timer);
-      this.#timer = undefined;
-    });
+    webSocket.once("close", onInterval(this.#pollMs, check));
   }
 }

@@ -564,6 +564,10 @@ export class SqliteStore implements Store {
     });
   }
 
+  countQuarantined(): number {
+    return this.#counts().quarantined;
+  }
+
   counts(): StoreCounts {
     return { ...this.#counts(), bytes: this.#readBytes() };
   }

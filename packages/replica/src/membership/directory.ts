@@ -5,7 +5,7 @@
  * 1. A discovered address is not dialled if it leads to this process or to one that is already linked.
  * 2. A configured address may stand for several peers (a load balancer, or a name with many DNS records), including
  *    this one. It is therefore probed again even after it led to a linked peer: soon at first, then less and less
- *    often.
+ *    often. Once a probe has shown it to be one peer's own address, and while that holds, the longest interval applies.
  * 3. Each failure doubles the delay up to a cap. Every delay has jitter, which avoids a stampede when the network
  *    returns.
  * 4. No address is evicted here. The discovered ones are those of the roster, which bounds them.
@@ -81,13 +81,18 @@ const DECLINED_WAIT_MS = 30_000;
 export class Directory {
   readonly #config: ReplicaConfig;
   readonly #random: () => number;
+  readonly #isUnshared: (target: Target) => boolean;
   readonly #targets = new Map<string, Target>();
+  /** The configured addresses whose next probe was put off because they are unshared. */
+  readonly #unshared = new Set<Target>();
   /** Caches the earliest due time. Undefined when it must be recomputed. */
   #soonest: number | undefined;
 
-  constructor(config: ReplicaConfig, random: () => number) {
+  /** `isUnshared` tells whether an address is known to belong only to the peer that has answered there. */
+  constructor(config: ReplicaConfig, random: () => number, isUnshared: (target: Target) => boolean = () => false) {
     this.#config = config;
     this.#random = random;
+    this.#isUnshared = isUnshared;
   }
 
   add(text: string, options: { readonly configured: boolean; readonly peerId?: PeerId; readonly now: number }): void {
@@ -268,13 +273,24 @@ export class Directory {
     }
   }
 
+  /** Resumes probing the addresses behind which another peer may have appeared. */
+  reviewUnshared(now: number): void {
+    for (const target of this.#unshared) {
+      if (this.get(target.url) === target && this.#isUnshared(target)) continue;
+      this.#unshared.delete(target);
+      this.lookNow(now, (one) => one === target);
+    }
+  }
+
   /** Records that the address leads to a known peer. Only a configured address is probed again. */
   #settle(target: Target, state: "linked" | "self", now: number): void {
     const { refreshMs, redialMinMs } = this.#config;
+    const isUnshared = target.configured && target.looks > 0 && !target.varies && this.#isUnshared(target);
+    if (isUnshared) this.#unshared.add(target);
     target.state = state;
     target.failures = 0;
     target.looks += target.varies ? 1 / LOOKS_WHERE_IT_VARIES : 1;
-    const wait = Math.min(refreshMs, redialMinMs * 2 ** target.looks);
+    const wait = isUnshared ? refreshMs : Math.min(refreshMs, redialMinMs * 2 ** target.looks);
     target.dueAt = target.configured ? now + wait * (0.5 + this.#random()) : Number.POSITIVE_INFINITY;
   }
 }

@@ -162,7 +162,7 @@ export class Exchange {
   }
 
   nextDeadline(): number {
-    return Math.min(this.#tellAt, this.#shuffleAt);
+    return this.#parts.views.mesh ? this.#tellAt : Math.min(this.#tellAt, this.#shuffleAt);
   }
 
   #tellMetered(links: readonly Link[], now: number): void {

@@ -12,7 +12,8 @@ import { MeteredDials } from "../metered/metered-dials.ts";
 import type { Store } from "../store.ts";
 import { AddressBook } from "./address-book.ts";
 import { Dialler } from "./dialler.ts";
-import type { Directory, MayDial } from "./directory.ts";
+import { nextPeriod } from "../links/periodic.ts";
+import type { Directory, MayDial, Target } from "./directory.ts";
 import { isOut } from "./directory.ts";
 import { Exchange } from "./exchange.ts";
 import { withoutLoopback } from "./loopback.ts";
@@ -200,6 +201,19 @@ export class Membership {
     this.#dialler.hurry(now);
   }
 
+  /**
+   * Whether the linked peer that has answered at an address advertises it, and no unlinked peer may be there too. All
+   * peers behind a load balancer may advertise its address, and they then report each other without any.
+   */
+  isUnshared({ url, processId }: Target): boolean {
+    const { links, discovery, addresses } = this.#parts;
+    const open = links().open();
+    const link = open.find((one) => one.processId === processId);
+    if (!discovery || addresses.includes(url) || link?.advertised.includes(url) !== true) return false;
+    const mayBeThere = ({ urls }: Member): boolean => urls.length === 0 || urls.includes(url);
+    return this.#roster.members().every((member) => this.#linked.has(member.peerId) || !mayBeThere(member));
+  }
+
   /** Whether the peer has been reported as unreachable. */
   isUnreachable(peerId: PeerId | undefined): boolean {
     return this.#unreachable.has(peerId);
@@ -337,8 +351,9 @@ export class Membership {
   }
 
   #recount(now: number): void {
-    this.#recountAt = now + RECOUNT_MS;
+    this.#recountAt = nextPeriod(now, RECOUNT_MS);
     this.#roster.dropReplaced(now);
+    this.#parts.directory.reviewUnshared(now);
     this.#noteSeen(now);
     this.#unreachable.update(now);
     if (!this.#views.recount(now)) return;

@@ -406,6 +406,10 @@ export class MemoryStore implements Store {
       this.#rows.snapshots.set(snapshotKey(document, incarnation, "base"), { ...head, kind: "base" });
   }
 
+  countQuarantined(): number {
+    return this.#rows.single.quarantined;
+  }
+
   counts(): StoreCounts {
     return {
       alive: this.#rows.single.alive,

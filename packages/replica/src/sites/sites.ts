@@ -42,7 +42,7 @@ export class Sites {
       links,
       sites: this.list,
       isJoining: () => clusterId() === undefined || filling.stage !== "filled" || readiness.status !== undefined,
-      quarantined: (now) => store.counts().quarantined + failedDocuments(now),
+      quarantined: (now) => store.countQuarantined() + failedDocuments(now),
     });
   }
 

@@ -51,6 +51,45 @@ describe("one name for all peers", () => {
     cluster.until(() => isMesh(cluster, [...peers, late]), 60_000);
   });
 
+  it("[MEM27] a peer's own address is probed once, and then only every few minutes", () => {
+    const cluster = new Cluster();
+    const first = cluster.add();
+    const second = cluster.add({ peers: [first.url] });
+    cluster.run(140_000);
+    expect(second.of("dial")).toHaveLength(2);
+    second.mark();
+    cluster.run(320_000);
+    expect(second.of("dial").length).toBeGreaterThan(0);
+    cluster.cut(first, second);
+    cluster.run(0);
+    expect(isMesh(cluster, [first, second])).toBe(false);
+    cluster.until(() => isMesh(cluster, [first, second]), 1_000);
+  });
+
+  it.each([true, false])("[MEM27] a site finds all peers that advertise the same name (discovery: %s)", (discovery) => {
+    const cluster = new Cluster();
+    const first = cluster.add({ url: NAME });
+    cluster.names.set("ws://first:1", () => first);
+    const second = cluster.add({ url: NAME, peers: ["ws://first:1"] });
+    cluster.until(() => isMesh(cluster, [first, second]), 1_000);
+    let dials = 0;
+    cluster.names.set(NAME, () => (++dials <= 4 ? first : second));
+    const site = cluster.add({ peers: [NAME], reachable: false, discovery });
+    expect(cluster.until(() => isMesh(cluster, [first, second, site]), 30_000)).toBeGreaterThan(0);
+  });
+
+  it("[MEM27] a site finds a peer that later advertises the same name", () => {
+    const cluster = new Cluster();
+    const first = cluster.add({ url: NAME });
+    const site = cluster.add({ peers: [NAME], reachable: false });
+    cluster.run(5_000);
+    cluster.names.set("ws://first:1", () => first);
+    const second = cluster.add({ url: NAME, peers: ["ws://first:1"] });
+    let dials = 0;
+    cluster.names.set(NAME, () => (++dials <= 2 ? first : second));
+    expect(cluster.until(() => isMesh(cluster, [first, second, site]), 60_000)).toBeGreaterThan(0);
+  });
+
   it("[MEM27] a lost peer is found again through the name, and the other links stay open", () => {
     const { cluster, peers } = scene({ count: 4, announces: false });
     cluster.until(() => isMesh(cluster, peers), 60_000);
