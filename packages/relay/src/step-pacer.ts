@@ -18,8 +18,11 @@ import { MESSAGE_SYNC } from "./client-message.ts";
 import type { SessionEvent } from "./session-event.ts";
 import { isAwarenessMessage } from "./sync-hold.ts";
 
-/** The time between the steps of a peer with many writers. Higher: less processor time, but edits are seen later. */
-const STEP_INTERVAL_MS = 12;
+/**
+ * The time between the steps of a peer with many writers. Higher: less processor time, but edits are seen later. In a
+ * cluster, a keystroke can wait this long on the typist's peer and again on the reader's.
+ */
+const STEP_INTERVAL_MS = 6;
 /** Steps are paced from this many writers on. Fewer rarely type within the same interval. */
 const PACED_WRITERS_MIN = 16;
 /** How long a session counts as a writer after an edit. */

@@ -30,17 +30,17 @@ describe("StepPacer", () => {
   it.each([
     { writers: 0, now: 101, delayMs: 0 },
     { writers: 15, now: 101, delayMs: 0 },
-    { writers: 16, now: 101, delayMs: 11 },
-    { writers: 500, now: 100, delayMs: 12 },
-    { writers: 500, now: 112, delayMs: 0 },
+    { writers: 16, now: 101, delayMs: 5 },
+    { writers: 500, now: 100, delayMs: 6 },
+    { writers: 500, now: 106, delayMs: 0 },
     { writers: 500, now: 150, delayMs: 0 },
   ])("[FAIR9] with $writers writers, an edit at $now waits $delayMs ms", ({ writers, now, delayMs }) => {
     expect(pacerWith(writers).delayOf(edit(1), now)).toBe(delayMs);
   });
 
   it.each<[string, Input, number]>([
-    ["awareness", frame(1, 1, 1, 0), 10],
-    ["gossip", fromPeer("broadcast", "have", "presence"), 10],
+    ["awareness", frame(1, 1, 1, 0), 4],
+    ["gossip", fromPeer("broadcast", "have", "presence"), 4],
     ["a SyncStep1", frame(1, 0, 0, 1, 0), 0],
     ["a SyncStep2", frame(1, 0, 1, 2, 0, 0), 0],
     ["a large edit", frame(1, 0, 2, ...new Uint8Array(32 * 1024)), 0],
@@ -58,7 +58,7 @@ describe("StepPacer", () => {
   it("[FAIR9] stops pacing one second after the writers have stopped", () => {
     const pacer = pacerWith(100);
     pacer.stepped(998);
-    expect(pacer.delayOf(edit(1), 999)).toBe(11);
+    expect(pacer.delayOf(edit(1), 999)).toBe(5);
     expect(pacer.delayOf(edit(2), 1_000)).toBe(0);
     pacer.stepped(1_001);
     expect(pacer.delayOf(edit(3), 1_002)).toBe(0);
