@@ -46,9 +46,9 @@ export const PLAN = [
   },
   {
     name: "day",
-    command: "compare --only day --tabs 1500,4500 --seconds 9 --give-up 1000",
+    command: "compare --only day --tabs 1500,4500 --runs 3 --seconds 9 --give-up 1000",
     small: "--tabs 30,90 --seconds 1",
-    minutesMax: 7,
+    minutesMax: 10,
   },
   { name: "growth", command: "growth --documents 100,100000", small: "--small", minutesMax: 3 },
   { name: "ingest", command: "compare --only ingest --seconds 5", small: "--seconds 2", minutesMax: 2 },

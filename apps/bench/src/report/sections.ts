@@ -22,11 +22,12 @@ export const SECTIONS: readonly Section[] = [
     title: "Typing on one server",
     question: "How many open editors does one server carry?",
     hasChart: true,
+    notCosts: [RUNS_TABLE],
     method: (day) => `In this *working day*, each rich-text document has 44 KB and is open in three tabs. One tab in ten
       types five keys per second, some of them backspaces, and moves its cursor with each key. Every tab renews its
-      awareness state every 15 s. Typing is measured for ${day.option("daySeconds")} s after a warm-up, and memory at its
-      end. Then all connections drop and return at once. The tabs are simulated in one process, and do not echo each
-      other's awareness states as y-websocket's provider does.
+      awareness state every 15 s. After a warm-up, typing and memory are measured in ${day.option("runs")} runs of
+      ${day.option("daySeconds")} s, and the first table shows their medians. Then all connections drop and return at once.
+      The tabs are simulated in one process, and do not echo each other's awareness states as y-websocket's provider does.
 
       Hocuspocus stores its documents in SQLite and y-websocket-server in LevelDB, both with default settings. They show
       an edit without waiting for the disk. The versions are ${day.option("versions")}.
@@ -203,8 +204,8 @@ export const SECTIONS: readonly Section[] = [
     method: (
       spaces,
     ) => `Each of ${spaces.option("spaces")} idle spaces has one document, an archive in a folder, and a link
-      to a second daemon. CPU use is measured soon after a restart, when each space still probes its configured address
-      more often than it will later. For the second table, ${spaces.option("writers")} writers are spread evenly over the
+      to a second daemon. CPU use is measured soon after a restart, while Node.js still compiles the code of the
+      periodic work. For the second table, ${spaces.option("writers")} writers are spread evenly over the
       spaces, and each sends its next update when the last is acknowledged.`,
   },
   {
