@@ -76,7 +76,7 @@ export class InterestTable {
       entry = new InterestEntry(message.origin);
     }
     const follows = message.base === 0 || message.base === entry.version;
-    if (message.base === 0) this.#clear(entry);
+    if (message.base === 0) this.#clear(entry, new Set(message.added));
     this.#byOrigin.delete(message.origin);
     this.#byOrigin.set(message.origin, entry);
     entry.version = message.version;
@@ -129,8 +129,8 @@ export class InterestTable {
     if (others?.size === 0) this.#byKey.delete(key);
   }
 
-  #clear(entry: InterestEntry): void {
-    for (const key of [...entry.keys]) this.#remove(entry, key);
+  #clear(entry: InterestEntry, except?: ReadonlySet<DocumentKey>): void {
+    for (const key of entry.keys) if (except?.has(key) !== true) this.#remove(entry, key);
     this.#setEverything(entry, false);
   }
 

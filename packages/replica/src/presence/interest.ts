@@ -118,11 +118,12 @@ export class Interest {
       return this.#want(known.keys);
     }
     const healed = known?.route === undefined;
+    const opened = this.#openedBy(message);
     const entry = this.#table.learn(message, link.id, now);
     if (entry === undefined) return this.#tellSoon();
     this.#metered.changed(processOf(entry), now);
     // A process that has become reachable again lacks our earlier states.
-    this.#want(healed ? entry.keys : message.added);
+    this.#want(healed ? entry.keys : opened);
     for (const other of this.#parts.links.open()) if (other !== link) this.#send(other, message);
   }
 
@@ -189,6 +190,18 @@ export class Interest {
 
   get #saysAnything(): boolean {
     return this.#own.size > 0 || this.#toldAll;
+  }
+
+  /**
+   * The documents of an announcement whose states its origin may lack. A neighbour has been getting those that its full
+   * list only repeats. From further away, such a list can mean that the route has changed.
+   */
+  #openedBy({ origin, version, added }: InterestMessage): readonly DocumentKey[] {
+    const known = this.#table.get(origin);
+    if (known === undefined || known.everything || version !== known.version + 1) return added;
+    const isUnbroken = (link: Link): boolean =>
+      link.processId === origin && !link.metered && link.openSince < known.heardAt;
+    return this.#parts.links.open().some(isUnbroken) ? added.filter((key) => !known.keys.has(key)) : added;
   }
 
   #keyOf(name: string): DocumentKey {

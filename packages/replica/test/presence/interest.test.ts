@@ -145,6 +145,30 @@ describe("awareness", () => {
     expect(shownAt(peers)).toEqual([0, 1, 1]);
   });
 
+  it("is not requested again when a neighbour only renews its list, but is after their link was cut", () => {
+    const { cluster, peers } = mesh(2);
+    for (const peer of peers) look(cluster, peer, "x");
+    cluster.run(1_000);
+    for (const peer of peers) peer.mark();
+    const requests = () => peers.map((peer) => peer.of("presence-wanted").length);
+    cluster.run(60_000);
+    expect(requests()).toEqual([0, 0]);
+    cluster.cut(peers[1]!, peers[0]!);
+    cluster.run(2_000);
+    expect(Math.min(...requests())).toBeGreaterThan(0);
+  });
+
+  it("is requested for a document that a neighbour first names in its full list", () => {
+    const { cluster, peers } = mesh(2, { interestMs: 20_000 });
+    for (const name of ["x", "y"]) look(cluster, peers[0]!, name);
+    look(cluster, peers[1]!, "x");
+    cluster.run(31_000);
+    peers[0]!.mark();
+    look(cluster, peers[1]!, "y");
+    cluster.run(15_000);
+    expect(peers[0]!.of("presence-wanted")).toEqual([{ type: "presence-wanted", name: "y" }]);
+  });
+
   it("answers many new subscribers in one batch", () => {
     const { cluster, peers } = mesh(4, { interestMs: 250 });
     look(cluster, peers[0]!, "x");
