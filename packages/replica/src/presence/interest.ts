@@ -49,6 +49,8 @@ export class Interest {
   #toldAll = false;
   readonly #added = new Set<DocumentKey>();
   readonly #removed = new Set<DocumentKey>();
+  /** The part of `#added` that the last version had too. Closing them has dropped their states, which must come again. */
+  readonly #reopened = new Set<DocumentKey>();
   #tellAt = Number.POSITIVE_INFINITY;
   #renewAt = Number.POSITIVE_INFINITY;
   /** Documents that another process has newly opened, whose local awareness must be announced again. */
@@ -82,8 +84,10 @@ export class Interest {
     if (looks === this.#own.has(key)) return;
     if (looks) this.#own.set(key, name);
     else this.#own.delete(key);
-    const [into, outOf] = looks ? [this.#added, this.#removed] : [this.#removed, this.#added];
-    if (!outOf.delete(key)) into.add(key);
+    if (looks) {
+      if (this.#removed.delete(key)) this.#reopened.add(key);
+      this.#added.add(key);
+    } else if (!this.#added.delete(key) || this.#reopened.delete(key)) this.#removed.add(key);
     this.#tellSoon();
   }
 
@@ -196,9 +200,9 @@ export class Interest {
    * The documents of an announcement whose states its origin may lack. A neighbour has been getting those that its full
    * list only repeats. From further away, such a list can mean that the route has changed.
    */
-  #openedBy({ origin, version, added }: InterestMessage): readonly DocumentKey[] {
+  #openedBy({ origin, version, base, added }: InterestMessage): readonly DocumentKey[] {
     const known = this.#table.get(origin);
-    if (known === undefined || known.everything || version !== known.version + 1) return added;
+    if (base !== 0 || known === undefined || known.everything || version !== known.version + 1) return added;
     const isUnbroken = (link: Link): boolean =>
       link.processId === origin && !link.metered && link.openSince < known.heardAt;
     return this.#parts.links.open().some(isUnbroken) ? added.filter((key) => !known.keys.has(key)) : added;
@@ -245,6 +249,7 @@ export class Interest {
       this.#toldAll = everything;
       this.#added.clear();
       this.#removed.clear();
+      this.#reopened.clear();
       for (const link of links.open()) {
         this.#send(link, this.#told.has(link.id) ? message : all);
         this.#told.add(link.id);

@@ -169,6 +169,27 @@ describe("awareness", () => {
     expect(peers[0]!.of("presence-wanted")).toEqual([{ type: "presence-wanted", name: "y" }]);
   });
 
+  it.each([
+    { ends: "open", requests: 1, received: 1 },
+    { ends: "closed", requests: 0, received: 0 },
+  ])("follows a document that is reopened between two announcements and ends $ends", ({ ends, ...expected }) => {
+    const { cluster, peers } = mesh(2);
+    const [a, b] = peers as [Peer, Peer];
+    const close = ({ subscriber }: Editor) => cluster.step(b, { type: "detach", subscriber });
+    look(cluster, a, "x");
+    const tab = look(cluster, b, "x");
+    cluster.run(1_000);
+    a.mark();
+    look(cluster, b, "another");
+    close(tab);
+    const reloaded = look(cluster, b, "x");
+    if (ends === "closed") close(reloaded);
+    cluster.run(300);
+    const requests = a.of("presence-wanted").length;
+    announce(cluster, a, "x");
+    expect({ requests, received: receivedBy(cluster, peers)[1] }).toEqual(expected);
+  });
+
   it("answers many new subscribers in one batch", () => {
     const { cluster, peers } = mesh(4, { interestMs: 250 });
     look(cluster, peers[0]!, "x");
