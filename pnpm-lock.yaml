@@ -97,12 +97,6 @@ importers:
 
   .:
     dependencies:
-      '@aws-sdk/credential-provider-ini':
-        specifier: 3.974.2
-        version: 3.974.2
-      '@aws-sdk/credential-provider-node':
-        specifier: 3.973.2
-        version: 3.973.2
       '@types/better-sqlite3':
         specifier: 7.6.13
         version: 7.6.13

@@ -1,6 +1,7 @@
 /** A typical program with embedded peers. `packages.ts` runs it in a folder that has only the installed package. */
 import assert from "node:assert/strict";
 import { once } from "node:events";
+import { createServer } from "node:http";
 import { createPeer } from "@yarrow/core";
 import { connect as connectClient } from "@yarrow/core/client";
 import { WebsocketProvider } from "y-websocket";
@@ -31,6 +32,29 @@ draft.doc.getText("body").insert(0, "saved");
 await draft.saved();
 assert.equal((await here.show("draft")).roots.body.value, "saved");
 client.close();
+
+// The bundled AWS SDK fetches a role's keys, with which the archive's thread then signs an upload.
+const upload = Promise.withResolvers();
+const keys = { AccessKeyId: "fake-key", SecretAccessKey: "fake", Token: "fake", Expiration: "2999-01-01T00:00:00Z" };
+const aws = createServer(({ method, url, headers }, response) => {
+  if (url === "/role") return response.end(JSON.stringify(keys));
+  if (method === "PUT") upload.resolve(headers.authorization);
+  else if (!url.includes("prefix=")) response.statusCode = 404;
+  response.end("<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>");
+});
+await once(aws.listen(0, "127.0.0.1"), "listening");
+const endpoint = `http://127.0.0.1:${aws.address().port}`;
+for (const name of Object.keys(process.env)) if (name.startsWith("AWS_")) delete process.env[name];
+Object.assign(process.env, {
+  AWS_CONFIG_FILE: "./none",
+  AWS_SHARED_CREDENTIALS_FILE: "./none",
+  AWS_EC2_METADATA_DISABLED: "true",
+  AWS_CONTAINER_CREDENTIALS_FULL_URI: `${endpoint}/role`,
+});
+const archived = await createPeer({ data: "./archived", archive: { url: `s3://notes?endpoint=${endpoint}` } });
+await archived.importUpdate("notes", Y.encodeStateAsUpdate(writer));
+assert.match(await upload.promise, /Credential=fake-key/);
+await archived.close();
 
 await there.close();
 await here.close();

@@ -9,7 +9,15 @@ import type { Manifest, Rule, Violation, Workspace } from "./workspace.ts";
 const COMMAND = "@yarrow/peer";
 const CLIENT = "@yarrow/client";
 /** Libraries that are bundled, and that the published type declarations do not refer to. */
-const BUNDLED = ["asn1js", "aws4fetch", "diff", "markdown-it", "proxy-addr"];
+const BUNDLED = [
+  "@aws-sdk/credential-provider-ini",
+  "@aws-sdk/credential-provider-node",
+  "asn1js",
+  "aws4fetch",
+  "diff",
+  "markdown-it",
+  "proxy-addr",
+];
 /** Modules that repeat the version, because a bundle has no package.json to read it from. */
 const VERSIONS = ["packages/core/src/base/version.ts", "apps/peer/src/version.ts"];
 
