@@ -14,7 +14,7 @@ export function planningValues(run: Run): string[] {
   const { day, spaces, growth } = run;
   const count = spaces.size("spaces");
   const tabs = carriedTabs(run);
-  const carried = `${formatCell(tabs)} tabs at which 99 % of keystrokes took at most ${day.text(dayLabel(tabs, "p99"))} ms`;
+  const carried = `${formatCell(tabs)} tabs at which 99 % of keystrokes took at most ${day.text(dayLabel(tabs, "p99"))} ms in the median run`;
   const rows = [
     ["Open tabs, one in ten typing", plannedTabs(run), `Half of the ${carried}`],
     ["Updates per second, one busy space", plannedRate(run, 1), "The keystrokes of those tabs"],
