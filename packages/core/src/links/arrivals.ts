@@ -10,25 +10,22 @@ import { tcpOf } from "./tcp.ts";
 /** How often the sockets of all links are checked for bytes of an incomplete frame. */
 const ARRIVALS_POLL_MS = 2_000;
 
-export class Arrivals {
-  readonly #pollMs: number;
-
-  constructor(pollMs: number = ARRIVALS_POLL_MS) {
-    this.#pollMs = pollMs;
-  }
-
-  /** Calls `heard` after each interval in which bytes but no frame arrived, until the WebSocket closes. */
-  watch(webSocket: WebSocket, socket: Socket, heard: () => void): void {
-    const tcp = tcpOf(socket);
-    let bytes = tcp.bytesRead;
-    let hasFrame = false;
-    const check = (): void => {
-      if (!hasFrame && tcp.bytesRead > bytes) heard();
-      bytes = tcp.bytesRead;
-      hasFrame = false;
-    };
-    // A proxy may send control frames of its own, which say nothing about the other peer.
-    for (const event of ["message", "ping", "pong"]) webSocket.on(event, () => (hasFrame = true));
-    webSocket.once("close", onInterval(this.#pollMs, check));
-  }
+/** Calls `heard` after each interval in which bytes but no frame arrived, until the WebSocket closes. */
+export function watchArrivals(
+  webSocket: WebSocket,
+  socket: Socket,
+  heard: () => void,
+  pollMs: number = ARRIVALS_POLL_MS,
+): void {
+  const tcp = tcpOf(socket);
+  let bytes = tcp.bytesRead;
+  let hasFrame = false;
+  const check = (): void => {
+    if (!hasFrame && tcp.bytesRead > bytes) heard();
+    bytes = tcp.bytesRead;
+    hasFrame = false;
+  };
+  // A proxy may send control frames of its own, which say nothing about the other peer.
+  for (const event of ["message", "ping", "pong"]) webSocket.on(event, () => (hasFrame = true));
+  webSocket.once("close", onInterval(pollMs, check));
 }

@@ -12,7 +12,7 @@ import type { Problems } from "../base/problems.ts";
 import { PROXIED } from "./address-resolver.ts";
 import { Dials } from "./dials.ts";
 import type { DialsOptions, OpenedDial } from "./dials.ts";
-import { Arrivals } from "./arrivals.ts";
+import { watchArrivals } from "./arrivals.ts";
 import type { LinkGuard, LinkVerdict } from "./link-guard.ts";
 import { LinkTraffic } from "./link-traffic.ts";
 import { PlainLinks } from "./plain-links.ts";
@@ -62,7 +62,6 @@ export class LinkSockets {
   readonly #plain: PlainLinks;
   /** Incoming links that have proved nothing yet. */
   readonly #strangers = new PendingConnections<Link>();
-  readonly #arrivals = new Arrivals();
   /** Links whose socket has yet to drain. */
   readonly #backlogged = new Set<Link>();
   #nextLink: LinkId = 1;
@@ -232,7 +231,7 @@ export class LinkSockets {
       this.#options.counters.linkReceivedBytes += message.length;
       this.#options.receive({ type: "link-frame", link: link.id, bytes: message }, message.length);
     });
-    this.#arrivals.watch(webSocket, socket, () => this.#options.submit({ type: "link-heard", link: link.id }));
+    watchArrivals(webSocket, socket, () => this.#options.submit({ type: "link-heard", link: link.id }));
     let failure: string | undefined;
     webSocket.on("error", (error) => (failure = error.message));
     webSocket.on("close", (code: number, reason: Buffer) => {

@@ -8,7 +8,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
 import * as Y from "yjs";
 import type { Peer } from "../../src/api/peer.ts";
-import { Arrivals } from "../../src/links/arrivals.ts";
+import { watchArrivals } from "../../src/links/arrivals.ts";
 import { rootsEqual, startLine, startPeer, until } from "../peers.ts";
 import { helloOf, RawClient } from "../raw-clients.ts";
 
@@ -103,7 +103,7 @@ it("[LINE1] the first bytes of a frame count as heard", async () => {
     server.close();
   });
   let count = 0;
-  new Arrivals(5).watch(accepted, request.socket, () => count++);
+  watchArrivals(accepted, request.socket, () => count++, 5);
   // The header of a masked binary frame of 100 bytes.
   response.socket.write(Uint8Array.of(0x82, 0x80 | 100, 0, 0, 0, 0));
   await until(() => count > 0);
