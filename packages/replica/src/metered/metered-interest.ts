@@ -8,6 +8,8 @@
  * 2. A peer whose best route to a process starts with a metered link keeps that process's interest alive on its other
  *    links (`stand-in.ts`).
  * 3. A peer offers nothing to a neighbour that is closer to the process than it is itself.
+ * 4. A document that a process has opened again is listed as added again, so that its states are announced. That is
+ *    passed on only along the best route, and therefore cannot circle.
  */
 import type { DocumentKey, Interest, InterestOffer, ProcessId } from "@yarrow/protocol";
 import { INTEREST_KEYS_MAX, METERED_HOPS_MAX } from "@yarrow/protocol";
@@ -50,6 +52,8 @@ export class MeteredInterest {
   /** The processes whose route may have changed, and the links whose offers must all be checked. */
   readonly #changed = new Set<ProcessId>();
   readonly #owed = new Set<Offers>();
+  /** The documents that each changed process has closed and opened again since the last offers. */
+  readonly #reopened = new Map<ProcessId, Set<DocumentKey>>();
   #updateAt = Number.POSITIVE_INFINITY;
   #renewAt = Number.POSITIVE_INFINITY;
   #announcements = 0;
@@ -101,6 +105,7 @@ export class MeteredInterest {
     // The same withdrawal is probably under way on other links, whose offers should not be passed on meanwhile.
     const isWithdrawn = message.hops === 0 && offers.theirs.has(message.origin);
     this.changed(offers.take(message), isWithdrawn ? now + this.#parts.config.interestMs : now);
+    this.added(message.origin, message.added, { link: link.id, hops: message.hops });
   }
 
   /** Schedules a new choice of the route to a process. */
@@ -108,6 +113,15 @@ export class MeteredInterest {
     if (this.#links.size === 0) return;
     this.#changed.add(process);
     this.#updateAt = Math.min(this.#updateAt, at);
+  }
+
+  /** Notes the documents that a delta lists as added, and the route that it took. Call it after {@link changed}. */
+  added(process: ProcessId, keys: Iterable<DocumentKey>, { link, hops }: Pick<Route, "link" | "hops">): void {
+    const route = this.#routes.get(process);
+    if (!this.#changed.has(process) || route?.hops !== hops || route.link !== link) return;
+    const reopened = this.#reopened.get(process) ?? new Set();
+    for (const key of keys) if (route.keys.has(key)) reopened.add(key);
+    this.#reopened.set(process, reopened);
   }
 
   wake(now: number): void {
@@ -123,6 +137,7 @@ export class MeteredInterest {
     const hasOthers = links.open().length > this.#links.size;
     for (const process of this.#changed) this.#update(process, { renews, hasOthers }, now);
     this.#changed.clear();
+    this.#reopened.clear();
     for (const offers of this.#owed) {
       if (!offers.isWritable) continue;
       this.#owed.delete(offers);
@@ -150,6 +165,7 @@ export class MeteredInterest {
   #update(process: ProcessId, { renews, hasOthers }: Record<"renews" | "hasOthers", boolean>, now: number): void {
     const before = this.#routes.get(process);
     const route = this.#choose(process, before, now);
+    const reopened = this.#reopened.get(process);
     if (route === undefined) this.#routes.delete(process);
     else this.#routes.set(process, route);
     if (before?.link !== undefined && (route?.link === undefined || route.hops !== before.hops))
@@ -157,10 +173,10 @@ export class MeteredInterest {
     if (route?.link !== undefined && hasOthers) {
       // Another peer that stood in for the same process may have withdrawn it.
       const isMissing = isEmpty(this.#parts.table.get(standInId(process, route.hops)) ?? NO_OFFER);
-      if (renews || isMissing || route.keys !== before?.keys) this.#standIn(process, route, route.link, now);
+      if (renews || isMissing || route.keys !== before?.keys) this.#standIn(process, route, route.link, now, reopened);
     }
     for (const offers of this.#links.values()) {
-      if (offers.isWritable) offers.tell(process, this.#offerFor(offers, process), now);
+      if (offers.isWritable) offers.tell(process, this.#offerFor(offers, process), now, reopened);
       else this.#owed.add(offers);
     }
   }
@@ -194,7 +210,7 @@ export class MeteredInterest {
     return isCloser ? NO_OFFER : { ...route, hops: route.hops + 1 };
   }
 
-  #standIn(process: ProcessId, offer: Offer, route: LinkId, now: number): void {
+  #standIn(process: ProcessId, offer: Offer, route: LinkId, now: number, reopened?: ReadonlySet<DocumentKey>): void {
     const { table, announce } = this.#parts;
     const { hops, everything, keys } = offer;
     const origin = standInId(process, hops);
@@ -202,7 +218,11 @@ export class MeteredInterest {
     if (known === undefined && isEmpty(offer)) return;
     const version = Math.max(firstVersion(hops) + ++this.#announcements, (known?.version ?? 0) + 1);
     const added = everything ? [] : [...keys];
-    announce({ type: "interest", origin, version, base: 0, everything, added, removed: [] }, route, now);
+    const whole: Interest = { type: "interest", origin, version, base: 0, everything, added, removed: [] };
+    announce(whole, route, now);
+    // A full list does not show which of its documents were opened again.
+    const again = added.filter((key) => reopened?.has(key));
+    if (again.length > 0) announce({ ...whole, version: version + 1, base: version, added: again }, route, now);
   }
 }
 

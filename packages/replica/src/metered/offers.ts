@@ -98,12 +98,12 @@ export class Offers {
     return !this.link.isFull(0, IN_ORDER);
   }
 
-  /** Sends the difference between an offer and the previous one for its origin. */
-  tell(origin: ProcessId, whole: Offer, now: number): void {
+  /** Sends the difference between an offer and the previous one for its origin. `reopened` is added again. */
+  tell(origin: ProcessId, whole: Offer, now: number, reopened?: ReadonlySet<DocumentKey>): void {
     const offer = this.#narrow(whole);
     const told = this.ours.get(origin) ?? NO_OFFER;
     if (offer === told) return;
-    const added = [...offer.keys].filter((key) => !told.keys.has(key));
+    const added = [...offer.keys].filter((key) => !told.keys.has(key) || reopened?.has(key));
     const removed = offer === NO_OFFER ? [] : [...told.keys].filter((key) => !offer.keys.has(key));
     if (offer.hops === told.hops && offer.everything === told.everything && added.length + removed.length === 0) return;
     if (offer === NO_OFFER) this.ours.delete(origin);

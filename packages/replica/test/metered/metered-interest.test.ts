@@ -48,6 +48,26 @@ describe("awareness across metered links", () => {
     expect(reached(cluster, a)).toEqual([]);
   });
 
+  it.each(LAYOUTS)("asks once for the states of a document that is reopened between two offers: %s", (layout) => {
+    const { cluster, peers } = arrange(layout);
+    const [a, z] = [peers.a!, peers.z!];
+    open(cluster, a);
+    const close = open(cluster, z);
+    cluster.run(MINUTE_MS + 5_000);
+    open(cluster, z, "another");
+    cluster.run(10);
+    close();
+    cluster.run(10);
+    open(cluster, z);
+    cluster.run(200);
+    a.mark();
+    cluster.run(1_000);
+    expect(a.of("presence-wanted").map(({ name }) => name)).toContain("page");
+    cluster.sent.length = 0;
+    cluster.run(MINUTE_MS);
+    expect(cluster.sent.filter(({ message }) => message.type === "interest-offer")).toHaveLength(0);
+  });
+
   it.each(LAYOUTS)("[METER5] stops after the interested process has died: %s", (layout) => {
     const { cluster, peers } = arrange(layout);
     for (const peer of [peers.a!, peers.z!]) open(cluster, peer);
