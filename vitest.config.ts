@@ -41,15 +41,17 @@ const DEPLOY: TestProjectInlineConfiguration = {
 };
 
 /**
- * Starts the archive, deployment and process tests first, because they mostly wait and other tests can use that time. Without
- * cached timings Vitest sorts files by size, and some of the smallest files run longest.
+ * The folders whose files start first, in this order. The fault tests run longest, and would otherwise end alone on one
+ * core. The archive, deployment and process tests mostly wait, and other tests can use that time.
  */
-class WaitingFirst extends BaseSequencer {
+const EARLY = [/\/test\/faults\//, /\/test\/archive\/|\/deploy\/test\/|\/(bench|peer|simulator)\/test\//];
+
+/** Without cached timings Vitest sorts files by size, and some of the smallest files run longest. */
+class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const waits = ({ moduleId }: TestSpecification): boolean =>
-      /\/test\/archive\/|\/deploy\/test\/|\/(bench|peer|simulator)\/test\//.test(moduleId);
     const sorted = await super.sort(files);
-    return [...sorted.filter(waits), ...sorted.filter((file) => !waits(file))];
+    const early = EARLY.flatMap((folders) => sorted.filter(({ moduleId }) => folders.test(moduleId)));
+    return [...new Set([...early, ...sorted])];
   }
 }
 
@@ -81,7 +83,7 @@ export default defineConfig({
     tags: [{ name: "long", description: "A test that `npm test` runs only with --all." }],
     setupFiles: ["scripts/test/shared-process.ts"],
     // A sequencer would silently override the flag that shuffles the files.
-    sequence: process.argv.includes("--sequence.shuffle.files") ? {} : { sequencer: WaitingFirst },
+    sequence: process.argv.includes("--sequence.shuffle.files") ? {} : { sequencer: LongestFirst },
     // `npm test` selects the projects by the tier at the start of their names.
     projects: [
       project("tests-first", 0, FIRST, END_TO_END),
