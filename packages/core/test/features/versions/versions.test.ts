@@ -172,7 +172,6 @@ it(
       await peer.saveVersion(name, { label: `${name}-label` });
     }
     await peer.delete("deleted");
-    await archived(peer);
     const found = async () => {
       const rows = (
         await Array.fromAsync(readDocuments(new ArchiveReader((await openArchive(url)).storage), Infinity))
@@ -180,7 +179,9 @@ it(
       const bytes = Buffer.concat(rows.flatMap((document) => document.rows.map(({ update }) => update)));
       return [...new Set(bytes.toString("latin1").match(/(erased|deleted|kept)-(text|user|label)/g))].sort();
     };
-    expect(await found()).toHaveLength(9);
+    // Authors are recorded after a pause, during which the archive may already be complete.
+    await expect.poll(found).toHaveLength(9);
+    await archived(peer);
     expect((await listArchived(url)).map(({ name }) => name)).toEqual(["erased", "kept"]);
     await peer.erase("erased");
     expect(await found()).toHaveLength(6);
