@@ -105,7 +105,7 @@ export class MeteredInterest {
     // The same withdrawal is probably under way on other links, whose offers should not be passed on meanwhile.
     const isWithdrawn = message.hops === 0 && offers.theirs.has(message.origin);
     this.changed(offers.take(message), isWithdrawn ? now + this.#parts.config.interestMs : now);
-    this.added(message.origin, message.added, { link: link.id, hops: message.hops });
+    this.noteReopened(message.origin, message.added, { link: link.id, hops: message.hops });
   }
 
   /** Schedules a new choice of the route to a process. */
@@ -115,8 +115,8 @@ export class MeteredInterest {
     this.#updateAt = Math.min(this.#updateAt, at);
   }
 
-  /** Notes the documents that a delta lists as added, and the route that it took. Call it after {@link changed}. */
-  added(process: ProcessId, keys: Iterable<DocumentKey>, { link, hops }: Pick<Route, "link" | "hops">): void {
+  /** Notes the known documents among those that a delta adds, if it took the best route. Call it after {@link changed}. */
+  noteReopened(process: ProcessId, keys: Iterable<DocumentKey>, { link, hops }: Pick<Route, "link" | "hops">): void {
     const route = this.#routes.get(process);
     if (!this.#changed.has(process) || route?.hops !== hops || route.link !== link) return;
     const reopened = this.#reopened.get(process) ?? new Set();
@@ -176,7 +176,8 @@ export class MeteredInterest {
       if (renews || isMissing || route.keys !== before?.keys) this.#standIn(process, route, route.link, now, reopened);
     }
     for (const offers of this.#links.values()) {
-      if (offers.isWritable) offers.tell(process, this.#offerFor(offers, process), now, reopened);
+      if (reopened !== undefined) offers.noteReopened(process, reopened);
+      if (offers.isWritable) offers.tell(process, this.#offerFor(offers, process), now);
       else this.#owed.add(offers);
     }
   }

@@ -37,6 +37,8 @@ export class Offers {
   readonly #processId: ProcessId;
   /** The number of keys in the offers of all links together. */
   readonly #total: { keys: number };
+  /** The part of `ours` that the next offer adds again. It waits here while the link's queue is full. */
+  readonly #reopened = new Map<ProcessId, Set<DocumentKey>>();
   #isLeafHere: boolean;
   #isLeafThere: boolean;
   #addedAt = Number.NEGATIVE_INFINITY;
@@ -98,8 +100,18 @@ export class Offers {
     return !this.link.isFull(0, IN_ORDER);
   }
 
-  /** Sends the difference between an offer and the previous one for its origin. `reopened` is added again. */
-  tell(origin: ProcessId, whole: Offer, now: number, reopened?: ReadonlySet<DocumentKey>): void {
+  /** Makes the next offer for the origin add these documents again. */
+  noteReopened(origin: ProcessId, keys: Iterable<DocumentKey>): void {
+    const told = this.ours.get(origin) ?? NO_OFFER;
+    const reopened = this.#reopened.get(origin) ?? new Set();
+    for (const key of keys) if (told.keys.has(key)) reopened.add(key);
+    if (reopened.size > 0) this.#reopened.set(origin, reopened);
+  }
+
+  /** Sends the difference between an offer and the previous one for its origin. */
+  tell(origin: ProcessId, whole: Offer, now: number): void {
+    const reopened = this.#reopened.get(origin);
+    this.#reopened.delete(origin);
     const offer = this.#narrow(whole);
     const told = this.ours.get(origin) ?? NO_OFFER;
     if (offer === told) return;

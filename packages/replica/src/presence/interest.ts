@@ -126,7 +126,8 @@ export class Interest {
     const entry = this.#table.learn(message, link.id, now);
     if (entry === undefined) return this.#tellSoon();
     this.#metered.changed(processOf(entry), now);
-    if (message.base !== 0) this.#metered.added(processOf(entry), message.added, { hops: hopsOf(entry.version) });
+    if (message.base !== 0)
+      this.#metered.noteReopened(processOf(entry), message.added, { hops: hopsOf(entry.version) });
     // A process that has become reachable again lacks our earlier states.
     this.#want(healed ? entry.keys : opened);
     for (const other of this.#parts.links.open()) if (other !== link) this.#send(other, message);
@@ -243,7 +244,7 @@ export class Interest {
     if (changed || (whole && this.#saysAnything)) {
       this.#version++;
       this.#metered.changed(this.#parts.processId, now);
-      this.#metered.added(this.#parts.processId, this.#reopened, { hops: 0 });
+      this.#metered.noteReopened(this.#parts.processId, this.#reopened, { hops: 0 });
       this.#toldAt = now;
       // A full list replaces earlier versions, whereas a delta names the version that it applies to.
       const all = this.#whole();

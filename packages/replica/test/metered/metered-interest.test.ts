@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { seeds } from "../../../../scripts/test/rounds.ts";
+import { documentKey } from "../../src/document/keys.ts";
 import type { Cluster, Peer } from "../engine/cluster.ts";
 import { Editor } from "../engine/cluster.ts";
 import { arrange, MINUTE_MS, traffic } from "./scene.ts";
@@ -18,6 +19,16 @@ const LAYOUTS = [
 function open(cluster: Cluster, peer: Peer, name = "page"): () => void {
   const { subscriber } = new Editor(cluster, peer, name, { session: true });
   return () => void peer.inbox.push({ type: "detach", subscriber });
+}
+
+/** Closes and opens the page during the pause that follows the announcement of another document. */
+function reopenQuickly(cluster: Cluster, peer: Peer, close: () => void): void {
+  open(cluster, peer, "another");
+  cluster.run(10);
+  close();
+  cluster.run(10);
+  open(cluster, peer);
+  cluster.run(200);
 }
 
 /** Moves a cursor, and returns the peers that it reaches. */
@@ -54,18 +65,34 @@ describe("awareness across metered links", () => {
     open(cluster, a);
     const close = open(cluster, z);
     cluster.run(MINUTE_MS + 5_000);
-    open(cluster, z, "another");
-    cluster.run(10);
-    close();
-    cluster.run(10);
-    open(cluster, z);
-    cluster.run(200);
+    reopenQuickly(cluster, z, close);
     a.mark();
+    cluster.sent.length = 0;
     cluster.run(1_000);
     expect(a.of("presence-wanted").map(({ name }) => name)).toContain("page");
-    cluster.sent.length = 0;
     cluster.run(MINUTE_MS);
-    expect(cluster.sent.filter(({ message }) => message.type === "interest-offer")).toHaveLength(0);
+    const crossings = cluster.sent
+      .filter(({ message }) => message.type === "interest-offer" && message.added.includes(documentKey("page")))
+      .map(({ from, to }) => `${from.url} to ${to.url}`);
+    expect(crossings).toEqual([...new Set(crossings)]);
+    expect(traffic(cluster, a, MINUTE_MS)).not.toHaveProperty("interest-offer");
+  });
+
+  it("asks for the states of a reopened document when a congested link has drained", () => {
+    const { cluster, peers } = arrange("a$z");
+    const [a, z] = [peers.a!, peers.z!];
+    open(cluster, a);
+    const close = open(cluster, z);
+    cluster.run(MINUTE_MS + 5_000);
+    const link = cluster.linksOf(z, a)[0]!;
+    cluster.step(z, { type: "link-congested", link });
+    a.mark();
+    reopenQuickly(cluster, z, close);
+    cluster.run(2_000);
+    expect(a.of("presence-wanted")).toEqual([]);
+    cluster.step(z, { type: "link-drained", link });
+    cluster.run(2_000);
+    expect(a.of("presence-wanted").map(({ name }) => name)).toEqual(["page"]);
   });
 
   it.each(LAYOUTS)("[METER5] stops after the interested process has died: %s", (layout) => {
