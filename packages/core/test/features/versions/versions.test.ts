@@ -179,6 +179,8 @@ it(
       const bytes = Buffer.concat(rows.flatMap((document) => document.rows.map(({ update }) => update)));
       return [...new Set(bytes.toString("latin1").match(/(erased|deleted|kept)-(text|user|label)/g))].sort();
     };
+    await archived(peer);
+    expect((await found()).filter((word) => !word.endsWith("-user"))).toHaveLength(6);
     // Authors are recorded after a pause, during which the archive may already be complete.
     await expect.poll(found).toHaveLength(9);
     await archived(peer);
