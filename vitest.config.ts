@@ -47,7 +47,7 @@ const DEPLOY: TestProjectInlineConfiguration = {
 const EARLY = [/\/test\/faults\//, /\/test\/archive\/|\/deploy\/test\/|\/(bench|peer|simulator)\/test\//];
 
 /** Without cached timings Vitest sorts files by size, and some of the smallest files run longest. */
-class LongestFirst extends BaseSequencer {
+class EarlyFoldersFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files);
     const early = EARLY.flatMap((folders) => sorted.filter(({ moduleId }) => folders.test(moduleId)));
@@ -83,7 +83,7 @@ export default defineConfig({
     tags: [{ name: "long", description: "A test that `npm test` runs only with --all." }],
     setupFiles: ["scripts/test/shared-process.ts"],
     // A sequencer would silently override the flag that shuffles the files.
-    sequence: process.argv.includes("--sequence.shuffle.files") ? {} : { sequencer: LongestFirst },
+    sequence: process.argv.includes("--sequence.shuffle.files") ? {} : { sequencer: EarlyFoldersFirst },
     // `npm test` selects the projects by the tier at the start of their names.
     projects: [
       project("tests-first", 0, FIRST, END_TO_END),
