@@ -70,12 +70,14 @@ describe("awareness across metered links", () => {
     cluster.sent.length = 0;
     cluster.run(1_000);
     expect(a.of("presence-wanted").map(({ name }) => name)).toContain("page");
-    cluster.run(MINUTE_MS);
     const crossings = cluster.sent
       .filter(({ message }) => message.type === "interest-offer" && message.added.includes(documentKey("page")))
       .map(({ from, to }) => `${from.url} to ${to.url}`);
+    expect(crossings).not.toEqual([]);
     expect(crossings).toEqual([...new Set(crossings)]);
-    expect(traffic(cluster, a, MINUTE_MS)).not.toHaveProperty("interest-offer");
+    cluster.sent.length = 0;
+    cluster.run(MINUTE_MS);
+    expect(cluster.sent.filter(({ message }) => message.type === "interest-offer")).toHaveLength(0);
   });
 
   it("asks for the states of a reopened document when a congested link has drained", () => {
