@@ -63,6 +63,17 @@ export class Tab {
   }
 }
 
+/**
+ * A Hocuspocus provider removes its error listener when it is destroyed. If its socket is still connecting, `ws` then
+ * emits an error, which without a listener would end the process.
+ */
+class ProviderSocket extends WebSocket {
+  constructor(url: string) {
+    super(url);
+    this.on("error", () => undefined);
+  }
+}
+
 /** Providers use their default options, so that reconnect delays are realistic. */
 const OPEN: Readonly<Record<Dialect, (url: string, name: string, doc: Y.Doc) => Provider>> = {
   "y-websocket": (url, name, doc) => {
@@ -74,7 +85,7 @@ const OPEN: Readonly<Record<Dialect, (url: string, name: string, doc: Y.Doc) => 
     return { isSynced: () => provider.synced, awareness: provider.awareness, destroy: () => provider.destroy() };
   },
   hocuspocus: (url, name, doc) => {
-    const options = { url, name, document: doc, WebSocketPolyfill: WebSocket };
+    const options = { url, name, document: doc, WebSocketPolyfill: ProviderSocket };
     const provider = new HocuspocusProvider(options);
     const { awareness } = provider;
     if (awareness === null) throw new Error("A provider without awareness was opened.");
