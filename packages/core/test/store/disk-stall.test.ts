@@ -54,6 +54,7 @@ test("[SYN9] a peer turns clients away while its disk hangs, and then resumes wi
   expect((await accepted).status).toBe(200);
   expect(await statusOf(url, "/readyz")).toBe(200);
   await until(async () => (await textOf(peer, "page")) === "typed" && (await textOf(peer, "one")) === "typed too");
+  await until(() => tab.provider.synced && providers.every(({ isSynced }) => isSynced));
   expect(peer.documents().map(({ name }) => name)).toEqual(["accepted", "one", "page"]);
 });
 
