@@ -9,6 +9,7 @@ import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
+import { ProviderSocket } from "../../../packages/core/test/provider-socket.ts";
 import { Bridge } from "../src/bridge/bridge.ts";
 import type { BridgeOptions } from "../src/bridge/bridge.ts";
 import { eventually, Workbench } from "./command.ts";
@@ -259,7 +260,7 @@ test("[BRI1, BRI2, BRI4] the same with Hocuspocus, which wants a token and has n
   await other.listen(0);
   toEnd.push(() => other.destroy());
   const join = (url: string, name: string): HocuspocusProvider => {
-    const options = { url, token: "key", name, document: new Y.Doc(), WebSocketPolyfill: WebSocket };
+    const options = { url, token: "key", name, document: new Y.Doc(), WebSocketPolyfill: ProviderSocket };
     const provider = new HocuspocusProvider(options);
     provider.awareness?.setLocalStateField("name", name);
     toEnd.push(() => provider.destroy());

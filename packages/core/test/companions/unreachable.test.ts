@@ -1,7 +1,6 @@
 import { HocuspocusProvider, HocuspocusProviderWebsocket } from "@hocuspocus/provider";
 import { RESERVED_PREFIX } from "@yarrow/replica";
 import { expect, it, onTestFinished } from "vitest";
-import { WebSocket } from "ws";
 import * as Y from "yjs";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { countDocuments, exportDocuments } from "../../src/backup/export-documents.ts";
@@ -10,6 +9,7 @@ import { ROUTES } from "../../src/http/route-list.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { connectClient } from "../stock-client.ts";
 import { append, call } from "../features/versions/helpers.ts";
+import { ProviderSocket } from "../provider-socket.ts";
 
 async function withCompanions() {
   const data = temporaryFolder();
@@ -91,7 +91,7 @@ it("[VER3] companion documents cannot be reached through any route, method or so
 
   const client = connectClient(peer.url, encodeURIComponent(name));
   await until(() => client.closes.length > 0);
-  const websocketProvider = new HocuspocusProviderWebsocket({ url: peer.url, WebSocketPolyfill: WebSocket });
+  const websocketProvider = new HocuspocusProviderWebsocket({ url: peer.url, WebSocketPolyfill: ProviderSocket });
   let isRefused = false;
   const provider = new HocuspocusProvider({
     name,

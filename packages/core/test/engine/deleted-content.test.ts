@@ -1,11 +1,11 @@
 /** Deleted content stays in the history, and reaches readers and copies only with `keepDeleted`. */
 import { HocuspocusProvider } from "@hocuspocus/provider";
 import { expect, onTestFinished, test } from "vitest";
-import { WebSocket } from "ws";
 import * as Y from "yjs";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { exportDocuments } from "../../src/backup/export-documents.ts";
 import { rootsEqual, startPeer, temporaryFolder, until } from "../peers.ts";
+import { ProviderSocket } from "../provider-socket.ts";
 import { connectSynced } from "../stock-client.ts";
 
 const hasSecret = (update) => Buffer.from(update).includes("SECRET");
@@ -38,7 +38,7 @@ async function leaks(peer, data, { early, expected }) {
   await connectSynced(peer.url, "n", undefined, fresh);
   await connectSynced(peer.url, "n", undefined, returning);
   const provider = new HocuspocusProvider({
-    WebSocketPolyfill: WebSocket,
+    WebSocketPolyfill: ProviderSocket,
     url: peer.url,
     name: "n",
     document: hocuspocus,

@@ -19,6 +19,7 @@ import {
 } from "../../../client/test/clients.ts";
 import { useIndexedDb } from "../indexed-db.ts";
 import { startLine, startPeer, until } from "../peers.ts";
+import { ProviderSocket } from "../provider-socket.ts";
 import { syncFrame } from "../raw-clients.ts";
 import { RELEASES, connectClient, connectSynced } from "../stock-client.ts";
 
@@ -126,7 +127,7 @@ describe("a stock provider", () => {
     const peer = await startPeer();
     const document = await offlineCopy(peer, "a");
     await peer.rename("a", "b");
-    const websocketProvider = new HocuspocusProviderWebsocket({ url: peer.url, WebSocketPolyfill: WebSocket });
+    const websocketProvider = new HocuspocusProviderWebsocket({ url: peer.url, WebSocketPolyfill: ProviderSocket });
     const { promise, resolve } = Promise.withResolvers();
     const provider = new HocuspocusProvider({ websocketProvider, name: "a", document, onClose: resolve });
     provider.attach();

@@ -10,6 +10,7 @@ import * as Y from "yjs";
 import { LONG, sweep } from "../../../../scripts/test/rounds.ts";
 import { STATELESS_BYTES_MAX } from "../../src/base/limits.ts";
 import { startPeer, until } from "../peers.ts";
+import { ProviderSocket } from "../provider-socket.ts";
 import { syncFrame } from "../raw-clients.ts";
 import { connectSynced } from "../stock-client.ts";
 
@@ -22,7 +23,7 @@ function connect(url, release = 4) {
   const { HocuspocusProvider, HocuspocusProviderWebsocket } = RELEASES[release];
   const closes = [];
   const onClose = ({ event }) => closes.push(event.code);
-  const websocketProvider = new HocuspocusProviderWebsocket({ url, WebSocketPolyfill: WebSocket, onClose });
+  const websocketProvider = new HocuspocusProviderWebsocket({ url, WebSocketPolyfill: ProviderSocket, onClose });
   onTestFinished(() => websocketProvider.destroy());
   const open = (name, token = "token", options = {}) => {
     const events = [];
@@ -41,13 +42,21 @@ function connect(url, release = 4) {
     onTestFinished(() => provider.destroy());
     return Object.assign(provider, { events, text: provider.document.getText("body") });
   };
-  return { open, closes };
+  return { open, closes, websocketProvider };
 }
 
 const saved = (...pages) => until(() => pages.every((page) => page.isSynced && page.unsyncedChanges === 0));
 const stored = async (peer, name) => (await peer.show(name)).roots.body.value;
 
 describe.each(sweep([4, 3, 2]))("provider %i", (release) => {
+  it("can be destroyed during a handshake, without an uncaught error", async () => {
+    const { websocketProvider } = connect((await startPeer()).url, release);
+    const socket = websocketProvider.webSocket;
+    expect(socket.readyState).toBe(WebSocket.CONNECTING);
+    websocketProvider.destroy();
+    await new Promise((resolve) => socket.once("close", resolve));
+  });
+
   it("[HOC71, HOC1] has the content when it reports `synced`, also of a large document", LONG, async () => {
     const peer = await startPeer();
     const writer = connect(peer.url).open("long");

@@ -12,6 +12,7 @@ import { LONG } from "../../../../scripts/test/rounds.ts";
 import { FIRST_FRAME_MS, HOCUSPOCUS_IDLE_MS, SIGN_IN_FAILURES_MAX } from "../../src/base/limits.ts";
 import { speaksHocuspocus, tokenFrame } from "../../src/sessions/hocuspocus-frames.ts";
 import { startPeer, until } from "../peers.ts";
+import { ProviderSocket } from "../provider-socket.ts";
 import { syncFrame } from "../raw-clients.ts";
 import { connectSynced } from "../stock-client.ts";
 
@@ -29,7 +30,7 @@ function frame(...bytes) {
 function join(where, name, token, Provider = Provider4, doc = new Y.Doc()) {
   const told = [];
   const provider = new Provider({
-    WebSocketPolyfill: WebSocket,
+    WebSocketPolyfill: ProviderSocket,
     broadcast: false,
     ...where,
     name,
@@ -137,7 +138,7 @@ it("[HOC3] one connection carries many documents, each for itself", async () => 
   const peer = await startPeer({ authorize });
   const websocketProvider = new HocuspocusProviderWebsocket({
     url: `${peer.url}/any/path`,
-    WebSocketPolyfill: WebSocket,
+    WebSocketPolyfill: ProviderSocket,
   });
   onTestFinished(() => websocketProvider.destroy());
   const [first, second, secret] = ["a", "über/zwei", "secret"].map((name) => join({ websocketProvider }, name, "ann"));
@@ -366,7 +367,7 @@ it("[AUT27] is delayed if many rejected clients share its address, and keeps its
   const peer = await startPeer({
     authorize: async ({ token }) => USERS[token] ?? (token === "eve" ? refusing : false),
   });
-  const websocketProvider = new HocuspocusProviderWebsocket({ url: peer.url, WebSocketPolyfill: WebSocket });
+  const websocketProvider = new HocuspocusProviderWebsocket({ url: peer.url, WebSocketPolyfill: ProviderSocket });
   onTestFinished(() => websocketProvider.destroy());
   const first = join({ websocketProvider }, "first", "ann");
   await until(() => first.provider.isSynced);

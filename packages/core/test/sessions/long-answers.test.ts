@@ -5,12 +5,12 @@ import { Collaboration } from "@tiptap/extension-collaboration";
 import { StarterKit } from "@tiptap/starter-kit";
 import { RELAY_DEFAULTS } from "@yarrow/relay";
 import { expect, onTestFinished, test } from "vitest";
-import { WebSocket } from "ws";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { emulateDom } from "../emulated-dom.ts";
 import { startPeer, until } from "../peers.ts";
+import { ProviderSocket } from "../provider-socket.ts";
 import { textOf } from "../spaces/hosts.ts";
 import { RELEASES, connectSynced } from "../stock-client.ts";
 
@@ -33,7 +33,7 @@ async function start(isSlow = true) {
 /** A WebSocket class that holds back its pongs after some rounds, of which the first is the padding. */
 function line(roundsBeforePause = Infinity) {
   const self = { rounds: 0, isPaused: false, resume: () => {}, socket: undefined, Socket: undefined };
-  self.Socket = class extends WebSocket {
+  self.Socket = class extends ProviderSocket {
     constructor(url) {
       super(url, { autoPong: false });
       self.socket = this;

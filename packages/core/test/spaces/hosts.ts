@@ -9,6 +9,7 @@ import * as release3 from "hocuspocus-provider-3";
 import { onTestFinished } from "vitest";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
+import { ProviderSocket } from "../provider-socket.ts";
 
 export const put = (peer, name, text) => peer.write(name, text, { root: "body", format: "text" });
 export const textOf = async (peer, name) => (await peer.show(name))?.roots.body?.value;
@@ -64,7 +65,7 @@ export function hocuspocus(url, release = 4) {
   const { HocuspocusProvider, HocuspocusProviderWebsocket } = { 2: release2, 3: release3, 4: release4 }[release];
   const closes = [];
   const onClose = ({ event }) => closes.push(event.code);
-  const options = { url, WebSocketPolyfill: WebSocket, onClose, delay: 100, minDelay: 50, maxDelay: 200 };
+  const options = { url, WebSocketPolyfill: ProviderSocket, onClose, delay: 100, minDelay: 50, maxDelay: 200 };
   const websocketProvider = new HocuspocusProviderWebsocket(options);
   onTestFinished(() => websocketProvider.destroy());
   const open = (name, token = "ann") => {

@@ -1,6 +1,5 @@
 import { HocuspocusProvider } from "@hocuspocus/provider";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { WebSocket } from "ws";
 import * as Y from "yjs";
 import { LONG } from "../../../../../scripts/test/rounds.ts";
 import { loadByUrl } from "../../../src/features/loading/load-by-url.ts";
@@ -9,6 +8,7 @@ import { askPeer } from "../../ask.ts";
 import { byName } from "../consumers/receiver.ts";
 import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../../peers.ts";
 import { byToken, caller, openTab, startApplication, statusOf, syncedTab } from "../../integration/application.ts";
+import { ProviderSocket } from "../../provider-socket.ts";
 
 const FAILED = { code: "YARROW_LOAD_FAILED" };
 
@@ -54,7 +54,12 @@ describe("[APP7] loading", () => {
     const stranger = openTab(peer, "secret");
     await until(() => stranger.closes[0] === 4401);
     expect(await statusOf(caller(peer)("GET", "/documents/secret"))).toBe(401);
-    const options = { url: `${peer.url}/collab?token=ann`, name: "page", token: "ann", WebSocketPolyfill: WebSocket };
+    const options = {
+      url: `${peer.url}/collab?token=ann`,
+      name: "page",
+      token: "ann",
+      WebSocketPolyfill: ProviderSocket,
+    };
     const provider = new HocuspocusProvider(options);
     onTestFinished(() => provider.destroy());
     await until(() => provider.synced);
