@@ -228,6 +228,8 @@ function describeMissingLinks(parts: StatusParts): ReplicaLinkStatus[] {
   const indirect = membership.indirect();
   const described: ReplicaLinkStatus[] = [];
   for (const target of directory.targets()) {
+    // A forgotten address stays in the directory until its last dial has ended.
+    if (target.isForgotten) continue;
     if (open.some((link) => link.leadsTo(target)) || (open.length > 0 && isSelf(target))) continue;
     const paused = links.paused || links.isPausedByName(target.url) || links.isPausedByName(target.peerId);
     // In a large cluster, a known peer without a link is normal.

@@ -99,6 +99,18 @@ describe("a peer that has left permanently", () => {
     },
   );
 
+  it("[MEM28] is no longer listed once it is forgotten, even while a dial waits for its address", () => {
+    const { cluster, a, b, dead } = withDead();
+    // Stepping only this peer leaves the dial's failure in its inbox.
+    for (let steps = 0; steps < 1_000 && !listed(cluster, a).includes(`${dead.url} connecting ECONNREFUSED`); steps++) {
+      cluster.now += 100;
+      cluster.step(a);
+    }
+    expect(listed(cluster, a)).toEqual([`${b.url} open`, `${dead.url} connecting ECONNREFUSED`]);
+    cluster.step(a, { type: "forget-peer", peer: dead.url });
+    expect(listed(cluster, a)).toEqual([`${b.url} open`]);
+  });
+
   it("[MEM28] but linked again when it comes back", () => {
     const { cluster, a, dead } = withDead();
     cluster.step(a, { type: "forget-peer", peer: dead.url });
