@@ -20,6 +20,8 @@ async function withCompanions() {
   const list = () =>
     withSnapshot(data, (store) => store.listDocuments({ prefix: RESERVED_PREFIX, limit: 9, include: "all" }));
   await until(() => list().length === 3);
+  // The status shows the root of the last commit that is on the disk, and a read waits for that.
+  await peer.show("a");
   return { peer, data, since, names: list().map(({ name }) => name) };
 }
 

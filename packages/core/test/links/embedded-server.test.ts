@@ -66,7 +66,9 @@ it.each([
   const { peer, server, port, dial, messages } = await application({ listen: kind.listen });
   if (kind.drops) server.on("clientError", (_error, socket) => socket.destroy());
   const site = await dial(port);
-  await until(() => isLinked(site) && isLinked(peer));
+  // A peer logs a link only when the step that opened it is on the disk, which can be after its status shows it.
+  await until(() => messages.filter((message) => message === "linked").length === 2);
+  expect([isLinked(site), isLinked(peer)]).toEqual([true, true]);
   expect(site.status().links).toMatchObject([{ protection: "none" }]);
   expect([peer, site].flatMap((one) => one.status().problems)).toEqual([]);
   expect(messages.filter((message) => message.endsWith("is not encrypted"))).toHaveLength(2);
