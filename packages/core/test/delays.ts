@@ -24,6 +24,11 @@ export function awaitLateRequests(ms) {
   replace("lateRequestMs", ms);
 }
 
+/** A restore waits until the deleting site's state has arrived, however busy the machine is. */
+export function awaitDeletedStates() {
+  replace("deletedStateWaitMs", 120_000);
+}
+
 function replace(name, value) {
   const usual = delays[name];
   delays[name] = value;

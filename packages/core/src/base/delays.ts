@@ -2,7 +2,13 @@
  * The pauses that background work makes on purpose. A part reads them when it starts, so a test can replace them first.
  * They are no options, because the guides state what follows from them, such as how far an archive lags.
  */
-import { CONSUMER_DISCOVERY_MS, DISK_STALL_MS, EARLY_REQUEST_MS, LATE_REQUEST_MS } from "./limits.ts";
+import {
+  CONSUMER_DISCOVERY_MS,
+  DELETED_STATE_WAIT_MS,
+  DISK_STALL_MS,
+  EARLY_REQUEST_MS,
+  LATE_REQUEST_MS,
+} from "./limits.ts";
 
 export interface ArchiveDelays {
   /** How often the log is polled. */
@@ -18,6 +24,7 @@ export interface ArchiveDelays {
 export interface Delays {
   archive: ArchiveDelays;
   consumerDiscoveryMs: number;
+  deletedStateWaitMs: number;
   /** The pause before each part of the check of the database file. */
   fileCheckPauseMs: number;
   diskStallMs: number;
@@ -28,6 +35,7 @@ export interface Delays {
 export const delays: Delays = {
   archive: { turnMs: 1_000, ownMs: 3_000, othersMs: 7_000, othersYoungestMs: 5_000 },
   consumerDiscoveryMs: CONSUMER_DISCOVERY_MS,
+  deletedStateWaitMs: DELETED_STATE_WAIT_MS,
   fileCheckPauseMs: 60_000,
   diskStallMs: DISK_STALL_MS,
   earlyRequestMs: EARLY_REQUEST_MS,

@@ -15,7 +15,6 @@ import { addDeletedStates, hasLateEdits, lacksSeenContent, readDeletedState } fr
 import { docOf, readKept, visibleIn, writtenIn } from "./kept-versions.ts";
 import type { KeptVersion } from "./kept-versions.ts";
 import type { LateFiles } from "./late-files.ts";
-import { DELETED_STATE_WAIT_MS } from "./limits.ts";
 import { partsToRestore, restoreOptions } from "./list-changes.ts";
 import { listOpen } from "./list-conflicts.ts";
 import { addTo, markResolved, readOpen, readRecorded, resolve } from "./open-conflicts.ts";
@@ -42,8 +41,8 @@ export interface RestoreRequest {
   readonly hasHistory: boolean;
   /** Set if an earlier restore has closed the conflict. */
   readonly choice: Choice | undefined;
-  /** Whether the caller will ask again if the result has `waits`. */
-  readonly mayWait: boolean;
+  /** Until the kept edits are this old, the result may have `waits`, and the caller then asks again. */
+  readonly waitMs: number;
 }
 
 export interface PreparedRestore extends Partial<Omit<RivalRestore, "edit">> {
@@ -67,7 +66,7 @@ const RECEIPTS = 2 ** 49;
 
 /** Errors: YARROW_CONFLICT_NOT_FOUND, YARROW_CONFLICT_UNRESTORABLE. */
 function prepareRestore(store: Store, name: string, id: string, request: RestoreRequest): PreparedRestore {
-  const { schema, hasHistory, choice, mayWait } = request;
+  const { schema, hasHistory, choice, waitMs } = request;
   const all = readOpen(store, name);
   const conflict = all.find((open) => open.id === id);
   if (conflict === undefined && choice !== undefined)
@@ -80,7 +79,7 @@ function prepareRestore(store: Store, name: string, id: string, request: Restore
     const hint = "Do not copy the listed value, which is incomplete. Ask its author, and write the value again.";
     throw unrestorable(name, id, "the other edit has removed a part of this value", hint);
   }
-  if (mayWait && awaitsDeletedState(store, name, version)) return { waits: true, resolution: [] };
+  if (awaitsDeletedState(store, name, version, waitMs)) return { waits: true, resolution: [] };
   const resolution = resolve(store, name, ids, version?.id);
   const rivals = all.flatMap((open) => open.rival ?? []);
   if (rival !== undefined) return { ...restoreRival(store, name, rival, rivals), resolution };
@@ -156,8 +155,8 @@ function recording(store: Store, place: NamedIncarnation, findings: readonly Fin
 }
 
 /** Whether the state in which the document was deleted may still be on its way from another site. */
-function awaitsDeletedState(store: Store, name: string, version: KeptVersion | undefined): boolean {
-  if (version === undefined || Math.abs(Date.now() - version.atMs) >= DELETED_STATE_WAIT_MS) return false;
+function awaitsDeletedState(store: Store, name: string, version: KeptVersion | undefined, waitMs: number): boolean {
+  if (version === undefined || Math.abs(Date.now() - version.atMs) >= waitMs) return false;
   if (!hasLateEdits(store, name, version)) return false;
   const deleted = readDeletedState(store, name, version);
   return deleted === undefined || lacksSeenContent(store, name, version, deleted);

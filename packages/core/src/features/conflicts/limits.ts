@@ -54,9 +54,7 @@ export const DISMISSALS_AT_ONCE = 64;
 export const CHANGES_CHARACTERS_MAX = 16 * 1024 * 1024;
 /** The copies of a document in which conflicts that only add content are tried out, to list their `changes`. */
 export const PREVIEW_BYTES_MAX = 4 * 1024 * 1024;
-/** How long after edits were kept a restore waits for the state in which another site has deleted the document. */
-export const DELETED_STATE_WAIT_MS = 3_000;
-/** The pause between its checks for that state. */
+/** The pause between a restore's checks for the state in which another site has deleted the document. */
 export const DELETED_STATE_POLL_MS = 50;
 
 /** How long the other sides of a joined text or array can still be restored after one of them. */

@@ -13,6 +13,7 @@ import type {
 import type { FileInfo } from "../../api/files.ts";
 import type { RevertOptions, RevertResult } from "../../api/history.ts";
 import type { AuthorRecorder } from "../authors/author-recorder.ts";
+import { delays } from "../../base/delays.ts";
 import { incarnationOf } from "../../companions/read-stored.ts";
 import { keptRecord } from "../../companions/records.ts";
 import { isVersionId } from "../../companions/stored-version.ts";
@@ -28,7 +29,7 @@ import { ConflictIndex } from "./conflict-index.ts";
 import type { IndexParts } from "./conflict-index.ts";
 import type { TASKS } from "./conflict-tasks.ts";
 import { isLateFile } from "./late-files.ts";
-import { DELETED_STATE_POLL_MS, DELETED_STATE_WAIT_MS, DISMISSALS_AT_ONCE } from "./limits.ts";
+import { DELETED_STATE_POLL_MS, DISMISSALS_AT_ONCE } from "./limits.ts";
 import type { Listed } from "./list-conflicts.ts";
 import { Searcher } from "./searcher.ts";
 import type { SearcherParts } from "./searcher.ts";
@@ -220,14 +221,15 @@ export class PeerConflicts {
     // Without this right, a user gets back only their own copy and files of a deleted document.
     const hasHistory = viewer.history !== false;
     const mayHave = ({ by }: FileInfo): boolean => hasHistory || by === viewer.user;
-    const mayWait = waitedMs < Math.min(DELETED_STATE_WAIT_MS, (options.timeoutMs ?? Number.POSITIVE_INFINITY) / 2);
+    const mayWait = waitedMs < Math.min(delays.deletedStateWaitMs, (options.timeoutMs ?? Number.POSITIVE_INFINITY) / 2);
+    const waitMs = mayWait ? delays.deletedStateWaitMs : 0;
     const { writer, versions, editorSchema } = this.#parts;
     writer.check(name, options);
     await this.#settle([name]);
     const author = (): string | null => this.#index.of(name).find((one) => one.id === id)?.by ?? null;
     const prepared = await writer.change(name, options, async (document) => {
       const choice = this.#closed.get(name, id, viewer);
-      const planned = await this.#run(task, name, id, { schema: editorSchema, hasHistory, choice, mayWait });
+      const planned = await this.#run(task, name, id, { schema: editorSchema, hasHistory, choice, waitMs });
       const [listed, { lateFiles, findings = [] }] = [this.#index.of(name), planned];
       // These and the files come first, because a stop after the edit must not lose them.
       await this.#write(name, findings);

@@ -15,7 +15,7 @@ import { archived } from "../../archive/archived.ts";
 import { startPeer, temporaryFolder, until } from "../../peers.ts";
 import { append, cut, filesWith, synced } from "../versions/helpers.ts";
 import { contentOf, idsOf, read, startPair, startWithDocument, stored } from "./helpers.ts";
-import { shortenArchiveDelays } from "../../delays.ts";
+import { awaitDeletedStates, shortenArchiveDelays } from "../../delays.ts";
 
 beforeEach(shortenArchiveDelays);
 
@@ -114,6 +114,7 @@ it.each(["revert", "restoreConflict", "restoreConflict into a new document"])(
   "[ATT7] a file that was added during a deletion returns with %s",
   LONG,
   async (how) => {
+    awaitDeletedStates();
     const { here, there } = await startPair();
     await cut(there);
     await add(there, "a", "concurrent");
