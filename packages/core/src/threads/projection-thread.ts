@@ -75,6 +75,10 @@ class PassRunner {
     // A pass that is already scheduled runs first, so that one pause after another cannot starve the index.
     if (command.kind === "pause") return void setImmediate(() => this.#attempt(() => this.#pause()));
     if (command.kind === "resume") return this.#resume();
+    if (command.kind === "discard") {
+      this.#closeTable();
+      return removeProjection(this.#tenant.setup.folder);
+    }
     if (command.kind === "rebuild") {
       this.#build = command.build;
       this.#names = new ServedNames(command.scope);
@@ -188,5 +192,5 @@ collectWhenIdle(globalThis.gc);
 serveTenants((tenant: ProjectionTenant) => new PassRunner(tenant).run());
 
 function isDamage(code: string): boolean {
-  return code.startsWith("SQLITE_CORRUPT") || code === "SQLITE_NOTADB" || code.startsWith("SQLITE_CONSTRAINT");
+  return /^SQLITE_(CORRUPT|NOTADB|IOERR_READ|CONSTRAINT)/.test(code);
 }

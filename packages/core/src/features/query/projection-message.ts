@@ -22,6 +22,8 @@ export type ProjectionCommand =
   | { readonly kind: "follow"; readonly touched: readonly string[] }
   /** Rebuild the projection from the stored documents. */
   | { readonly kind: "rebuild"; readonly build: number; readonly scope: NameScope | undefined }
+  /** Delete the damaged file. A `rebuild` follows. */
+  | { readonly kind: "discard" }
   /** Catch up, then scrub removed content from the file. */
   | { readonly kind: "wipe" }
   /** Catch up, then return free space to the file system. */

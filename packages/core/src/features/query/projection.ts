@@ -172,6 +172,18 @@ export class Projection {
     this.#send({ kind: "rebuild", build: this.#builds, scope: this.#options.names?.scope });
   }
 
+  /** The number of rebuilds that have been requested. */
+  get builds(): number {
+    return this.#builds;
+  }
+
+  /** Rebuilds the projection in a new file. */
+  replaceDamaged(detail: string): void {
+    this.#options.log({ level: "warn", message: "the query projection is damaged; rebuilding it", fields: { detail } });
+    this.#send({ kind: "discard" });
+    this.rebuild();
+  }
+
   /** Resolves at the next report, or when `signal` is aborted. */
   changed(signal: AbortSignal): Promise<void> {
     return new Promise((resolve) => {

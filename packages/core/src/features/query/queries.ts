@@ -214,6 +214,7 @@ export class Queries {
         await this.#options.peer.waitFor(options.after, { timeoutMs, signal: ended.signal });
       }
       const sequence = options.after !== undefined || "find" in work ? this.#options.store.lastSequence() : 0;
+      let mayReplace = true;
       for (;;) {
         while (!this.#isWhole(sequence)) {
           isWaiting = true;
@@ -222,6 +223,7 @@ export class Queries {
           isWaiting = false;
         }
         const projection = this.#projection!;
+        const { builds } = projection;
         const askedMs = performance.now();
         const job = { file: this.#file, ...work };
         const key = JSON.stringify([projection.version, job, user]);
@@ -229,8 +231,13 @@ export class Queries {
         const { reply, shared } = await this.#shared.reply(key, ended.signal, (nobodyWaits) =>
           this.#queue.run({ ...job, ...grace }, nobodyWaits, user),
         );
-        // A rebuild started in the meantime, so the rows are incomplete.
-        if (reply.outcome.kind === "rows" && reply.outcome.building) continue;
+        const { outcome } = reply;
+        if (outcome.kind === "damaged" && mayReplace) {
+          mayReplace = false;
+          if (projection.builds === builds) projection.replaceDamaged(outcome.detail);
+        }
+        // A rebuild started in the meantime, so the rows are incomplete or the file was gone.
+        if (outcome.kind === "rows" ? outcome.building : projection.builds !== builds) continue;
         return answerOf(reply, projection, shared ? askedMs : undefined);
       }
     } finally {
@@ -292,6 +299,7 @@ function answerOf({ outcome, rows }: QueryReply, projection: Projection, askedMs
       throw invalid(outcome.detail);
     case "too large":
       throw tooLarge(outcome.detail);
+    case "damaged":
     case "failed":
       throw new YarrowError("YARROW_QUERY_FAILED", `the projection cannot be read: ${outcome.detail}`, {
         hint: "If this happens again, run `yarrow query --rebuild`.",

@@ -46,7 +46,7 @@ export type QueryOutcome =
       /** Time since the snapshot was taken. */
       readonly ms: number;
     }
-  | { readonly kind: "invalid" | "too large" | "failed"; readonly detail: string };
+  | { readonly kind: "invalid" | "too large" | "failed" | "damaged"; readonly detail: string };
 
 /** The outcome, and the rows as the text of a JSON array of arrays, or the JSON of other results. Never throws. */
 export function runQuery(job: QueryJob): { readonly outcome: QueryOutcome; readonly rows: string } {
@@ -127,8 +127,9 @@ function failure(error: unknown): QueryOutcome {
   const detail = messageOf(error);
   const code = error instanceof Database.SqliteError ? error.code : "";
   if (code === "SQLITE_NOMEM" || code === "SQLITE_TOOBIG") return { kind: "too large", detail };
+  if (/^SQLITE_(CORRUPT|NOTADB|IOERR_READ)/.test(code)) return { kind: "damaged", detail };
   // Errors about the file are not the caller's fault. All others concern the statement or its parameters.
-  const ofFile = /^SQLITE_(CORRUPT|NOTADB|IOERR|CANTOPEN|BUSY|PROTOCOL|FULL)/.test(code);
+  const ofFile = /^SQLITE_(IOERR|CANTOPEN|BUSY|PROTOCOL|FULL)/.test(code);
   return { kind: ofFile ? "failed" : "invalid", detail };
 }
 
