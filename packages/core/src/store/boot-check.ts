@@ -58,8 +58,16 @@ export function checkFreeSpace(folder: string, freeBytes = readFreeBytes(folder)
 
 /** The free space available to this user. */
 export function readFreeBytes(folder: string): number {
-  const { bavail, bsize } = fs.statfsSync(folder);
-  return bavail * bsize;
+  const stats = fs.statfsSync(folder);
+  return stats.bavail * blockBytesOf(stats);
+}
+
+/**
+ * The unit in which a file system counts its blocks. `bsize` is its preferred transfer size, which is larger on
+ * virtiofs, but older releases of Node.js report nothing else.
+ */
+export function blockBytesOf({ frsize = 0, bsize }: fs.StatsFs & { readonly frsize?: number }): number {
+  return frsize > 0 ? frsize : bsize;
 }
 
 function compareVersions(a: string, b: string): number {

@@ -11,6 +11,7 @@ import { YarrowError } from "@yarrow/protocol";
 import { DISK_LOW_BYTES, DISK_LOW_SHARE, DISK_RESERVE_BYTES, DISK_RESERVE_SHARE } from "../base/limits.ts";
 import type { Problems } from "../base/problems.ts";
 import { onInterval } from "../base/shared-timer.ts";
+import { blockBytesOf } from "./boot-check.ts";
 import { evictOldest } from "./expendable-files.ts";
 
 export interface DiskSize {
@@ -102,6 +103,8 @@ function measure(folder: string): Promise<DiskSize | undefined> {
   return fs.promises.statfs(folder).then(sizeOf, () => undefined);
 }
 
-function sizeOf({ bavail, blocks, bsize }: fs.StatsFs): DiskSize | undefined {
-  return blocks > 0 ? { freeBytes: bavail * bsize, totalBytes: blocks * bsize } : undefined;
+function sizeOf(stats: fs.StatsFs): DiskSize | undefined {
+  const { bavail, blocks } = stats;
+  const blockBytes = blockBytesOf(stats);
+  return blocks > 0 ? { freeBytes: bavail * blockBytes, totalBytes: blocks * blockBytes } : undefined;
 }

@@ -3,6 +3,7 @@
  * file, it is released by the operating system however the process ends. `yarrow.db` itself is not locked, so other
  * programs can still read it.
  */
+import fs from "node:fs";
 import path from "node:path";
 import Database from "better-sqlite3";
 import { YarrowError } from "@yarrow/protocol";
@@ -36,6 +37,18 @@ function lockFolder(folder: string): FolderLock {
   // it on close.
   if (descriptorOf(file) !== undefined) throw locked("this", folder);
   createDataFile(file);
+  try {
+    return takeLock(file, folder);
+  } catch (error) {
+    if (!(error instanceof Database.SqliteError) || fs.statSync(file).size === 0) throw error;
+    // SQLite reads the file only if no peer holds it. It is emptied in place, because two peers that replaced it could
+    // each lock a file of their own.
+    fs.truncateSync(file);
+    return takeLock(file, folder);
+  }
+}
+
+function takeLock(file: string, folder: string): FolderLock {
   const database = new Database(file, { timeout: 0 });
   try {
     // Nothing is ever written here, and a journal file would be left behind after a crash.

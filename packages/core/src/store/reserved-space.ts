@@ -8,7 +8,7 @@ import fs from "node:fs";
 import path from "node:path";
 import { YarrowError } from "@yarrow/protocol";
 import { removeSync } from "../base/held-files.ts";
-import { FREE_BYTES_MIN, readFreeBytes } from "./boot-check.ts";
+import { blockBytesOf, FREE_BYTES_MIN, readFreeBytes } from "./boot-check.ts";
 import { giveToOwner } from "../base/private-file.ts";
 
 const FILE = "spare-room";
@@ -30,7 +30,7 @@ export function openWithReservedSpace<T>(folder: string, open: () => T): T {
     return open();
   } finally {
     // With smaller blocks, most of the mapped file is allocated only when it is written, so the space must stay free.
-    if (!isLow || fs.statfsSync(folder).bsize === PAGE_BYTES) fill(file);
+    if (!isLow || blockBytesOf(fs.statfsSync(folder)) === PAGE_BYTES) fill(file);
   }
 }
 

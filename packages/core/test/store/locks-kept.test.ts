@@ -30,7 +30,7 @@ function isLocked(file: string): boolean {
 function runOutside(program: string, file: string): string {
   const words = [`const open = () => require("better-sqlite3")(process.argv[1], { timeout: 0 }); ${program}`, file];
   const cwd = path.join(import.meta.dirname, "../..");
-  return execFileSync(process.execPath, ["-e", ...words], { cwd })
+  return execFileSync(process.execPath, ["--conditions=yarrow-src", "-e", ...words], { cwd })
     .toString()
     .trim();
 }
@@ -168,4 +168,18 @@ describe("[STO33] a database that the folder only links to", () => {
     expect(() => open(folder)).toThrow(expect.objectContaining({ code: "YARROW_STORE_LOCKED" }));
     store.close();
   });
+});
+
+test("a damaged lock file is emptied in place, but not while another process holds it", () => {
+  const folder = makeTemporaryFolder();
+  const file = path.join(folder, "lock.db");
+  fs.writeFileSync(file, "noise".repeat(1_000));
+  const { ino } = fs.statSync(file);
+  const store = open(folder);
+  expect(fs.statSync(file)).toMatchObject({ ino, size: 0 });
+  const second = `fs.writeFileSync(process.argv[1], "noise".repeat(1000));
+    try { require("./src/store/lock.ts").lockFolders([path.dirname(process.argv[1])]) } catch ({ code }) { console.log(code) }`;
+  expect(runOutside(second, file)).toBe("YARROW_STORE_LOCKED");
+  expect(fs.statSync(file)).toMatchObject({ ino, size: 5_000 });
+  store.close();
 });

@@ -20,7 +20,8 @@ const GIB = 1024 * MIB;
 /** Returns figures that the test can change. */
 function disk(totalBytes: number, freeBytes: number): { freeBytes: number } {
   const size = { freeBytes };
-  const stats = () => ({ bsize: 1, blocks: totalBytes, bavail: size.freeBytes }) as fs.StatsFs;
+  // As on virtiofs, the transfer size is not the unit of the counts.
+  const stats = () => ({ bsize: 256, frsize: 1, blocks: totalBytes, bavail: size.freeBytes }) as fs.StatsFs;
   vi.spyOn(fs, "statfsSync").mockImplementation(stats);
   vi.spyOn(fs.promises, "statfs").mockImplementation(async () => stats());
   onTestFinished(() => void vi.restoreAllMocks());
