@@ -17,11 +17,11 @@ import Database from "better-sqlite3";
 import { YarrowError } from "@yarrow/protocol";
 import { removeSync, renameSync } from "../base/held-files.ts";
 import { BACKUP_WAL_BYTES_MAX } from "../base/limits.ts";
-import { FREE_BYTES_MIN } from "../store/boot-check.ts";
+import { FREE_BYTES_MIN, readFreeBytes } from "../store/boot-check.ts";
 import { CHECKPOINT_PAGES } from "../store/connection.ts";
 import { syncSnapshot } from "../store/sync-file.ts";
 import { LAST_SEQUENCE } from "../store/totals.ts";
-import { readSignInKeys } from "../members/auth-keys.ts";
+import { readKeysForBackup } from "../members/auth-keys.ts";
 import { createPrivateFile, syncFolder } from "../base/private-file.ts";
 import { databaseFile } from "../store/database-file.ts";
 import { VERSION } from "../base/version.ts";
@@ -63,7 +63,7 @@ export async function writeBackup(job: WriteBackup, report: Report): Promise<Bac
     const { takenMs, pageBytes } = await copyDatabase(job, partial, report);
     const manifest = seal(
       partial,
-      { takenMs, pageBytes, order: job.order, signInKeys: readSignInKeys(job.folder) },
+      { takenMs, pageBytes, order: job.order, signInKeys: readKeysForBackup(job.folder) },
       report,
     );
     assertReplaceable(file, force);
@@ -205,12 +205,12 @@ function assertReplaceable(file: string, force: boolean): void {
 }
 
 function assertFreeSpace(partial: string, bytes: number): void {
-  const { bavail, bsize } = fs.statfsSync(path.dirname(partial));
+  const freeBytes = readFreeBytes(path.dirname(partial));
   const wanted = bytes + FREE_BYTES_MIN;
-  if (bavail * bsize >= wanted) return;
+  if (freeBytes >= wanted) return;
   throw new YarrowError(
     "YARROW_DISK_SPACE_LOW",
-    `${bavail * bsize} bytes are free in ${path.dirname(partial)}, but the backup needs ${wanted}`,
+    `${freeBytes} bytes are free in ${path.dirname(partial)}, but the backup needs ${wanted}`,
     { hint: "Free space there, or write the backup to another disk." },
   );
 }

@@ -3,15 +3,16 @@ import { randomBytes } from "node:crypto";
 import fs from "node:fs";
 import path from "node:path";
 import { giveToOwner } from "../base/private-file.ts";
+import { isGarbled } from "../members/checked-lines.ts";
 
 export const ADMIN_TOKEN_FILE = "admin.token";
 
 /** Reads the token, creating it on first use. To rotate it, delete the file and restart the peer. */
 export function readAdminToken(folder: string): string {
   const file = path.join(folder, ADMIN_TOKEN_FILE);
-  // A power failure can leave a new file empty or filled with zeros.
-  const found = fs.existsSync(file) ? fs.readFileSync(file, "utf8").replaceAll("\0", "").trim() : "";
-  if (found !== "") return found;
+  // A power failure can leave a new file empty or filled with zeros. The rest of a damaged token is easy to guess.
+  const found = fs.existsSync(file) ? fs.readFileSync(file, "utf8").trim() : "";
+  if (found !== "" && !isGarbled(found)) return found;
   const token = randomBytes(32).toString("base64url");
   fs.writeFileSync(file, `${token}\n`, { mode: 0o600, flush: true });
   giveToOwner(file);

@@ -4,8 +4,10 @@
  */
 import fs from "node:fs";
 import path from "node:path";
+import { YarrowError } from "@yarrow/protocol";
 import { replaceFile } from "../base/private-file.ts";
-import { readInvitedKeys } from "./member-file.ts";
+import { checkLines, withChecksum } from "./checked-lines.ts";
+import { damagedMembers, readMemberFile } from "./member-file.ts";
 
 const FILE = "sign-in";
 export const WITHDRAWN_FILE = "sign-in-withdrawn";
@@ -13,11 +15,28 @@ export const WITHDRAWN_FILE = "sign-in-withdrawn";
 /** Takes the place of an invitation's keys once all are withdrawn. The peer must then be started with `--auth`. */
 export const SIGN_IN_WITHDRAWN = "withdrawn";
 
-/** The keys of an invitation (by default the one that the folder remembers), without those that were withdrawn. */
+/**
+ * The keys of an invitation (by default the one that the folder remembers), without those that were withdrawn.
+ * Errors: YARROW_STORE_FAILED.
+ */
 export function readSignInKeys(folder: string, invited = readStoredKeys(folder)): readonly string[] {
-  const withdrawn = readLines(path.join(folder, WITHDRAWN_FILE));
+  if (invited.length === 0) return [];
+  const withdrawn = readWithdrawn(folder);
+  if (withdrawn === undefined) {
+    const message = `the list of replaced signing keys is damaged: ${path.join(folder, WITHDRAWN_FILE)}`;
+    throw new YarrowError("YARROW_STORE_FAILED", message, { hint: "Start this peer with --auth and the current key." });
+  }
   const left = invited.filter((key) => !withdrawn.includes(key));
-  return left.length === 0 && invited.length > 0 ? [SIGN_IN_WITHDRAWN] : left;
+  return left.length === 0 ? [SIGN_IN_WITHDRAWN] : left;
+}
+
+/** Unreadable keys must not prevent a backup. A folder that is restored from it then needs `--auth`. */
+export function readKeysForBackup(folder: string): readonly string[] {
+  try {
+    return readSignInKeys(folder);
+  } catch {
+    return [SIGN_IN_WITHDRAWN];
+  }
 }
 
 /**
@@ -25,14 +44,50 @@ export function readSignInKeys(folder: string, invited = readStoredKeys(folder))
  * later start without `--auth`, or a restored backup, does not trust them again.
  */
 export function recordKeysInUse(folder: string, keys: readonly string[]): void {
+  let stored: readonly string[];
+  try {
+    stored = readStoredKeys(folder);
+  } catch {
+    // Opening that folder fails with the same error, which must not stop other spaces.
+    return;
+  }
+  const withdrawn = stored.filter((key) => key.includes(":") && !keys.includes(key));
+  if (withdrawn.join() !== readWithdrawn(folder)?.join()) writeWithdrawn(folder, withdrawn);
+}
+
+/** Creates the file, or adds a checksum to that of an earlier release. Call it before `members` is written. */
+export function prepareWithdrawn(folder: string): void {
+  if (hasCheckedWithdrawn(folder)) return;
+  const withdrawn = readWithdrawn(folder);
+  if (withdrawn !== undefined) writeWithdrawn(folder, withdrawn);
+}
+
+function hasCheckedWithdrawn(folder: string): boolean {
+  return checkLines(readLines(path.join(folder, WITHDRAWN_FILE)))?.checked !== undefined;
+}
+
+/** Returns undefined if the file is damaged. */
+function readWithdrawn(folder: string): readonly string[] | undefined {
   const file = path.join(folder, WITHDRAWN_FILE);
-  const withdrawn = readStoredKeys(folder).filter((key) => key.includes(":") && !keys.includes(key));
-  if (withdrawn.join() === readLines(file).join()) return;
-  replaceFile(file, withdrawn.join("\n"));
+  if (!fs.existsSync(file)) return [];
+  const found = checkLines(readLines(file));
+  if (found === undefined || found.checked !== undefined) return found?.checked;
+  // Only releases without checksums write an empty file.
+  if (found.rest.length === 0) return readMemberFile(folder)?.isChecked === true ? undefined : [];
+  return found.rest.every((key) => /^\S+:/.test(key)) ? found.rest : undefined;
+}
+
+function writeWithdrawn(folder: string, keys: readonly string[]): void {
+  replaceFile(path.join(folder, WITHDRAWN_FILE), withChecksum(keys).join("\n"));
 }
 
 function readStoredKeys(folder: string): readonly string[] {
-  return readInvitedKeys(folder) ?? readRestoredKeys(path.join(folder, FILE));
+  const members = readMemberFile(folder);
+  if (members === undefined) return readRestoredKeys(path.join(folder, FILE));
+  // A file that has only its first line left looks like an earlier release's, but this folder has had keys.
+  const isBare = !members.isChecked && members.list.all.length === 0 && members.application === undefined;
+  if (isBare && hasCheckedWithdrawn(folder)) throw damagedMembers(folder);
+  return members.signInKeys;
 }
 
 /** The file is never written without keys. One that a power failure has left empty must not turn authentication off. */

@@ -88,7 +88,9 @@ function listPolicy(trust: TrustedKeys, encrypted: EncryptedPeers): Policy {
     // A `wss` address may be a proxy that terminates TLS, which the operator has chosen to trust.
     whyNotClear: (theirs, dialled) =>
       dialled?.startsWith("ws://") === true && encrypted.has(theirs)
-        ? `linked over TLS before and now answers without it; if that is intended, remove its key from ${encrypted.file}`
+        ? encrypted.isDamaged
+          ? `answers without TLS, and the list of peers that have used it is damaged; to allow that, delete ${encrypted.file}`
+          : `linked over TLS before and now answers without it; if that is intended, remove its key from ${encrypted.file}`
         : undefined,
     demandsTls: () => false,
   };

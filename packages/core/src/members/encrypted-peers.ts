@@ -6,6 +6,7 @@
 import fs from "node:fs";
 import path from "node:path";
 import { createDataFile } from "../base/private-file.ts";
+import { isGarbled } from "./checked-lines.ts";
 import { formatKey } from "./public-key.ts";
 
 const FILE = "encrypted-peers";
@@ -15,15 +16,18 @@ const KEPT_MAX = 4_096;
 export class EncryptedPeers {
   readonly file: string;
   readonly #keys: Set<string>;
+  /** A damaged file may have listed any key. */
+  readonly isDamaged: boolean;
 
   constructor(folder: string) {
     this.file = path.join(folder, FILE);
     const text = fs.existsSync(this.file) ? fs.readFileSync(this.file, "utf8") : "";
+    this.isDamaged = isGarbled(text);
     this.#keys = new Set(text.split("\n").filter((line) => line !== ""));
   }
 
   has(publicKey: Uint8Array): boolean {
-    return this.#keys.has(formatKey(publicKey));
+    return this.isDamaged || this.#keys.has(formatKey(publicKey));
   }
 
   add(publicKey: Uint8Array): void {

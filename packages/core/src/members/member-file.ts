@@ -3,8 +3,8 @@
  * line for each statement and each invitation used at this peer. An invited peer also stores its application (until it
  * is accepted), the token signing keys and the inviter's address.
  *
- * Statements are protected by their signatures. The first line has a checksum, so that damage to it stops the peer
- * instead of turning off its membership check.
+ * Damage stops the peer, because a lost line may be an expulsion, a used invitation or a key that requires
+ * authentication. The first line has its own checksum, and the second has that of all others except the address.
  */
 import fs from "node:fs";
 import path from "node:path";
@@ -12,6 +12,7 @@ import zlib from "node:zlib";
 import { normalPeerAddress, YarrowError } from "@yarrow/protocol";
 import type { ClusterId } from "@yarrow/protocol";
 import { replaceFile } from "../base/private-file.ts";
+import { checkLines, withChecksum } from "./checked-lines.ts";
 import { MemberList, MEMBERS_MAX } from "./member-list.ts";
 import type { Owned } from "./member-list.ts";
 import { formatKey, parseKey } from "./public-key.ts";
@@ -38,25 +39,30 @@ export interface Kept {
   readonly inviter: string | undefined;
 }
 
-/** Returns undefined if there is no file. `damaged` counts the lines that were skipped. Errors: YARROW_STORE_FAILED. */
-export function readMemberFile(folder: string): (Kept & { readonly damaged: number }) | undefined {
+export interface MemberFile extends Kept {
+  /** False for the file of a release before 0.7.0. */
+  readonly isChecked: boolean;
+  /** The lines that were skipped, none of which decides about access. */
+  readonly damaged: number;
+}
+
+/** Returns undefined if there is no file. Errors: YARROW_STORE_FAILED. */
+export function readMemberFile(folder: string): MemberFile | undefined {
   const file = path.join(folder, MEMBER_FILE);
   const size = fs.statSync(file, { throwIfNoEntry: false })?.size;
   if (size === undefined) return undefined;
   const [first = "", ...lines] = size > FILE_BYTES_MAX ? [] : fs.readFileSync(file, "utf8").split("\n");
   const owned = readFirstLine(first);
-  if (owned === undefined) {
-    throw new YarrowError("YARROW_STORE_FAILED", `the list of members is damaged: ${file}`, {
-      hint: "Delete the file and join the cluster again with a new invitation. Without the file, the peer does not check membership.",
-    });
-  }
+  const found = checkLines(lines);
+  if (owned === undefined || found === undefined) throw damagedMembers(folder);
+  const { checked, rest } = found;
   const list = new MemberList(owned);
   const used = new Map<string, { readonly by: string; readonly until: number }>();
   const signInKeys: string[] = [];
   let application: Uint8Array | undefined;
   let inviter: string | undefined;
   let damaged = 0;
-  for (const line of lines) {
+  for (const line of [...(checked ?? []), ...rest]) {
     const [, secretKey, by, until] = USED.exec(line) ?? [];
     if (secretKey !== undefined) used.set(secretKey, { by: by!, until: Number(until) });
     else if (line.startsWith(APPLIES)) application = bytesOf(line.slice(APPLIES.length));
@@ -64,19 +70,19 @@ export function readMemberFile(folder: string): (Kept & { readonly damaged: numb
     else if (line.startsWith(INVITER)) inviter = normalPeerAddress(line.slice(INVITER.length));
     else if (line !== "" && typeof list.take(bytesOf(line)) === "string") damaged++;
   }
-  return { list, used, application, signInKeys, inviter, damaged };
+  const isChecked = checked !== undefined;
+  if (!isChecked && (damaged > 0 || rest.at(-1) !== "")) throw damagedMembers(folder);
+  return { list, used, application, signInKeys, inviter, isChecked, damaged };
+}
+
+export function damagedMembers(folder: string): YarrowError {
+  return new YarrowError("YARROW_STORE_FAILED", `the list of members is damaged: ${path.join(folder, MEMBER_FILE)}`, {
+    hint: "Delete the file and join the cluster again with a new invitation. Without the file, the peer does not check membership.",
+  });
 }
 
 function bytesOf(text: string): Uint8Array {
   return new Uint8Array(Buffer.from(text, "base64url"));
-}
-
-/** Returns the token signing keys from this peer's invitation, or undefined if there is no file. */
-export function readInvitedKeys(folder: string): readonly string[] | undefined {
-  const file = path.join(folder, MEMBER_FILE);
-  if (!fs.existsSync(file)) return undefined;
-  const lines = fs.readFileSync(file, "utf8").split("\n");
-  return lines.filter((line) => line.startsWith(SIGN_IN)).map((line) => line.slice(SIGN_IN.length));
 }
 
 export function writeMemberFile(folder: string, { list, used, application, signInKeys, inviter }: Kept): void {
@@ -85,7 +91,8 @@ export function writeMemberFile(folder: string, { list, used, application, signI
   const own = application === undefined ? [] : [APPLIES + Buffer.from(application).toString("base64url")];
   const keys = signInKeys.map((key) => SIGN_IN + key);
   const address = inviter === undefined ? [] : [INVITER + inviter];
-  const text = [firstLine(list.owned), ...statements, ...invitations, ...own, ...keys, ...address, ""].join("\n");
+  const checked = withChecksum([...statements, ...invitations, ...own, ...keys]);
+  const text = [firstLine(list.owned), ...checked, ...address, ""].join("\n");
   replaceFile(path.join(folder, MEMBER_FILE), text);
 }
 

@@ -13,6 +13,7 @@ import type { PeerId, Role } from "@yarrow/protocol";
 import type { KnownStatements } from "@yarrow/replica";
 import { messageOf } from "../base/error-message.ts";
 import type { LogLine } from "../base/log.ts";
+import { prepareWithdrawn } from "./auth-keys.ts";
 import type { Invitation } from "./invitation.ts";
 import { readMemberFile, writeMemberFile } from "./member-file.ts";
 import type { UsedInvitations } from "./member-file.ts";
@@ -59,8 +60,9 @@ export class Members implements KnownStatements {
     this.#application = read.application;
     this.#signInKeys = read.signInKeys;
     this.#inviter = read.inviter;
+    if (!read.isChecked && read.list.all.length > 0) this.#keep(read.list);
     if (read.damaged === 0) return;
-    const message = "skipped damaged lines in the list of members; other members will resend them";
+    const message = "skipped damaged lines in the list of members";
     options.log({ level: "warn", message, fields: { lines: read.damaged } });
   }
 
@@ -282,6 +284,7 @@ export class Members implements KnownStatements {
   }
 
   #write(list: MemberList): void {
+    if (this.#signInKeys.length > 0) prepareWithdrawn(this.#options.folder);
     writeMemberFile(this.#options.folder, {
       list,
       used: this.#used,
