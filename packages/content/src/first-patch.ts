@@ -16,7 +16,7 @@ import { checkText, checkValue, parseJson } from "./formats/parse-json.ts";
 import { CONTAINERS_PER_WRITE_MAX, ITEMS_MAX } from "./limits.ts";
 import { MARKER_LENGTHS, derivedId } from "./model/containers.ts";
 import { isObject } from "./model/nodes.ts";
-import { editContext } from "./record-edit.ts";
+import { editContext, hasWideIds } from "./record-edit.ts";
 import type { EditTarget, RecordedEdit } from "./record-edit.ts";
 import type { RootEdit } from "./types.ts";
 
@@ -53,7 +53,7 @@ export function recordFirstPatch(target: EditTarget, edit: RootEdit): RecordedEd
   const { name, incarnation, fence, current, base } = target;
   const { format, root = ROOT, source } = edit;
   const isNew = base === current && current.length === 0 && target.loaded === undefined && fence.size === 0;
-  const hasUsualIds = target.own === undefined && target.isWide !== true;
+  const hasUsualIds = target.own === undefined && !hasWideIds(target);
   if (!isNew || !hasUsualIds || target.shared !== true || format !== "merge-patch" || root !== ROOT) return undefined;
   // Every value takes a character, so a shorter patch is within the limit.
   if (source.length > ITEMS_MAX) return undefined;

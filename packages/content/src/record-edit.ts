@@ -6,11 +6,14 @@
  *    clients do. An id that is known to belong to something else is derived again.
  * 2. The id covers the base's state vector, so the same change to a later state is a new edit.
  * 3. It covers the name and the incarnation only if the base is empty. A write is therefore recognized after a rename.
+ * 4. Where releases make different edits, the write takes the form that the document has already, or else that of the
+ *    oldest peer.
  *
  * A document keeps every id forever. So frequent writes without a base, which have no identity that a retry could
  * repeat, use this process's own ids instead. A write with a base never does: repeated at
  * a disconnected peer under another id, it could undo later writes.
  */
+import { YarrowError } from "@yarrow/protocol";
 import { markSeed, mergeUpdates, seedId, wideId } from "@yarrow/replica";
 import { loadDoc } from "@yarrow/replica/content";
 import * as Y from "yjs";
@@ -19,6 +22,7 @@ import { DerivedEdit, recordUpdate } from "./merge/derived-edit.ts";
 import { Containers } from "./model/containers.ts";
 import { Draft } from "./model/draft.ts";
 import type { OwnIds } from "./model/draft.ts";
+import { EditForm } from "./model/edit-form.ts";
 import { union } from "./model/id-sets.ts";
 import { mergeEdit } from "./merge/merge-edit.ts";
 import type { HiddenByWrite } from "./merge/merge-edit.ts";
@@ -39,8 +43,8 @@ export interface EditTarget {
   readonly loaded?: Y.Doc | undefined;
   /** Set if the peer repeats a write by itself. The write is refused unless it carries all of this. */
   readonly late?: LateContent | undefined;
-  /** Derives the 53-bit id that Yarrow 0.2 does, because the request may also be sent to such a peer. */
-  readonly isWide?: boolean | undefined;
+  /** The minor version of the oldest release that may also get the request, if that is an earlier one. */
+  readonly release?: number | undefined;
   /** Stores nested JSON as shared types. */
   readonly shared?: boolean | undefined;
 }
@@ -65,35 +69,94 @@ export interface RecordedEdit<T> extends Partial<HiddenByWrite> {
   readonly edited?: Y.Doc;
 }
 
-/** Errors: those of `edit` and of {@link mergeEdit}. */
-export function recordEdit<T>(target: EditTarget, edit: (doc: Y.Doc, draft: Draft) => T): RecordedEdit<T> {
-  const doc = target.loaded ?? load(target.base);
-  const own = target.own?.(doc);
-  const stateVector = Y.encodeStateVector(own === undefined ? doc : new Map());
+type Edit<T> = (doc: Y.Doc, draft: Draft) => T;
+
+/** A request's edit of the base, in one form. */
+interface Drafted<T> {
+  readonly result: T;
+  readonly draft: Draft;
+  readonly form: EditForm;
+}
+
+interface Derived<T> extends Drafted<T> {
+  readonly base: Y.Snapshot;
+  readonly stateVector: Uint8Array;
+  /** Undefined if the content equals the base. */
+  readonly change?: { readonly client: number; readonly update: Uint8Array };
+}
+
+/** Errors: those of `edit` and of {@link mergeEdit}. `edit` may be called once for each form. */
+export function recordEdit<T>(target: EditTarget, edit: Edit<T>): RecordedEdit<T> {
+  const loaded = target.loaded ?? load(target.base);
+  if (target.own !== undefined) return recordOwn(target, edit, loaded, target.own(loaded));
   const current = target.base === target.current ? undefined : load(target.current);
-  let result!: T;
-  let draft!: Draft;
-  const run = (transaction: Y.Transaction): void => {
-    const surroundings = { place: target, fence: target.fence, current };
-    draft = new Draft(transaction, own, target.shared === true ? new Containers(transaction, surroundings) : undefined);
-    result = edit(doc, draft);
-    dropUnusedFormats(transaction, transaction.changed.keys());
-    dropUnusedFormats(transaction, draft.copiedTexts);
-  };
-  if (own !== undefined) {
-    doc.clientID = own.main;
-    const update = recordUpdate(doc, run);
-    const removed = removedBy(draft.transaction);
-    return { result, stateVector, update, changed: update !== undefined, ends: own.ends(), removed, edited: doc };
-  }
-  const base = Y.snapshot(doc);
-  const derived = new DerivedEdit(doc, run, () => draft.containers?.clocks);
-  if (!derived.isChange) return { result, stateVector, changed: false };
+  const usual = derive(target, edit, loaded, current);
+  const { result, draft, base, stateVector, change } = (current && findApplied(target, edit, usual, current)) ?? usual;
+  if (change === undefined) return { result, stateVector, changed: false };
+  const [{ client, update }, { transaction }] = [change, draft];
   const containers = draft.containers?.updates ?? [];
   // To the merge, the containers are an earlier write that both sides have.
   const addsContainers = current !== undefined && addTo(current, containers);
-  const length = Y.getState(doc.store, doc.clientID);
-  const clockOf = (client: number): number => Y.getState((current ?? doc).store, client);
+  const recorded = { result, stateVector, client, removed: removedBy(transaction, current) };
+  if (current === undefined)
+    return {
+      ...recorded,
+      update: containers.length > 0 ? mergeUpdates([...containers, update]) : update,
+      changed: true,
+    };
+  const length = lengthOf(draft);
+  const isRepeat = length > 0 ? Y.getState(current.store, client) === length : isDeletedIn(current, transaction);
+  const common = containers.length > 0 ? Y.snapshot(load([...target.base, ...containers])) : base;
+  const currentParts = [...target.current, ...containers];
+  const states = { edited: transaction.doc, base: common, current, currentParts, isRepeat, late: target.late };
+  const { additions, ...merged } = mergeEdit(draft, states, update, client);
+  const changed = merged.changed || addsContainers;
+  return { ...recorded, ...merged, changed, update: mergeUpdates([...containers, update, ...additions]) };
+}
+
+/** Releases up to 0.2 derive ids of 53 bits. */
+export function hasWideIds({ release = Infinity }: EditTarget): boolean {
+  return release <= 2;
+}
+
+/** What the hash of an edit begins with. */
+export function editContext(scope: string, round: number): string {
+  return `yarrow content 2\0${scope}\0${round}\0`;
+}
+
+function draftEdit<T>(
+  target: EditTarget,
+  edit: Edit<T>,
+  transaction: Y.Transaction,
+  { own, current }: { readonly own?: OwnIds; readonly current?: Y.Doc | undefined },
+): Drafted<T> {
+  const form = new EditForm(target.release);
+  transaction.meta.set(EditForm, form);
+  const around = { place: target, fence: target.fence, current };
+  const draft = new Draft(transaction, own, target.shared === true ? new Containers(transaction, around) : undefined);
+  const result = edit(transaction.doc, draft);
+  dropUnusedFormats(transaction, [...transaction.changed.keys(), ...draft.copiedTexts]);
+  return { result, draft, form };
+}
+
+function recordOwn<T>(target: EditTarget, edit: Edit<T>, doc: Y.Doc, own: OwnIds): RecordedEdit<T> {
+  let drafted!: Drafted<T>;
+  doc.clientID = own.main;
+  const update = recordUpdate(doc, (transaction) => (drafted = draftEdit(target, edit, transaction, { own })));
+  const { result, draft } = drafted;
+  const [stateVector, removed] = [Y.encodeStateVector(new Map()), removedBy(draft.transaction)];
+  return { result, stateVector, update, changed: update !== undefined, ends: own.ends(), removed, edited: doc };
+}
+
+/** Edits `doc`, which is the base, and chooses the client id. */
+function derive<T>(target: EditTarget, edit: Edit<T>, doc: Y.Doc, current: Y.Doc | undefined): Derived<T> {
+  const [base, stateVector] = [Y.snapshot(doc), Y.encodeStateVector(doc)];
+  let drafted!: Drafted<T>;
+  const run = (transaction: Y.Transaction): unknown => (drafted = draftEdit(target, edit, transaction, { current }));
+  const derived = new DerivedEdit(doc, run, () => drafted.draft.containers?.clocks);
+  if (!derived.isChange) return { ...drafted, base, stateVector };
+  const length = lengthOf(drafted.draft);
+  const clockOf = (id: number): number => Y.getState((current ?? doc).store, id) || Y.getState(doc.store, id);
   const isApplied = (client: number): boolean => length > 0 && clockOf(client) === length && !base.sv.has(client);
   const isFree = (client: number): boolean => clockOf(client) === 0 && !target.fence.has(client);
 
@@ -106,30 +169,39 @@ export function recordEdit<T>(target: EditTarget, edit: (doc: Y.Doc, draft: Draf
   };
   let client = narrow(0);
   for (let round = 1; !isApplied(client) && !isFree(client); round++) client = narrow(round);
-  if (!isApplied(client) && (target.isWide === true || current !== undefined)) {
+  if (!isApplied(client) && (hasWideIds(target) || current !== undefined)) {
     const wide = wideId(derived.digest(`yarrow content 1\0${scope}\0`, stateVector));
-    if (target.isWide === true || isApplied(wide)) client = wide;
+    if (hasWideIds(target) || isApplied(wide)) client = wide;
   }
   const update = isFirst ? markSeed(derived.encode(client)) : derived.encode(client);
-  const recorded = { result, stateVector, client, removed: removedBy(draft.transaction, current) };
-  if (current === undefined)
-    return {
-      ...recorded,
-      update: containers.length > 0 ? mergeUpdates([...containers, update]) : update,
-      changed: true,
-    };
-  const isRepeat = length > 0 ? isApplied(client) : isDeletedIn(current, draft.transaction);
-  const common = containers.length > 0 ? Y.snapshot(load([...target.base, ...containers])) : base;
-  const currentParts = [...target.current, ...containers];
-  const states = { edited: doc, base: common, current, currentParts, isRepeat, late: target.late };
-  const { additions, ...merged } = mergeEdit(draft, states, update, client);
-  const changed = merged.changed || addsContainers;
-  return { ...recorded, ...merged, changed, update: mergeUpdates([...containers, update, ...additions]) };
+  return { ...drafted, base, stateVector, change: { client, update } };
 }
 
-/** What the hash of an edit begins with. */
-export function editContext(scope: string, round: number): string {
-  return `yarrow content 2\0${scope}\0${round}\0`;
+/** The form in which the document has the request already. Two forms may differ only in what they delete. */
+function findApplied<T>(target: EditTarget, edit: Edit<T>, usual: Derived<T>, current: Y.Doc): Derived<T> | undefined {
+  const isApplied = ({ change, draft }: Derived<T>): boolean =>
+    change !== undefined &&
+    Y.getState(current.store, change.client) === lengthOf(draft) &&
+    isDeletedIn(current, draft.transaction);
+  const { release: first, others } = usual.form;
+  if (others.size === 0 || isApplied(usual)) return undefined;
+  for (const release of others) {
+    try {
+      const other = derive({ ...target, release }, edit, load(target.base), current);
+      if (isApplied(other)) return other;
+      // That form may differ from yet another one, which is further from the first.
+      for (const next of other.form.others) if (next < release === release < first) others.add(next);
+    } catch (error) {
+      // A release that refuses the request has not applied it.
+      if (!(error instanceof YarrowError)) throw error;
+    }
+  }
+  return undefined;
+}
+
+/** How many clocks the edit takes. */
+function lengthOf({ transaction: { doc } }: Draft): number {
+  return Y.getState(doc.store, doc.clientID);
 }
 
 /** Returns whether the updates have changed any shared type. */

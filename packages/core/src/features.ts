@@ -104,7 +104,8 @@ export class Features {
     this.#olderPeers = new OlderPeers(replica, clock);
     const writer = (this.writer = new Writer(host, options.copies));
     const queue = (this.queue = new NameQueue(store, parts.problems));
-    const shared = { ...parts, writer, queue, tasks, settled, handles: host, hasOlderPeers: this.#olderPeers.exist };
+    const { exist: hasOlderPeers, oldest: oldestRelease } = this.#olderPeers;
+    const shared = { ...parts, writer, queue, tasks, settled, handles: host, hasOlderPeers, oldestRelease };
     this.history = new PeerHistory(shared);
     this.authors = new AuthorRecorder({
       ...shared,

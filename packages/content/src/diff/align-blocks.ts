@@ -1,5 +1,5 @@
 /** Aligns the children of a block of rich text. The cells of a table are aligned by their columns. */
-import { align, ID_WEIGHT } from "./align.ts";
+import { align } from "./align.ts";
 import type { Alignment, Features } from "./align.ts";
 import { isWord, wordPattern } from "./align-text.ts";
 import { COMMON_NAMES } from "../schema/editor-names.ts";
@@ -8,12 +8,7 @@ import type { SharedType } from "../model/items.ts";
 import { NONE, canonicalJson, isText } from "../model/nodes.ts";
 import type { RichMark, RichNode } from "../model/nodes.ts";
 import type { View } from "../formats/views.ts";
-
-/** Short words, such as articles, have weight 1. */
-const SHORT_WORD_MAX = 3;
-const WORD_WEIGHT = 3;
-/** The first cell of a row usually names its subject. */
-const SUBJECT_WEIGHT = 6;
+import { ID_WEIGHT, SHORT_WORD_MAX, SUBJECT_WEIGHT, WORD_WEIGHT } from "../thresholds.ts";
 
 export function isTextblock(view: View): boolean {
   return view.isTextblock || view.node.content.some(isText);

@@ -3,6 +3,7 @@
  * Exhaustive searches are limited, so the time stays close to linear.
  */
 import { diffArrays } from "diff";
+import { EDIT_DISTANCE_MAX, ROUNDS_MAX } from "../thresholds.ts";
 
 /** An index into the old sequence and one into the new sequence. Lists of pairs ascend in both. */
 export type Pair = readonly [number, number];
@@ -14,11 +15,6 @@ export interface Gap {
   readonly to: number;
   readonly toEnd: number;
 }
-
-/** The largest edit distance that is searched among repeated elements. The time grows with its square. */
-const EDIT_DISTANCE_MAX = 200;
-/** How often a gap is divided again at elements that are unique within it. */
-const ROUNDS_MAX = 8;
 
 /** A one-to-one matching in any order. */
 export class Matching {

@@ -3,11 +3,7 @@
  * id is derived from its edit, so a request that such a release also gets must make the same edit here.
  */
 import { diffLines } from "diff";
-
-/** The largest number of changed lines for which a diff is searched. Beyond it, the whole text is replaced. */
-const LINES_MAX = 1_000;
-/** Lines of one text for which it is searched. */
-const TOKENS_MAX = 1_000_000;
+import { COMPARED_LINES_MAX, LINE_EDITS_MAX } from "../thresholds.ts";
 
 export interface Piece {
   readonly value: string;
@@ -17,8 +13,8 @@ export interface Piece {
 
 /** Neither text is empty. */
 export function compareLines(before: string, after: string): readonly Piece[] {
-  const hasFewLines = [before, after].every((text) => text.split("\n", TOKENS_MAX).length < TOKENS_MAX);
-  const pieces = hasFewLines ? diffLines(before, after, { maxEditLength: LINES_MAX }) : undefined;
+  const hasFewLines = [before, after].every((text) => text.split("\n", COMPARED_LINES_MAX).length < COMPARED_LINES_MAX);
+  const pieces = hasFewLines ? diffLines(before, after, { maxEditLength: LINE_EDITS_MAX }) : undefined;
   return (
     pieces ?? [
       { value: before, removed: true },

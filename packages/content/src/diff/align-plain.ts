@@ -5,11 +5,7 @@
 import { Matching, matchEqual } from "./align-keys.ts";
 import type { Gap, Pair } from "./align-keys.ts";
 import { wordPattern } from "./align-text.ts";
-
-/** Changes in one text. Each takes up to three Yjs items, so beyond this number neighbouring changes are joined. */
-const CHANGES_MAX = 30_000;
-/** Lines or words of one piece that are compared. The search makes a string of each. */
-const TOKENS_MAX = 500_000;
+import { CHANGES_MAX, COMPARED_TOKENS_MAX } from "../thresholds.ts";
 
 interface Level {
   readonly pattern: (text: string) => RegExp;
@@ -73,7 +69,7 @@ function trimmed({ from, fromEnd, to, toEnd }: Gap, old: string, wanted: string)
 function tokensOf(text: string, { pattern }: Level): { readonly keys: string[]; readonly starts: number[] } {
   const [keys, starts]: [string[], number[]] = [[], []];
   const search = pattern(text);
-  for (let match; keys.length < TOKENS_MAX && (match = search.exec(text)) !== null;) {
+  for (let match; keys.length < COMPARED_TOKENS_MAX && (match = search.exec(text)) !== null;) {
     keys.push(match[0]);
     starts.push(match.index);
   }

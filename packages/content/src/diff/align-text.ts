@@ -7,6 +7,7 @@ import { Matching, longestAscending, matchEqual } from "./align-keys.ts";
 import type { Pair } from "./align-keys.ts";
 import { isText } from "../model/nodes.ts";
 import type { View } from "../formats/views.ts";
+import { CHANGED_TOKENS_MAX, KEPT_SHARE, PASSAGE_WORDS, REWRITTEN_WORDS, SHORT_WORD_MAX } from "../thresholds.ts";
 
 /** The inline content of a block. Spaces are not tokens, because matching them would tie unrelated text together. */
 export interface Tokens {
@@ -53,17 +54,6 @@ const WORD = new RegExp(String.raw`(?:${LETTER}){1,256}|\S`, "gu");
 /** The same for ASCII text, and several times faster. */
 const ASCII_WORD = /\w{1,256}|\S/g;
 const SPACED_LETTER = new RegExp(`^${LETTER}`, "u");
-
-/** Equal words that show a move by themselves, wherever they are. */
-const PASSAGE_WORDS = 4;
-/** Runs belong to one passage if at most this many tokens between them have changed. */
-const CHANGED_TOKENS_MAX = 3;
-/** A block that keeps a smaller share of its characters is rewritten, and keeps none. */
-const KEPT_SHARE = 0.15;
-/** Unrelated sentences share words of up to this length, such as articles. */
-const SHORT_WORD_MAX = 3;
-/** A block is also rewritten if it has this many longer words before and after, and keeps none of them. */
-const REWRITTEN_WORDS = 4;
 
 /** The pattern that finds the tokens of a text. */
 export function wordPattern(text: string): RegExp {

@@ -10,6 +10,7 @@
  */
 import { Matching, fillGaps, matchEqual } from "./align-keys.ts";
 import type { Gap, Pair } from "./align-keys.ts";
+import { COMPARISONS_MAX, HOLDERS_MAX, MOVED_SHARE, PROSE_SHARE, RECORD_SHARE, SAMPLE_MAX } from "../thresholds.ts";
 
 /** What similarity is judged by. */
 export interface Features {
@@ -27,21 +28,6 @@ export interface Alignment {
   /** The pairs that keep their order. Every other pair is a move. */
   readonly inOrder: readonly Pair[];
 }
-
-/** The weight of an `id`, which decides similarity by itself. */
-export const ID_WEIGHT = 1_000;
-
-/** The share of the weight of both elements that they must have in common to be paired anywhere. */
-const MOVED_SHARE = 0.5;
-/** The share of the weight of the smaller element that they must have in common to be paired in place. */
-const RECORD_SHARE = 0.5;
-const PROSE_SHARE = 0.2;
-/** The largest number of combinations that are all compared. */
-const COMPARISONS_MAX = 400;
-/** A word that is in more elements than this does not help to find the counterpart of an element. */
-const HOLDERS_MAX = 8;
-/** How many unchanged elements are read to learn which words are common. */
-const SAMPLE_MAX = 50;
 
 export function align<T>(
   old: readonly T[],

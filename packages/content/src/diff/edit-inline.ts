@@ -15,6 +15,7 @@ import { NONE, canonicalJson, invalidContent, isText, quoted } from "../model/no
 import type { Attrs, RichMark, Where } from "../model/nodes.ts";
 import { isHiddenInMarkdown } from "../formats/views.ts";
 import type { View } from "../formats/views.ts";
+import { CORRECTION_TOKENS_MAX } from "../thresholds.ts";
 
 export type Child = Y.XmlElement | Y.XmlText;
 
@@ -44,9 +45,6 @@ export interface Reinserted {
   readonly to: number;
   readonly length: number;
 }
-
-/** A comment on exactly the words that are replaced passes to the new ones if there are at most this many tokens. */
-const CORRECTION_TOKENS_MAX = 3;
 
 /** `kept` are the tokens that stay. */
 export function editInline(

@@ -5,12 +5,10 @@
 import * as Y from "yjs";
 import { isContainer } from "../model/containers.ts";
 import { invalidContent, isObject } from "../model/nodes.ts";
+import { EXAMPLES_MAX } from "../thresholds.ts";
 
 /** Computed on demand, because most edits add no value. */
 export type Examples = () => readonly unknown[];
-
-/** How many stored values are looked at in one place. */
-const EXAMPLES_MAX = 64;
 
 /**
  * With `isShared`, the examples decide only about strings. Errors: YARROW_CONTENT_INVALID if they are XML, which cannot

@@ -8,7 +8,7 @@
  */
 import * as Y from "yjs";
 import { editText } from "./edit-text.ts";
-import { ID_WEIGHT, align } from "./align.ts";
+import { align } from "./align.ts";
 import type { Features } from "./align.ts";
 import { isContainer } from "../model/containers.ts";
 import type { Draft } from "../model/draft.ts";
@@ -17,6 +17,7 @@ import type { Examples } from "./edit-json-shape.ts";
 import { copyContent, itemsOf, typeIn } from "../model/items.ts";
 import type { SharedType } from "../model/items.ts";
 import { ID_FIELDS, canonicalJson, invalidContent, isObject } from "../model/nodes.ts";
+import { ID_WEIGHT } from "../thresholds.ts";
 
 export type JsonDraft = Pick<Draft, "transaction" | "containers" | "guarded" | "set" | "onCopy">;
 

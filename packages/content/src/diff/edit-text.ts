@@ -4,30 +4,19 @@
  */
 import { diffChars } from "diff";
 import type * as Y from "yjs";
-import { largeDiffsOf } from "../model/large-diffs.ts";
-import type { LargeDiffs } from "../model/large-diffs.ts";
+import { writesAs } from "../model/edit-form.ts";
 import type { Gap } from "./align-keys.ts";
 import { compareLines } from "./align-lines.ts";
 import type { Piece } from "./align-lines.ts";
 import { findChanges, sharedEnds } from "./align-plain.ts";
-
-/** The largest edit distance, in characters, for which a minimal diff is searched. The time grows with its square. */
-const CHARACTERS_MAX = 1_000;
-/** Characters in both texts for which it is searched. The diff makes a string of each. */
-const TOKENS_MAX = 4_000_000;
+import { CHARACTER_EDITS_MAX, COMPARED_CHARACTERS_MAX } from "../thresholds.ts";
 
 export function editText(text: Y.Text, wanted: string): void {
   const { plain, embeds } = readPlain(text);
   const [start, end] = sharedEnds(plain, wanted);
   const [before, after] = [plain.slice(start, plain.length - end), wanted.slice(start, wanted.length - end)];
-  const large = largeDiffsOf(text);
-  const pieces = compare(before, after, large);
-  if (pieces === undefined) {
-    const changes = findChanges(before, after);
-    if (before !== "" && after !== "" && large !== undefined)
-      large.inserted = changes.reduce((sum, { to, toEnd }) => sum + toEnd - to, large.inserted ?? 0);
-    return editInOrder(text, start, changes, after, embeds);
-  }
+  const pieces = compare(before, after, text.doc?._transaction);
+  if (pieces === undefined) return editInOrder(text, start, findChanges(before, after), after, embeds);
   // Apply the pieces from the end, so that earlier offsets stay valid.
   let at = plain.length - end;
   for (const { value, added = false, removed = false } of pieces.toReversed()) {
@@ -54,12 +43,14 @@ function editInOrder(
 }
 
 /** Returns undefined if the texts must be compared by word. */
-function compare(before: string, after: string, large: LargeDiffs | undefined): readonly Piece[] | undefined {
-  const fits = Math.abs(before.length - after.length) <= CHARACTERS_MAX && before.length + after.length <= TOKENS_MAX;
-  const isShort = fits && before !== "" && after !== "" && fewestEdits(before, after) <= CHARACTERS_MAX;
-  const byCharacter = isShort ? diffChars(before, after, { maxEditLength: CHARACTERS_MAX }) : undefined;
+function compare(before: string, after: string, transaction?: Y.Transaction | null): readonly Piece[] | undefined {
+  const fits =
+    Math.abs(before.length - after.length) <= CHARACTER_EDITS_MAX &&
+    before.length + after.length <= COMPARED_CHARACTERS_MAX;
+  const isShort = fits && before !== "" && after !== "" && fewestEdits(before, after) <= CHARACTER_EDITS_MAX;
+  const byCharacter = isShort ? diffChars(before, after, { maxEditLength: CHARACTER_EDITS_MAX }) : undefined;
   if (byCharacter !== undefined) return byCharacter;
-  return before !== "" && after !== "" && large?.isByLine === true ? compareLines(before, after) : undefined;
+  return before !== "" && after !== "" && writesAs(transaction, 5) ? compareLines(before, after) : undefined;
 }
 
 /** A lower bound on the edit distance, from how often each ASCII character occurs. It saves a search that would fail. */

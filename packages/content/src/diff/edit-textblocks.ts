@@ -11,6 +11,7 @@ import { itemsOf, offsetId, typeIn } from "../model/items.ts";
 import type { RichMark } from "../model/nodes.ts";
 import { isHiddenInMarkdown } from "../formats/views.ts";
 import type { View } from "../formats/views.ts";
+import { BATCH_BLOCKS_MAX } from "../thresholds.ts";
 
 interface Block extends TextBlock, InlineContent {
   readonly view: View;
@@ -36,9 +37,6 @@ interface ItemSpan extends Span {
 interface MarkSpan extends Span {
   readonly marks: readonly RichMark[];
 }
-
-/** Changed blocks whose words are in memory together. A passage is not followed from one batch into another. */
-const BATCH_BLOCKS_MAX = 10_000;
 
 /** First name all blocks that change, then edit or create each, and then finish. */
 export class TextEdits {

@@ -13,18 +13,12 @@ import type { SharedType } from "../model/items.ts";
 import { canonicalJson } from "../model/nodes.ts";
 import { offsetsBetween } from "./flat-text.ts";
 import type { FlatText } from "./flat-text.ts";
+import { CHANGED_CHARACTERS_MAX, CONTEXT_CHARACTERS, PASSAGE_WORDS } from "../thresholds.ts";
 
 /** In place of an offset: the character has been deleted or typed. */
 export const NOWHERE = -1;
 /** In place of an offset: similar text has been typed elsewhere, but too little to be sure that it is a move. */
 export const DOUBTFUL = -2;
-
-/** Characters on each side of a change whose ids are not trusted. */
-const CONTEXT_CHARACTERS = 200;
-/** Equal words that show a move by themselves. */
-const PASSAGE_WORDS = 4;
-/** Runs belong to one passage if at most this many characters between them have changed. */
-const CHANGED_CHARACTERS_MAX = 30;
 
 interface Tokens {
   readonly keys: string[];

@@ -16,9 +16,7 @@ import type { FlatText, Span } from "./flat-text.ts";
 import { checkRemains, hasMoves, isOwn, movedMeanwhile, withdraw } from "./move-context.ts";
 import type { MoveContext } from "./move-context.ts";
 import { descendantsOf } from "./removed-content.ts";
-
-/** Plain text that a write may replace in one piece around a user's typing, which ends up at its edge. */
-const REPLACED_CHARACTERS_MAX = 200;
+import { REPLACED_CHARACTERS_MAX } from "../thresholds.ts";
 
 /** The write deletes the old offsets from `start` to `end` of one text, and inserts `added` there. */
 interface Change {

@@ -23,9 +23,7 @@ import type { Origin } from "./repair-words.ts";
 import { dropSameChanges } from "./same-changes.ts";
 import { dropSameInsertions } from "./same-insertions.ts";
 import type { Authors } from "./same-insertions.ts";
-
-/** Runs of concurrent typing that one write may move. Each adds a client id to the document. */
-const CARRIED_RUNS_MAX = 1_000;
+import { CARRIED_RUNS_MAX } from "../thresholds.ts";
 
 /** What a write hides, although its author had not seen it. Both are empty for a repeated write. */
 export interface HiddenByWrite {

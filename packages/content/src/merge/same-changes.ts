@@ -11,12 +11,7 @@ import type { IdSet } from "../model/id-sets.ts";
 import { characterAt, findItem, itemsOf, offsetId } from "../model/items.ts";
 import { mayBeWrite } from "./same-insertions.ts";
 import type { Authors } from "./same-insertions.ts";
-
-/** Characters between two pieces of one change, and characters that one piece of it may delete. */
-const KEPT_MAX = 200;
-const DELETED_MAX = 10_000;
-/** Pieces of one change. */
-const PIECES_MAX = 1_000;
+import { SAME_CHANGE_DELETED_MAX, SAME_CHANGE_GAP_MAX, SAME_CHANGE_PIECES_MAX } from "../thresholds.ts";
 
 type Side = "ours" | "theirs";
 
@@ -81,8 +76,8 @@ function* piecesOf(
       // A user who has continued typing since the base may have extended this item.
       const old = Math.min(length, (edits.states.base.sv.get(id.client) ?? 0) - id.clock);
       const kept = { index, isPresent: true, isIn: { ours: true, theirs: true } };
-      yield value === undefined || old > KEPT_MAX || old < length ? undefined : { ...kept, text: value };
-    } else if (length > DELETED_MAX) yield undefined;
+      yield value === undefined || old > SAME_CHANGE_GAP_MAX || old < length ? undefined : { ...kept, text: value };
+    } else if (length > SAME_CHANGE_DELETED_MAX) yield undefined;
     else {
       for (let offset = 0; offset < length; offset++) {
         const unit = offsetId(id, offset);
@@ -104,7 +99,7 @@ function sameChangeAt(all: readonly (Piece | undefined)[], start: number, author
   let [ours, theirs] = ["", ""];
   let rival: number | undefined;
   let [isEdited, hasOurs, hasTheirs] = [false, false, false];
-  for (let at = start; at < start + PIECES_MAX; at++) {
+  for (let at = start; at < start + SAME_CHANGE_PIECES_MAX; at++) {
     const piece = all[at];
     if (piece === undefined) return undefined;
     const { text, isIn, isPresent, client } = piece;

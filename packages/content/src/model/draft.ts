@@ -10,8 +10,6 @@ import { idSetOf } from "./id-sets.ts";
 import type { IdSet } from "./id-sets.ts";
 import { typeIn } from "./items.ts";
 import type { IdRange, OnCopy, SharedType } from "./items.ts";
-import { LARGE_DIFFS } from "./large-diffs.ts";
-import type { LargeDiffs } from "./large-diffs.ts";
 
 /** Client ids that the writer has used before and may continue, instead of a new id for this write. */
 export interface OwnIds {
@@ -46,7 +44,6 @@ export class Draft {
   /** Yjs does not count a new type as changed, but a copy that is then edited needs the same cleanup. */
   readonly copiedTexts: SharedType[] = [];
   readonly assignments: Assignment[] = [];
-  readonly largeDiffs: LargeDiffs = { isByLine: false };
   /** Throws if an editor would not accept the element. */
   validate: (element: Y.XmlElement) => void = () => {};
   readonly #own: OwnIds | undefined;
@@ -57,7 +54,6 @@ export class Draft {
     this.containers = containers;
     this.transaction = transaction;
     this.#own = own;
-    transaction.meta.set(LARGE_DIFFS, this.largeDiffs);
   }
 
   get hasMoves(): boolean {

@@ -1,7 +1,6 @@
 /**
- * Knows whether the cluster still has a peer of an earlier release. Up to 0.2, a peer derives 53-bit client ids for seeds
- * and writes, and up to 0.5 it compares large texts by line. The same request at this peer must derive the same id, or its
- * content would appear twice.
+ * Knows whether the cluster still has a peer of an earlier release. Such a peer makes another edit or derives another
+ * client id for some requests. This peer must then do the same, or the content of a repeated request would appear twice.
  */
 import type { PeerId } from "@yarrow/protocol";
 import type { Fact, Replica } from "@yarrow/replica";
@@ -22,9 +21,12 @@ export class OlderPeers {
   }
 
   /** Whether any runs release 0.`through` or an earlier one. */
-  readonly exist = (through: 2 | 5 = 2): boolean => {
+  readonly exist = (through: 2 | 5 | 6 = 2): boolean => (this.oldest() ?? Infinity) <= through;
+
+  /** The minor version of the oldest one. */
+  readonly oldest = (): number | undefined => {
     for (const [peerId, { untilMs }] of this.#peers) if (untilMs < this.#clock()) this.#peers.delete(peerId);
-    return [...this.#peers.values()].some(({ minor }) => minor <= through);
+    return this.#peers.size === 0 ? undefined : Math.min(...[...this.#peers.values()].map(({ minor }) => minor));
   };
 
   observe(fact: Fact): void {
@@ -41,5 +43,5 @@ export class OlderPeers {
 
 /** Release 0.1.0 reports no version. */
 function olderMinorOf(version = "0.1.0"): number | undefined {
-  return version !== VERSION && /^0\.[1-5]\./.test(version) ? Number(version[2]) : undefined;
+  return version !== VERSION && /^0\.[1-6]\./.test(version) ? Number(version[2]) : undefined;
 }

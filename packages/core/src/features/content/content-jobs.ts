@@ -7,7 +7,15 @@
 import { createHash } from "node:crypto";
 import { DELETED_SINCE, formatBase, parseBase, unknownBase } from "@yarrow/content";
 import type { Base } from "@yarrow/content";
-import { renderEarlier, renderEdited, renderRoot, restoreBlocks } from "@yarrow/content/algorithms";
+import {
+  editRoot,
+  recordEdit,
+  recordFirstPatch,
+  renderEarlier,
+  renderEdited,
+  renderRoot,
+  restoreBlocks,
+} from "@yarrow/content/algorithms";
 import type { LateContent } from "@yarrow/content/algorithms";
 import { decodeIdSet, encodeIdSet, union } from "@yarrow/content/conflicts";
 import type { HiddenByWrite } from "@yarrow/content/conflicts";
@@ -36,7 +44,6 @@ import { SMALL_DOCUMENT_BYTES_MAX, SMALL_VALUES_MAX } from "./limits.ts";
 import { keepPatched, takePatched } from "./patched-docs.ts";
 import type { LoadedDoc } from "./patched-docs.ts";
 import { readParts, readStored } from "./recent-states.ts";
-import { recordRequest } from "./record-request.ts";
 
 /** The current state of a document. It has no parts if the document is deleted or was never written. */
 interface Current extends Base {
@@ -186,7 +193,7 @@ function prepare(
   parts: readonly Uint8Array[],
   late?: LateContent,
 ): Prepared {
-  const { base, own, isWide, shared, isPlain = false } = request;
+  const { base, own, release, shared, isPlain = false } = request;
   const { incarnation } = current;
   const usesOwnIds = isPlain || isFrequent(request, incarnation);
   const target = {
@@ -197,11 +204,12 @@ function prepare(
     base: parts,
     loaded: current.loaded?.doc,
     own: usesOwnIds ? (doc: Y.Doc) => new OwnClients(doc, writtenIncarnation(incarnation), own) : undefined,
-    isWide,
+    release,
     shared,
     late,
   };
-  const recorded = recordRequest(target, request);
+  const recorded =
+    recordFirstPatch(target, request) ?? recordEdit(target, (doc, draft) => editRoot(doc, request, draft));
   const { result, update, stateVector, removed, hidden, overwritten = [], client = 0 } = recorded;
   const { sequence: after = 0, changedMs: sinceMs } = current;
   const edited = update && typeof base === "object" ? withVersion(update, base, current) : update;

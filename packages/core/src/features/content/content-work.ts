@@ -27,10 +27,8 @@ export interface ContentEdit extends RootEdit {
   readonly own?: OwnWrites | undefined;
   /** Set for a plain-text request. It is an edit like any user's, which counts again if it is repeated. */
   readonly isPlain?: boolean | undefined;
-  /** Whether the request may also be sent to a peer of release 0.2. */
-  readonly isWide?: boolean | undefined;
-  /** Whether it may also be sent to a peer of release 0.5.0 or earlier; see `record-request.ts`. */
-  readonly isByLine?: boolean | undefined;
+  /** The minor version of the oldest release that may also get the request, if that is an earlier one. */
+  readonly release?: number | undefined;
 }
 
 /** A write that has moved or deleted blocks. */

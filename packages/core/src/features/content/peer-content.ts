@@ -27,7 +27,7 @@ export interface PeerContentParts extends SmallWritesParts {
   readonly editorSchema: string | undefined;
   readonly ignoreConflicts: readonly string[];
   readonly tasks: TaskRunner;
-  readonly hasOlderPeers: (through?: 2 | 5) => boolean;
+  readonly oldestRelease: () => number | undefined;
   /** Returns undefined if the document has no version with this id. */
   readonly readVersion: (name: string, id: string) => Promise<VersionState | undefined>;
   /** `open` takes the id of a version, or a base. */
@@ -139,8 +139,7 @@ export class PeerContent {
     const { editorSchema: schema, writer, store } = this.#parts;
     signal?.throwIfAborted();
     const base = options.base === undefined ? undefined : await this.#resolveBase(name, options.base);
-    const older = { isWide: this.#parts.hasOlderPeers(), isByLine: this.#parts.hasOlderPeers(5) };
-    const ids = { own: document.own, isPlain, ...older };
+    const ids = { own: document.own, isPlain, release: this.#parts.oldestRelease() };
     const rules = { schema, ignored: this.#parts.ignoreConflicts, check, lossy, shared };
     const request = { root: options.root, format, source, base, principal, expects, ...rules, ...ids };
     if (options.dryRun === true) return this.#try(name, await this.#run("preview", name, request), options);

@@ -6,7 +6,6 @@ import { editRoot } from "../../../../content/src/convert.ts";
 import { recordEdit } from "../../../../content/src/record-edit.ts";
 import { OlderPeers } from "../../../src/documents/older-peers.ts";
 import { OwnClients, OwnWritesTable } from "../../../src/documents/own-clients.ts";
-import { recordRequest } from "../../../src/features/content/record-request.ts";
 import { askPeer } from "../../ask.ts";
 import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../../peers.ts";
 
@@ -138,12 +137,12 @@ describe("the client ids of a peer", () => {
       recordEdit({ name: "a", incarnation: 1, fence: new Set(), current: [], base: [], ...target }, (doc, draft) =>
         editRoot(doc, edit, draft),
       );
-    const { client, update } = record({ isWide: true });
+    const { client, update } = record({ release: 2 });
     // Release 0.2.0 writes this content, and the next, under these ids.
     expect(client).toBe(5929130377457455);
     expect(record({ current: [update] })).toMatchObject({ client, changed: false });
     edit.source = "## Plan\n\nFirst.\n\nOne more **step**.\n\nLast.";
-    expect(record({ isWide: true, base: [update], current: [update] }).client).toBe(7821467591496932);
+    expect(record({ release: 2, base: [update], current: [update] }).client).toBe(7821467591496932);
 
     let [links, now] = [[{ peerId: "old", release: "0.2.0" }], 0];
     const older = new OlderPeers({ helloOf: () => links[0] }, () => now);
@@ -153,6 +152,8 @@ describe("the client ids of a peer", () => {
     expect(after("link-up", [{ ...old[0], release: "0.3.0" }])).toBe(false);
     expect([after("link-up", [{ ...old[0], release: "0.5.0" }]), older.exist(5)]).toEqual([false, true]);
     expect([after("link-up", [{ ...old[0], release: "0.6.0" }]), older.exist(5)]).toEqual([false, false]);
+    expect(older.oldest()).toBe(6);
+    expect([after("link-up", [{ ...old[0], release: "0.7.0" }]), older.oldest()]).toEqual([false, undefined]);
     expect([after("link-up", old), after("link-down", [])]).toEqual([true, true]);
     now += 25 * 3_600_000;
     expect(older.exist()).toBe(false);
@@ -172,8 +173,8 @@ describe("a repeated write", () => {
     const [parts, source] = [[Y.encodeStateAsUpdate(doc)], lines("a great many")];
     await peer.importUpdate("a", parts[0]);
     const { base } = await peer.read("a", { format: "text" });
-    const target = { name: "a", incarnation: 1, fence: new Set(), current: parts, base: parts };
-    const earlier = recordRequest(target, { format: "text", source, isByLine: true });
+    const target = { name: "a", incarnation: 1, fence: new Set(), current: parts, base: parts, release: 5 };
+    const earlier = recordEdit(target, (copy, draft) => editRoot(copy, { format: "text", source }, draft));
     expect(earlier.client).toBe(client);
     await peer.importUpdate("a", earlier.update);
     expect(await peer.write("a", source, { format: "text", base })).toMatchObject({ changed: false });

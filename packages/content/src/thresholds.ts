@@ -1,0 +1,77 @@
+/**
+ * The numbers that decide which edit a write makes, and whether it is refused. They are part of the edit's format, so a
+ * new value needs a new form (`model/edit-form.ts`). `test/thresholds.test.ts` has a write on each side of each.
+ */
+
+// Blocks and elements of arrays
+
+/** The weight of an `id`, which decides similarity by itself. */
+export const ID_WEIGHT = 1_000;
+/** The share of the weight of both elements that they must have in common to be paired anywhere. */
+export const MOVED_SHARE = 0.5;
+/** The share of the weight of the smaller element that they must have in common to be paired in place. */
+export const RECORD_SHARE = 0.5;
+export const PROSE_SHARE = 0.2;
+/** The largest number of combinations that are all compared. */
+export const COMPARISONS_MAX = 400;
+/** A word that is in more elements than this does not help to find the counterpart of an element. */
+export const HOLDERS_MAX = 8;
+/** How many unchanged elements are read to learn which words are common. */
+export const SAMPLE_MAX = 50;
+/** Unrelated sentences share words of up to this length, such as articles. They have weight 1. */
+export const SHORT_WORD_MAX = 3;
+export const WORD_WEIGHT = 3;
+/** The first cell of a row usually names its subject. */
+export const SUBJECT_WEIGHT = 6;
+/** The largest edit distance that is searched among repeated elements. The time grows with its square. */
+export const EDIT_DISTANCE_MAX = 200;
+/** How often a gap is divided again at elements that are unique within it. */
+export const ROUNDS_MAX = 8;
+/** How many stored values in one place decide whether a new value is a shared type. */
+export const EXAMPLES_MAX = 64;
+
+// Words of rich text
+
+/** Equal words that show a move by themselves, wherever they are. */
+export const PASSAGE_WORDS = 4;
+/** Runs belong to one passage if at most this many tokens between them have changed. */
+export const CHANGED_TOKENS_MAX = 3;
+/** A block that keeps a smaller share of its characters is rewritten, and keeps none. */
+export const KEPT_SHARE = 0.15;
+/** A block is also rewritten if it has this many longer words before and after, and keeps none of them. */
+export const REWRITTEN_WORDS = 4;
+/** A comment on exactly the words that are replaced passes to the new ones if there are at most this many tokens. */
+export const CORRECTION_TOKENS_MAX = 3;
+/** Changed blocks whose words are in memory together. A passage is not followed from one batch into another. */
+export const BATCH_BLOCKS_MAX = 10_000;
+
+// Plain text
+
+/** The largest edit distance, in characters, for which a minimal diff is searched. The time grows with its square. */
+export const CHARACTER_EDITS_MAX = 1_000;
+/** Characters in both texts for which it is searched. The diff makes a string of each. */
+export const COMPARED_CHARACTERS_MAX = 4_000_000;
+/** Changes in one text. Each takes up to three Yjs items, so beyond this number neighbouring changes are joined. */
+export const CHANGES_MAX = 30_000;
+/** Lines or words of one piece that are compared. The search makes a string of each. */
+export const COMPARED_TOKENS_MAX = 500_000;
+/** Up to release 0.5.0: the changed lines for which a diff is searched. Beyond it, the whole text is replaced. */
+export const LINE_EDITS_MAX = 1_000;
+/** Lines of one text for which it is searched. */
+export const COMPARED_LINES_MAX = 1_000_000;
+
+// Merging with concurrent edits
+
+/** Characters on each side of a change whose ids are not trusted. */
+export const CONTEXT_CHARACTERS = 200;
+/** Runs belong to one passage if at most this many characters between them have changed. */
+export const CHANGED_CHARACTERS_MAX = 30;
+/** Plain text that a write may replace in one piece around a user's typing, which ends up at its edge. */
+export const REPLACED_CHARACTERS_MAX = 200;
+/** Characters between two pieces of one change, and characters that one piece of it may delete. */
+export const SAME_CHANGE_GAP_MAX = 200;
+export const SAME_CHANGE_DELETED_MAX = 10_000;
+/** Pieces of one change. */
+export const SAME_CHANGE_PIECES_MAX = 1_000;
+/** Runs of concurrent typing that one write may move. Each adds a client id to the document. */
+export const CARRIED_RUNS_MAX = 1_000;
