@@ -7,7 +7,7 @@ import path from "node:path";
 import { YarrowError } from "@yarrow/protocol";
 import { replaceFile } from "../base/private-file.ts";
 import { checkLines, withChecksum } from "./checked-lines.ts";
-import { damagedMembers, readMemberFile } from "./member-file.ts";
+import { readMemberFile } from "./member-file.ts";
 
 const FILE = "sign-in";
 export const WITHDRAWN_FILE = "sign-in-withdrawn";
@@ -55,15 +55,12 @@ export function recordKeysInUse(folder: string, keys: readonly string[]): void {
   if (withdrawn.join() !== readWithdrawn(folder)?.join()) writeWithdrawn(folder, withdrawn);
 }
 
-/** Creates the file, or adds a checksum to that of an earlier release. Call it before `members` is written. */
-export function prepareWithdrawn(folder: string): void {
-  if (hasCheckedWithdrawn(folder)) return;
+/** Adds a checksum to an earlier release's file. Call it before `members` gets one. */
+export function upgradeWithdrawn(folder: string): void {
+  const file = path.join(folder, WITHDRAWN_FILE);
+  if (!fs.existsSync(file) || checkLines(readLines(file))?.checked !== undefined) return;
   const withdrawn = readWithdrawn(folder);
   if (withdrawn !== undefined) writeWithdrawn(folder, withdrawn);
-}
-
-function hasCheckedWithdrawn(folder: string): boolean {
-  return checkLines(readLines(path.join(folder, WITHDRAWN_FILE)))?.checked !== undefined;
 }
 
 /** Returns undefined if the file is damaged. */
@@ -82,12 +79,7 @@ function writeWithdrawn(folder: string, keys: readonly string[]): void {
 }
 
 function readStoredKeys(folder: string): readonly string[] {
-  const members = readMemberFile(folder);
-  if (members === undefined) return readRestoredKeys(path.join(folder, FILE));
-  // A file that has only its first line left looks like an earlier release's, but this folder has had keys.
-  const isBare = !members.isChecked && members.list.all.length === 0 && members.application === undefined;
-  if (isBare && hasCheckedWithdrawn(folder)) throw damagedMembers(folder);
-  return members.signInKeys;
+  return readMemberFile(folder)?.signInKeys ?? readRestoredKeys(path.join(folder, FILE));
 }
 
 /** The file is never written without keys. One that a power failure has left empty must not turn authentication off. */

@@ -4,7 +4,8 @@
  * is accepted), the token signing keys and the inviter's address.
  *
  * Damage stops the peer, because a lost line may be an expulsion, a used invitation or a key that requires
- * authentication. The first line has its own checksum, and the second has that of all others except the address.
+ * authentication. The first line has its own checksum, and the second has that of all others except the address. Earlier
+ * releases accept no other first line, so a file that is cut exactly after it reads as their list without members.
  */
 import fs from "node:fs";
 import path from "node:path";
@@ -75,7 +76,7 @@ export function readMemberFile(folder: string): MemberFile | undefined {
   return { list, used, application, signInKeys, inviter, isChecked, damaged };
 }
 
-export function damagedMembers(folder: string): YarrowError {
+function damagedMembers(folder: string): YarrowError {
   return new YarrowError("YARROW_STORE_FAILED", `the list of members is damaged: ${path.join(folder, MEMBER_FILE)}`, {
     hint: "Delete the file and join the cluster again with a new invitation. Without the file, the peer does not check membership.",
   });

@@ -13,7 +13,7 @@ import type { PeerId, Role } from "@yarrow/protocol";
 import type { KnownStatements } from "@yarrow/replica";
 import { messageOf } from "../base/error-message.ts";
 import type { LogLine } from "../base/log.ts";
-import { prepareWithdrawn } from "./auth-keys.ts";
+import { upgradeWithdrawn } from "./auth-keys.ts";
 import type { Invitation } from "./invitation.ts";
 import { readMemberFile, writeMemberFile } from "./member-file.ts";
 import type { UsedInvitations } from "./member-file.ts";
@@ -60,7 +60,7 @@ export class Members implements KnownStatements {
     this.#application = read.application;
     this.#signInKeys = read.signInKeys;
     this.#inviter = read.inviter;
-    if (!read.isChecked && read.list.all.length > 0) this.#keep(read.list);
+    if (!read.isChecked) this.#keep(read.list);
     if (read.damaged === 0) return;
     const message = "skipped damaged lines in the list of members";
     options.log({ level: "warn", message, fields: { lines: read.damaged } });
@@ -284,7 +284,7 @@ export class Members implements KnownStatements {
   }
 
   #write(list: MemberList): void {
-    if (this.#signInKeys.length > 0) prepareWithdrawn(this.#options.folder);
+    upgradeWithdrawn(this.#options.folder);
     writeMemberFile(this.#options.folder, {
       list,
       used: this.#used,
