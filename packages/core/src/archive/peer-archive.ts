@@ -43,7 +43,7 @@ export function joinArchiveThread(
   onReport: ((report: ArchiveReport) => void) | ((report: ProbeReport) => void),
 ): Tenancy<ArchiveCommand> {
   const key = JSON.stringify(["archive", extra, process.env]);
-  return joinThread({ key, start: () => startThread("archive", { workerData: extra }) }, setup, onReport);
+  return joinThread({ key, start: () => startThread("archive", { data: extra }) }, setup, onReport);
 }
 
 export class PeerArchive {

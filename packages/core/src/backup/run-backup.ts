@@ -2,6 +2,7 @@
  * Runs each backup or restore job in its own worker thread, because it hashes and waits for disks for seconds at a
  * time.
  */
+import { AsyncResource } from "node:async_hooks";
 import { YarrowError } from "@yarrow/protocol";
 import type { YarrowErrorCode } from "@yarrow/protocol";
 import { messageOf } from "../base/error-message.ts";
@@ -22,6 +23,12 @@ type ResultOf<J extends BackupJob> = J extends RestoreBackup
   : J extends RestorePast
     ? RestoredPast
     : BackupManifest;
+
+export interface BackupRequest<Job> {
+  readonly job: Job;
+  readonly stop: Int32Array<SharedArrayBuffer>;
+  readonly extraCas: readonly string[] | undefined;
+}
 
 export type BackupThreadMessage =
   | { readonly kind: "progress"; readonly progress: BackupProgress }
@@ -67,25 +74,20 @@ export async function runInBackupThread<Result>(
     Atomics.notify(stop, 0);
   };
   checkThreads();
-  const worker = startThread("backup", { workerData: { job, stop, extraCas } });
+  const thread = startThread<BackupRequest<unknown>, BackupThreadMessage>("backup");
+  let outcome: BackupThreadMessage | undefined;
+  // Progress is reported in the caller's context.
+  const take = AsyncResource.bind((message: BackupThreadMessage) => {
+    if (message.kind === "progress") onProgress?.(message.progress);
+    else outcome = message;
+  });
+  thread.open(take).send({ job, stop, extraCas });
   signal?.addEventListener("abort", onAbort, { once: true });
-  try {
-    return await new Promise<Result>((resolve, reject) => {
-      let outcome: (() => void) | undefined;
-      worker.on("message", (message: BackupThreadMessage) => {
-        if (message.kind === "progress") onProgress?.(message.progress);
-        else if (message.kind === "done") outcome = () => resolve(message.result as Result);
-        else outcome = () => reject(signal?.aborted === true ? signal.reason : errorOf(message));
-      });
-      worker.on("error", (error) => (outcome ??= () => reject(error)));
-      worker.on("exit", (code) => {
-        if (outcome !== undefined) outcome();
-        else reject(new YarrowError("YARROW_BACKUP_FAILED", `the backup thread exited with code ${code}`));
-      });
-    });
-  } finally {
-    signal?.removeEventListener("abort", onAbort);
-  }
+  const { code, error } = await thread.ended;
+  signal?.removeEventListener("abort", onAbort);
+  if (outcome?.kind === "done") return outcome.result as Result;
+  if (outcome?.kind === "failed") throw signal?.aborted === true ? signal.reason : errorOf(outcome);
+  throw error ?? new YarrowError("YARROW_BACKUP_FAILED", `the backup thread exited with code ${code}`);
 }
 
 export function describeFailure(error: unknown): ThreadFailure {

@@ -3,7 +3,7 @@
  * document.
  */
 import { YarrowError } from "@yarrow/protocol";
-import { missingThreadFile } from "./start-thread.ts";
+import { missingThreadFile } from "./thread-files.ts";
 
 /** Errors: YARROW_INSTALL_INCOMPLETE. */
 export function checkThreads(): void {

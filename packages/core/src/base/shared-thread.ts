@@ -6,9 +6,9 @@
  * 1. An error in a tenant's code ends only that tenant. If the thread itself dies, all of its tenants end.
  * 2. Each tenant ends exactly once, and by then the thread no longer uses its files.
  */
-import { parentPort } from "node:worker_threads";
-import type { Worker } from "node:worker_threads";
-import { assert } from "@yarrow/protocol";
+import { serveJobs } from "./child-channel.ts";
+import type { Send } from "./child-channel.ts";
+import type { Child, ChildJob } from "./child.ts";
 import { messageOf } from "./error-message.ts";
 
 export interface TenantEnd {
@@ -40,16 +40,14 @@ export interface Tenant<Setup, Command, Report> {
   readonly onCommand: (listener: (command: Command) => void) => void;
 }
 
-type ToThread = { readonly id: number } & (
+type ToThread =
   | { readonly kind: "join"; readonly setup: unknown }
   | { readonly kind: "command"; readonly command: unknown }
-  | { readonly kind: "leave" }
-);
+  | { readonly kind: "leave" };
 
-type FromThread = { readonly id: number } & (
+type FromThread =
   | { readonly kind: "report"; readonly report: unknown }
-  | { readonly kind: "ended"; readonly failure: string | undefined }
-);
+  | { readonly kind: "ended"; readonly failure: string | undefined };
 
 interface Listeners {
   readonly report: (report: never) => void;
@@ -64,7 +62,7 @@ const threads = new Map<string, SharedThread>();
  * create another thread.
  */
 export function joinThread<Command>(
-  { key, start }: { readonly key: string; readonly start: () => Worker },
+  { key, start }: { readonly key: string; readonly start: () => Child },
   setup: unknown,
   onReport: (report: never) => void,
 ): Tenancy<Command> {
@@ -75,31 +73,28 @@ export function joinThread<Command>(
 export function serveTenants<Setup, Command, Report>(
   run: (tenant: Tenant<Setup, Command, Report>) => Promise<void>,
 ): void {
-  const port = parentPort;
-  assert(port !== null, "tenants are served in a worker thread only");
-  const say = (message: FromThread): void => port.postMessage(message);
   const tenants = new Map<number, { stop: AbortController; listener?: (command: Command) => void; failure?: string }>();
 
-  const serve = async (id: number, setup: Setup): Promise<void> => {
+  const serve = async (id: number, setup: Setup, say: Send<FromThread>): Promise<void> => {
     const stop = new AbortController();
     const tenant = tenants.set(id, { stop }).get(id)!;
     try {
       await run({
         setup,
         signal: stop.signal,
-        report: (report) => say({ kind: "report", id, report }),
+        report: (report) => say({ kind: "report", report }),
         onCommand: (listener) => (tenant.listener = listener),
       });
     } catch (error) {
       tenant.failure ??= messageOf(error);
     }
     tenants.delete(id);
-    say({ kind: "ended", id, failure: tenant.failure });
+    say({ kind: "ended", failure: tenant.failure });
   };
 
-  port.on("message", (message: ToThread) => {
-    if (message.kind === "join") return void serve(message.id, message.setup as Setup);
-    const tenant = tenants.get(message.id);
+  serveJobs((message: ToThread, say: Send<FromThread>, id) => {
+    if (message.kind === "join") return void serve(id, message.setup as Setup, say);
+    const tenant = tenants.get(id);
     if (tenant === undefined || tenant.stop.signal.aborted) return;
     if (message.kind === "leave") return tenant.stop.abort();
     try {
@@ -113,48 +108,45 @@ export function serveTenants<Setup, Command, Report>(
 
 class SharedThread {
   readonly #key: string;
-  readonly #worker: Worker;
-  readonly #tenants = new Map<number, Listeners>();
-  #nextId = 0;
+  readonly #child: Child;
+  readonly #tenants = new Map<ChildJob<ToThread>, Listeners>();
   /** Set once the thread is exiting. */
   #end: Pick<TenantEnd, "failure"> | undefined;
 
-  constructor(key: string, worker: Worker) {
+  constructor(key: string, child: Child) {
     this.#key = key;
-    this.#worker = worker;
+    this.#child = child;
     threads.set(key, this);
-    worker.on("message", (message: FromThread) => this.#take(message));
-    worker.on("error", (error) => this.#terminate(messageOf(error)));
-    worker.on("exit", (code) => {
-      const { failure } = this.#terminate(`the thread ended with code ${code}`);
+    void child.ended.then(({ code, error }) => {
+      const { failure } = this.#terminate(error ? messageOf(error) : `the thread ended with code ${code}`);
       for (const { end } of this.#tenants.values()) end({ failure, others: this.#tenants.size - 1 });
       this.#tenants.clear();
     });
   }
 
   join<Command>(setup: unknown, report: Listeners["report"]): Tenancy<Command> {
-    const id = this.#nextId++;
-    const post = (message: ToThread): void => this.#worker.postMessage(message, []);
-    const ended = new Promise<TenantEnd>((end) => this.#tenants.set(id, { report, end }));
-    post({ kind: "join", id, setup });
+    const job: ChildJob<ToThread> = this.#child.open((message) => this.#take(job, message as FromThread));
+    const ended = new Promise<TenantEnd>((end) => this.#tenants.set(job, { report, end }));
+    job.send({ kind: "join", setup });
     return {
       ended,
-      send: (command) => post({ kind: "command", id, command }),
-      leave: () => post({ kind: "leave", id }),
+      send: (command) => job.send({ kind: "command", command }),
+      leave: () => job.send({ kind: "leave" }),
       terminate: (failure) => {
-        if (this.#tenants.has(id)) this.#terminate(failure);
+        if (this.#tenants.has(job)) this.#terminate(failure);
       },
       hasOthers: () => this.#tenants.size > 1,
     };
   }
 
-  #take(message: FromThread): void {
-    const tenant = this.#tenants.get(message.id);
+  #take(job: ChildJob<ToThread>, message: FromThread): void {
+    const tenant = this.#tenants.get(job);
     if (tenant === undefined || this.#end !== undefined) return;
     if (message.kind === "report") return tenant.report(message.report as never);
     // The last tenant ends when the thread has exited.
     if (this.#tenants.size === 1) return void this.#terminate(message.failure);
-    this.#tenants.delete(message.id);
+    this.#tenants.delete(job);
+    job.close();
     tenant.end({ failure: message.failure });
   }
 
@@ -162,7 +154,7 @@ class SharedThread {
   #terminate(failure: string | undefined): Pick<TenantEnd, "failure"> {
     if (this.#end !== undefined) return this.#end;
     threads.delete(this.#key);
-    this.#worker.terminate().catch(() => undefined);
+    this.#child.kill();
     return (this.#end = { failure });
   }
 }

@@ -15,14 +15,18 @@
  *    job in another thread.
  * 6. A thread keeps a connection to the data folder of its last job, until that peer leaves or another job arrives.
  */
-import type { Worker } from "node:worker_threads";
+import type { Send } from "../base/child-channel.ts";
+import type { Child } from "../base/child.ts";
 import { messageOf } from "../base/error-message.ts";
 import { WORK_IDLE_MS, WORK_LONG_MS, WORK_THREADS_MAX, WORK_TIMEOUT_MS, WORK_YOUNG_HEAP_MIB } from "../base/limits.ts";
 import { startThread } from "../base/start-thread.ts";
-import type { Batch, BatchResult, JobResult, LimitExceeded } from "./jobs.ts";
+import type { Batch, BatchResult, Job, JobResult, LimitExceeded } from "./jobs.ts";
 
-/** The thread sends `ready` once, then one result per job. `spent` precedes a result if its heap has grown large. */
-export type WorkThreadMessage = { readonly kind: "ready" } | { readonly kind: "spent" } | JobResult | BatchResult;
+export interface WorkAnswer {
+  readonly result: JobResult | BatchResult;
+  /** The heap of the thread has grown large. */
+  readonly isSpent: boolean;
+}
 
 /** A job that a peer has handed over. Exactly one of `done` and `runInline` is called, unless it is cancelled. */
 export interface Task {
@@ -31,16 +35,13 @@ export interface Task {
   readonly idleMs: number;
   /** The data folder that the job reads, if any. */
   readonly folder?: string | undefined;
-  readonly post: (worker: Worker) => void;
+  readonly post: (send: Send<Job | Batch>) => void;
   readonly done: (result: JobResult | BatchResult) => void;
   readonly runInline: (cause: string) => void;
 }
 
 interface Thread {
-  readonly worker: Worker;
-  /** The thread has loaded its modules. */
-  isReady: boolean;
-  isSpent: boolean;
+  readonly worker: Child<Job | Batch, WorkAnswer>;
   task: Task | undefined;
   /** That of the latest task. */
   folder?: string | undefined;
@@ -91,7 +92,7 @@ export class SharedWorkers {
 
   /** Starts a thread ahead of the first job, unless there is one. It stays until that job. Throws if it cannot start. */
   warmUp(): void {
-    if (this.#threads.size === 0) this.#start().worker.unref();
+    if (this.#threads.size === 0) this.#start().worker.keepAlive(false);
   }
 
   #dispatch(): void {
@@ -114,20 +115,21 @@ export class SharedWorkers {
   #assign(thread: Thread, task: Task): void {
     thread.task = task;
     thread.folder = task.folder;
-    thread.worker.ref();
+    thread.worker.keepAlive(true);
     this.#watch(thread, task);
-    task.post(thread.worker);
+    const job = thread.worker.open((answer) => {
+      job.close();
+      this.#finish(thread, task, answer);
+    });
+    task.post(job.send);
   }
 
   /** Invariant 6. If the last peer leaves meanwhile, the thread exits without an answer. */
   #release(thread: Thread): Promise<void> {
     return new Promise((resolve) => {
-      const done = (): void => {
-        thread.worker.off("exit", done);
-        resolve();
-      };
-      const post = (worker: Worker): void => worker.postMessage({ kind: "batch", jobs: [] } satisfies Batch, []);
-      thread.worker.on("exit", done);
+      const done = (): void => resolve();
+      const post: Task["post"] = (send) => send({ kind: "batch", jobs: [] });
+      void thread.worker.ended.then(done);
       this.#assign(thread, { timeoutMs: WORK_TIMEOUT_MS, idleMs: WORK_IDLE_MS, post, done, runInline: done });
     });
   }
@@ -136,53 +138,49 @@ export class SharedWorkers {
   #mayGrow(): boolean {
     if (this.#threads.size >= WORK_THREADS_MAX) return false;
     const now = performance.now();
-    const runningMs = Math.min(...[...this.#threads].map(({ isReady, sinceMs }) => (isReady ? now - sinceMs : 0)));
+    const runningMs = Math.min(
+      ...[...this.#threads].map(({ worker, sinceMs }) => (worker.isReady ? now - sinceMs : 0)),
+    );
     if (runningMs >= WORK_LONG_MS) return true;
     this.#growing = setTimeout(() => this.#dispatch(), Math.ceil(WORK_LONG_MS - runningMs)).unref();
     return false;
   }
 
   #start(): Thread {
-    const worker = startThread("work", {
+    const worker: Thread["worker"] = startThread("work", {
       resourceLimits: {
         maxYoungGenerationSizeMb: WORK_YOUNG_HEAP_MIB,
         maxOldGenerationSizeMb: this.#heapMib && BACKSTOP_FACTOR * this.#heapMib,
       },
     });
-    const thread: Thread = { worker, isReady: false, isSpent: false, task: undefined, sinceMs: 0, timer: undefined };
+    const thread: Thread = { worker, task: undefined, sinceMs: 0, timer: undefined };
     this.#threads.add(thread);
-    worker.on("message", (message: WorkThreadMessage) => {
-      if (!this.#threads.has(thread)) return;
-      if (message.kind === "spent") return void (thread.isSpent = true);
-      if (message.kind !== "ready") return this.#finish(thread, message);
-      thread.isReady = true;
-      if (thread.task !== undefined) this.#watch(thread, thread.task);
+    void worker.ready.then(() => {
+      if (this.#threads.has(thread) && thread.task !== undefined) this.#watch(thread, thread.task);
     });
-    worker.on("error", (error: NodeJS.ErrnoException) => {
+    void worker.ended.then(({ code, error }) => {
+      if (error === undefined) return this.#fail(thread, `the worker ended with code ${code}`, false);
       const exceeded = error.code === "ERR_WORKER_OUT_OF_MEMORY" ? "memory" : undefined;
-      this.#fail(thread, messageOf(error), !thread.isReady, exceeded);
+      this.#fail(thread, messageOf(error), !worker.isReady, exceeded);
     });
-    worker.on("exit", (code) => this.#fail(thread, `the worker ended with code ${code}`, false));
     return thread;
   }
 
   #watch(thread: Thread, { timeoutMs }: Task): void {
     clearTimeout(thread.timer);
-    if (this.#heapMib !== undefined && thread.isReady) this.#watchHeap(thread, this.#heapMib);
+    if (this.#heapMib !== undefined && thread.worker.isReady) this.#watchHeap(thread, this.#heapMib);
     thread.sinceMs = performance.now();
     thread.timer = setTimeout(() => {
-      const what = thread.isReady ? "no result" : "the worker was not ready";
-      this.#fail(thread, `${what} after ${timeoutMs} ms`, !thread.isReady, "time");
+      const what = thread.worker.isReady ? "no result" : "the worker was not ready";
+      this.#fail(thread, `${what} after ${timeoutMs} ms`, !thread.worker.isReady, "time");
     }, timeoutMs);
   }
 
   /** While idle, the thread does not keep the process alive. */
-  #finish(thread: Thread, result: JobResult | BatchResult): void {
-    const { task } = thread;
-    if (task === undefined) return;
-    if (thread.isSpent) return void this.#retire(thread, task, result);
+  #finish(thread: Thread, task: Task, { result, isSpent }: WorkAnswer): void {
+    if (isSpent) return void this.#retire(thread, task, result);
     thread.task = undefined;
-    thread.worker.unref();
+    thread.worker.keepAlive(false);
     clearTimeout(thread.timer);
     clearInterval(thread.heapTimer);
     thread.timer = setTimeout(() => void this.#end(thread), task.idleMs).unref();
@@ -203,10 +201,8 @@ export class SharedWorkers {
   #watchHeap(thread: Thread, heapMib: number): void {
     const { task } = thread;
     const check = async (): Promise<void> => {
-      // Node.js has this method from 22.16 on. It rejects if the thread has ended.
-      const heap = await thread.worker.getHeapStatistics?.().catch(() => undefined);
-      if (thread.task === task && (heap?.used_heap_size ?? 0) > heapMib * 2 ** 20)
-        this.#fail(thread, "out of memory", false, "memory");
+      const bytes = await thread.worker.heapBytes();
+      if (thread.task === task && bytes > heapMib * 2 ** 20) this.#fail(thread, "out of memory", false, "memory");
     };
     clearInterval(thread.heapTimer);
     thread.heapTimer = setInterval(() => void check(), HEAP_CHECK_MS).unref();
@@ -226,7 +222,7 @@ export class SharedWorkers {
     this.#threads.delete(thread);
     clearTimeout(thread.timer);
     clearInterval(thread.heapTimer);
-    // The worker is abandoned in any case, so errors during termination do not matter.
-    await thread.worker.terminate().catch(() => undefined);
+    thread.worker.kill();
+    await thread.worker.ended;
   }
 }

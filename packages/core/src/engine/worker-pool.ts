@@ -126,13 +126,10 @@ export class WorkerPool {
         for (const waiting of batch) waiting.mayShare = false;
         this.#next();
       },
-      post: (worker) => {
+      post: (send) => {
         batch = this.#nextBatch();
         const { packed, buffers } = packJobs(batch.map((waiting) => waiting.job));
-        worker.postMessage(
-          packed.length === 1 ? packed[0] : ({ kind: "batch", jobs: packed } satisfies Batch),
-          buffers,
-        );
+        send(packed.length === 1 ? packed[0]! : ({ kind: "batch", jobs: packed } satisfies Batch), buffers);
       },
       runInline: (cause) => {
         this.#warn(cause);

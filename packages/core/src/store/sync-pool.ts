@@ -7,8 +7,10 @@
  * with one peer never starts any.
  */
 import fs from "node:fs";
-import { setTimeout } from "node:timers";
-import { Worker } from "node:worker_threads";
+import { setTimeout } from "../base/background.ts";
+import { READY } from "../base/child-channel.ts";
+import type { Child } from "../base/child.ts";
+import { startInlineThread } from "../base/start-thread.ts";
 
 /** Higher: more peers of one process sync at the same time, at about 10 MiB for each thread. */
 const SYNC_WORKERS_MAX = 16;
@@ -18,17 +20,17 @@ const LIBUV_THREADS = Number.parseInt(process.env["UV_THREADPOOL_SIZE"] ?? "", 1
 
 /** Inline, so that no bundler has to find a file for it. It runs both as a script and as a module. */
 const WORKER_SOURCE = `
-  const { parentPort } = process.getBuiltinModule("node:worker_threads");
+  const { port } = process.getBuiltinModule("node:worker_threads").workerData;
   const { fdatasyncSync } = process.getBuiltinModule("node:fs");
-  parentPort.on("message", (descriptor) => {
+  port.on("message", ({ job, body: descriptor }) => {
     try {
       fdatasyncSync(descriptor);
-      parentPort.postMessage(null);
+      port.postMessage({ job, body: null });
     } catch ({ code, message }) {
-      parentPort.postMessage({ code, message });
+      port.postMessage({ job, body: { code, message } });
     }
   });
-  parentPort.postMessage(null);
+  port.postMessage({ job: ${READY} });
 `;
 
 type Done = (error: NodeJS.ErrnoException | null) => void;
@@ -66,37 +68,43 @@ function dispatch(): void {
 /** A worker that cannot start keeps its place in the count, so that a system without spare threads is not retried. */
 function startWorker(): void {
   workers++;
-  let worker: Worker;
+  let worker: Child<number, { readonly code: string; readonly message: string } | null>;
   try {
-    worker = new Worker(WORKER_SOURCE, { eval: true, execArgv: [], env: {}, name: "yarrow-sync" });
+    worker = startInlineThread("sync", WORKER_SOURCE);
   } catch {
     return;
   }
   isStarting = true;
-  // The first message says that the worker has started.
-  let running: Done = () => {
+  let running: Done | undefined = () => {
     isStarting = false;
     dispatch();
   };
   const lane: Lane = (descriptor, done) => {
     running = done;
-    worker.ref();
-    worker.postMessage(descriptor, []);
+    const job = worker.keepAlive(true).open((error) => {
+      job.close();
+      finish(error && Object.assign(new Error(error.message), { code: error.code }));
+    });
+    job.send(descriptor);
   };
   const leaveIdle = (): boolean => idle.includes(lane) && idle.splice(idle.indexOf(lane), 1).length > 0;
   const timer = setTimeout(() => {
     if (!leaveIdle()) return;
     workers--;
-    void worker.terminate();
+    worker.kill();
   }, WORKER_IDLE_MS).unref();
-  worker.on("message", (error: { readonly code: string; readonly message: string } | null) => {
-    worker.unref();
+  const finish: Done = (error) => {
+    const done = running;
+    running = undefined;
+    worker.keepAlive(false);
     timer.refresh();
     idle.unshift(lane);
-    running(error && Object.assign(new Error(error.message), { code: error.code }));
-  });
+    done?.(error);
+  };
+  void worker.ready.then(() => finish(null));
   // The outcome of a sync is unknown if its thread died, so it counts as failed.
-  worker.on("error", (error: Error) => {
-    if (!leaveIdle()) running(error);
+  void worker.ended.then(({ code, error }) => {
+    leaveIdle();
+    running?.(error ?? new Error(`the sync thread ended with code ${code}`));
   });
 }

@@ -10,6 +10,7 @@ import { openObjectStore } from "../archive/object-store/open-object-store.ts";
 import { probeArchive } from "../archive/open-archive.ts";
 import type { ProbeArchive } from "../archive/open-archive.ts";
 import { describeFailure } from "../backup/run-backup.ts";
+import type { ThreadData } from "../base/child-channel.ts";
 import { collectWhenIdle } from "../base/idle-gc.ts";
 import { lowerThreadPriority } from "../base/lower-priority.ts";
 import { serveTenants } from "../base/shared-thread.ts";
@@ -25,7 +26,7 @@ const LAST_MS = 4_000;
 const APART =
   "nothing is archived while this restored folder is isolated (apart); run `yarrow link resume`, or start the peer with --cluster or --peer";
 
-setDefaultAuthorities(new Authorities(workerData as readonly string[]));
+setDefaultAuthorities(new Authorities((workerData as ThreadData<readonly string[]>).data));
 lowerThreadPriority(5);
 collectWhenIdle(globalThis.gc);
 

@@ -1,14 +1,13 @@
 /** The entry point of the backup thread, started by `run-backup.ts`. It runs one job and exits. */
-import { parentPort, workerData } from "node:worker_threads";
-import { assert } from "@yarrow/protocol";
 import { restoreArchive } from "../archive/restore-archive.ts";
 import type { RestoreArchive } from "../archive/restore-archive.ts";
 import { verifyArchive } from "../archive/verify-archive.ts";
 import type { VerifyArchive } from "../archive/verify-archive.ts";
+import { serveJobs } from "../base/child-channel.ts";
 import { lowerThreadPriority } from "../base/lower-priority.ts";
 import { Authorities, setDefaultAuthorities } from "../base/trusted-authorities.ts";
 import { describeFailure } from "../backup/run-backup.ts";
-import type { BackupJob, BackupThreadMessage } from "../backup/run-backup.ts";
+import type { BackupJob, BackupRequest, BackupThreadMessage } from "../backup/run-backup.ts";
 import { Report } from "../backup/progress.ts";
 import { restoreBackup } from "../backup/restore-backup.ts";
 import { restorePast } from "../backup/restore-past.ts";
@@ -21,20 +20,19 @@ import type { RepairJob } from "../repair/repair-folder.ts";
 
 type Job = BackupJob | RestoreArchive | VerifyArchive | RepairJob | FileCheckJob;
 
-const port = parentPort;
-assert(port !== null, "backup-thread runs as a worker only");
-const say = (message: BackupThreadMessage): void => port.postMessage(message);
-const { job, stop, extraCas } = workerData as { job: Job; stop: Int32Array<SharedArrayBuffer>; extraCas?: string[] };
-if (extraCas !== undefined) setDefaultAuthorities(new Authorities(extraCas));
-if (job.kind === "write" || job.kind === "check-file") lowerThreadPriority(10);
-const report = new Report((progress) => say({ kind: "progress", progress }), stop);
-try {
-  say({ kind: "done", result: await run(job) });
-} catch (error) {
-  say(describeFailure(error));
-}
+serveJobs<BackupRequest<Job>, BackupThreadMessage>(async ({ job, stop, extraCas }, say) => {
+  if (extraCas !== undefined) setDefaultAuthorities(new Authorities(extraCas));
+  if (job.kind === "write" || job.kind === "check-file") lowerThreadPriority(10);
+  const report = new Report((progress) => say({ kind: "progress", progress }), stop);
+  try {
+    say({ kind: "done", result: await run(job, report) });
+  } catch (error) {
+    say(describeFailure(error));
+  }
+  process.exit();
+});
 
-function run(wanted: Job): unknown {
+function run(wanted: Job, report: Report): unknown {
   switch (wanted.kind) {
     case "write":
       return writeBackup(wanted, report);

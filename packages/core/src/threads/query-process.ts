@@ -1,14 +1,16 @@
 /**
- * The child process that runs SQL queries, one at a time. It reads a line of JSON, and writes a line of JSON followed
- * by the rows. It exits with its parent and has no state, so it can be killed at any time.
+ * The child process that runs SQL queries, one at a time. It exits with its parent and has no state, so it can be killed
+ * at any time.
  */
+import { Socket } from "node:net";
 import os from "node:os";
-import { linesOf } from "../base/lines.ts";
+import { ANSWERS_DESCRIPTOR, JOBS_DESCRIPTOR, pipeChannel, serveJobs } from "../base/child-channel.ts";
+import type { Send } from "../base/child-channel.ts";
 import { startThread } from "../base/start-thread.ts";
 import { QUERY_MEMORY_BYTES_MAX } from "../features/query/query-limits.ts";
 import { runQuery } from "../features/query/run-query.ts";
 import type { QueryJob } from "../features/query/run-query.ts";
-import type { QueryReplyHead } from "../features/query/query-message.ts";
+import type { QueryAnswer } from "../features/query/query-message.ts";
 
 export interface QueryWatch {
   /**
@@ -30,28 +32,28 @@ const turn = new Int32Array(new SharedArrayBuffer(2 * Int32Array.BYTES_PER_ELEME
 // Start the watchdog before lowering the priority. On Linux a thread keeps its initial priority, and the watchdog must
 // run even on a busy machine.
 const watch: QueryWatch = { turn, bytesMax: QUERY_MEMORY_BYTES_MAX };
-startThread("query-watch", { workerData: watch });
+void startThread("query-watch", { data: watch }).ended.then(({ error }) => {
+  process.stderr.write(`the watchdog thread ended: ${error?.message}`, () => process.exit(1));
+});
 try {
   os.setPriority(Math.min(19, os.getPriority() + NICENESS));
 } catch {
   // Some systems forbid this, and it is only an optimization.
 }
 
-for await (const line of linesOf(process.stdin)) answer(JSON.parse(line) as QueryJob);
-process.exit();
+const jobs = new Socket({ fd: JOBS_DESCRIPTOR, writable: false }).on("close", () => process.exit());
+serveJobs(answer, pipeChannel(jobs, new Socket({ fd: ANSWERS_DESCRIPTOR, readable: false })));
 
-function answer(job: QueryJob): void {
+function answer(job: QueryJob, send: Send<QueryAnswer>): void {
   Atomics.store(turn, 1, job.timeoutMs);
   Atomics.add(turn, 0, 1);
   Atomics.notify(turn, 0);
   const { outcome, rows } = runQuery(job);
   Atomics.add(turn, 0, 1);
   const body = Buffer.from(rows);
-  // Exit after a large query, or its garbage would count against the memory limit of later queries. The result size is
+  // End after a large query, or its garbage would count against the memory limit of later queries. The result size is
   // checked too, because not all of that memory need be resident right now.
-  const last = body.length > LARGE_ANSWER_BYTES || process.memoryUsage.rss() > QUERY_MEMORY_BYTES_MAX / 2;
-  const head: QueryReplyHead = { outcome, bytes: body.length, last };
-  process.stdout.write(Buffer.concat([Buffer.from(`${JSON.stringify(head)}\n`), body]), () => {
-    if (last) process.exit();
-  });
+  const isSpent = body.length > LARGE_ANSWER_BYTES || process.memoryUsage.rss() > QUERY_MEMORY_BYTES_MAX / 2;
+  send(body);
+  send({ outcome, isSpent });
 }

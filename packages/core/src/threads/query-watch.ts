@@ -5,10 +5,11 @@
 import { writeSync } from "node:fs";
 import { performance } from "node:perf_hooks";
 import { workerData } from "node:worker_threads";
+import type { ThreadData } from "../base/child-channel.ts";
 import { OUT_OF_MEMORY_LINE } from "../features/query/out-of-memory.ts";
 import type { QueryWatch } from "./query-process.ts";
 
-const { turn, bytesMax } = workerData as QueryWatch;
+const { turn, bytesMax } = (workerData as ThreadData<QueryWatch>).data;
 const POLL_INTERVAL_MS = 20;
 /** Nothing ends a wait on this, so a burst of short queries wakes the thread only once per interval. */
 const pause = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));

@@ -2,7 +2,7 @@
 import fs from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { Worker } from "node:worker_threads";
+import { MessagePort } from "node:worker_threads";
 import Database from "better-sqlite3";
 import { createConfig, REPLICA_DEFAULTS } from "@yarrow/replica";
 import { beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
@@ -69,7 +69,7 @@ describe("worker threads", () => {
     const running = watchThreads("work");
     const workers = new SharedWorkers();
     const task = (post, done) => ({ timeoutMs: 600_000, idleMs: 600_000, post, done, runInline: done });
-    const merge = () => new Promise((done) => workers.submit(task((worker) => worker.postMessage(MERGE, []), done)));
+    const merge = () => new Promise((done) => workers.submit(task((send) => send(MERGE), done)));
     workers.join();
     workers.join();
     const endless = task(() => undefined, vi.fn<() => void>());
@@ -154,13 +154,13 @@ describe("queries", () => {
     LONG,
     async () => {
       const running = watchThreads("projection");
-      const posted = vi.spyOn(Worker.prototype, "postMessage");
+      const posted = vi.spyOn(MessagePort.prototype, "postMessage");
       const errors = [];
       const log = (at) => (line) => line.level === "error" && errors.push(at);
       const [cause, other] = await startPeers(2, (at) => ({ query: true, log: log(at) }));
       await Promise.all([namesIn(cause, "a"), namesIn(other, "b")]);
       // This is the state that the thread leaves behind when it runs out of memory on the first peer's document.
-      const [{ setup }] = posted.mock.calls.find(([message]) => message.setup?.working !== undefined);
+      const { setup } = posted.mock.calls.find(([message]) => message?.body?.setup?.working !== undefined)[0].body;
       Atomics.store(setup.working, 0, 1);
       await running()[0].terminate();
       expect(await namesIn(other, "c")).toEqual(["b", "c"]);

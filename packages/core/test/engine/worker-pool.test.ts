@@ -1,9 +1,11 @@
 import { once } from "node:events";
 import { existsSync } from "node:fs";
-import { Worker } from "node:worker_threads";
+import { MessagePort } from "node:worker_threads";
+import type { Worker } from "node:worker_threads";
 import { beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
 import { LONG } from "../../../../scripts/test/rounds.ts";
+import { Child } from "../../src/base/child.ts";
 import { WorkerPool } from "../../src/engine/worker-pool.ts";
 import type { PoolOptions } from "../../src/engine/worker-pool.ts";
 import type { JobResult } from "../../src/engine/jobs.ts";
@@ -78,10 +80,10 @@ describe("WorkerPool", () => {
     vi.advanceTimersByTime(1_000);
     expect((await early).kind).toBe("compact");
     await first;
-    const started = nextThread();
+    const opened = vi.spyOn(Child.prototype, "open");
     const slow = compact();
     vi.advanceTimersByTime(999);
-    await once(await started, "message");
+    await opened.mock.contexts[0].ready;
     vi.advanceTimersByTime(999);
     expect((await slow).kind).toBe("compact");
     const silent = [compact(), compact()];
@@ -178,15 +180,22 @@ describe("WorkerPool", () => {
     const peer = await startPeer();
     const names = ["a", "b", "c", "d"];
     await Promise.all(names.map((name) => peer.write(name, name, { format: "text" })));
-    const { postMessage } = Worker.prototype;
-    const posted = vi.spyOn(Worker.prototype, "postMessage").mockImplementation(function (message, buffers) {
-      if (message.kind === "batch") void this.terminate();
+    const opened = vi.spyOn(Child.prototype, "open");
+    const { postMessage } = MessagePort.prototype;
+    const posted = vi.spyOn(MessagePort.prototype, "postMessage").mockImplementation(function (message, buffers) {
+      if (message?.body?.kind === "batch") opened.mock.contexts.at(-1).kill();
       else postMessage.call(this, message, buffers);
     });
     onTestFinished(() => posted.mockRestore());
     const results = await Promise.all(names.map((name) => peer.read(name, { format: "text" })));
     expect(results.map(({ content }) => content)).toEqual(names);
-    expect(posted.mock.calls.map(([{ kind }]) => kind)).toEqual(["task", "batch", "task", "task", "task"]);
+    expect(posted.mock.calls.flatMap(([message]) => message?.body?.kind ?? [])).toEqual([
+      "task",
+      "batch",
+      "task",
+      "task",
+      "task",
+    ]);
   });
 
   it("closes its thread's connection with the peer, while other peers keep the thread", LONG, async () => {

@@ -9,12 +9,12 @@
  * 4. After `rebuild`, the state changes only with reports from that rebuild, which is repeated if the thread dies first.
  */
 import { performance } from "node:perf_hooks";
-import type { Worker } from "node:worker_threads";
 import type { ArrivalSequence, DocumentId } from "@yarrow/replica";
 import { messageOf } from "../../base/error-message.ts";
 import { WORK_YOUNG_HEAP_MIB } from "../../base/limits.ts";
 import type { LogLine } from "../../base/log.ts";
 import type { ServedNames } from "../../scopes/served-names.ts";
+import type { Child } from "../../base/child.ts";
 import { joinThread } from "../../base/shared-thread.ts";
 import type { Tenancy, TenantEnd } from "../../base/shared-thread.ts";
 import { startThread } from "../../base/start-thread.ts";
@@ -361,10 +361,8 @@ export class Projection {
   }
 }
 
-function startProjectionThread(): Worker {
-  const worker = startThread("projection", {
+function startProjectionThread(): Child {
+  return startThread("projection", {
     resourceLimits: { maxYoungGenerationSizeMb: WORK_YOUNG_HEAP_MIB, maxOldGenerationSizeMb: PROJECTION_HEAP_MIB },
-  });
-  worker.unref();
-  return worker;
+  }).keepAlive(false);
 }

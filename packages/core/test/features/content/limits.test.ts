@@ -59,7 +59,7 @@ describe("a conversion that is stopped", () => {
       workers.submit({
         timeoutMs: 60_000,
         idleMs: 0,
-        post: (worker) => worker.postMessage(job, []),
+        post: (send) => send(job),
         done,
         runInline: done,
       }),
