@@ -12,7 +12,12 @@ const CURRENT = ["index", "collection", "files", "outbox"].map(
 );
 
 export async function serveSite() {
-  const clients = { "/current": CURRENT.join("\n"), "/0.4.0": released("0.4.0"), "/0.5.0": released("0.5.0") };
+  const clients = {
+    "/current": CURRENT.join("\n"),
+    "/0.4.0": released("0.4.0"),
+    "/0.5.0": released("0.5.0"),
+    "/0.6.0": released("0.6.0"),
+  };
   const files = new Map();
   for (const [path, client] of Object.entries(clients)) {
     const stdin = { contents: `${client}\nexport * from "./page.ts";`, resolveDir: import.meta.dirname };

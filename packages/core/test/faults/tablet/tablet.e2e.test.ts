@@ -38,7 +38,7 @@ it.each(SEEDS)("[FLT3] whenever the outbox says saved, a peer has everything (TE
   expect(await tablet.verify()).toEqual([]);
 });
 
-it.each(["0.4.0", "0.5.0"])(
+it.each(["0.4.0", "0.5.0", "0.6.0"])(
   "[FLT3] [STO38] the client of %s syncs with today's peers, and the outbox sends what it left unsent",
   async (release) => {
     const tablet = await startTablet(release);
