@@ -1,5 +1,6 @@
 /** The conversions and merges. They load the Markdown and ProseMirror libraries, so import them on demand. */
 export { editRoot, renderEarlier, renderEdited, renderRoot } from "./convert.ts";
+export { withParseMemory } from "./formats/markdown/parse-memory.ts";
 export { recordFirstPatch } from "./first-patch.ts";
 export { restoreBlocks } from "./merge/removed-content.ts";
 export type { LateContent, RemovedIds } from "./merge/removed-content.ts";

@@ -157,6 +157,7 @@ test("[STRM5] refuses one stream more than the limit, until another has ended", 
   const running = models.map(append);
   await expect(append(extra)).rejects.toMatchObject({ code: "YARROW_PEER_BUSY" });
   expect(extra.isClosed).toBe(true);
+  expect(await peer.write("other", "Hello", { ...APPEND, principal: "bob" })).toMatchObject({ changed: true });
   models[0].end();
   await running[0];
   expect(await append({ source: " More." })).toMatchObject({ changed: true });

@@ -39,7 +39,7 @@ export { mergeUpdates, encodeDifference } from "./document/merge.ts";
 export { compactUpdates } from "./document/compact.ts";
 export { encodeCopy } from "./document/strip-deleted.ts";
 export { isEncodingV2 } from "./document/encoding-v2.ts";
-export { findClients, scanUpdate } from "./document/scan-update.ts";
+export { countObjects, findClients, scanUpdate } from "./document/scan-update.ts";
 export { decodeStateVector, encodeStateVector } from "./document/state-vector.ts";
 export { WithheldUpdate } from "./document/withheld-update.ts";
 export type { InspectedDocument } from "./verification/inspect.ts";

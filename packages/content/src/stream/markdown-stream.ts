@@ -11,14 +11,13 @@ import * as Y from "yjs";
 import { toEditorNodes } from "../formats/markdown/markdown-naming.ts";
 import { checkOtherBlocks } from "../formats/markdown/markdown-passage.ts";
 import { readFragment } from "../formats/read-fragment.ts";
-import { ITEMS_MAX } from "../limits.ts";
-import { NO_ATTRS, NONE, element, invalidContent, isText, tooLarge } from "../model/nodes.ts";
+import { NO_ATTRS, NONE, element, invalidContent, isText } from "../model/nodes.ts";
 import type { RichNode } from "../model/nodes.ts";
 import { dropUnusedFormats } from "../model/unused-formats.ts";
 import { GROUP } from "../schema/blocknote.ts";
 import { EditorSchema } from "../schema/editor-schema.ts";
 import type { ContentWarning } from "../types.ts";
-import { itemsOf } from "../convert.ts";
+import { SizeGuard } from "../size-guard.ts";
 import { editShown } from "./edit-shown.ts";
 import { EditFollower } from "./follow-edits.ts";
 import { heldLength } from "./hold-back.ts";
@@ -50,7 +49,8 @@ export class MarkdownStream implements RootStream {
   readonly #checkTop: (blocks: readonly RichNode[]) => void;
   /** Whether the passage is part of a code block. */
   readonly #isInFence: boolean;
-  #itemsLeft: number;
+  readonly #size: SizeGuard;
+  readonly #reserve: StreamRequest["reserve"];
   /** The text so far, in the window or before it, and the text that is held back. */
   #text = "";
   #held = "";
@@ -67,7 +67,6 @@ export class MarkdownStream implements RootStream {
     const region = findRegion(stored, request.find);
     const parser = new StreamParser(schema, { check: request.check, isLossy }, doc.clientID);
     [this.#doc, this.#schema, this.#region, this.#parser] = [doc, schema, region, parser];
-    this.#itemsLeft = ITEMS_MAX - itemsOf(stored, schema);
     this.#checkTop = request.check && !schema.isBlockNote ? topChecker(schema, stored, region) : () => {};
     this.#window = new MarkdownWindow({ parse: (source) => parser.unfinished(source), check: this.#checkFinished });
     this.#window.add((this.#context = region.prefix));
@@ -80,6 +79,7 @@ export class MarkdownStream implements RootStream {
     const shared = (schema.isBlockNote && stored.content[0]?.shared) || fragment;
     const node = { ...old, content: [...old.content, ...this.#next] };
     this.#root = { node, shared, parent: undefined, children: [], spans: [] };
+    [this.#size, this.#reserve] = [new SizeGuard(schema, stored, node.content), request.reserve];
     bindChildren(this.#root, elements);
     for (const shown of this.#root.children) if (this.#next.includes(shown.node)) shown.isFollowing = true;
     this.#tail = passage === "" ? NONE : markPassage(this.#root, old, parse(prefix + PLACEHOLDER + suffix));
@@ -89,6 +89,10 @@ export class MarkdownStream implements RootStream {
 
   get hasRemovedText(): boolean {
     return this.#follower.hasRemovedText;
+  }
+
+  get parsedItems(): number {
+    return this.#size.items;
   }
 
   write(piece: string): void {
@@ -155,7 +159,7 @@ export class MarkdownStream implements RootStream {
 
   #show(blocks: readonly RichNode[]): void {
     const [doc, root, follower] = [this.#doc, this.#root, this.#follower];
-    const clock = Y.getState(doc.store, doc.clientID);
+    this.#size.accept(blocks, this.#reserve);
     let isCutOff = false;
     doc.transact((transaction) => {
       if (this.#schema.isBlockNote && root.shared._item === null && blocks.length > 0) {
@@ -175,12 +179,8 @@ export class MarkdownStream implements RootStream {
       };
       editShown(host, root, element("doc", NO_ATTRS, blocks));
       if (transaction.deleteSet.clients.size > 0) dropUnusedFormats(transaction, transaction.changed.keys());
-      const items = doc.store.clients.get(doc.clientID) ?? [];
-      for (let at = items.length - 1; at >= 0 && items[at]!.id.clock >= clock; at--)
-        if (!((items[at] as Y.Item).content instanceof Y.ContentString)) this.#itemsLeft--;
     });
     if (isCutOff) throw new YarrowError("YARROW_STREAM_STOPPED", "a user deleted the block that was being written");
-    if (this.#itemsLeft < 0) throw tooLarge(`${ITEMS_MAX} nodes, attributes and marks`);
   }
 }
 

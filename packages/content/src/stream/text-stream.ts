@@ -11,6 +11,7 @@ import type { RootStream } from "./open-stream.ts";
 
 export class TextStream implements RootStream {
   readonly hasRemovedText = false;
+  readonly parsedItems = 0;
   readonly #text: Y.Text;
   /** A line end as the stored text has them. */
   readonly #lineEnd: string;

@@ -74,6 +74,8 @@ export class LiveDocument implements DocumentHandle {
   readonly name: string;
   /** Is called at once when the Y.Doc stops being the document, because it is replaced or the handle ends. */
   onLost: ((reason: Error) => void) | undefined;
+  /** Is called before an update is applied to the Y.Doc. If it throws, the handle ends with that error. */
+  admit: ((update: Uint8Array) => void) | undefined;
   readonly #host: HandleHost;
   readonly #listeners = new Set<(reason: Error) => void>();
   readonly #yjs: YjsModule;
@@ -164,6 +166,13 @@ export class LiveDocument implements DocumentHandle {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close();
+  }
+
+  /** Closes the handle at once. Edits that it has submitted are still committed. */
+  abandon(reason: Error = closedError(this.name)): void {
+    if (this.#state === "closed") return;
+    this.#host.submit({ type: "detach", subscriber: this.#subscriber });
+    this.end(reason);
   }
 
   /** Ends the handle because it was closed or the peer stopped. Nothing can be saved afterwards. */
@@ -300,6 +309,11 @@ export class LiveDocument implements DocumentHandle {
 
   #applyRemote(update: Uint8Array): void {
     if (this.#checkSilenced()) return;
+    try {
+      this.admit?.(update);
+    } catch (error) {
+      return this.abandon(error as Error);
+    }
     this.#applying = true;
     try {
       this.#yjs.applyUpdate(this.#doc, update, this);
@@ -413,10 +427,8 @@ export class LiveDocument implements DocumentHandle {
   }
 
   #giveUp(reason: unknown): void {
-    const opened = this.#opened;
-    this.#host.submit({ type: "detach", subscriber: this.#subscriber });
-    opened?.reject(reason);
-    this.end(closedError(this.name));
+    this.#opened?.reject(reason);
+    this.abandon();
   }
 
   #notify(reason: Error): void {

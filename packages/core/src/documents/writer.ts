@@ -129,12 +129,17 @@ export class Writer {
 
   /**
    * Opens a live copy with a client id of its own. It belongs to the peer's copy of Yjs, and keeps deleted content.
-   * Errors: those of `Peer.open`.
+   * `watch` is given the copy while it is still empty. Errors: those of `Peer.open`.
    */
-  async open(name: string, { principal, signal }: WriteOptions): Promise<LiveDocument> {
+  async open(
+    name: string,
+    { principal, signal }: WriteOptions,
+    watch: (handle: LiveDocument) => void,
+  ): Promise<LiveDocument> {
     const host = Object.create(this.#host, { yjs: { value: () => Y } }) as HandleHost;
     const handle = new LiveDocument(host, name, checkPrincipal(principal));
     handle.doc.gc = false;
+    watch(handle);
     await handle.opened(signal);
     return handle;
   }

@@ -19,9 +19,9 @@ const BINARY = 3;
 export const STRING = 4;
 const EMBED = 5;
 const FORMAT = 6;
-const TYPE = 7;
+export const TYPE = 7;
 export const ANY = 8;
-const SUBDOCUMENT = 9;
+export const SUBDOCUMENT = 9;
 export const SKIP = 10;
 
 // Shared types, by their number in TYPE content.
@@ -95,7 +95,7 @@ export class UpdateReader extends ByteReader {
     if (this.isText(start, PROTO)) this.fail("root named __proto__");
   }
 
-  private skipContent(kind: number): number {
+  protected skipContent(kind: number): number {
     switch (kind) {
       case DELETED:
         return this.readClock();
@@ -137,7 +137,7 @@ export class UpdateReader extends ByteReader {
   }
 
   /** Skips JSON text. With `undefinedToo`, also accepts the bare word "undefined", which Yjs writes for that value. */
-  private skipJson(undefinedToo: boolean): void {
+  protected skipJson(undefinedToo: boolean): void {
     const start = this.offset;
     const length = this.readVarUint();
     const from = this.offset;
@@ -169,7 +169,7 @@ export class UpdateReader extends ByteReader {
   }
 
   /** lib0's tagged values: lib0 0.2, src/encoding.js, writeAny. */
-  private skipAny(depth: number): void {
+  protected skipAny(depth: number): void {
     if (depth > VALUE_DEPTH_MAX) this.fail(`value nested deeper than ${VALUE_DEPTH_MAX}`);
     const tag = this.readByte();
     switch (tag) {

@@ -7,6 +7,7 @@
  */
 import type { Token } from "markdown-it";
 import { LINK_CHARACTERS_MAX, NODES_MAX } from "../../limits.ts";
+import { checkParseMemory } from "./parse-memory.ts";
 import { checkReferences, checkTableRow, findFrontMatter } from "./markdown-checks.ts";
 import { offeringLossy } from "./markdown-differences.ts";
 import type { Differences } from "./markdown-differences.ts";
@@ -85,7 +86,7 @@ export function needsFiller(type: string, first: string | undefined): boolean {
 
 /** Text in which each line end is a line break. */
 export function literalLines(source: string, line: number): RichNode[] {
-  if (2 * countOf(source, "\n") > NODES_MAX) throw tooManyNodes();
+  checkNodes(2 * countOf(source, "\n"));
   return source.split("\n").flatMap((text, index) => {
     const run = text === "" ? [] : [textRun(text, NONE, line + index)];
     return index === 0 ? run : [element("hardBreak", NO_ATTRS, NONE, line + index), ...run];
@@ -104,6 +105,11 @@ export function withPrefix(prefix: string, blocks: readonly RichNode[]): RichNod
   return blocks.map((block, index) =>
     index === 0 ? { ...block, content: [textRun(prefix, NONE, block.where), ...block.content] } : block,
   );
+}
+
+function checkNodes(count: number): void {
+  if (count > NODES_MAX) throw tooManyNodes();
+  checkParseMemory("nodes", count);
 }
 
 class TreeBuilder {
@@ -147,7 +153,7 @@ class TreeBuilder {
   }
 
   #count(nodes: number): void {
-    if ((this.#nodes += nodes) > NODES_MAX) throw tooManyNodes();
+    checkNodes((this.#nodes += nodes));
   }
 
   #block(token: Token, depth: number): readonly RichNode[] {
@@ -194,6 +200,7 @@ class TreeBuilder {
   }
 
   #embedded(json: string, line: number, depth: number): RichNode {
+    checkParseMemory("jsonCharacters", json.length);
     const node = embeddedNode(json, line, depth);
     const size = ({ content }: RichNode): number => content.reduce((sum, child) => sum + 1 + size(child), 0);
     this.#count(size(node));
@@ -338,6 +345,7 @@ class TreeBuilder {
     for (const value of Object.values(link?.attrs ?? NO_ATTRS)) this.#linkCharacters += String(value).length;
     for (const [, value] of (isTarget && token.attrs) || NONE) this.#linkCharacters += String(value).length;
     if (this.#linkCharacters > LINK_CHARACTERS_MAX) throw tooLarge(`${LINK_CHARACTERS_MAX} characters in its links`);
+    checkParseMemory("linkCharacters", this.#linkCharacters);
   }
 
   #withMark(marks: readonly RichMark[], open: Token, line: number): readonly RichMark[] {

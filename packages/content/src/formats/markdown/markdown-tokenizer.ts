@@ -7,6 +7,7 @@ import MarkdownIt from "markdown-it";
 import type { Env, StateBlock, StateCore, StateInline, Token } from "markdown-it";
 import { LINES_MAX, MARKDOWN_STEPS_MAX, NODES_MAX, NODE_DEPTH_MAX } from "../../limits.ts";
 import { isSafeVerbatim, mathBlockEnd, verbatimAt } from "./markdown-verbatim.ts";
+import { checkParseMemory } from "./parse-memory.ts";
 import { countOf, invalidContent, isSafeUrl, tooLarge, tooManyNodes } from "../../model/nodes.ts";
 
 /** A node takes two tokens, and a paragraph one more for its content. */
@@ -27,7 +28,9 @@ export class Tokenizer {
   readonly #progress: Progress = { steps: 0 };
 
   constructor(source: string) {
-    if (countOf(source, "\n") > LINES_MAX) throw tooLarge(`${LINES_MAX} lines`);
+    const lines = countOf(source, "\n");
+    if (lines > LINES_MAX) throw tooLarge(`${LINES_MAX} lines`);
+    checkParseMemory("lines", lines);
     this.blocks = markdown.parse(source, this.#progress);
   }
 
@@ -60,14 +63,14 @@ markdown.core.ruler.after("block", "tasks", markTasks);
 
 markdown.block.State = class extends markdown.block.State {
   override push(...token: Parameters<StateBlock["push"]>): Token {
-    if (this.tokens.length > TOKENS_MAX) throw tooManyNodes();
+    checkTokens(this.tokens);
     return super.push(...token);
   }
 };
 
 markdown.inline.State = class extends markdown.inline.State {
   override push(...given: Parameters<StateInline["push"]>): Token {
-    if (this.tokens.length > TOKENS_MAX) throw tooManyNodes();
+    checkTokens(this.tokens);
     const token = super.push(...given);
     token.map = [this.pos, this.pos];
     return token;
@@ -86,6 +89,11 @@ markdown.inline.State = class extends markdown.inline.State {
     return { can_open: /^\S/.test(after), can_close: /\S$/.test(before), length: scanned.length };
   }
 };
+
+function checkTokens({ length }: readonly Token[]): void {
+  if (length > TOKENS_MAX) throw tooManyNodes();
+  checkParseMemory("tokens", length);
+}
 
 function step(env: Env): false {
   if (++(env as Progress).steps > MARKDOWN_STEPS_MAX) throw tooLarge(`${MARKDOWN_STEPS_MAX} pieces of Markdown syntax`);

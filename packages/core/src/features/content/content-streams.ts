@@ -3,13 +3,13 @@
  *
  * A stream works as an editor does: it has a live copy of the document, one client id, and no lock. It runs on the main
  * thread, because a batch takes less time than sending it to another. Its parser is loaded by the first stream.
+ * The copies share one memory budget (`stream-budget.ts`).
  */
 import { CONTENT_BYTES_MAX } from "@yarrow/content";
 import type { RootStream, StreamRequest } from "@yarrow/content/algorithms";
 import type { IdSet } from "@yarrow/content/conflicts";
 import { DOCUMENT_BYTES_MAX, YarrowError, isAlive } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
-import type { Store } from "@yarrow/replica";
 import * as Y from "yjs";
 import type { ContentWriteOptions, WriteResult } from "../../api/content.ts";
 import { randomClientId } from "../../documents/client-id.ts";
@@ -17,14 +17,25 @@ import type { LiveDocument } from "../../documents/document-handle.ts";
 import { emptyDocumentUpdate } from "../../documents/empty-document.ts";
 import { EMPTY_STATE, EMPTY_UPDATE } from "../../documents/writer.ts";
 import type { Writer } from "../../documents/writer.ts";
+import type { SqliteStore } from "../../store/sqlite-store.ts";
 import { STREAMS_MAX, STREAM_BATCH_CHARACTERS, STREAM_LATE_EDITS_MS, STREAM_SILENCE_MS } from "./limits.ts";
+import { streamBudget } from "./stream-budget.ts";
+import type { Lease } from "./stream-budget.ts";
+import { StreamMemory } from "./stream-memory.ts";
 import { StreamSource, isAsyncIterable } from "./stream-source.ts";
 
 export interface ContentStreamsParts {
-  readonly store: Store;
+  readonly store: SqliteStore;
   readonly writer: Writer;
   readonly editorSchema: string | undefined;
   readonly assertOpen: () => void;
+}
+
+/** A stream's copy of its document. */
+interface Copy {
+  readonly handle: LiveDocument;
+  readonly lease: Lease;
+  readonly memory: StreamMemory;
 }
 
 /**
@@ -42,7 +53,8 @@ export function isStream(content: unknown, options: ContentWriteOptions): boolea
 
 export class ContentStreams {
   readonly #parts: ContentStreamsParts;
-  #running = 0;
+  /** The number of streams of each user. */
+  readonly #running = new Map<string, number>();
 
   constructor(parts: ContentStreamsParts) {
     this.#parts = parts;
@@ -50,13 +62,13 @@ export class ContentStreams {
 
   /** See `Peer.write`. The source is closed on every error. */
   async write(name: string, content: unknown, options: ContentWriteOptions): Promise<WriteResult> {
-    const { format, signal, timeoutMs: silenceMs = STREAM_SILENCE_MS } = options;
+    const { format, signal, principal = "", timeoutMs: silenceMs = STREAM_SILENCE_MS } = options;
     const bytesMax = format === "text" ? DOCUMENT_BYTES_MAX : CONTENT_BYTES_MAX;
     const given = replacementIn(content).replace ?? content;
     const source = new StreamSource(isAsyncIterable(given) ? given : once(given), { bytesMax, silenceMs });
     const abort = (): void => source.stop(signal?.reason);
     signal?.addEventListener("abort", abort, { once: true });
-    this.#running++;
+    this.#count(principal, 1);
     try {
       const request = { ...requestOf(content, options), schema: this.#parts.editorSchema };
       await this.#admit(name, options);
@@ -65,9 +77,15 @@ export class ContentStreams {
       source.stop(error);
       throw error;
     } finally {
-      this.#running--;
+      this.#count(principal, -1);
       signal?.removeEventListener("abort", abort);
     }
+  }
+
+  #count(user: string, change: number): void {
+    const count = (this.#running.get(user) ?? 0) + change;
+    if (count === 0) this.#running.delete(user);
+    else this.#running.set(user, count);
   }
 
   async #admit(name: string, options: ContentWriteOptions): Promise<void> {
@@ -75,11 +93,30 @@ export class ContentStreams {
     assertOpen();
     checkName(name);
     writer.check(name, options);
-    if (this.#running > STREAMS_MAX)
-      throw new YarrowError("YARROW_PEER_BUSY", `this peer is running ${STREAMS_MAX} streams; try again later`);
+    if (this.#running.get(options.principal ?? "")! > STREAMS_MAX)
+      throw new YarrowError("YARROW_PEER_BUSY", `this user is running ${STREAMS_MAX} streams; try again later`);
     const { expects, signal } = options;
     const nothing = { update: EMPTY_UPDATE, incarnation: undefined, stateVector: EMPTY_STATE };
     if (expects !== undefined) await writer.submit(name, nothing, { expects, signal, copies: 0 });
+  }
+
+  async #load(name: string, options: ContentWriteOptions, onLost: (reason: Error) => void): Promise<Copy> {
+    const { store, writer, assertOpen } = this.#parts;
+    assertOpen();
+    const row = store.syncs.peek(() => store.readDocument(name));
+    const lease = streamBudget.lease(options.principal ?? "");
+    try {
+      const memory = new StreamMemory(lease, row === undefined ? 0 : row.headBytes + row.tailBytes);
+      const handle = await writer.open(name, options, (empty) => {
+        empty.onLost = onLost;
+        memory.watch(empty);
+      });
+      lease.start();
+      return { handle, lease, memory };
+    } catch (error) {
+      lease.release();
+      throw error;
+    }
   }
 
   async #run(
@@ -88,14 +125,14 @@ export class ContentStreams {
     request: StreamRequest,
     options: ContentWriteOptions,
   ): Promise<WriteResult> {
-    const { openStream } = await import("@yarrow/content/algorithms");
+    const { openStream, withParseMemory } = await import("@yarrow/content/algorithms");
+    const limited = <T>(work: () => T): T => withParseMemory(streamBudget.parseBytesMax, work);
     const { copies, timeoutMs, signal } = options;
     let [changed, lost]: [boolean, Error | undefined] = [false, undefined];
     let opened: RootStream | undefined;
-    const handle = await this.#parts.writer.open(name, options);
+    const copy = await this.#load(name, options, (reason) => source.stop((lost ??= reason)));
+    const { handle, memory } = copy;
     const { doc } = handle;
-    const lose = (reason: Error): void => source.stop((lost ??= reason));
-    handle.onLost = lose;
     // If this fails, the typing is both in the text and listed as a conflict.
     const onCarried = (typing: IdSet): void => void this.#resolve(handle, typing).catch(() => undefined);
     doc.on("update", (_update, origin) => (changed ||= origin === null));
@@ -103,18 +140,22 @@ export class ContentStreams {
       // Loading a long document and searching it take a turn each, so that keystrokes pass between them.
       await new Promise(setImmediate);
       if (lost !== undefined) throw lost;
-      const { root, others, stream } = openStream(doc, { ...request, onCarried });
+      const { root, others, stream } = limited(() =>
+        openStream(doc, { ...request, onCarried, reserve: memory.reserveItems }),
+      );
       opened = stream;
+      memory.addItems(stream.parsedItems);
       let unsaved = 0;
       for await (const batch of source.batches()) {
         if (lost !== undefined) throw lost;
-        stream.write(batch);
+        memory.addText(batch);
+        limited(() => stream.write(batch));
         if ((unsaved += batch.length) < STREAM_BATCH_CHARACTERS) continue;
         await handle.saved({ copies: 0 });
         unsaved = 0;
       }
       if (lost !== undefined) throw lost;
-      const warnings = stream.finish();
+      const warnings = limited(() => stream.finish());
       // Empty text makes no edit, but must still create the document.
       if (!changed && !isAlive(handle.incarnation)) Y.applyUpdate(doc, emptyDocumentUpdate(randomClientId()));
       const token = await handle.saved({
@@ -125,12 +166,11 @@ export class ContentStreams {
       return { root, changed, token, others, ...((options.lossy === true || warnings.length > 0) && { warnings }) };
     } catch (error) {
       source.stop(error);
-      if (lost === undefined) await keepArrived(opened, handle);
+      if (lost === undefined) await keepArrived(() => limited(() => opened?.stop()), handle);
       throw changed && error !== signal?.reason ? stopped(name, error, lost !== undefined) : error;
     } finally {
-      const close = (): void => void handle.close().catch(() => undefined);
-      if (lost === undefined && opened?.hasRemovedText === true) setTimeout(close, STREAM_LATE_EDITS_MS).unref();
-      else close();
+      if (lost === undefined && opened?.hasRemovedText === true) closeLater(copy);
+      else close(copy);
     }
   }
 
@@ -142,6 +182,24 @@ export class ContentStreams {
       resolve(store, handle.name, typing).map((write) => writer.merge(write, { copies: 0 }, handle.name)),
     );
   }
+}
+
+function close({ handle, lease }: Copy): void {
+  lease.release();
+  // Updates that are already on their way would no longer be charged.
+  handle.abandon();
+}
+
+/** Keeps the copy for late typing, unless its memory is needed sooner. */
+function closeLater(copy: Copy): void {
+  const end = (): void => {
+    clearTimeout(timer);
+    close(copy);
+  };
+  const timer = setTimeout(end, STREAM_LATE_EDITS_MS).unref();
+  copy.lease.finish(end);
+  // The handle is in the middle of replacing its Y.Doc when it calls this.
+  copy.handle.onLost = () => queueMicrotask(end);
 }
 
 function replacementIn(content: unknown): { readonly find?: unknown; readonly replace?: unknown } {
@@ -174,9 +232,9 @@ function requestOf(content: unknown, options: ContentWriteOptions): Omit<StreamR
 }
 
 /** The caller reports the error that ended the stream, and not a second one. */
-async function keepArrived(stream: RootStream | undefined, handle: LiveDocument): Promise<void> {
+async function keepArrived(stop: () => void, handle: LiveDocument): Promise<void> {
   try {
-    stream?.stop();
+    stop();
   } catch (error) {
     if (!(error instanceof YarrowError)) throw error;
   }

@@ -19,8 +19,10 @@ export const SMALL_VALUES_MAX = 128;
 /** Small writes yield to live edits after this time. Lower: an import needs more commits. */
 export const SMALL_WRITES_SLICE_MS = 8;
 
-/** Streams that run on a peer at once. Each keeps its document in memory. Further ones fail with YARROW_PEER_BUSY. */
+/** Streams of one user that run on a peer at once. Further ones fail with YARROW_PEER_BUSY. */
 export const STREAMS_MAX = 256;
+/** The part of the container's memory limit, or of Node's heap limit if that is lower, that all streams share. */
+export const STREAMS_MEMORY_PERCENT = 20;
 /** How long after a write the next pieces of a stream are gathered. Lower: more commits, which are most of its cost. */
 export const STREAM_GATHER_MS = 100;
 /** Characters of a stream that are written at once. A faster source waits until they are committed. */

@@ -1,0 +1,89 @@
+/** The memory of streams. */
+import { PassThrough } from "node:stream";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { StreamBudget, streamBudget } from "../../../src/features/content/stream-budget.ts";
+import { startPeer, until } from "../../peers.ts";
+
+const MARKDOWN = { format: "markdown" };
+const APPEND = { ...MARKDOWN, append: true };
+const [BUSY, TOO_LARGE] = [{ code: "YARROW_PEER_BUSY" }, { code: "YARROW_UPDATE_TOO_LARGE" }];
+const paragraphs = (count) => "Again.\n\n".repeat(count);
+
+function started(budget, user, bytes) {
+  const lease = budget.lease(user);
+  lease.resize(bytes);
+  lease.start();
+  return lease;
+}
+
+describe("the budget", () => {
+  it("[STRM7] leaves space for a user's running streams to grow, and for other users", () => {
+    const budget = new StreamBudget(1_000);
+    const [first] = [started(budget, "ann", 250), started(budget, "ann", 250)];
+    expect(() => started(budget, "ann", 1)).toThrow(expect.objectContaining(BUSY));
+    first.resize(500);
+    expect(() => first.resize(501)).toThrow(expect.objectContaining(BUSY));
+    expect(() => first.resize(751)).toThrow(expect.objectContaining(TOO_LARGE));
+    started(budget, "bob", 187);
+    expect(() => started(budget, "eve", 48)).toThrow(expect.objectContaining(BUSY));
+    started(budget, "eve", 47);
+  });
+
+  it("[STRM7] takes back the memory of finished streams, the oldest first and only as needed", () => {
+    const [budget, evicted] = [new StreamBudget(1_000), []];
+    for (const id of [1, 2, 3, 4]) started(budget, "ann", 200).finish(() => evicted.push(id));
+    expect(evicted).toEqual([1, 2]);
+  });
+});
+
+describe("a peer whose streams share 8 MiB", () => {
+  function startSmallPeer() {
+    const small = new StreamBudget(8 * 2 ** 20);
+    const spies = [
+      vi.spyOn(streamBudget, "lease").mockImplementation((user) => small.lease(user)),
+      vi.spyOn(streamBudget, "parseBytesMax", "get").mockReturnValue(small.parseBytesMax),
+    ];
+    onTestFinished(() => spies.forEach((spy) => spy.mockRestore()));
+    return startPeer();
+  }
+
+  /** Resolves when the stream has written its first word. */
+  async function begin(peer, principal) {
+    const [source, before] = [new PassThrough({ encoding: "utf8" }), peer.documents()[0]?.fingerprint];
+    const ended = peer.write("plan", source, { ...APPEND, principal }).catch((error) => error);
+    source.write("Begun");
+    await until(() => peer.documents()[0]?.fingerprint !== before);
+    return { source, ended };
+  }
+
+  it("[STRM7] refuses a user's further copies of a long document, but not those of another user", async () => {
+    const peer = await startSmallPeer();
+    await peer.write("plan", paragraphs(1_200), MARKDOWN);
+    const append = (principal) => peer.write("plan", "More.", { ...APPEND, principal });
+    const { source, ended } = await begin(peer, "ann");
+    await expect(append("ann")).rejects.toMatchObject(BUSY);
+    expect(await append("bob")).toMatchObject({ changed: true });
+    source.end();
+    expect(await ended).toMatchObject({ changed: true });
+    expect(await append("ann")).toMatchObject({ changed: true });
+  });
+
+  it("[STRM7] stops a stream whose document grows through another write, and refuses the next", async () => {
+    const peer = await startSmallPeer();
+    const { source, ended } = await begin(peer, "ann");
+    await peer.write("plan", { rows: Array.from({ length: 100_000 }, () => ({})) }, { format: "json", root: "data" });
+    expect([await ended, source.destroyed]).toMatchObject([TOO_LARGE, true]);
+    await expect(peer.write("plan", "More.", APPEND)).rejects.toMatchObject(TOO_LARGE);
+    expect((await peer.read("plan", MARKDOWN)).content).toBe("Begun\n");
+  });
+
+  it.each([
+    ["many blocks", paragraphs(5_000), /that one stream may use.*had arrived stays/],
+    ["a table of omitted cells", `${"|a".repeat(200)}\n${"|-".repeat(200)}\n${"|a\n".repeat(200)}`, /^parsing/],
+  ])("[STRM7] stops a stream of %s, and gets its memory back", async (_what, text, message) => {
+    const peer = await startSmallPeer();
+    const refusal = { ...TOO_LARGE, message: expect.stringMatching(message) };
+    await expect(peer.write("plan", text, { ...APPEND, check: false })).rejects.toMatchObject(refusal);
+    expect(await peer.write("other", paragraphs(500), APPEND)).toMatchObject({ changed: true });
+  });
+});
