@@ -1,6 +1,6 @@
 /**
  * The numbers that decide which edit a write makes, and whether it is refused. They are part of the edit's format, so a
- * new value needs a new form (`model/edit-form.ts`). `test/thresholds.test.ts` has a write on each side of each.
+ * new value needs a new form (`model/edit-form.ts`). `test/recorded-writes.test.ts` notices a change to any of them.
  */
 
 // Blocks and elements of arrays
