@@ -5,6 +5,7 @@ export { recordFirstPatch } from "./first-patch.ts";
 export { restoreBlocks } from "./merge/removed-content.ts";
 export type { LateContent, RemovedIds } from "./merge/removed-content.ts";
 export type { OwnIds } from "./model/draft.ts";
+export { markOf } from "./model/write-marks.ts";
 export { recordEdit } from "./record-edit.ts";
 export { openStream } from "./stream/open-stream.ts";
 export type { RootStream, StreamRequest } from "./stream/open-stream.ts";

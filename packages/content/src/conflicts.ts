@@ -30,5 +30,6 @@ export { Preview } from "./conflicts/restore/preview.ts";
 export { rejoinRivals, saveRival } from "./conflicts/restore/rejoin-rivals.ts";
 export type { SavedRival } from "./conflicts/restore/rejoin-rivals.ts";
 export type { RestoreOptions } from "./conflicts/restore/restore.ts";
+export type { Twin } from "./conflicts/find/find-twins.ts";
 export type { Rivalry } from "./conflicts/find/find-rivals.ts";
 export { separateRivals } from "./conflicts/find/separate-rivals.ts";

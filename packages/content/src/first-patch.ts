@@ -16,6 +16,7 @@ import { checkText, checkValue, parseJson } from "./formats/parse-json.ts";
 import { CONTAINERS_PER_WRITE_MAX, ITEMS_MAX } from "./limits.ts";
 import { MARKER_LENGTHS, derivedId } from "./model/containers.ts";
 import { isObject } from "./model/nodes.ts";
+import { markIds } from "./model/write-marks.ts";
 import { editContext, hasWideIds } from "./record-edit.ts";
 import type { EditTarget, RecordedEdit } from "./record-edit.ts";
 import type { RootEdit } from "./types.ts";
@@ -72,6 +73,8 @@ export function recordFirstPatch(target: EditTarget, edit: RootEdit): RecordedEd
     .update(encodeWith((encoder) => writeSections(encoder, [{ client: PLACEHOLDER, structs: items }])));
   const client = seedId(hash.digest());
   const sections = [...derived, { client, structs: items }, { client: seedMarker(client), structs: 1 }];
+  if (target.mark !== undefined && patch.hasElements)
+    sections.push(...markIds(client, target.mark, true).map((id) => ({ client: id, structs: 1 })));
   sections.sort((left, right) => right.client - left.client);
   // An id that is taken must be derived again.
   if (sections.some((section, index) => section.client === sections[index + 1]?.client)) return undefined;
@@ -86,6 +89,7 @@ class FirstPatch {
   /** The epoch and the containers, with their markers. */
   readonly derived: Section[] = [];
   containers = 0;
+  hasElements = false;
   readonly #epoch: number;
   #clock = 0;
 
@@ -114,6 +118,7 @@ class FirstPatch {
   /** Neighbouring plain values share one item. */
   #addElements(parent: Parent, elements: readonly unknown[]): void {
     let at: Position = { parent };
+    this.hasElements ||= elements.length > 0;
     for (let start = 0, end = 0; start < elements.length; start = end) {
       while (end < elements.length && isPlain(elements[end])) end++;
       const last: number =

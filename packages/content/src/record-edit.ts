@@ -8,6 +8,8 @@
  * 3. It covers the name and the incarnation only if the base is empty. A write is therefore recognized after a rename.
  * 4. Where releases make different edits, the write takes the form that the document has already, or else that of the
  *    oldest peer.
+ * 5. It covers the author, if the caller names one, because two users who each append a sale mean two sales. A first
+ *    edit and an edit of text are the exceptions, since doubling those gives content that neither user wrote.
  *
  * A document keeps every id forever. So frequent writes without a base, which have no identity that a retry could
  * repeat, use this process's own ids instead. A write with a base never does: repeated at
@@ -24,6 +26,8 @@ import { Draft } from "./model/draft.ts";
 import type { OwnIds } from "./model/draft.ts";
 import { EditForm } from "./model/edit-form.ts";
 import { union } from "./model/id-sets.ts";
+import { marksFor } from "./model/write-marks.ts";
+import type { WriteMark } from "./model/write-marks.ts";
 import { mergeEdit } from "./merge/merge-edit.ts";
 import type { HiddenByWrite } from "./merge/merge-edit.ts";
 import { removedBy } from "./merge/removed-content.ts";
@@ -47,6 +51,10 @@ export interface EditTarget {
   readonly release?: number | undefined;
   /** Stores nested JSON as shared types. */
   readonly shared?: boolean | undefined;
+  /** Set if the same request of another user is another write. */
+  readonly author?: string | undefined;
+  /** Without it, no peer removes the write's array elements as a copy. */
+  readonly mark?: WriteMark | undefined;
 }
 
 export interface RecordedEdit<T> extends Partial<HiddenByWrite> {
@@ -98,12 +106,8 @@ export function recordEdit<T>(target: EditTarget, edit: Edit<T>): RecordedEdit<T
   // To the merge, the containers are an earlier write that both sides have.
   const addsContainers = current !== undefined && addTo(current, containers);
   const recorded = { result, stateVector, client, removed: removedBy(transaction, current) };
-  if (current === undefined)
-    return {
-      ...recorded,
-      update: containers.length > 0 ? mergeUpdates([...containers, update]) : update,
-      changed: true,
-    };
+  const marks = marksFor(transaction, client, target, current);
+  if (current === undefined) return { ...recorded, update: joined(update, [...containers, ...marks]), changed: true };
   const length = lengthOf(draft);
   const isRepeat = length > 0 ? Y.getState(current.store, client) === length : isDeletedIn(current, transaction);
   const common = containers.length > 0 ? Y.snapshot(load([...target.base, ...containers])) : base;
@@ -111,7 +115,9 @@ export function recordEdit<T>(target: EditTarget, edit: Edit<T>): RecordedEdit<T
   const states = { edited: transaction.doc, base: common, current, currentParts, isRepeat, late: target.late };
   const { additions, ...merged } = mergeEdit(draft, states, update, client);
   const changed = merged.changed || addsContainers;
-  return { ...recorded, ...merged, changed, update: mergeUpdates([...containers, update, ...additions]) };
+  // The first attempt may have been stored by an earlier release, and then stays unmarked.
+  const parts = [...containers, update, ...additions, ...(isRepeat ? [] : marks)];
+  return { ...recorded, ...merged, changed, update: mergeUpdates(parts) };
 }
 
 /** Releases up to 0.2 derive ids of 53 bits. */
@@ -142,8 +148,11 @@ function draftEdit<T>(
 function recordOwn<T>(target: EditTarget, edit: Edit<T>, doc: Y.Doc, own: OwnIds): RecordedEdit<T> {
   let drafted!: Drafted<T>;
   doc.clientID = own.main;
-  const update = recordUpdate(doc, (transaction) => (drafted = draftEdit(target, edit, transaction, { own })));
+  const edited = recordUpdate(doc, (transaction) => (drafted = draftEdit(target, edit, transaction, { own })));
   const { result, draft } = drafted;
+  const marks = marksFor(draft.transaction, own.main, target);
+  if (marks.length > 0) addTo(doc, marks);
+  const update = edited && joined(edited, marks);
   const [stateVector, removed] = [Y.encodeStateVector(new Map()), removedBy(draft.transaction)];
   return { result, stateVector, update, changed: update !== undefined, ends: own.ends(), removed, edited: doc };
 }
@@ -162,9 +171,13 @@ function derive<T>(target: EditTarget, edit: Edit<T>, doc: Y.Doc, current: Y.Doc
 
   const scope = `${target.name}\0${target.incarnation}`;
   const isFirst = base.sv.size === 0;
+  const editsText = [...drafted.draft.transaction.changed.keys()].some(
+    (type) => type instanceof Y.Text || type instanceof Y.XmlFragment,
+  );
+  const author = editsText || (target.release ?? Infinity) <= 6 ? "" : (target.author ?? "");
   const state = withoutMarkers(base);
   const narrow = (round: number): number => {
-    const digest = derived.digest(editContext(isFirst ? scope : "", round), state);
+    const digest = derived.digest(editContext(isFirst ? scope : author, round), state);
     return isFirst ? seedId(digest) : digest.readUInt32BE();
   };
   let client = narrow(0);
@@ -212,6 +225,10 @@ function addTo(doc: Y.Doc, updates: readonly Uint8Array[]): boolean {
     transaction.local = true;
     return transaction.changed.size > 0;
   });
+}
+
+function joined(update: Uint8Array, others: readonly Uint8Array[]): Uint8Array {
+  return others.length > 0 ? mergeUpdates([...others, update]) : update;
 }
 
 function load(parts: readonly Uint8Array[]): Y.Doc {

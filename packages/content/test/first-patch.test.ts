@@ -5,7 +5,15 @@ import { editRoot, recordEdit, recordFirstPatch } from "../src/algorithms.ts";
 import { CONTAINERS_PER_WRITE_MAX, JSON_DEPTH_MAX } from "../src/limits.ts";
 
 const NO_PARTS = [];
-const NEW = { name: "pumps/1", incarnation: 1, fence: new Set(), current: NO_PARTS, base: NO_PARTS, shared: true };
+const NEW = {
+  name: "pumps/1",
+  incarnation: 1,
+  fence: new Set(),
+  current: NO_PARTS,
+  base: NO_PARTS,
+  shared: true,
+  mark: "import",
+};
 const patchOf = (source) => ({ format: "merge-patch", root: "data", source, check: true });
 const direct = (source, target = NEW) => recordFirstPatch(target, patchOf(source));
 const withDoc = (source, target = NEW) => recordEdit(target, (doc, draft) => editRoot(doc, patchOf(source), draft));

@@ -151,6 +151,12 @@ export function isContainer(value: unknown): value is object {
   return typeof value === "object" && value !== null && !isOpaque;
 }
 
+/** Whether a shared write has created an array. Other arrays belong to programs that use Yjs directly. */
+export function isWrittenArray(type: SharedType): boolean {
+  if (!(type instanceof Y.Array) || type._item?.deleted !== false) return false;
+  return Y.getState(type.doc!.store, containerMarker(type._item.id.client)) === MARKER_LENGTHS.container;
+}
+
 /** An item that Yjs has collected as garbage no longer says where it was. */
 function isInSamePlace(stored: Y.Item | undefined, built: Y.Item | Y.GC): boolean {
   if (stored === undefined || !(built instanceof Y.Item)) return stored === undefined;
@@ -190,7 +196,7 @@ function itemsFor(client: number, position: Position, whole: object): Y.Item[] {
 }
 
 /** Each section has the structs of one client from clock 0. The clients must be in descending order. */
-function encodeUpdate(sections: readonly (readonly (Y.Item | Y.GC)[])[]): Uint8Array {
+export function encodeUpdate(sections: readonly (readonly (Y.Item | Y.GC)[])[]): Uint8Array {
   const encoder = new Y.UpdateEncoderV1();
   const write = (...numbers: number[]): void => {
     for (const number of numbers) encoding.writeVarUint(encoder.restEncoder, number);

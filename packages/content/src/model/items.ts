@@ -56,6 +56,17 @@ export function sortedEntries(type: SharedType): [string, Y.Item][] {
   return [...type._map].sort(([left], [right]) => (left < right ? -1 : 1));
 }
 
+/** The items and all that is visible inside them. A container comes before its content, unless that is given first. */
+export function withContent(items: Iterable<Y.Item>): Y.Item[] {
+  const all = new Set(items);
+  for (const item of all) {
+    const type = typeIn(item);
+    for (const inner of type === undefined ? [] : [...itemsOf(type), ...type._map.values()])
+      if (!inner.deleted) all.add(inner);
+  }
+  return [...all];
+}
+
 export type OnCopy = (source: Y.Item, copy: Y.Item) => void;
 
 /** Copies the entries and children of `source` into `target`, which must have no children yet. */

@@ -82,11 +82,12 @@ export class OwnClients implements OwnIds {
   readonly #doc: Y.Doc;
   readonly #starts = new Map<number, number>();
 
-  constructor(doc: Y.Doc, incarnation: number, writes: OwnWrites | undefined) {
+  /** `mayBeMain` excludes ids from becoming the main one. */
+  constructor(doc: Y.Doc, incarnation: number, writes: OwnWrites | undefined, mayBeMain = (_client: number) => true) {
     this.#doc = doc;
     for (const [client, clock] of writes?.incarnation === incarnation ? writes.clocks : [])
       if (Y.getState(doc.store, client) === clock) this.#starts.set(client, clock);
-    this.main = this.#starts.keys().next().value ?? this.#create();
+    this.main = [...this.#starts.keys()].find(mayBeMain) ?? this.#create();
   }
 
   /**

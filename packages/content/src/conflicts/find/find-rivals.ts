@@ -8,16 +8,16 @@
 import { containerMarker, inferKind } from "@yarrow/replica/content";
 import * as Y from "yjs";
 import { difference, encodeIdSet, idSetOf } from "../../model/id-sets.ts";
-import type { IdSet } from "../../model/id-sets.ts";
-import { findItem, itemsOf, typeIn } from "../../model/items.ts";
+import { findItem, itemsOf } from "../../model/items.ts";
 import type { IdRange, SharedType } from "../../model/items.ts";
 import { Ancestry } from "./ancestry.ts";
 import { areSimultaneous } from "./arrivals.ts";
 import type { Arrival, Arrivals, Row } from "./arrivals.ts";
+import type { Twin } from "./find-twins.ts";
 import { twinsIn } from "./find-twins.ts";
 import { NO_IDENTITY, identityOf } from "../model/identity.ts";
 import { elementsOf } from "../model/locate.ts";
-import { isWrittenArray } from "../model/successors.ts";
+import { isWrittenArray } from "../../model/containers.ts";
 
 export interface Rivalry {
   readonly container: SharedType;
@@ -101,26 +101,19 @@ export class RivalFinder {
   }
 
   /** The elements that only repeat those beside them; see `find-twins.ts`. */
-  twins(isWanted: (row: Row) => boolean): IdSet {
+  twins(isWanted: (row: Row) => boolean): Twin[] {
     const insertions = this.#insertionsIn(isWanted);
     return this.#doc.transact((transaction) => {
       splitAtOrigins(transaction, insertions);
-      const copies = insertions.flatMap((candidate) => {
+      return insertions.flatMap((candidate) => {
         const { id, origin, rightOrigin } = candidate;
         const container = findItem(this.#doc, id)!.parent as SharedType;
         const [left, right] = [origin, rightOrigin].map((one) => (one === null ? undefined : findItem(this.#doc, one)));
         const gap = takeWhile(left === undefined ? container._start : left.right, "right", (item) => item !== right);
         const isWhole =
           this.#beganEmpty(candidate) === false || this.#replacementAt(container, candidate) !== undefined;
-        return twinsIn(gap, candidate, isWhole);
+        return twinsIn(this.#doc, gap, candidate, isWhole);
       });
-      // A deletion must name the content of a shared type too, or that would count as hidden.
-      const all = new Set(copies);
-      for (const item of all) {
-        const type = typeIn(item);
-        for (const inner of type === undefined ? [] : [...itemsOf(type), ...type._map.values()]) all.add(inner);
-      }
-      return idSetOf(all);
     });
   }
 

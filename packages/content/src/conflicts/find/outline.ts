@@ -14,7 +14,7 @@ import { isLost } from "./graft.ts";
 import { isPlainObject } from "../model/identity.ts";
 import { NODE_TYPE, isLexicalElement, strandedIn } from "../model/lexical.ts";
 import { elementsOf, entryOf } from "../model/locate.ts";
-import { isWrittenArray } from "../model/successors.ts";
+import { isWrittenArray } from "../../model/containers.ts";
 
 type Ids = Map<number, Ranges>;
 

@@ -7,7 +7,7 @@ import { readFragment } from "../../formats/read-fragment.ts";
 import { isShape } from "../../merge/deleted-context.ts";
 import { idSetOf, intersection, rangesOf } from "../../model/id-sets.ts";
 import type { IdSet } from "../../model/id-sets.ts";
-import { itemsIn, itemsOf, parentOf, typeIn } from "../../model/items.ts";
+import { itemsIn, itemsOf, parentOf, typeIn, withContent } from "../../model/items.ts";
 import type { SharedType } from "../../model/items.ts";
 import { GROUP } from "../../schema/blocknote.ts";
 import { EditorSchema } from "../../schema/editor-schema.ts";
@@ -92,17 +92,6 @@ function unseenByLexical(element: SharedType, deleted: readonly Y.Item[], deleti
   const count = (ids: IdSet): number => rangesOf(ids).reduce((sum, { length }) => sum + length, 0);
   const isRepair = count(intersection(idSetOf(deleted), deletions)) === count(idSetOf(stranded));
   return isRepair ? withContent(deleted) : stranded;
-}
-
-/** The items and all that is visible inside them. A container comes before its content, unless that is given first. */
-function withContent(items: Iterable<Y.Item>): Y.Item[] {
-  const all = new Set(items);
-  for (const item of all) {
-    const type = typeIn(item);
-    for (const inner of type === undefined ? [] : [...itemsOf(type), ...type._map.values()])
-      if (!inner.deleted) all.add(inner);
-  }
-  return [...all];
 }
 
 /** Each author gets a conflict, which needs their content and their own elements around it. */

@@ -8,6 +8,7 @@
 import { createHash } from "node:crypto";
 import * as Y from "yjs";
 import { CONFLICT_VALUE_CHARACTERS_MAX } from "../../limits.ts";
+import { isWrittenArray } from "../../model/containers.ts";
 import { idSetOf, rangesOf } from "../../model/id-sets.ts";
 import type { IdSet } from "../../model/id-sets.ts";
 import { findItem, itemsIn, parentOf } from "../../model/items.ts";
@@ -17,7 +18,7 @@ import { idsOf, unusedClient } from "./finding.ts";
 import type { Finding, Path, Rival } from "./finding.ts";
 import { elementsOf, indexOf } from "./locate.ts";
 import { valueText } from "./render.ts";
-import { Successors, isWrittenArray } from "./successors.ts";
+import { Successors } from "./successors.ts";
 
 /** What one client has written into one container, against all its rivals there. */
 export interface RivalConflict {

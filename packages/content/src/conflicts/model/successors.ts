@@ -2,19 +2,12 @@
  * Follows elements of an array to those that have replaced them. A shared write inserts new elements directly after those
  * that it deletes, so the origin of a replacement is the last element that it has replaced.
  */
-import { containerMarker } from "@yarrow/replica/content";
 import * as Y from "yjs";
 import { idSetOf, rangesOf } from "../../model/id-sets.ts";
 import type { IdSet } from "../../model/id-sets.ts";
 import { itemsIn, itemsOf, offsetId } from "../../model/items.ts";
 import type { IdRange, SharedType } from "../../model/items.ts";
 import { NO_IDENTITY, identityOf } from "./identity.ts";
-
-/** Whether a shared write has created an array. Other arrays belong to programs that use Yjs directly. */
-export function isWrittenArray(type: SharedType): boolean {
-  if (!(type instanceof Y.Array) || type._item?.deleted !== false) return false;
-  return Y.getState(type.doc!.store, containerMarker(type._item.id.client)) === 1;
-}
 
 export class Successors {
   readonly #doc: Y.Doc;

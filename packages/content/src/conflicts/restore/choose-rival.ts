@@ -3,7 +3,7 @@ import * as Y from "yjs";
 import { recordUpdate } from "../../merge/derived-edit.ts";
 import { itemsOf } from "../../model/items.ts";
 import type { RivalConflict } from "../model/rivals.ts";
-import { isWrittenArray } from "../model/successors.ts";
+import { isWrittenArray } from "../../model/containers.ts";
 import { treesOf } from "../model/trees.ts";
 import { Writer } from "./writer.ts";
 import type { WriterOptions } from "./writer.ts";

@@ -97,6 +97,12 @@ export function restoreInsertion(
     writer.writeAsOne({ parent, left: present.at(-1) ?? null }, joinRuns(runs));
     return undefined;
   }
+  const first = Y.createID(...runs[0]!.trees[0]!.id);
+  if (place.kind === "overwritten" && findItem(parent.doc!, first)?.parent === parent) {
+    // A removed copy goes directly after the elements that it repeats, which tells the search that both are meant.
+    writer.writeAsOne({ parent, left: writer.isolate(first).left }, joinRuns(runs));
+    return undefined;
+  }
   // The same words in another field, or in an element with another id, are another text.
   const [next] = gone;
   const mayHaveMoved = next === undefined || (typeof next.at === "number" && next.identity === undefined);

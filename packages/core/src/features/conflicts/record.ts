@@ -94,7 +94,7 @@ function isIgnored({ place: { kind, changes = [] }, pieces }: Finding, ignored: 
 }
 
 /** Undefined if the findings would exceed a limit. */
-function encodeWithin(
+export function encodeWithin(
   store: Store,
   place: NamedIncarnation,
   known: Recorded,

@@ -18,6 +18,7 @@ import { fenceOf } from "../../companions/records.ts";
 import { isOfOwnDocument, readDeletedState, sharesHistory } from "./deleted-states.ts";
 import { NO_IDS, partsOf, unseenIn, visibleIn, writtenIn } from "./kept-versions.ts";
 import type { KeptVersion } from "./kept-versions.ts";
+import { importedCopies } from "./remove-copies.ts";
 
 /** `ids` are the late edits in `kept`. Undefined if no peer has the document any more, or they have no place in it. */
 export function revive(
@@ -58,6 +59,6 @@ export function revive(
   // The values that the kept state had joined already are conflicts of their own.
   const beaten = union(supersededIn(doc, kept, unseenIn(version)), ...late.map((rival) => rival.rivals));
   Y.applyUpdate(doc, deletionOf(difference(beaten, writtenIn(kept))));
-  Y.applyUpdate(doc, deletionOf(replay.rivals.twins(() => true)));
+  Y.applyUpdate(doc, deletionOf(importedCopies(replay.rivals.twins(() => true))));
   return restoreHidden(doc, hidden, options).failed.length === 0 ? doc : undefined;
 }

@@ -27,13 +27,16 @@ import type { Incarnation } from "@yarrow/protocol";
 import type { ArrivalSequence, Store } from "@yarrow/replica";
 import * as Y from "yjs";
 import type { NamedIncarnation } from "../../companions/records.ts";
+import type { StateWrite } from "../../documents/writer.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import { keepLateTyping } from "./late-typing.ts";
 import { readRecorded, resolve } from "./open-conflicts.ts";
 import { readLog, readWholeLog } from "./read-log.ts";
 import type { StoredRow } from "./read-log.ts";
-import { record } from "./record.ts";
+import { encodeWithin, record } from "./record.ts";
 import type { Recording, Rules } from "./record.ts";
+import { copiesToRemove } from "./remove-copies.ts";
+import type { Copies } from "./remove-copies.ts";
 
 export interface SearchOptions extends Rules {
   readonly after: ArrivalSequence;
@@ -45,6 +48,8 @@ export interface SearchOptions extends Rules {
 
 export interface Searched extends Recording {
   readonly through: ArrivalSequence;
+  /** Deletes the copies of equal writes. It must wait until `writes` have stored their conflicts. */
+  readonly removal?: StateWrite;
   readonly durationMs: number;
   /** Whether anything was hidden, even if it is no conflict. Whatever is typed next to it is hidden too. */
   readonly hasHidden: boolean;
@@ -79,17 +84,21 @@ export function search(store: SqliteStore, name: string, options: SearchOptions)
     const { replay, all, ...described } = describe(rows, wanted, first.arrivedMs, options.schema);
     const { findings, replaced } = withBases(described, rows, options);
     const isNew = (one: Row): boolean => hasRivals && (one as StoredRow).sequence > after;
-    const twins = incarnation === row.incarnation ? replay.rivals.twins(isNew) : idSetOf([]);
     const rivalries = replay.rivals
       .find(isNew)
-      .filter(({ container }) => !options.ignored.some((key) => key === container._item?.parentSub))
-      .map((rivalry) => withoutTwins(rivalry, twins));
-    findings.push(...describeRivals(rivalries, replay.arrivals, first.arrivedMs));
+      .filter(({ container }) => !options.ignored.some((key) => key === container._item?.parentSub));
+    const withRivals = (copies: Copies): Finding[] => {
+      const remaining = rivalries.map((rivalry) => withoutTwins(rivalry, copies.ids));
+      return [...findings, ...copies.findings, ...describeRivals(remaining, replay.arrivals, first.arrivedMs)];
+    };
+    const twins = incarnation === row.incarnation ? replay.rivals.twins(isNew) : [];
+    const fits = (copies: Copies): boolean => encodeWithin(store, place, known, withRivals(copies)) !== undefined;
+    const copies = copiesToRemove(replay, twins, first.arrivedMs, fits);
     const outdated = idsOf(known.findings.filter((one) => isOutdated(doc, one)).flatMap(({ pieces }) => pieces));
-    const { writes, waitMs } = record(store, place, known, { findings, replaced }, options);
+    const { writes, waitMs } = record(store, place, known, { findings: withRivals(copies), replaced }, options);
     if (outdated.clients.size > 0) writes.push(...resolve(store, name, outdated));
     // A deletion is not a whole document, so it is merged like an update with dependencies.
-    if (twins.clients.size > 0) writes.push({ ...place, waiting: deletionOf(twins) });
+    if (copies.ids.clients.size > 0) searched = { ...searched, removal: { ...place, waiting: deletionOf(copies.ids) } };
     const late =
       hides && waitMs === undefined
         ? keepLateTyping(store, place, { rows, replay, open: difference(all, known.resolved) })
@@ -161,7 +170,7 @@ function findHidden(
   });
   const isNew = (row: Row): boolean => (row as StoredRow).sequence > after;
   const hasRivals =
-    replay.rivals.find(isNew).some(({ wasOnline }) => !wasOnline) || replay.rivals.twins(isNew).clients.size > 0;
+    replay.rivals.find(isNew).some(({ wasOnline }) => !wasOnline) || replay.rivals.twins(isNew).length > 0;
   return { doc: replay.doc, hidden, hasRivals };
 }
 

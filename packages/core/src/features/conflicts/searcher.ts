@@ -129,8 +129,9 @@ export class Searcher implements Handler {
       if (merges === MERGES_PER_TURN) return false;
       searched = await this.#search(name, work);
     }
-    const { writes, waitMs, through } = searched;
+    const { writes, removal, waitMs, through } = searched;
     await Promise.all(writes.map((write) => writer.merge(write, { copies: 0 }, name)));
+    if (removal !== undefined) await writer.merge(removal, { copies: 0 });
     if (searched.open !== undefined) this.#noteOffline(name);
     if (waitMs === undefined) {
       const examined = this.#examined.get(name);

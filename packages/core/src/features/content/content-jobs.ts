@@ -9,6 +9,7 @@ import { DELETED_SINCE, formatBase, parseBase, unknownBase } from "@yarrow/conte
 import type { Base } from "@yarrow/content";
 import {
   editRoot,
+  markOf,
   recordEdit,
   recordFirstPatch,
   renderEarlier,
@@ -193,9 +194,13 @@ function prepare(
   parts: readonly Uint8Array[],
   late?: LateContent,
 ): Prepared {
-  const { base, own, release, shared, isPlain = false } = request;
+  const { base, own, release, shared, author, isPlain = false } = request;
   const { incarnation } = current;
   const usesOwnIds = isPlain || isFrequent(request, incarnation);
+  const mark = request.isImport === true ? ("import" as const) : ("write" as const);
+  // A mark covers a whole client id, so imports and other writes continue different ones.
+  const ownIds = (doc: Y.Doc): OwnClients =>
+    new OwnClients(doc, writtenIncarnation(incarnation), own, (client) => (markOf(doc, client) ?? mark) === mark);
   const target = {
     name,
     incarnation: writtenIncarnation(incarnation),
@@ -203,9 +208,11 @@ function prepare(
     current: typeof base === "object" ? [...current.parts, base.update] : current.parts,
     base: parts,
     loaded: current.loaded?.doc,
-    own: usesOwnIds ? (doc: Y.Doc) => new OwnClients(doc, writtenIncarnation(incarnation), own) : undefined,
+    own: usesOwnIds ? ownIds : undefined,
     release,
     shared,
+    author,
+    mark,
     late,
   };
   const recorded =

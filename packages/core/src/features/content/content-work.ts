@@ -20,6 +20,9 @@ export interface ContentEdit extends RootEdit {
   readonly base: string | VersionState | undefined;
   readonly shared?: boolean | undefined;
   readonly principal?: string | undefined;
+  /** The principal again, if the same request of another one is another write. */
+  readonly author?: string | undefined;
+  readonly isImport?: boolean | undefined;
   readonly expects?: string | undefined;
   /** The option `ignoreConflicts`. */
   readonly ignored?: readonly string[] | undefined;

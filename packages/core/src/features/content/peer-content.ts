@@ -35,7 +35,7 @@ export interface PeerContentParts extends SmallWritesParts {
 }
 
 export type SourceOptions = Omit<ContentWriteOptions, "format"> &
-  Pick<ContentEdit, "format" | "isPlain"> &
+  Pick<ContentEdit, "format" | "isPlain" | "isImport"> &
   Pick<Edit, "onCommitted" | "wantsTransition">;
 
 export class PeerContent {
@@ -135,11 +135,12 @@ export class PeerContent {
     options: SourceOptions,
     onCommitted: () => void,
   ): Promise<WriteResult | undefined> {
-    const { format, check = true, lossy, shared, isPlain, principal, expects, signal } = options;
+    const { format, check = true, lossy, shared, isPlain, isImport, principal, expects, signal } = options;
     const { editorSchema: schema, writer, store } = this.#parts;
     signal?.throwIfAborted();
     const base = options.base === undefined ? undefined : await this.#resolveBase(name, options.base);
-    const ids = { own: document.own, isPlain, release: this.#parts.oldestRelease() };
+    const author = shared === true && base === undefined && isImport !== true ? principal : undefined;
+    const ids = { own: document.own, isPlain, isImport, author, release: this.#parts.oldestRelease() };
     const rules = { schema, ignored: this.#parts.ignoreConflicts, check, lossy, shared };
     const request = { root: options.root, format, source, base, principal, expects, ...rules, ...ids };
     if (options.dryRun === true) return this.#try(name, await this.#run("preview", name, request), options);

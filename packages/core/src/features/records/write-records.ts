@@ -25,6 +25,7 @@ export interface WriteParts {
 }
 
 interface WriteRequest extends Omit<WriteOptions, "expects"> {
+  readonly isImport?: boolean | undefined;
   /** Resolves to the author, or throws if the caller lacks that right to the name. */
   readonly authorize?: (name: string, right: "write" | "manage") => Promise<string>;
   /** The message that the caller may see. */
@@ -66,7 +67,7 @@ export async function writeEach(
   request: WriteRequest,
 ): Promise<Result[]> {
   const names = namesOf(records);
-  const { copies, timeoutMs, describe = (error) => error.message } = request;
+  const { copies, timeoutMs, isImport, describe = (error) => error.message } = request;
   parts.writer.check("records", request);
   const signal = request.signal && AbortSignal.any([request.signal]);
   if (signal !== undefined) setMaxListeners(0, signal);
@@ -80,7 +81,7 @@ export async function writeEach(
         return { name, changed: await parts.delete(name) };
       }
       const principal = await asking.hold(lane, undefined, () => admit(parts, name, request, signal));
-      const options = { ...PATCH, principal, copies, timeoutMs, signal, onCommitted };
+      const options = { ...PATCH, isImport, principal, copies, timeoutMs, signal, onCommitted };
       const { changed, token } = await parts.content.writeSource(name, source, options);
       return { name, changed, token };
     } catch (error) {

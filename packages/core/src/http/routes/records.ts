@@ -10,7 +10,7 @@ import type { PageRequest } from "../../features/records/list-records.ts";
 import { writeEach } from "../../features/records/write-records.ts";
 import { HttpError, errorBody, isInternal, jsonReply } from "../error-reply.ts";
 import { Reply } from "../reply.ts";
-import { jsonBody, list, prefixScope, route, text, whole } from "../route.ts";
+import { flag, jsonBody, list, prefixScope, route, text, whole } from "../route.ts";
 import type { RouteContext } from "../route.ts";
 import { contentWritten, putQuery } from "./content.ts";
 
@@ -118,6 +118,9 @@ export const recordRoutes = {
     scope: prefixScope,
     query: {
       prefix: text().describe("A prefix that all the names start with.").optional(),
+      import: flag()
+        .describe("Treat equal changes of an array by imports at other sites as one, without a conflict.")
+        .optional(),
       principal: putQuery.principal,
       copies: putQuery.copies,
       timeoutMs: putQuery.timeoutMs,
@@ -142,7 +145,13 @@ export const recordRoutes = {
         authorize: (name: string, right: Right) => authorize(context, name, right),
         describe: describer(context),
       };
-      const results = await writeEach(records, body.records, { ...query, principal, signal, ...hooks });
+      const results = await writeEach(records, body.records, {
+        ...query,
+        isImport: query.import,
+        principal,
+        signal,
+        ...hooks,
+      });
       return jsonReply(results.some((result) => "error" in result) ? 207 : 200, { results });
     },
   }),

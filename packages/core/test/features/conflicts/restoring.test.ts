@@ -201,17 +201,12 @@ it(
   async () => {
     const peers = await split();
     const line = { id: 1, sizes: [1] };
-    // The value before the outage, that of each site, and the result if there is no conflict.
+    // The value before the outage, that of each site, and unless they are rivals the result and the removed copy.
     const cases = Object.entries({
-      "equal first values": [undefined, [10, 10], [10, 10], [10, 10]],
-      "equal first lists": [undefined, [line], [line], [line]],
-      "equal replacements": [
-        [1, 2],
-        [1, 3],
-        [1, 3],
-        [1, 3],
-      ],
-      "equal tags": [["x"], ["x", "z"], ["x", "z"], ["x", "z"]],
+      "equal first values": [undefined, [10, 10], [10, 10], [10, 10], [10, 10]],
+      "equal first lists": [undefined, [line], [line], [line], [line]],
+      "equal replacements": [[1, 2], [1, 3], [1, 3], [1, 3], [3]],
+      "equal tags": [["x"], ["x", "z"], ["x", "z"], ["x", "z"], ["z"]],
       "equal readings": [[5], [5, 7], [5, 7], [5, 7, 7]],
       "additions to an empty array": [[], [1], [1], [1, 1]],
       "different first values": [undefined, [1, 2], [3, 4]],
@@ -228,9 +223,9 @@ it(
     }
     await heal(peers);
     expect((await dataOf(peers[0], "new")).v).toEqual(["x", "y"]);
-    for (const [name, [, ours, theirs, expected]] of cases) {
+    for (const [name, [, ours, theirs, expected, ...removed]] of cases) {
       const listed = new Set((await peers[1].conflicts({ name })).map(({ value }) => value));
-      expect({ name, listed }).toEqual({ name, listed: new Set(expected === undefined ? [ours, theirs] : []) });
+      expect({ name, listed }).toEqual({ name, listed: new Set(expected === undefined ? [ours, theirs] : removed) });
       if (expected !== undefined) expect({ name, v: (await dataOf(peers[1], name)).v }).toEqual({ name, v: expected });
     }
   },
