@@ -52,7 +52,7 @@ export function mergeEdit(draft: Draft, states: States, update: Uint8Array, writ
     throw staleBase("too much has been typed in the text that the write moves");
   if (states.late !== undefined && copiesAgain(plan, states.late.added, states.current))
     throw staleBase("late edits would displace those that have been carried already");
-  if (states.late !== undefined && !carriesFields(plan, states.late.added, states.current))
+  if (states.late !== undefined && !carriesFields(draft, plan, states.late.added, states.current))
     throw staleBase("some late fields have no place in the document");
   const shared = states.isRepeat ? [] : [...draft.transaction.changed.keys()].filter((type) => edits.changed.has(type));
   const isInDeletedBlock = shared.some(
@@ -166,8 +166,17 @@ function carriesAll({ copied }: CarryPlan, units: IdSet, merged: Y.Doc): boolean
   return difference(units, placed).clients.size === 0;
 }
 
-/** Whether each new field of an older shared map is set in a copy of that map. */
-function carriesFields({ entries }: CarryPlan, added: IdSet, current: Y.Doc): boolean {
+/** Whether each new field of an older shared map is set in a living copy of that map, and replaces no newer value. */
+function carriesFields(draft: Draft, { entries }: CarryPlan, added: IdSet, current: Y.Doc): boolean {
+  const { copies } = draft;
+  const hasPlace = ([entry, id]: CarryPlan["entries"][number]): boolean => {
+    const target = findItem(current, id);
+    const present = typeIn(target)?._map.get(entry.parentSub!);
+    if (target?.deleted !== false || present === undefined) return target?.deleted === false;
+    const isCopy = Y.isDeleted(copies, Y.createID(draft.transaction.doc.clientID, present.lastId.clock));
+    return present.id.client === id.client && isCopy && typeIn(present) === undefined;
+  };
+  if (!entries.filter(([entry]) => Y.isDeleted(added, entry.lastId)).every(hasPlace)) return false;
   const carried = new Set(entries.map(([entry]) => entry));
   const isLeftBehind = (item: Y.Item): boolean =>
     item.parent instanceof Y.Map &&

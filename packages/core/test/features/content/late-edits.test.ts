@@ -5,6 +5,7 @@ import * as Y from "yjs";
 import { LONG } from "../../../../../scripts/test/rounds.ts";
 import { LateEdits } from "../../../src/features/content/late-edits.ts";
 import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../../peers.ts";
+import { offlineUser } from "../conflicts/outage.ts";
 import { comment, copyOf, mention, node, paragraph, read, shown, text } from "../../../../content/test/editor.ts";
 
 const MARKDOWN = { format: "markdown" };
@@ -364,4 +365,50 @@ it("a write is forgotten once its history has expired", async () => {
   remember("new", 6);
   for (const name of ["expired", "recent", "new"]) await edits.carry(name, blocks);
   expect(repeated).toEqual(["recent", "new"]);
+});
+
+describe("a field that arrives after its element has moved", () => {
+  const [a, b, c] = ["a", "b", "c"].map((id) => ({ id, state: "open" }));
+  const done = { ...a, state: "done" };
+
+  it.each([
+    ["follows the element", [[b, c, a]], [b, c, { ...a, state: "late" }], []],
+    ["is a conflict if the move has set it", [[b, c, done]], [b, c, done], ["late"]],
+    [
+      "is a conflict if it has been set since",
+      [
+        [b, c, a],
+        [b, c, done],
+      ],
+      [b, c, done],
+      ["late"],
+    ],
+    [
+      "is a conflict if the element has been removed since",
+      [
+        [b, c, a],
+        [b, c],
+      ],
+      [b, c],
+      ["late"],
+    ],
+    [
+      "is a conflict if the element has moved again",
+      [
+        [b, c, a],
+        [a, b, c],
+      ],
+      [a, b, c],
+      ["late"],
+    ],
+  ])("[EDT8] %s", async (_what, writes, list, listed) => {
+    const peer = await startPeer();
+    const write = (value) => peer.writeRecords([{ name: "a", value: { list: value } }]);
+    await write([a, b, c]);
+    const user = await offlineUser(peer);
+    for (const value of writes) await write(value);
+    await user.send((doc) => doc.getMap("data").get("list").get(0).set("state", "late"));
+    expect((await peer.conflicts({ name: "a" })).map(({ text }) => text)).toEqual(listed);
+    expect((await peer.read("a", { format: "json" })).content).toEqual({ list });
+  });
 });
