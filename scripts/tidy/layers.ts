@@ -49,7 +49,7 @@ const CORE_FOLDERS = [
   ..."revocations authors history versions usage lineage files conflicts collections content loading query records consumers"
     .split(" ")
     .map((feature) => `features/${feature}`),
-  ..."backup repair archive http server spaces threads".split(" "),
+  ..."backup repair archive http server spaces settling threads".split(" "),
 ];
 
 /** The same for each package whose folders are layers. */

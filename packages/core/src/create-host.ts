@@ -25,6 +25,7 @@ import type { SpacePlan } from "./spaces/space.ts";
 import type { Plans } from "./spaces/space-set.ts";
 import { refuseHalfRestored } from "./store/database-file.ts";
 import { lockFolders } from "./store/lock.ts";
+import { registerHost } from "./settling/replicas.ts";
 
 type OpenPeer = (options: CheckedOptions, hosting: Hosting) => Promise<Peer>;
 
@@ -58,7 +59,7 @@ export async function openHost(given: PeerOptions, options: CheckedOptions, open
   createDataFolder(folder);
   const lock = hasRoot ? undefined : lockFolders([folder]);
   const unlock = (): void => lock?.release();
-  const listener = new Listener(options.listen);
+  const listener = new Listener(options.listen, options);
   let host: Host | undefined;
   try {
     if (!hasRoot) refuseHalfRestored(folder);
@@ -66,6 +67,7 @@ export async function openHost(given: PeerOptions, options: CheckedOptions, open
     const credentials = createCredentials(folder, undefined, log, options);
     const plan = (spaces: SpaceList): Plans => planSpaces(spaces, { ...process, isRunning: true });
     host = new Host({ options, listener, credentials, clock: () => performance.now(), startRoot, plan, unlock });
+    registerHost(host.peer, options.name, host.directory);
     await host.start(plans);
     return host.peer;
   } catch (error) {

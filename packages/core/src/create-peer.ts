@@ -30,6 +30,7 @@ import type { PeerOptions } from "./api/options.ts";
 import { ArrivalTimes } from "./features/history/arrival-times.ts";
 import { VERSION } from "./base/version.ts";
 import { settleTimerShape } from "./base/timer-shape.ts";
+import { Scheduler } from "./base/scheduler.ts";
 import { RunningPeer } from "./peer.ts";
 import { openRepaired } from "./repair/open-repaired.ts";
 import { readRepairRecord } from "./repair/repair-record.ts";
@@ -93,7 +94,7 @@ async function openPeer(checked: CheckedOptions, hosting?: Hosting): Promise<Pee
     checked.log({ level: "warn", message, fields: { folder: checked.folder } });
   }
   const clock = createClock();
-  const listener = hosting?.listener ?? new Listener(checked.listen);
+  const listener = hosting?.listener ?? new Listener(checked.listen, checked);
   const store = await openStore(checked, clock, hosting === undefined ? listener : undefined);
   const aheadMs = clock.startAfter(store.lastArrivalMs());
   if (aheadMs >= CLOCK_BEHIND_MS) {
@@ -160,7 +161,8 @@ function assemble(options: CheckedOptions, opened: Opened): RunningPeer {
   store.recordKeepDeleted((options.config.keepDeleted ?? 0) > 0);
   recordBoot(store, clock());
   if (options.discovery) rememberInviter(credentials.statements, store, clock());
-  const archive = options.archive && new PeerArchive({ ...options, options: options.archive });
+  const scheduler = new Scheduler();
+  const archive = options.archive && new PeerArchive({ ...options, scheduler, store, options: options.archive });
   const processId = randomBytes(8).toString("hex") as ProcessId;
   const addresses = options.advertise ?? listener.ownAddresses.map((url) => url + (hosting?.path ?? ""));
   const replica = new Replica({
@@ -192,6 +194,7 @@ function assemble(options: CheckedOptions, opened: Opened): RunningPeer {
     credentials,
     addresses,
     options,
+    scheduler,
     archive,
     store,
     replica,

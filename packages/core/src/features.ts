@@ -35,6 +35,7 @@ import { Loader } from "./features/loading/loader.ts";
 import { Revocations } from "./features/revocations/revocations.ts";
 import type { RevocationsParts } from "./features/revocations/revocations.ts";
 import type { Counters } from "./base/counters.ts";
+import type { Scheduler } from "./base/scheduler.ts";
 import { TaskRunner } from "./engine/tasks.ts";
 import type { WorkerPool } from "./engine/worker-pool.ts";
 import type { ArrivalTimes } from "./features/history/arrival-times.ts";
@@ -52,6 +53,7 @@ import type { SqliteStore } from "./store/sqlite-store.ts";
 import { PeerVersions } from "./features/versions/peer-versions.ts";
 
 export interface FeatureParts extends Pick<RevocationsParts, "names" | "authentication"> {
+  readonly scheduler: Scheduler;
   readonly counters: Counters;
   readonly options: CheckedOptions;
   readonly store: SqliteStore;
@@ -103,7 +105,7 @@ export class Features {
     const tasks = (this.tasks = new TaskRunner({ ...parts, folder: options.folder, settled }));
     this.#olderPeers = new OlderPeers(replica, clock);
     const writer = (this.writer = new Writer(host, options.copies));
-    const queue = (this.queue = new NameQueue(store, parts.problems));
+    const queue = (this.queue = new NameQueue(store, parts.problems, parts.scheduler));
     const { exist: hasOlderPeers, oldest: oldestRelease } = this.#olderPeers;
     const shared = { ...parts, writer, queue, tasks, settled, handles: host, hasOlderPeers, oldestRelease };
     this.history = new PeerHistory(shared);
@@ -119,6 +121,7 @@ export class Features {
     this.content = new PeerContent({ ...forContent, large, readVersion: this.versions.read, versions: this.versions });
     this.conflicts = new PeerConflicts({
       ...forContent,
+      deletedStateWaitMs: options.delays.deletedStateWaitMs,
       filesOf: async (name, only) => (hasFiles(store) ? (await this.files()).prepareCopy(name, only) : undefined),
       recorder: this.authors,
       versions: this.versions,

@@ -34,6 +34,8 @@ export type { TokenOptions } from "./auth/token-authorize.ts";
 export { authorizeByToken } from "./auth/token-authorize.ts";
 export { authorizeByUrl } from "./auth/url-authorize.ts";
 export { createPeer } from "./create-peer.ts";
+export type * from "./api/settled.ts";
+export { settled } from "./settling/settled.ts";
 export { parseInvitation, SIGN_IN_UNTOLD } from "./members/invitation.ts";
 export { readSignInKeys } from "./members/auth-keys.ts";
 export { CopiesMissingError } from "./documents/document-handle.ts";

@@ -38,6 +38,8 @@ import type { DurabilityOptions, PeerOptions, YjsModule } from "./api/options.ts
 import type { LogLine } from "./base/log.ts";
 import { logAsWarnings } from "./base/warnings.ts";
 import { Slots } from "./base/shared-slots.ts";
+import { delaysOf } from "./base/delays.ts";
+import type { Delays } from "./base/delays.ts";
 import { LOADS_RUNNING_MAX, LOAD_TIMEOUT_MS } from "./features/loading/load-limits.ts";
 import type { LoadHook } from "./features/loading/hook-calls.ts";
 import { chooseYjs } from "./documents/yjs-module.ts";
@@ -97,6 +99,7 @@ export interface CheckedOptions {
   readonly editorSchema: string | undefined;
   readonly ignoreConflicts: readonly string[];
   readonly config: Partial<ReplicaConfig>;
+  readonly delays: Delays;
   readonly backups: BackupSchedule | undefined;
   readonly archive: ArchiveOptions | undefined;
   readonly webhook: WebhookSettings | undefined;
@@ -243,6 +246,7 @@ export function checkOptions(options: PeerOptions): CheckedOptions {
     editorSchema: serializeSchema(options.editorSchema),
     ignoreConflicts: checkTexts("ignoreConflicts", options.ignoreConflicts) ?? [],
     config: checkConfig(options),
+    delays: delaysOf(options),
     backups: checkBackups(options.backups),
     archive: checkArchive(options),
     webhook: options.webhook === undefined ? undefined : checkWebhook(options.webhook),

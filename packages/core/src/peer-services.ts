@@ -30,6 +30,7 @@ import { Requests } from "./engine/requests.ts";
 import { Watchdog } from "./engine/watchdog.ts";
 import { WorkerPool } from "./engine/worker-pool.ts";
 import { shareReplicaBudgets } from "./base/memory-budget.ts";
+import type { Scheduler } from "./base/scheduler.ts";
 import { HeldSessions } from "./features/loading/held-sessions.ts";
 import type { SessionInput } from "./features/loading/held-sessions.ts";
 import { watchHealth } from "./members/health-watch.ts";
@@ -66,6 +67,7 @@ import { doJob } from "./threads/do-job.ts";
 import { LimitWatch } from "./features/usage/limit-watch.ts";
 
 export interface PeerParts {
+  readonly scheduler: Scheduler;
   readonly options: CheckedOptions;
   readonly archive: PeerArchive | undefined;
   readonly store: SqliteStore;
@@ -140,7 +142,7 @@ export class PeerServices {
   constructor(parts: PeerParts, owner: ServicesOwner) {
     this.#parts = parts;
     this.#owner = owner;
-    const { options, replica, store, random, clock, hosting } = parts;
+    const { options, replica, store, random, clock, hosting, scheduler } = parts;
     const names = (this.names = hosting?.names ?? new ServedNames());
     this.role = replica.status(clock()).role;
     this.root = store.syncs.view(() => replica.root());
@@ -177,7 +179,7 @@ export class PeerServices {
       status: () => owner.peer().status(),
       waitFor: (...request) => owner.peer().waitFor(...request),
     };
-    this.queries = new Queries({ ...options, enabled: options.query, peer, names, store, counters });
+    this.queries = new Queries({ ...options, enabled: options.query, peer, names, store, counters, scheduler });
     this.listeners = new PeerListeners(options.log);
     this.peerNames = new PeerNames(store.peerNames, options.log);
     this.#stuckLinks = new StuckLinks(this.problems, this.peerNames.label);
@@ -208,7 +210,7 @@ export class PeerServices {
       shareReplicaBudgets(this.#parts.replica.config, options.config),
       watchTrust(trust, () => this.loop.submit({ type: "credentials-changed" }), log, this.problems),
       watchSyncs(store.syncs, this.problems),
-      this.stall.start(store.syncs),
+      this.stall.start(store.syncs, options.delays.diskStallMs),
       this.diskSpace.start(store.folder, this.problems),
       watchDiskSpace({ store, log, onFailed: (error) => this.#owner.fail(error) }),
     ];

@@ -20,6 +20,7 @@ import { PeerServices } from "./peer-services.ts";
 import type { Lifecycle, PeerContext } from "./peer-context.ts";
 import type { PeerParts } from "./peer-services.ts";
 import type { Operation } from "./scopes/operations.ts";
+import { registerPeer } from "./settling/replicas.ts";
 
 export class RunningPeer implements PeerContext {
   readonly parts: PeerParts;
@@ -41,6 +42,8 @@ export class RunningPeer implements PeerContext {
       fail: (error) => void (this.#failing ??= this.#fail(error)),
     });
     this.peer = createPeerMethods(this);
+    const { loop, consumers } = this.services;
+    registerPeer(this.peer, parts.options.name, { ...parts, loop, consumers }, () => this.assertOpen());
     const backend = createBackend(this);
     this.#handOvers = backend.sources.handOvers;
     this.frontend = parts.hosting?.createFrontend(backend) ?? new ProcessFrontend(parts, backend);

@@ -1,36 +1,17 @@
-/** Shorter pauses for the peers that a test starts in this process. Each lasts until the end of that test. */
-import { onTestFinished } from "vitest";
-import { delays } from "../src/base/delays.ts";
+/** A test's control over the pauses and deadlines of one peer. */
+import { DELAYS_OPTION } from "../src/base/delays.ts";
+import { lookUp } from "../src/settling/replicas.ts";
 
-export function shortenArchiveDelays() {
-  replace("archive", { turnMs: 50, ownMs: 100, othersMs: 700, othersYoungestMs: 500 });
-}
+/** Options for `createPeer` that replace some of its delays. */
+export const withDelays = (delays) => ({ [DELAYS_OPTION]: delays });
 
-/** For a test that waits by itself until the consumers have found each other. */
-export function skipConsumerDiscovery() {
-  replace("consumerDiscoveryMs", 0);
-}
+/** For a test that waits for something other than a complete archive. */
+export const QUICK_ARCHIVE = withDelays({ archive: { turnMs: 50, ownMs: 100, othersMs: 700, othersYoungestMs: 500 } });
 
-/** Call it before the peer starts. */
-export function shortenDiskStall(ms = 200) {
-  replace("diskStallMs", ms);
-}
-
-export function holdEarlyRequests(ms) {
-  replace("earlyRequestMs", ms);
-}
-
-export function awaitLateRequests(ms) {
-  replace("lateRequestMs", ms);
-}
+export const QUICK_DISK_STALL = withDelays({ diskStallMs: 200 });
 
 /** A restore waits until the deleting site's state has arrived, however busy the machine is. */
-export function awaitDeletedStates() {
-  replace("deletedStateWaitMs", 120_000);
-}
+export const AWAIT_DELETED_STATES = withDelays({ deletedStateWaitMs: 120_000 });
 
-function replace(name, value) {
-  const usual = delays[name];
-  delays[name] = value;
-  onTestFinished(() => void (delays[name] = usual));
-}
+/** Use it to `hold` the deadlines of a part, or to `advance` them all. */
+export const schedulerOf = (peer) => lookUp(peer).replicas()[0].running.scheduler;

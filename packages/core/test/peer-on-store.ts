@@ -7,6 +7,7 @@ import type { Peer } from "../src/api/peer.ts";
 import { createCredentials } from "../src/members/credentials.ts";
 import { Listener } from "../src/server/listener.ts";
 import { createClock } from "../src/base/clock.ts";
+import { Scheduler } from "../src/base/scheduler.ts";
 import { checkOptions } from "../src/options.ts";
 import { ArrivalTimes } from "../src/features/history/arrival-times.ts";
 import { RunningPeer } from "../src/peer.ts";
@@ -41,6 +42,7 @@ export async function startOnStore(data: string): Promise<PeerOnStore> {
     credentials: createCredentials(options.folder, options.trust, options.log),
     addresses: [],
     options,
+    scheduler: new Scheduler(),
     store,
     replica,
     listener,

@@ -7,6 +7,7 @@ import * as Y from "yjs";
 import { createPeer } from "../src/create-peer.ts";
 import type { Peer } from "../src/api/peer.ts";
 import type { PeerOptions } from "../src/api/options.ts";
+import { settled } from "../src/settling/settled.ts";
 
 /** A folder that is gone after the test. */
 export function temporaryFolder(): string {
@@ -53,6 +54,11 @@ export async function startLine(count: number, options: Partial<PeerOptions> = {
 /** Waits until a condition holds. */
 export async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
   await expect.poll(condition, { message: `never came true: ${condition.toString()}` }).toBe(true);
+}
+
+/** `settled`, with a timeout that only catches hangs. */
+export function settle(...peers: readonly Peer[]): Promise<void> {
+  return settled(peers, { timeoutMs: 120_000 });
 }
 
 export function rootsEqual(peers: readonly Peer[]): boolean {

@@ -44,6 +44,7 @@ export type Event =
   | PauseLinks
   | LimitLink
   | ProbeLinks
+  | HurryLinks
   | ForgetPeer
   | SetPeers
   | SetHealth
@@ -296,6 +297,11 @@ export interface LimitLink {
 /** Pings every open link now, so that the status shows a silent link before the regular heartbeat would. */
 export interface ProbeLinks {
   readonly type: "probe-links";
+}
+
+/** Dials the waiting addresses and compares with every linked peer now, whatever their backoff. Paused links stay paused. */
+export interface HurryLinks {
+  readonly type: "hurry-links";
 }
 
 /** Forgets a decommissioned peer until some peer links to it again. It does nothing while `holdOf` returns a reason. */

@@ -41,6 +41,7 @@ import type { ReplicaStatus } from "./status.ts";
 import { describeStatus } from "./status.ts";
 import type { DocumentRow, Store } from "./store.ts";
 import { StoreFullError } from "./store.ts";
+import { firstMissing } from "./verification/first-missing.ts";
 
 export interface ReplicaOptions {
   readonly store: Store;
@@ -312,6 +313,12 @@ export class Replica {
     return links.some(({ equal }) => !equal) || this.#parts.highWater.met().some((peerId) => !linked.has(peerId));
   }
 
+  /** A document in which `source` has changes that this replica lacks. Call it between the steps of both. */
+  firstMissing(source: Replica, now: number, sourceNow: number): string | undefined {
+    const theirs = { ...source.#parts, store: source.#store, now: sourceNow };
+    return firstMissing({ ...this.#parts, store: this.#store, now }, theirs);
+  }
+
   /** Why clients must wait, or undefined if they are accepted. Embedded handles do not wait for the initial sync. */
   notYet(): string | undefined {
     if (this.#clusterId === undefined) return "this peer has not joined its cluster yet";
@@ -375,6 +382,9 @@ export class Replica {
         return this.#parts.links.limit(event.peer, event.bytesPerSecond, now);
       case "probe-links":
         return this.#parts.links.probe(now);
+      case "hurry-links":
+        this.#parts.links.hurryDials(now);
+        return void this.#later.push((then) => this.#parts.reconciler.hurry(then));
       case "forget-peer":
       case "set-health":
         return this.#parts.sites.takeEvent(event, now);

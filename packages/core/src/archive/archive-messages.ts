@@ -21,10 +21,11 @@ export type ArchiveReport =
 /** The only report of a tenant that probes an archive. */
 export type ProbeReport = { readonly kind: "done"; readonly result: ProbedArchive | undefined } | ThreadFailure;
 
-/** Erases a document from the archive now. */
-export interface ArchiveCommand {
-  readonly erase: string;
-}
+export type ArchiveCommand =
+  /** Erases a document from the archive now. */
+  | { readonly kind: "erase"; readonly name: string }
+  /** Uploads everything that is committed now. With `retries`, it also ends the pause after a failure. */
+  | { readonly kind: "hurry"; readonly retries: boolean };
 
 export interface ArchiveState {
   readonly kind: "state";
@@ -32,6 +33,8 @@ export interface ArchiveState {
   readonly isComplete: boolean;
   /** A document that the archive holds and this replica does not. */
   readonly notRestored?: string | undefined;
+  /** Whether an erasure is due. */
+  readonly isErasing?: boolean;
   readonly waitingRows: number;
   /** The last row that this report accounts for. */
   readonly lastSequence?: number;

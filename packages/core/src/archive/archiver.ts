@@ -12,11 +12,10 @@
  * 5. One lane may advance the mark while another is waiting, so the mark never moves backwards.
  */
 import { performance } from "node:perf_hooks";
-import { setTimeout as sleep } from "node:timers/promises";
 import { YarrowError } from "@yarrow/protocol";
 import type { ClusterId, PeerId } from "@yarrow/protocol";
 import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
-import { delays } from "../base/delays.ts";
+import { DEFAULT_DELAYS } from "../base/delays.ts";
 import type { ArchiveDelays } from "../base/delays.ts";
 import { messageOf } from "../base/error-message.ts";
 import { SharedBudget } from "../base/memory-budget.ts";
@@ -119,6 +118,10 @@ export class Archiver {
   #maintainedThrough: ArrivalSequence | undefined;
   /** Rows up to this one may record an erasure, so they are uploaded at once, before anything is erased. */
   #urgentThrough: ArrivalSequence;
+  /** A caller waits for the rows up to this one, so they are not batched. */
+  #hurriedThrough: ArrivalSequence = 0;
+  /** The lanes that pause between two turns, each with the function that ends its pause. */
+  readonly #pausedLanes = new Map<Lane, () => void>();
   #batchBytes = BATCH_BYTES;
   /** The lanes that wait for the next poll because they have nothing to do. */
   readonly #idleLanes: (() => void)[] = [];
@@ -145,7 +148,7 @@ export class Archiver {
 
   constructor(parts: ArchiverParts, identity: Identity, mark: ArchiveMark | undefined) {
     this.#parts = parts;
-    this.#delays = parts.delays ?? delays.archive;
+    this.#delays = parts.delays ?? DEFAULT_DELAYS.archive;
     this.#identity = identity;
     this.#reader = new ArchiveReader(parts.storage);
     this.#keys = new KeyMaker(identity.peerId, identity.epoch);
@@ -175,9 +178,8 @@ export class Archiver {
       return last !== before;
     };
     const maintenance = new Maintenance({ storage, keepMs, keys: this.#keys, written, now: Date.now, hasChanged });
-    const wake = (): void => this.#idleLanes.splice(0).forEach((resume) => resume());
-    signal.addEventListener("abort", wake);
-    const stopPolling = onInterval(this.#delays.turnMs, wake);
+    signal.addEventListener("abort", () => this.#resumeLanes(true));
+    const stopPolling = onInterval(this.#delays.turnMs, () => this.#resumeIdleLanes());
     const leave = batches.join((share) => (this.#batchBytes = Math.max(BATCH_BYTES_MIN, BATCH_BYTES * share)));
     const loops = [
       this.#runLane("own", signal),
@@ -232,8 +234,31 @@ export class Archiver {
         waitMs = Math.min(RETRY_MS_MAX, RETRY_MS_MIN * 2 ** failures++);
       }
       this.#report();
-      await sleep(waitMs, undefined, { signal }).catch(() => undefined);
+      if (!signal.aborted) await this.#pause(lane, waitMs);
     }
+  }
+
+  async #pause(lane: Lane, ms: number): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const timer = setTimeout(resolve, ms);
+    this.#pausedLanes.set(lane, resolve);
+    await promise;
+    clearTimeout(timer);
+  }
+
+  #resumeIdleLanes(): void {
+    for (const resume of this.#idleLanes.splice(0)) resume();
+  }
+
+  #resumeLanes(alsoFailed: boolean): void {
+    this.#resumeIdleLanes();
+    for (const [lane, resume] of this.#pausedLanes) if (alsoFailed || !this.#failuresByLane.has(lane)) resume();
+  }
+
+  /** See `ArchiveCommand`. */
+  hurry(retries: boolean): void {
+    this.#hurriedThrough = this.#source.lastSequence();
+    this.#resumeLanes(retries);
   }
 
   /** Queues documents that were erased on this peer for erasure from the archive. */
@@ -278,7 +303,7 @@ export class Archiver {
     if (lane === "audit") return this.#auditTurn(signal);
     const last = this.#pollLog();
     if (lane === "own") {
-      const due = Math.max(this.#urgentThrough, this.#ages.lastAt(performance.now() - this.#delays.ownMs));
+      const due = Math.max(this.#urgentThrough, this.#dueAfter(this.#delays.ownMs));
       return due > this.#mark.own && this.#uploadOwn(last, signal);
     }
     const hasMoreOfOthers = await this.#uploadOthers(signal);
@@ -412,17 +437,22 @@ export class Archiver {
     return last;
   }
 
+  /** The last row that is hurried or has waited this long. */
+  #dueAfter(waitMs: number): ArrivalSequence {
+    return Math.max(this.#hurriedThrough, this.#ages.lastAt(performance.now() - waitMs));
+  }
+
   async #uploadOthers(signal: AbortSignal): Promise<boolean> {
     const now = performance.now();
-    if (this.#ages.lastAt(now - this.#delays.othersMs) <= this.#mark.others) return false;
-    const due = this.#ages.lastAt(now - this.#delays.othersYoungestMs);
+    if (this.#dueAfter(this.#delays.othersMs) <= this.#mark.others) return false;
+    const due = this.#dueAfter(this.#delays.othersYoungestMs);
     const tail = this.#read("others", this.#mark.others, due);
     if (tail.rows.length > 0) {
       const oldestMs = tail.rows.reduce((least, { arrivedMs }) => Math.min(least, arrivedMs), Infinity);
       const sinceMs = Math.min(oldestMs, Date.now());
       if (tail.rows.reduce((bytes, row) => bytes + sizeOf(row), 0) <= SMALL_BATCH_BYTES)
         await this.#lookBriefly(sinceMs);
-      else if (now < this.#othersUntil) return false;
+      else if (now < this.#othersUntil && this.#hurriedThrough <= this.#mark.others) return false;
       else if (!(await this.#deduplication.look(sinceMs, signal))) return true;
       await this.#put(
         tail.rows.filter((row) => !this.#deduplication.has(row)),
@@ -526,7 +556,8 @@ export class Archiver {
     const next = last > through ? this.#source.arrivalMsAfter(through) : undefined;
     const isComplete = this.#mark.walk === undefined && lost === undefined;
     this.#upToDateThrough = isComplete && last === through && failure === undefined ? last : undefined;
-    const waiting = { waitingRows: last - through, waitingSinceMs: next, lastSequence: last };
+    const isErasing = nextDue(this.#mark.erasures, Date.now()) !== undefined;
+    const waiting = { isErasing, waitingRows: last - through, waitingSinceMs: next, lastSequence: last };
     this.#parts.report({ kind: "state", failure, isComplete, notRestored: this.#notRestored(), ...waiting });
   }
 }

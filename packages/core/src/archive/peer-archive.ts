@@ -2,7 +2,8 @@
  * The main-thread side of archiving: joins the archive thread, joins again if the archiver fails, and turns its reports
  * into status, log lines and problems. The peer never waits for an upload.
  */
-import { delays } from "../base/delays.ts";
+import type { Store } from "@yarrow/replica";
+import type { Delays } from "../base/delays.ts";
 import { messageOf } from "../base/error-message.ts";
 import type { Problems } from "../base/problems.ts";
 import { unlessAborted } from "../base/unless-aborted.ts";
@@ -11,6 +12,7 @@ import { joinThread } from "../base/shared-thread.ts";
 import type { Tenancy } from "../base/shared-thread.ts";
 import { startThread } from "../base/start-thread.ts";
 import type { Authorities } from "../base/trusted-authorities.ts";
+import type { Deadline, Scheduler } from "../base/scheduler.ts";
 import type { ArchiveOptions, ArchiveStatus } from "../api/archive.ts";
 import type { ArchiveCommand, ArchiveReport, ArchiveSetup, ArchiveState, ProbeReport } from "./archive-messages.ts";
 import type { ProbeArchive } from "./open-archive.ts";
@@ -25,6 +27,9 @@ const RESTART_MS = 5_000;
 const ERASING_MS = 30_000;
 
 export interface PeerArchiveParts {
+  readonly store: Pick<Store, "readPhase">;
+  readonly delays: Delays;
+  readonly scheduler: Scheduler;
   readonly options: ArchiveOptions;
   readonly folder: string;
   readonly authorities: Authorities;
@@ -51,7 +56,7 @@ export class PeerArchive {
   readonly #logVersion = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   #problems: Problems | undefined;
   #tenancy: Tenancy<ArchiveCommand> | undefined;
-  #restart: NodeJS.Timeout | undefined;
+  readonly #restart: Deadline;
   #state: ArchiveState | undefined;
   #committed = 0;
   #written = { objects: 0, bytes: 0 };
@@ -65,6 +70,8 @@ export class PeerArchive {
 
   constructor(parts: PeerArchiveParts) {
     this.#parts = parts;
+    this.#restart = parts.scheduler.deadline("archive", () => this.#run());
+    parts.scheduler.register("archive", { pending: () => this.#pending(), hurry: (retries) => this.#hurry(retries) });
   }
 
   start(problems: Problems): void {
@@ -108,7 +115,7 @@ export class PeerArchive {
       told = (erasedName, objects) => erasedName === name && resolve(objects);
       this.#erasing.add(told);
     });
-    this.#tenancy?.send({ erase: name });
+    this.#tenancy?.send({ kind: "erase", name });
     try {
       return await unlessAborted(erased, deadline);
     } catch {
@@ -122,13 +129,29 @@ export class PeerArchive {
   /** Resolves when the archiver has stopped. It first spends up to a few seconds uploading the last changes. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    clearTimeout(this.#restart);
+    this.#restart.clear();
     this.#tenancy?.leave();
     await this.#tenancy?.ended;
   }
 
+  /** An isolated copy archives nothing, however long the caller waits. */
+  #pending(): string | undefined {
+    if (this.#parts.store.readPhase() === "apart") return undefined;
+    const failure = this.#threadFailure ?? this.#state?.failure;
+    if (failure !== undefined) return `retrying after a failure (${failure})`;
+    const { isComplete, waitingRows } = this.status;
+    if (!isComplete) return "uploading a complete copy";
+    if (waitingRows > 0) return "uploading recent changes";
+    return this.#erasing.size > 0 || this.#state?.isErasing === true ? "erasing documents" : undefined;
+  }
+
+  #hurry(retries: boolean): void {
+    if (!this.#restart.isSet) this.#tenancy?.send({ kind: "hurry", retries });
+    else if (retries) this.#restart.within(0);
+  }
+
   #run(): void {
-    const { options, folder, authorities } = this.#parts;
+    const { options, folder, authorities, delays } = this.#parts;
     const onReport = (report: ArchiveReport): void => this.#onReport(report);
     try {
       const setup = { ...options, folder, logVersion: this.#logVersion, delays: delays.archive };
@@ -143,7 +166,7 @@ export class PeerArchive {
   #ended(failure: string | undefined): void {
     this.#threadFailure = failure;
     if (failure !== undefined) this.#updateProblem();
-    if (!this.#isClosed) this.#restart = setTimeout(() => this.#run(), RESTART_MS).unref();
+    if (!this.#isClosed) this.#restart.within(RESTART_MS);
   }
 
   #onReport(report: ArchiveReport): void {

@@ -1,14 +1,8 @@
 /**
- * The pauses that background work makes on purpose. A part reads them when it starts, so a test can replace them first.
- * They are no options, because the guides state what follows from them, such as how far an archive lags.
+ * The pauses that a peer makes on purpose, and that a test cannot skip with its scheduler. They are not public options,
+ * because the guides state what follows from them, such as how far an archive lags.
  */
-import {
-  CONSUMER_DISCOVERY_MS,
-  DELETED_STATE_WAIT_MS,
-  DISK_STALL_MS,
-  EARLY_REQUEST_MS,
-  LATE_REQUEST_MS,
-} from "./limits.ts";
+import { DELETED_STATE_WAIT_MS, DISK_STALL_MS, EARLY_REQUEST_MS, LATE_REQUEST_MS } from "./limits.ts";
 
 export interface ArchiveDelays {
   /** How often the log is polled. */
@@ -22,22 +16,27 @@ export interface ArchiveDelays {
 }
 
 export interface Delays {
-  archive: ArchiveDelays;
-  consumerDiscoveryMs: number;
-  deletedStateWaitMs: number;
+  readonly archive: ArchiveDelays;
+  readonly deletedStateWaitMs: number;
   /** The pause before each part of the check of the database file. */
-  fileCheckPauseMs: number;
-  diskStallMs: number;
-  earlyRequestMs: number;
-  lateRequestMs: number;
+  readonly fileCheckPauseMs: number;
+  readonly diskStallMs: number;
+  readonly earlyRequestMs: number;
+  readonly lateRequestMs: number;
 }
 
-export const delays: Delays = {
+/** The key under which a test gives `createPeer` other delays. The package does not export it. */
+export const DELAYS_OPTION: unique symbol = Symbol("delays");
+
+export const DEFAULT_DELAYS: Delays = {
   archive: { turnMs: 1_000, ownMs: 3_000, othersMs: 7_000, othersYoungestMs: 5_000 },
-  consumerDiscoveryMs: CONSUMER_DISCOVERY_MS,
   deletedStateWaitMs: DELETED_STATE_WAIT_MS,
   fileCheckPauseMs: 60_000,
   diskStallMs: DISK_STALL_MS,
   earlyRequestMs: EARLY_REQUEST_MS,
   lateRequestMs: LATE_REQUEST_MS,
 };
+
+export function delaysOf(options: object): Delays {
+  return { ...DEFAULT_DELAYS, ...(options as { [DELAYS_OPTION]?: Partial<Delays> })[DELAYS_OPTION] };
+}

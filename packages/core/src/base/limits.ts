@@ -226,6 +226,8 @@ export const VERSIONS_MAX = 100;
 export const VERSION_BYTES_MAX = 16 * MIB;
 /** The total size of one document's versions. */
 export const VERSIONS_BYTES_MAX = 256 * MIB;
+/** The default time that `settled` waits. */
+export const SETTLED_TIMEOUT_MS = 30_000;
 /** How long a consumer looks for its group after a start or an initial sync. Lower: more duplicates. */
 export const CONSUMER_DISCOVERY_MS = 3_000;
 /** The length of a version's label, in characters. */

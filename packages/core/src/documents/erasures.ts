@@ -15,6 +15,7 @@ import { CompanionEraser } from "./companion-eraser.ts";
 import { checkTimeout } from "./fresh-reads.ts";
 import { unlessAborted } from "../base/unless-aborted.ts";
 import type { LogLine } from "../base/log.ts";
+import type { Scheduler } from "../base/scheduler.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 import { unlessFollower } from "./writer.ts";
 import type { Writer } from "./writer.ts";
@@ -30,6 +31,7 @@ const WIPED_MS = 120_000;
 const UNFIT = "the erased rows are deleted, but the free pages of this database cannot be overwritten";
 
 interface ErasuresParts {
+  readonly scheduler: Scheduler;
   readonly store: SqliteStore;
   readonly writer: Writer;
   readonly queue: NameQueue;
@@ -76,7 +78,8 @@ export class Erasures {
   constructor(parts: ErasuresParts) {
     this.#parts = parts;
     this.#companions = new CompanionEraser(parts.store, parts.writer);
-    parts.queue.register(this.#companions);
+    parts.queue.register("erasures", this.#companions);
+    parts.scheduler.register("erasures", { pending: () => (this.isScrubbing ? "scrubbing free space" : undefined) });
   }
 
   get isScrubbing(): boolean {

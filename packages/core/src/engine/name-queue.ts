@@ -9,12 +9,13 @@
  *    lasts until no handler has such work left.
  * 4. Each handler works on one name at a time, besides those that callers wait for, and never waits for another handler.
  */
-import { performance } from "node:perf_hooks";
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { YarrowError } from "@yarrow/protocol";
+import { isReservedName } from "@yarrow/replica";
 import type { ArrivalSequence, Fact } from "@yarrow/replica";
+import { nextTurn, withoutContext } from "../base/background.ts";
 import { messageOf } from "../base/error-message.ts";
 import type { Problems } from "../base/problems.ts";
+import type { Deadline, PartName, Scheduler } from "../base/scheduler.ts";
 import type { LogMark } from "../store/log-mark.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 
@@ -77,7 +78,7 @@ const TURN_MS = 1;
 const MARK_INTERVAL_MS = 10_000;
 const ROWS_PER_READ = 1_000;
 
-/** Times are on the monotonic clock. */
+/** Times are on the scheduler's clock. */
 interface Due {
   readonly sinceMs: number;
   atMs: number;
@@ -86,6 +87,12 @@ interface Due {
   /** The position before the first change since the latest attempt began. */
   againAfter: ArrivalSequence;
   atRisk?: string | undefined;
+  /** Why the latest attempt threw. */
+  failure?: string | undefined;
+  /** The next attempt counts as awaited. */
+  isHurried?: boolean;
+  /** The log position when the latest attempt began, if it was awaited. */
+  awaitedAt?: ArrivalSequence | undefined;
   attempt?: Promise<void> | undefined;
 }
 
@@ -94,15 +101,15 @@ interface Lane {
   readonly due: Map<string, Due>;
   /** The part of `due` whose edits are at risk. A report reads only these, because `due` can be very large. */
   readonly atRisk: Map<string, Due>;
-  wakeAtMs: number;
+  readonly deadline: Deadline;
   replayAfter?: ArrivalSequence;
-  timer?: NodeJS.Timeout;
   running?: Promise<void> | undefined;
 }
 
 export class NameQueue {
   readonly #store: SqliteStore;
   readonly #problems: Problems;
+  readonly #scheduler: Scheduler;
   readonly #lanes: Lane[] = [];
   /** The log position up to which facts have arrived. Later rows may be committed, but not yet synced and announced. */
   #observed: ArrivalSequence = 0;
@@ -111,7 +118,8 @@ export class NameQueue {
   #replayed: Promise<void> | undefined;
   #isClosed = false;
 
-  constructor(store: SqliteStore, problems: Problems) {
+  constructor(store: SqliteStore, problems: Problems, scheduler: Scheduler) {
+    this.#scheduler = scheduler;
     this.#store = store;
     this.#problems = problems;
     store.heldHistory = { names: () => this.#heldNames(), after: (name) => this.#heldAfter(name) };
@@ -132,9 +140,14 @@ export class NameQueue {
   }
 
   /** Call it before `start`. */
-  register(handler: Handler): DueNames {
-    const lane: Lane = { handler, due: new Map(), atRisk: new Map(), wakeAtMs: Infinity };
+  register(part: PartName, handler: Handler): DueNames {
+    const deadline = this.#scheduler.deadline(part, () => void (lane.running = this.#run(lane)));
+    const lane: Lane = { handler, due: new Map(), atRisk: new Map(), deadline };
     this.#lanes.push(lane);
+    this.#scheduler.register(part, {
+      pending: () => this.#pending(lane),
+      hurry: (retries) => this.#hurry(lane, retries),
+    });
     return {
       add: (name, after) => this.#add(lane, [name], after),
       after: (name) => lane.due.get(name)?.after,
@@ -162,7 +175,7 @@ export class NameQueue {
     else if (fact.kind === "committed") {
       for (const name of fact.names) this.#changed({ name, kind: "written" });
       this.#observed = this.#store.lastSequence();
-      if (performance.now() - this.#markedAtMs >= MARK_INTERVAL_MS) this.#writeMarks();
+      if (this.#scheduler.now() - this.#markedAtMs >= MARK_INTERVAL_MS) this.#writeMarks();
     } else if (fact.kind === "role" && fact.role === "writer") {
       for (const lane of this.#lanes) {
         this.#add(lane, lane.due.keys(), this.#observed);
@@ -174,7 +187,7 @@ export class NameQueue {
   async close(): Promise<void> {
     if (!this.#isClosed) this.#writeMarks();
     this.#isClosed = true;
-    for (const { timer } of this.#lanes) clearTimeout(timer);
+    for (const { deadline } of this.#lanes) deadline.clear();
     for (const { running } of this.#lanes) await running;
   }
 
@@ -204,7 +217,7 @@ export class NameQueue {
 
   #add(lane: Lane, names: Iterable<string>, after: ArrivalSequence): void {
     for (const name of names) {
-      const sinceMs = performance.now();
+      const sinceMs = this.#scheduler.now();
       const due = lane.due.get(name) ?? { sinceMs, atMs: Infinity, after, againAfter: after };
       due.atMs = Math.max(due.notBeforeMs ?? 0, Math.min(due.atMs, sinceMs + (lane.handler.delayMs ?? 0)));
       due.after = Math.min(due.after, after);
@@ -215,26 +228,49 @@ export class NameQueue {
   }
 
   #wake(lane: Lane, atMs: number): void {
-    if (this.#isClosed || this.#isReplaying || lane.running !== undefined || atMs >= lane.wakeAtMs) return;
-    clearTimeout(lane.timer);
-    lane.wakeAtMs = atMs;
-    const delayMs = atMs - performance.now();
-    if (delayMs <= 0) lane.running = this.#run(lane);
-    else lane.timer = setTimeout(() => (lane.running = this.#run(lane)), Math.max(TICK_MS, delayMs)).unref();
+    if (this.#isClosed || this.#isReplaying || lane.running !== undefined) return;
+    const delayMs = atMs - this.#scheduler.now();
+    lane.deadline.within(delayMs <= 0 ? 0 : Math.max(TICK_MS, delayMs));
+  }
+
+  /** Work that only waits for something to arrive is not pending, unless edits are at risk meanwhile. */
+  #pending(lane: Lane): string | undefined {
+    if (this.#isReplaying) return "reading the log after a start";
+    for (const [name, due] of lane.due) {
+      const reason = due.atRisk ?? due.failure;
+      if (reason === undefined && due.attempt === undefined && this.#wasTried(due)) continue;
+      const what = isReservedName(name) ? "an internal record" : JSON.stringify(name);
+      const more = lane.due.size > 1 ? ` and ${lane.due.size - 1} more` : "";
+      return `${what}${reason === undefined ? "" : ` (${reason})`}${more}`;
+    }
+    return undefined;
+  }
+
+  /** Whether the handler has been asked to finish the work, and nothing has been committed since. */
+  #wasTried({ awaitedAt, againAfter }: Due): boolean {
+    return awaitedAt === this.#observed && againAfter === Infinity;
+  }
+
+  #hurry(lane: Lane, retries: boolean): void {
+    for (const due of lane.due.values()) {
+      if (due.attempt !== undefined || (!retries && this.#wasTried(due))) continue;
+      due.isHurried = true;
+      due.atMs = due.notBeforeMs = 0;
+      this.#wake(lane, 0);
+    }
   }
 
   async #run(lane: Lane): Promise<void> {
-    // A fact arrives while the engine performs a step's effects.
-    await nextTurn();
-    let turnAtMs = performance.now();
+    // The caller must have set `running` before a handler can wake the lane.
+    await Promise.resolve();
+    let turnAtMs = this.#scheduler.now();
     for (const [name, due] of [...lane.due]) {
-      if (due.atMs <= performance.now()) await this.#attempt(lane, name, false);
-      if (performance.now() - turnAtMs < TURN_MS) continue;
+      if (due.atMs <= this.#scheduler.now()) await this.#attempt(lane, name, due.isHurried === true);
+      if (this.#scheduler.now() - turnAtMs < TURN_MS) continue;
       await nextTurn();
-      turnAtMs = performance.now();
+      turnAtMs = this.#scheduler.now();
     }
     lane.running = undefined;
-    lane.wakeAtMs = Infinity;
     if (this.#isClosed) return;
     this.#report();
     this.#wake(
@@ -247,7 +283,7 @@ export class NameQueue {
     await this.#replayed;
     for (const name of typeof wanted === "function" ? [...lane.due.keys()].filter(wanted) : wanted) {
       const due = lane.due.get(name);
-      if (due === undefined || (due.atRisk !== undefined && performance.now() < (due.notBeforeMs ?? 0))) continue;
+      if (due === undefined || (due.atRisk !== undefined && this.#scheduler.now() < (due.notBeforeMs ?? 0))) continue;
       // An attempt that is under way may have begun before the caller's change.
       await due.attempt;
       await this.#attempt(lane, name, true);
@@ -258,13 +294,18 @@ export class NameQueue {
   async #attempt(lane: Lane, name: string, isAwaited: boolean): Promise<void> {
     const due = lane.due.get(name);
     if (due === undefined || this.#isClosed) return;
-    due.attempt ??= this.#handle(lane, name, due, isAwaited).finally(() => (due.attempt = undefined));
+    due.attempt ??= withoutContext(() => this.#handle(lane, name, due, isAwaited)).finally(
+      () => (due.attempt = undefined),
+    );
     await due.attempt;
   }
 
   async #handle(lane: Lane, name: string, due: Due, isAwaited: boolean): Promise<void> {
-    const work: Work = { after: due.after, ageMs: performance.now() - due.sinceMs, atRisk: undefined, isAwaited };
+    const work: Work = { after: due.after, ageMs: this.#scheduler.now() - due.sinceMs, atRisk: undefined, isAwaited };
     due.atMs = due.againAfter = Infinity;
+    due.awaitedAt = isAwaited ? this.#observed : undefined;
+    due.isHurried = false;
+    due.failure = undefined;
     try {
       if (await lane.handler.handle(name, work)) {
         lane.due.delete(name);
@@ -274,18 +315,19 @@ export class NameQueue {
       }
       due.atRisk = work.atRisk;
     } catch (error) {
-      const detail = error instanceof YarrowError && error.code === "YARROW_FOLLOWER" ? "promote it" : messageOf(error);
-      if (work.atRisk !== undefined) due.atRisk = `${work.atRisk} (${detail})`;
+      // A follower waits for a writer to do the work.
+      if (!(error instanceof YarrowError && error.code === "YARROW_FOLLOWER")) due.failure = messageOf(error);
+      if (work.atRisk !== undefined) due.atRisk = `${work.atRisk} (${due.failure ?? "promote it"})`;
     }
     if (due.atRisk === undefined) lane.atRisk.delete(name);
     else lane.atRisk.set(name, due);
     const backoffMs = Math.min(RETRY_MAX_MS, Math.max(RETRY_MS, work.ageMs / 4));
-    due.notBeforeMs = performance.now() + (work.retryMs ?? 0);
-    due.atMs = Math.max(due.notBeforeMs, Math.min(due.atMs, performance.now() + backoffMs));
+    due.notBeforeMs = this.#scheduler.now() + (work.retryMs ?? 0);
+    due.atMs = Math.max(due.notBeforeMs, Math.min(due.atMs, this.#scheduler.now() + backoffMs));
   }
 
   #report(): void {
-    const isStuck = ([, due]: [string, Due]): boolean => performance.now() - due.sinceMs > AT_RISK_MS;
+    const isStuck = ([, due]: [string, Due]): boolean => this.#scheduler.now() - due.sinceMs > AT_RISK_MS;
     const [first, ...others] = this.#lanes.flatMap(({ atRisk }) => [...atRisk].filter(isStuck));
     if (first === undefined) return this.#problems.end("unsaved");
     const more = others.length > 0 ? `; ${others.length} more documents are affected` : "";
@@ -298,7 +340,7 @@ export class NameQueue {
 
   #writeMarks(): void {
     if (this.#isReplaying) return;
-    this.#markedAtMs = performance.now();
+    this.#markedAtMs = this.#scheduler.now();
     for (const { handler, due } of this.#lanes)
       handler.mark?.write([...due.values()].reduce((least, { after }) => Math.min(least, after), this.#observed));
   }

@@ -9,7 +9,7 @@ import fs from "node:fs";
 import path from "node:path";
 import { StoreCorruptError } from "@yarrow/replica";
 import { backupSlots, runInBackupThread } from "../backup/run-backup.ts";
-import { delays } from "../base/delays.ts";
+import type { Delays } from "../base/delays.ts";
 import { messageOf } from "../base/error-message.ts";
 import type { LogLine } from "../base/log.ts";
 import { replaceFile } from "../base/private-file.ts";
@@ -26,6 +26,7 @@ const CHECK_INTERVAL_MS = 30 * DAY_MS;
 const BUSY_PAUSES_MAX = 60;
 
 export interface FileWatchParts {
+  readonly options: { readonly delays: Delays };
   readonly store: SqliteStore;
   readonly problems: Problems;
   readonly log: (line: LogLine) => void;
@@ -42,7 +43,7 @@ interface Progress {
 
 export class FileWatch {
   readonly #parts: FileWatchParts;
-  readonly #pauseMs = delays.fileCheckPauseMs;
+  readonly #pauseMs: number;
   readonly #closing = new AbortController();
   #progress: Progress = { endedMs: 0, nextPart: 0 };
   #timer: NodeJS.Timeout | undefined;
@@ -50,6 +51,7 @@ export class FileWatch {
 
   constructor(parts: FileWatchParts) {
     this.#parts = parts;
+    this.#pauseMs = parts.options.delays.fileCheckPauseMs;
   }
 
   start(): void {

@@ -6,7 +6,6 @@
 import type { ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { setImmediate as nextTurn, setTimeout as delay } from "node:timers/promises";
-import { delays } from "../base/delays.ts";
 
 const POLL_MS = 5;
 /** In a longer turn of the event loop, connections are likely to have arrived since the port was polled. */
@@ -15,7 +14,12 @@ const QUIET_TURN_MS = 0.2;
 export class LateRequests {
   /** The latest request of each connection. It has no response while it is still being received. */
   readonly #latest = new Map<Socket, { readonly sinceMs: number; readonly response: ServerResponse | undefined }>();
+  readonly #waitMs: number;
   #connections = 0;
+
+  constructor(waitMs: number) {
+    this.#waitMs = waitMs;
+  }
 
   add(socket: Socket, response?: ServerResponse): void {
     if (response === undefined) this.#connections++;
@@ -27,7 +31,7 @@ export class LateRequests {
   }
 
   get hasUnanswered(): boolean {
-    const youngMs = performance.now() - delays.lateRequestMs;
+    const youngMs = performance.now() - this.#waitMs;
     return [...this.#latest.values()].some(
       ({ sinceMs, response }) => sinceMs > youngMs && response?.headersSent !== true,
     );
@@ -38,7 +42,7 @@ export class LateRequests {
    * wait to be accepted, although their requests have been sent, and Node accepts only one in each turn.
    */
   async accepted(): Promise<void> {
-    const deadline = performance.now() + delays.lateRequestMs;
+    const deadline = performance.now() + this.#waitMs;
     // The current turn may already have polled the port.
     await nextTurn();
     while (performance.now() < deadline) {
@@ -50,7 +54,7 @@ export class LateRequests {
 
   async answered(): Promise<void> {
     // Open connections can keep bringing new requests.
-    const deadline = performance.now() + delays.lateRequestMs;
+    const deadline = performance.now() + this.#waitMs;
     while (this.hasUnanswered && performance.now() < deadline) await delay(POLL_MS);
   }
 }

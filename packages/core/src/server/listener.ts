@@ -20,6 +20,8 @@ import { refuseUnreadable } from "../http/http.ts";
 import { answerJson, ignoreSocketError, isEncrypted, targetOf } from "../base/http-messages.ts";
 import { OTHER_CONNECTIONS_MAX, PROXY_IDLE_MS, REQUEST_GRACE_MS } from "../base/limits.ts";
 import { PendingConnections } from "../base/pending-connections.ts";
+import { DEFAULT_DELAYS } from "../base/delays.ts";
+import type { Delays } from "../base/delays.ts";
 import { tcpOf } from "../links/tcp.ts";
 import { corsOfRefusal, isHealthCheck, isProbe, respondOpen } from "../http/open-routes.ts";
 import type { OpenTargets } from "../http/open-routes.ts";
@@ -47,8 +49,8 @@ export class Listener {
   readonly #server: Server;
   readonly #tls: ProtocolSniffer;
   readonly #upgrades = new Upgrades();
-  readonly #early = new EarlyRequests();
-  readonly #requests = new LateRequests();
+  readonly #early: EarlyRequests;
+  readonly #requests: LateRequests;
   readonly #files: FileLimit;
   /**
    * Connections that arrived when too few file descriptors were left for clients. This is decided on arrival, because a
@@ -69,7 +71,10 @@ export class Listener {
   #binding: Binding | undefined;
 
   /** With an undefined `address`, the peer has no port of its own. */
-  constructor(address: HostPort | undefined, files = new FileLimit()) {
+  constructor(address: HostPort | undefined, limits: { readonly delays?: Delays; readonly files?: FileLimit } = {}) {
+    const { delays = DEFAULT_DELAYS, files = new FileLimit() } = limits;
+    this.#early = new EarlyRequests(delays.earlyRequestMs);
+    this.#requests = new LateRequests(delays.lateRequestMs);
     this.#address = address;
     this.#files = files;
     const closed = (socket: Socket): void => {

@@ -23,6 +23,7 @@ import { ServedNames } from "../scopes/served-names.ts";
 import { spaceFolder, spaceMembersFolder } from "../scopes/space-name.ts";
 import type { Authorities } from "../base/trusted-authorities.ts";
 import { VERSION } from "../base/version.ts";
+import type { Delays } from "../base/delays.ts";
 import { PeerListeners } from "../engine/peer-listeners.ts";
 import { formatKey } from "../members/credentials.ts";
 import type { PeerCredentials } from "../members/credentials.ts";
@@ -57,6 +58,7 @@ export interface HostParts extends FrontendParts {
     /** Defined if the key is not that of the data folder. */
     readonly key: unknown;
     readonly catchUp: boolean;
+    readonly delays: Delays;
     readonly config: Partial<ReplicaConfig>;
     readonly durability: "full" | "normal";
     readonly userLimits: UserLimitOptions;
@@ -95,7 +97,7 @@ export class Host {
   #nextSubscriber: SubscriberId = 1;
   #isStarting = true;
   #closing: Promise<void> | undefined;
-  readonly #early = new EarlyRequests();
+  readonly #early: EarlyRequests;
   #spacesClosed: Promise<void> | undefined;
   #endpointsClosed: Promise<void> | undefined;
 
@@ -104,6 +106,7 @@ export class Host {
     const { directory, counters } = this;
     const { log, authorities } = options;
     this.#parts = parts;
+    this.#early = new EarlyRequests(options.delays.earlyRequestMs);
     this.#problems = new Problems(log);
     this.listeners = new PeerListeners(log);
     this.#readiness = new Readiness(directory, options.catchUp, options.config.catchUpMs);

@@ -1,11 +1,10 @@
 /**
- * Detects a *stalled* disk: a sync in the thread pool that has not returned for `delays.diskStallMs`. The peer then
+ * Detects a *stalled* disk: a sync in the thread pool that has not returned for `stallMs`. The peer then
  * turns its clients away, so that they use another peer instead of typing into one that cannot save.
  *
  * It counts timer ticks during one sync instead of reading a clock. A machine that wakes from sleep, or a process that
  * was stopped, sees one tick however long it was away.
  */
-import { delays } from "../base/delays.ts";
 import { onInterval } from "../base/shared-timer.ts";
 import type { SyncSchedule } from "./sync-schedule.ts";
 
@@ -27,10 +26,10 @@ export class DiskStall {
   }
 
   /** Returns a function that stops watching. */
-  start(syncs: Pick<SyncSchedule, "runningSync" | "onceSyncReturns">): () => void {
+  start(syncs: Pick<SyncSchedule, "runningSync" | "onceSyncReturns">, stallMs: number): () => void {
     let watched: object | undefined;
     let ticks = 0;
-    return onInterval(Math.ceil(delays.diskStallMs / TICKS), () => {
+    return onInterval(Math.ceil(stallMs / TICKS), () => {
       const sync = syncs.runningSync;
       ticks = sync !== undefined && sync === watched ? ticks + 1 : 0;
       watched = sync;

@@ -41,7 +41,12 @@ async function archive(tenant: Tenant<ArchiveSetup, ArchiveCommand, ArchiveRepor
   const startedMs = Date.now();
   let archiver: Archiver | undefined;
   const erasures: string[] = [];
-  tenant.onCommand(({ erase }) => (archiver === undefined ? erasures.push(erase) : archiver.erase([erase])));
+  let hurried = new AbortController();
+  tenant.onCommand((command) => {
+    if (command.kind === "hurry") return archiver === undefined ? hurried.abort() : archiver.hurry(command.retries);
+    if (archiver === undefined) erasures.push(command.name);
+    else archiver.erase([command.name]);
+  });
   const logVersion = (): number => Atomics.load(setup.logVersion, 0);
   const parts = { folder, storage: await openObjectStore(url), keepMs, report, logVersion, delays };
   archiver = Archiver.open(parts, true);
@@ -49,7 +54,8 @@ async function archive(tenant: Tenant<ArchiveSetup, ArchiveCommand, ArchiveRepor
     if (withSnapshot(folder, (store) => store.readPhase()) === "apart") {
       report({ kind: "state", failure: APART, isComplete: false, waitingRows: 0, waitingSinceMs: startedMs });
     }
-    await sleep(LOOK_MS, undefined, { signal }).catch(() => undefined);
+    await sleep(LOOK_MS, undefined, { signal: AbortSignal.any([signal, hurried.signal]) }).catch(() => undefined);
+    hurried = new AbortController();
     archiver = Archiver.open(parts);
   }
   try {

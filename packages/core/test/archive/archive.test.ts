@@ -2,7 +2,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { beforeEach, expect, it } from "vitest";
+import { expect, it } from "vitest";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { restoreArchive } from "../../src/archive/offline.ts";
 import { showArchived } from "../../src/archive/show-archived.ts";
@@ -10,9 +10,6 @@ import type { Peer } from "../../src/api/peer.ts";
 import { flip } from "../backup/backup-folder.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { archived, write } from "./archived.ts";
-import { shortenArchiveDelays } from "../delays.ts";
-
-beforeEach(shortenArchiveDelays);
 
 /** Everything a peer says of its set. */
 async function tell(peer: Peer) {

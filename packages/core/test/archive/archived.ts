@@ -1,7 +1,7 @@
 /** Peers that write an archive, and when it holds what they hold. */
 import type { Archiver } from "../../src/archive/archiver.ts";
 import type { Peer } from "../../src/api/peer.ts";
-import { until } from "../peers.ts";
+import { settle } from "../peers.ts";
 
 export async function write(peer: Peer, name: string, text: string): Promise<void> {
   await using note = await peer.open(name);
@@ -18,7 +18,5 @@ export async function turn(archiver: Archiver, signal: AbortSignal): Promise<boo
 
 /** Waits until the archive has everything that the peers have committed. */
 export async function archived(...peers: Peer[]): Promise<void> {
-  const isThere = ({ archive }: ReturnType<Peer["status"]>): boolean =>
-    archive?.isComplete === true && archive.waitingRows === 0 && archive.failure === undefined;
-  await until(() => peers.every((peer) => isThere(peer.status())));
+  await settle(...peers);
 }

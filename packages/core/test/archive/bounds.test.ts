@@ -1,7 +1,7 @@
 /** What an archive does where it must not, or no longer can, go on as usual. */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { beforeEach, expect, it } from "vitest";
+import { expect, it } from "vitest";
 import * as Y from "yjs";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { ArchiveReader } from "../../src/archive/archive-reader.ts";
@@ -13,9 +13,7 @@ import { withSnapshot } from "../../src/features/history/open-history.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { archived, turn, write } from "./archived.ts";
 import { MemoryStore } from "./memory-store.ts";
-import { shortenArchiveDelays } from "../delays.ts";
-
-beforeEach(shortenArchiveDelays);
+import { Scheduler } from "../../src/base/scheduler.ts";
 
 it("[ARC8] changes that left the history before they were archived are reported as a gap, and no document is missing", async () => {
   const folder = temporaryFolder();
@@ -42,7 +40,7 @@ it("[ARC8] changes that left the history before they were archived are reported 
 });
 
 it("[ARC8] unarchived changes stay in the log for exactly one more day", () => {
-  const archive = new PeerArchive({ options: { url: "file:///nowhere" }, folder: "", log: () => undefined });
+  const archive = new PeerArchive({ options: { url: "file:///nowhere" }, scheduler: new Scheduler() });
   const day = 24 * 3_600_000;
   // Nothing is known of the archive yet.
   expect(archive.holdBack(10 * day)).toBe(9 * day);

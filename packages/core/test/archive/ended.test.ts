@@ -1,7 +1,7 @@
 /** Restores of an archive that holds one site's edits to documents which another site has ended. */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { beforeEach, expect, it, vi } from "vitest";
+import { expect, it, vi } from "vitest";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { ArchiveReader } from "../../src/archive/archive-reader.ts";
 import { Archiver } from "../../src/archive/archiver.ts";
@@ -14,9 +14,6 @@ import { Writer } from "../../src/documents/writer.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { append, cut, edit, filesWith, synced, textOf } from "../features/versions/helpers.ts";
 import { turn } from "./archived.ts";
-import { shortenArchiveDelays } from "../delays.ts";
-
-beforeEach(shortenArchiveDelays);
 
 const { signal } = new AbortController();
 

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { beforeEach, expect, it } from "vitest";
+import { expect, it } from "vitest";
 import * as Y from "yjs";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { encodeObject } from "../../src/archive/archive-object.ts";
@@ -20,9 +20,6 @@ import { Maintenance } from "../../src/archive/maintenance.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { archived, write } from "./archived.ts";
 import { MemoryStore } from "./memory-store.ts";
-import { shortenArchiveDelays } from "../delays.ts";
-
-beforeEach(shortenArchiveDelays);
 
 it("[ARC10] [ARC11] nothing of it is left but its name, in log and base, and all else is as it was", LONG, async () => {
   const above = temporaryFolder();

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { beforeEach, expect, it, vi } from "vitest";
+import { expect, it, vi } from "vitest";
 import { LONG, sweep } from "../../../../scripts/test/rounds.ts";
 import { ArchiveReader } from "../../src/archive/archive-reader.ts";
 import { Archiver } from "../../src/archive/archiver.ts";
@@ -15,9 +15,7 @@ import { showArchived } from "../../src/archive/show-archived.ts";
 import { writeBase } from "../../src/archive/write-base.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { archived, turn, write } from "./archived.ts";
-import { shortenArchiveDelays } from "../delays.ts";
-
-beforeEach(shortenArchiveDelays);
+import { QUICK_ARCHIVE } from "../delays.ts";
 
 const { signal } = new AbortController();
 const DAMAGED = { code: "YARROW_ARCHIVE_DAMAGED" };
@@ -188,7 +186,7 @@ it("a peer that starts after a loss logs it, and reports a problem until it is r
   vi.restoreAllMocks();
   await storage.remove([keysOf("log")[1]]);
   const lines = [];
-  const again = await startPeer({ data: folder, archive: { url }, log: (line) => lines.push(line) });
+  const again = await startPeer({ data: folder, ...QUICK_ARCHIVE, archive: { url }, log: (line) => lines.push(line) });
   await until(() => lines.some(({ message }) => message.startsWith("uploaded the documents")));
   expect(lines.filter(({ level }) => level === "error").slice(0, 2)).toMatchObject([
     { message: "objects are missing from the archive" },

@@ -1,15 +1,13 @@
 /** A peer, a bucket, and a store that fails in every way it knows. */
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { afterEach, expect, it, vi } from "vitest";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { restoreArchive } from "../../src/archive/offline.ts";
 import { showArchived } from "../../src/archive/show-archived.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { archived, write } from "./archived.ts";
 import { startS3Double } from "./object-store/s3-double.ts";
-import { shortenArchiveDelays } from "../delays.ts";
-
-beforeEach(shortenArchiveDelays);
+import { QUICK_ARCHIVE } from "../delays.ts";
 
 afterEach(() => void vi.unstubAllEnvs());
 
@@ -19,7 +17,7 @@ it("[ARC5] a peer brings its changes to a bucket, however the store answers mean
   vi.stubEnv("AWS_SECRET_ACCESS_KEY", "secret");
   vi.stubEnv("AWS_EC2_METADATA_DISABLED", "true");
   const url = `s3://bucket/notes?endpoint=${double.endpoint}`;
-  const peer = await startPeer({ cluster: "test", archive: { url } });
+  const peer = await startPeer({ cluster: "test", ...QUICK_ARCHIVE, archive: { url } });
   for (const name of ["a", "b", "c", "d"]) await write(peer, name, `text of ${name}`);
   await archived(peer);
   const refused = (status: number) => (response: { writeHead: (status: number) => { end: () => void } }) =>

@@ -2,15 +2,13 @@
 import { existsSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { beforeEach, expect, it } from "vitest";
+import { expect, it } from "vitest";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { restoreArchive, verifyArchive } from "../../src/archive/offline.ts";
 import { showArchived } from "../../src/archive/show-archived.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { archived, write } from "./archived.ts";
-import { shortenArchiveDelays } from "../delays.ts";
-
-beforeEach(shortenArchiveDelays);
+import { QUICK_ARCHIVE } from "../delays.ts";
 
 async function archiveOfOneNote(options = {}) {
   const root = join(temporaryFolder(), "archive");
@@ -80,7 +78,7 @@ it(
     const { url, peer, breakStore } = await archiveOfOneNote({ cluster: "shop" });
     await peer.close();
     const repair = breakStore();
-    const empty = await startPeer({ cluster: "shop", archive: { url } });
+    const empty = await startPeer({ cluster: "shop", ...QUICK_ARCHIVE, archive: { url } });
     await until(() => problemOf(empty) !== undefined);
     // No change is waiting, but an alert on the lag must still fire.
     expect(empty.status().archive).toMatchObject({ isComplete: false, waitingRows: 0 });

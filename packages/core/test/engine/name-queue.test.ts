@@ -1,6 +1,7 @@
 /** The queue of names on a real store, with handlers that the test controls. */
 import { expect, it, onTestFinished, vi } from "vitest";
 import { Problems } from "../../src/base/problems.ts";
+import { Scheduler } from "../../src/base/scheduler.ts";
 import { NameQueue } from "../../src/engine/name-queue.ts";
 import { startOnStore } from "../peer-on-store.ts";
 import { temporaryFolder, until } from "../peers.ts";
@@ -8,9 +9,10 @@ import { temporaryFolder, until } from "../peers.ts";
 async function start(...handlers) {
   const { peer, store } = await startOnStore(temporaryFolder());
   const problems = new Problems(() => {});
+  const scheduler = new Scheduler();
   const open = async () => {
-    const queue = new NameQueue(store, problems);
-    for (const handler of handlers) queue.register(handler);
+    const queue = new NameQueue(store, problems, scheduler);
+    for (const handler of handlers) queue.register("lineage", handler);
     const stop = peer.on("fact", (fact) => queue.observe(fact));
     const close = () => (stop(), queue.close());
     onTestFinished(close);
@@ -19,7 +21,7 @@ async function start(...handlers) {
     return { queue, close };
   };
   const write = (name, text = name) => peer.write(name, text, { format: "text" });
-  return { store, problems, write, open, ...(await open()) };
+  return { store, problems, scheduler, write, open, ...(await open()) };
 }
 
 /** A handler for the names that start with `prefix`, which waits until `isReady` is set. */
@@ -42,11 +44,10 @@ function handlerOf(prefix, more = {}) {
 
 it("[LIN3] edits stay reported as unsaved while any handler has such work left", async () => {
   const [stuck, other] = [handlerOf("stuck"), handlerOf("other", { isReady: true })];
-  const { problems, write, queue } = await start(stuck, other);
+  const { problems, scheduler, write, queue } = await start(stuck, other);
   await write("stuck");
   await until(() => stuck.attempts > 0);
-  const now = performance.now.bind(performance);
-  vi.spyOn(performance, "now").mockImplementation(() => now() + 6_000);
+  scheduler.advance(6_000);
   const details = () => problems.all.map(({ detail }) => detail);
   await expect.poll(details).toEqual([`edits to "stuck" are only in this peer's history: stuck is not ready`]);
   await write("other");

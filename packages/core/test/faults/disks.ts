@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import fs from "node:fs";
 import { join } from "node:path";
-import { delays } from "../../src/base/delays.ts";
+import { QUICK_DISK_STALL } from "../delays.ts";
 import { hangDisk } from "../store/hung-disk.ts";
 import { textAt } from "./ledger.ts";
 import { type } from "./operations.ts";
@@ -85,9 +85,7 @@ export async function hang(run, site, meanwhile) {
   const { sites } = run;
   await run.heal();
   // Only for this site and this step, because a busy machine has slow syncs too.
-  const usual = delays.diskStallMs;
-  delays.diskStallMs = 200;
-  await sites.restart(site).finally(() => (delays.diskStallMs = usual));
+  await sites.restart(site, QUICK_DISK_STALL);
   await sites.settle();
   run.note(`the disk of ${site.label} hangs`);
   const readiness = async () => (await fetch(`${site.host.url.replace("ws:", "http:")}/readyz`)).status;

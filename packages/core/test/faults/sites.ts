@@ -94,9 +94,9 @@ export class Sites {
     return stopped.length;
   }
 
-  async restart(site) {
+  async restart(site, options?) {
     await site.host.close();
-    await this.#start(site);
+    await this.#start(site, options);
   }
 
   /** The site loses its disk once the archive has all changes, and starts again from the archive. */

@@ -17,7 +17,7 @@ import { UserLimits } from "../../src/auth/user-limits.ts";
 import { PROXY_IDLE_MS } from "../../src/base/limits.ts";
 import { Listener } from "../../src/server/listener.ts";
 import type { ListenerTargets } from "../../src/server/listener.ts";
-import { holdEarlyRequests } from "../delays.ts";
+import { DEFAULT_DELAYS } from "../../src/base/delays.ts";
 import { SessionLimit } from "../../src/sessions/session-limit.ts";
 
 interface Opened {
@@ -268,8 +268,10 @@ describe("Listener", () => {
   });
 
   it("[LNK9] answers 503 before it serves", async () => {
-    holdEarlyRequests(10);
-    const listener = new Listener({ host: "127.0.0.1", port: 0 });
+    const listener = new Listener(
+      { host: "127.0.0.1", port: 0 },
+      { delays: { ...DEFAULT_DELAYS, earlyRequestMs: 10 } },
+    );
     await listener.listen();
     listeners.push(listener);
     const port = listener.bound?.port ?? 0;

@@ -7,20 +7,25 @@ import { Consumers } from "../../src/features/consumers/consumers.ts";
 import { EarlyRequests } from "../../src/server/early-requests.ts";
 import { Listener } from "../../src/server/listener.ts";
 import type { PeerOptions } from "../../src/api/options.ts";
-import { awaitLateRequests, holdEarlyRequests } from "../delays.ts";
+import { withDelays } from "../delays.ts";
 import { startPeer, until } from "../peers.ts";
 import { anyUser, ask, textOf } from "../spaces/hosts.ts";
 import { connectClient } from "../stock-client.ts";
 
+const AWAIT_REQUESTS = withDelays({ lateRequestMs: 60_000 });
+
 /** Starts a peer, and keeps it at the last step of its start until `start` is resolved or rejected. */
 async function startSlowly(options: Partial<PeerOptions> = {}) {
-  holdEarlyRequests(60_000);
   const start = Promise.withResolvers<void>();
   const listen = vi.spyOn(Listener.prototype, "listen");
   const lastStep = vi.spyOn(Consumers.prototype, "start").mockReturnValue(start.promise);
   const hold = vi.spyOn(EarlyRequests.prototype, "hold");
   onTestFinished(() => void vi.restoreAllMocks());
-  const peer = startPeer({ authorize: () => anyUser({ token: "ann" }), ...options });
+  const peer = startPeer({
+    authorize: () => anyUser({ token: "ann" }),
+    ...withDelays({ earlyRequestMs: 60_000 }),
+    ...options,
+  });
   await until(() => lastStep.mock.calls.length === 1);
   const url = (listen.mock.contexts[0] as Listener).urlFor(false)!;
   return { peer, url, start, hold };
@@ -59,7 +64,7 @@ test("[LNK91] a start that fails answers its waiting requests with 503", async (
 });
 
 test("[LNK91] the number of waiting requests is bounded", () => {
-  const early = new EarlyRequests();
+  const early = new EarlyRequests(60_000);
   let handled = 0;
   for (let count = 0; count <= EARLY_REQUESTS_MAX; count++) early.hold(() => handled++);
   expect(handled).toBe(1);
@@ -83,8 +88,7 @@ async function startWithWrite(options: Partial<PeerOptions> = {}) {
 }
 
 test.each([{}, { spaces: { shop: {} } }])("[LNK92] a stopping peer answers a recent request: %j", async (options) => {
-  awaitLateRequests(60_000);
-  const { peer, url, written, allow } = await startWithWrite(options);
+  const { peer, url, written, allow } = await startWithWrite({ ...options, ...AWAIT_REQUESTS });
   const closed = peer.close();
   await expect(ask(url, "GET", "/healthz")).rejects.toMatchObject({ code: "ECONNREFUSED" });
   allow();
@@ -93,16 +97,18 @@ test.each([{}, { spaces: { shop: {} } }])("[LNK92] a stopping peer answers a rec
 });
 
 test("[LNK92] a request that does not finish cannot keep a peer from stopping", async () => {
-  awaitLateRequests(50);
-  const { peer, written } = await startWithWrite();
+  const { peer, written } = await startWithWrite(withDelays({ lateRequestMs: 50 }));
   const outcome = written.catch((error: unknown) => error);
   await peer.close();
   expect(await outcome).toMatchObject({ code: "ECONNRESET" });
 });
 
 test("[LNK92] a stopping peer answers the proxy's connections that it has not accepted yet", async () => {
-  awaitLateRequests(60_000);
-  const peer = await startPeer({ authorize: () => anyUser({ token: "ann" }), behindProxy: ["loopback"] });
+  const peer = await startPeer({
+    authorize: () => anyUser({ token: "ann" }),
+    behindProxy: ["loopback"],
+    ...AWAIT_REQUESTS,
+  });
   await ask(peer.url!, "GET", "/healthz");
   const answers = Array.from({ length: 20 }, (_, index) => {
     const socket = connect(Number(new URL(peer.url!).port), "127.0.0.1");

@@ -64,7 +64,7 @@ it("[NET4] a member links while strangers hold every place for a handshake", LON
 it("[NET4] on a full port, a connection that has sent no request makes way for a new one", async () => {
   const files = new FileLimit();
   const admits = vi.spyOn(files, "admits");
-  const listener = new Listener({ host: "127.0.0.1", port: 0 }, files);
+  const listener = new Listener({ host: "127.0.0.1", port: 0 }, { files });
   await listener.listen();
   onTestFinished(() => listener.close());
   const slow = connect(listener.bound!.port, "127.0.0.1").on("error", () => undefined);

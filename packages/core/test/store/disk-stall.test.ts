@@ -4,7 +4,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { DISK_STALL_MS } from "../../src/base/limits.ts";
 import { DISK_STALLED, DiskStall } from "../../src/store/disk-stall.ts";
-import { shortenDiskStall } from "../delays.ts";
+import { QUICK_DISK_STALL } from "../delays.ts";
 import { rootsEqual, startPeer, temporaryFolder, until } from "../peers.ts";
 import { anyUser, ask, hocuspocus, isLinked, put, refusalOf, textOf } from "../spaces/hosts.ts";
 import { connectSynced } from "../stock-client.ts";
@@ -24,9 +24,8 @@ async function statusOf(url: string, path: string): Promise<number> {
 }
 
 test("[SYN9] a peer turns clients away while its disk hangs, and then resumes with every edit", LONG, async () => {
-  shortenDiskStall();
   const data = temporaryFolder();
-  const peer = await startPeer({ data, authorize: anybody });
+  const peer = await startPeer({ ...QUICK_DISK_STALL, data, authorize: anybody });
   const url = peer.url!;
   const tab = await connectSynced(url, "page");
   const shared = hocuspocus(url);
@@ -59,9 +58,8 @@ test("[SYN9] a peer turns clients away while its disk hangs, and then resumes wi
 });
 
 test("[SYN9] a stalled peer reads no link and accepts no new one, and catches up afterwards", LONG, async () => {
-  shortenDiskStall();
   const data = temporaryFolder();
-  const stalled = await startPeer({ data, cluster: "test", discovery: false });
+  const stalled = await startPeer({ ...QUICK_DISK_STALL, data, cluster: "test", discovery: false });
   const options = { cluster: "test", discovery: false, peers: [stalled.url!] };
   const neighbour = await startPeer(options);
   await until(() => isLinked(stalled) && neighbour.status().state === "ready");
@@ -81,9 +79,8 @@ test("[SYN9] a stalled peer reads no link and accepts no new one, and catches up
 });
 
 test("[SYN91] a stalled space refuses only its own clients, and makes the process unready", async () => {
-  shortenDiskStall();
   const data = temporaryFolder();
-  const host = await startPeer({ data, authorize: anybody, spaces: { a: {}, b: {} } });
+  const host = await startPeer({ ...QUICK_DISK_STALL, data, authorize: anybody, spaces: { a: {}, b: {} } });
   const url = host.url!;
   const disk = hang(join(data, "spaces", "a"));
   const written = put(host, "a/1", "x");
@@ -104,7 +101,7 @@ test("[SYN9] neither a jump of the clock nor a series of slow syncs is a stall",
   onTestFinished(() => void vi.useRealTimers());
   const syncs = { runningSync: {}, onceSyncReturns: vi.fn<(listener: () => void) => void>() };
   const stall = new DiskStall(() => undefined);
-  onTestFinished(stall.start(syncs));
+  onTestFinished(stall.start(syncs, DISK_STALL_MS));
   for (let sync = 0; sync < 3; sync++) {
     syncs.runningSync = {};
     vi.setSystemTime(Date.now() + 3_600_000);

@@ -2,12 +2,12 @@
 import fs from "node:fs";
 import path from "node:path";
 import Database from "better-sqlite3";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { LONG } from "../../../../scripts/test/rounds.ts";
-import { delays } from "../../src/base/delays.ts";
 import { checkFile } from "../../src/repair/file-check.ts";
 import { readRepairRequest, recordNeighbour } from "../../src/store/damage-mark.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
+import { withDelays } from "../delays.ts";
 
 const TEXT = { format: "text", root: "text" } as const;
 
@@ -34,11 +34,7 @@ async function withStaleIndex() {
   return { data, tables, damage, progress: path.join(data, "last-check") };
 }
 
-function shortenPause(): void {
-  const usual = delays.fileCheckPauseMs;
-  delays.fileCheckPauseMs = 10;
-  onTestFinished(() => void (delays.fileCheckPauseMs = usual));
-}
+const QUICK_CHECK = withDelays({ fileCheckPauseMs: 10 });
 
 test("[INC95] only the part with the stale index finds damage", async () => {
   const { data: folder, tables, damage } = await withStaleIndex();
@@ -51,11 +47,10 @@ test("[INC95] only the part with the stale index finds damage", async () => {
 });
 
 test("[INC95] a check continues after a restart, and records when it ended", LONG, async () => {
-  shortenPause();
   const { data, tables, progress } = await withStaleIndex();
   fs.writeFileSync(progress, `0 ${tables.length}\n`);
   const began = Date.now();
-  const peer = await startPeer({ data });
+  const peer = await startPeer({ data, ...QUICK_CHECK });
   await until(() => fs.readFileSync(progress, "utf8").endsWith(" 0\n"));
   expect(Number.parseInt(fs.readFileSync(progress, "utf8"), 10)).toBeGreaterThanOrEqual(began);
   expect(peer.status().problems).toEqual([]);
@@ -65,11 +60,10 @@ test.for([false, true])(
   "[INC95] damage is a problem and stops no peer (with a neighbour: %s)",
   LONG,
   async (hasNeighbour) => {
-    shortenPause();
     const { data, tables, damage, progress } = await withStaleIndex();
     damage();
     fs.writeFileSync(progress, `0 ${tables.indexOf("document")}\n`);
-    const peer = await startPeer({ data });
+    const peer = await startPeer({ data, ...QUICK_CHECK });
     // Not earlier, because the start would then repair so small a file.
     if (hasNeighbour) recordNeighbour(data);
     await expect

@@ -141,6 +141,15 @@ export class Reconciler {
     if (state.round === undefined) state.dueAt = Math.min(state.dueAt, now + state.backoffMs);
   }
 
+  /** Starts the scheduled rounds now, and compares roots on the other idle links. Call when nothing is staged. */
+  hurry(now: number): void {
+    for (const state of this.#links.values()) {
+      if (state.round !== undefined) continue;
+      if (state.dueAt === Number.POSITIVE_INFINITY) this.sendDigest(state.link, !state.link.equal);
+      else state.dueAt = now;
+    }
+  }
+
   /** Notes a request of the other side's round. */
   asked(link: Link): void {
     const state = this.#links.get(link.id);

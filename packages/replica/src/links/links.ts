@@ -215,6 +215,10 @@ export class Links {
     for (const link of this.open()) link.outgoing.limit(this.rateLimits.of(link.names), now);
   }
 
+  hurryDials(now: number): void {
+    this.#options.hurry(now);
+  }
+
   probe(now: number): void {
     for (const link of this.open()) link.probe(now);
   }

@@ -14,6 +14,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import type { ArrivalSequence, Fact } from "@yarrow/replica";
 import type { Problems } from "../../base/problems.ts";
 import { RateLimiter } from "../../base/rate-limiter.ts";
+import type { Deadline, Scheduler } from "../../base/scheduler.ts";
 import { eraOf } from "../../companions/names.ts";
 import { incarnationOf } from "../../companions/read-stored.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";
@@ -44,6 +45,7 @@ const LEDGERS_AT_ONCE = 128;
 const PROBLEM_MS = 600_000;
 
 export interface RecorderParts extends LedgerHost, PrunerParts {
+  readonly scheduler: Scheduler;
   readonly isEnabled: boolean;
   readonly host: Pick<HandleHost, "refusal" | "requests">;
   readonly problems: Problems;
@@ -65,9 +67,9 @@ export class AuthorRecorder {
   #through: ArrivalSequence = 0;
   /** The rows up to here are read for a second time (rule 3). */
   readonly #repeatsThrough: ArrivalSequence = 0;
-  #timer: NodeJS.Timeout | undefined;
+  readonly #nextBatch: Deadline;
+  readonly #idle: Deadline;
   #running: Promise<void> | undefined;
-  #idle: NodeJS.Timeout | undefined;
   readonly #early = new RateLimiter(EARLY_BATCHES_MAX, EARLY_BATCHES_MAX * RECORD_INTERVAL_MS);
   /** Counts the batches that had attributions to write. */
   #batches = 0;
@@ -78,7 +80,10 @@ export class AuthorRecorder {
     this.#parts = parts;
     this.#ledgers = new LedgerWriter(parts);
     this.#pruner = new LedgerPruner(parts, this.#ledgers, () => this.#isRecording());
-    const { store, isEnabled } = parts;
+    const { store, isEnabled, scheduler } = parts;
+    this.#nextBatch = scheduler.deadline("authors", () => void this.flush());
+    this.#idle = scheduler.deadline("authors", () => void this.#flushEarly());
+    scheduler.register("authors", { pending: () => this.#pending(), hurry: () => this.#hurry() });
     if (!isEnabled) return;
     const [stored, start, last] = [store.authorsMark.read(), store.authorsStart.read(), store.lastSequence()];
     const isLost = start !== undefined && (stored === undefined || stored < store.prunedThrough());
@@ -105,8 +110,7 @@ export class AuthorRecorder {
   /** Records everything that is committed now. Never rejects. */
   async flush(): Promise<void> {
     while (this.#running !== undefined) await this.#running;
-    clearTimeout(this.#timer);
-    this.#timer = undefined;
+    this.#nextBatch.clear();
     this.#running = this.#record().catch((error: unknown) => {
       if (!this.#isStopped) this.#parts.onFailed(error);
     });
@@ -135,21 +139,30 @@ export class AuthorRecorder {
 
   stop(): void {
     this.#isStopped = true;
-    clearTimeout(this.#idle);
-    clearTimeout(this.#timer);
+    this.#idle.clear();
+    this.#nextBatch.clear();
   }
 
   #isRecording(): boolean {
     return this.#parts.isEnabled && !this.#isStopped && this.#parts.host.refusal() === undefined;
   }
 
+  #pending(): string | undefined {
+    const isBehind = this.#isRecording() && this.#through < this.#parts.store.lastSequence();
+    if (!isBehind && this.#pruningBatches === 0) return undefined;
+    return this.#parts.store.full ? "the disk is full" : "recording recent edits";
+  }
+
+  #hurry(): void {
+    if (this.#running === undefined) this.#nextBatch.within(0);
+  }
+
   #schedule(): void {
     if (!this.#isRecording()) return;
     // The rows must be read before they leave a very short history window.
     const delayMs = Math.min(RECORD_INTERVAL_MS, this.#parts.historyMs / 2);
-    this.#timer ??= setTimeout(() => void this.flush(), delayMs).unref();
-    this.#idle ??= setTimeout(() => void this.#flushEarly(), IDLE_MS).unref();
-    this.#idle.refresh();
+    this.#nextBatch.within(delayMs);
+    this.#idle.after(IDLE_MS);
   }
 
   async #flushEarly(): Promise<void> {

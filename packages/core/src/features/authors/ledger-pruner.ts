@@ -54,7 +54,7 @@ export class LedgerPruner implements Handler {
     this.#ledgers = ledgers;
     this.#isRecording = isRecording;
     this.#run = tasks.of("versions");
-    this.#due = queue.register(this);
+    this.#due = queue.register("authors", this);
   }
 
   /** `clocks` are those of this process's edit of the document's ledger, or undefined if the edit was refused. */

@@ -45,7 +45,7 @@ export class ConflictIndex implements Handler {
   constructor(parts: IndexParts, list: (name: string) => Promise<Listed>) {
     this.#parts = parts;
     this.#list = list;
-    this.due = parts.queue.register(this);
+    this.due = parts.queue.register("conflicts", this);
   }
 
   get total(): number {

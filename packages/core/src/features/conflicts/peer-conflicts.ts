@@ -13,7 +13,6 @@ import type {
 import type { FileInfo } from "../../api/files.ts";
 import type { RevertOptions, RevertResult } from "../../api/history.ts";
 import type { AuthorRecorder } from "../authors/author-recorder.ts";
-import { delays } from "../../base/delays.ts";
 import { incarnationOf } from "../../companions/read-stored.ts";
 import { keptRecord } from "../../companions/records.ts";
 import { isVersionId } from "../../companions/stored-version.ts";
@@ -37,6 +36,7 @@ import { visibleTo } from "./visibility.ts";
 import type { Viewer } from "./visibility.ts";
 
 export interface PeerConflictsParts extends SearcherParts, IndexParts {
+  readonly deletedStateWaitMs: number;
   readonly tasks: TaskRunner;
   readonly names: ServedNames;
   readonly recorder: AuthorRecorder;
@@ -221,8 +221,9 @@ export class PeerConflicts {
     // Without this right, a user gets back only their own copy and files of a deleted document.
     const hasHistory = viewer.history !== false;
     const mayHave = ({ by }: FileInfo): boolean => hasHistory || by === viewer.user;
-    const mayWait = waitedMs < Math.min(delays.deletedStateWaitMs, (options.timeoutMs ?? Number.POSITIVE_INFINITY) / 2);
-    const waitMs = mayWait ? delays.deletedStateWaitMs : 0;
+    const { deletedStateWaitMs } = this.#parts;
+    const mayWait = waitedMs < Math.min(deletedStateWaitMs, (options.timeoutMs ?? Number.POSITIVE_INFINITY) / 2);
+    const waitMs = mayWait ? deletedStateWaitMs : 0;
     const { writer, versions, editorSchema } = this.#parts;
     writer.check(name, options);
     await this.#settle([name]);

@@ -89,7 +89,7 @@ export class Searcher implements Handler {
     this.#hasLedger = hasLedger;
     this.mark = parts.store.conflictsMark;
     this.#unknownThrough = parts.store.lastSequence();
-    this.due = parts.queue.register(this);
+    this.due = parts.queue.register("conflicts", this);
   }
 
   /** The edits of an outage arrive in one piece, and users see doubled elements until they have been searched. */

@@ -32,7 +32,7 @@ export interface BacklogOptions {
   readonly isOnlyLoaded: (row: DocumentRow, since: ArrivalSequence) => boolean;
 }
 
-/** A queued document. Times that end in `At` are from `performance.now()`. */
+/** A queued document. Times that end in `At` are on the scheduler's clock. */
 export interface Queued {
   readonly name: string;
   readonly key: DocumentKey;

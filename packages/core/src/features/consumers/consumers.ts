@@ -7,6 +7,7 @@ import type { LogLine } from "../../base/log.ts";
 import type { Problems } from "../../base/problems.ts";
 import type { ServedNames } from "../../scopes/served-names.ts";
 import type { Authorities } from "../../base/trusted-authorities.ts";
+import type { Scheduler } from "../../base/scheduler.ts";
 import { encodeTokenText } from "../../documents/fresh-reads.ts";
 import type { AwarenessHost } from "../../documents/handle-awareness.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
@@ -16,6 +17,7 @@ import type { Dispatcher, DispatcherHost, DispatcherOptions } from "./dispatcher
 import { shortHash } from "./event.ts";
 
 export interface ConsumersParts extends Pick<DispatcherHost, "settled" | "isOnlyLoaded" | "deletionHandled"> {
+  readonly scheduler: Scheduler;
   readonly options: {
     readonly folder: string;
     readonly peers: readonly string[];
@@ -71,6 +73,12 @@ export class Consumers {
   /** Call this after every batch of the engine. */
   wake(): void {
     for (const dispatcher of this.#dispatchers.values()) dispatcher.wake();
+  }
+
+  /** See {@link Dispatcher.endDiscoveryAmong}. */
+  endDiscoveryAmong(peers: readonly Consumers[]): void {
+    const all = peers.flatMap((peer) => [...peer.#dispatchers.values()]);
+    for (const dispatcher of this.#dispatchers.values()) dispatcher.endDiscoveryAmong(all);
   }
 
   /** Reports the consumers whose prefix has become a space. */
@@ -133,6 +141,7 @@ export class Consumers {
     return {
       store,
       names,
+      scheduler: this.#parts.scheduler,
       settled: this.#parts.settled,
       isOnlyLoaded: this.#parts.isOnlyLoaded,
       deletionHandled: this.#parts.deletionHandled,

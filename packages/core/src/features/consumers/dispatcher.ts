@@ -17,8 +17,10 @@ import type { DocumentRow, Phase, Store } from "@yarrow/replica";
 import type { ConsumeHandler, ConsumerStatus, FlushOptions } from "../../api/consumers.ts";
 import type { LogLine } from "../../base/log.ts";
 import type { ServedNames } from "../../scopes/served-names.ts";
-import { delays } from "../../base/delays.ts";
 import { unlessAborted } from "../../base/unless-aborted.ts";
+import type { Deadline, Scheduler } from "../../base/scheduler.ts";
+import { withoutContext } from "../../base/background.ts";
+import { CONSUMER_DISCOVERY_MS } from "../../base/limits.ts";
 import { checkTimeout } from "../../documents/fresh-reads.ts";
 import type { AwarenessHost } from "../../documents/handle-awareness.ts";
 import { Backlog, stateOf } from "./backlog.ts";
@@ -39,6 +41,7 @@ import { CircuitBreaker, retryDelayMs } from "./retry-policy.ts";
 
 /** The peer's services that a consumer uses. */
 export interface DispatcherHost extends Pick<BacklogOptions, "isOnlyLoaded"> {
+  readonly scheduler: Scheduler;
   /** Called when the handler has accepted a deletion, before the event counts as delivered. Never rejects. */
   readonly deletionHandled: (name: string) => Promise<void> | undefined;
   readonly store: Store;
@@ -107,13 +110,15 @@ export class Dispatcher {
   #problem: { readonly text: string; readonly at: number } | undefined;
   #saveAt = 0;
   #announcedMs = 0;
-  #timer: { readonly handle: NodeJS.Timeout; readonly at: number } | undefined;
+  readonly #nextTick: Deadline;
+  readonly #unregister: () => void;
   #state: "running" | "stopping" | "stopped" = "running";
   #stopping: Promise<void> | undefined;
 
   constructor(host: DispatcherHost, options: DispatcherOptions) {
-    const now = performance.now();
+    const now = host.scheduler.now();
     this.#host = host;
+    this.#nextTick = host.scheduler.deadline("consumers", () => void host.synced().then(() => this.#tick()));
     this.#options = options;
     this.#backlog = new Backlog(
       { ...options, store: host.store, names: host.names, isOnlyLoaded: host.isOnlyLoaded },
@@ -125,7 +130,7 @@ export class Dispatcher {
       host.log({ level: "warn", message, fields: { group: options.group, file: options.file } });
     }
     const { hasLinks } = host.cluster();
-    this.#deliversFrom = now + (hasLinks ? delays.consumerDiscoveryMs : 0);
+    this.#deliversFrom = now + (hasLinks ? CONSUMER_DISCOVERY_MS : 0);
     this.#phase = host.store.readPhase();
     setMaxListeners(0, this.#draining.signal);
     // An interrupted initial sync has left documents that only the other peers can account for.
@@ -140,14 +145,18 @@ export class Dispatcher {
           : (this.#backlog.outcomeOf(key, id) ?? { verdict: "free", isLoaded: this.#backlog.isLoaded(key, id) }),
       onReceipt: (id, beganMs) => this.#backlog.receipts.add(id, beganMs),
       onStuck: ([key, id]) => {
-        const queued = this.#backlog.reopen(key, id, performance.now());
+        const queued = this.#backlog.reopen(key, id, this.#now());
         // The member is about to fail again, and accepts only a delivery that clearly begins after that attempt.
-        if (queued !== undefined) queued.retryAt = performance.now() + retryDelayMs(1);
+        if (queued !== undefined) queued.retryAt = this.#now() + retryDelayMs(1);
         this.#schedule(0);
       },
     });
     this.#save(now);
     this.#schedule(0);
+    this.#unregister = host.scheduler.register("consumers", {
+      pending: () => this.#pending(),
+      hurry: (retries) => this.#hurry(retries),
+    });
   }
 
   /** Why this consumer is not doing its job, or undefined. */
@@ -178,7 +187,13 @@ export class Dispatcher {
 
   /** Call this after every batch of the engine. */
   wake(): void {
-    if (this.#timer === undefined && this.#backlog.canRead) this.#schedule(0);
+    if (!this.#nextTick.isSet && this.#backlog.canRead) this.#schedule(0);
+  }
+
+  /** Stops looking for its group if it has met as many members as there are among these, which include itself. */
+  endDiscoveryAmong(all: readonly Dispatcher[]): void {
+    const members = all.filter((other) => other.#options.scope === this.#options.scope);
+    if (this.#reservations.size >= members.length) this.#deliversFrom = Math.min(this.#deliversFrom, this.#now());
   }
 
   /** See `Consumer.flush`. */
@@ -219,7 +234,7 @@ export class Dispatcher {
   /** See {@link Backlog.repeat}. */
   repeat(name: string): void {
     if (this.#state !== "running") return;
-    this.#backlog.repeat(name, performance.now());
+    this.#backlog.repeat(name, this.#now());
     this.#schedule(0);
   }
 
@@ -229,7 +244,8 @@ export class Dispatcher {
 
   async #stop(): Promise<void> {
     this.#state = "stopping";
-    clearTimeout(this.#timer?.handle);
+    this.#nextTick.clear();
+    this.#unregister();
     this.#granted.clear();
     const running = [...this.#running.values()];
     const grace = new AbortController();
@@ -243,21 +259,44 @@ export class Dispatcher {
     for (const { abort } of this.#running.values()) abort.abort(new Error("the consumer was stopped"));
     this.#reservations.close();
     this.#announcedMs = this.#running.size > 0 ? Date.now() : 0;
-    this.#save(performance.now());
+    this.#save(this.#now());
   }
 
+  #now(): number {
+    return this.#host.scheduler.now();
+  }
+
+  /** A tick reads the whole queue, so the deliveries that end within a millisecond share one. */
   #schedule(afterMs: number): void {
-    const at = performance.now() + afterMs;
-    if (this.#state !== "running" || at >= (this.#timer?.at ?? Infinity)) return;
-    clearTimeout(this.#timer?.handle);
-    this.#timer = { handle: setTimeout(() => void this.#host.synced().then(() => this.#tick()), afterMs), at };
+    if (this.#state === "running") this.#nextTick.within(Math.max(1, afterMs));
+  }
+
+  /** An isolated copy delivers nothing, however long the caller waits. */
+  #pending(): string | undefined {
+    const { queue, canRead, isDirty } = this.#backlog;
+    if ((queue.size === 0 && !canRead && !isDirty) || this.#host.store.readPhase() === "apart") return undefined;
+    const failure = this.#readFailure ?? this.#saveFailure ?? this.status.failure;
+    const [first] = queue.values();
+    const more = queue.size > 1 ? ` and ${queue.size - 1} more` : "";
+    const what = first === undefined ? "updating its cursor" : `delivering ${JSON.stringify(first.name)}${more}`;
+    return `group ${this.#options.group} is ${what}${failure === undefined ? "" : ` (${failure})`}`;
+  }
+
+  /** The circuit breaker still applies, and with it a receiver's `Retry-After`. */
+  #hurry(retries: boolean): void {
+    const { queue } = this.#backlog;
+    for (const queued of queue.values()) {
+      queued.firstAt = -Infinity;
+      if (retries && queued.failures > 0) queued.retryAt = 0;
+    }
+    if (queue.size === 0) this.#saveAt = 0;
+    this.#schedule(0);
   }
 
   #tick(): void {
     if (this.#state !== "running") return;
-    const now = performance.now();
+    const now = this.#now();
     const backlog = this.#backlog;
-    this.#timer = undefined;
     try {
       this.#updateHold(now);
       backlog.read(now);
@@ -277,7 +316,7 @@ export class Dispatcher {
   /** A new peer that has not found its cluster holds only its own edits, so it delivers them like any cut-off peer. */
   #updateHold(now: number): void {
     const phase = this.#host.store.readPhase();
-    if (phase !== this.#phase) this.#deliversFrom = now + delays.consumerDiscoveryMs;
+    if (phase !== this.#phase) this.#deliversFrom = now + CONSUMER_DISCOVERY_MS;
     this.#phase = phase;
     if (phase !== "filling") {
       this.#heldBy = phase === "apart" ? phase : undefined;
@@ -326,7 +365,7 @@ export class Dispatcher {
 
   #apply({ queued, row, id }: Candidate, { verdict, beganMs, isLoaded }: Judgement): void {
     const { receipts } = this.#backlog;
-    const now = performance.now();
+    const now = this.#now();
     queued.tried = { id, sequence: row.lastSequence };
     if (isLoaded) queued.loadedId = id;
     if (beganMs !== undefined) receipts.add(id, beganMs);
@@ -344,13 +383,13 @@ export class Dispatcher {
   }
 
   #startGranted(): void {
-    if (this.#breaker.isPaused(performance.now())) this.#granted.clear();
+    if (this.#breaker.isPaused(this.#now())) this.#granted.clear();
     for (const [key, queued] of this.#granted) {
       if (this.#running.size >= this.#options.concurrency) return;
       this.#granted.delete(key);
       const abort = new AbortController();
       // The handler starts in a later microtask, so that it finds the document running if it calls `stop`.
-      const ended = this.#host.synced().then(() => this.#deliver(queued, abort));
+      const ended = withoutContext(() => this.#host.synced().then(() => this.#deliver(queued, abort)));
       this.#running.set(key, { abort, ended });
     }
     this.#schedule(0);
@@ -379,7 +418,7 @@ export class Dispatcher {
         if (event.type !== "document.updated") await this.#host.deletionHandled(event.name);
         this.#succeeded(row.key, id, beganMs);
       }
-      this.#backlog.settle(queued, { id, sequence: row.lastSequence }, performance.now());
+      this.#backlog.settle(queued, { id, sequence: row.lastSequence }, this.#now());
     } catch (error) {
       this.#failed(queued, error);
     } finally {
@@ -403,7 +442,7 @@ export class Dispatcher {
   #announce(beganMs: number): void {
     if (beganMs <= this.#announcedMs) return;
     this.#announcedMs = beganMs + ANNOUNCED_MS;
-    this.#save(performance.now());
+    this.#save(this.#now());
   }
 
   #succeeded(key: DocumentKey, id: string, beganMs: number): void {
@@ -416,7 +455,7 @@ export class Dispatcher {
 
   #failed(queued: Queued, error: unknown): void {
     if (this.#state === "stopped") return;
-    const now = performance.now();
+    const now = this.#now();
     const fields = { group: this.#options.group, name: queued.name, detail: reasonOf(error) };
     this.#failures += 1;
     this.#lastFailure = `${fields.name}: ${fields.detail}`;

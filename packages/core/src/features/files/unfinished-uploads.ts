@@ -6,7 +6,7 @@ import { isAlive } from "@yarrow/protocol";
 import { describedIn, listPieces, unfinishedPrefix } from "../../companions/stored-file.ts";
 import { unlessFollower } from "../../documents/writer.ts";
 import type { Writer } from "../../documents/writer.ts";
-import type { DueNames, Handler, NameQueue, Work } from "../../engine/name-queue.ts";
+import type { DueNames, Handler, NameQueue } from "../../engine/name-queue.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 
 export interface UnfinishedUploadsParts {
@@ -22,10 +22,12 @@ export class UnfinishedUploads implements Handler {
   readonly #parts: UnfinishedUploadsParts;
   readonly #due: DueNames;
   readonly #running = new Set<string>();
+  /** Uploads of this process that have just ended, so that no other peer can have more of them. */
+  readonly #ending = new Set<string>();
 
   constructor(parts: UnfinishedUploadsParts) {
     this.#parts = parts;
-    this.#due = parts.queue.register(this);
+    this.#due = parts.queue.register("files", this);
   }
 
   /** Runs `write`, which must create `marker` before any piece. If it fails, the pieces are removed. */
@@ -37,7 +39,9 @@ export class UnfinishedUploads implements Handler {
     } finally {
       this.#running.delete(marker);
       this.#due.add(marker, Number.MAX_SAFE_INTEGER);
+      this.#ending.add(marker);
       await this.#due.finish([marker]);
+      this.#ending.delete(marker);
     }
   }
 
@@ -50,11 +54,11 @@ export class UnfinishedUploads implements Handler {
     return this.#parts.store.listDocuments(query).map(({ name }) => name);
   }
 
-  async handle(marker: string, { isAwaited }: Work): Promise<boolean> {
+  async handle(marker: string): Promise<boolean> {
     const { store, writer, settled, assertOpen } = this.#parts;
     if (this.#running.has(marker)) return true;
     // The disk may be an old snapshot, and other peers may have the rest of the upload.
-    if (!isAwaited && this.#parts.isCatchingUp()) return false;
+    if (!this.#ending.has(marker) && this.#parts.isCatchingUp()) return false;
     await settled();
     await store.syncs.synced();
     assertOpen();

@@ -60,7 +60,7 @@ export class Finisher implements Handler {
     this.#parts = parts;
     this.mark = parts.store.lineageMark;
     this.#plan = parts.tasks.of("lineage");
-    this.#due = parts.queue.register(this);
+    this.#due = parts.queue.register("lineage", this);
     this.#hasRecords = this.#exists(LINEAGE_PREFIX);
   }
 

@@ -18,6 +18,7 @@ import type { Child } from "../../base/child.ts";
 import { joinThread } from "../../base/shared-thread.ts";
 import type { Tenancy, TenantEnd } from "../../base/shared-thread.ts";
 import { startThread } from "../../base/start-thread.ts";
+import type { Deadline, Scheduler } from "../../base/scheduler.ts";
 import { CommitMarks } from "./commit-marks.ts";
 import type { ProjectionCommand, ProjectionReport, ProjectionSetup } from "./projection-message.ts";
 import {
@@ -30,6 +31,7 @@ import {
 } from "./query-limits.ts";
 
 export interface ProjectionOptions {
+  readonly scheduler: Scheduler;
   readonly folder: string;
   /** Default: all names. Call `rebuild` after they have changed. */
   readonly names?: ServedNames;
@@ -65,7 +67,7 @@ export class Projection {
   /** A `follow` or `rebuild` has been sent and has not finished yet. */
   #following = false;
   #dirty = false;
-  #timer: NodeJS.Timeout | undefined;
+  readonly #nextPass: Deadline;
   #stuck: NodeJS.Timeout | undefined;
   #retryMs = PROJECTION_RETRY_MIN_MS;
   readonly #waiting = new Set<() => void>();
@@ -86,6 +88,11 @@ export class Projection {
   constructor(options: ProjectionOptions) {
     this.#options = options;
     this.#marks = new CommitMarks(options.lastSequence, 0, performance.now());
+    this.#nextPass = options.scheduler.deadline("projection", () => this.#follow());
+    options.scheduler.register("projection", {
+      pending: () => this.#pending(),
+      hurry: (retries) => this.hurry(retries),
+    });
     this.#follow();
   }
 
@@ -120,12 +127,10 @@ export class Projection {
     this.#arm();
   }
 
-  /** Catches up without waiting for the interval, unless a pass is running or a failed one waits for its retry. */
-  hurry(): void {
-    if (this.#following || this.#state.state === "failing") return;
-    clearTimeout(this.#timer);
-    this.#timer = undefined;
-    this.#follow();
+  /** Catches up without waiting for the interval, unless a pass is running. A failed pass waits, except with `retries`. */
+  hurry(retries = false): void {
+    if (this.#following || this.#closed || (this.#state.state === "failing" && !retries)) return;
+    this.#nextPass.within(0);
   }
 
   /** Schedules a document whose rows changed without a new log entry. */
@@ -200,7 +205,7 @@ export class Projection {
 
   async close(): Promise<void> {
     this.#closed = true;
-    clearTimeout(this.#timer);
+    this.#nextPass.clear();
     this.#leave();
     this.#wake();
     this.#wiped();
@@ -209,16 +214,16 @@ export class Projection {
     await this.#left;
   }
 
+  #pending(): string | undefined {
+    const { state } = this;
+    if (state.state === "failing") return `retrying after a failure (${state.detail})`;
+    if (state.state === "building") return "building the index for queries";
+    return this.#dirty || this.#following || this.lagMs() > 0 ? "indexing recent writes" : undefined;
+  }
+
   /** Schedules the next `follow`, immediately if the interval has already passed. */
   #arm(delayMs: number = this.#followedMs + PROJECTION_INTERVAL_MS - performance.now()): void {
-    if (this.#timer !== undefined || this.#following || this.#closed) return;
-    this.#timer = setTimeout(
-      () => {
-        this.#timer = undefined;
-        this.#follow();
-      },
-      Math.max(0, delayMs),
-    ).unref();
+    if (!this.#nextPass.isSet && !this.#following && !this.#closed) this.#nextPass.within(delayMs);
   }
 
   #follow(): void {
@@ -337,8 +342,7 @@ export class Projection {
       fields: { detail, document: document === 0 ? undefined : document, inMs: this.#retryMs },
     });
     this.#following = false;
-    clearTimeout(this.#timer);
-    this.#timer = undefined;
+    this.#nextPass.clear();
     this.#arm(this.#retryMs);
     this.#retryMs = Math.min(this.#retryMs * 2, PROJECTION_RETRY_MAX_MS);
     this.#wake();

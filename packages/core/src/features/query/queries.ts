@@ -19,6 +19,7 @@ import type { Counters } from "../../base/counters.ts";
 import type { Peer } from "../../api/peer.ts";
 import type { QueryOptions, QueryResult, QueryStatus } from "../../api/query.ts";
 import type { LogLine } from "../../base/log.ts";
+import type { Scheduler } from "../../base/scheduler.ts";
 import type { ServedNames } from "../../scopes/served-names.ts";
 import type { SearchOptions, SearchResults } from "../../api/search.ts";
 import { checkSearch, within } from "./check-search.ts";
@@ -42,6 +43,7 @@ import {
 } from "./query-limits.ts";
 
 export interface QueriesOptions {
+  readonly scheduler: Scheduler;
   readonly folder: string;
   /** See `PeerOptions.query`. */
   readonly enabled: boolean | undefined;
@@ -262,11 +264,12 @@ export class Queries {
   }
 
   #open(): Projection {
-    const { folder, names, indexes, store, counters, log } = this.#options;
+    const { folder, names, indexes, store, counters, log, scheduler } = this.#options;
     this.#projection = new Projection({
       folder,
       names,
       indexes,
+      scheduler,
       lastSequence: store.lastSequence(),
       log,
       onProgress: (documents, ms) => {

@@ -1,6 +1,6 @@
 /** What the tests of conflicts share. */
 import * as Y from "yjs";
-import { rootsEqual, startLine, until } from "../../peers.ts";
+import { settle, startLine, until } from "../../peers.ts";
 
 export const MARKDOWN = { format: "markdown" };
 export const PLAN = "The budget is agreed.\n\nThe roof needs a repair.\n\nThe kitchen opens in March.";
@@ -35,26 +35,14 @@ export function roofAsHeading(doc) {
 /** Resumes the links, and waits until the peers have searched and are equal. */
 export async function heal(peers) {
   for (const peer of peers) await peer.pauseLinks(false);
-  await until(async () => {
-    if (!rootsEqual(peers)) return false;
-    const before = peers[0].status().root;
-    for (const peer of peers) if (peer.role === "writer") await peer.conflicts();
-    return rootsEqual(peers) && peers[0].status().root === before;
-  });
+  await settle(...peers);
 }
 
 /** Peers in a line that all have the plan as `a`, and are then all cut off. */
 export async function split(count = 2, options?) {
-  const limits = {
-    redialMinMs: 20,
-    redialMaxMs: 100,
-    digestSettleMs: 20,
-    roundBackoffMinMs: 20,
-    roundBackoffMaxMs: 100,
-  };
-  const peers = await startLine(count, { limits, ...options });
+  const peers = await startLine(count, options);
   await peers[0].write("a", PLAN, MARKDOWN);
-  await until(() => rootsEqual(peers));
+  await settle(...peers);
   await cut(peers);
   return peers;
 }

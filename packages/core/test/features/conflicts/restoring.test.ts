@@ -3,7 +3,7 @@ import { applySharedPatch } from "@yarrow/content/shared-patch";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import { LONG } from "../../../../../scripts/test/rounds.ts";
-import { awaitDeletedStates } from "../../delays.ts";
+import { AWAIT_DELETED_STATES } from "../../delays.ts";
 import { restoreAsListed } from "../../faults/conflicts.ts";
 import { caller } from "../../integration/application.ts";
 import { startPeer, until } from "../../peers.ts";
@@ -111,8 +111,7 @@ describe("kept edits in a living record", () => {
 });
 
 it("[CNF14] a record comes back as it was deleted, at either site", LONG, async () => {
-  awaitDeletedStates();
-  const peers = await split();
+  const peers = await split(2, AWAIT_DELETED_STATES);
   const [office, ship] = peers;
   const corrections = [{ limit: 6, remark: null }, { remark: null }];
   const cases = corrections.flatMap((fix, at) => peers.map((peer, site) => ({ name: `r${at}${site}`, fix, peer })));

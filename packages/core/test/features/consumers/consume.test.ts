@@ -7,8 +7,7 @@ import { restoreBackup } from "../../../src/backup/offline.ts";
 import { ServedNames } from "../../../src/scopes/served-names.ts";
 import { Backlog } from "../../../src/features/consumers/backlog.ts";
 import { CONSUMER_PAGE_ROWS, CONSUMER_QUEUE_MAX } from "../../../src/features/consumers/consumer-limits.ts";
-import { skipConsumerDiscovery } from "../../delays.ts";
-import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../../peers.ts";
+import { rootsEqual, settle, startLine, startPeer, temporaryFolder, until } from "../../peers.ts";
 import { byName, statusOf, write, writeMany } from "./receiver.ts";
 
 /** Consumes on each peer into one list. `isDown` makes the handler fail. */
@@ -37,10 +36,10 @@ function recorder(options = {}) {
 }
 
 async function startGroup(count, record) {
-  skipConsumerDiscovery();
   const peers = await startLine(count);
   for (const peer of peers) await record.join(peer);
   await until(() => peers.every((peer) => statusOf(peer).peers === count));
+  await settle(...peers);
   return peers;
 }
 

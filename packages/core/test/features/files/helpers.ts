@@ -20,10 +20,10 @@ export async function startWithDocument(options = {}) {
 }
 
 /** Two linked peers with the document `a`. */
-export async function startPair() {
+export async function startPair(options?) {
   const limits = { redialMinMs: 20, redialMaxMs: 200, digestSettleMs: 20 };
-  const first = await startWithDocument({ limits });
-  const second = await startWithDocument({ limits, peers: [first.peer.url] });
+  const first = await startWithDocument({ limits, ...options });
+  const second = await startWithDocument({ limits, ...options, peers: [first.peer.url] });
   await synced(first.peer, second.peer);
   return { here: first.peer, there: second.peer, folders: [first.data, second.data] };
 }

@@ -1,7 +1,7 @@
 /** Files when their document is renamed, deleted, restored, copied, erased, exported, backed up or archived. */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { beforeEach, expect, it } from "vitest";
+import { expect, it } from "vitest";
 import { LONG } from "../../../../../scripts/test/rounds.ts";
 import { eraseArchived } from "../../../src/archive/erase-archived.ts";
 import { restoreArchive } from "../../../src/archive/offline.ts";
@@ -15,9 +15,7 @@ import { archived } from "../../archive/archived.ts";
 import { startPeer, temporaryFolder, until } from "../../peers.ts";
 import { append, cut, filesWith, synced } from "../versions/helpers.ts";
 import { contentOf, idsOf, read, startPair, startWithDocument, stored } from "./helpers.ts";
-import { awaitDeletedStates, shortenArchiveDelays } from "../../delays.ts";
-
-beforeEach(shortenArchiveDelays);
+import { AWAIT_DELETED_STATES } from "../../delays.ts";
 
 const PHOTO = contentOf("PIXELS");
 const ALL = { deleted: true };
@@ -114,8 +112,7 @@ it.each(["revert", "restoreConflict", "restoreConflict into a new document"])(
   "[ATT7] a file that was added during a deletion returns with %s",
   LONG,
   async (how) => {
-    awaitDeletedStates();
-    const { here, there } = await startPair();
+    const { here, there } = await startPair(AWAIT_DELETED_STATES);
     await cut(there);
     await add(there, "a", "concurrent");
     await append(there, "a", " and a picture");

@@ -1,5 +1,5 @@
 /** Renames, deletions and erasures that meet edits, versions and authors from another site. */
-import { beforeEach, describe, expect, it, vi } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import * as Y from "yjs";
 import { LONG } from "../../../../../scripts/test/rounds.ts";
 import { LedgerWriter } from "../../../src/features/authors/ledger-writer.ts";
@@ -13,9 +13,7 @@ import { SqliteStore } from "../../../src/store/sqlite-store.ts";
 import { startTenants, write } from "../../http/prefix-tenants.ts";
 import { startLine, startPeer, temporaryFolder, until } from "../../peers.ts";
 import { append, byName, call, cut, edit, filesWith, synced, tab, textOf } from "../versions/helpers.ts";
-import { shortenArchiveDelays } from "../../delays.ts";
-
-beforeEach(shortenArchiveDelays);
+import { QUICK_ARCHIVE } from "../../delays.ts";
 
 const namesOf = (peer) => peer.documents().map(({ name }) => name);
 const labelsOf = async (peer, name) => (await peer.versions(name)).map(({ label }) => label).sort();
@@ -387,7 +385,7 @@ describe("an update that waits for its base", () => {
 describe("an erasure", () => {
   it("[LIN4] reaches former names on every peer and in the archive, but not their new documents", LONG, async () => {
     const url = `file://${temporaryFolder()}`;
-    const { here, there, heal, folders } = await startApart({ archive: { url } }, async (peer) => {
+    const { here, there, heal, folders } = await startApart({ ...QUICK_ARCHIVE, archive: { url } }, async (peer) => {
       await append(peer, "a", " TOPSECRET");
       await peer.saveVersion("a", { label: "first" });
       await until(async () => (await showArchived(url, "a").catch(() => undefined))?.state === "alive");

@@ -4,8 +4,7 @@ import * as Y from "yjs";
 import { LONG } from "../../../../../scripts/test/rounds.ts";
 import { applySharedPatch } from "../../../../content/src/shared-patch.ts";
 import { loadByUrl } from "../../../src/features/loading/load-by-url.ts";
-import { skipConsumerDiscovery } from "../../delays.ts";
-import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../../peers.ts";
+import { rootsEqual, settle, startLine, startPeer, temporaryFolder, until } from "../../peers.ts";
 import { byToken, caller, openTab, startApplication, statusOf, syncedTab } from "../../integration/application.ts";
 
 function withText(text, from, clientID) {
@@ -284,11 +283,11 @@ describe("[APP17] events", () => {
   });
 
   test("mark a load that another peer of the group has made", async () => {
-    skipConsumerDiscovery();
     const peers = await startLine(2, { load: () => ({ format: "markdown", content: "Stored" }) });
     await until(() => peers.every((peer) => peer.status().filling === undefined));
     const [loading, delivering] = await Promise.all(peers.map((peer) => consume(peer)));
     await until(() => peers.every((peer) => peer.status().consumers[0].peers === 2));
+    await settle(...peers);
     await peers[0].show("page");
     await until(() => rootsEqual(peers));
     await delivering.consumer.flush("page");

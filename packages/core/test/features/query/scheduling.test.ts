@@ -4,6 +4,7 @@ import Database from "better-sqlite3";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { LONG } from "../../../../../scripts/test/rounds.ts";
 import { createCounters } from "../../../src/base/counters.ts";
+import { Scheduler } from "../../../src/base/scheduler.ts";
 import { Projection } from "../../../src/features/query/projection.ts";
 import { PROJECTION_FILE } from "../../../src/features/query/projection-schema.ts";
 import { ProjectionTable } from "../../../src/features/query/projection-table.ts";
@@ -60,7 +61,13 @@ it("a report from before a rebuild does not make the projection ready", async ()
   const peer = await startPeer({ data: folder });
   const states = [];
   const onProgress = () => states.push(projection.state.state);
-  const projection = new Projection({ folder, lastSequence: 0, log: () => undefined, onProgress });
+  const projection = new Projection({
+    folder,
+    scheduler: new Scheduler(),
+    lastSequence: 0,
+    log: () => undefined,
+    onProgress,
+  });
   onTestFinished(() => projection.close());
   await until(() => projection.state.state === "ready");
   await write(peer, "a", "x");
@@ -84,7 +91,13 @@ it("[QRY21] a query waits for the projection for a minute, or for the timeout th
   const peer = await startPeer({ data: folder });
   await write(peer, "a", "x");
   const parts = { folder, peer, names: new ServedNames(), counters: createCounters(), log: () => undefined };
-  const queries = new Queries({ ...parts, enabled: true, indexes: [], store: { lastSequence: () => 0 } });
+  const queries = new Queries({
+    ...parts,
+    scheduler: new Scheduler(),
+    enabled: true,
+    indexes: [],
+    store: { lastSequence: () => 0 },
+  });
   onTestFinished(() => queries.close(new Error("closed")));
   onTestFinished(() => void vi.useRealTimers());
   queries.start();

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { SetWriter } from "@yarrow/replica";
-import { beforeEach, expect, it } from "vitest";
+import { expect, it } from "vitest";
 import { LONG, sweep } from "../../../../../scripts/test/rounds.ts";
 import { ArchiveReader } from "../../../src/archive/archive-reader.ts";
 import { eraseArchived } from "../../../src/archive/erase-archived.ts";
@@ -16,9 +16,6 @@ import { openSqliteStore } from "../../../src/store/open-store.ts";
 import { archived } from "../../archive/archived.ts";
 import { startLine, startPeer, temporaryFolder, until } from "../../peers.ts";
 import { append, byName, call, cut, edit, filesWith, synced, textOf } from "./helpers.ts";
-import { shortenArchiveDelays } from "../../delays.ts";
-
-beforeEach(shortenArchiveDelays);
 
 const labelsOf = async (peer, name) => (await peer.versions(name)).map(({ label }) => label).sort();
 const changesOf = async (peer, name, options) =>
