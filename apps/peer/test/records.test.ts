@@ -135,6 +135,10 @@ describe("import", () => {
     ["sku,ip,kg\na,10.168.178.101,7.250", [], { ip: "10.168.178.101", kg: 7.25 }, /"ip" is imported as text/],
     ["sku;ip\na;192.168.178.101", ["--decimal", "comma"], { ip: "192.168.178.101" }, /"ip" is imported as text/],
     ["sku;sum;kg\na;1.234.567;7.250", [], { sum: 1234567, kg: 7250 }, /"sum" is converted.*--text sum /],
+    ["sku;sum;kg\na;8;7.250\nb;8.0;1", [], { sum: 8, kg: 7.25 }, /"kg" is converted/],
+    ["sku;sum;kg\na;1.5;7.250\nb;1.50;1\nc;2.05;1", [], { sum: 1.5, kg: 7.25 }, /"kg" is converted/],
+    ['sku,ids,kg\na,"4,20",7.250\nb,"4,2",1', [], { ids: "4,20", kg: 7.25 }, /"ids" .* lists.*--decimal comma/],
+    ['sku,sum\na,"4,20"\nb,"4,2"', ["--decimal", "comma"], { sum: 4.2 }, /"sum" is ambiguous/],
     ["sku;sum;kg\na;555.123.456;7,250", [], { sum: 555123456, kg: 7.25 }, /"sum" is converted/],
     ['sku,sum,kg\na,1.234.567,"7,250"', [], { sum: 1234567, kg: 7.25 }, /"sum" is converted/],
     ['sku,sum,n\na,"555,123,456","7,250"', [], { sum: 555123456, n: 7250 }, /"n" is converted/],
@@ -152,6 +156,7 @@ describe("import", () => {
 
   test.each([
     ["sku,tel,kg\na,555.123.456,7.250", [], /"7.250" .* could mean[^]*--text kg/],
+    ["sku|ids|kg\na|4,20|7.250\nb|4,2|1", [], /"7.250" .* could mean/],
     ["sku;level;kg\na;1.1;7.250\nb;1.10;1", [], /"7.250" .* could mean/],
     [",sku\n0,a\n2,b", [], /line 3 .* no header[^]*--skip 1/],
     ["sku,v\na,1", ["--text", "w"], /no column "w"[^]*"sku", "v"/],
@@ -174,7 +179,8 @@ describe("import", () => {
     const first = columnOf(['{"a":{"x":1,"y":2},"b":true}', '{"a":1}', '{"a":1}', "[1, 2]"]);
     await load(first);
     expect((await load(first, "--dry-run")).stdout).toBe("would write 0 records, 4 unchanged\n");
-    await load(columnOf(['{"a":{"x":1}}', "", "{}", "[1, 2]"]));
+    const { stderr } = await load(columnOf(['{"a":{"x":1}}', "", "{}", "[1, 2]"]));
+    expect(stderr.match(/(?<=removes the stored key ")[^"]+/g)).toEqual(["a.y", "b", "a"]);
     expect((await values()).map(({ v }) => v)).toEqual([{ a: { x: 1 } }, undefined, {}, [1, 2]]);
   });
 
@@ -337,6 +343,8 @@ describe("export", () => {
       const query = (sql, ...flags) => daemon.attempt("query", sql, "--csv", "--timeout", "60s", ...flags);
       const { stdout } = await query(`SELECT ? AS "=a", -1 AS b, -9007199254740993 AS c`, "--param", "=1\u2028+1");
       expect(stdout).toBe("'=a,b,c\r\n'=1\u2028+1,-1,-9007199254740993\r\n");
+      const signed = await query("VALUES ('-0.50', '+1 (555) 010-99', '-2+3', '-E1', '+1-A1')");
+      expect(signed.stdout.split("\r\n")[1]).toBe("-0.50,+1 (555) 010-99,'-2+3,'-E1,'+1-A1");
       const numbers = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 1200) SELECT i";
       expect(await query(`${numbers} FROM n`)).toMatchObject({ code: 0, stdout: expect.stringMatching(/1200\r\n$/) });
       expect(await query(`${numbers} FROM n`, "--max-rows", "1")).toMatchObject({ code: 0, stdout: "i\r\n1\r\n" });

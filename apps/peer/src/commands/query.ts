@@ -75,7 +75,7 @@ export function defineQuery(command: Command, end: (code: ExitCode) => void): vo
 const helpText: readonly Block[] = [
   "Integers above 2^53 are returned as strings of digits, and blobs as base64. The line below the result shows how far the query index is behind this peer, and at most how far this peer is behind its writers. The two lags add up.",
   "With --json: {columns, rows, truncated, projectionLagMs, replicaLagMs, ms}. Exit codes: 1 the query hit a limit or the index is not ready; 2 the input is not a single read-only statement.",
-  "With --csv, an apostrophe precedes text that a spreadsheet would run as a formula. The command fails if rows are left out, unless a lower --max-rows asks for that.",
+  "With --csv, an apostrophe precedes text that a spreadsheet would run as a formula, except amounts and telephone numbers. The command fails if rows are left out, unless a lower --max-rows asks for that.",
   "--all-spaces adds a first column, space. Sorting, LIMIT, aggregates and --timeout apply to each space separately, and --max-rows to the total. The command fails if a hosted space is not running.",
   "The table documents has the columns name, body (the content as JSON), text, kinds, bytes, changed_at (ms since 1970), incarnation, fingerprint and error; documents_fts has name and text, for MATCH.",
   examples(
@@ -195,10 +195,7 @@ function valueOf(text: string): QueryValue {
  * fails unless the user has asked for just these rows.
  */
 async function printAsCsv(result: QueryResult, maxRows: number | undefined): Promise<void> {
-  // Large integers are strings, and their minus sign begins no formula.
-  const cellOf = (cell: QueryCell): unknown =>
-    typeof cell === "string" && /^-[1-9]\d{15,18}$/.test(cell) ? BigInt(cell) : cell;
-  for (const row of [result.columns, ...result.rows]) await print(csvLine(row.map(cellOf)));
+  for (const row of [result.columns, ...result.rows]) await print(csvLine(row, { keepsSigns: true }));
   process.stderr.write(`${describe(result)}\n`);
   if (!result.truncated || (result.rows.length === maxRows && maxRows < ROWS_MAX)) return;
   throw new YarrowError("YARROW_QUERY_TOO_LARGE", `the CSV has only the first ${count(result.rows.length, "row")}`, {

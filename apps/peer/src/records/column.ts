@@ -28,11 +28,16 @@ const QUANTITY = /^[-−(]?\p{Sc}?\s?\d[\d.,/:\s]{0,30}(?:[\p{Sc}%)-]|\s\p{L}{1,
 const SERIAL_DATE = /^4\d{4}$/;
 /** Groups such as "555.123.456" that all have one length of at least this are more likely codes than amounts. */
 const CODE_LENGTH = 11;
+/** An outline level, a version or a list of two ids, such as "1.10" or "3,10". Their parts have no leading zeros. */
+const PARTS = /^\d+(?:[.,](?:0|[1-9]\d*))?$/;
+/** Beyond this many notes about a column, the keys that it removes are no longer named. */
+const NOTES_MAX = 50;
 const ISO_DATE = /^\d{4}-\d\d-\d\d$/;
 
 export class Column {
   readonly header: string;
   readonly #options: ReadOptions;
+  readonly #separator: string;
   readonly #allowed: readonly Reading[];
   readonly #keep: string;
   readonly #noted = new Set<string>();
@@ -43,6 +48,9 @@ export class Column {
   #balance = 0;
   #mayBeSerialDates = true;
   #mayBeAddresses = true;
+  #mayBeParts = true;
+  /** Two cells such as "1.1" and "1.10", which are equal as fractions and different as parts. */
+  #twins: string | undefined;
   /** The shortest and the longest cell, as long as all are grouped digits without a fraction. */
   #grouped: readonly [number, number] | undefined = [Infinity, 0];
   #first = "";
@@ -52,9 +60,10 @@ export class Column {
   /** For each reading, two different cells that it makes the same number. */
   readonly #collisions = new Map<Reading, string>();
 
-  constructor(header: string, options: ReadOptions, spellingsMax: number) {
+  constructor(header: string, separator: string, options: ReadOptions, spellingsMax: number) {
     const { decimal, dateOrder } = options;
     this.header = header;
+    this.#separator = separator;
     this.#keep = `add --text ${shellQuote(header)} to keep it as it is written`;
     this.#options = options;
     this.#spellingsMax = spellingsMax;
@@ -69,18 +78,29 @@ export class Column {
   }
 
   /**
-   * Whether the cells may well be codes or outline levels, which only happen to fit {@link reading}. Both are written with
-   * dots. A separator that belongs to the same locales as the reading confirms it.
+   * Whether the cells may well be codes or outline levels, which only happen to fit {@link reading}. A
+   * separator that belongs to the same locales as the reading confirms it.
    */
-  isGuess(separator: string): boolean {
-    if (this.reading === "point") return separator !== "," && this.#collisions.has("point");
-    if (this.reading !== "comma" || separator === ";" || this.#grouped === undefined) return false;
+  get isGuess(): boolean {
+    if (this.reading === "point") return this.#separator !== "," && this.#hasParts;
+    if (this.reading !== "comma" || this.#separator === ";") return false;
+    if (this.#grouped === undefined) return this.#hasParts;
     const [shortest, longest] = this.#grouped;
     return shortest === longest && shortest >= CODE_LENGTH;
   }
 
+  get #hasParts(): boolean {
+    return this.#mayBeParts && this.#twins !== undefined;
+  }
+
+  /** Where commas separate the cells, "3,1" and "3,10" are lists, unless the user has named the decimal mark. */
+  get #isLists(): boolean {
+    const hasCommas = this.#separator === "," && this.#readings.length === 1 && this.#readings[0] === "comma";
+    return hasCommas && this.#hasParts && this.#options.decimal === undefined;
+  }
+
   get #isText(): boolean {
-    return this.#readings.length === 0 || (this.#mayBeAddresses && this.#first !== "");
+    return this.#readings.length === 0 || this.#isLists || (this.#mayBeAddresses && this.#first !== "");
   }
 
   observe(cell: string, line: number): void {
@@ -89,6 +109,7 @@ export class Column {
     this.#first ||= `${excerpt(text)} on line ${line}`;
     this.#mayBeSerialDates &&= SERIAL_DATE.test(text);
     this.#mayBeAddresses &&= isAddress(text);
+    this.#mayBeParts &&= PARTS.test(text);
     this.#grouped &&= isGrouped(text)
       ? [Math.min(this.#grouped[0], text.length), Math.max(this.#grouped[1], text.length)]
       : undefined;
@@ -103,11 +124,14 @@ export class Column {
   }
 
   #compareSpelling(reading: Reading, value: number, text: string, line: number): void {
-    if (this.#collisions.has(reading)) return;
+    if (this.#collisions.has(reading) && (this.#hasParts || !this.#mayBeParts)) return;
     const key = `${reading} ${value}`;
     const other = this.#spellings.get(key) ?? text;
-    if (other !== text)
-      this.#collisions.set(reading, `${excerpt(other)} and ${excerpt(text)} on line ${line} both become ${value}`);
+    if (other !== text) {
+      const both = `${excerpt(other)} and ${excerpt(text)} on line ${line}`;
+      if (!this.#collisions.has(reading)) this.#collisions.set(reading, `${both} both become ${value}`);
+      if (!Number.isInteger(value)) this.#twins ??= both;
+    }
     if (this.#spellings.size >= this.#spellingsMax) this.#spellings.clear();
     this.#spellings.set(key, text);
   }
@@ -128,7 +152,12 @@ export class Column {
       .filter(({ value }) => !isText || typeof value === typeof stored);
     const [first, second = first] = found;
     if (first === undefined || second === undefined) {
-      if (this.#balance >= 0 || stored !== undefined)
+      if (this.#isLists)
+        this.noteOnce(
+          "is imported as text, because it may hold lists",
+          `${this.#twins}; add --decimal comma for numbers`,
+        );
+      else if (this.#balance >= 0 || stored !== undefined)
         this.noteOnce(
           "is imported as text, because not all its values are plain numbers or dates",
           this.#misfit || this.#first,
@@ -147,6 +176,13 @@ export class Column {
     if (this.#mayBeSerialDates && stored === undefined)
       this.noteOnce("is imported as numbers; if they stand for dates, format them as dates first", excerpt(text));
     return value;
+  }
+
+  /** Names a stored key that a cell removes. Users may have added it, and the file does not show it. */
+  noteRemoval(key: string, line: number): void {
+    const what = `removes the stored key ${excerpt(key)}`;
+    const isNamed = this.#noted.size < NOTES_MAX || this.#noted.has(what);
+    this.noteOnce(isNamed ? what : "removes further stored keys", `first on line ${line}`);
   }
 
   noteOnce(what: string, example: string): void {

@@ -17,6 +17,7 @@ import {
   NAME_COLUMN,
   normalText,
   pathOf,
+  removedKeys,
   valueAt,
 } from "./fields.ts";
 import type { Fields, Path } from "./fields.ts";
@@ -70,7 +71,7 @@ export class CsvSource implements Source {
       const name = headerOf(pathOf(cell));
       if (seen.has(name)) throw invalidLine(options, line, `has the column ${excerpt(name)} twice`, "Rename one.");
       seen.add(name);
-      this.#columns.set(at, new Column(name, options, SPELLINGS_MAX / cells.length));
+      this.#columns.set(at, new Column(name, header.separator, options, SPELLINGS_MAX / cells.length));
     }
     this.rows = this.#read(rows);
   }
@@ -105,14 +106,13 @@ export class CsvSource implements Source {
         let value: unknown = now === "" ? null : now;
         if (now !== "" && (at !== this.#idAt || this.#hasIntegerIds))
           value = isText ? cell : column.convert(cell, line, known, usual);
+        const hasColumn = (key: Path): boolean =>
+          inner.some((other) => key.every((part, depth) => part === other[depth]));
         if (isFields(value) && isFields(before)) {
-          value = changesOf(
-            value,
-            before,
-            (key) => !inner.some((other) => key.every((part, depth) => part === other[depth])),
-          );
+          value = changesOf(value, before, (key) => !hasColumn(key));
           if (!hasFields(value)) continue;
         }
+        for (const key of removedKeys(value, before)) if (!hasColumn(key)) column.noteRemoval(headerOf(key), line);
         if (isDeepStrictEqual(value, before) || setField(patch, path, value)) continue;
         const problem = `fills both the column ${excerpt(column.header)} and a column that contains it`;
         throw invalidLine(this.#options, line, problem, "Dots in a header nest fields. Rename one of the columns.");
@@ -127,7 +127,7 @@ export class CsvSource implements Source {
     const columns = [...this.#columns].flatMap(([at, column]) =>
       at !== this.#idAt || this.#hasIntegerIds ? column : [],
     );
-    const proven = [...new Set(columns.flatMap((column) => (column.isGuess(separator) ? [] : (column.reading ?? []))))];
+    const proven = [...new Set(columns.flatMap((column) => (column.isGuess ? [] : (column.reading ?? []))))];
     // Programs write 1.234 between commas and mean a fraction. Locales with a decimal comma use another separator.
     const isPlain = separator === "," && !columns.some(({ reading }) => reading === "comma");
     return (text) => (isPlain && !text.includes(",") ? [...proven, "point"] : proven);

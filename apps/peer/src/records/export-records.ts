@@ -52,7 +52,7 @@ async function printCsv(pages: Pages): Promise<void> {
     await print(
       csvLine(
         headers.map((_, at) => cells[at]),
-        true,
+        { marksText: true },
       ),
     );
   }

@@ -57,6 +57,15 @@ export function changesOf(value: Fields, stored: Fields, isRemoved?: (path: Path
   return Object.fromEntries([...changed, ...removed.map((key) => [key, null] as const)]);
 }
 
+/** The keys of a stored object that a merge patch of it removes. */
+export function removedKeys(patch: unknown, stored: unknown): Path[] {
+  if (patch === undefined || !isFields(stored)) return [];
+  return Object.keys(stored).flatMap((key) => {
+    const inner = isFields(patch) ? valueAt(patch, [key]) : null;
+    return inner === null ? [[key]] : removedKeys(inner, stored[key]).map((path) => [key, ...path]);
+  });
+}
+
 /** Whether text is spelled as an export spells a number or a boolean. */
 export function looksTyped(text: string): boolean {
   return /^(?:-?\d+(?:\.\d+)?(?:e[-+]?\d+)?|true|false)$/i.test(text);
