@@ -56,8 +56,6 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
   #storageError: ClientError | undefined;
   /** The calls that wait because of invariant 1. */
   readonly #waiting: (Waiting & { run(): void })[] = [];
-  /** The names whose patches have waited for their records. The user has not seen those, so these are early patches too. */
-  readonly #unseen = new Set<string>();
   /** Set while those calls run, so that the state is published once, after them. */
   #isRunning = false;
   #isPublishDue = false;
@@ -202,14 +200,6 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
       else blocked.add((this.#waiting[kept++] = call).name);
     }
     this.#waiting.length = kept;
-    const arrived = [...this.#unseen].filter((name) => this.#table.rows.has(name));
-    this.#unseen.clear();
-    for (const name of arrived) this.#local.applyEarlyPatches(name);
-    for (const { name, kind } of this.#waiting)
-      if (kind === "record" && this.#isOnItsWay(name!)) this.#unseen.add(name!);
-    if (!arrived.length) return;
-    this.#changed(arrived);
-    this.#runWaiting();
   }
 
   async #write(name: string, kind: "record" | "deletion", change: () => Promise<boolean> | undefined): Promise<void> {
@@ -245,8 +235,7 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
       const stored = this.#local.remove([last!]);
       return redone[0].update === EMPTY_UPDATE ? stored : this.#add(...redone);
     }
-    const isUnseen = this.#unseen.has(name) && view.state && !last;
-    const earlyPatch = isUnseen || this.#isOnItsWay(name) ? JSON.stringify(patch) : undefined;
+    const earlyPatch = this.#isOnItsWay(name) ? JSON.stringify(patch) : undefined;
     if (change.update !== EMPTY_UPDATE || earlyPatch)
       return this.#add({ ...change, earlyPatch }, Y.getState(doc.store, doc.clientID));
     return this.#table.editsOf(name).length ? this.#local.store?.saveEdits([]) : undefined;

@@ -179,9 +179,7 @@ describe("writing", () => {
     await using created = await peer.open("pumps/3");
     expect(created.doc.getMap("data").get("parts").get(0)).toBeInstanceOf(Y.Map);
     for (const name of ["pumps/1", "pumps/3"]) expect(JSON.stringify(await peer.history(name))).toContain('"ann"');
-    // The patches came before the records, so their user has not seen the values that they replace.
-    const replaced = (await peer.conflicts()).map(({ path }) => path.join("."));
-    expect([replaced.sort(), await peer.keptEdits()]).toEqual([["checks.seal", "old"], []]);
+    expect([await peer.conflicts(), await peer.keptEdits()]).toEqual([[], []]);
   });
 
   it("[COL5] keeps the empty key", async () => {

@@ -36,7 +36,7 @@ it("[COL24] an early patch wins, and what it has replaced unseen can be restored
   }
 });
 
-it("[COL24] so does a patch that has waited for a fast first sync, and later calls keep their order", async () => {
+it("[COL24] a patch that has waited for a fast first sync lists no conflict, and later calls keep their order", async () => {
   const peer = await startPeer({ authorize });
   for (const id of [1, 2, 3]) await put(peer, `pumps/${id}`, { note: "Do not start", same: 1 });
   const { pumps } = openPumps([peer]);
@@ -47,5 +47,5 @@ it("[COL24] so does a patch that has waited for a fast first sync, and later cal
   expect(shown(pumps)).toEqual({ 1: { note: "Fine!", same: 1 }, 3: { note: "Seen", same: 1 }, 4: { note: "Fine!" } });
   expect(await stored(peer, "pumps/1")).toEqual({ note: "Fine!", same: 1 });
   const listed = (await peer.conflicts()).filter(({ name }) => name !== "pumps/2");
-  expect(listed).toMatchObject([{ name: "pumps/1", value: "Do not start" }]);
+  expect(listed).toEqual([]);
 });
