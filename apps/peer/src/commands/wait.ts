@@ -61,7 +61,7 @@ const helpText: readonly Block[] = [
   "Exit codes: 0 success; 1 not ready or not linked in time; 3 not equal in time; 4 no peer is running.",
   examples(
     ["yarrow wait --data ./a", "wait for a peer that was just started"],
-    ["yarrow wait --data ./b --equal", "before promoting, upgrading or removing a peer"],
+    ["yarrow wait --data ./b --equal", "before promoting or upgrading a peer, or removing one that has no users"],
     ["yarrow wait --space shop-7 --equal --links 5", "before switching the route of a space that is being moved"],
     "yarrow wait --data ./b --links 2 --timeout 5m",
   ),
