@@ -184,8 +184,13 @@ describe("a source on a simulated clock", () => {
     vi.useFakeTimers();
     onTestFinished(() => void vi.useRealTimers());
     const [model, batches] = [feed(), [] as string[]];
+    const clock = { setTimeout, clearTimeout, now: () => performance.now() };
     const read = async () => {
-      for await (const batch of new StreamSource(model.source, { bytesMax: 1_000, silenceMs: 120_000 }).batches())
+      for await (const batch of new StreamSource(
+        model.source,
+        { bytesMax: 1_000, silenceMs: 120_000 },
+        clock,
+      ).batches())
         batches.push(batch);
     };
     const send = (piece, waitMs) => (model.send(piece), vi.advanceTimersByTimeAsync(waitMs));

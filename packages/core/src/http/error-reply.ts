@@ -2,6 +2,7 @@
 import { YarrowError } from "@yarrow/protocol";
 import type { YarrowErrorCode } from "@yarrow/protocol";
 import { messageOf } from "../base/error-message.ts";
+import { StreamShareError } from "../features/content/stream-budget.ts";
 import { ErasedError } from "../features/files/errors.ts";
 import { Reply } from "./reply.ts";
 
@@ -162,7 +163,8 @@ export function isInternal(error: unknown): boolean {
 export function errorBody(error: unknown, isUser: boolean): ErrorBody {
   const code = error instanceof YarrowError ? error.code : undefined;
   const coded = code === undefined ? {} : { code };
-  if (isUser && !(error instanceof HttpError) && !(code !== undefined && SHOWN_TO_USERS.has(code)))
+  const isForAnyone = error instanceof HttpError || error instanceof StreamShareError;
+  if (isUser && !isForAnyone && !(code !== undefined && SHOWN_TO_USERS.has(code)))
     return { error: (code && FIXED_MESSAGES[code]) ?? INTERNAL_ERROR, ...coded };
   const hint = error instanceof YarrowError || error instanceof HttpError ? error.hint : undefined;
   const message = messageOf(error);

@@ -12,14 +12,21 @@ import { DOCUMENT_BYTES_MAX, YarrowError, isAlive } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
 import * as Y from "yjs";
 import type { ContentWriteOptions, WriteResult } from "../../api/content.ts";
+import { clearTimeout, nextTurn, setTimeout } from "../../base/background.ts";
 import { randomClientId } from "../../documents/client-id.ts";
 import type { LiveDocument } from "../../documents/document-handle.ts";
 import { emptyDocumentUpdate } from "../../documents/empty-document.ts";
 import { EMPTY_STATE, EMPTY_UPDATE } from "../../documents/writer.ts";
 import type { Writer } from "../../documents/writer.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
-import { STREAMS_MAX, STREAM_BATCH_CHARACTERS, STREAM_LATE_EDITS_MS, STREAM_SILENCE_MS } from "./limits.ts";
-import { streamBudget } from "./stream-budget.ts";
+import {
+  STREAMS_MAX,
+  STREAM_BATCH_CHARACTERS,
+  STREAM_LATE_EDITS_MS,
+  STREAM_SILENCE_MS,
+  STREAM_TEXT_BATCH_CHARACTERS,
+} from "./limits.ts";
+import { StreamShareError, streamBudget } from "./stream-budget.ts";
 import type { Lease } from "./stream-budget.ts";
 import { StreamMemory } from "./stream-memory.ts";
 import { StreamSource, isAsyncIterable } from "./stream-source.ts";
@@ -63,9 +70,12 @@ export class ContentStreams {
   /** See `Peer.write`. The source is closed on every error. */
   async write(name: string, content: unknown, options: ContentWriteOptions): Promise<WriteResult> {
     const { format, signal, principal = "", timeoutMs: silenceMs = STREAM_SILENCE_MS } = options;
-    const bytesMax = format === "text" ? DOCUMENT_BYTES_MAX : CONTENT_BYTES_MAX;
+    const sizes =
+      format === "text"
+        ? { bytesMax: DOCUMENT_BYTES_MAX, batchCharacters: STREAM_TEXT_BATCH_CHARACTERS }
+        : { bytesMax: CONTENT_BYTES_MAX };
     const given = replacementIn(content).replace ?? content;
-    const source = new StreamSource(isAsyncIterable(given) ? given : once(given), { bytesMax, silenceMs });
+    const source = new StreamSource(isAsyncIterable(given) ? given : once(given), { ...sizes, silenceMs });
     const abort = (): void => source.stop(signal?.reason);
     signal?.addEventListener("abort", abort, { once: true });
     this.#count(principal, 1);
@@ -94,7 +104,7 @@ export class ContentStreams {
     checkName(name);
     writer.check(name, options);
     if (this.#running.get(options.principal ?? "")! > STREAMS_MAX)
-      throw new YarrowError("YARROW_PEER_BUSY", `this user is running ${STREAMS_MAX} streams; try again later`);
+      throw new StreamShareError(`this user is already running ${STREAMS_MAX} streams`);
     const { expects, signal } = options;
     const nothing = { update: EMPTY_UPDATE, incarnation: undefined, stateVector: EMPTY_STATE };
     if (expects !== undefined) await writer.submit(name, nothing, { expects, signal, copies: 0 });
@@ -138,7 +148,7 @@ export class ContentStreams {
     doc.on("update", (_update, origin) => (changed ||= origin === null));
     try {
       // Loading a long document and searching it take a turn each, so that keystrokes pass between them.
-      await new Promise(setImmediate);
+      await nextTurn();
       if (lost !== undefined) throw lost;
       const { root, others, stream } = limited(() =>
         openStream(doc, { ...request, onCarried, reserve: memory.reserveItems }),
@@ -217,10 +227,8 @@ async function* once(text: unknown): AsyncGenerator {
 function requestOf(content: unknown, options: ContentWriteOptions): Omit<StreamRequest, "schema"> {
   const { format, root, append, check = true, lossy } = options;
   const invalid = (message: string): YarrowError => new YarrowError("YARROW_CONFIG_INVALID", message);
-  for (const option of ["base", "dryRun"]) {
-    const value: unknown = options[option as "base"];
-    if (value !== undefined && value !== false) throw invalid(`${option} cannot be used with a stream or with append`);
-  }
+  if (options.base !== undefined || options.dryRun === true)
+    throw invalid(`${options.base === undefined ? "dryRun" : "base"} cannot be used with a stream or with append`);
   if (append === true && (format === "markdown" || format === "text"))
     return { format, root, check, lossy, find: undefined };
   if (append === true) throw invalid(`append needs the format markdown or text, not ${format}`);
@@ -246,7 +254,9 @@ function stopped(name: string, error: unknown, isLost: boolean): unknown {
   const outcome = isLost ? "the text that was saved until then is not taken back" : "the text that had arrived stays";
   const note = `the stream into ${name} has stopped, and ${outcome}`;
   if (!(error instanceof YarrowError) || error.code === "YARROW_COPIES_MISSING") return error;
-  return new YarrowError(error.code, `${error.message}; ${note}`, {
+  // Clients repeat a request that a busy peer has refused, which would write that part twice.
+  const code = error instanceof StreamShareError ? "YARROW_UPDATE_TOO_LARGE" : error.code;
+  return new YarrowError(code, `${error.message}; ${note}`, {
     cause: error.cause,
     ...(error.hint && { hint: error.hint }),
   });

@@ -27,6 +27,8 @@ export const STREAMS_MEMORY_PERCENT = 20;
 export const STREAM_GATHER_MS = 100;
 /** Characters of a stream that are written at once. A faster source waits until they are committed. */
 export const STREAM_BATCH_CHARACTERS = 8 * 1024;
+/** The same for appended plain text, which needs no parsing. Yjs copies the whole text for each batch. */
+export const STREAM_TEXT_BATCH_CHARACTERS = 128 * 1024;
 /** Pieces that are read from a source before the event loop gets a turn. */
 export const STREAM_PIECES_PER_TURN = 256;
 /** How long the source of a stream may send no text, unless `timeoutMs` is given. */

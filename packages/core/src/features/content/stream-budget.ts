@@ -14,6 +14,13 @@ import { STREAMS_MEMORY_PERCENT } from "./limits.ts";
 const SHARE = { starting: 1 / 2, running: 3 / 4 } as const;
 const MIB = 2 ** 20;
 
+/** A user's share is used up. Unlike other errors with this code, its message may be shown to that user. */
+export class StreamShareError extends YarrowError {
+  constructor(message: string) {
+    super("YARROW_PEER_BUSY", message, { hint: "Wait until other streams have ended." });
+  }
+}
+
 /** The memory of one stream. */
 export interface Lease {
   /** Errors: YARROW_PEER_BUSY, or YARROW_UPDATE_TOO_LARGE if so much would not fit on an idle peer either. */
@@ -76,7 +83,7 @@ export class StreamBudget {
     }
     if (this.#fits(held, bytes)) return;
     const message = `the stream needs ${Math.ceil(bytes / MIB)} MiB of memory, which is more than is left of this user's share for streams`;
-    throw new YarrowError("YARROW_PEER_BUSY", message, { hint: "Try again when other streams have ended." });
+    throw new StreamShareError(message);
   }
 
   #fits(held: Held, bytes: number): boolean {

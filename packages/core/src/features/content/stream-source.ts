@@ -1,12 +1,22 @@
 /** Reads the source of a stream, gathers its pieces, and stops a source that misbehaves. */
+import { performance } from "node:perf_hooks";
 import { YarrowError } from "@yarrow/protocol";
+import * as background from "../../base/background.ts";
 import { TIMER_MS_MAX } from "../../engine/loop.ts";
 import { STREAM_BATCH_CHARACTERS, STREAM_GATHER_MS, STREAM_MS_MAX, STREAM_PIECES_PER_TURN } from "./limits.ts";
 
 export interface SourceLimits {
   readonly bytesMax: number;
   readonly silenceMs: number;
+  readonly batchCharacters?: number;
 }
+
+/** The clock by which pieces are gathered. It keeps running under an application's fake timers. */
+const CLOCK = {
+  setTimeout: background.setTimeout,
+  clearTimeout: background.clearTimeout,
+  now: () => performance.now(),
+};
 
 export function isAsyncIterable(value: unknown): value is AsyncIterable<unknown> {
   return typeof (value as Partial<AsyncIterable<unknown>> | null)?.[Symbol.asyncIterator] === "function";
@@ -15,6 +25,8 @@ export function isAsyncIterable(value: unknown): value is AsyncIterable<unknown>
 export class StreamSource {
   readonly #source: AsyncIterable<unknown>;
   readonly #limits: SourceLimits;
+  readonly #batchCharacters: number;
+  readonly #clock: typeof CLOCK;
   /** A pending read of a web stream can be cancelled only through its reader. */
   #iterator: AsyncIterator<unknown> | undefined;
   #gathered = "";
@@ -29,9 +41,11 @@ export class StreamSource {
   #silence: NodeJS.Timeout | undefined;
   #deadline: NodeJS.Timeout | undefined;
 
-  constructor(source: AsyncIterable<unknown>, limits: SourceLimits) {
+  constructor(source: AsyncIterable<unknown>, limits: SourceLimits, clock: typeof CLOCK = CLOCK) {
     this.#source = source;
     this.#limits = limits;
+    this.#batchCharacters = limits.batchCharacters ?? STREAM_BATCH_CHARACTERS;
+    this.#clock = clock;
   }
 
   /** Yields all text that arrived before the end, and then throws the error that ended the source, if any. */
@@ -91,12 +105,12 @@ export class StreamSource {
       if (this.#ending !== undefined) return;
       if (next.done === true) return this.#end("complete");
       this.#add(next.value);
-      if (this.#gathered.length >= STREAM_BATCH_CHARACTERS) {
+      if (this.#gathered.length >= this.#batchCharacters) {
         // The source is not silent while it waits for the peer.
         clearTimeout(this.#silence);
         await new Promise<void>((resume) => (this.#resume = resume));
         if (this.#ending === undefined) this.#silence = listen();
-      } else if (pieces % STREAM_PIECES_PER_TURN === 0) await new Promise(setImmediate);
+      } else if (pieces % STREAM_PIECES_PER_TURN === 0) await background.nextTurn();
     }
   }
 
@@ -113,25 +127,29 @@ export class StreamSource {
       throw new YarrowError("YARROW_UPDATE_TOO_LARGE", `the stream is longer than the limit of ${bytesMax} bytes`);
     this.#silence?.refresh();
     this.#gathered += piece;
-    if (this.#gathered.length >= STREAM_BATCH_CHARACTERS) this.#setDue();
-    else this.#gathering ??= setTimeout(() => this.#setDue(), Math.max(0, this.#nextDueMs - performance.now()));
+    if (this.#gathered.length >= this.#batchCharacters) this.#setDue();
+    else
+      this.#gathering ??= this.#clock.setTimeout(
+        () => this.#setDue(),
+        Math.max(0, this.#nextDueMs - this.#clock.now()),
+      );
   }
 
   /** Leaves the first half of a surrogate pair for the next batch. */
   #take(): string {
-    const batch = this.#gathered.slice(0, STREAM_BATCH_CHARACTERS);
+    const batch = this.#gathered.slice(0, this.#batchCharacters);
     const length = batch.length - ((batch.charCodeAt(batch.length - 1) & 0xfc00) === 0xd800 ? 1 : 0);
     this.#gathered = this.#gathered.slice(length);
     this.#isDue = this.#gathered.length > batch.length - length;
-    if (this.#gathered.length < STREAM_BATCH_CHARACTERS) this.#resume?.();
+    if (this.#gathered.length < this.#batchCharacters) this.#resume?.();
     return batch.slice(0, length);
   }
 
   #setDue(): void {
-    clearTimeout(this.#gathering);
+    this.#clock.clearTimeout(this.#gathering);
     this.#gathering = undefined;
     this.#isDue = true;
-    this.#nextDueMs = performance.now() + STREAM_GATHER_MS;
+    this.#nextDueMs = this.#clock.now() + STREAM_GATHER_MS;
     this.#wake?.();
   }
 

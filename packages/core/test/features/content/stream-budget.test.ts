@@ -2,6 +2,7 @@
 import { PassThrough } from "node:stream";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { StreamBudget, streamBudget } from "../../../src/features/content/stream-budget.ts";
+import { errorBody } from "../../../src/http/error-reply.ts";
 import { startPeer, until } from "../../peers.ts";
 
 const MARKDOWN = { format: "markdown" };
@@ -61,11 +62,20 @@ describe("a peer whose streams share 8 MiB", () => {
     await peer.write("plan", paragraphs(1_200), MARKDOWN);
     const append = (principal) => peer.write("plan", "More.", { ...APPEND, principal });
     const { source, ended } = await begin(peer, "ann");
-    await expect(append("ann")).rejects.toMatchObject(BUSY);
+    const shown = await append("ann").catch((error) => errorBody(error, true));
+    expect(shown).toMatchObject({ ...BUSY, error: expect.stringContaining("this user's share") });
     expect(await append("bob")).toMatchObject({ changed: true });
     source.end();
     expect(await ended).toMatchObject({ changed: true });
     expect(await append("ann")).toMatchObject({ changed: true });
+  });
+
+  it("[STRM7] does not invite a retry of a stream that outgrows its share", async () => {
+    const peer = await startSmallPeer();
+    const { source, ended } = await begin(peer, "ann");
+    started(streamBudget, "bob", 6 * 2 ** 20);
+    source.end(paragraphs(1_000));
+    expect(await ended).toMatchObject({ ...TOO_LARGE, message: expect.stringMatching(/share.*stays/) });
   });
 
   it("[STRM7] stops a stream whose document grows through another write, and refuses the next", async () => {
