@@ -97,6 +97,19 @@ test("the type check finds a wrong method, option and import, and accepts the re
   expect(errors).toEqual(codes.slice(0, 3).map((code) => expect.stringContaining(`${code}:1 `)));
 });
 
+test("the results of writeRecords have a token, unless an entry is typed as a deletion", async () => {
+  const code = `import type { JsonRecord, Peer, WrittenRecord } from "@yarrow/core";
+    type Written = Promise<readonly WrittenRecord[]>;
+    const untyped = async (rows: any[]) => (await peer.writeRecords(rows))[0].token;
+    const generic = async <T extends object>(value: T) => (await peer.writeRecords([{ name, value }]))[0].token;
+    const wrapped = <T extends JsonRecord>(rows: T[]): Written => peer.writeRecords(rows);
+    const derived = (results: ReturnType<Peer["writeRecords"]>): Written => results;
+    const replaced: Peer["writeRecords"] = async (rows: readonly JsonRecord<object>[]): Written => [];
+    // @ts-expect-error
+    (await peer.writeRecords([{ name, delete: true }]))[0].token;`;
+  expect(await typeCheck([{ where: "records", language: "ts", code }])).toEqual([]);
+});
+
 const programs = examples.filter(({ code }) => code.startsWith("const peer = await createPeer({ data:"));
 
 test.for(programs)("[OPS20] the example at $where runs", async ({ code }) => {

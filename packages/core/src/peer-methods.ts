@@ -20,6 +20,7 @@ import { revocationTokens } from "./features/revocations/tokens.ts";
 import type { PeerContext } from "./peer-context.ts";
 import { finishErasure, recordParts, showDocument } from "./peer-backend.ts";
 import { createStatusReader } from "./peer-status.ts";
+import { withOptionChecks } from "./scopes/method-options.ts";
 import { callMethod, createRoutedMethods, OPERATIONS, OTHER_OPERATIONS } from "./scopes/operations.ts";
 import type { RoutedMethod } from "./scopes/operations.ts";
 
@@ -30,7 +31,7 @@ export function createPeerMethods(running: PeerContext): Peer {
   const { parts, services } = running;
   const { store, listener, options, hosting } = parts;
   const methods: Methods = { ...documentMethods(running), ...replicaMethods(running) };
-  return {
+  return withOptionChecks({
     ...createRoutedMethods((method, operation, args) => {
       running.enter(operation, args[0], args[1]);
       const loading = services.features.loader?.loadFor(operation, args);
@@ -75,7 +76,7 @@ export function createPeerMethods(running: PeerContext): Peer {
     on: (event, listen) => services.listeners.add(event, listen),
     close: () => running.close("owner"),
     [Symbol.asyncDispose]: () => running.close("owner"),
-  };
+  });
 }
 
 function documentMethods(running: PeerContext) {

@@ -65,6 +65,13 @@ export interface FailedRecord {
   readonly code: YarrowErrorCode;
 }
 
+/** Only an entry that is typed as a deletion may lack a `token`. One of the type `any` or `unknown` counts as a record. */
+type ResultOf<Entry> = Entry extends { readonly value: unknown }
+  ? WrittenRecord
+  : unknown extends Entry
+    ? WrittenRecord
+    : DeletedRecord;
+
 export interface RecordMethods {
   /**
    * Yields records in order of name or of `sort`, with every write that this peer has acknowledged. Errors: YARROW_CONFIG_INVALID;
@@ -76,8 +83,8 @@ export interface RecordMethods {
    * succeeds or fails by itself, and the results are in the same order. Errors: a `RecordsFailedError` with all results
    * if any has failed; YARROW_FOLLOWER.
    */
-  writeRecords<Entry extends JsonRecord<object> | RecordDeletion = JsonRecord<object>>(
-    records: readonly Entry[],
+  writeRecords<Entry = JsonRecord<object>>(
+    records: readonly (JsonRecord<object> | (Entry & RecordDeletion))[],
     options?: Omit<WriteOptions, "expects">,
-  ): Promise<readonly (Entry extends JsonRecord<object> ? WrittenRecord : DeletedRecord)[]>;
+  ): Promise<readonly (WrittenRecord | ResultOf<Entry>)[]>;
 }

@@ -16,7 +16,12 @@ const HOUR_MS = 3_600_000;
  */
 const CREATED_MAX = 10_000;
 
+/** A dry run is refused as its edit would be, but uses up no document. */
+export type WriteKind = "edit" | "dry-run" | "deletion";
+
 export interface UserLimitParts {
+  /** Whether deleting a name that never existed stores a row, as it does with a `load` hook. */
+  readonly storesEveryDeletion?: boolean;
   /** Whether a document with this name has ever existed. */
   readonly isKnown: (name: string) => boolean;
   readonly counters: Pick<Counters, "userRefusals">;
@@ -47,19 +52,25 @@ export class UserLimits {
   }
 
   /** Why the user may not write to the document now, or undefined if they may. Readers are not limited. */
-  refuseWrite({ user, access }: Pick<Grant, "user" | "access">, name: string | undefined): string | undefined {
+  refuseWrite(
+    { user, access }: Pick<Grant, "user" | "access">,
+    name: string | undefined,
+    kind: WriteKind = "edit",
+  ): string | undefined {
     if (access === "read") return undefined;
     if (!this.#bytes.has(user)) {
       this.#parts.counters.userRefusals.bytes += 1;
       return `you have reached the limit of ${this.#bytes.limit} bytes per hour`;
     }
     if (name === undefined || this.#parts.isKnown(name)) return undefined;
+    if (kind === "deletion" && this.#parts.storesEveryDeletion !== true) return undefined;
     const created = JSON.stringify([user, name]);
     if (this.#created.get(created)) return undefined;
     if (!this.#documents.has(user)) {
       this.#parts.counters.userRefusals.documents += 1;
       return `you have reached the limit of ${this.#documents.limit} new documents per hour`;
     }
+    if (kind === "dry-run") return undefined;
     this.#documents.take(user);
     this.#created.set(created, true);
     return undefined;

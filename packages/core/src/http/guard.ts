@@ -36,11 +36,13 @@ export interface Demand {
   readonly right: Right;
   readonly scope: Scope;
   /** Whether the request can reveal deleted text. */
-  readonly history?: boolean;
+  readonly history?: boolean | undefined;
   /** An admitted caller needs the right only now, for one item of its request. A refusal is no failed authentication. */
   readonly isForItem?: true;
   /** The request counts as one of its user's sessions. */
-  readonly isSession?: boolean;
+  readonly isSession?: boolean | undefined;
+  /** See `Route.isRead`. */
+  readonly isRead?: boolean | undefined;
   /** Aborted when the request is over. */
   readonly done: AbortSignal;
   /** Ends the request because its credential is no longer sufficient. */
@@ -93,11 +95,16 @@ export class RequestAccess {
   }
 
   /** Throws unless the caller has the right. From then on, losing it aborts {@link signal}. */
-  async demand(request: HttpRequest, right: Right, scope: Scope, history = false, isSession = false): Promise<Caller> {
+  async demand(
+    request: HttpRequest,
+    right: Right,
+    scope: Scope,
+    traits: Pick<Demand, "history" | "isSession" | "isRead">,
+  ): Promise<Caller> {
     const revoke = (reason: HttpError): void => this.#ended.abort((this.#revocation ??= reason));
-    const admitted = await this.#guard.admit(request, { right, scope, history, isSession, done: this.#done, revoke });
+    const admitted = await this.#guard.admit(request, { right, scope, ...traits, done: this.#done, revoke });
     if (!includes(admitted.right, right)) throw this.#guard.refuse(right);
-    if (history && admitted.history === false) throw refuseHistory();
+    if (traits.history === true && admitted.history === false) throw refuseHistory();
     this.#admitted.push(admitted);
     return admitted;
   }

@@ -4,6 +4,7 @@
  */
 import { NAME_BYTES_MAX, YarrowError } from "@yarrow/protocol";
 import type { z } from "zod";
+import { isDryRun } from "../scopes/method-options.ts";
 import { OPERATIONS, operationOfRoute } from "../scopes/operations.ts";
 import type { Operation } from "../scopes/operations.ts";
 import { spaceOf } from "../scopes/space-name.ts";
@@ -67,6 +68,9 @@ const OPERATION_OF = new Map<unknown, Operation>(
 );
 
 const PATHS = [...new Set(Object.keys(ROUTES).map((key) => key.slice(key.indexOf(" ") + 1)))].join(", ");
+
+/** The routes for which an ignored parameter has been logged. */
+const warned = new Set<Route>();
 
 /** The caller must abort `done` when the response has been sent or the client has disconnected. */
 export async function respond(request: HttpRequest, guard: Guard, api: Api, done: AbortSignal): Promise<Reply> {
@@ -139,6 +143,7 @@ async function prepare(
   const caller = await admit(access, request, route, scope);
   if (route.isForOperators && guard.isPublic) throw guard.refuse("operate");
   const { sources, replica, handle } = await availableTarget(api, route, scope, spaces);
+  if (known.length === 0 && isWrite(route, request)) checkIgnored(route, request.search, api.log);
   const query = readQuery(route, known, request.search);
   // This comes before the body, so that a slow application does not keep uploads in memory.
   if (name !== undefined && replica?.load !== undefined && operation.scope === "name" && !operation.skipsLoad) {
@@ -152,7 +157,7 @@ async function prepare(
   const actor = { name: operation.scope === "name" ? name?.slice(0, NAME_BYTES_MAX) : undefined, user, address: "" };
   activity?.received(actor, 1, 0);
   const countBytes = (bytes: number): void => {
-    guard.received?.(actor.user, bytes);
+    if (!route.isRead) guard.received?.(actor.user, bytes);
     activity?.received(actor, 0, bytes);
   };
   const sender = {
@@ -179,7 +184,7 @@ async function prepare(
       await access.confirm();
       activity?.sent(actor, bytes);
     },
-    demand: (right, scope) => access.demand(request, right, scope),
+    demand: (right, scope) => access.demand(request, right, scope, { isRead: route.isRead }),
     check: (right, scope) => access.check(request, right, scope),
     countBytes,
     principal: caller.user ?? (query as { readonly principal?: string }).principal ?? "",
@@ -197,7 +202,12 @@ function admit(
   route: Route,
   scope: Scope,
 ): ReturnType<RequestAccess["demand"]> {
-  return access.demand(request, route.right, scope, route.history?.(request.search), route.body?.streaming?.isSession);
+  const [history, isSession] = [route.history?.(request.search), route.body?.streaming?.isSession];
+  return access.demand(request, route.right, scope, { history, isSession, isRead: route.isRead });
+}
+
+function isWrite({ isRead }: Route, { method }: HttpRequest): boolean {
+  return !isRead && method !== "GET" && method !== "HEAD";
 }
 
 /** Errors: YARROW_PEER_BUSY if the disk is stalled, and those of {@link SourceRouter.select}. */
@@ -293,6 +303,21 @@ function withoutUrlToken(request: HttpRequest): HttpRequest {
   return { ...request, source: Object.create(source, { url: { value: url, enumerable: true } }) as typeof source };
 }
 
+/** A write that has no parameters ignores those that it gets, unless the caller expects it to change nothing. */
+function checkIgnored(route: Route, search: URLSearchParams, log: Api["log"]): void {
+  for (const [name, value] of search) {
+    if (isDryRun(name) && value !== "false" && value !== "0")
+      throw new HttpError(400, `unknown parameter ${name}; this route has no dry run, and nothing was changed`);
+    if (name === "token" || warned.has(route)) continue;
+    warned.add(route);
+    const fields = {
+      route: Object.entries<unknown>(ROUTES).find(([, one]) => one === route)![0],
+      parameter: name.slice(0, 80),
+    };
+    log({ level: "warn", message: "ignored an unknown parameter of an HTTP request", fields });
+  }
+}
+
 function readQuery(route: Route, known: readonly string[], search: URLSearchParams): unknown {
   // Monitors and caches add their own parameters, so a route without parameters ignores all of them.
   if (known.length === 0) return {};
@@ -309,7 +334,8 @@ function readQuery(route: Route, known: readonly string[], search: URLSearchPara
 }
 
 function describeIssue(error: z.ZodError, given: Readonly<Record<string, string>>, known: readonly string[]): string {
-  const [issue] = error.issues;
+  // An unknown parameter comes first, because it may be a misspelling of one that is missing.
+  const issue = error.issues.find(({ code }) => code === "unrecognized_keys") ?? error.issues[0];
   if (issue?.code === "unrecognized_keys")
     return `unknown parameter ${issue.keys[0]}; this route accepts ${known.join(", ")}`;
   const name = String(issue?.path[0]);

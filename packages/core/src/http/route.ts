@@ -211,6 +211,8 @@ export interface Route<Query = unknown, Body = unknown, Result = unknown> extend
   readonly right: Right;
   /** Whether applications are refused, whatever their rights, because the answer reveals the activity of other users. */
   readonly isForOperators?: true;
+  /** The route only reads, although its method is POST, so the quotas of writes do not apply. */
+  readonly isRead?: true;
   /**
    * Derives the scope of `right` from the raw parameters, before they are validated. Without it, the scope is the
    * document in the path, or all documents if the path names none.
@@ -252,6 +254,7 @@ interface RouteSpec<
   readonly summary: string;
   readonly right: Right;
   readonly isForOperators?: true;
+  readonly isRead?: true;
   readonly scope?: Route["scope"];
   readonly scopeOfBody?: (body: Body) => Scope;
   readonly skipsLoad?: NonNullable<Route["skipsLoad"]>;

@@ -11,6 +11,7 @@ import { mayUseCookies } from "../auth/origins.ts";
 import type { OriginGuard } from "../auth/origins.ts";
 import { refusesUser } from "../auth/refused-users.ts";
 import { subjectOf } from "../auth/revocation-list.ts";
+import type { WriteKind } from "../auth/user-limits.ts";
 import type { AskingRequest } from "../api/auth.ts";
 import { corsHeaders } from "./cors.ts";
 import type { CorsHeaders } from "./cors.ts";
@@ -69,10 +70,10 @@ export class ServiceGuard implements Guard {
         reject(errorFor(answer, source));
       });
     });
-    if (method !== "GET" && method !== "HEAD" && includes(grant.access, demand.right)) {
+    if (method !== "GET" && method !== "HEAD" && !demand.isRead && includes(grant.access, demand.right)) {
       // Only a route that writes can create the document, so only then does it count against the document quota.
       const isCounted = includes(demand.right, "write") && !(isForItem && grant.isBackend);
-      const overQuota = users.refuseWrite(grant, isCounted ? name : undefined);
+      const overQuota = users.refuseWrite(grant, isCounted ? name : undefined, kindOf(request, demand));
       if (overQuota !== undefined) throw new HttpError(429, overQuota, RETRY_LATER, isForItem && IMPORT_MORE);
     }
     if (demand.isSession === true && includes(grant.access, demand.right) && !demand.done.aborted) {
@@ -137,6 +138,12 @@ export class ServiceGuard implements Guard {
       if (until <= Date.now()) await grants.ask(source, subjectOf(scope), answered, first.user);
     };
   }
+}
+
+/** Every route honours `dryRun` or refuses it. Of the items of a request, only deletions need the right to manage. */
+function kindOf({ method, search }: HttpRequest, { right, isForItem }: Demand): WriteKind {
+  if (search.get("dryRun") === "true") return "dry-run";
+  return method === "DELETE" || (isForItem && right === "manage") ? "deletion" : "edit";
 }
 
 function isRenameLookup({ method, path }: HttpRequest): boolean {

@@ -21,6 +21,7 @@ interface AuthenticationOptions {
   readonly userLimits: UserLimitOptions;
   readonly allowOrigins?: readonly string[] | undefined;
   readonly config?: { readonly keepDeleted?: number };
+  readonly load?: unknown;
   readonly log: (line: LogLine) => void;
 }
 
@@ -33,13 +34,13 @@ interface AuthenticationParts {
 
 /** Returns undefined if the peer has no `authorize` function. */
 export function createAuthentication(
-  { authorize, log, userLimits, allowOrigins, config }: AuthenticationOptions,
+  { authorize, log, userLimits, allowOrigins, config, load }: AuthenticationOptions,
   { sessions, counters, isKnown }: AuthenticationParts,
 ): Authentication | undefined {
   if (authorize === undefined) return undefined;
   const keepsDeleted = (config?.keepDeleted ?? 0) > 0;
   const authorizer = new Authorizer({ authorize, log, allowOrigins, counters, keepsDeleted });
-  const users = new UserLimits(userLimits, { isKnown, counters });
+  const users = new UserLimits(userLimits, { isKnown, counters, storesEveryDeletion: load !== undefined });
   return {
     authorizer,
     grants: new Grants(authorizer, sessions, users),

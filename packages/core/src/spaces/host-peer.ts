@@ -12,6 +12,7 @@ import { namesOf } from "../features/records/write-records.ts";
 import { revocationTokens } from "../features/revocations/tokens.ts";
 import { listNames, requireAll } from "../scopes/combine.ts";
 import type { Outcome } from "../scopes/combine.ts";
+import { withOptionChecks } from "../scopes/method-options.ts";
 import { callMethod, createRoutedMethods } from "../scopes/operations.ts";
 import type { Operation } from "../scopes/operations.ts";
 import { spaceOf } from "../scopes/space-name.ts";
@@ -29,7 +30,7 @@ export function createHostPeer(host: Host, plan: (spaces: SpaceList) => Plans): 
     const isWhole = operation.combine !== undefined && directory.hosted.length > 0;
     return isWhole ? runEverywhere(directory, operation, call) : call(select(directory, operation, args));
   });
-  return {
+  return withOptionChecks({
     ...routed,
     documents: (options = {}) => {
       directory.assertOpen();
@@ -85,7 +86,7 @@ export function createHostPeer(host: Host, plan: (spaces: SpaceList) => Plans): 
     on: (event, listener) => host.listeners.add(event, listener),
     close: () => host.close("owner"),
     [Symbol.asyncDispose]: () => host.close("owner"),
-  };
+  });
 }
 
 function select(directory: Directory, { scope, optionsAt = 0, takesName }: Operation, args: readonly unknown[]): Peer {

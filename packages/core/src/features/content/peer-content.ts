@@ -58,8 +58,7 @@ export class PeerContent {
 
   /** See `Peer.read`. */
   async read<Format extends ContentFormat>(name: string, options: ReadOptions<Format>): Promise<ReadResult<Format>> {
-    checkReadOptions(options);
-    const { version, root, format } = options;
+    const { version, root, format } = checkReadOptions(options);
     const past = version === undefined ? undefined : await this.#parts.versions.open(name, version);
     const rendered = await (past ? this.renderPast(past, options) : this.render(name, undefined, { root, format }));
     const content = contentOf(rendered) as ReadResult<Format>["content"];

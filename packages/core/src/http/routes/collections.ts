@@ -83,6 +83,7 @@ export const collectionRoutes = {
   "POST /changes": route({
     summary: "Read the documents that a collection lacks or that have changed, in batches, one per line",
     right: "read",
+    isRead: true,
     scope: prefixScope,
     query: {
       prefix,

@@ -50,6 +50,7 @@ export const readingRoutes = {
   "POST /query": route({
     summary: "Run a read-only SQL query over all documents",
     right: "read",
+    isRead: true,
     body: jsonBody(query, QUERY_BODY_BYTES_MAX),
     result: z.object({
       columns: list(z.string()),
@@ -81,6 +82,7 @@ export const readingRoutes = {
   "POST /wait": hostRoute({
     summary: "Wait until this peer has the write that a consistency token identifies",
     right: "read",
+    isRead: true,
     // Waiting reveals the state of the token's document and of no other.
     scope: (search) => ({ name: documentOfToken(search.get("token") ?? "") }),
     query: {

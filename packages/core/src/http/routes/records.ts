@@ -95,6 +95,7 @@ export const recordRoutes = {
   "POST /records/find": route({
     summary: "Find records as `GET /records` does, with conditions that do not fit into a URL",
     right: "read",
+    isRead: true,
     scope: prefixScope,
     query: { prefix },
     body: jsonBody(
