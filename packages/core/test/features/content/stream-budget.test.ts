@@ -73,8 +73,8 @@ describe("a peer whose streams share 8 MiB", () => {
   it("[STRM7] does not invite a retry of a stream that outgrows its share", async () => {
     const peer = await startSmallPeer();
     const { source, ended } = await begin(peer, "ann");
-    started(streamBudget, "bob", 6 * 2 ** 20);
-    source.end(paragraphs(1_000));
+    started(streamBudget, "bob", 5.5 * 2 ** 20);
+    source.end(paragraphs(1_500));
     expect(await ended).toMatchObject({ ...TOO_LARGE, message: expect.stringMatching(/share.*stays/) });
   });
 
