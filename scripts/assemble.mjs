@@ -112,6 +112,24 @@ async function assemble() {
   declareCommonJs(".");
   for (const built of ["peer/bin", "peer/dist", "playground/dist"])
     await cp(join(root, "apps", built), join(root, "lib", built), { recursive: true });
+  mergeBillsOfMaterials(join(root, "lib"));
+}
+
+/** Writes one CycloneDX file with the libraries of all bundles. */
+function mergeBillsOfMaterials(folder) {
+  const paths = listFiles(folder)
+    .filter((path) => path.endsWith(".cdx.json"))
+    .sort();
+  const parts = paths.map((path) => JSON.parse(readFileSync(join(folder, path), "utf8")));
+  const libraries = new Map(parts.flatMap((part) => part.components).map((library) => [library["bom-ref"], library]));
+  const { name, version } = readManifest(".");
+  const whole = {
+    ...parts[0],
+    metadata: { ...parts[0].metadata, component: { type: "library", name, version, "bom-ref": name } },
+    components: [...libraries.values()],
+    dependencies: [{ ref: name, dependsOn: [...libraries.keys()] }],
+  };
+  writeFileSync(join(folder, "sbom.cdx.json"), `${JSON.stringify(whole, undefined, 2)}\n`);
 }
 
 /** A checkout may have CRLF, with which the first line of the command would not start Node.js on Linux. */

@@ -10,6 +10,7 @@ import { normalize } from "node:path";
 import { fileURLToPath } from "node:url";
 import { defaultServerConditions, defineConfig } from "vite";
 import type { Plugin, Rolldown } from "vite";
+import { bundledLibraries } from "../../scripts/bundled-libraries.ts";
 
 const pathOf = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
 const threads = pathOf("../../packages/core/src/threads/");
@@ -51,15 +52,13 @@ const DAEMON: Rolldown.RolldownOptions = {
 };
 
 export default defineConfig(({ mode }) => ({
-  plugins: [requireHttp()],
+  plugins: [requireHttp(), mode !== "daemon" && bundledLibraries()],
   build: {
     ssr: true,
     target: "node22",
     minify: false,
     reportCompressedSize: false,
-    ...(mode === "daemon"
-      ? { emptyOutDir: false, rolldownOptions: DAEMON }
-      : { license: { fileName: "LICENSES.md" }, rolldownOptions: COMMANDS }),
+    ...(mode === "daemon" ? { emptyOutDir: false, rolldownOptions: DAEMON } : { rolldownOptions: COMMANDS }),
   },
   ssr: {
     noExternal: true,

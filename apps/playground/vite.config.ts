@@ -2,10 +2,12 @@
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vite";
 import type { UserConfig } from "vite";
+import { bundledLibraries } from "../../scripts/bundled-libraries.ts";
 
 const playground: UserConfig = {
   // Relative URLs, so that the built page can be served from any path.
   base: "./",
+  plugins: [bundledLibraries()],
   build: {
     outDir: "dist",
     emptyOutDir: true,
@@ -18,6 +20,7 @@ const playground: UserConfig = {
 const adminConsole: UserConfig = {
   root: fileURLToPath(new URL("console", import.meta.url)),
   base: "./",
+  plugins: [bundledLibraries()],
   // The console's Content-Security-Policy does not allow data URLs, so nothing is inlined.
   build: { outDir: "../dist/console", emptyOutDir: true, target: "es2023", assetsInlineLimit: 0 },
 };

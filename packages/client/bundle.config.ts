@@ -7,6 +7,7 @@
 import { readFileSync, readdirSync } from "node:fs";
 import { join, sep } from "node:path";
 import { defaultServerConditions, defineConfig } from "vite";
+import { bundledLibraries } from "../../scripts/bundled-libraries.ts";
 import manifest from "./package.json" with { type: "json" };
 
 const sources = join(import.meta.dirname, "src");
@@ -21,13 +22,13 @@ export default defineConfig(({ mode }) => {
   const [names, extension] = mode === "cjs" ? [entryPoints, "cjs"] : [borrowers, "js"];
   return {
     root: import.meta.dirname,
+    plugins: [mode !== "cjs" && bundledLibraries()],
     build: {
       ssr: true,
       target: "node22",
       emptyOutDir: false,
       minify: false,
       reportCompressedSize: false,
-      license: mode !== "cjs" && { fileName: "LICENSES.md" },
       rolldownOptions: {
         input: Object.fromEntries(names.map((name) => [name, join(sources, `${name}.ts`)])),
         external: (id) => libraries.includes(id.split("/")[0]),

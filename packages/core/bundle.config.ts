@@ -13,6 +13,7 @@ import { normalize } from "node:path";
 import { fileURLToPath } from "node:url";
 import { defaultServerConditions, defineConfig } from "vite";
 import type { Plugin, Rolldown } from "vite";
+import { bundledLibraries } from "../../scripts/bundled-libraries.ts";
 
 const pathOf = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
 const { dependencies, peerDependencies } = JSON.parse(readFileSync(pathOf("../../package.json"), "utf8")) as Record<
@@ -28,6 +29,8 @@ const external = Object.keys({ ...dependencies, ...peerDependencies }).filter((n
 /** These must run before any library loads. A bundle loads its imports first, so they need a file of their own. */
 const FIRST = ["src/node-version.ts", "src/documents/yjs-copies.ts"].map(pathOf);
 const LIBRARY = ["src/index.ts", "src/command.ts"];
+const THREADS = readdirSync(pathOf("src/threads"));
+const CONSOLE = "playground/dist/console";
 /** Each file adds to the time to start, so everything that an entry point always loads goes into few of them. */
 const GROUPS: Rolldown.CodeSplittingGroup[] = [
   { name: "first", test: (id) => FIRST.includes(normalize(id)), priority: 1 },
@@ -44,7 +47,7 @@ const MODES: Record<string, Mode> = {
   esm: { input: LIBRARY, format: "es", groups: GROUPS },
   cjs: { input: LIBRARY, format: "cjs", groups: GROUPS },
   threads: {
-    input: readdirSync(pathOf("src/threads")).map((name) => `src/threads/${name}`),
+    input: THREADS.map((name) => `src/threads/${name}`),
     format: "es",
   },
 };
@@ -54,7 +57,8 @@ export default defineConfig(({ mode }) => {
   const extension = format === "es" ? "js" : "cjs";
   return {
     root: pathOf("."),
-    plugins: [keepFirst(), ...(format === "es" ? [requireHttp()] : [])],
+    // The CommonJS builds contain no other libraries.
+    plugins: [keepFirst(), format === "es" && [requireHttp(), bundledLibraries(mode === "esm" ? "" : `-${mode}`)]],
     build: {
       ssr: true,
       target: "node22",
@@ -63,8 +67,6 @@ export default defineConfig(({ mode }) => {
       minify: false,
       sourcemap: true,
       reportCompressedSize: false,
-      // The CommonJS builds contain no other libraries.
-      license: format === "es" && { fileName: mode === "esm" ? "LICENSES.md" : `LICENSES-${mode}.md` },
       rolldownOptions: {
         input: input.map(pathOf),
         external: (id) => external.some((name) => id === name || id.startsWith(`${name}/`)),
@@ -76,6 +78,7 @@ export default defineConfig(({ mode }) => {
           entryFileNames: `[name].${extension}`,
           chunkFileNames: `[name]-[hash].${extension}`,
           codeSplitting: { groups },
+          postFooter: ({ isEntry, name }) => (isEntry && name === "index" ? referencesForTracers(format) : ""),
           comments: false,
           dynamicImportInCjs: false,
           sourcemapExcludeSources: true,
@@ -85,6 +88,23 @@ export default defineConfig(({ mode }) => {
     ssr: { noExternal: true, resolve: { conditions: ["yarrow-src", ...defaultServerConditions] } },
   };
 });
+
+/**
+ * Next.js, Nuxt and Vercel deploy only the files that a program's text refers to. This code never runs, and names the
+ * files whose paths are computed: those of the threads and the console.
+ */
+function referencesForTracers(format: Mode["format"]): string {
+  const assets = readdirSync(pathOf(`../../apps/${CONSOLE}/assets`)).map((name) => `assets/${name}`);
+  const pages = ["index.html", ...assets].map((name) => `"../../${CONSOLE}/${name}"`);
+  return [
+    "if (globalThis.yarrowFileTracing) {",
+    ...THREADS.map((name) => `import("./${name.replace(/\.ts$/, ".js")}");`),
+    ...pages.map((path) =>
+      format === "es" ? `new URL(${path}, import.meta.url);` : `require("node:path").join(__dirname, ${path});`,
+    ),
+    "}",
+  ].join("\n");
+}
 
 /** The package declares that it has no side effects, so the bundler would drop these modules. */
 function keepFirst(): Plugin {

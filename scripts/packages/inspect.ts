@@ -15,6 +15,8 @@ export async function inspect(tarball: string): Promise<void> {
     "lib/core/dist/index.d.ts",
     "lib/playground/dist/index.html",
     "lib/playground/dist/console/index.html",
+    "lib/playground/dist/LICENSES.md",
+    "lib/playground/dist/console/LICENSES.md",
     "lib/peer/dist/LICENSES.md",
     "lib/core/dist/LICENSES.md",
     "lib/core/dist/LICENSES-threads.md",
@@ -27,4 +29,18 @@ export async function inspect(tarball: string): Promise<void> {
   );
   if (missing.length > 0) throw new Error(`the tarball is missing ${missing.join(", ")}`);
   if (useless.length > 0) throw new Error(`the tarball contains unnecessary files: ${useless.join(", ")}`);
+  await checkBillOfMaterials(
+    tarball,
+    listed.filter((name) => /\/LICENSES.*\.md$/.test(name)),
+  );
+}
+
+/** Two tools list the bundled libraries independently, so one checks the other. */
+async function checkBillOfMaterials(tarball: string, licenceFiles: readonly string[]): Promise<void> {
+  const licences = await run(["tar", "xzOf", tarball, ...licenceFiles], root);
+  const bill = (await run(["tar", "xzOf", tarball, "package/lib/sbom.cdx.json"], root)).replaceAll("%40", "@");
+  const libraries = [...licences.matchAll(/^## (\S+) - (\d\S+)/gm)].map(([, name, version]) => `${name}@${version}`);
+  const unlisted = libraries.filter((library) => !bill.includes(`pkg:npm/${library}`));
+  if (unlisted.length > 0) throw new Error(`the bill of materials lacks ${unlisted.join(", ")}`);
+  if (!licences.includes("SIL OPEN FONT LICENSE")) throw new Error("the font's licence is missing");
 }

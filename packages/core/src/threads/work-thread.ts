@@ -11,25 +11,30 @@ import type { WorkAnswer } from "../engine/shared-workers.ts";
 import type { Batch, BatchResult, Job, JobResult } from "../engine/jobs.ts";
 import { keepConnectionTo } from "../store/kept-connection.ts";
 
+type DoJob = (job: Job) => Promise<JobResult>;
+
 /** Buffers of more than this are collected after a job, because the main thread is about to copy a result as large. */
 const COLLECTED_BYTES_MIN = 32 * 2 ** 20;
 
 lowerThreadPriority(5);
 collectWhenIdle(globalThis.gc);
-const { doJob } = await import("./do-job.ts");
+// No top-level `await`, which would fail an application's CommonJS build that includes this package.
+void import("./do-job.ts").then(({ doJob }) => serve(doJob));
 
-serveJobs<Job | Batch, WorkAnswer>(async (job, answer) => {
-  const first = job.kind === "batch" ? job.jobs[0] : job;
-  keepConnectionTo(first?.kind === "task" ? first.folder : undefined);
-  const result = await (job.kind === "batch" ? doBatch(job) : doJob(job));
-  const heap = getHeapStatistics();
-  const isSpent = heap.total_physical_size > WORK_SPENT_HEAP_MIB * 2 ** 20;
-  if (!isSpent && heap.external_memory > COLLECTED_BYTES_MIN) globalThis.gc?.();
-  // A snapshot has a buffer of its own, and cloning it would make two more copies of the document.
-  answer({ result, isSpent }, result.kind === "compact" ? [result.snapshot.buffer as ArrayBuffer] : []);
-});
+function serve(doJob: DoJob): void {
+  serveJobs<Job | Batch, WorkAnswer>(async (job, answer) => {
+    const first = job.kind === "batch" ? job.jobs[0] : job;
+    keepConnectionTo(first?.kind === "task" ? first.folder : undefined);
+    const result = await (job.kind === "batch" ? doBatch(job, doJob) : doJob(job));
+    const heap = getHeapStatistics();
+    const isSpent = heap.total_physical_size > WORK_SPENT_HEAP_MIB * 2 ** 20;
+    if (!isSpent && heap.external_memory > COLLECTED_BYTES_MIN) globalThis.gc?.();
+    // A snapshot has a buffer of its own, and cloning it would make two more copies of the document.
+    answer({ result, isSpent }, result.kind === "compact" ? [result.snapshot.buffer as ArrayBuffer] : []);
+  });
+}
 
-async function doBatch({ jobs }: Batch): Promise<BatchResult> {
+async function doBatch({ jobs }: Batch, doJob: DoJob): Promise<BatchResult> {
   const endsAtMs = performance.now() + WORK_BATCH_MS;
   const results: JobResult[] = [];
   for (const job of jobs) {
