@@ -8,9 +8,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { useFromCommonJs } from "./packages/commonjs.ts";
 import { useInFrontEnd } from "./packages/front-end.ts";
+import { HOSTS, installHosts } from "./packages/hosts.ts";
 import { inspect } from "./packages/inspect.ts";
 import { INSTALL_METHODS, checkTypes, commit, installAndUse, pack } from "./packages/install.ts";
+import { run } from "./packages/run.ts";
 import { smokeTest } from "./smoke/smoke-test.ts";
+
+/** The oldest supported release and the newest, as versions of the npm package `node`. */
+const OTHER_NODES = ["22.14.0", "latest"];
 
 const everywhere = process.argv.includes("--everywhere");
 const windowsNode = process.env["YARROW_TEST_WINDOWS_NODE"];
@@ -41,12 +46,26 @@ try {
       sources.file.then((tarball) => smokeTest(join(folder, "smoke"), tarball, windowsNode)),
     ),
     ...installs,
+    useInHosts(sources.file),
   ]);
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }
 
-async function report(what: string, work: Promise<void>): Promise<void> {
+/** These need the processor more than the registry, so they run one at a time. */
+async function useInHosts(packed: Promise<string>): Promise<void> {
+  const installed = packed.then((tarball) => installHosts(join(folder, "hosts"), tarball));
+  for (const [name, use] of Object.entries(HOSTS)) await report(name, installed.then(use));
+  for (const version of OTHER_NODES) {
+    const node = ["npx", "-y", `--package=node@${version}`, "--", "node", "--experimental-strip-types"];
+    const tested = packed.then((tarball) =>
+      run(["env", "-u", "YARROW_TEST_WINDOWS_NODE", ...node, join(import.meta.dirname, "smoke.ts"), tarball], folder),
+    );
+    await report(`the smoke test on Node.js ${version}`, tested);
+  }
+}
+
+async function report(what: string, work: Promise<unknown>): Promise<void> {
   try {
     await work;
     console.log(`✓ ${what}`);

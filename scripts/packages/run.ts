@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 const execute = promisify(execFile);
 
 /** Each command takes under a minute on an idle machine, so this only catches a hang. */
-const LIMIT_MS = 600_000;
+export const LIMIT_MS = 600_000;
 
 /** Returns the command's stdout. On failure, rejects with all of its output. */
 export async function run([command = "", ...args]: readonly string[], cwd: string): Promise<string> {
