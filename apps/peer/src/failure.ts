@@ -11,7 +11,9 @@ import { paint, printable } from "./terminal/paint.ts";
 export function describeFailure(error: unknown, debug: boolean): string {
   const lines: string[] = [];
   if (error instanceof YarrowError) {
-    lines.push(`${paint("yarrow:", "bold")} ${paint(error.code, "red")} ${asText(error.message)}`);
+    // That advice is for programs that embed a peer.
+    const message = error.message.replace(/; with hot reloading .*/, "");
+    lines.push(`${paint("yarrow:", "bold")} ${paint(error.code, "red")} ${asText(message)}`);
     if (error.hint !== undefined) lines.push(`  ${paint("hint:", "cyan")} ${asText(error.hint)}`);
   } else {
     const message = asText(messageOf(error));

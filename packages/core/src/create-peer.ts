@@ -1,4 +1,5 @@
 /** `createPeer`: opens a data folder and starts a peer on it. */
+import { withoutContext } from "./base/background.ts";
 import { replicaBudgets } from "./base/memory-budget.ts";
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
@@ -9,6 +10,7 @@ import { Replica } from "@yarrow/replica";
 import type { Phase, Store } from "@yarrow/replica";
 import type * as Y from "yjs";
 import { PeerArchive } from "./archive/peer-archive.ts";
+import { checkPermissions } from "./base/check-permissions.ts";
 import { checkThreads } from "./base/check-threads.ts";
 import { createCredentials } from "./members/credentials.ts";
 import type { PeerCredentials } from "./members/credentials.ts";
@@ -57,14 +59,17 @@ const ISOLATED =
  * Starts a peer. Resolves when it is listening and accepts writes; links to other peers connect in the background.
  * Errors: YARROW_CONFIG_INVALID, YARROW_INSTALL_INCOMPLETE, YARROW_LISTEN_INSECURE, YARROW_LISTEN_FAILED,
  * YARROW_CLUSTER_MISMATCH, YARROW_STORE_LOCKED, YARROW_STORE_NEWER, YARROW_STORE_CORRUPT, YARROW_SQLITE_UNSUPPORTED,
- * YARROW_DISK_SPACE_LOW.
+ * YARROW_DISK_SPACE_LOW, YARROW_NODE_UNSUPPORTED.
  */
 export async function createPeer<Doc = Y.Doc>(options: PeerOptions<Doc>): Promise<Peer<Doc>> {
+  // The peer outlives the request in which a framework may create it.
+  const peer = await withoutContext(() => open(options as PeerOptions));
   // The cast is safe: documents are created with the copy of Yjs in the options.
-  return (await open(options as PeerOptions)) as unknown as Peer<Doc>;
+  return peer as unknown as Peer<Doc>;
 }
 
 async function open(options: PeerOptions): Promise<Peer> {
+  checkPermissions();
   const checked = checkOptions(options);
   checkThreads();
   settleTimerShape();

@@ -14,3 +14,19 @@ it.each(["before", "after"])("[API8] a peer that is opened %s time stands still 
   expect((await peer.show("n"))?.roots["body"]?.value).toBe("kept");
   await peer.close();
 });
+
+it("[HOST2] consumers, streams and the query index go on under fake timers", async () => {
+  vi.useFakeTimers();
+  const peer = await startPeer();
+  const handled = Promise.withResolvers();
+  await peer.consume("store", ({ name }) => handled.resolve(name), { debounceMs: 5 });
+  async function* source() {
+    yield "lemons ";
+    await handled.promise;
+    yield "and limes";
+  }
+  const { token } = await peer.write("n", source(), { format: "text" });
+  expect(await handled.promise).toBe("n");
+  expect((await peer.search("limes", { after: token })).total).toBe(1);
+  await peer.close();
+});

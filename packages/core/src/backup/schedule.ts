@@ -14,9 +14,9 @@
  */
 import fs from "node:fs";
 import path from "node:path";
-import { setImmediate as nextTurn } from "node:timers/promises";
 import type { PeerId } from "@yarrow/protocol";
 import { YarrowError } from "@yarrow/protocol";
+import { nextTurn } from "../base/background.ts";
 import { removeSync } from "../base/held-files.ts";
 import { messageOf } from "../base/error-message.ts";
 import { TIMER_MS_MAX } from "../engine/loop.ts";

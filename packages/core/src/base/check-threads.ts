@@ -12,6 +12,10 @@ export function checkThreads(): void {
   throw new YarrowError(
     "YARROW_INSTALL_INCOMPLETE",
     `${missing} is missing: worker threads start from separate files, which bundlers leave out`,
-    { hint: "Exclude @yarrow/core from the bundle, for example with --external:@yarrow/core in esbuild." },
+    {
+      hint:
+        "Exclude @yarrow/core from the bundle, for example with --external:@yarrow/core in esbuild. " +
+        "If it is excluded, deploy the whole package.",
+    },
   );
 }

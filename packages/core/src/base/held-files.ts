@@ -5,7 +5,7 @@
 import fs from "node:fs";
 import { rename, rm } from "node:fs/promises";
 import path from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
+import { sleep } from "./background.ts";
 
 /** The pauses between attempts, about two seconds in all. */
 const PAUSES_MS = process.platform === "win32" ? [1, 5, 20, 50, 100, 200, 400, 600, 600] : [];
@@ -59,7 +59,7 @@ async function retry(change: () => Promise<void>): Promise<void> {
       return await change();
     } catch (error) {
       if (!isHeld(error)) throw error;
-      await delay(pauseMs);
+      await sleep(pauseMs);
     }
   }
   return change();

@@ -5,8 +5,8 @@
  * Both share one queue, so that a client's old connection has ended before its new one begins. The number of open
  * connections bounds the queue.
  */
-// Import the real timers, because an embedder's tests may replace the global ones.
-import { setImmediate } from "node:timers";
+import { AsyncResource } from "node:async_hooks";
+import { setImmediate } from "./background.ts";
 
 /** Connections that begin or end in one turn of the event loop. Higher: longer pauses during a reconnection storm. */
 export const CONNECTIONS_PER_TURN_MAX = 32;
@@ -14,11 +14,12 @@ export const CONNECTIONS_PER_TURN_MAX = 32;
 const waiting: (() => void)[] = [];
 let used = 0;
 
-/** Runs `job` now if this turn has room for it, and otherwise in a later turn, in order. */
+/** Runs `job` now if this turn has room for it, and otherwise in a later turn, in order and in the caller's context. */
 export function inTurn(job: () => void): void {
   if (used === 0) setImmediate(nextTurn);
-  if (used++ < CONNECTIONS_PER_TURN_MAX) job();
-  else waiting.push(job);
+  if (used++ < CONNECTIONS_PER_TURN_MAX) return job();
+  const context = new AsyncResource("Yarrow");
+  waiting.push(() => context.runInAsyncScope(job));
 }
 
 function nextTurn(): void {

@@ -4,10 +4,10 @@
  * The pair detects a store that was rolled back, because it reuses sequences under a new epoch. A cursor is valid only
  * on the peer that issued it.
  */
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import { isReservedName } from "@yarrow/replica";
 import type { ArrivalRow, ArrivalSequence, BootRow, LogSegment, Store } from "@yarrow/replica";
+import { nextTurn } from "../base/background.ts";
 import { FEED_PAGE_ROWS } from "../base/limits.ts";
 import { ServedNames } from "../scopes/served-names.ts";
 import type { Change, ChangesOptions } from "../api/documents.ts";

@@ -5,10 +5,10 @@
  * a crash.
  */
 import { performance } from "node:perf_hooks";
-import { setTimeout as sleep } from "node:timers/promises";
 import { ERASURE_STEP, isAlive, lastErasure, YarrowError } from "@yarrow/protocol";
 import { checkName, decodeFence, StoreFullError } from "@yarrow/replica";
 import type { DocumentRow, Fact } from "@yarrow/replica";
+import { sleep } from "../base/background.ts";
 import type { NamedIncarnation } from "../companions/records.ts";
 import type { NameQueue } from "../engine/name-queue.ts";
 import { CompanionEraser } from "./companion-eraser.ts";

@@ -18,12 +18,10 @@
  *    answers, which stops all input at its source.
  */
 import { performance } from "node:perf_hooks";
-// Import the real timers: an embedder's tests may replace the global ones with fake timers, and the peer must keep
-// running.
-import { clearImmediate, clearTimeout, setImmediate, setTimeout } from "node:timers";
 import type { Effect, Event } from "@yarrow/replica";
 import { StepPacer, holdUntilSynced } from "@yarrow/relay";
 import type { AwarenessStep, SessionEffect, SessionEvent } from "@yarrow/relay";
+import { clearImmediate, clearTimeout, setImmediate, setTimeout, withoutContext } from "../base/background.ts";
 import { BACKLOG_BYTES_MAX } from "../base/limits.ts";
 import type { SyncSchedule } from "../store/sync-schedule.ts";
 
@@ -194,7 +192,8 @@ export class Loop {
     if (this.#stopped) return;
     this.#running = true;
     try {
-      work();
+      // A step serves many requests, and any of them can be the one that triggers it.
+      withoutContext(work);
     } catch (error) {
       this.#fail(error);
     } finally {

@@ -5,7 +5,8 @@
  */
 import type { ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import { setImmediate as nextTurn, setTimeout as delay } from "node:timers/promises";
+import { performance } from "node:perf_hooks";
+import { nextTurn, sleep } from "../base/background.ts";
 
 const POLL_MS = 5;
 /** In a longer turn of the event loop, connections are likely to have arrived since the port was polled. */
@@ -55,6 +56,6 @@ export class LateRequests {
   async answered(): Promise<void> {
     // Open connections can keep bringing new requests.
     const deadline = performance.now() + this.#waitMs;
-    while (this.hasUnanswered && performance.now() < deadline) await delay(POLL_MS);
+    while (this.hasUnanswered && performance.now() < deadline) await sleep(POLL_MS);
   }
 }

@@ -10,6 +10,7 @@
  *    reconnect with it.
  * 3. A stream of revocations can starve neither a request that revokes nor one that they cover only in part.
  */
+import { AsyncResource } from "node:async_hooks";
 import { YarrowError } from "@yarrow/protocol";
 import type { SubscriberId } from "@yarrow/replica";
 import type { Authorizer, Grant, Refused, Subject } from "../auth/authorize.ts";
@@ -35,6 +36,8 @@ interface Watch {
   readonly request: AskingRequest;
   readonly subject: Subject;
   readonly answered: (answer: Grant | Refused) => void;
+  /** The async context of the request, in which `authorize` runs whatever has caused a renewal. */
+  readonly context: AsyncResource;
   grant: Grant;
   timer: NodeJS.Timeout | undefined;
 }
@@ -105,7 +108,7 @@ export class Grants {
    * the watch, and so does calling the returned function.
    */
   watch(request: AskingRequest, subject: Subject, grant: Grant, answered: Watch["answered"]): () => void {
-    const watch: Watch = { request, subject, grant, answered, timer: undefined };
+    const watch: Watch = { request, subject, grant, answered, context: new AsyncResource("Yarrow"), timer: undefined };
     this.#watches.add(watch);
     this.#wait(watch);
     return () => this.#stop(watch);
@@ -211,7 +214,8 @@ export class Grants {
   }
 
   async #renew(watch: Watch): Promise<void> {
-    await this.ask(watch.request, watch.subject, (answer) => this.#apply(watch, answer), watch.grant.user);
+    const { context, request, subject, grant } = watch;
+    await context.runInAsyncScope(() => this.ask(request, subject, (answer) => this.#apply(watch, answer), grant.user));
   }
 
   #apply(watch: Watch, answer: Grant | Refused): void {

@@ -4,8 +4,8 @@
  * large message counts against the upload budget while it arrives.
  */
 import type { Duplex, Writable } from "node:stream";
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { WebSocket } from "ws";
+import { nextTurn } from "../base/background.ts";
 import { CLOSE_TIMEOUT_MS, SESSION_ANSWERS_UNREAD_MAX, SESSION_BUFFER_BYTES_MAX } from "../base/limits.ts";
 import { inTurn } from "../base/turns.ts";
 import { UPLOAD_SMALL_BYTES, uploads } from "../base/upload-budget.ts";

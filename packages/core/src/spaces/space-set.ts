@@ -1,5 +1,5 @@
 /** Applies a list of spaces: starts the new ones, stops the removed ones, and updates or restarts the changed ones. */
-import { setImmediate as nextTurn } from "node:timers/promises";
+import { nextTurn } from "../base/background.ts";
 import type { Directory } from "./directory.ts";
 import type { Space, SpacePlan } from "./space.ts";
 

@@ -6,6 +6,7 @@
  */
 import { YarrowError } from "@yarrow/protocol";
 import type { Role } from "@yarrow/protocol";
+import { clearTimeout, setTimeout, withoutContext } from "../base/background.ts";
 import type { Peer } from "../api/peer.ts";
 import type { SpaceStatus } from "../api/spaces.ts";
 import { messageOf } from "../base/error-message.ts";
@@ -82,7 +83,7 @@ export class Space {
 
   /** Resolves when the attempt has succeeded or failed. Never rejects. */
   start(): Promise<void> {
-    if (!this.#isStopped) this.#attempt = this.#run();
+    if (!this.#isStopped) this.#attempt = withoutContext(() => this.#run());
     return this.#attempt ?? Promise.resolve();
   }
 

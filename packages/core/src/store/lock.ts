@@ -64,11 +64,15 @@ function takeLock(file: string, folder: string): FolderLock {
 
 const HINTS = {
   another: "Stop the peer that runs on this folder, or give this one a folder of its own.",
-  // The usual cause is a development server that hot-reloads a module.
-  this: "Close the peer that uses it first. With hot reloading, reuse the peer: globalThis.peer ??= await createPeer(…).",
+  this: "Close the peer that uses it first, or reuse that peer.",
 };
 
+/** This is part of the message, because the logs of frameworks omit the hint. */
+const FRAMEWORK_ADVICE =
+  "; with hot reloading or a framework's build, create the peer on first use: " +
+  "const getPeer = () => (globalThis.peer ??= createPeer(…))";
+
 function locked(which: keyof typeof HINTS, folder: string, cause?: unknown): YarrowError {
-  const message = `${which} process is using the data folder ${folder}`;
+  const message = `${which} process is using the data folder ${folder}${FRAMEWORK_ADVICE}`;
   return new YarrowError("YARROW_STORE_LOCKED", message, { cause, hint: HINTS[which] });
 }

@@ -11,14 +11,14 @@ import { temporaryFolder } from "../peers.ts";
 const core = fileURLToPath(new URL("../../", import.meta.url));
 
 /** Runs a program in a folder where the built package is installed; what it printed, line by line. */
-async function runInstalled(program: string): Promise<{ folder: string; lines: string[] }> {
+async function runInstalled(program: string, flags: string[] = []): Promise<{ folder: string; lines: string[] }> {
   const folder = temporaryFolder();
   const installed = join(folder, "node_modules/@yarrow/core");
   mkdirSync(installed, { recursive: true });
   for (const part of ["package.json", "dist"]) cpSync(join(core, part), join(installed, part), { recursive: true });
   symlinkSync(join(core, "node_modules"), join(installed, "node_modules"));
   writeFileSync(join(folder, "program.mjs"), program);
-  const { stdout } = await promisify(execFile)(process.execPath, ["program.mjs"], { cwd: folder });
+  const { stdout } = await promisify(execFile)(process.execPath, [...flags, "program.mjs"], { cwd: folder });
   return { folder, lines: stdout.trim().split("\n") };
 }
 
@@ -35,6 +35,13 @@ test("[API40] a peer that lacks a thread's file is refused by name before anythi
     }`);
   expect(lines).toEqual(Array(5).fill("YARROW_INSTALL_INCOMPLETE YARROW_INSTALL_INCOMPLETE true true"));
   expect(existsSync(join(folder, "data"))).toBe(false);
+});
+
+test("[HOST3] under the permission model, the error says what is unsupported", LONG, async () => {
+  const program = `import { createPeer } from "@yarrow/core";
+    await createPeer({ data: "./data" }).catch(({ code, message }) => console.log(code, message));`;
+  const { lines } = await runInstalled(program, ["--permission", "--allow-fs-read=*"]);
+  expect(lines).toEqual([expect.stringMatching(/^YARROW_NODE_UNSUPPORTED --permission .* fsync/)]);
 });
 
 test("[API40] a large document is read although no thread can be started for it any more", LONG, async () => {

@@ -1,12 +1,12 @@
 /** Reads the documents under a prefix for a device. The peer keeps nothing about the device between requests. */
 import { hash } from "node:crypto";
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { DIGEST_LENGTH, PULL_RECORDS, RECORD_BATCH_BYTES, RECORD_INLINE_BYTES_MAX } from "@yarrow/client/wire";
 import { RECORD_WHOLE_BYTES_MAX } from "@yarrow/client/wire";
 import type { Known, PeerRecord } from "@yarrow/client/wire";
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import { encodeCopy, listVisible } from "@yarrow/replica";
 import type { DocumentRow, ReplicaDocument } from "@yarrow/replica";
+import { nextTurn } from "../../base/background.ts";
 import { covers, differenceFrom, extentOf, extentOfKnown, rememberServed, toBase64 } from "./known-states.ts";
 import type { CollectionParts } from "./parts.ts";
 

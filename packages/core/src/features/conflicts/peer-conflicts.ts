@@ -1,8 +1,8 @@
 /** Conflicts on a running peer: the public methods. Each first finishes the searches that are due for its documents. */
-import { setTimeout as sleep } from "node:timers/promises";
 import { YarrowError } from "@yarrow/protocol";
 import { checkName, compareNames } from "@yarrow/replica";
 import type { Fact } from "@yarrow/replica";
+import { sleep } from "../../base/background.ts";
 import { unlessAborted } from "../../base/unless-aborted.ts";
 import type {
   Conflict,

@@ -2,9 +2,9 @@
  * Finds the users who edited a document, for its event. The update log names the user of each edit that was made here
  * or arrived by gossip. Anti-entropy merges edits and drops the names, so those are looked up in the author ledger.
  */
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { MERGED_LIMITS, scanUpdate } from "@yarrow/replica";
 import type { ArrivalSequence, DocumentRow, Store } from "@yarrow/replica";
+import { nextTurn } from "../../base/background.ts";
 import { LEDGER_ROOT, ledgerName, parseAttributions } from "../authors/attributions.ts";
 import type { Attribution } from "../authors/attributions.ts";
 import { loadAlive } from "../../companions/read-stored.ts";

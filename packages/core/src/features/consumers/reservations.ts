@@ -15,6 +15,7 @@ import type { DocumentKey } from "@yarrow/protocol";
 import { RESERVED_PREFIX } from "@yarrow/replica";
 import * as Y from "yjs";
 import { z } from "zod";
+import { clearImmediate, setImmediate } from "../../base/background.ts";
 import { HandleAwareness } from "../../documents/handle-awareness.ts";
 import type { AwarenessHost } from "../../documents/handle-awareness.ts";
 import { CONSUMER_ANSWER_MS, CONSUMER_RESERVATIONS_MAX } from "./consumer-limits.ts";

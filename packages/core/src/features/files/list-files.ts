@@ -1,8 +1,8 @@
 /** Reads the files of a document from the store, and gives each of them one id. */
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { isAlive } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import type { Store } from "@yarrow/replica";
+import { nextTurn } from "../../base/background.ts";
 import type { FileInfo, FileOptions } from "../../api/files.ts";
 import { incarnationOf } from "../../companions/read-stored.ts";
 import {

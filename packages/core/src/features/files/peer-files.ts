@@ -1,9 +1,9 @@
 /** The files of documents on a running peer. It is loaded on first use; see the README for the design. */
 import { randomUUID } from "node:crypto";
 import { Readable } from "node:stream";
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { YarrowError, isAlive, lastErasure } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
+import { nextTurn } from "../../base/background.ts";
 import type { WriteOptions } from "../../api/documents.ts";
 import type { AddFileOptions, FileInfo, FileOptions } from "../../api/files.ts";
 import type { LogLine } from "../../base/log.ts";

@@ -11,7 +11,7 @@
  */
 import { randomBytes } from "node:crypto";
 import type { FileHandle } from "node:fs/promises";
-import { setImmediate as nextTurn } from "node:timers/promises";
+import { nextTurn } from "../../base/background.ts";
 import type { LogLine } from "../../base/log.ts";
 import { NameLocks } from "../../base/name-locks.ts";
 import { hashId } from "../../companions/stored-file.ts";

@@ -3,11 +3,11 @@
  * names: it asks `plan.ts` what remains to be done for a name, and does it.
  */
 import { performance } from "node:perf_hooks";
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { YarrowError, lastErasure } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import { isReservedName } from "@yarrow/replica";
 import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
+import { nextTurn } from "../../base/background.ts";
 import type { AuthorRecorder } from "../authors/author-recorder.ts";
 import { ExpiringMap } from "../../base/expiring-map.ts";
 import { NameLocks } from "../../base/name-locks.ts";

@@ -11,11 +11,11 @@
  *    for it since the deletion. Its row has then returned, and an empty document would overwrite it.
  * 5. A peer in its initial sync does not load, because the cluster may have the document or its deletion.
  */
-import { setTimeout as delay } from "node:timers/promises";
 import { isAlive } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import { checkName, endingMarks, isReservedName } from "@yarrow/replica";
 import type { ArrivalSequence } from "@yarrow/replica";
+import { sleep } from "../../base/background.ts";
 import { unlessAborted } from "../../base/unless-aborted.ts";
 import { incarnationOf } from "../../companions/read-stored.ts";
 import { absentRecord } from "../../companions/records.ts";
@@ -177,7 +177,7 @@ export class Loader {
       await this.#pauses.get(name);
       // A write that was submitted earlier may create the document.
       await host.settled();
-      while (replica.notYet() !== undefined) await delay(POLL_MS, undefined, { signal });
+      while (replica.notYet() !== undefined) await sleep(POLL_MS, undefined, { signal });
       signal.throwIfAborted();
       if (!isUnchanged()) return false;
       if (host.refusal() !== undefined) throw new Error("a follower cannot load documents; open it on a writer");
@@ -192,7 +192,7 @@ export class Loader {
       if (this.#closed !== undefined) throw this.#closed;
       // A tab must still learn that its document was deleted, and hand over its edits.
       if (!isUnchanged() || (before > 0 && isRefusal(error))) return;
-      const pause = delay(LOAD_RETRY_MS, undefined, { ref: false }).then(() => this.#pauses.delete(name));
+      const pause = sleep(LOAD_RETRY_MS, undefined, { ref: false }).then(() => this.#pauses.delete(name));
       this.#pauses.set(name, pause);
       throw error;
     }

@@ -12,6 +12,7 @@ import { isAlive } from "@yarrow/protocol";
 import { MERGED_LIMITS, contributionOf, isReservedName, scanUpdate, withoutContainers } from "@yarrow/replica";
 import type { DocumentRow } from "@yarrow/replica";
 import * as Y from "yjs";
+import { clearTimeout, setTimeout } from "../../base/background.ts";
 import { unlessAborted } from "../../base/unless-aborted.ts";
 import { readAlive } from "../../companions/read-stored.ts";
 import { fenceOf } from "../../companions/records.ts";

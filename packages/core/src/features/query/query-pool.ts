@@ -4,6 +4,7 @@
  * the rest. Peers take turns, and there is one process more than a peer may use, so that no peer occupies them all.
  */
 import { performance } from "node:perf_hooks";
+import { clearTimeout, setTimeout } from "../../base/background.ts";
 import { QueryChild } from "./query-child.ts";
 import { QUERY_IDLE_MS, QUERY_PROCESSES_MAX } from "./query-limits.ts";
 

@@ -1,8 +1,8 @@
 /** Lists records. A request with conditions or an order goes to the query projection, and any other to the store. */
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { NAME_BYTES_MAX, YarrowError } from "@yarrow/protocol";
 import { listVisible } from "@yarrow/replica";
 import type { Store } from "@yarrow/replica";
+import { nextTurn } from "../../base/background.ts";
 import type { JsonRecord, RecordsOptions } from "../../api/records.ts";
 import { listNames } from "../../scopes/combine.ts";
 import type { ServedNames } from "../../scopes/served-names.ts";
