@@ -8,9 +8,6 @@ import { AsyncResource } from "node:async_hooks";
 import timers from "node:timers";
 import timerPromises from "node:timers/promises";
 
-/** Where a resource keeps the stores of `AsyncLocalStorage`, before and since Node.js 24. */
-const CONTEXT_KEY = /^(kResourceStore|context_frame)$/;
-
 // Copied, because `node:test` and Sinon also replace the properties of these modules.
 const { setTimeout: startTimeout, setImmediate: startImmediate } = timers;
 export const clearTimeout: typeof timers.clearTimeout = timers.clearTimeout;
@@ -20,10 +17,10 @@ export const sleep: typeof timerPromises.setTimeout = timerPromises.setTimeout;
 export const nextTurn: typeof timerPromises.setImmediate = timerPromises.setImmediate;
 
 // Node has no public way to get an empty context. A snapshot would not do, because frameworks load modules and create
-// the peer during their first request.
+// the peer during their first request. Besides its ids, a resource holds only its context, under varying symbols.
 const empty = new AsyncResource("Yarrow");
 for (const key of Object.getOwnPropertySymbols(empty))
-  if (CONTEXT_KEY.test(key.description ?? "")) Reflect.set(empty, key, undefined);
+  if (!String(key).includes("async_id")) Reflect.deleteProperty(empty, key);
 
 /** Runs `work`, and all that it starts, with every `AsyncLocalStorage` empty. */
 export function withoutContext<T>(work: () => T): T {
