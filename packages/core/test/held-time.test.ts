@@ -25,7 +25,7 @@ it("[HOST2] consumers, streams and the query index go on under fake timers", asy
     await handled.promise;
     yield "and limes";
   }
-  const { token } = await peer.write("n", source(), { format: "markdown", mode: "append" });
+  const { token } = await peer.write("n", source(), { format: "markdown", append: true });
   expect(await handled.promise).toBe("n");
   expect((await peer.search("limes", { after: token })).total).toBe(1);
   await peer.close();

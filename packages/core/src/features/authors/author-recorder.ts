@@ -10,8 +10,8 @@
  *    such a position, or none, recording starts again where it first did, and adds only what the ledgers lack.
  */
 import { performance } from "node:perf_hooks";
-import { setImmediate as nextTurn } from "node:timers/promises";
 import type { ArrivalSequence, Fact } from "@yarrow/replica";
+import { nextTurn } from "../../base/background.ts";
 import type { Problems } from "../../base/problems.ts";
 import { RateLimiter } from "../../base/rate-limiter.ts";
 import type { Deadline, Scheduler } from "../../base/scheduler.ts";

@@ -5,10 +5,10 @@
  * holds, and after a rename or deletion. The work is therefore proportional to what is written. Nothing is lost if an
  * attempt fails or the peer stops, so there is no retry and no stored position.
  */
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import { isReservedName } from "@yarrow/replica";
 import type { Compacted } from "@yarrow/replica";
+import { nextTurn } from "../../base/background.ts";
 import { COMPANION_PREFIX, parseCompanion } from "../../companions/names.ts";
 import { incarnationOf } from "../../companions/read-stored.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";

@@ -9,7 +9,6 @@
  * 2. A failure releases the reservation, so a peer that can reach the receiver takes over from one that cannot.
  */
 import { setMaxListeners } from "node:events";
-import { setTimeout as delay } from "node:timers/promises";
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import type { DocumentKey } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
@@ -19,7 +18,7 @@ import type { LogLine } from "../../base/log.ts";
 import type { ServedNames } from "../../scopes/served-names.ts";
 import { unlessAborted } from "../../base/unless-aborted.ts";
 import type { Deadline, Scheduler } from "../../base/scheduler.ts";
-import { withoutContext } from "../../base/background.ts";
+import { sleep, withoutContext } from "../../base/background.ts";
 import { CONSUMER_DISCOVERY_MS } from "../../base/limits.ts";
 import { checkTimeout } from "../../documents/fresh-reads.ts";
 import type { AwarenessHost } from "../../documents/handle-awareness.ts";
@@ -249,11 +248,11 @@ export class Dispatcher {
     this.#granted.clear();
     const running = [...this.#running.values()];
     const grace = new AbortController();
-    const late = delay(STOP_GRACE_MS, undefined, grace).catch(() => undefined);
+    const late = sleep(STOP_GRACE_MS, undefined, grace).catch(() => undefined);
     await Promise.race([Promise.all(running.map(({ ended }) => ended)), late]);
     grace.abort();
     // Let the last receipts reach the group before leaving it.
-    if (this.#reservations.size > 1) await delay(LAST_RECEIPTS_MS);
+    if (this.#reservations.size > 1) await sleep(LAST_RECEIPTS_MS);
     this.#state = "stopped";
     this.#flushes.close(stopped());
     for (const { abort } of this.#running.values()) abort.abort(new Error("the consumer was stopped"));
