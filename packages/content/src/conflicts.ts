@@ -25,7 +25,7 @@ export { decodeIdSet, difference, encodeIdSet, idSetOf, intersection, rangesOf, 
 export { deletionOf } from "./model/id-sets.ts";
 export type { IdSet } from "./model/id-sets.ts";
 export { removedObjectsIn } from "./conflicts/find/removed-objects.ts";
-export { supersededIn, withWholeValues } from "./conflicts/restore/kept-values.ts";
+export { keptObjectsIn, supersededIn, withWholeValues } from "./conflicts/restore/kept-values.ts";
 export { Preview } from "./conflicts/restore/preview.ts";
 export { rejoinRivals, saveRival } from "./conflicts/restore/rejoin-rivals.ts";
 export type { SavedRival } from "./conflicts/restore/rejoin-rivals.ts";

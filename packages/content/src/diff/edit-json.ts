@@ -6,17 +6,19 @@
  *    A shared write stores the objects and arrays that it adds or changes as shared types.
  * 3. A value that the write does not change stays as it is stored, even if JSON can only approximate it.
  */
+import { ID_FIELDS, NO_IDENTITY, areDistinct, identitiesOf } from "@yarrow/replica/content";
 import * as Y from "yjs";
 import { editText } from "./edit-text.ts";
 import { align } from "./align.ts";
-import type { Features } from "./align.ts";
+import type { Alignment, Features } from "./align.ts";
 import { isContainer } from "../model/containers.ts";
 import type { Draft } from "../model/draft.ts";
+import { writesAs } from "../model/edit-form.ts";
 import { elementsOf, shapedLike, similarEntries } from "./edit-json-shape.ts";
 import type { Examples } from "./edit-json-shape.ts";
 import { copyContent, itemsOf, typeIn } from "../model/items.ts";
 import type { SharedType } from "../model/items.ts";
-import { ID_FIELDS, canonicalJson, invalidContent, isObject } from "../model/nodes.ts";
+import { canonicalJson, invalidContent, isObject } from "../model/nodes.ts";
 import { ID_WEIGHT } from "../thresholds.ts";
 
 export type JsonDraft = Pick<Draft, "transaction" | "containers" | "guarded" | "set" | "onCopy">;
@@ -100,7 +102,7 @@ function editArray(parent: Change<Y.Array<unknown>, unknown[]>, draft: JsonDraft
   const changeAt = (from: number, to: number): Change => {
     return { stored: elements[from], old: old[from], wanted: wanted[to], path: `${path}[${to}]`, examples };
   };
-  const { sources, inOrder } = align(old, wanted, canonicalJson, featuresOf);
+  const { sources, inOrder } = alignElements(old, wanted, draft);
   const kept = inOrder.filter(([from, to]) => isEqual(old[from], wanted[to]) || isEditable(changeAt(from, to)));
   const edits = kept.filter(([from, to]) => !isEqual(old[from], wanted[to])).map(([from, to]) => changeAt(from, to));
   const moves: (readonly [SharedType, SharedType])[] = [];
@@ -136,6 +138,21 @@ function editArray(parent: Change<Y.Array<unknown>, unknown[]>, draft: JsonDraft
   }
   applySplices(array, deletions, 0);
   for (const change of edits) editShared(change, draft);
+}
+
+/** Never pairs elements with different identities. Where similarity alone keeps that rule, the edit is that of 0.6.0. */
+function alignElements(old: readonly unknown[], wanted: readonly unknown[], { transaction }: JsonDraft): Alignment {
+  const similar = align(old, wanted, canonicalJson, featuresOf);
+  const [was, is] = [identitiesOf(old), identitiesOf(wanted)];
+  const isWrong = is.some((identity, to) => areDistinct(was[similar.sources[to]!] ?? NO_IDENTITY, identity));
+  if (!isWrong || writesAs(transaction, 6)) return similar;
+  const identities = new Map(
+    [...was, ...is].map((one, at) => [at < old.length ? old[at] : wanted[at - old.length], one]),
+  );
+  return align(old, wanted, canonicalJson, (value) => {
+    const features = featuresOf(value);
+    return { ...features, kind: features.kind + identities.get(value) };
+  });
 }
 
 function guard(value: unknown, draft: JsonDraft): void {

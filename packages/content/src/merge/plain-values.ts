@@ -5,12 +5,12 @@
  * Objects are merged three ways, field by field. Any other value, including an array, is one field. If both sides have
  * changed a field, the write wins. The result is a further item, so the write's own edit stays the same in every attempt.
  */
-import { jsonValue } from "@yarrow/replica/content";
+import { NO_IDENTITY, identitiesOf, jsonValue } from "@yarrow/replica/content";
 import * as Y from "yjs";
 import type { Draft } from "../model/draft.ts";
 import { counterpart, findItem, itemsOf, offsetId, parentOf, typeIn } from "../model/items.ts";
 import type { IdRange, SharedType } from "../model/items.ts";
-import { ID_FIELDS, canonicalJson, isObject } from "../model/nodes.ts";
+import { canonicalJson, isObject } from "../model/nodes.ts";
 import type { CarryPlan } from "./carry-edits.ts";
 import type { ConcurrentEdits } from "./concurrent-edits.ts";
 
@@ -124,17 +124,17 @@ export class PlainValues {
     }
   }
 
-  /** Only an id shows that two new elements stand for the same object. */
+  /** Only an identity shows that two new elements stand for the same object. */
   #findElements(array: SharedType): void {
     const current = counterpart(array, this.#edits.states.current);
     if (current === undefined) return;
     const edits = this.#edits;
     const bases = identified(array, (id) => edits.isInBase(id));
-    const theirs = identified(current, (id, item) => edits.isNew(id) && !item.deleted);
+    const theirs = identified(current, (_, item) => !item.deleted);
     const contested: ContestedElement[] = [];
-    for (const [name, ours] of identified(array, (id, item) => edits.isNew(id) && !item.deleted)) {
+    for (const [name, ours] of identified(array, (_, item) => !item.deleted)) {
       const [base, other] = [bases.get(name), theirs.get(name)];
-      if (base === undefined || other === undefined) continue;
+      if (base === undefined || other === undefined || !edits.isNew(ours.id) || !edits.isNew(other.id)) continue;
       const isReplacedByBoth =
         findItem(edits.states.edited, base.id)!.deleted && Y.isDeleted(edits.currentDeletions, base.id);
       const ids = { ourId: this.#final(ours.id), theirId: other.id };
@@ -168,19 +168,18 @@ function mergeVersions(versions: Versions, path: Path, onLost: (path: Path, valu
   return Object.fromEntries(fields);
 }
 
-/** The selected plain objects of an array by their ids, without those whose id is not unique. */
+/** The selected plain objects of an array by their identities, without those whose identity is not unique. */
 function identified(array: SharedType, isSelected: (id: Y.ID, item: Y.Item) => boolean): Map<string, Element> {
-  const elements: (Element & { readonly name: string })[] = [];
+  const elements: Element[] = [];
   for (const item of itemsOf(array)) {
     if (!(item.content instanceof Y.ContentAny)) continue;
     for (const [offset, value] of (item.content.arr as unknown[]).entries()) {
       const id = offsetId(item.id, offset);
-      if (!isRecord(value) || !isSelected(id, item)) continue;
-      const names = [...ID_FIELDS].map((field) => value[field] ?? null);
-      if (names.some((name) => name !== null)) elements.push({ id, value, name: canonicalJson(jsonValue(names)) });
+      if (isRecord(value) && isSelected(id, item)) elements.push({ id, value });
     }
   }
-  const groups = [...Map.groupBy(elements, ({ name }) => name)];
+  const names = identitiesOf(elements.map(({ value }) => value));
+  const groups = [...Map.groupBy(elements, (_, at) => names[at]!)].filter(([name]) => name !== NO_IDENTITY);
   return new Map(groups.flatMap(([name, group]) => (group.length === 1 ? [[name, group[0]!]] : [])));
 }
 

@@ -1,8 +1,11 @@
 /** The rich text tree that all formats are converted to and from, and the errors that point into it. */
 import { YarrowError } from "@yarrow/protocol";
+import { canonicalJson } from "@yarrow/replica/content";
 import type * as Y from "yjs";
 import type { ProseMirrorNode } from "../types.ts";
 import { NODES_MAX } from "../limits.ts";
+
+export { canonicalJson };
 
 export type Attrs = Readonly<Record<string, unknown>>;
 
@@ -55,15 +58,6 @@ export function toJson({ type, attrs, content, text, marks }: RichNode): ProseMi
     return { type, ...withAttrs(attrs), ...(content.length > 0 && { content: joinRuns(content).map(toJson) }) };
   if (marks.length === 0) return { type, text };
   return { type, text, marks: marks.map((mark) => ({ type: mark.type, ...withAttrs(mark.attrs) })) };
-}
-
-/** JSON text with sorted keys, so that equal values give equal strings. */
-export function canonicalJson(value: unknown): string {
-  if (typeof value !== "object" || value === null) return JSON.stringify(value) ?? "null";
-  if (Array.isArray(value)) return `[${value.map(canonicalJson).join(",")}]`;
-  const fields = Object.entries(value).filter(([, field]) => field !== undefined);
-  fields.sort(([left], [right]) => (left < right ? -1 : 1));
-  return `{${fields.map(([key, field]) => `${JSON.stringify(key)}:${canonicalJson(field)}`).join(",")}}`;
 }
 
 /** Whether a URL cannot run code or open local files. Browsers ignore control characters and spaces in a scheme. */
@@ -120,6 +114,3 @@ function joinRuns(content: readonly RichNode[]): RichNode[] {
 function withAttrs(attrs: Attrs): { readonly attrs?: Attrs } {
   return Object.keys(attrs).length > 0 ? { attrs } : {};
 }
-
-/** Fields that identify an object. */
-export const ID_FIELDS: ReadonlySet<string> = new Set(["id", "_id", "uuid"]);

@@ -152,7 +152,7 @@ describe("restoring", () => {
       const { doc, failed } = restore(log, conflictsOf(search(log)));
       return [doc.getMap("data").toJSON(), failed.length];
     };
-    expect(outcome((data) => data.delete("pump"))).toEqual([{ pump: { notes: ["x"] } }, 0]);
+    expect(outcome((data) => data.delete("pump"))).toEqual([{ pump: { old: 1, notes: ["x"] } }, 0]);
     expect(outcome((data) => data.set("pump", new Y.Map([["new", 2]])))).toEqual([
       { pump: { new: 2, notes: ["x"] } },
       0,

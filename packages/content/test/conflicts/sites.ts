@@ -1,7 +1,7 @@
 /** Searches a list of updates as a peer searches its log. */
 import * as Y from "yjs";
 import { Replay, assemble, decodeFinding, describeHidden, encodeFinding, idSetOf } from "../../src/conflicts.ts";
-import { restoreHidden, union } from "../../src/conflicts.ts";
+import { removedObjectsIn, restoreHidden, union } from "../../src/conflicts.ts";
 
 export const rowOf = (...updates) => ({
   arrivedMs: 0,
@@ -49,5 +49,10 @@ export function edited(log, edit, clientID?) {
 
 export function restore(log, conflicts, schema?) {
   const doc = docOf(log);
-  return { doc, ...restoreHidden(doc, conflicts, { schema, fence: new Set() }) };
+  const removed = (...wanted) =>
+    removedObjectsIn(
+      log.map((update) => rowOf(update)),
+      schema,
+    )(...wanted);
+  return { doc, ...restoreHidden(doc, conflicts, { schema, removed, fence: new Set() }) };
 }

@@ -129,6 +129,15 @@ export function jsonValue(value: unknown): JsonValue {
   return fields;
 }
 
+/** JSON text with sorted keys, so that equal values give equal strings. */
+export function canonicalJson(value: unknown): string {
+  if (typeof value !== "object" || value === null) return JSON.stringify(value) ?? "null";
+  if (Array.isArray(value)) return `[${value.map(canonicalJson).join(",")}]`;
+  const fields = Object.entries(value).filter(([, field]) => field !== undefined);
+  fields.sort(([left], [right]) => (left < right ? -1 : 1));
+  return `{${fields.map(([key, field]) => `${JSON.stringify(key)}:${canonicalJson(field)}`).join(",")}}`;
+}
+
 /** Without a prototype, "__proto__" is an ordinary key. */
 function nullPrototype<T>(): Record<string, T> {
   return Object.create(null) as Record<string, T>;

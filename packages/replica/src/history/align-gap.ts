@@ -7,7 +7,6 @@
  */
 import { diffArrays } from "diff/lib/diff/array.js";
 import * as Y from "yjs";
-import { typeName } from "../document/type-name.ts";
 import { isLive, unitTexts } from "./content-text.ts";
 import type { View } from "./content-text.ts";
 import { COINCIDENCE_UNITS } from "./gap.ts";
@@ -34,9 +33,12 @@ export interface Alignment {
   readonly similar: (readonly [old: Y.Item, fresh: Y.Item])[];
 }
 
+/** Whether an old and a current type may be the same object. */
+export type MayPair = (old: Y.Item, fresh: Y.Item) => boolean;
+
 type Match = readonly [old: number, fresh: number];
 
-export function alignMiddle(middle: Middle, then: View): Alignment {
+export function alignMiddle(middle: Middle, then: View, mayPair: MayPair): Alignment {
   if (middle.old.length === 0 || middle.fresh.length === 0) return { rest: [middle], similar: [] };
   const [old, fresh] = [tokensOf(middle.old, then), tokensOf(middle.fresh, isLive)];
   const alignment: Alignment = { rest: [], similar: [] };
@@ -50,7 +52,7 @@ export function alignMiddle(middle: Middle, then: View): Alignment {
   };
   for (const match of [...equalTokens(old, fresh), [old.length, fresh.length] as const]) {
     const [start, first] = [from, at];
-    for (const [was, is] of similarTypes(old.slice(from, match[0]), fresh.slice(at, match[1]), then)) {
+    for (const [was, is] of similarTypes(old.slice(from, match[0]), fresh.slice(at, match[1]), then, mayPair)) {
       alignment.similar.push([old[start + was]!.pieces[0]!.item, fresh[first + is]!.pieces[0]!.item]);
       skipTo([start + was, first + is]);
     }
@@ -93,16 +95,16 @@ function equalTokens(old: readonly Token[], fresh: readonly Token[]): Match[] {
   });
 }
 
-function similarTypes(old: readonly Token[], fresh: readonly Token[], then: View): Match[] {
-  const describe = ({ pieces: [piece] }: Token, view: View) => {
-    const type = typeOf(piece!.item);
-    return { kind: type && typeName(type), words: wordsOf(piece!.item, view, new Set()) };
-  };
+function similarTypes(old: readonly Token[], fresh: readonly Token[], then: View, mayPair: MayPair): Match[] {
+  const describe = ({ pieces: [piece] }: Token, view: View) => ({
+    item: piece!.item,
+    words: wordsOf(piece!.item, view, new Set()),
+  });
   const hasType = (tokens: readonly Token[]): boolean => tokens.some(({ pieces }) => typeOf(pieces[0]!.item));
   if (!hasType(old) || !hasType(fresh)) return [];
   const [was, is] = [old.map((token) => describe(token, then)), fresh.map((token) => describe(token, isLive))];
   const comparator = (left: (typeof was)[number], right: (typeof was)[number]): boolean => {
-    if (left.kind === undefined || left.kind !== right.kind) return false;
+    if (!mayPair(left.item, right.item)) return false;
     const [few, many] = left.words.size < right.words.size ? [left.words, right.words] : [right.words, left.words];
     return [...few].filter((word) => many.has(word)).length >= Math.max(1, SIMILAR_SHARE * few.size);
   };

@@ -20,6 +20,10 @@ interface RevertSource {
   readonly source: Incarnation;
 }
 
+interface RevertTarget extends Pick<DocumentRow, "incarnation">, Pick<Revert, "ignoresIdentity"> {
+  readonly fence: ReadonlySet<number>;
+}
+
 export interface RevertEdit {
   readonly state: "edit";
   readonly update: Uint8Array;
@@ -32,14 +36,14 @@ export interface RevertEdit {
 }
 
 /** Yjs throws on content that it cannot read. */
-export function prepareRevert(store: PastStore, name: string, timeMs: number): PreparedRevert {
+export function prepareRevert(store: PastStore, name: string, timeMs: number, ignoresIdentity = false): PreparedRevert {
   const past = readPast(store, name, timeMs);
   if (past.state === "gone" || past.state === "absent" || past.state === "erased") return past;
   if (past.state === "deleted") return { state: "deleted" };
   const { row, incarnation, parts } = past;
   const same = row.incarnation === incarnation;
   const present = same ? undefined : readPast(store, name, Number.MAX_SAFE_INTEGER);
-  const edit = revertEdit({ ...row, fence: decodeFence(row.fence ?? new Uint8Array()) }, parts, {
+  const edit = revertEdit({ ...row, ignoresIdentity, fence: decodeFence(row.fence ?? new Uint8Array()) }, parts, {
     incarnation: same ? "same" : "other",
     parts: same ? readLater(store, past) : present !== undefined && "parts" in present ? present.parts : [],
   });
@@ -48,10 +52,10 @@ export function prepareRevert(store: PastStore, name: string, timeMs: number): P
 
 /** The edit that gives a document the content of `past`. Peers that restore the same content agree on it. */
 export function revertEdit(
-  { incarnation, fence }: Pick<DocumentRow, "incarnation"> & { readonly fence: ReadonlySet<number> },
+  { incarnation, fence, ignoresIdentity }: RevertTarget,
   past: Revert["past"],
   present: Revert["present"],
 ): RevertEdit | { readonly state: "same" } {
-  const { update, stateVector } = revertUpdate({ past, present, fence });
+  const { update, stateVector } = revertUpdate({ past, present, fence, ignoresIdentity });
   return update === undefined ? { state: "same" } : { state: "edit", update, incarnation, stateVector };
 }

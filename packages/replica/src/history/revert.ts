@@ -10,6 +10,7 @@
  * 2. The resulting content equals the earlier content, including formatting and nested types. An assertion checks this.
  * 3. Nothing depends on the kind of a root, which Yjs does not record. Every type is treated as a sequence plus a set
  *    of entries.
+ * 4. An object is never rewritten into one with another identity, because concurrent edits would land on that.
  *
  * A content diff would need to know the kind of every type, and cannot tell repeated text apart. Yjs's UndoManager
  * restores the same content repeatedly, and gives up on conflicting map keys. The cost of this approach is that it
@@ -22,10 +23,12 @@ import { itemFrom, itemUpTo } from "../document/cut-items.ts";
 import { applyParts, loadDoc } from "../document/load-doc.ts";
 import { typeName, type SharedType } from "../document/type-name.ts";
 import { alignMiddle, tokensOf } from "./align-gap.ts";
+import type { MayPair } from "./align-gap.ts";
 import { describeDoc, entryOf, isLive, unitTexts } from "./content-text.ts";
 import type { View } from "./content-text.ts";
 import type { Gap, Middle, Piece } from "./gap.ts";
 import { contentOf, matchEnds } from "./gap.ts";
+import { areDistinct, identitiesOf, identityOf } from "./identity.ts";
 import { copyOf, itemsOf, typeOf, writeInsertions } from "./insertions.ts";
 import type { Insertion, Writer } from "./insertions.ts";
 
@@ -37,6 +40,8 @@ export type Revert = Writer & {
    * the parts are its current incarnation (none while it is deleted).
    */
   readonly present: { readonly incarnation: "same" | "other"; readonly parts: readonly Uint8Array[] };
+  /** Makes the edit of releases up to 0.6.0, because such a peer may restore the same content. */
+  readonly ignoresIdentity?: boolean | undefined;
 };
 
 const NO_DELETES = new Uint8Array(0);
@@ -47,7 +52,7 @@ const PARTS_MAX = 16;
  * Returns the edit to apply to the current document, and that document's encoded state vector. `update` is undefined if
  * the content is already equal. Errors from Yjs propagate.
  */
-export function revertUpdate({ past, present, ...writer }: Revert): {
+export function revertUpdate({ past, present, ignoresIdentity = false, ...writer }: Revert): {
   readonly update: Uint8Array | undefined;
   readonly stateVector: Uint8Array;
 } {
@@ -69,7 +74,7 @@ export function revertUpdate({ past, present, ...writer }: Revert): {
     const told = same && describeDoc(source, instant.view) === wanted;
     const then = told || !same ? source : loadDoc(past, NO_DELETES, { gc: false });
     const view = told ? instant.view : isLive;
-    const reverter = new Reverter(transaction, view, instant.clocks);
+    const reverter = new Reverter(transaction, view, instant.clocks, ignoresIdentity);
     for (const name of union(then.share, target.share)) {
       reverter.revert(target.get(name) as SharedType, then.get(name) as SharedType);
     }
@@ -111,8 +116,10 @@ class Reverter {
   readonly #transaction: Y.Transaction;
   /** Selects the source items that were visible at the earlier time. */
   readonly #then: View;
+  readonly #ignoresIdentity: boolean;
 
-  constructor(transaction: Y.Transaction, then: View, clocks: Instant["clocks"]) {
+  constructor(transaction: Y.Transaction, then: View, clocks: Instant["clocks"], ignoresIdentity: boolean) {
+    this.#ignoresIdentity = ignoresIdentity;
     this.#transaction = transaction;
     this.#clocks = clocks;
     this.#then = then;
@@ -120,7 +127,10 @@ class Reverter {
 
   /** Gives `target` the content that `source` had. They may be the same type. */
   revert(target: SharedType, source: SharedType): void {
-    for (const gap of this.#gaps(target, source)) this.#close(target, gap);
+    const gaps = this.#gaps(target, source);
+    const isReplaced = gaps.some(({ old, fresh }) => old.some(typeOf) && fresh.some(typeOf));
+    const mayPair = isReplaced && !this.#ignoresIdentity ? pairing(source, this.#then, target) : isSameKind;
+    for (const gap of gaps) this.#close(target, gap, mayPair);
     for (const key of union(source._map, target._map)) this.#revertEntry(target, source, key);
   }
 
@@ -143,14 +153,13 @@ class Reverter {
     return [...gaps, gap].filter(({ old, fresh }) => old.length > 0 || fresh.length > 0);
   }
 
-  #close(target: SharedType, gap: Gap): void {
-    const { rest, similar } = alignMiddle(matchEnds(gap, this.#then), this.#then);
-    for (const middle of rest) this.#replace(target, middle);
+  #close(target: SharedType, gap: Gap, mayPair: MayPair): void {
+    const { rest, similar } = alignMiddle(matchEnds(gap, this.#then), this.#then, mayPair);
+    for (const middle of rest) if (!this.#morph(middle, mayPair)) this.#replace(target, middle);
     for (const [was, is] of similar) this.revert(typeOf(is)!, typeOf(was)!);
   }
 
   #replace(target: SharedType, { old, fresh, before, after }: Middle): void {
-    if (this.#morph(old, fresh)) return;
     const insertionOf = (pieces: readonly Piece[]): Insertion => ({
       parent: target,
       key: null,
@@ -166,14 +175,10 @@ class Reverter {
     this.insertions.push({ ...insertionOf(old), parts });
   }
 
-  /** If both sides are shared types of pairwise equal kinds, reverts their content instead of replacing them. */
-  #morph(old: readonly Piece[], fresh: readonly Piece[]): boolean {
-    if (old.length !== fresh.length || old.length === 0) return false;
-    const pairs = old.map(({ item }, index) => [typeOf(item), typeOf(fresh[index]!.item)] as const);
-    for (const [was, is] of pairs) {
-      if (was === undefined || is === undefined || typeName(was) !== typeName(is)) return false;
-    }
-    for (const [was, is] of pairs) this.revert(is!, was!);
+  /** If both sides are shared types that can be paired, reverts their content instead of replacing them. */
+  #morph({ old, fresh }: Middle, mayPair: MayPair): boolean {
+    if (old.length !== fresh.length || !old.every(({ item }, at) => mayPair(item, fresh[at]!.item))) return false;
+    for (const [at, { item }] of old.entries()) this.revert(typeOf(fresh[at]!.item)!, typeOf(item)!);
     return true;
   }
 
@@ -182,7 +187,8 @@ class Reverter {
     const fresh = entryOf(target, key, isLive);
     const [was, is] = [typeOf(old), typeOf(fresh)];
     if (old === undefined) return fresh?.delete(this.#transaction);
-    if (was !== undefined && is !== undefined && typeName(was) === typeName(is)) return this.revert(is, was);
+    const isOther = was !== is && !this.#ignoresIdentity && areDistinct(identityOf(was, this.#then), identityOf(is));
+    if (isSameKind(old, fresh) && !isOther) return this.revert(is!, was!);
     if (old === fresh) return;
     const text = unitTexts(old.content, this.#then).join("");
     if (fresh !== undefined && unitTexts(fresh.content, isLive).join("") === text) return;
@@ -219,6 +225,20 @@ class Reverter {
     const piece = itemFrom(this.#transaction, Y.createID(client, clock + from));
     piece.delete(this.#transaction);
   }
+}
+
+function pairing(source: SharedType, then: View, target: SharedType): MayPair {
+  const identify = (type: SharedType, view: View): Map<unknown, string> => {
+    const elements = itemsOf(type, view).flatMap(({ content }): unknown[] => content.getContent());
+    return new Map(identitiesOf(elements, view).map((identity, at) => [elements[at], identity]));
+  };
+  const [was, is] = [identify(source, then), identify(target, isLive)];
+  return (old, fresh) => isSameKind(old, fresh) && !areDistinct(was.get(typeOf(old))!, is.get(typeOf(fresh))!);
+}
+
+function isSameKind(old: Y.Item, fresh: Y.Item | undefined): boolean {
+  const [was, is] = [typeOf(old), typeOf(fresh)];
+  return was !== undefined && is !== undefined && typeName(was) === typeName(is);
 }
 
 /** The keys of both maps, sorted, so that the same content always produces the same update. */

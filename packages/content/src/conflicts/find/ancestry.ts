@@ -12,6 +12,9 @@ const ORIGINS_MAX = 1_000;
 /** Whether the author of an update had deleted an id. Undefined if the log may have left that out. */
 type Lists = (arrival: Arrival, id: Y.ID) => boolean | undefined;
 
+/** What `hasSeen` has computed so far. */
+export type SeenClocks = Map<Y.Item, Map<number, number>>;
+
 export class Ancestry {
   readonly #doc: Y.Doc;
   readonly #arrivals: Arrivals;
@@ -66,4 +69,28 @@ export class Ancestry {
     const wasDeleted = ({ index, deleted }: Arrival): boolean => index < arrival.index && Y.isDeleted(deleted, origin);
     return this.#lists(arrival, origin) !== false && this.#arrivals.all.some(wasDeleted);
   }
+}
+
+/** Whether the origins of an element prove that its author had seen another one. */
+export function hasSeen(doc: Y.Doc, id: Y.ID, other: Y.ID, known: SeenClocks): boolean {
+  return (
+    (id.client === other.client ? id.clock : (clocksSeenBy(doc, id, known).get(other.client) ?? -1)) >= other.clock
+  );
+}
+
+/** The latest clock of each client that an item's origins lead to. */
+function clocksSeenBy(doc: Y.Doc, id: Y.ID, known: SeenClocks): Map<number, number> {
+  const [start, clocks] = [findItem(doc, id)!, new Map<number, number>()];
+  const add = (client: number, clock: number): unknown => clocks.set(client, Math.max(clock, clocks.get(client) ?? 0));
+  const reached = new Set([start]);
+  for (const item of reached) {
+    for (const [client, clock] of known.get(item) ?? []) add(client, clock);
+    for (const origin of known.has(item) ? [] : [item.origin, item.rightOrigin]) {
+      if (origin === null) continue;
+      add(origin.client, origin.clock);
+      reached.add(findItem(doc, origin) ?? start);
+    }
+  }
+  known.set(start, clocks);
+  return clocks;
 }

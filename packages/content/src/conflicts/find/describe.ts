@@ -7,15 +7,17 @@ import { idSetOf, intersection } from "../../model/id-sets.ts";
 import type { IdSet } from "../../model/id-sets.ts";
 import { findItem, itemsOf, parentOf, typeIn } from "../../model/items.ts";
 import type { IdRange, SharedType } from "../../model/items.ts";
-import { ID_FIELDS, canonicalJson, isObject } from "../../model/nodes.ts";
+import { canonicalJson, isObject } from "../../model/nodes.ts";
 import { assemble } from "../model/assemble.ts";
 import { CLUE_CHARACTERS, cluesFor, textAround } from "../model/clues.ts";
-import { changesBetween } from "../model/field-changes.ts";
+import { lostChanges } from "../model/field-changes.ts";
 import { shapeOf, withFormat } from "../model/finding.ts";
 import type { Clue, Finding, Piece, Place, Step } from "../model/finding.ts";
 import { isLost, isLostName } from "./graft.ts";
-import { NO_IDENTITY, identityFrom, isPlainObject } from "../model/identity.ts";
+import { ID_FIELDS, NO_IDENTITY, aliasOf, identityOf, isPlainObject } from "../model/identity.ts";
 import { isLexicalElement, isStructural } from "../model/lexical.ts";
+import { elementsNamed, jsonTextOf } from "../model/locate.ts";
+import type { ElementsById } from "../model/locate.ts";
 import { jsonOf, valueOf } from "../model/render.ts";
 import type { Replay } from "./replay.ts";
 import { contentsOf } from "../model/trees.ts";
@@ -66,6 +68,7 @@ class Describer {
   readonly #positions = new Map<Y.Item, Position>();
   readonly #ancestors = new Map<Y.Item, Set<Y.Item>>();
   readonly #indexes = new Map<Y.Item, number>();
+  readonly #elements: ElementsById = new Map();
   /** The text around the blocks that one update has removed, as their author had it. */
   #others = { key: "", text: "" };
 
@@ -76,12 +79,17 @@ class Describer {
   describe(items: readonly Y.Item[]): Described {
     const { named, replay, atMs } = this.#subject;
     const replaced: IdRange[] = [];
+    const entries: Finding[] = [];
     const tops = new Map<Y.Item | undefined, Y.Item>();
     const overwritten = new Set<Y.Item | undefined>();
     const groups = new Map<string, { readonly top: Y.Item; readonly pieces: Piece[] }>();
     // The items of a client are in the order of their clocks, so a container comes before its content.
     for (const item of items) {
       if (item.content instanceof Y.ContentFormat || item.content instanceof Y.ContentDeleted) continue;
+      if (replay?.dropped.has(item.id) === true) {
+        for (const finding of this.#describeDropped(item, replay)) entries.push(finding);
+        continue;
+      }
       const container = this.#containerOf(item);
       if (item.parentSub !== null) replaced.push(...this.#predecessors(item));
       if (isReplaced(item) || overwritten.has(container)) overwritten.add(item);
@@ -103,12 +111,30 @@ class Describer {
       if (conflict === undefined || this.#isEqualToWinner(top, valueOf(conflict))) return [];
       const changes =
         top.content instanceof Y.ContentAny
-          ? changesBetween(this.#baseOf(top)?.value, top.content.arr.at(-1))
+          ? lostChanges(this.#baseOf(top)?.value, top.content.arr.at(-1), this.#winningValue(top))
           : undefined;
+      if (changes === null) return [];
       const whole = replay?.rivals.isFirstValue(top) === true && { isWhole: true as const };
       return { ...finding, place: { ...finding.place, isChange: changing.has(editOf(top)), changes, ...whole } };
     });
-    return { findings, replaced: idSetOf(replaced) };
+    return { findings: [...findings, ...entries], replaced: idSetOf(replaced) };
+  }
+
+  /** An entry that YKeyValue has dropped is an overwritten field of the entry that has its key now. */
+  #describeDropped(item: Y.Item, { dropped, arrivals }: Replay): Finding[] {
+    return dropped.within(item).flatMap(({ id, key, val, base, winner }) => {
+      const [changes, source] = [lostChanges(base, val, winner), [id.client, id.clock] as const];
+      if (changes === null || jsonTextOf(val) === jsonTextOf(winner)) return [];
+      const field = { path: [this.#indexOf(item), "val"], identity: aliasOf({ key, val })!, source };
+      return {
+        place: { ...this.#placeOf(item), id: String(id.clock), kind: "overwritten", field, isChange: true, changes },
+        pieces: [
+          { id: source, content: { value: val }, key: "val", parent: null, after: null, before: null, clues: [] },
+        ],
+        users: [arrivals.userOf(id) ?? []].flat(),
+        atMs: this.#subject.atMs,
+      };
+    });
   }
 
   /** The value of a key before the hidden edits. Undefined if they have added the key. */
@@ -145,7 +171,7 @@ class Describer {
   #isChange(item: Y.Item): boolean {
     const { replay } = this.#subject;
     if (replay === undefined) return false;
-    if (item.parentSub !== null) return this.#baseOf(item) !== undefined && !this.#hasAllFields(item);
+    if (item.parentSub !== null) return this.#baseOf(item) !== undefined;
     const arrival = item.parent instanceof Y.Array ? replay.arrivals.of(item.id) : undefined;
     const { origin } = item;
     return (
@@ -154,18 +180,6 @@ class Describer {
       Y.isDeleted(arrival.listed, origin) &&
       replay.arrivals.of(origin) !== arrival
     );
-  }
-
-  /** Whether an entry is in removed objects that had nothing but their ids and hidden fields, and so come back whole. */
-  #hasAllFields(entry: Y.Item): boolean {
-    let inner = entry;
-    for (let type = entry.parent as SharedType; type._item?.deleted === true; type = parentOf(type)!) {
-      const isOther = (item: Y.Item): boolean => item !== inner && this.#isShown(item) && !this.#isHidden(item);
-      const entries = [...type._map].filter(([key]) => key !== inner.parentSub && !ID_FIELDS.has(key));
-      if (entries.some(([, item]) => isOther(item)) || [...itemsOf(type)].some(isOther)) return false;
-      inner = type._item;
-    }
-    return inner !== entry;
   }
 
   /**
@@ -181,11 +195,18 @@ class Describer {
     return isSameKind && this.#ancestorsOfWinner(top).has(findItem(doc, top.origin)!);
   }
 
+  /** The value that has overwritten an entry, if it can be read. */
+  #winningValue(entry: Y.Item): unknown {
+    const winner = entry.parentSub === null ? entry : winnerOf(entry);
+    if (winner === entry || !this.#isShown(winner) || (winner.deleted && typeIn(winner) !== undefined))
+      return undefined;
+    return winner.content.getContent().at(-1) ?? null;
+  }
+
   /** A shared map also counts as equal if the winner has all of its fields. */
   #isEqualToWinner(entry: Y.Item, value: unknown): boolean {
-    const winner = entry.parentSub === null ? entry : winnerOf(entry);
-    if (winner === entry || !this.#isShown(winner) || (winner.deleted && typeIn(winner) !== undefined)) return false;
-    const stored: unknown = winner.content.getContent().at(-1);
+    const stored = this.#winningValue(entry);
+    if (stored === undefined) return false;
     const whole = jsonOf(stored instanceof Y.AbstractType ? stored.toJSON() : stored);
     return typeIn(entry) instanceof Y.Map && isObject(whole) && isObject(value)
       ? Object.entries(value).every(
@@ -296,7 +317,9 @@ class Describer {
   /** A moved block is written again when it is removed. Older text, and the author's own, is in other blocks. */
   #textBeside(item: Y.Item): string {
     const { replay } = this.#subject;
-    if (replay === undefined) return "";
+    // A text that keys and ids lead to is not searched for among others.
+    const isNamed = ({ at, identity }: Step): boolean => typeof at === "string" || identity !== undefined;
+    if (replay === undefined || this.#placeOf(item).route?.every(isNamed) === true) return "";
     let root = item.parent as SharedType;
     while (root._item !== null) root = parentOf(root)!;
     const removal = replay.removalOf(item);
@@ -312,14 +335,15 @@ class Describer {
   #placeOf(top: Y.Item): Place {
     const route: Step[] = [];
     let type = top.parent as SharedType;
-    for (; type._item !== null; type = type._item.parent as SharedType) route.unshift(this.#stepTo(type, type._item));
+    for (let inner = top; type._item !== null; [inner, type] = [type._item, parentOf(type)!])
+      route.unshift(this.#stepTo(type, type._item, inner));
     const kind = top.parentSub !== null && top.right !== null ? "overwritten" : "orphaned";
     if (!isLost(type)) return { id: placeIdOf(top), kind, root: Y.findRootTypeKey(type), route };
     const roots = [...this.#subject.doc.share.keys()].filter((root) => !isLostName(root));
     return { id: placeIdOf(top), kind, root: roots.length === 1 ? roots[0]! : null, route: null };
   }
 
-  #stepTo(type: SharedType, item: Y.Item): Step {
+  #stepTo(type: SharedType, item: Y.Item, inner: Y.Item): Step {
     const entries = type instanceof Y.XmlElement || isLexicalElement(type) ? [...type._map] : [];
     const attributes = entries
       .filter(
@@ -328,10 +352,7 @@ class Describer {
       )
       .map(([key, entry]) => [key, entry.content.getContent().at(-1) as unknown] as const)
       .filter((attribute) => JSON.stringify(jsonOf(attribute)).length <= ATTRIBUTE_CHARACTERS_MAX);
-    const identity = identityFrom((field): unknown => {
-      const entry = type instanceof Y.Map ? type._map.get(field) : undefined;
-      return entry && this.#isShown(entry) ? entry.content.getContent().at(-1) : undefined;
-    });
+    const [identity, alias] = [identityOf(type, (one) => this.#isShown(one)), this.#aliasOf(item)];
     const at = item.parentSub ?? this.#indexOf(item);
     return {
       id: [item.id.client, item.id.clock],
@@ -339,7 +360,30 @@ class Describer {
       at,
       attributes: Object.fromEntries(attributes),
       ...(identity !== NO_IDENTITY && identity.length <= ATTRIBUTE_CHARACTERS_MAX && { identity }),
+      ...(alias !== undefined && alias.length <= ATTRIBUTE_CHARACTERS_MAX && { alias }),
+      ...(type instanceof Y.Map &&
+        identity.length <= ATTRIBUTE_CHARACTERS_MAX &&
+        this.#isBare(type, inner) && { isBare: true }),
     };
+  }
+
+  #isBare(map: SharedType, inner: Y.Item): boolean {
+    for (const [key, entry] of map._map)
+      if (key !== inner.parentSub && this.#isShown(entry) && (!ID_FIELDS.has(key) || typeIn(entry))) return false;
+    return true;
+  }
+
+  /** Undefined if another element has had it at the same time. A move writes its copy as it removes the element. */
+  #aliasOf(element: Y.Item): string | undefined {
+    const { replay } = this.#subject;
+    const [type, view] = [typeIn(element)!, (item: Y.Item): boolean => this.#isShown(item)];
+    const alias = element.parentSub === null ? aliasOf(type, view) : undefined;
+    if (alias === undefined) return undefined;
+    const removal = replay?.removalOf([...type._map.values()][0]!);
+    const isUnique = elementsNamed(element.parent, alias, this.#elements).every(
+      ({ id, value }) => value === type || (removal !== undefined && replay!.arrivals.indexOf(id!) >= removal.index),
+    );
+    return isUnique ? alias : undefined;
   }
 
   #indexOf(wanted: Y.Item): number {

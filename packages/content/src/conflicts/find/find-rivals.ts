@@ -1,7 +1,7 @@
 /**
  * Finds values that nobody wrote. If two sites replace the same part of a plain text or an array, Yjs keeps both
  * replacements, and if they add or move an element with the same id, it keeps both copies. Such content is called rivals.
- * So are the first values that two sites give an array.
+ * So are the first values that two sites give an array. Elements with different identities are never rivals.
  *
  * An item's two origins were adjacent for its author. So whatever lies between them when it arrives is concurrent.
  */
@@ -10,7 +10,8 @@ import * as Y from "yjs";
 import { difference, encodeIdSet, idSetOf } from "../../model/id-sets.ts";
 import { findItem, itemsOf } from "../../model/items.ts";
 import type { IdRange, SharedType } from "../../model/items.ts";
-import { Ancestry } from "./ancestry.ts";
+import { Ancestry, hasSeen } from "./ancestry.ts";
+import type { SeenClocks } from "./ancestry.ts";
 import { areSimultaneous } from "./arrivals.ts";
 import type { Arrival, Arrivals, Row } from "./arrivals.ts";
 import type { Twin } from "./find-twins.ts";
@@ -18,6 +19,7 @@ import { twinsIn } from "./find-twins.ts";
 import { NO_IDENTITY, identityOf } from "../model/identity.ts";
 import { elementsOf } from "../model/locate.ts";
 import { isWrittenArray } from "../../model/containers.ts";
+import { contested } from "../model/rivals.ts";
 
 export interface Rivalry {
   readonly container: SharedType;
@@ -93,9 +95,24 @@ export class RivalFinder {
         });
       }),
     );
+    const firstValues = this.#insertionsIn(isWanted).flatMap((candidate) => this.#firstValuesAt(candidate) ?? []);
+    const narrowed = (rivalry: Rivalry): Rivalry[] => {
+      const [later, earlier] = rivalry.sides;
+      const [one, other] = contested(this.#doc, [later.ranges, earlier.ranges]);
+      return one!.length === 0
+        ? []
+        : [
+            {
+              ...rivalry,
+              sides: [
+                { ...later, ranges: one! },
+                { ...earlier, ranges: other! },
+              ],
+            },
+          ];
+    };
     return [
-      ...replacements,
-      ...this.#insertionsIn(isWanted).flatMap((candidate) => this.#firstValuesAt(candidate) ?? []),
+      ...[...replacements, ...firstValues].flatMap(narrowed),
       ...[...this.#arrays].filter(isPlainSequence).flatMap((array) => this.#copiesIn(array, isWanted)),
     ];
   }
@@ -155,9 +172,6 @@ export class RivalFinder {
     const [later, earlier] = this.#sidesOf([...itemsOf(container)], candidate.arrival);
     const [ids, laterIds] = [new Set(earlier.flatMap(identitiesIn)), later.flatMap(identitiesIn)];
     if (later.length === 0 || earlier.length === 0 || laterIds.some((id) => ids.has(id))) return undefined;
-    // In doubt, elements with ids are additions to a list.
-    if (beganEmpty === undefined && laterIds.length > 0 && this.#arrivals.of(container._item!.id) !== undefined)
-      return undefined;
     const wasOnline = areSimultaneous(candidate.arrival, this.#arrivals.of(earlier[0]!.id));
     return { container, sides: [sideOf(later), sideOf(earlier)], wasOnline };
   }
@@ -315,7 +329,7 @@ export class RivalFinder {
 
   #copiesIn(container: SharedType, isWanted: (row: Row) => boolean): Rivalry[] {
     const found: Rivalry[] = [];
-    const seen = new Map<Y.Item, Map<number, number>>();
+    const seen: SeenClocks = new Map();
     for (const [identity, slots] of Map.groupBy(elementsOf(container), ({ value }) => identityOf(value))) {
       const ids =
         identity === NO_IDENTITY || slots.length === 1 || slots.length > COPIES_MAX ? [] : slots.map(({ id }) => id!);
@@ -324,7 +338,7 @@ export class RivalFinder {
         if (arrival === undefined || !isWanted(arrival.row)) continue;
         for (const earlier of ids) {
           if (earlier.client === later.client || this.#arrivals.indexOf(earlier) >= arrival.index) continue;
-          if ((clocksSeenBy(this.#doc, later, seen).get(earlier.client) ?? -1) >= earlier.clock) continue;
+          if (hasSeen(this.#doc, later, earlier, seen)) continue;
           const sides = [sideOf([{ id: later, length: 1 }]), sideOf([{ id: earlier, length: 1 }])] as const;
           found.push({ container, sides, wasOnline: areSimultaneous(arrival, this.#arrivals.of(earlier)) });
         }
@@ -353,24 +367,7 @@ function splitAtOrigins(transaction: Y.Transaction, candidates: readonly Candida
 
 function identitiesIn({ content }: Y.Item): string[] {
   const values: unknown[] = content instanceof Y.ContentString ? [] : content.getContent();
-  return values.map(identityOf).filter((identity) => identity !== NO_IDENTITY);
-}
-
-/** The latest clock of each client that an item's origins lead to. Its author had seen those. */
-function clocksSeenBy(doc: Y.Doc, id: Y.ID, known: Map<Y.Item, Map<number, number>>): Map<number, number> {
-  const [start, clocks] = [findItem(doc, id)!, new Map<number, number>()];
-  const add = (client: number, clock: number): unknown => clocks.set(client, Math.max(clock, clocks.get(client) ?? 0));
-  const reached = new Set([start]);
-  for (const item of reached) {
-    for (const [client, clock] of known.get(item) ?? []) add(client, clock);
-    for (const origin of known.has(item) ? [] : [item.origin, item.rightOrigin]) {
-      if (origin === null) continue;
-      add(origin.client, origin.clock);
-      reached.add(findItem(doc, origin) ?? start);
-    }
-  }
-  known.set(start, clocks);
-  return clocks;
+  return values.map((value) => identityOf(value)).filter((identity) => identity !== NO_IDENTITY);
 }
 
 function hasFewDeletions({ store }: Y.Doc): boolean {

@@ -8,10 +8,9 @@ import { rangesOf } from "../../model/id-sets.ts";
 import type { IdSet } from "../../model/id-sets.ts";
 import { itemsOf, offsetId, typeIn } from "../../model/items.ts";
 import type { SharedType } from "../../model/items.ts";
-import { ID_FIELDS } from "../../model/nodes.ts";
 import { isPlainSequence } from "./find-rivals.ts";
 import { isLost } from "./graft.ts";
-import { isPlainObject } from "../model/identity.ts";
+import { ID_FIELDS, isKeyValue, isPlainObject } from "../model/identity.ts";
 import { NODE_TYPE, isLexicalElement, strandedIn } from "../model/lexical.ts";
 import { elementsOf, entryOf } from "../model/locate.ts";
 import { isWrittenArray } from "../../model/containers.ts";
@@ -22,7 +21,7 @@ type Ids = Map<number, Ranges>;
 export type OutlineData = Record<keyof Sets, Map<number, readonly number[]>> & Traits;
 
 interface Traits {
-  /** For the value of each id field, the element of an array that has it. Null if there are several. */
+  /** For the value of each id field or key, the element of an array that has it. Null if there are several. */
   readonly holders: Map<string, Y.ID | null>;
   /** Whether the document may have a plain text or an array. */
   hasSequences: boolean;
@@ -32,7 +31,7 @@ interface Traits {
 }
 
 interface Sets {
-  /** The shared types that exist, and the content of elements that Lexical will repair. Deleting them needs a search. */
+  /** The shared types that exist, and the content that Lexical or YKeyValue will repair. Deleting them needs a search. */
   readonly containers: Ids;
   /** The values of keys. */
   readonly entries: Ids;
@@ -60,8 +59,11 @@ export function outlineOf(doc: Y.Doc): OutlineData {
   for (const type of sequences) {
     const items = [...itemsOf(type)];
     for (const { deleted, id, length } of items) if (deleted) add(sets.removed, id, length);
-    for (const { id, value } of items.some(({ content }) => content instanceof Y.ContentString) ? [] : elementsOf(type))
+    const slots = items.some(({ content }) => content instanceof Y.ContentString) ? [] : elementsOf(type);
+    for (const { id, value } of slots)
       for (const name of idValuesOf(value)) holders.set(name, holders.has(name) ? null : id!);
+    for (const { id, value } of slots)
+      if (isKeyValue(value) && holders.get(value.key) === null) add(sets.containers, id!, 1);
   }
   for (const element of elements) {
     const stranded = strandedIn(element);
@@ -183,6 +185,7 @@ function holdersIn({ id, content, parent, parentSub }: Y.Item): (readonly [strin
 
 /** Different ids may give the same text, which only costs a search. */
 function idValuesOf(element: unknown): string[] {
+  if (isKeyValue(element)) return [element.key];
   const slots =
     element instanceof Y.Map || isPlainObject(element)
       ? [...ID_FIELDS].flatMap((field) => entryOf(element, field) ?? [])

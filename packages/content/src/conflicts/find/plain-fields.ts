@@ -5,7 +5,7 @@ import type { SharedType } from "../../model/items.ts";
 import { shapeOf, unusedClient } from "../model/finding.ts";
 import type { Finding, Step } from "../model/finding.ts";
 import { NO_IDENTITY, identityOf } from "../model/identity.ts";
-import { elementsOf } from "../model/locate.ts";
+import { elementName, elementsOf } from "../model/locate.ts";
 
 /** `doc` includes the write. A field has no Yjs id of its own, so it gets one that no client has. */
 export function describeField(doc: Y.Doc, lost: OverwrittenValue, user: string | undefined, atMs: number): Finding {
@@ -29,7 +29,7 @@ export function describeField(doc: Y.Doc, lost: OverwrittenValue, user: string |
   const client = unusedClient(name);
   const field = {
     path: path.slice(route.length),
-    identity: identityOf(element),
+    identity: typeof path[route.length] === "number" ? elementName(element) : identityOf(element),
     source: [id.client, id.clock] as const,
   };
   return {

@@ -1,43 +1,60 @@
-/** Reads a removed object from a document's history, so that a change to one of its fields can bring it back whole. */
+/** Reads a removed object from a document's history, so that an edit inside it can bring it back whole. */
 import * as Y from "yjs";
-import { idSetOf } from "../../model/id-sets.ts";
-import { findItem, itemsOf, sortedEntries, typeIn } from "../../model/items.ts";
-import type { Tree } from "../model/assemble.ts";
-import type { Id } from "../model/finding.ts";
+import { idSetOf, union } from "../../model/id-sets.ts";
+import { findItem, itemsOf, typeIn } from "../../model/items.ts";
+import type { SharedType } from "../../model/items.ts";
 import { treesOf } from "../model/trees.ts";
+import type { RemovedObjects } from "../model/trees.ts";
 import type { Row } from "./arrivals.ts";
 import { Replay } from "./replay.ts";
 
-/** Returns a function that gives a shared type as the edit that removed it saw it, if the rows still have that. */
-export function removedObjectsIn(rows: readonly Row[], schema: string | undefined): (id: Id) => Tree | undefined {
+/** An object is as the edit that removed it saw it. Only a text or array with the given insertions is as their author had it. */
+export function removedObjectsIn(rows: readonly Row[], schema: string | undefined): RemovedObjects {
   const replay = new Replay([], schema);
   const hidden = idSetOf(rows.flatMap((row) => replay.apply(row)));
   const { doc, removed, arrivals } = replay;
   const isHidden = ({ id }: Y.Item): boolean => Y.isDeleted(hidden, id);
-  const wasThere = (item: Y.Item): boolean => Y.isDeleted(removed, item.id) && !isHidden(item);
   /** Hidden values are conflicts of their own, so a key has the value that they have overwritten. */
   const seenValueOf = (last: Y.Item): Y.Item[] => {
     let item: Y.Item | null = last;
     while (item !== null && isHidden(item)) item = item.left;
     const next = item?.right ? arrivals.of(item.right.id) : undefined;
-    return item !== null && (wasThere(item) || (next !== undefined && Y.isDeleted(next.deleted, item.id)))
+    return item !== null && [removed, next?.deleted ?? removed].some((ids) => Y.isDeleted(ids, item.lastId))
       ? [item]
       : [];
   };
-  const contentOf = (item: Y.Item): { entries: Y.Item[]; children: Y.Item[] } => ({
-    entries: sortedEntries(typeIn(item)!).flatMap(([, last]) => seenValueOf(last)),
-    children: [...itemsOf(typeIn(item)!)].filter(wasThere),
-  });
-  return (id) =>
+  return (id, inserted) =>
     doc.transact((transaction) => {
-      // Iterating splits the items at the boundaries of a set, until the transaction ends.
-      for (const set of [hidden, removed]) Y.iterateDeletedStructs(transaction, set, () => {});
       const top = findItem(doc, Y.createID(...id));
-      if (top === undefined || typeIn(top) === undefined || !top.deleted) return undefined;
-      const shown = new Set([top]);
+      // An element that is hidden itself comes back with its own conflict.
+      if (typeIn(top) === undefined || !top!.deleted || (isHidden(top!) && top!.parentSub === null)) return undefined;
+      const split = (ids: typeof hidden): typeof hidden => {
+        // Iterating splits the items at the boundaries of a set, until the transaction ends.
+        Y.iterateDeletedStructs(transaction, ids, () => {});
+        return ids;
+      };
+      for (const ids of [hidden, removed, inserted]) split(ids);
+      const isInserted = (item: Y.Item): boolean => Y.isDeleted(inserted, item.id);
+      const contentOf = (type: SharedType, holder: Y.Item): Y.Item[] => {
+        const [entries, items] = [[...type._map.values()], [...itemsOf(type)]];
+        if (isHidden(holder)) {
+          const own = items.filter((item) => item.id.client === holder.id.client || isInserted(item));
+          return [...entries, ...own].filter(isHidden);
+        }
+        const isOwn = items.some(isInserted);
+        const edits = [
+          ...new Set(items.filter(isOwn ? isInserted : isHidden).flatMap((one) => arrivals.of(one.id) ?? [])),
+        ];
+        const concurrent = edits.filter(({ listed }) => !Y.isDeleted(listed, holder.id));
+        const replaced = split(union(...concurrent.map((edit) => (isOwn ? edit.listed : edit.deleted))));
+        const stays = (item: Y.Item): boolean =>
+          isHidden(item) ? isInserted(item) : Y.isDeleted(replaced, item.id) ? !isOwn : Y.isDeleted(removed, item.id);
+        return [...entries.flatMap(seenValueOf), ...[...itemsOf(type)].filter(stays)];
+      };
+      const shown = new Set([top!]);
       for (const item of shown)
-        for (const inner of typeIn(item) === undefined ? [] : Object.values(contentOf(item)).flat()) shown.add(inner);
+        for (const inner of typeIn(item) ? contentOf(typeIn(item)!, item) : []) shown.add(inner);
       const isKnown = [...shown].every(({ content }) => !(content instanceof Y.ContentDeleted));
-      return isKnown && shown.size > 1 ? treesOf([top], (item) => shown.has(item))[0] : undefined;
+      return isKnown && shown.size > 1 ? treesOf([top!], (item) => shown.has(item))[0] : undefined;
     });
 }

@@ -14,6 +14,7 @@ import { itemsIn, itemsOf, typeIn } from "../../model/items.ts";
 import type { IdRange, SharedType } from "../../model/items.ts";
 import { Arrivals, areSimultaneous } from "./arrivals.ts";
 import type { Arrival, Row } from "./arrivals.ts";
+import { DroppedEntries } from "./dropped-entries.ts";
 import { RivalFinder } from "./find-rivals.ts";
 import { graft, isLost } from "./graft.ts";
 import { Repairs } from "./repairs.ts";
@@ -29,6 +30,7 @@ export class Replay {
   readonly doc: Y.Doc;
   readonly arrivals: Arrivals = new Arrivals();
   readonly rivals: RivalFinder;
+  readonly dropped: DroppedEntries;
   readonly #repairs: Repairs;
   readonly #removals = new Map<SharedType, Arrival>();
   readonly #removed: IdRange[] = [];
@@ -37,6 +39,7 @@ export class Replay {
   constructor(earlier: readonly Uint8Array[], schema?: string) {
     this.doc = loadDoc(earlier, new Uint8Array(), { gc: false });
     this.rivals = new RivalFinder(this.doc, this.arrivals);
+    this.dropped = new DroppedEntries(this.doc, this.arrivals);
     this.#repairs = new Repairs(this.doc, schema);
   }
 
@@ -53,12 +56,10 @@ export class Replay {
   apply(row: Row): Hidden[] {
     const named = new Map<boolean, IdSet>();
     return row.segments.flatMap((segment) => {
-      const { arrival, unseen, before } = this.#integrate(row, segment);
+      const { arrival, repaired, before } = this.#integrate(row, segment);
       const { deleted, listed, isFirst } = arrival;
       if (deleted.clients.size === 0) return [];
       this.#noteRemovals(deleted, arrival);
-      // A repair takes old text too, so it counts even between connected editors.
-      const repaired = rangesOf(unseen).map((range) => ({ ...range, wasOnline: false }));
       const unnamed = difference(deleted, listed);
       if (isFirst || unnamed.clients.size === 0) return repaired;
       const isLocal = segment.source === "local";
@@ -89,7 +90,10 @@ export class Replay {
     return idSetOf(found);
   }
 
-  #integrate(row: Row, segment: LogSegment): { arrival: Arrival; unseen: IdSet; before: ReadonlyMap<number, number> } {
+  #integrate(
+    row: Row,
+    segment: LogSegment,
+  ): { arrival: Arrival; repaired: Hidden[]; before: ReadonlyMap<number, number> } {
     const { update } = segment;
     const { structs, ds } = Y.decodeUpdate(update);
     const isFirst = this.doc.store.clients.size === 0;
@@ -118,7 +122,9 @@ export class Replay {
       if (structs[index + 1]?.id.client !== id.client)
         this.arrivals.noteClocks(arrival, id.client, before.get(id.client) ?? 0, id.clock + length);
     for (const struct of isFirst ? [] : structs) if (struct instanceof Y.Item) this.rivals.note(struct, arrival);
-    return { arrival, unseen, before };
+    // A repair takes old text too, so it counts even between connected editors.
+    const repaired = rangesOf(unseen).map((range) => ({ ...range, wasOnline: false }));
+    return { arrival, repaired: [...repaired, ...this.dropped.note(arrival, structs)], before };
   }
 
   #noteRemovals(deleted: IdSet, arrival: Arrival): void {

@@ -21,10 +21,11 @@ export interface Current {
 export function currentIn(doc: Y.Doc): (conflict: HiddenContent) => Current {
   const shown = new Map<unknown, Current>();
   const known: ElementsById = new Map();
-  return ({ place, key }) => {
+  return (conflict) => {
+    const { place, key } = conflict;
     const root = place.root === null || place.route === null ? undefined : doc.share.get(place.root);
     if (root === undefined) return {};
-    const { parent, plain, gone, path: above } = locate(root, stepsOf(place), known);
+    const { parent, plain, gone, path: above } = locate(root, stepsOf(conflict), known);
     const path = key === null ? above : [...above, place.field?.path.at(-1) ?? key];
     const holder = plain.at(-1)?.value ?? parent;
     const value = key === null ? holder : entryOf(holder, key)?.value;

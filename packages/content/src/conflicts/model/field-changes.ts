@@ -16,6 +16,19 @@ export function changesBetween(base: unknown, value: unknown): FieldChange[] | u
   });
 }
 
+/** The same, without the fields that the winner has too. Null if that leaves none of them, so that nothing is lost. */
+export function lostChanges(base: unknown, value: unknown, winner: unknown): FieldChange[] | null | undefined {
+  const all = changesBetween(base, value);
+  if (all === undefined || all.length === 0 || winner === undefined || identityOf(winner) !== identityOf(value))
+    return all;
+  const textAt = (object: unknown, path: readonly string[]): string => {
+    const field = path.reduce((holder, key) => entryOf(holder, key)?.value, object);
+    return field === undefined ? "" : jsonTextOf(field);
+  };
+  const lost = all.filter(([path]) => textAt(value, path) !== textAt(winner, path));
+  return lost.length === 0 ? null : lost;
+}
+
 export function hashOfValue(value: unknown): number {
   return createHash("sha256").update(jsonTextOf(value)).digest().readUInt32BE();
 }

@@ -60,7 +60,7 @@ export type FieldChange = readonly [path: readonly string[], removed?: number];
 interface Field {
   /** It begins with the value's key or index in the container. */
   readonly path: Path;
-  /** The value's id fields, by which it is found again in an array. */
+  /** The value's identity, by which it is found again in an array. */
   readonly identity: string;
   /** The Yjs item that held the field. */
   readonly source: Id;
@@ -75,6 +75,10 @@ export interface Step {
   readonly attributes: Readonly<Record<string, unknown>>;
   /** The id fields of a map that has some. */
   readonly identity?: string | undefined;
+  /** The alias of an element without id fields, if no other element had it. */
+  readonly alias?: string | undefined;
+  /** The map had nothing but its id fields and the way to the hidden content, so it is whole without the history. */
+  readonly isBare?: true;
 }
 
 /** A run of text with consecutive clocks, or one value, or one shared type without its content. */

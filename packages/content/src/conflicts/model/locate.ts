@@ -5,9 +5,10 @@ import type { IdSet } from "../../model/id-sets.ts";
 import { findItem, itemsOf, offsetId, parentOf, typeIn } from "../../model/items.ts";
 import type { SharedType } from "../../model/items.ts";
 import { NO_ATTRS, canonicalJson } from "../../model/nodes.ts";
+import type { HiddenContent } from "./assemble.ts";
 import { shapeOf } from "./finding.ts";
-import type { Path, Place, Step } from "./finding.ts";
-import { NO_IDENTITY, identityOf, isPlainObject } from "./identity.ts";
+import type { Path, Step } from "./finding.ts";
+import { NO_IDENTITY, aliasOf, identityOf, isPlainObject } from "./identity.ts";
 
 /** A value at its key or index. */
 export interface Slot {
@@ -31,12 +32,17 @@ export interface Located {
 export type ElementsById = Map<unknown, Map<string, Slot[]>>;
 
 /** The steps to the container of a conflict's content, including those inside a plain value. */
-export function stepsOf({ route, field }: Place): readonly Step[] {
+export function stepsOf({ place: { route, field, isChange }, key }: HiddenContent): readonly Step[] {
   const inside = (field?.path ?? []).slice(0, -1).map((at, depth): Step => {
     const identity = depth === 0 && field!.identity !== NO_IDENTITY ? field!.identity : undefined;
     return { id: [0, Infinity], shape: { type: "map", name: "" }, at, attributes: NO_ATTRS, identity };
   });
-  return [...(route ?? []), ...inside];
+  return [...(route ?? []), ...inside].map((step, depth, all) => {
+    // A nested id does not identify the fields beside it: another comment of the same author would get them.
+    const isInAliased = step.alias?.startsWith(`[${JSON.stringify(all[depth + 1]?.at ?? key)},`) === true;
+    // Release 0.4.0 restored every field by itself.
+    return { ...step, ...(isInAliased && { identity: step.alias }), ...(isChange === undefined && { isBare: true }) };
+  });
 }
 
 /** An object is the same if it is the same shared type or has the same key, and in a list if it has the same id. */
@@ -89,21 +95,32 @@ export function jsonTextOf(value: unknown): string {
 function follow(holder: unknown, step: Step, known: ElementsById): Slot | undefined {
   const { at, identity, shape } = step;
   const fits = ({ value }: Slot): boolean => {
-    if (identity !== undefined && identityOf(value) !== identity) return false;
+    if (identity !== undefined && elementName(value) !== identity) return false;
     if (value instanceof Y.AbstractType) return shapeOf(value as SharedType).type === shape.type;
     return shape.type === "map" ? isPlainObject(value) : shape.type === "array" && Array.isArray(value);
   };
   if (typeof at === "string") return [entryOf(holder, at) ?? []].flat().find(fits);
   const same = holder instanceof Y.AbstractType ? liveTypeOf(holder, step) : undefined;
-  if (same !== undefined && parentOf(same) === holder && fits({ at, value: same }))
+  if (same !== undefined && parentOf(same) === holder && (step.alias !== undefined || fits({ at, value: same })))
     return { at: indexOf(same._item!), value: same };
   if (identity === undefined) return undefined;
+  const found = elementsNamed(holder, identity, known).filter(fits);
+  return found.length > 1 && aliasOf(found[0]!.value) !== undefined ? undefined : found[0];
+}
+
+/** The elements that have these id fields, or this alias. */
+export function elementsNamed(holder: unknown, name: string, known: ElementsById = new Map()): Slot[] {
   if (!known.has(holder))
     known.set(
       holder,
-      Map.groupBy(elementsOf(holder), ({ value }) => identityOf(value)),
+      Map.groupBy(elementsOf(holder), ({ value }) => elementName(value)),
     );
-  return known.get(holder)!.get(identity)?.find(fits);
+  return known.get(holder)!.get(name) ?? [];
+}
+
+/** The id fields of an element, or else its alias, whether or not that is unique. */
+export function elementName(element: unknown): string {
+  return aliasOf(element) ?? identityOf(element);
 }
 
 export function indexOf(item: Y.Item): number {

@@ -16,7 +16,8 @@ import type { IdRange, SharedType } from "../../model/items.ts";
 import { jsonOfStored } from "./current.ts";
 import { idsOf, unusedClient } from "./finding.ts";
 import type { Finding, Path, Rival } from "./finding.ts";
-import { elementsOf, indexOf } from "./locate.ts";
+import { identitiesOf, isKeyValue } from "./identity.ts";
+import { elementName, elementsOf, indexOf } from "./locate.ts";
 import { valueText } from "./render.ts";
 import { Successors } from "./successors.ts";
 
@@ -67,6 +68,7 @@ export function openRivals(doc: Y.Doc, findings: readonly Finding[], resolved: I
     return pairs
       .filter((pair) => pair.flatMap(rangesIn).every((range) => hasArrived(doc, range)))
       .flatMap((pair) => presentPairs(doc, pair, arrays))
+      .flatMap((pair) => contestedPair(doc, pair))
       .flatMap((pair) => {
         const container = findItem(doc, rangesIn(pair[0])[0]!.id)!.parent as SharedType;
         return pair.map((own, index) => ({ finding, container, own, other: pair[1 - index]! }));
@@ -116,6 +118,44 @@ function presentPairs(doc: Y.Doc, pair: Pair, arrays: Arrays): Pair[] {
     ]),
   );
   return left!.flatMap((one) => right!.flatMap((other): Pair[] => (one[0] === other[0] ? [] : [[one, other]])));
+}
+
+/**
+ * The parts of two visible sides that compete: the elements whose identity the other side has too, or lacks too.
+ * Both are empty if there are none.
+ */
+export function contested(doc: Y.Doc, sides: readonly (readonly IdRange[])[]): (readonly IdRange[])[] {
+  const values = sides.flat().flatMap((range) =>
+    [...itemsIn(doc, range)].flatMap(({ id, content }): unknown[] => {
+      const start = range.id.clock - id.clock;
+      return content instanceof Y.ContentString
+        ? []
+        : content.getContent().slice(Math.max(0, start), start + range.length);
+    }),
+  );
+  if (new Set(values.map(elementName)).size <= 1) return [...sides];
+  const [all, sets] = [elementsOf(findItem(doc, sides[0]![0]!.id)!.parent), sides.map(idSetOf)];
+  const named = sets.map((own, side) => {
+    const seen = all.filter(({ id }) => !Y.isDeleted(sets[1 - side]!, id!));
+    const identities = identitiesOf(seen.map(({ value }) => value));
+    // Other merges may have repeated a key that was unique for this writer.
+    return seen.flatMap(({ id, value }, at) =>
+      Y.isDeleted(own, id!)
+        ? { id: id!, length: 1, name: isKeyValue(value) ? elementName(value) : identities[at]! }
+        : [],
+    );
+  });
+  const names = named.map((own) => new Set(own.map(({ name }) => name)));
+  return named.map((own, side) => rangesOf(idSetOf(own.filter(({ name }) => names[1 - side]!.has(name)))));
+}
+
+/** Releases up to 0.6.0 record elements with different identities as rivals too. */
+function contestedPair(doc: Y.Doc, pair: Pair): Pair[] {
+  const [one, other] = contested(doc, pair.map(rangesIn)).map((ranges, side): Rival => {
+    const [client, , ...rest] = pair[side]!;
+    return [client, ranges.map(({ id, length }) => [id.clock, length]), ...rest];
+  });
+  return one![1].length === 0 ? [] : [[one!, other!]];
 }
 
 function writtenArrayOf(doc: Y.Doc, { id }: IdRange): SharedType | undefined {

@@ -1,11 +1,23 @@
 /** Makes trees, which a `Writer` can write, from items and from values. */
 import * as Y from "yjs";
 import type { Formats } from "../../merge/concurrent-edits.ts";
+import type { IdSet } from "../../model/id-sets.ts";
 import { itemsOf, sortedEntries, typeIn } from "../../model/items.ts";
 import type { SharedType } from "../../model/items.ts";
 import type { Tree } from "./assemble.ts";
-import { shapeOf, withFormat } from "./finding.ts";
+import { idsOf, shapeOf, withFormat } from "./finding.ts";
 import type { Content, Id } from "./finding.ts";
+
+/** Gives a shared type that has been removed with its content, and with the hidden content in `inserted` where possible. */
+export type RemovedObjects = (id: Id, inserted: IdSet) => Tree | undefined;
+
+/** The ids of the trees and of everything in them. */
+export function idsIn(trees: readonly Tree[]): IdSet {
+  const all = [...trees];
+  for (const { entries, children } of all)
+    for (const inner of [...entries.map(([, one]) => one), ...children]) all.push(inner);
+  return idsOf(all);
+}
 
 export function leaf(id: Id, content: Content): Tree {
   return { id, content, entries: [], children: [] };
@@ -23,7 +35,9 @@ export function treesOf(items: Iterable<Y.Item>, isShown = ({ deleted }: Y.Item)
       const entries = sortedEntries(type).flatMap(([key, last]) => {
         let entry = last;
         while (!isShown(entry) && entry.left !== null) entry = entry.left;
-        return treesOf([entry], isShown).map((one) => [key, one] as const);
+        return treesOf([entry], isShown)
+          .slice(-1)
+          .map((one) => [key, one] as const);
       });
       return { ...tree, entries, children: treesOf(itemsOf(type), isShown) };
     });

@@ -12,8 +12,9 @@ import type { HiddenContent } from "../model/assemble.ts";
 import { changesBetween } from "../model/field-changes.ts";
 import type { FieldChange, Step } from "../model/finding.ts";
 import { NO_IDENTITY, identityOf } from "../model/identity.ts";
-import { elementsOf, jsonTextOf, locate } from "../model/locate.ts";
-import { treesOf } from "../model/trees.ts";
+import { elementName, elementsOf, jsonTextOf, locate } from "../model/locate.ts";
+import { leaf, treesOf } from "../model/trees.ts";
+import type { RemovedObjects } from "../model/trees.ts";
 
 export interface KeptEdits {
   /** The state that has the edits. */
@@ -59,6 +60,25 @@ export function withWholeValues(parts: readonly HiddenContent[], edits: KeptEdit
 }
 
 /**
+ * The objects of a kept state, as the author of its edits had them. `parts` are given for another document, which has not
+ * removed them. There, a top-level map without an id is treated like the root if the parts only add keys to it.
+ */
+export function keptObjectsIn(kept: Y.Doc, unseen: IdSet, parts?: readonly HiddenContent[]): RemovedObjects {
+  return (id) => {
+    const item = findItem(kept, Y.createID(...id));
+    if (item === undefined || item.deleted) return undefined;
+    const inside = parts?.filter(({ place }) => place.route?.[0]?.id.join() === id.join()) ?? [];
+    const addsKey = ({ place, runs }: HiddenContent): boolean => {
+      const { id: own, origin } = itemAt(kept, place.route![1]?.id ?? runs[0]!.trees[0]!.id);
+      return Y.isDeleted(unseen, own) && (origin === null || Y.isDeleted(unseen, origin));
+    };
+    const [whole] = treesOf([item]);
+    const isSection = item.parentSub !== null && identityOf(typeIn(item)) === NO_IDENTITY;
+    return isSection && inside.length > 0 && inside.every(addsKey) ? leaf(id, whole!.content) : whole;
+  };
+}
+
+/**
  * The elements that other edits have put into arrays of `merged` which the kept edits have written as a whole. Both states
  * lack their history, without which not all rivals are found. Elements with ids are additions to a list.
  */
@@ -67,7 +87,7 @@ export function supersededIn(merged: Y.Doc, kept: Y.Doc, unseen: IdSet): IdSet {
     .flat()
     .map((item) => (item instanceof Y.Item ? typeIn(item) : undefined));
   const isWhole = (array: SharedType): boolean =>
-    elementsOf(array).every(({ id, value }) => Y.isDeleted(unseen, id!) && identityOf(value) === NO_IDENTITY);
+    elementsOf(array).every(({ id, value }) => Y.isDeleted(unseen, id!) && elementName(value) === NO_IDENTITY);
   const others = types.flatMap((type) => {
     if (!(type instanceof Y.Array) || type.length === 0 || !isWhole(type)) return [];
     return elementsOf(counterpart(type, merged)).filter(({ id }) => findItem(kept, id!) === undefined);
@@ -96,12 +116,12 @@ function isRewritten(type: SharedType, edits: KeptEdits, present: unknown): bool
   if (items.some((item) => typeIn(item) instanceof Y.XmlFragment || typeIn(item) instanceof Y.XmlText)) return false;
   const now = elementsOf(present).map(({ value }) => value);
   if (now.length === 0) return hasRemoved && type._item !== null;
-  const [ids, taken] = [added.map(identityOf), new Set(now.map(identityOf))];
+  const [ids, taken] = [added.map((one) => identityOf(one)), new Set(now.map((one) => identityOf(one)))];
   if (hasRemoved || ids.some((id) => id !== NO_IDENTITY && taken.has(id))) return true;
   if (type._item === null) return false;
   // If nobody else has changed the array, the whole value also puts each element at its place.
   const isAsSeen = now.length === old.length && old.every(({ value }, at) => jsonTextOf(value) === jsonTextOf(now[at]));
-  return isAsSeen || (isFirst && ids.includes(NO_IDENTITY));
+  return isAsSeen || (isFirst && added.map(elementName).includes(NO_IDENTITY));
 }
 
 /** Whether the edits have copied a plain value into a shared type, whose content then has several clients. */

@@ -10,8 +10,7 @@ import { isElement } from "../model/assemble.ts";
 import type { HiddenContent } from "../model/assemble.ts";
 import { jsonOfStored } from "../model/current.ts";
 import type { Path } from "../model/finding.ts";
-import { identityOf } from "../model/identity.ts";
-import { entryOf, locate, stepsOf } from "../model/locate.ts";
+import { elementName, entryOf, locate, stepsOf } from "../model/locate.ts";
 import type { ElementsById } from "../model/locate.ts";
 import { jsonOf } from "../model/render.ts";
 import { united } from "./restore-json.ts";
@@ -39,10 +38,11 @@ export class Preview {
   }
 
   /** The common case, which needs no copy. Undefined unless it is the value of a key in an object that still exists. */
-  ofField({ place, key, runs }: HiddenContent): ValueChange[] | undefined {
+  ofField(conflict: HiddenContent): ValueChange[] | undefined {
+    const { place, key, runs } = conflict;
     const root = place.root === null || place.route === null ? undefined : this.#doc.share.get(place.root);
     if (root === undefined || key === null) return undefined;
-    const { parent, plain, gone, path } = locate(root, stepsOf(place), this.#known);
+    const { parent, plain, gone, path } = locate(root, stepsOf(conflict), this.#known);
     if (gone.length > 0) return undefined;
     const present = entryOf(plain.at(-1)?.value ?? parent, key)?.value;
     const current = present === undefined ? undefined : jsonOfStored(present);
@@ -52,7 +52,9 @@ export class Preview {
 
   /** Restores in a copy of the document. Undefined if the parts are only text, or cannot be restored. */
   ofParts(parts: readonly HiddenContent[], options: RestoreOptions): ValueChange[] | undefined {
-    const roots = new Set(parts.flatMap((part) => (isValue(part) ? (part.place.root ?? []) : [])));
+    const roots = new Set(
+      parts.flatMap((part) => (isValue(part) || this.#lacksObject(part) ? (part.place.root ?? []) : [])),
+    );
     if (roots.size === 0) return undefined;
     const copy = new Y.Doc({ guid: "", gc: false });
     this.#state ??= Y.encodeStateAsUpdate(this.#doc);
@@ -65,6 +67,13 @@ export class Preview {
       if (value === undefined) return [];
       return compare(name, [], this.#roots.get(name) ?? (Array.isArray(value) ? [] : {}), value);
     });
+  }
+
+  #lacksObject(part: HiddenContent): boolean {
+    const root = this.#doc.share.get(part.place.root ?? "");
+    return (
+      root !== undefined && locate(root, stepsOf(part), this.#known).gone.some(({ shape }) => shape.type === "map")
+    );
   }
 }
 
@@ -96,7 +105,7 @@ function compare(root: string, path: Path, current: unknown, value: unknown): Va
 function keepsElements(current: readonly unknown[], value: readonly unknown[]): boolean {
   const stays = (element: unknown, index: number): boolean =>
     isObject(element) && isObject(value[index])
-      ? identityOf(element) === identityOf(value[index])
+      ? elementName(element) === elementName(value[index])
       : isEqual(element, value[index]);
   return value.length >= current.length && current.every(stays);
 }

@@ -5,11 +5,10 @@
 import * as Y from "yjs";
 import { findItem, itemsOf, typeIn } from "../../model/items.ts";
 import type { SharedType } from "../../model/items.ts";
-import { ID_FIELDS } from "../../model/nodes.ts";
 import type { HiddenContent, Tree } from "../model/assemble.ts";
 import { hashOfValue } from "../model/field-changes.ts";
 import type { FieldChange, Id, Step } from "../model/finding.ts";
-import { NO_IDENTITY, identityOf, isPlainObject } from "../model/identity.ts";
+import { ID_FIELDS, NO_IDENTITY, identityOf, isPlainObject } from "../model/identity.ts";
 import { entryOf, jsonTextOf, locate, stepsOf } from "../model/locate.ts";
 import type { Located } from "../model/locate.ts";
 import { treeValue } from "../model/render.ts";
@@ -29,8 +28,6 @@ export type Refusal = (typeof REFUSALS)[keyof typeof REFUSALS];
 export interface EntryOptions {
   /** Whether the present value of a key must not be overwritten. */
   readonly isProtected?: ((entry: Y.Item) => boolean) | undefined;
-  /** Gives a shared type that has been removed, with the content that it had then. */
-  readonly removed?: ((id: Id) => Tree | undefined) | undefined;
 }
 
 /** Undefined stands for all fields. */
@@ -40,21 +37,15 @@ export function restoreEntry(
   writer: Writer,
   root: SharedType,
   conflict: HiddenContent,
-  { isProtected, removed }: EntryOptions,
+  { isProtected }: EntryOptions,
 ): Refusal | undefined {
   const { place, key, runs } = conflict;
   const tree = runs[0]!.trees[0]!;
-  const located = locate(root, stepsOf(place));
+  const located = locate(root, stepsOf(conflict));
   const { plain, gone } = located;
   // An attribute alone would bring back an empty block.
   if (gone.some(({ shape }) => ["element", "xml-text"].includes(shape.type))) return REFUSALS.noPlace;
-  if (gone.length > 0 && place.isChange === true) {
-    // An element without an id would come back once for each of its conflicts.
-    const canBeFound = gone.every(({ at, identity }) => typeof at === "string" || identity !== undefined);
-    const whole = canBeFound ? removed?.(gone[0]!.id) : undefined;
-    const isBack = whole && recreate(writer, { ...located, gone: gone.slice(0, 1) }, () => whole);
-    return isBack === undefined ? REFUSALS.removed : restoreEntry(writer, root, conflict, { isProtected });
-  }
+  if (gone.some(needsContent)) return REFUSALS.removed;
   if (plain.length > 0 && gone.length === 0) {
     const holder = plain.at(-1)!.value as Record<string, unknown>;
     return replacePlain(writer, located, tree.id, {
@@ -77,14 +68,11 @@ export function restoreEntry(
   return undefined;
 }
 
-export function restoreInsertion(
-  writer: Writer,
-  root: SharedType,
-  { place, runs }: HiddenContent,
-): Refusal | undefined {
+export function restoreInsertion(writer: Writer, root: SharedType, conflict: HiddenContent): Refusal | undefined {
+  const { place, runs } = conflict;
   // The elements that it has replaced are still in any copy of its array.
   if (place.isChange === true) return REFUSALS.removed;
-  const located = locate(root, stepsOf(place));
+  const located = locate(root, stepsOf(conflict));
   const { parent, plain, gone } = located;
   const isWhole = place.isWhole === true && gone.length === 0;
   if (plain.length > 0 && gone.length === 0) {
@@ -113,32 +101,39 @@ export function restoreInsertion(
   });
   if (rest.length === 0) return undefined;
   const container = recreate(writer, located);
-  if (container === undefined) return REFUSALS.noPlace;
+  if (container === undefined) return gone.some(needsContent) ? REFUSALS.removed : REFUSALS.noPlace;
   writer.write({ parent: container, left: [...itemsOf(container)].at(-1) ?? null }, joinRuns(rest));
   return undefined;
 }
 
-/** Creates the containers that are gone, and returns the innermost. Undefined if a key has another value now. */
+/**
+ * Creates the containers that are gone, and returns the innermost. `whole` is the content of a single one. Undefined if a
+ * key has another value now, or if an object would lack fields.
+ */
 export function recreate(
   writer: Writer,
   { parent: start, plain, gone }: Located,
-  treeOf = emptyContainer,
+  whole?: Tree,
 ): SharedType | undefined {
-  if (plain.length > 0) return undefined;
+  if (plain.length > 0 || (whole === undefined && gone.some(needsContent))) return undefined;
   let parent = start;
   for (const step of gone) {
     const key = typeof step.at === "string" ? step.at : undefined;
     if (key !== undefined && entryOf(parent, key) !== undefined) return undefined;
     const old = findItem(writer.transaction.doc, Y.createID(...step.id));
     const left = key !== undefined ? null : old?.parent === parent ? old : ([...itemsOf(parent)].at(-1) ?? null);
-    parent = typeIn(writer.write({ parent, left, key }, [treeOf(step)])!)!;
+    parent = typeIn(writer.write({ parent, left, key }, [whole ?? emptyContainer(step)])!)!;
   }
   return parent;
 }
 
+function needsContent({ shape, isBare }: Step): boolean {
+  return shape.type === "map" && isBare !== true;
+}
+
 /** An object keeps its id, by which its other conflicts find it. */
 function emptyContainer(step: Step): Tree {
-  if (step.identity === undefined) return treeOfStep(step);
+  if (step.identity === undefined || step.alias !== undefined) return treeOfStep(step);
   const values = JSON.parse(step.identity) as unknown[];
   const entries = [...ID_FIELDS].flatMap((name, at) =>
     values[at] === null ? [] : [[name, leaf(step.id, { value: values[at] })] as const],

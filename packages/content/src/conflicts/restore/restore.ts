@@ -1,13 +1,17 @@
 /** Puts hidden content back into a document: at the same words if they still exist, and otherwise at its old place. */
 import * as Y from "yjs";
 import { recordUpdate } from "../../merge/derived-edit.ts";
+import { difference, idSetOf, intersection, union } from "../../model/id-sets.ts";
+import type { IdSet } from "../../model/id-sets.ts";
 import { itemsOf, typeIn } from "../../model/items.ts";
 import type { SharedType } from "../../model/items.ts";
 import { isElement } from "../model/assemble.ts";
 import type { HiddenContent } from "../model/assemble.ts";
 import type { Step } from "../model/finding.ts";
 import { isLexicalElement } from "../model/lexical.ts";
-import { locate } from "../model/locate.ts";
+import { elementsNamed, locate, stepsOf } from "../model/locate.ts";
+import { idsIn } from "../model/trees.ts";
+import type { RemovedObjects } from "../model/trees.ts";
 import { REFUSALS, recreate, restoreEntry, restoreInsertion } from "./restore-json.ts";
 import type { EntryOptions, Refusal } from "./restore-json.ts";
 import { isLexical, restoreLexical } from "./restore-lexical.ts";
@@ -19,6 +23,7 @@ import type { WriterOptions } from "./writer.ts";
 export interface RestoreOptions extends WriterOptions, EntryOptions {
   /** The configured editor schema as JSON text. */
   readonly schema: string | undefined;
+  readonly removed?: RemovedObjects | undefined;
 }
 
 export interface Restored {
@@ -35,12 +40,48 @@ export function restoreHidden(doc: Y.Doc, conflicts: readonly HiddenContent[], o
   );
   const update = recordUpdate(doc, (transaction) => {
     const writer = new Writer(transaction, options);
+    const back = { ids: idSetOf([]) };
     for (const conflict of ordered) {
-      const reason = restore(writer, conflict, options);
+      const reason = restoreWhole(writer, conflict, options, back);
       if (reason !== undefined) failed.push({ ...conflict, reason });
     }
   });
   return { update, failed };
+}
+
+/** First brings back the removed objects around the content. `back` has what has come back inside such objects. */
+function restoreWhole(
+  writer: Writer,
+  conflict: HiddenContent,
+  options: RestoreOptions,
+  back: { ids: IdSet },
+): Refusal | undefined {
+  const { place, key, runs } = conflict;
+  const own = idsIn(runs.flatMap(({ trees }) => trees));
+  if (intersection(own, back.ids).clients.size > 0)
+    return difference(own, back.ids).clients.size === 0 ? undefined : REFUSALS.removed;
+  if (place.root === null || place.route === null) return restore(writer, conflict, options);
+  const steps = stepsOf(conflict);
+  const located = locate(writer.transaction.doc.get(place.root) as SharedType, steps);
+  const [top] = located.gone;
+  const depth = steps.length - located.gone.length;
+  const isObject =
+    depth < place.route.length && located.gone.find(({ shape }) => shape.type !== "array")?.shape.type === "map";
+  const whole =
+    isObject && isMissing(located.parent, top!)
+      ? options.removed?.(top!.id, key === null ? own : idSetOf([]))
+      : undefined;
+  const copy = whole && recreate(writer, { ...located, gone: [top!] }, whole)?._item?.id;
+  if (copy === undefined) return restore(writer, conflict, options);
+  back.ids = union(back.ids, idsIn([whole!]));
+  const route = place.route.with(depth, { ...top!, id: [copy.client, copy.clock], identity: undefined });
+  return restoreWhole(writer, { ...conflict, place: { ...place, route } }, options, back);
+}
+
+/** An element without an identity may have moved, or have come back with another of its conflicts. */
+function isMissing(parent: SharedType, { at, identity, alias }: Step): boolean {
+  const name = identity ?? alias;
+  return typeof at === "string" || (name !== undefined && elementsNamed(parent, name).length === 0);
 }
 
 function restore(writer: Writer, conflict: HiddenContent, options: RestoreOptions): Refusal | undefined {
@@ -61,13 +102,8 @@ function restore(writer: Writer, conflict: HiddenContent, options: RestoreOption
   return place.route === null ? REFUSALS.noPlace : restoreInsertion(writer, root, conflict);
 }
 
-function restoreRich(
-  writer: Writer,
-  root: SharedType,
-  { place, runs }: HiddenContent,
-  options: RestoreOptions,
-): boolean {
-  const route = place.route ?? [];
+function restoreRich(writer: Writer, root: SharedType, conflict: HiddenContent, options: RestoreOptions): boolean {
+  const [{ runs }, route] = [conflict, stepsOf(conflict)];
   const trees = runs.flatMap((run) => run.trees);
   const top = route.findIndex(isElementStep);
   const fragment = recreate(writer, locate(root, route.slice(0, top < 0 ? route.length : top)));

@@ -3,7 +3,7 @@ import { difference, encodeFinding, idSetOf, intersection, pathOf, restoreHidden
 import { separateRivals, union, valueOf } from "@yarrow/content/conflicts";
 import type { Finding } from "@yarrow/content/conflicts";
 import { YarrowError } from "@yarrow/protocol";
-import { loadDoc } from "@yarrow/replica";
+import { loadDoc, readEnded } from "@yarrow/replica";
 import type { InspectedDocument, Store } from "@yarrow/replica";
 import * as Y from "yjs";
 import { incarnationOf, readAlive } from "../../companions/read-stored.ts";
@@ -43,6 +43,8 @@ export interface RestoreRequest {
   readonly choice: Choice | undefined;
   /** Until the kept edits are this old, the result may have `waits`, and the caller then asks again. */
   readonly waitMs: number;
+  /** Until they are this old, the answer of the deleting site may not have reached this peer. */
+  readonly lateMs: number;
 }
 
 export interface PreparedRestore extends Partial<Omit<RivalRestore, "edit">> {
@@ -66,7 +68,7 @@ const RECEIPTS = 2 ** 49;
 
 /** Errors: YARROW_CONFLICT_NOT_FOUND, YARROW_CONFLICT_UNRESTORABLE. */
 function prepareRestore(store: Store, name: string, id: string, request: RestoreRequest): PreparedRestore {
-  const { schema, hasHistory, choice, waitMs } = request;
+  const { schema, hasHistory, choice, waitMs, lateMs } = request;
   const all = readOpen(store, name);
   const conflict = all.find((open) => open.id === id);
   if (conflict === undefined && choice !== undefined)
@@ -79,13 +81,18 @@ function prepareRestore(store: Store, name: string, id: string, request: Restore
     const hint = "Do not copy the listed value, which is incomplete. Ask its author, and write the value again.";
     throw unrestorable(name, id, "the other edit has removed a part of this value", hint);
   }
-  if (awaitsDeletedState(store, name, version, waitMs)) return { waits: true, resolution: [] };
+  const isIncomplete = version !== undefined && lacksDeletedState(store, name, version);
+  if (isIncomplete && Math.abs(Date.now() - version.atMs) < waitMs) return { waits: true, resolution: [] };
   const resolution = resolve(store, name, ids, version?.id);
   const rivals = all.flatMap((open) => open.rival ?? []);
   if (rival !== undefined) return { ...restoreRival(store, name, rival, rivals), resolution };
   const present = readAlive(store, name);
   if (present !== undefined) return { ...restoreInto(store, present, conflict, request), resolution };
   if (version === undefined) throw unrestorable(name, id, "the document has been deleted");
+  if (isIncomplete && hasHistory && mayStillArrive(store, name, version, lateMs)) {
+    const hint = `Try again when the peers are in sync, or restore the version ${id} to get only its author's copy.`;
+    throw unrestorable(name, id, "the state in which the document was deleted has not reached this peer", hint);
+  }
   const [kept, known] = [docOf(version), { ...readRecorded(store, name), wanted: ids }];
   const separated = separateRivals(kept, { ...known, isOnlyWanted: true });
   const revived =
@@ -138,8 +145,8 @@ function restoreInto(
   const doc = loadDoc(present.parts(), present.deleteSet(), { gc: false });
   const stateVector = Y.encodeStateVector(doc);
   const options = restoreOptions(store, name, schema, hasHistory);
-  const { parts: wanted, separated = [] } = partsToRestore(store, name, conflict, doc);
-  const { update, failed } = restoreHidden(doc, wanted, options);
+  const { parts: wanted, separated = [], removed = options.removed } = partsToRestore(store, name, conflict, doc);
+  const { update, failed } = restoreHidden(doc, wanted, { ...options, removed });
   if (failed.length > 0) throw unrestorable(name, id, failed[0]!.reason);
   const edit = update && { update, stateVector, incarnation };
   const findings = recording(store, { name, incarnation }, separated);
@@ -154,9 +161,12 @@ function recording(store: Store, place: NamedIncarnation, findings: readonly Fin
   return findings.length === 0 ? [] : [addTo(store, place, { findings: findings.map(encodeFinding) })];
 }
 
-/** Whether the state in which the document was deleted may still be on its way from another site. */
-function awaitsDeletedState(store: Store, name: string, version: KeptVersion | undefined, waitMs: number): boolean {
-  if (version === undefined || Math.abs(Date.now() - version.atMs) >= waitMs) return false;
+/** The deleting site sends its state soon after it has seen the kept edits, and only within the history window. */
+function mayStillArrive(store: Store, name: string, { atMs, incarnation }: KeptVersion, lateMs: number): boolean {
+  return Math.abs(Date.now() - atMs) < lateMs && readEnded(store, store.readDocument(name)!, incarnation).length > 0;
+}
+
+function lacksDeletedState(store: Store, name: string, version: KeptVersion): boolean {
   if (!hasLateEdits(store, name, version)) return false;
   const deleted = readDeletedState(store, name, version);
   return deleted === undefined || lacksSeenContent(store, name, version, deleted);

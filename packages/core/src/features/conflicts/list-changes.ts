@@ -1,6 +1,7 @@
 /** Prepares the content of a conflict for restoring, and says what that would change. It runs in the worker thread. */
 import {
   Preview,
+  keptObjectsIn,
   removedObjectsIn,
   separateRivals,
   textOf,
@@ -26,18 +27,21 @@ export function partsToRestore(
   name: string,
   { version, parts, kind, ids }: OpenConflict,
   doc: Y.Doc,
-): { readonly parts: readonly HiddenContent[]; readonly separated?: Finding[] } {
+): { readonly parts: readonly HiddenContent[]; readonly separated?: Finding[] } & Pick<RestoreOptions, "removed"> {
   if (version === undefined) return { parts };
+  const kept = docOf(version);
+  const removed = keptObjectsIn(kept, ids);
   // A version of release 0.3.0 does not say which of its text is new.
   if (version.unseen === undefined) {
     const shown = visibleText(doc);
-    return { parts: parts.flatMap((part) => withoutShown(part, shown)) };
+    return { parts: parts.flatMap((part) => withoutShown(part, shown)), removed };
   }
-  if (kind !== "deleted") return { parts };
-  const [kept, deleted] = [docOf(version), readDeletedState(store, name, version)?.doc];
+  if (kind !== "deleted") return { parts, removed };
+  const deleted = readDeletedState(store, name, version)?.doc;
   const separated = separateRivals(kept, { ...readRecorded(store, name), wanted: ids, isOnlyWanted: true });
   const edits = { kept, unseen: unseenIn(version), deleted };
-  return { parts: withWholeValues(partsOf(kept, version, ids), edits, doc), separated };
+  const wholes = withWholeValues(partsOf(kept, version, ids), edits, doc);
+  return { parts: wholes, separated, removed: keptObjectsIn(kept, edits.unseen, wholes) };
 }
 
 /** Only a user with `history` gets back the other fields of a removed object. */
@@ -48,8 +52,10 @@ export function restoreOptions(
   hasHistory: boolean,
 ): RestoreOptions {
   let read: RestoreOptions["removed"];
-  const removed: typeof read = (id) =>
-    (read ??= removedObjectsIn(readWholeLog(store, { name, incarnation: incarnationOf(store, name) }), schema))(id);
+  const removed: typeof read = (...wanted) =>
+    (read ??= removedObjectsIn(readWholeLog(store, { name, incarnation: incarnationOf(store, name) }), schema))(
+      ...wanted,
+    );
   return { schema, fence: fenceOf(store.readDocument(name)), removed: hasHistory ? removed : undefined };
 }
 
@@ -68,9 +74,11 @@ export function listChanges(
     const { id, version, parts, isFormer } = conflict;
     if (isFormer || version?.waiting !== undefined || parts.length === 0) continue;
     const mayCopy = version !== undefined || preview.copiedBytes < PREVIEW_BYTES_MAX;
-    const changes =
-      (version === undefined ? preview.ofField(parts[0]!) : undefined) ??
-      (mayCopy ? preview.ofParts(partsToRestore(store, name, conflict, doc).parts, options) : undefined);
+    let changes = version === undefined ? preview.ofField(parts[0]!) : undefined;
+    if (changes === undefined && mayCopy) {
+      const { parts: wanted, removed = options.removed } = partsToRestore(store, name, conflict, doc);
+      changes = preview.ofParts(wanted, { ...options, removed });
+    }
     if (changes !== undefined) found.set(id, changes);
     if ((characters += JSON.stringify(changes ?? []).length) > CHANGES_CHARACTERS_MAX) break;
   }

@@ -1,7 +1,7 @@
 /** Conflicts on a running peer: the public methods. Each first finishes the searches that are due for its documents. */
 import { YarrowError } from "@yarrow/protocol";
 import { checkName, compareNames } from "@yarrow/replica";
-import type { Fact } from "@yarrow/replica";
+import type { Fact, Replica } from "@yarrow/replica";
 import { sleep } from "../../base/background.ts";
 import { unlessAborted } from "../../base/unless-aborted.ts";
 import type {
@@ -38,6 +38,8 @@ import type { Viewer } from "./visibility.ts";
 export interface PeerConflictsParts extends SearcherParts, IndexParts {
   readonly deletedStateWaitMs: number;
   readonly tasks: TaskRunner;
+  readonly replica: Pick<Replica, "status">;
+  readonly clock: () => number;
   readonly names: ServedNames;
   readonly recorder: AuthorRecorder;
   readonly versions: PeerVersions;
@@ -230,7 +232,14 @@ export class PeerConflicts {
     const author = (): string | null => this.#index.of(name).find((one) => one.id === id)?.by ?? null;
     const prepared = await writer.change(name, options, async (document) => {
       const choice = this.#closed.get(name, id, viewer);
-      const planned = await this.#run(task, name, id, { schema: editorSchema, hasHistory, choice, waitMs });
+      const request = {
+        schema: editorSchema,
+        hasHistory,
+        choice,
+        waitMs,
+        lateMs: this.#lagMs() + this.#parts.deletedStateWaitMs,
+      };
+      const planned = await this.#run(task, name, id, request);
       const [listed, { lateFiles, findings = [] }] = [this.#index.of(name), planned];
       // These and the files come first, because a stop after the edit must not lose them.
       await this.#write(name, findings);
@@ -270,11 +279,21 @@ export class PeerConflicts {
         if (task !== "prepareRestore" || (error as YarrowError).code !== "YARROW_DOCUMENT_CHANGED") throw error;
         return this.#restore(task, name, id, options, viewer);
       }
+      // If the files cannot be written, the conflict stays open.
+      await files?.write({ name, incarnation: incarnationOf(this.#parts.store, name) }, options);
       await this.#write(name, resolution);
     }
-    await files?.write({ name, incarnation: incarnationOf(this.#parts.store, name) }, options);
     await this.#index.due.finish([name]);
     return result;
+  }
+
+  /** The time since this peer had all that its neighbouring writers had. One that is away may have no link in the status. */
+  #lagMs(): number {
+    const { links, lag } = this.#parts.replica.status(this.#parts.clock());
+    const ages = links
+      .filter(({ role, via }) => role !== "follower" && via === undefined)
+      .map(({ state, equal, verifiedMs }) => (state === "open" && equal ? 0 : (verifiedMs ?? Infinity)));
+    return links.length === 0 ? (lag.verifiedMs ?? -Infinity) : Math.max(...ages);
   }
 
   #read(name: string): Promise<Listed> {

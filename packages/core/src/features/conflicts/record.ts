@@ -24,6 +24,7 @@ import { removalOf } from "../versions/removal.ts";
 import { CONFLICTS_MAX, CONFLICT_BYTES_FREE, CONFLICT_BYTES_MAX, CONFLICT_BYTES_PER_BYTE } from "./limits.ts";
 import { SURPLUS_PAUSE_MAX_MS } from "./limits.ts";
 import { NO_IDS, readKept } from "./kept-versions.ts";
+import { restoreOptions } from "./list-changes.ts";
 import { addTo, encodeResolved } from "./open-conflicts.ts";
 import type { Recorded } from "./open-conflicts.ts";
 
@@ -135,10 +136,14 @@ function keepSurplus(
   const doc = loadDoc(parts, new Uint8Array(), { gc: true });
   const client = (doc.clientID = randomClientId());
   const restorers = new Set([client, ...(previous?.unseen ?? []).map(([restorer]) => restorer)]);
-  // The copy is there to be read, so a removed object may come back with only its changed fields.
+  // The copy is there to be read, so elements may stand beside those that they have replaced.
   const conflicts = assemble(findings, NO_IDS).map((one) => ({ ...one, place: { ...one.place, isChange: false } }));
   const isProtected = ({ id }: Y.Item): boolean => restorers.has(id.client);
-  const { failed } = restoreHidden(doc, conflicts, { schema, client, fence: new Set(), isProtected });
+  const { failed } = restoreHidden(doc, conflicts, {
+    ...restoreOptions(store, place.name, schema, true),
+    client,
+    isProtected,
+  });
   // As JSON text, because the value may be nested as deeply as a document allows.
   const unplaced = failed.map((one) =>
     JSON.stringify({ root: one.place.root, path: pathOf(one), value: valueOf(one) }),

@@ -5,6 +5,7 @@ import {
   describeRivals,
   difference,
   intersection,
+  keptObjectsIn,
   openRivals,
   restoreHidden,
   supersededIn,
@@ -44,7 +45,7 @@ export function revive(
   apply(deleted);
   apply(Y.encodeStateAsUpdate(kept, Y.encodeStateVector(doc)));
   // The user has asked for the late edits, so they win wherever the merge decides otherwise.
-  const options = { schema, fence: fenceOf(row) };
+  const options = { schema, fence: fenceOf(row), removed: keptObjectsIn(kept, ids) };
   const hidden = partsOf(kept, version, difference(ids, visibleIn(doc, ids)));
   const rivals = openRivals(
     doc,

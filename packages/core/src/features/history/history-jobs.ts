@@ -31,7 +31,7 @@ export type HistoryRequest =
     })
   | (ArrivalTime & { readonly ask: "list"; readonly query: PastQuery })
   | { readonly ask: "history"; readonly name: string; readonly query: HistoryQuery }
-  | (ArrivalTime & { readonly ask: "revert"; readonly name: string });
+  | (ArrivalTime & { readonly ask: "revert"; readonly name: string; readonly ignoresIdentity: boolean });
 
 export type HistoryAnswer =
   /** The requested time is imprecise, and the content changed within its range. */
@@ -72,7 +72,7 @@ function answer(store: SqliteStore, question: HistoryRequest): HistoryAnswer {
       return { state: "told", history: readHistory(store, question.name, question.query, writers) };
     }
     case "revert":
-      return prepareRevert(store, question.name, question.timeMs);
+      return prepareRevert(store, question.name, question.timeMs, question.ignoresIdentity);
   }
 }
 

@@ -37,6 +37,7 @@ export interface PeerHistoryParts {
   readonly tasks: TaskRunner;
   readonly store: Store;
   readonly assertOpen: () => void;
+  readonly hasOlderPeers: (through: 6) => boolean;
 }
 
 export class PeerHistory {
@@ -77,7 +78,7 @@ export class PeerHistory {
     checkName(name);
     const place = this.#locate(instant);
     return this.applyRevert(name, options, async () => {
-      const answer = await this.#ask({ ...place, ask: "revert", name });
+      const answer = await this.#ask({ ...place, ask: "revert", name, ignoresIdentity: this.#parts.hasOlderPeers(6) });
       if (answer.state === "same" || answer.state === "edit") return answer;
       throw refusal(name, place.timeMs, answer);
     });

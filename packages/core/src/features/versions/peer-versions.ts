@@ -36,6 +36,7 @@ export interface PeerVersionsParts {
   readonly history: PeerHistory;
   readonly recorder: AuthorRecorder;
   readonly assertOpen: () => void;
+  readonly hasOlderPeers: (through: 6) => boolean;
 }
 
 export class PeerVersions {
@@ -101,7 +102,7 @@ export class PeerVersions {
     const { writer, history } = this.#parts;
     let hasCaughtUp = false;
     const result = await history.applyRevert(name, options, async () => {
-      const prepared = await this.#run("prepareRestore", name, id, content);
+      const prepared = await this.#run("prepareRestore", name, id, content, this.#parts.hasOlderPeers(6));
       if (prepared.state !== "behind") return withFiles ? prepared : { ...prepared, source: 0 };
       // These are other users' edits, so they are written without a name, as if they had been replicated.
       const { timeoutMs, signal, copies } = options;

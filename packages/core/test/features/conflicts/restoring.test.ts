@@ -209,7 +209,7 @@ it(
       "equal readings": [[5], [5, 7], [5, 7], [5, 7, 7]],
       "additions to an empty array": [[], [1], [1], [1, 1]],
       "different first values": [undefined, [1, 2], [3, 4]],
-      "different first lists": [undefined, [{ id: 1 }], [{ id: 2 }]],
+      "different first lists": [undefined, [{ size: 1 }], [{ size: 2 }]],
     });
     const write = (peer, step) =>
       peer.writeRecords(cases.map(([name, values]) => ({ name, value: { v: values[step] ?? null, [step]: true } })));

@@ -1,0 +1,202 @@
+/** Writes, conflicts and reverts agree on which object an element is, and a removed object comes back whole. */
+import { applySharedPatch } from "@yarrow/content/shared-patch";
+import { describe, expect, it } from "vitest";
+import { YKeyValue } from "y-utility/y-keyvalue";
+import * as Y from "yjs";
+import { LONG } from "../../../../../scripts/test/rounds.ts";
+import { restoreAsListed } from "../../faults/conflicts.ts";
+import { caller } from "../../integration/application.ts";
+import { startPeer, until } from "../../peers.ts";
+import { cut, edit, heal, offlineUser, patch, split } from "./outage.ts";
+
+const DATA = { format: "json", root: "data" };
+const UNRESTORABLE = { code: "YARROW_CONFLICT_UNRESTORABLE" };
+const authorize = ({ token }) => ({ user: token, access: "write", history: token !== "guest" });
+const mapOf = (fields) => new Y.Map(Object.entries(fields));
+const onList = (change) => (doc) => change(doc.getMap("data").get("list"));
+const listAt = async (peer) => (await peer.read("a", DATA)).content.list;
+const replaceLast =
+  (...elements) =>
+  (list) => (list.delete(list.length - 1), list.push(elements));
+const removeFirst = (list) => list.delete(0);
+
+/** Concurrent changes of one list, of which the last wins. They arrive in order. */
+async function meet(elements, changes, options?) {
+  const peer = await startPeer({ authorize, ...options });
+  await edit(peer, (doc) => doc.getMap("data").set("list", Y.Array.from(elements)));
+  const users = await Promise.all(changes.map(() => offlineUser(peer)));
+  for (const [at, user] of users.entries()) {
+    user.doc.clientID = at + 1;
+    await user.send(onList(changes[at]), { principal: "guest" });
+    await peer.conflicts();
+  }
+  return peer;
+}
+
+async function restoreAll(peer) {
+  for (const { id } of await peer.conflicts()) await peer.restoreConflict("a", id);
+  expect(await peer.conflicts()).toEqual([]);
+  return listAt(peer);
+}
+
+describe.each([
+  ["ids", (id) => ({ id })],
+  ["ids in shared texts", (id) => ({ id: new Y.Text(id) })],
+  ["nested ids", (id) => ({ el: { id, type: "box" } })],
+])("elements with different %s", (_what, identity) => {
+  const card = (id) => mapOf({ ...identity(id), colour: "red", size: 1, x: 0 });
+  const move = onList((list) => list.get(0).set("x", 7));
+
+  it("[CNF12] are no rivals", async () => {
+    const peer = await meet([card("a")], [replaceLast(card("b")), replaceLast(card("c"))]);
+    expect([(await listAt(peer)).length, await peer.conflicts()]).toEqual([2, []]);
+  });
+
+  it.each(["write", "revert"])("[CNF22] are not turned into each other by a %s", async (how) => {
+    const peer = await meet([card("a")], []);
+    const [list, version] = [await listAt(peer), await peer.saveVersion("a", { label: "first" })];
+    await edit(peer, onList(replaceLast(card("b"))));
+    const [user, [other]] = [await offlineUser(peer), await listAt(peer)];
+    await (how === "write" ? peer.write("a", { list }, DATA) : peer.restoreVersion("a", version.id));
+    await user.send(move);
+    expect(await listAt(peer)).toEqual(list);
+    expect(new Set(await restoreAll(peer))).toEqual(new Set([...list, { ...other, x: 7 }]));
+  });
+});
+
+describe("comments of one author", () => {
+  const comment = (text) => mapOf({ author: { id: "ann" }, text, likes: 0 });
+
+  it("[CNF22] are no copies of each other", async () => {
+    const peer = await meet(
+      [],
+      ["Yes", "Yes"].map((text) => (list) => list.push([comment(text)])),
+    );
+    expect([(await listAt(peer)).length, await peer.conflicts()]).toEqual([2, []]);
+  });
+
+  it("[CNF22] do not get each other's restored fields", async () => {
+    const peer = await meet([comment("Yes")], [replaceLast(comment("No")), (list) => list.get(0).set("likes", 1)]);
+    await expect(restoreAll(peer)).rejects.toMatchObject(UNRESTORABLE);
+  });
+});
+
+describe("an entry of YKeyValue", () => {
+  const entry = (key, fields?) => ({ key, val: { x: 0, label: "", ...fields } });
+  const set = (key, fields) => (list) => new YKeyValue(list).set(key, entry(key, fields).val);
+  const openPage = async (peer) => (await offlineUser(peer)).send(onList((list) => new YKeyValue(list)));
+
+  it.each(["a", "b"])("[CNF23] that a page drops is listed, and restored by field (key %s)", async (key) => {
+    const peer = await meet([entry("a"), entry("b")], [set(key, { label: "Pump" }), set(key, { x: 5 })]);
+    await openPage(peer);
+    const conflicts = await peer.conflicts();
+    expect(conflicts).toMatchObject([
+      { kind: "overwritten", path: ["list", 1, "val"], value: { label: "Pump" }, by: "guest" },
+    ]);
+    await restoreAsListed(peer, conflicts[0]);
+    expect((await restoreAll(peer)).slice(1)).toEqual([entry(key, { x: 5, label: "Pump" })]);
+  });
+
+  it("[CNF23] is not listed if the winner has its changes", async () => {
+    const peer = await meet([entry("a")], [set("a", { x: 5 }), set("a", { x: 5, label: "Pump" })]);
+    await openPage(peer);
+    expect(await peer.conflicts()).toEqual([]);
+  });
+
+  it("[CNF23] is not listed if a writer has repeated its key", async () => {
+    const peer = await meet([entry("a")], [(list) => list.push([entry("a", { x: 1 })]), removeFirst]);
+    expect(await peer.conflicts()).toEqual([]);
+  });
+
+  it("[CNF22] that a write and a user both change is merged by field", async () => {
+    const peer = await meet([entry("a"), entry("b")], []);
+    const { base } = await peer.read("a", DATA);
+    await edit(peer, onList(set("a", { x: 5, label: "Valve" })));
+    await peer.write("a", { list: [entry("a", { label: "Pump" }), entry("b")] }, { ...DATA, base });
+    expect(await listAt(peer)).toEqual([entry("a", { x: 5, label: "Pump" }), entry("b")]);
+    expect(await restoreAll(peer)).toEqual([entry("a", { x: 5, label: "Valve" }), entry("b")]);
+  });
+});
+
+it("[CNF16] an object is not listed if each changed field is ignored or equals the winner's", async () => {
+  const align = (nonce) => (list) => list.get(0).set("el", { x: 100, nonce });
+  const peer = await meet([mapOf({ el: { x: 0, nonce: 0 } })], [align(1), align(2)], { ignoreConflicts: ["nonce"] });
+  expect(await peer.conflicts()).toEqual([]);
+});
+
+describe.each([
+  ["typing", (cell) => cell.get("source").insert(1, "x"), { source: "ax = 1" }],
+  ["a correction", (cell) => cell.get("source").applyDelta([{ delete: 1 }, { insert: "b" }]), { source: "b = 1" }],
+  ["a new field", (cell) => cell.set("tag", "slow"), { tag: "slow" }],
+  ["a new element", (cell) => cell.get("outputs").unshift([0]), { outputs: [0, 1] }],
+  ["a replaced element", (cell) => replaceLast(2)(cell.get("outputs")), { outputs: [2] }],
+])("%s in a removed object", (_what, change, fields) => {
+  const cells = () => ["a", "b"].map((id) => mapOf({ id, source: new Y.Text("a = 1"), outputs: Y.Array.from([1]) }));
+  const changes = [removeFirst, (list) => change(list.get(0))];
+
+  it.each([
+    ["after", changes],
+    ["before", changes.toReversed()],
+  ])("[CNF13] that arrives %s the removal brings it back whole, or is refused", async (_when, ordered) => {
+    const peer = await meet(cells(), ordered);
+    const [[conflict], [other]] = [await peer.conflicts(), await listAt(peer)];
+    const guest = caller(peer, "guest");
+    expect(await (await guest("GET", "/conflicts/a")).text()).not.toContain("= 1");
+    expect((await guest("POST", `/conflicts/a?conflict=${conflict.id}`)).status).toBe(409);
+    await restoreAsListed(peer, conflict);
+    expect(await listAt(peer)).toEqual([{ ...other, id: "a", ...fields }, other]);
+  });
+});
+
+describe("kept edits", () => {
+  const [seal, hose] = ["Seal", "Hose"].map((article) => ({ article, quantity: 1 }));
+
+  it("[CNF13] bring back a removed object whole, in the deleted record or in a new one", async () => {
+    const peers = await split();
+    const cases = [{ quantity: 5 }, { note: "wet" }].flatMap((fields, at) =>
+      [false, true].map((isReused) => ({ name: `order ${at} ${isReused}`, fields, isReused })),
+    );
+    const write = (peer, name, lines) => patch(peer, name, { lines }, { shared: true });
+    for (const { name } of cases) await write(peers[0], name, { seal, hose });
+    await heal(peers);
+    await cut(peers);
+    for (const { name, fields, isReused } of cases) {
+      await write(peers[1], name, { hose: fields });
+      await write(peers[0], name, { hose: null });
+      await peers[0].delete(name);
+      if (isReused) await write(peers[0], name, { seal });
+    }
+    await heal(peers);
+    for (const { name, fields } of cases) {
+      await until(async () => (await peers[0].conflicts({ name })).length > 0);
+      await restoreAsListed(peers[0], (await peers[0].conflicts({ name }))[0]);
+      expect((await peers[0].read(name, DATA)).content, name).toEqual({
+        lines: { seal, hose: { ...hose, ...fields } },
+      });
+    }
+  });
+
+  it("[CNF24] are refused until the deleting site's state has arrived", LONG, async () => {
+    const peers = await split(2, { authorize });
+    const [office, ship] = peers;
+    await patch(office, "r", { limit: 10 });
+    await heal(peers);
+    const { doc, make } = await offlineUser(ship, "r");
+    const base64 = (bytes) => Buffer.from(bytes).toString("base64");
+    const write = { name: "r", incarnation: 1, client: doc.clientID, base: base64(Y.encodeStateAsUpdate(doc)) };
+    const update = base64(make(() => applySharedPatch(doc, { note: "leaks" })));
+    await cut(peers);
+    await patch(office, "r", { limit: 6 });
+    await office.delete("r");
+    await heal(peers);
+    await cut(peers);
+    const headers = { authorization: "Bearer ann", "content-type": "application/json" };
+    const body = JSON.stringify({ writes: [{ ...write, update }] });
+    await ship.fetch(new Request("http://localhost/documents", { method: "POST", headers, body }));
+    const [{ id }] = await ship.conflicts({ name: "r" });
+    await expect(ship.restoreConflict("r", id)).rejects.toMatchObject(UNRESTORABLE);
+    await heal(peers);
+    await ship.restoreConflict("r", id);
+    expect((await ship.read("r", DATA)).content).toEqual({ limit: 6, note: "leaks" });
+  });
+});
