@@ -21,7 +21,7 @@ import { loadDoc } from "@yarrow/replica/content";
 import * as Y from "yjs";
 import { dropUnusedFormats } from "./model/unused-formats.ts";
 import { DerivedEdit, recordUpdate } from "./merge/derived-edit.ts";
-import { Containers } from "./model/containers.ts";
+import { Containers, encodeUpdate } from "./model/containers.ts";
 import { Draft } from "./model/draft.ts";
 import type { OwnIds } from "./model/draft.ts";
 import { EditForm } from "./model/edit-form.ts";
@@ -32,6 +32,8 @@ import { mergeEdit } from "./merge/merge-edit.ts";
 import type { HiddenByWrite } from "./merge/merge-edit.ts";
 import { removedBy } from "./merge/removed-content.ts";
 import type { LateContent, RemovedIds } from "./merge/removed-content.ts";
+import { distinguishingDeletions, receiptOf } from "./merge/deletions.ts";
+import { isTextual } from "./model/items.ts";
 
 export interface EditTarget {
   readonly name: string;
@@ -41,6 +43,8 @@ export interface EditTarget {
   readonly current: readonly Uint8Array[];
   /** The same array as `current` if nothing has changed since the base. */
   readonly base: readonly Uint8Array[];
+  /** What the caller has named as the base, if anything. */
+  readonly baseKind?: "read" | "version" | undefined;
   /** Set to write under this process's own ids. The base must be the current state. */
   readonly own?: ((doc: Y.Doc) => OwnIds) | undefined;
   /** The base, if it is loaded already. It is edited in place. */
@@ -107,12 +111,18 @@ export function recordEdit<T>(target: EditTarget, edit: Edit<T>): RecordedEdit<T
   const addsContainers = current !== undefined && addTo(current, containers);
   const recorded = { result, stateVector, client, removed: removedBy(transaction, current) };
   const marks = marksFor(transaction, client, target, current);
+  const receipt = target.baseKind && (target.release ?? Infinity) > 6 ? receiptOf(transaction, client) : undefined;
+  if (receipt !== undefined && !target.fence.has(receipt) && !(current ?? loaded).store.clients.has(receipt))
+    marks.push(encodeUpdate([[new Y.GC(Y.createID(receipt, 0), 1)]]));
   if (current === undefined) return { ...recorded, update: joined(update, [...containers, ...marks]), changed: true };
   const length = lengthOf(draft);
   const isRepeat = length > 0 ? Y.getState(current.store, client) === length : isDeletedIn(current, transaction);
+  const hasReceipt = receipt !== undefined && Y.getState(current.store, receipt) === 1;
+  const isApplied = isRepeat && (length > 0 || hasReceipt || target.late !== undefined);
+  const kind = { isRepeat, isApplied, isVersion: target.baseKind === "version", late: target.late };
   const common = containers.length > 0 ? Y.snapshot(load([...target.base, ...containers])) : base;
   const currentParts = [...target.current, ...containers];
-  const states = { edited: transaction.doc, base: common, current, currentParts, isRepeat, late: target.late };
+  const states = { edited: transaction.doc, base: common, current, currentParts, ...kind };
   const { additions, ...merged } = mergeEdit(draft, states, update, client);
   const changed = merged.changed || addsContainers;
   // The first attempt may have been stored by an earlier release, and then stays unmarked.
@@ -171,13 +181,12 @@ function derive<T>(target: EditTarget, edit: Edit<T>, doc: Y.Doc, current: Y.Doc
 
   const scope = `${target.name}\0${target.incarnation}`;
   const isFirst = base.sv.size === 0;
-  const editsText = [...drafted.draft.transaction.changed.keys()].some(
-    (type) => type instanceof Y.Text || type instanceof Y.XmlFragment,
-  );
+  const editsText = [...drafted.draft.transaction.changed.keys()].some(isTextual);
   const author = editsText || (target.release ?? Infinity) <= 6 ? "" : (target.author ?? "");
   const state = withoutMarkers(base);
+  const deletions = target.baseKind === "version" ? "" : distinguishingDeletions(drafted.draft);
   const narrow = (round: number): number => {
-    const digest = derived.digest(editContext(isFirst ? scope : author, round), state);
+    const digest = derived.digest(editContext(isFirst ? scope : author, round), state, deletions);
     return isFirst ? seedId(digest) : digest.readUInt32BE();
   };
   let client = narrow(0);

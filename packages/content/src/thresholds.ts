@@ -55,9 +55,9 @@ export const COMPARED_CHARACTERS_MAX = 4_000_000;
 export const CHANGES_MAX = 30_000;
 /** Lines or words of one piece that are compared. The search makes a string of each. */
 export const COMPARED_TOKENS_MAX = 500_000;
-/** Up to release 0.5.0: the changed lines for which a diff is searched. Beyond it, the whole text is replaced. */
+/** The largest edit distance, in lines, for which whole lines are matched. */
 export const LINE_EDITS_MAX = 1_000;
-/** Lines of one text for which it is searched. */
+/** Lines of one text for which releases up to 0.5.0 match them. */
 export const COMPARED_LINES_MAX = 1_000_000;
 
 // Merging with concurrent edits

@@ -104,7 +104,8 @@ function play(move, seed) {
   if (below(2) === 0) page.doc.clientID = 1 + below(2 ** 32 - 1);
   const moved = below(count);
   if (!MOVES[move](page, moved, (moved + 1 + below(count - 1)) % count)) return "unused";
-  if (below(3) === 0) page.dispatch(page.state.tr.insertText("typed ", page.find(`last${below(count)}`)));
+  const hasTyped = below(3) === 0;
+  if (hasTyped) page.dispatch(page.state.tr.insertText("typed ", page.find(`last${below(count)}`)));
 
   const [name, id] = [pick(Object.keys(CHANGES)), below(3) === 0 ? below(count) : moved];
   const inOrder = copyOf(page.doc);
@@ -117,7 +118,8 @@ function play(move, seed) {
     expect(prepare(sites[0], ...request).hidden?.clients.size ?? 0, context).toBe(0);
   } catch (error) {
     if (error.code !== "YARROW_BASE_UNKNOWN") throw error;
-    return `refused ${context}`;
+    // Text that is both in another place and reworded is not followed.
+    return hasTyped && /paste|drag/.test(move) ? "reworded" : `refused ${context}`;
   }
   for (const site of sites) write(site, ...request);
   expect(read(sites[0]), context).toBe(read(inOrder));
@@ -195,7 +197,7 @@ describe("a write whose text a user has moved since its base", () => {
     const base = copyOf(doc);
     write(doc, A, { base });
     tiptap.type(doc, tiptap.open(base));
-    expect(() => prepare(doc, A, { base })).toThrow("the base is out of date");
+    expect(prepare(doc, A, { base }).changed).toBe(false);
   });
 
   it.each([

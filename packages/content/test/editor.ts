@@ -68,7 +68,16 @@ export function prepare(doc, content, { base = doc, place = {}, ...options } = {
   const edit = { root: undefined, format: "markdown", schema: undefined, check: true, ...options, source } as const;
   const current = [Y.encodeStateAsUpdate(doc)];
   const states = { current, base: base === doc ? current : [Y.encodeStateAsUpdate(base)] };
-  const target = { name: "test", incarnation: 1, fence: new Set(), shared: options.shared, ...place, ...states };
+  const baseKind = base === doc ? undefined : "read";
+  const target = {
+    name: "test",
+    incarnation: 1,
+    fence: new Set(),
+    shared: options.shared,
+    baseKind,
+    ...place,
+    ...states,
+  };
   return recordEdit(target, (copy, draft) => editRoot(copy, edit, draft));
 }
 

@@ -276,7 +276,11 @@ export function setUp({ format = "markdown", old, wanted, meanwhile, isVersion, 
   if (typeof old === "function") old(base);
   else write(base, old, options);
   const send = (doc, release?) =>
-    prepare(doc, wanted, { ...options, base, place: { release: oldest ?? release, isVersion } });
+    prepare(doc, wanted, {
+      ...options,
+      base,
+      place: { release: oldest ?? release, baseKind: isVersion ? "version" : "read" },
+    });
   const merge = () => {
     if (meanwhile === undefined) return "alone";
     const doc = Object.assign(copyOf(base), { clientID: 2 ** 31 });

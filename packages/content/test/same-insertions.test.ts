@@ -20,7 +20,12 @@ const INSERTIONS = [
 function start(markdown = PLAN, format = "markdown") {
   const doc = written(markdown, { format, schema: FULL });
   const base = copyOf(doc);
-  return { doc, base, accept: (content, site = doc) => write(site, content, { base, format, schema: FULL }) };
+  return {
+    doc,
+    base,
+    accept: (content, site = doc) =>
+      write(site, content, { base, format, schema: FULL, place: { baseKind: "version" } }),
+  };
 }
 
 /** Types a key after the first letter of a word. */

@@ -72,9 +72,12 @@ export class Matching {
 /** Matches equal keys in order (a patience diff), between the given anchors. */
 export function matchEqual(old: readonly string[], wanted: readonly string[], anchors: readonly Pair[] = []): Pair[] {
   const pairs: Pair[] = [];
-  const whole = { from: 0, fromEnd: old.length, to: 0, toEnd: wanted.length };
-  fillGaps(whole, anchors, pairs, (gap) => matchIn(old, wanted, gap, pairs, 0));
+  fillGaps(wholeOf(old, wanted), anchors, pairs, (gap) => matchIn(old, wanted, gap, pairs, 0));
   return pairs;
+}
+
+export function wholeOf(old: ArrayLike<unknown>, wanted: ArrayLike<unknown>): Gap {
+  return { from: 0, fromEnd: old.length, to: 0, toEnd: wanted.length };
 }
 
 /** Appends the anchors to `pairs`, and calls `fill` in order for each gap that has elements on both sides. */
@@ -104,7 +107,11 @@ function matchIn(old: readonly string[], wanted: readonly string[], gap: Gap, pa
     }
     if (unique.length > 0 && round < ROUNDS_MAX)
       fillGaps(middle, longestAscending(unique), pairs, (inner) => matchIn(old, wanted, inner, pairs, round + 1));
-    else matchRepeated(shared(old, from, fromEnd, right), shared(wanted, to, toEnd, left), pairs);
+    else {
+      const repeated = [shared(old, from, fromEnd, right), shared(wanted, to, toEnd, left)] as const;
+      if (repeated[0].keys.length > 0)
+        for (const pair of matchInOrder(...repeated, EDIT_DISTANCE_MAX) ?? []) pairs.push(pair);
+    }
   }
   while (fromEnd < gap.fromEnd) pairs.push([fromEnd++, toEnd++]);
 }
@@ -119,7 +126,7 @@ function positions(keys: readonly string[], start: number, end: number): Map<str
   return found;
 }
 
-interface Subsequence {
+export interface Subsequence {
   readonly keys: string[];
   readonly indexes: number[];
 }
@@ -136,15 +143,17 @@ function shared(all: readonly string[], start: number, end: number, other: Reado
   return found;
 }
 
-function matchRepeated(old: Subsequence, wanted: Subsequence, pairs: Pair[]): void {
-  if (old.keys.length === 0) return;
+/** The most pairs of equal keys that keep their order. Undefined if more than `maxEditLength` keys are left over. */
+export function matchInOrder(old: Subsequence, wanted: Subsequence, maxEditLength: number): Pair[] | undefined {
   let [from, to] = [0, 0];
-  for (const { count, added, removed } of diffArrays(old.keys, wanted.keys, { maxEditLength: EDIT_DISTANCE_MAX }) ??
-    []) {
+  return diffArrays(old.keys, wanted.keys, { maxEditLength })?.flatMap(({ count, added, removed }) => {
     if (added) to += count;
     else if (removed) from += count;
-    else for (let left = count; left > 0; left--) pairs.push([old.indexes[from++] ?? 0, wanted.indexes[to++] ?? 0]);
-  }
+    return Array.from({ length: added || removed ? 0 : count }, (): Pair => [
+      old.indexes[from++]!,
+      wanted.indexes[to++]!,
+    ]);
+  });
 }
 
 /** The longest subsequence that ascends in the second index. The pairs must already ascend in the first. */

@@ -2,7 +2,8 @@
  * Finds the changes between two plain texts that differ too much for a minimal diff, as after a formatter has run.
  * The texts are divided at the lines that they share, those pieces at words, and those at punctuation.
  */
-import { Matching, matchEqual } from "./align-keys.ts";
+import type { Change } from "diff";
+import { Matching, matchEqual, wholeOf } from "./align-keys.ts";
 import type { Gap, Pair } from "./align-keys.ts";
 import { wordPattern } from "./align-text.ts";
 import { CHANGES_MAX, COMPARED_TOKENS_MAX } from "../thresholds.ts";
@@ -25,7 +26,7 @@ const LEVELS: readonly Level[] = [
 ];
 
 /** Returns the ranges of `before` that are replaced by ranges of `after`, in order. */
-export function findChanges(before: string, after: string): Gap[] {
+export function findChanges(before: string, after: string, within: readonly Gap[] = [wholeOf(before, after)]): Gap[] {
   const changes: Gap[] = [];
   const divide = (gap: Gap, depth: number): void => {
     const [old, wanted] = [before.slice(gap.from, gap.fromEnd), after.slice(gap.to, gap.toEnd)];
@@ -41,7 +42,7 @@ export function findChanges(before: string, after: string): Gap[] {
     }
     divide({ ...gap, from, to }, depth + 1);
   };
-  divide({ from: 0, fromEnd: before.length, to: 0, toEnd: after.length }, 0);
+  for (const gap of within) divide(gap, 0);
   const size = Math.ceil(changes.length / CHANGES_MAX);
   if (size <= 1) return changes;
   return Array.from({ length: Math.ceil(changes.length / size) }, (_, group) => {
@@ -61,7 +62,17 @@ export function sharedEnds(a: string, b: string): readonly [number, number] {
   return [start, end];
 }
 
-function trimmed({ from, fromEnd, to, toEnd }: Gap, old: string, wanted: string): Gap {
+/** The changes in a result of the `diff` library, for texts that begin at `from` and `to`. */
+export function gapsOf(parts: readonly Change[], { from, to }: Pick<Gap, "from" | "to">): Gap[] {
+  return parts.flatMap(({ value: { length }, added, removed }) => {
+    const gap = { from, fromEnd: added ? from : from + length, to, toEnd: removed ? to : to + length };
+    [from, to] = [gap.fromEnd, gap.toEnd];
+    return added || removed ? gap : [];
+  });
+}
+
+/** `old` and `wanted` are the texts in the gap. */
+export function trimmed({ from, fromEnd, to, toEnd }: Gap, old: string, wanted: string): Gap {
   const [start, end] = sharedEnds(old, wanted);
   return { from: from + start, fromEnd: fromEnd - end, to: to + start, toEnd: toEnd - end };
 }

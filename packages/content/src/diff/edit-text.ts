@@ -1,56 +1,71 @@
 /**
  * Replaces the content of a Y.Text by applying a diff. Unchanged text is left untouched, so concurrent edits to it
- * merge correctly. The diff is minimal as long as it can be found quickly.
+ * merge correctly. Whole lines are matched first. Within them, the diff is minimal as long as it can be found quickly.
  */
-import { diffChars } from "diff";
+import { diffChars, diffLines } from "diff";
 import type * as Y from "yjs";
 import { writesAs } from "../model/edit-form.ts";
+import { countOf } from "../model/nodes.ts";
+import { CHARACTER_EDITS_MAX, COMPARED_CHARACTERS_MAX, COMPARED_LINES_MAX, LINE_EDITS_MAX } from "../thresholds.ts";
+import { wholeOf } from "./align-keys.ts";
 import type { Gap } from "./align-keys.ts";
-import { compareLines } from "./align-lines.ts";
-import type { Piece } from "./align-lines.ts";
-import { findChanges, sharedEnds } from "./align-plain.ts";
-import { CHARACTER_EDITS_MAX, COMPARED_CHARACTERS_MAX } from "../thresholds.ts";
+import { changedLines } from "./align-lines.ts";
+import { findChanges, gapsOf, trimmed } from "./align-plain.ts";
 
 export function editText(text: Y.Text, wanted: string): void {
   const { plain, embeds } = readPlain(text);
-  const [start, end] = sharedEnds(plain, wanted);
-  const [before, after] = [plain.slice(start, plain.length - end), wanted.slice(start, wanted.length - end)];
-  const pieces = compare(before, after, text.doc?._transaction);
-  if (pieces === undefined) return editInOrder(text, start, findChanges(before, after), after, embeds);
-  // Apply the pieces from the end, so that earlier offsets stay valid.
-  let at = plain.length - end;
-  for (const { value, added = false, removed = false } of pieces.toReversed()) {
-    if (added) text.insert(indexOf(at, embeds), value);
-    else at -= value.length;
-    if (removed) removeBetween(text, at, at + value.length, embeds);
+  const transaction = text.doc?._transaction;
+  const textsIn: TextsIn = (gap) => [plain.slice(gap.from, gap.fromEnd), wanted.slice(gap.to, gap.toEnd)];
+  const middle = trimmed(wholeOf(plain, wanted), plain, wanted);
+  const spansLines = plain !== "" && textsIn(middle).some((part) => part.includes("\n"));
+  const lines = spansLines && !writesAs(transaction, 6) ? changedLines(plain, wanted) : undefined;
+  const gaps = lines?.map((gap) => trimmed(gap, ...textsIn(gap))) ?? [middle];
+  const changes = byCharacter(gaps, textsIn) ?? (writesAs(transaction, 5) ? byLine(middle, textsIn) : undefined);
+  if (changes === undefined) return editInOrder(text, findChanges(plain, wanted, gaps), wanted, embeds);
+  // Apply the changes from the end, so that earlier offsets stay valid.
+  for (const { from, fromEnd, to, toEnd } of changes.reverse()) {
+    if (to < toEnd) text.insert(indexOf(fromEnd, embeds), wanted.slice(to, toEnd));
+    removeBetween(text, from, fromEnd, embeds);
   }
 }
+
+type TextsIn = (gap: Gap) => readonly [before: string, after: string];
 
 /** Yjs keeps a client's items in an array, so splitting many of them from the end would move that array each time. */
-function editInOrder(
-  text: Y.Text,
-  start: number,
-  changes: readonly Gap[],
-  after: string,
-  embeds: readonly number[],
-): void {
+function editInOrder(text: Y.Text, changes: readonly Gap[], wanted: string, embeds: readonly number[]): void {
   for (const { from, fromEnd, to, toEnd } of changes) {
     const moved = embeds.map((embed) => embed + to - from);
-    const end = start + to + fromEnd - from;
-    if (to < toEnd) text.insert(indexOf(end, moved), after.slice(to, toEnd));
-    removeBetween(text, start + to, end, moved);
+    const end = to + fromEnd - from;
+    if (to < toEnd) text.insert(indexOf(end, moved), wanted.slice(to, toEnd));
+    removeBetween(text, to, end, moved);
   }
 }
 
-/** Returns undefined if the texts must be compared by word. */
-function compare(before: string, after: string, transaction?: Y.Transaction | null): readonly Piece[] | undefined {
-  const fits =
-    Math.abs(before.length - after.length) <= CHARACTER_EDITS_MAX &&
-    before.length + after.length <= COMPARED_CHARACTERS_MAX;
-  const isShort = fits && before !== "" && after !== "" && fewestEdits(before, after) <= CHARACTER_EDITS_MAX;
-  const byCharacter = isShort ? diffChars(before, after, { maxEditLength: CHARACTER_EDITS_MAX }) : undefined;
-  if (byCharacter !== undefined) return byCharacter;
-  return before !== "" && after !== "" && writesAs(transaction, 5) ? compareLines(before, after) : undefined;
+/** Returns undefined if the texts differ too much for a minimal diff. */
+function byCharacter(gaps: readonly Gap[], textsIn: TextsIn): Gap[] | undefined {
+  const changes: Gap[] = [];
+  let left = CHARACTER_EDITS_MAX;
+  for (const gap of gaps) {
+    const [before, after] = textsIn(gap);
+    if (before === "" || after === "") {
+      changes.push(gap);
+      continue;
+    }
+    const fits =
+      Math.abs(before.length - after.length) <= left && before.length + after.length <= COMPARED_CHARACTERS_MAX;
+    const parts = fits && fewestEdits(before, after) <= left && diffChars(before, after, { maxEditLength: left });
+    if (!parts) return undefined;
+    for (const { count, added, removed } of parts) if (added || removed) left -= count;
+    changes.push(...gapsOf(parts, gap));
+  }
+  return changes;
+}
+
+/** Releases up to 0.5.0 replace whole lines, or else the whole text. */
+function byLine(gap: Gap, textsIn: TextsIn): Gap[] {
+  const hasFewLines = textsIn(gap).every((text) => countOf(text, "\n") + 1 < COMPARED_LINES_MAX);
+  const parts = hasFewLines ? diffLines(...textsIn(gap), { maxEditLength: LINE_EDITS_MAX }) : undefined;
+  return parts === undefined ? [gap] : gapsOf(parts, gap);
 }
 
 /** A lower bound on the edit distance, from how often each ASCII character occurs. It saves a search that would fail. */

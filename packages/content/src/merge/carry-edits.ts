@@ -18,9 +18,9 @@ import type { Misplaced } from "./carry-order.ts";
 import { changedFormats } from "./concurrent-edits.ts";
 import type { ConcurrentEdits, Formats, Unit } from "./concurrent-edits.ts";
 import { isMovedElsewhere, remnantOf } from "./deleted-sources.ts";
-import { followMoves } from "./follow-moves.ts";
+import { followMoves, topOf } from "./follow-moves.ts";
 import type { Followed } from "./follow-moves.ts";
-import { movedMeanwhile } from "./move-context.ts";
+import { movedMeanwhile, partsInBase } from "./move-context.ts";
 import type { Draft } from "../model/draft.ts";
 import { difference, idSetOf, rangesOf } from "../model/id-sets.ts";
 import {
@@ -34,6 +34,8 @@ import {
   typeIn,
 } from "../model/items.ts";
 import type { IdRange, SharedType } from "../model/items.ts";
+import { isWord } from "../diff/align-text.ts";
+import { FlatText } from "./flat-text.ts";
 
 /** All ids are those of the document with the write. */
 export interface CarryPlan {
@@ -52,8 +54,8 @@ export interface CarryPlan {
   readonly dropped: IdRange[];
   /** Types of the base, and the item of a type that receives their content under other rules. */
   readonly received: (readonly [SharedType, Y.ID])[];
-  /** Each is false for a merged document with text that neither side wants. */
-  readonly surplusChecks: ((merged: Y.Doc) => boolean)[];
+  /** What must hold in the merged document, each with the reason to refuse the write otherwise. */
+  readonly checks: (readonly [problem: string, holdsIn: (merged: Y.Doc) => boolean])[];
 }
 
 /** `writer` is the client id that replaces the draft's in the write's update. Errors: YARROW_BASE_UNKNOWN. */
@@ -83,6 +85,8 @@ class Planner {
   readonly #stranded = new Map<SharedType, Insertion[]>();
   /** The write's items that are inserted again, each with its new id. */
   readonly #reinserted = new Map<Y.Item, Y.ID>();
+  /** The edited root with its deleted content. */
+  #wholeText: FlatText | undefined;
 
   constructor(draft: Draft, edits: ConcurrentEdits, writer: number) {
     this.#draft = draft;
@@ -98,12 +102,12 @@ class Planner {
       copied: [],
       dropped: [],
       received: [],
-      surplusChecks: [],
+      checks: [],
     };
   }
 
   plan(): CarryPlan {
-    const { current, isRepeat } = this.#edits.states;
+    const { current, isRepeat, late } = this.#edits.states;
     const { hasMoves, transaction } = this.#draft;
     const followed = followMoves(this.#draft, this.#edits, this.#writer, this.#plan);
     for (const type of isRepeat ? [] : transaction.changed.keys()) {
@@ -113,6 +117,9 @@ class Planner {
         if (!misplaced.items.some((item) => followed.items.has(item))) this.#reinsert(type, misplaced);
     }
     if (!isRepeat && this.#edits.deleted.length > 0) this.#refuseLosses(followed);
+    const reworded = hasMoves ? [...this.#edits.changed].filter((type) => this.#isMovedAndReworded(type)) : [];
+    if (reworded.length > 0 && (!isRepeat || late !== undefined))
+      throw staleBase("someone has changed or deleted text that the write both moves and rewords");
     if (hasMoves) this.#carryDeletions(followed);
     const isCarried = ({ id, isNew }: Unit): boolean => !isNew || !Y.isDeleted(followed.settled, id);
     const order = (type: SharedType): string => JSON.stringify(type._item?.id ?? "");
@@ -120,7 +127,7 @@ class Planner {
       const theirs = counterpart(type, current);
       // In a type that remains, new content may have been typed after the write, and then it is in the right place.
       const isSplit = !isRepeat && hasMoves && transaction.changed.has(type) && type instanceof Y.Text;
-      if (theirs === undefined || (type._item?.deleted !== true && !isSplit)) continue;
+      if (theirs === undefined || reworded.includes(type) || (type._item?.deleted !== true && !isSplit)) continue;
       const copy = this.#copyOf(type);
       if (copy !== undefined && copy !== type) this.#carryEntries(theirs, this.#final(copy._item!.id));
       if (type instanceof Y.Text) this.#carryText(type, copy, this.#edits.unitsOf(theirs).filter(isCarried));
@@ -201,6 +208,26 @@ class Planner {
           throw staleBase("someone has moved or deleted a block that the write moves content into");
       }
     }
+  }
+
+  /** The write may as well have removed such a text, and added one about something else, such as the next invoice. */
+  #isMovedAndReworded(type: SharedType): boolean {
+    if (!(type instanceof Y.XmlText) || type._item?.deleted !== true) return false;
+    const old = new FlatText(type, (item) => partsInBase(this.#edits, item));
+    const letters = old.offsetsIn(type).filter((at) => isWord(old.text[at]));
+    const copies = letters.flatMap((at) => this.#follow(old.idAt(at)) ?? []);
+    if (copies.length === 0 || copies.length === letters.length) return false;
+    const all = (this.#wholeText ??= new FlatText(topOf(type), (item) => [item]));
+    const ends = [old.idAt(0), copies[0]!.id].map((id) => all.offsetOf(id));
+    const [start, end] = [Math.min(...ends), Math.max(...ends)];
+    return all.spans.some(
+      (span) =>
+        start < span.start &&
+        span.start < end &&
+        !span.item.deleted &&
+        this.#edits.isInBase(span.id) &&
+        span.parent !== copies[0]!.item.parent,
+    );
   }
 
   #carryDeletions({ settled }: Followed): void {

@@ -9,6 +9,8 @@ import type { ClientRange } from "./carried-items.ts";
 import type { ConcurrentEdits } from "./concurrent-edits.ts";
 import { characterAt, findItem, itemsOf, offsetId } from "../model/items.ts";
 import type { SharedType } from "../model/items.ts";
+import { staleBase } from "../base.ts";
+import { JOINED_LINES } from "./settled-lines.ts";
 
 /** Adjacent items of the write, and the half-open range of ids that puts them on the right side of the typing. */
 export interface Misplaced {
@@ -45,10 +47,22 @@ export function findMisplaced(
     if (rivals.length === 0 || typed.every(({ deleted }) => deleted)) return [];
     const clients = rivals.map(({ id }) => id.client);
     const startsWord = right !== null && (left === null || /\s/.test(characterAt(left, left.lastId)));
-    const leadsOn = startsWord && !beganWithSpace(landmarksOf(typed.filter(({ deleted }) => !deleted)));
+    const live = landmarksOf(typed.filter(({ deleted }) => !deleted));
+    // Whole lines go before an edit of the start of a line, and after an edit of its end.
+    const startsLine = left === null || characterAt(left, left.lastId) === "\n";
+    const [addsLines, hasLines] = [landmarksOf(items), live].map((all) => {
+      const edge = all.at(startsLine ? -1 : 0);
+      return (
+        edge !== undefined && characterAt(edge.item, edits.isNew(edge.id) ? edge.id : offsetId(origin!, 1)) === "\n"
+      );
+    });
+    const leadsOn = addsLines === hasLines ? startsWord && !beganWithSpace(live) : addsLines === startsLine;
     const isInOrder = (id: number): boolean => clients.every((client) => id < client === leadsOn);
     const ids = leadsOn ? LOWEST : HIGHEST;
-    return !isInOrder(writer) && isInOrder(leadsOn ? ids[1] : ids[0]) ? [{ items, ids }] : [];
+    if (isInOrder(writer)) return [];
+    if (isInOrder(leadsOn ? ids[1] : ids[0])) return [{ items, ids }];
+    if (addsLines !== hasLines) throw staleBase(JOINED_LINES);
+    return [];
   });
 }
 

@@ -29,6 +29,10 @@ export interface States {
   readonly currentParts: readonly Uint8Array[];
   /** The current document already has the write, so the write's deletions cannot be told from other users'. */
   readonly isRepeat: boolean;
+  /** That is certain. A write that only deletes also looks repeated if a user has moved all that it deletes. */
+  readonly isApplied: boolean;
+  /** The base is a named version. */
+  readonly isVersion: boolean;
   /** What is known about edits in the removed blocks of a repeated write. */
   readonly late?: LateContent | undefined;
 }

@@ -17,7 +17,7 @@ import { CHANGED_CHARACTERS_MAX, CONTEXT_CHARACTERS, PASSAGE_WORDS } from "../th
 
 /** In place of an offset: the character has been deleted or typed. */
 export const NOWHERE = -1;
-/** In place of an offset: similar text has been typed elsewhere, but too little to be sure that it is a move. */
+/** In place of an offset: similar text has been typed elsewhere, but it differs too much to be taken for a move. */
 export const DOUBTFUL = -2;
 
 interface Tokens {
@@ -69,13 +69,14 @@ export class Moves {
     const keysOf = (tokens: Tokens, indexes: number[]): string[] => indexes.map((index) => tokens.keys[index]!);
     for (const [from, to] of matchEqual(keysOf(left, lost), keysOf(right, typed))) add(lost[from]!, typed[to]!);
     this.#extend();
-    for (const passage of this.#passages()) this.#judge(passage);
+    const moved = this.#passages().filter((passage) => this.#judge(passage));
     for (const from of unmoved) {
       this.#remove(from);
       this.#remove(this.sources[this.survivors[from]!] ?? NOWHERE);
       this.targets[from] = NOWHERE;
     }
     for (let from = 0; from < this.targets.length; from++) this.#add(from, this.survivors[from]!);
+    this.#doubtReworded(moved);
   }
 
   /** Whether an old character is, or may be, another Yjs item now. */
@@ -103,7 +104,7 @@ export class Moves {
     this.targets[from] = NOWHERE;
   }
 
-  /** Fills `survivors`, and matches the characters that are far from any change. */
+  /** Fills `survivors`, and matches unchanged lines and the characters that are far from any change. */
   #matchUnchanged(): void {
     const { old, now, survivors } = this;
     for (const { id, length, start } of old.spans) {
@@ -122,9 +123,15 @@ export class Moves {
         const to = survivors[first]!;
         if (to === NOWHERE) continue;
         while (next < end && survivors[next] === to + next - first) next++;
-        const isWhole = next - first === end - start && !now.isSameText(to - 1, to);
-        const margin = isWhole && !now.isSameText(to, to + next - first) ? 0 : CONTEXT_CHARACTERS;
-        for (let from = first + margin; from < next - margin; from++) this.#add(from, survivors[from]!);
+        const isEdge = (from: number): boolean =>
+          (from === start || from === end || old.text[from - 1] === "\n") && now.startsLine(to + from - first);
+        let [low, high] = [first, next];
+        while (low < high && !isEdge(low)) low++;
+        while (low < high && !isEdge(high)) high--;
+        for (let from = first; from < next; from++) {
+          const isFar = from >= first + CONTEXT_CHARACTERS && from < next - CONTEXT_CHARACTERS;
+          if (isFar || (from >= low && from < high)) this.#add(from, survivors[from]!);
+        }
       }
     }
   }
@@ -173,8 +180,8 @@ export class Moves {
     return passages;
   }
 
-  /** Forgets a passage that is equal by chance, and marks one that may be. */
-  #judge({ from, fromEnd, to, toEnd, offsets }: Passage): void {
+  /** Forgets a passage that is equal by chance, and marks one that may be. Returns whether whole words have moved. */
+  #judge({ from, fromEnd, to, toEnd, offsets }: Passage): boolean {
     const { old, now, targets, sources } = this;
     const text = offsets.map((offset, at) => (offsets[at - 1] === offset - 1 ? "" : " ") + old.text[offset]).join("");
     const words = (text.match(wordPattern(text)) ?? []).filter((token) => isWord(token) || token === NODE).length;
@@ -182,7 +189,7 @@ export class Moves {
     const isInWord = (offset: number, target: number): boolean =>
       [0, 1].every((at) => isLetter(old.text[offset + at]) && targets[offset + at] === target + at);
     const isPartOfWord = words === 1 && (isInWord(from - 1, to - 1) || isInWord(fromEnd - 1, toEnd - 1));
-    if (isPartOfWord || (words >= PASSAGE_WORDS && isMostlyEqual)) return;
+    if (isPartOfWord || (words >= PASSAGE_WORDS && isMostlyEqual)) return !isPartOfWord;
     const [before, after] = [old.beyond(from, -1), old.beyond(fromEnd - 1, 1)];
     const [left, right] = [now.beyond(to, -1), now.beyond(toEnd - 1, 1)];
     const isEdge = (flat: FlatText, partners: Int32Array, inner: number, outer: number): boolean =>
@@ -190,13 +197,52 @@ export class Moves {
     const isAllFound = isMostlyEqual && isEdge(old, targets, from, before) && isEdge(old, targets, fromEnd - 1, after);
     const isAllTyped = isEdge(now, sources, to, left) && isEdge(now, sources, toEnd - 1, right);
     const isInPlace = (sources[left] ?? -1) === before || (sources[right] ?? old.text.length) === after;
-    if (isAllFound && (isInPlace || (isAllTyped && words > 0))) return;
+    if (isAllFound && (isInPlace || (isAllTyped && words > 0))) return words > 0;
     const isDoubtful = words > (isAllFound ? 0 : 1) && isMostlyEqual;
     for (const offset of offsets) {
       this.#remove(offset);
       if (isDoubtful) targets[offset] = DOUBTFUL;
     }
+    return false;
   }
+
+  /**
+   * Similar text in another place may be about something else, such as the next invoice. So no word may be lost from the
+   * deleted text, and none added to it, except for whole words in text that keeps its place, as after a split.
+   */
+  #doubtReworded(passages: readonly Passage[]): void {
+    const { old, now, targets, sources, survivors } = this;
+    const stays = (from: number): boolean => targets[from]! >= 0 && !this.isMoved(from);
+    const isTyped = (to: number): boolean => sources[to] === NOWHERE && isWord(now.text[to]);
+    const isLost = (from: number): boolean => targets[from]! < 0 && isWord(old.text[from]);
+    const doubtful: number[] = [];
+    let [start, end, hasLost] = [0, 0, false];
+    for (const { from, fromEnd, to, toEnd, offsets } of passages) {
+      if (fromEnd > end) {
+        [start, end] = widen(from, fromEnd, (at) => at in targets && !stays(at));
+        hasLost = offsetsBetween(start, end).some(isLost);
+      }
+      const isInPlace = (survivors[start - 1] ?? -1) < to && toEnd <= (survivors[end] ?? Infinity);
+      const isInLine = (at: number): boolean => sources[at] === NOWHERE && !now.startsLine(at < to ? at + 1 : at);
+      const changesWord = (at: number): boolean =>
+        [at - 1, at + 1].some(
+          (beside) => sources[beside]! >= 0 && isLetter(now.text[beside]) && now.isSameText(at, beside),
+        );
+      const typed = offsetsBetween(...widen(to, toEnd, isInLine)).filter(isTyped);
+      if (hasLost || typed.some((at) => !isInPlace || changesWord(at))) for (const at of offsets) doubtful.push(at);
+    }
+    for (const from of doubtful.filter((at) => this.isMoved(at))) {
+      this.#remove(from);
+      targets[from] = DOUBTFUL;
+    }
+  }
+}
+
+/** Extends a half-open range over the offsets on both sides that `belongs` accepts. */
+function widen(start: number, end: number, belongs: (offset: number) => boolean): [number, number] {
+  while (belongs(start - 1)) start--;
+  while (belongs(end)) end++;
+  return [start, end];
 }
 
 /** The words, other characters and nodes that have no partner yet. */

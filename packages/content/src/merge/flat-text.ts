@@ -73,6 +73,11 @@ export class FlatText {
     return exists(one) && exists(other) && this.spanAt(one).parent === this.spanAt(other).parent;
   }
 
+  /** Whether a line or a shared text ends before an offset. */
+  startsLine(offset: number): boolean {
+    return this.text[offset - 1] === "\n" || !this.isSameText(offset - 1, offset);
+  }
+
   /** The offsets within an element or a text. */
   offsetsIn(type: SharedType | undefined): number[] {
     const [start, end] = (type && this.ranges.get(type)) ?? [0, 0];

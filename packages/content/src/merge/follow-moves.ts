@@ -18,7 +18,7 @@ import { FlatText } from "./flat-text.ts";
 import { followBlocks } from "./follow-blocks.ts";
 import { followText } from "./follow-text.ts";
 import { partsInBase } from "./move-context.ts";
-import { settledIn, surplusCheck } from "./settled-lines.ts";
+import { JOINED_LINES, SURPLUS, keepsNewLines, settledIn, surplusCheck } from "./settled-lines.ts";
 
 export interface Followed {
   /** The write's items that the plan inserts at another place. */
@@ -31,12 +31,10 @@ export interface Followed {
 
 /** Adds to `plan`. Errors: YARROW_BASE_UNKNOWN. */
 export function followMoves(draft: Draft, edits: ConcurrentEdits, writer: number, plan: CarryPlan): Followed {
-  const { edited, current, isRepeat, late } = edits.states;
+  const { edited, current, isRepeat, isApplied, isVersion } = edits.states;
   const relocated = new Set<Y.Item>();
   const found: Moves[] = [];
   const settled: IdRange[] = [];
-  // A write that only deletes also looks like a repetition if a user has moved all that it deletes.
-  const isApplied = isRepeat && (late !== undefined || edited.store.clients.has(edited.clientID));
   const theirs = new Set([...edits.changed].map(topOf));
   for (const [top, changed] of Map.groupBy(isApplied ? [] : draft.transaction.changed.keys(), topOf)) {
     const now = counterpart(top, current);
@@ -46,8 +44,14 @@ export function followMoves(draft: Draft, edits: ConcurrentEdits, writer: number
     const contested = isRepeat ? [] : changed.filter((type) => type instanceof Y.Text && edits.changed.has(type));
     const ids = contested.flatMap((type) => [...settledIn(type, texts, edits)]);
     for (const id of ids) settled.push({ id, length: 1 });
-    const check = isRepeat ? undefined : surplusCheck(texts);
-    if (check !== undefined) plan.surplusChecks.push((merged) => check(counterpart(top, merged)!));
+    const check = isRepeat || !isVersion ? undefined : surplusCheck(texts);
+    if (check !== undefined) plan.checks.push([SURPLUS, (merged) => check(counterpart(top, merged)!)]);
+    const final = (id: Y.ID): Y.ID => (id.client === edited.clientID ? Y.createID(writer, id.clock) : id);
+    if (top instanceof Y.Text && !isRepeat)
+      plan.checks.push([
+        JOINED_LINES,
+        (merged) => keepsNewLines(texts, new FlatText(counterpart(top, merged)!), final),
+      ]);
     const unmoved = ids.map((id) => old.offsetOf(id)).filter((from) => from >= 0);
     const moves = new Moves(old, texts[1], unmoved);
     const context = { draft, edits, moves, plan, copies: draft.copies, writer, relocated };
@@ -60,7 +64,7 @@ export function followMoves(draft: Draft, edits: ConcurrentEdits, writer: number
 }
 
 /** The outermost rich text that contains a type, or else the type itself. */
-function topOf(type: SharedType): SharedType {
+export function topOf(type: SharedType): SharedType {
   const parent = parentOf(type);
   return parent instanceof Y.XmlFragment && type._item?.parentSub === null ? topOf(parent) : type;
 }

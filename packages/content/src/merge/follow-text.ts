@@ -110,6 +110,7 @@ class TextFollower {
     const { edits } = this.#context;
     const isRetyped = (from: number): boolean => targets[from]! >= 0 && edits.isNew(now.idAt(targets[from]!));
     const from = offsetsBetween(start, end).find((offset) => isRetyped(offset) && !old.isSpace(offset));
+    if (targets.subarray(start, end).includes(DOUBTFUL)) throw movedMeanwhile();
     if (from === undefined) return true;
     if ([start - 1, end].some((beside) => old.isSameText(from, beside) && isRetyped(beside))) return false;
     throw movedMeanwhile();
@@ -202,6 +203,11 @@ class TextFollower {
       return [replaced[0]!, "after"];
     }
     if (replaced.some((from) => targets[from] !== NOWHERE)) return undefined;
+    const text = this.#written.text.slice(added[0]!.start, added.at(-1)!.start + added.at(-1)!.length);
+    // New lines make sense without the line before them, unless they belong in the middle of a doubtful move.
+    const isLines = start === end && old.startsLine(start) && text.endsWith("\n");
+    const [previous, next] = [old.beyond(start, -1), old.beyond(end - 1, 1)];
+    if (isLines && (targets[previous] ?? NOWHERE) < 0 && !(isMoved(previous) && isMoved(next))) return undefined;
     let [left, right] = [start - 1, end];
     while (left >= first && targets[left] === NOWHERE) left--;
     while (right < last && targets[right] === NOWHERE) right++;
@@ -216,7 +222,6 @@ class TextFollower {
     if (!touchesLeft || !touchesRight) return touchesLeft ? [left, "after"] : [right, "before"];
     if (start === end && this.#isTorn(left, 1)) throw movedMeanwhile();
     // Words after a space begin what follows, unless they end a sentence or a line themselves.
-    const text = this.#written.text.slice(added[0]!.start, added.at(-1)!.start + added.at(-1)!.length);
     return old.isSpace(left) && !/[.!?\n]\s*$/.test(text) ? [right, "before"] : [left, "after"];
   }
 

@@ -13,7 +13,17 @@ import { DerivedEdit } from "./derived-edit.ts";
 import type { Draft } from "../model/draft.ts";
 import { difference, idSetOf, rangesOf, union } from "../model/id-sets.ts";
 import type { IdSet } from "../model/id-sets.ts";
-import { copyEntry, counterpart, findItem, itemsIn, itemsOf, offsetId, parentOf, typeIn } from "../model/items.ts";
+import {
+  copyEntry,
+  counterpart,
+  findItem,
+  isTextual,
+  itemsIn,
+  itemsOf,
+  offsetId,
+  parentOf,
+  typeIn,
+} from "../model/items.ts";
 import type { IdRange, SharedType } from "../model/items.ts";
 import { PlainValues } from "./plain-values.ts";
 import type { OverwrittenValue } from "./plain-values.ts";
@@ -24,6 +34,7 @@ import { dropSameChanges } from "./same-changes.ts";
 import { dropSameInsertions } from "./same-insertions.ts";
 import type { Authors } from "./same-insertions.ts";
 import { CARRIED_RUNS_MAX } from "../thresholds.ts";
+import { countsOnce } from "./counts-once.ts";
 
 /** What a write hides, although its author had not seen it. Both are empty for a repeated write. */
 export interface HiddenByWrite {
@@ -103,8 +114,7 @@ export function mergeEdit(draft: Draft, states: States, update: Uint8Array, writ
   if (adjustment.isChange) additions.push(adjustment.encode(adjustment.derive(`adjustment ${writer}`)));
   if (!checks.every((holdsIn) => holdsIn(merged)))
     throw staleBase("the write and an edit made since do not fit together in the editor schema");
-  if (!plan.surplusChecks.every((holdsIn) => holdsIn(merged)))
-    throw staleBase("some of the write's changes have been made already, and the rest cannot be told from them");
+  for (const [problem, holdsIn] of plan.checks) if (!holdsIn(merged)) throw staleBase(problem);
   if (states.late !== undefined && !carriesAll(plan, states.late.units, merged))
     throw staleBase("some late edits have no place in the document");
   // The emitted update lists what the write has put into deleted blocks, so that it is not rescued as a late edit.
@@ -118,16 +128,12 @@ function textIn(doc: Y.Doc, text: Y.Text): Y.Text | undefined {
   return text._item === null ? doc.getText(Y.findRootTypeKey(text)) : (counterpart(text, doc) as Y.Text | undefined);
 }
 
-/** In an array, two equal values may well be two things. */
-function isTextual(type: SharedType): boolean {
-  return type instanceof Y.Text || type instanceof Y.XmlFragment;
-}
-
 function authorsOf(draft: Draft, edits: ConcurrentEdits, plan: CarryPlan, writer: number): Authors {
   let copies: IdSet | undefined;
   return {
     writer,
     isNew: (id) => edits.isNew(id),
+    countsOnce: (surplus) => countsOnce(edits, draft.transaction.deleteSet, surplus),
     isWriter: (client) => plan.writers.has(client),
     isCopy: (item) => {
       copies ??= idSetOf(duplicatesIn(draft, plan, writer));

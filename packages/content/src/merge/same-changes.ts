@@ -24,6 +24,7 @@ interface Piece {
   readonly isIn: Readonly<Record<Side, boolean>>;
   /** Set if it was inserted since the base. */
   readonly client?: number;
+  readonly item?: Y.Item;
 }
 
 /** The pieces in which two sides have made the same change, and the side whose way of making it is undone. */
@@ -71,7 +72,9 @@ function* piecesOf(
     if (edits.isNew(id)) {
       const isIn = { ours: authors.isWriter(id.client), theirs: !authors.isWriter(id.client) };
       if (isIn.ours && item.deleted) continue;
-      yield value === undefined ? undefined : { text: value, index, isPresent: !item.deleted, isIn, client: id.client };
+      yield value === undefined
+        ? undefined
+        : { text: value, index, isPresent: !item.deleted, isIn, client: id.client, item };
     } else if (!item.deleted) {
       // A user who has continued typing since the base may have extended this item.
       const old = Math.min(length, (edits.states.base.sv.get(id.client) ?? 0) - id.clock);
@@ -117,6 +120,7 @@ function sameChangeAt(all: readonly (Piece | undefined)[], start: number, author
     [ours, theirs] = [ours.slice(shared), theirs.slice(shared)];
     if (ours !== theirs) continue;
     if (!hasOurs || !hasTheirs) return undefined;
+    if (!pieces.some(({ item }) => item !== undefined && authors.countsOnce([item]))) return undefined;
     // With new text beside it, the change may be part of a longer one, or have another id than it has at other peers.
     isEdited ||= [all[start - 1], all[at + 1]].some((beside) => beside?.client !== undefined && beside.isIn.theirs);
     const surplus = !isEdited && rival! > authors.writer ? "theirs" : "ours";

@@ -1,6 +1,6 @@
 /**
- * Makes content count once if a write inserts it where the same has been inserted since the base. A reviewer can then
- * accept one change of a draft, and later the whole draft.
+ * Makes content count once if a write inserts it where the same has been inserted since the base, and
+ * `counts-once.ts` takes the two for one change.
  *
  * Only whole insertions are dropped: the one whose sentences and blocks all occur in the other, in the same order.
  *
@@ -21,6 +21,7 @@ export interface Authors {
   readonly isNew: (id: Y.ID) => boolean;
   /** The client id of the write. */
   readonly writer: number;
+  readonly countsOnce: (surplus: readonly Y.Item[]) => boolean;
   /** Also true for the ids under which the merge has put the write's text in another place. */
   readonly isWriter: (client: number) => boolean;
   /** Whether the write has copied any of the item from another place. */
@@ -36,7 +37,10 @@ export function dropSameInsertions(transaction: Y.Transaction, type: SharedType,
     if (ours === undefined || [...withDescendants(ours.items)].some(authors.isCopy)) continue;
     const written = wordingOf(ours.items, ({ deleted }) => !deleted);
     const others = insertions.filter(({ client }) => !authors.isWriter(client));
-    const verdicts = others.map((theirs) => surplusOf(authors, ours, written, theirs));
+    const verdicts = others.map((theirs) => {
+      const verdict = surplusOf(authors, ours, written, theirs);
+      return verdict && authors.countsOnce((verdict.startsWith("ours") ? ours : theirs).items) ? verdict : undefined;
+    });
     const kept = others[verdicts.indexOf("ours")] ?? others[verdicts.indexOf("ours, disputed")];
     if (kept !== undefined) {
       drop(transaction, ours, kept);

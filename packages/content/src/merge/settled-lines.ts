@@ -8,6 +8,9 @@ import type { SharedType } from "../model/items.ts";
 import type { ConcurrentEdits } from "./concurrent-edits.ts";
 import { FlatText, offsetsBetween } from "./flat-text.ts";
 
+export const SURPLUS = "some of the write's changes have been made already, and the rest cannot be told from them";
+export const JOINED_LINES = "a new line would run into a line that has been changed since";
+
 /** A root in the base, in the current document, and in the base with the write. */
 type Texts = readonly [old: FlatText, now: FlatText, written: FlatText];
 
@@ -48,6 +51,25 @@ export function surplusCheck(texts: Texts): ((merged: SharedType) => boolean) | 
   const common = now.filter((line) => wanted.has(line));
   if (!isSubsequence(common, written)) return undefined;
   return (merged) => isSubsequence(linesOf(new FlatText(merged)), written);
+}
+
+/**
+ * Whether each line that one side has added is still a line of its own. The other side may have deleted the line end
+ * that it relies on, together with the line before or after it.
+ */
+export function keepsNewLines([old, ...sides]: Texts, merged: FlatText, final: (id: Y.ID) => Y.ID): boolean {
+  const hasOldText = (flat: FlatText, offset: number): boolean => {
+    const end = flat.text.indexOf("\n", offset);
+    for (let at = flat.text.lastIndexOf("\n", offset) + 1; at < (end < 0 ? flat.text.length : end); at++)
+      if (!flat.isSpace(at) && old.offsetOf(flat.idAt(at)) >= 0) return true;
+    return false;
+  };
+  return sides.every((side) =>
+    [...side.text.matchAll(/\S[^\n]*/g)].every(({ index }) => {
+      const offset = hasOldText(side, index) ? -1 : merged.offsetOf(final(side.idAt(index)));
+      return offset < 0 || !hasOldText(merged, offset);
+    }),
+  );
 }
 
 /** Ignores spacing, which is no reason to refuse a write. */

@@ -32,6 +32,11 @@ export function typeIn(item: Y.Item | undefined): SharedType | undefined {
   return item?.content instanceof Y.ContentType ? item.content.type : undefined;
 }
 
+/** Plain or rich text, or an element of rich text. */
+export function isTextual(type: SharedType): boolean {
+  return type instanceof Y.Text || type instanceof Y.XmlFragment;
+}
+
 /** Empty unless the item is text. */
 export function characterAt({ content, id: start }: Y.Item, { clock }: Y.ID): string {
   return content instanceof Y.ContentString ? content.str.charAt(clock - start.clock) : "";

@@ -5,7 +5,7 @@
 import { diffChars } from "diff";
 import type * as Y from "yjs";
 import type { Gap } from "../diff/align-keys.ts";
-import { findChanges, sharedEnds } from "../diff/align-plain.ts";
+import { findChanges, gapsOf, sharedEnds } from "../diff/align-plain.ts";
 import { formatsOf } from "../diff/edit-inline.ts";
 import { offsetId } from "../model/items.ts";
 import type { RichMark } from "../model/nodes.ts";
@@ -83,25 +83,8 @@ function compare(before: string, after: string, following: readonly string[]): G
   // The letters of a link's URL must not be taken for those of the text that follows it.
   const hide = (url: string): string => (wanted.includes(url) ? url : REPLACED.repeat(url.length));
   const gone = old.slice(start).replaceAll(/\]\([^)]*$/g, hide);
-  return gapsBetween(gone, wanted.slice(start)).map((gap) => ({
-    from: start + gap.from,
-    fromEnd: start + gap.fromEnd,
-    to: start + gap.to,
-    toEnd: start + gap.toEnd,
-  }));
-}
-
-function gapsBetween(old: string, wanted: string): Gap[] {
-  const parts = diffChars(old, wanted, { maxEditLength: EDITS_MAX });
-  if (parts === undefined) return findChanges(old, wanted);
-  const gaps: Gap[] = [];
-  let [from, to] = [0, 0];
-  for (const { value, added, removed } of parts) {
-    const [fromEnd, toEnd] = [added ? from : from + value.length, removed ? to : to + value.length];
-    if (added || removed) gaps.push({ from, fromEnd, to, toEnd });
-    [from, to] = [fromEnd, toEnd];
-  }
-  return gaps;
+  const parts = diffChars(gone, wanted.slice(start), { maxEditLength: EDITS_MAX });
+  return parts === undefined ? findChanges(old.slice(0, start) + gone, wanted, [whole]) : gapsOf(parts, whole);
 }
 
 class Cursor {

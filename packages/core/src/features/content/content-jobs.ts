@@ -207,6 +207,7 @@ function prepare(
     fence: decodeFence(current.fence ?? new Uint8Array()),
     current: typeof base === "object" ? [...current.parts, base.update] : current.parts,
     base: parts,
+    baseKind: base === undefined ? undefined : typeof base === "object" ? ("version" as const) : ("read" as const),
     loaded: current.loaded?.doc,
     own: usesOwnIds ? ownIds : undefined,
     release,

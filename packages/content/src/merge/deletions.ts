@@ -1,0 +1,42 @@
+/**
+ * Yjs stores no author for a deletion, so a write's client id normally covers only what it inserts. Two kinds of writes
+ * to text must also be recognized by what they delete.
+ */
+import { createHash } from "node:crypto";
+import * as Y from "yjs";
+import type { Draft } from "../model/draft.ts";
+import { writesAs } from "../model/edit-form.ts";
+import { rangesOf } from "../model/id-sets.ts";
+import { isTextual, typeIn } from "../model/items.ts";
+import type { SharedType } from "../model/items.ts";
+
+/** Two writes that add the same lines or blocks, and delete different ones, are two writes. Empty for any other edit. */
+export function distinguishingDeletions({ transaction, hasMoves }: Draft): string {
+  const { doc, deleteSet, changed } = transaction;
+  if (hasMoves || deleteSet.clients.size === 0) return "";
+  const written = (doc.store.clients.get(doc.clientID) ?? []) as Y.Item[];
+  const added = written.filter(({ parent }) => changed.has(parent as SharedType));
+  const isWhole = (item: Y.Item): boolean =>
+    item.content instanceof Y.ContentString ? /^\n|\n$/.test(item.content.str) : typeIn(item) instanceof Y.XmlElement;
+  return added.length > 0 && added.every(isWhole) && !writesAs(transaction, 6) ? describe(transaction) : "";
+}
+
+/**
+ * A write that only deletes text leaves a receipt: one deleted position under this client id. Without it, a retry after
+ * a user has put the text back would look like a first attempt after they have cut and pasted it.
+ */
+export function receiptOf(transaction: Y.Transaction, client: number): number | undefined {
+  const { doc, changed } = transaction;
+  if (doc.store.clients.has(doc.clientID) || ![...changed.keys()].some(isTextual)) return undefined;
+  return createHash("sha256")
+    .update(`yarrow receipt 1 ${client} ${describe(transaction)}`)
+    .digest()
+    .readUInt32BE();
+}
+
+function describe({ deleteSet }: Y.Transaction): string {
+  return rangesOf(deleteSet)
+    .map(({ id, length }) => `${id.client} ${id.clock} ${length}`)
+    .sort()
+    .join();
+}
