@@ -106,7 +106,7 @@ export class Features {
     this.#olderPeers = new OlderPeers(replica, clock);
     const writer = (this.writer = new Writer(host, options.copies));
     const queue = (this.queue = new NameQueue(store, parts.problems, parts.scheduler));
-    const { exist: hasOlderPeers, oldest: oldestRelease } = this.#olderPeers;
+    const [hasOlderPeers, oldestRelease] = [this.#olderPeers.exist, () => this.#olderPeers.oldest()];
     const shared = { ...parts, writer, queue, tasks, settled, handles: host, hasOlderPeers, oldestRelease };
     this.history = new PeerHistory(shared);
     this.authors = new AuthorRecorder({

@@ -24,10 +24,10 @@ export class OlderPeers {
   readonly exist = (through: 2 | 5 | 6 = 2): boolean => (this.oldest() ?? Infinity) <= through;
 
   /** The minor version of the oldest one. */
-  readonly oldest = (): number | undefined => {
+  oldest(): number | undefined {
     for (const [peerId, { untilMs }] of this.#peers) if (untilMs < this.#clock()) this.#peers.delete(peerId);
     return this.#peers.size === 0 ? undefined : Math.min(...[...this.#peers.values()].map(({ minor }) => minor));
-  };
+  }
 
   observe(fact: Fact): void {
     if (fact.kind !== "link-up" && fact.kind !== "link-down") return;

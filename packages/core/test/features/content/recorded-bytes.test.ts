@@ -2,16 +2,17 @@
  * The bytes of writes, seeds, loads and reverts are a format. Their client ids are hashes of the edit, so a release that
  * made another edit for the same request would double the text of a request that is repeated at an older peer.
  *
- * `recorded-bytes.json` has a hash of the document after each step, as release 0.3.0 produced it. Change an entry only
- * to correct a wrong result: delete it, and run this file with YARROW_RECORD=1, which adds the missing entries.
+ * `recorded-bytes.json` has a hash of the document after each step, as releases 0.3.0 to 0.6.0 produced it. Where a later
+ * release has corrected that step or an earlier one, it has a second entry. To add those, run this file with YARROW_RECORD=1.
  */
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { beforeAll, describe, expect, it } from "vitest";
+import { beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
 import * as Y from "yjs";
 import { LONG } from "../../../../../scripts/test/rounds.ts";
 import { createRandom } from "../../../../replica/test/document/random-edits.ts";
+import { OlderPeers } from "../../../src/documents/older-peers.ts";
 import { startSharedPeer } from "../../peers.ts";
 import { KINDS, editAsUser, sharedRecord } from "./recorded-content.ts";
 
@@ -21,11 +22,8 @@ const SEEDS = [1, 2, 3, 4];
 
 const loadable = new Map();
 let peer;
-beforeAll(async () => {
-  const shared = await startSharedPeer({ load: ({ name }) => loadable.get(name) ?? "empty" });
-  ({ peer } = shared);
-  return shared.close;
-});
+/** Set while the peer writes as it does beside a peer of that release. */
+let older;
 
 async function stored(name) {
   const doc = new Y.Doc();
@@ -48,11 +46,12 @@ function recorder(name) {
 }
 
 function recorded(outcomes) {
-  if (process.env.YARROW_RECORD === "1") {
-    for (const [key, outcome] of outcomes) RECORD[key] ??= outcome;
+  if (process.env.YARROW_RECORD === "1" && older === undefined) {
+    for (const [key, outcome] of outcomes)
+      RECORD[`${key}, corrected`] = (RECORD[key] ??= outcome) === outcome ? undefined : outcome;
     writeFileSync(FILE, `${JSON.stringify(RECORD, undefined, 2)}\n`);
   }
-  return outcomes.map(([key]) => [key, RECORD[key]]);
+  return outcomes.map(([key]) => [key, (older === undefined && RECORD[`${key}, corrected`]) || RECORD[key]]);
 }
 
 /** Each step has its own random numbers, so that a corrected entry affects as few others as possible. */
@@ -102,7 +101,18 @@ async function play(name, kind) {
   return outcomes;
 }
 
-describe("the recorded bytes", () => {
+describe.each([["the recorded bytes"], ["the recorded bytes beside a peer of 0.6.0", 6]])("%s", (_, release) => {
+  beforeAll(async () => {
+    const shared = await startSharedPeer({ load: ({ name }) => loadable.get(name) ?? "empty" });
+    ({ peer } = shared);
+    return shared.close;
+  });
+
+  beforeEach(() => {
+    const oldest = vi.spyOn(OlderPeers.prototype, "oldest").mockReturnValue((older = release));
+    return () => oldest.mockRestore();
+  });
+
   it.each(Object.keys(KINDS))("[CNT5] are those of writes, reverts and restores of %s", LONG, async (kind) => {
     const outcomes = (await Promise.all(SEEDS.map((seed) => play(`${kind} ${seed}`, KINDS[kind])))).flat();
     expect(outcomes).toEqual(recorded(outcomes));
