@@ -10,6 +10,8 @@ export interface RecordWriters {
   readonly own: readonly number[] | undefined;
   /** Those of the record that this one replaces, if its deletion is not saved yet. */
   readonly replaced: readonly number[];
+  /** The latest incarnation of the name that the device knows. */
+  readonly incarnation: number;
 }
 
 interface Sharing {

@@ -163,9 +163,10 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
 
   #writersOf(name: string): RecordWriters | undefined {
     if (!name.startsWith(this.#prefix)) return undefined;
-    const state = this.#table.hasEarlyPatches(name) ? undefined : this.#table.view(name).state;
+    const { state, incarnation } = this.#table.view(name);
+    const own = state && !this.#table.hasEarlyPatches(name) ? identifying(writersOf(state)) : undefined;
     const deleted = this.#table.editsOf(name).findLast(({ update }) => !update)?.base ?? EMPTY_UPDATE;
-    return { own: state && identifying(writersOf(state)), replaced: identifying(writersOf(deleted)) };
+    return { own, replaced: identifying(writersOf(deleted)), incarnation };
   }
 
   /** Runs the calls for each name in order, and synchronously if it can. */

@@ -24,6 +24,8 @@ export interface UnsentFile {
   readonly awaitsDocument?: boolean;
   /** The writers of an earlier document of the name, which the device had deleted without a peer's confirmation. */
   readonly replaced?: readonly number[] | undefined;
+  /** The file belongs to no earlier incarnation of the name, which a lagging peer may still have. */
+  readonly incarnation?: number | undefined;
   /** A peer has had the file before. It must not return if it has been removed since. */
   readonly isResent?: boolean;
   readonly unfinished?: UnfinishedUpload | undefined;

@@ -33,6 +33,8 @@ interface PeerFile {
   readonly bytes: number;
 }
 
+const NOT_DELETED = "the earlier record of this name is not deleted yet";
+
 export class Uploader {
   readonly #requests: FileRequests;
   readonly #tus: TusSender;
@@ -69,11 +71,11 @@ export class Uploader {
   async #uploadTo(attempt: Attempt): Promise<UploadResult> {
     const { requester, file, blob, isFresh } = attempt;
     const { id, name, filename, writers, isCertain, replaced, isResent } = file;
-    if (replaced?.length && (await locate(requester, name, replaced)).pending !== false)
-      return waiting("the earlier record of this name is not deleted yet");
+    if (replaced?.length && (await locate(requester, name, replaced)).pending !== false) return waiting(NOT_DELETED);
     const isKnown = writers.length > 0;
-    const { to, pending } = await locate(requester, name, writers);
+    const { to, pending, incarnation = Infinity } = await locate(requester, name, writers);
     if (to && isKnown) return { state: "renamed", to };
+    if (incarnation < (file.incarnation ?? 0)) return waiting(NOT_DELETED);
     if (!blob) return confirm(requester, file);
 
     // An offline copy may be outdated, but it is all that a device without a network can have meant by the name.
@@ -145,7 +147,7 @@ async function locate(
   requester: Requester,
   name: string,
   clients: readonly number[],
-): Promise<{ to?: string | null; pending?: boolean }> {
+): Promise<{ to?: string | null; pending?: boolean; incarnation?: number }> {
   return requester.json(await requester.send(pathOf("rename", name), { query: clients.length ? { clients } : {} }));
 }
 

@@ -231,7 +231,7 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
     if (shown?.own) return this.#bind(entry);
     // The name's offline copy may be that of a record which has ended.
     if (shown && !this.#client.find(name)?.doc.store.clients.size)
-      return this.update(entry, { awaitsDocument: true, replaced: shown.replaced });
+      return this.update(entry, { awaitsDocument: true, replaced: shown.replaced, incarnation: shown.incarnation });
     const document = this.#client.open(name);
     const { doc } = document;
     const note = (isCertain: boolean): void => {
@@ -252,9 +252,9 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
 
   /** Ties a file to the record that a collection shows under its name, if there is one. */
   #bind(entry: Entry): void {
-    const { own, replaced } = recordWriters(this.#client, entry.file.name) ?? {};
+    const { own, ...record } = recordWriters(this.#client, entry.file.name) ?? {};
     if (!own) return;
-    this.update(entry, { writers: own, replaced, isCertain: true });
+    this.update(entry, { writers: own, ...record, isCertain: true });
     entry.release?.();
   }
 

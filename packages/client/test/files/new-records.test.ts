@@ -1,5 +1,6 @@
 /** Files that are added before their record or document, under a name that another one has had. */
 import { expect, it } from "vitest";
+import { cut, heal, split } from "../../../core/test/features/conflicts/outage.ts";
 import { idsOf } from "../../../core/test/features/files/helpers.ts";
 import { startPeer, until } from "../../../core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
@@ -47,6 +48,30 @@ it("[ATT91] a file waits for the record that replaces one which was deleted offl
   await records.patch("pumps/1", { old: false });
   await uploads(next).saved();
   expect(await idsOf(peer, "pumps/1")).toEqual([id]);
+});
+
+it("[ATT91] a file waits at a peer that still has an earlier record of the name", async () => {
+  const [peers, offline] = [await split(2, { authorize }), crypto.randomUUID()];
+  const names = ["pumps/by-office", "pumps/by-device"];
+  for (const name of names) await put(peers[0], name, { old: true });
+  await heal(peers);
+  await cut(peers);
+  for (const name of names) await peers[0].delete(name);
+  await put(peers[0], names[0], { old: false });
+  const { client, pumps } = await goOffline(peers[0], { offline });
+  await pumps.patch(names[1], { old: false });
+  const ids = names.map((name) => addFile(client, name, photo));
+  await tried(client);
+  await until(() => uploads(client).state.pending.every(({ stored }) => stored));
+  client.close();
+  const next = startClient({ peers: [peers[1].url], token: "ann", offline });
+  await until(() => uploads(next).state.storage === "ready");
+  await tried(next);
+  expect(uploads(next).state.pending).toHaveLength(2);
+  await heal(peers);
+  await collection(next, "pumps/").saved();
+  await uploads(next).saved();
+  expect(await Promise.all(names.map((name) => idsOf(peers[1], name)))).toEqual(ids.map((id) => [id]));
 });
 
 it("[ATT91] a file waits for the new document of a deleted name", async () => {

@@ -1,6 +1,7 @@
 /** Routes that tell what became of a document: its new name, and the edits that were kept at its deletion. */
 import { z } from "zod";
 import { DOCUMENTS_PAGE, DOCUMENTS_PAGE_MAX } from "../../base/limits.ts";
+import { readAlive } from "../../companions/read-stored.ts";
 import { HttpError } from "../error-reply.ts";
 import { list, prefixScope, route, text, whole } from "../route.ts";
 import type { RouteContext } from "../route.ts";
@@ -25,12 +26,22 @@ export const lineageRoutes = {
         .nullable()
         .describe("Null if it was not renamed, no longer exists, or the caller may not read it."),
       pending: z.boolean().describe("The rename or deletion has not fully reached this peer yet. Ask again."),
+      incarnation: z
+        .int()
+        .describe(
+          "That of the living document, if it has none of `clients` and this peer may not know of its deletion yet.",
+        )
+        .optional(),
     }),
     handle: async (context) => {
       const clients = context.query.clients?.split(",").map(Number);
       const { to, pending } = await context.peer.renamedTo(context.name, { clients });
       const [readable = null] = await readableNames(context, to === undefined ? [] : [to]);
-      return { to: readable, pending };
+      const { store, replica, clock, synced } = context.collections;
+      await synced();
+      const living = readable === null && replica.mayLag(clock()) ? readAlive(store, context.name) : undefined;
+      const isOther = living !== undefined && !clients?.some((client) => living.clocks.has(client));
+      return { to: readable, pending, ...(isOther && { incarnation: living.row.incarnation }) };
     },
   }),
 
