@@ -2,6 +2,7 @@
 import { lastErasure } from "@yarrow/protocol";
 import { HandOvers } from "./backup/hand-over.ts";
 import { describeDocument } from "./documents/document-detail.ts";
+import { withReadBudget } from "./documents/read-budget.ts";
 import { importUpdate } from "./documents/import-update.ts";
 import { ConflictCounts } from "./features/collections/conflict-counts.ts";
 import { CursorCipher } from "./http/prefix-cursors.ts";
@@ -60,10 +61,14 @@ export function createBackend(running: PeerContext): PeerBackend {
 /** See `Peer.show`. */
 export async function showDocument(
   running: PeerContext,
-  ...[name, options = {}]: Parameters<Peer["show"]>
+  ...[name, options = {}, onRead]: Parameters<Sources["show"]>
 ): ReturnType<Peer["show"]> {
   await running.synced();
-  return describeDocument(running.parts.replica, running.services.pool, name, running.parts.clock(), options);
+  return withReadBudget(running.parts.store, name, async () => {
+    await running.synced();
+    onRead?.();
+    return describeDocument(running.parts.replica, running.services.pool, name, running.parts.clock(), options);
+  });
 }
 
 export function recordParts(running: PeerContext): Sources["records"] {

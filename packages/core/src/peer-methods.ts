@@ -90,7 +90,7 @@ function documentMethods(running: PeerContext) {
       await handle.opened(options.signal);
       return handle;
     },
-    show: (...request) => showDocument(running, ...request),
+    show: (name, options) => showDocument(running, name, options),
     read: (...request) => content.read(...request),
     write: (...request) => content.write(...request),
     seed: (...request) => features.seeds.seed(...request),

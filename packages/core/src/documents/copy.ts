@@ -15,10 +15,13 @@ import { copyContent } from "./copy-content.ts";
 import type { CopyWork, TASKS } from "./copy-content.ts";
 import { CopiesMissingError } from "./document-handle.ts";
 import { emptyDocumentUpdate } from "./empty-document.ts";
+import type { SqliteStore } from "../store/sqlite-store.ts";
+import { withReadBudget } from "./read-budget.ts";
 import { EMPTY_STATE, deletedMeanwhile } from "./writer.ts";
 import type { Writer } from "./writer.ts";
 
 export interface CopyHost {
+  readonly store: SqliteStore;
   readonly writer: Writer;
   readonly settled: () => Promise<void>;
   readonly tasks: TaskRunner;
@@ -58,11 +61,13 @@ export class DocumentCopier {
     this.check(from, to, options);
     await this.#host.settled();
     this.#host.assertOpen();
-    const source = this.source(from, options.expects);
-    const before = this.#host.read(to)?.row.incarnation ?? 0;
-    if (isAlive(before)) throw exists(to);
-    const files = await this.#host.filesOf(from);
-    const prepared = await this.content(source, "copy");
+    const { before, files, prepared } = await withReadBudget(this.#host.store, from, async () => {
+      this.#host.assertOpen();
+      const source = this.source(from, options.expects);
+      const before = this.#host.read(to)?.row.incarnation ?? 0;
+      if (isAlive(before)) throw exists(to);
+      return { before, files: await this.#host.filesOf(from), prepared: await this.content(source, "copy") };
+    });
     const update =
       prepared === undefined ? emptyCopy(to, before) : seedUpdate(prepared, to, before + 1, this.#host.hasOlderPeers());
     const target = { name: to, incarnation: before + 1 };

@@ -89,7 +89,8 @@ export interface Sources extends HostSources {
   readonly copier: DocumentCopier;
   readonly rename: DocumentCopier["copy"];
   readonly content: PeerContent;
-  readonly show: Peer["show"];
+  /** `onRead` is called at the moment when the document is read, which may be after a wait. */
+  readonly show: (...request: [...Parameters<Peer["show"]>, onRead?: () => void]) => ReturnType<Peer["show"]>;
   readonly history: PeerHistory;
   readonly versions: PeerVersions;
   readonly files: () => Promise<PeerFiles>;

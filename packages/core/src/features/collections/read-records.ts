@@ -8,6 +8,7 @@ import { encodeCopy, listVisible } from "@yarrow/replica";
 import type { DocumentRow, ReplicaDocument } from "@yarrow/replica";
 import { nextTurn } from "../../base/background.ts";
 import { covers, differenceFrom, extentOf, extentOfKnown, rememberServed, toBase64 } from "./known-states.ts";
+import { withReadBudget } from "../../documents/read-budget.ts";
 import type { CollectionParts } from "./parts.ts";
 
 /** How large records are sent: not at all, or as the difference from what the device has of each name. */
@@ -47,9 +48,12 @@ export async function* readRecords(
       await nextTurn();
     }
     await parts.synced();
-    const record = await readRecord(parts, name, shortening).catch((error: unknown) => {
-      failed(name, error);
-      return undefined;
+    const record = await withReadBudget(parts.store, name, async () => {
+      await parts.synced();
+      return readRecord(parts, name, shortening).catch((error: unknown) => {
+        failed(name, error);
+        return undefined;
+      });
     });
     if (record !== undefined) batch.push(record);
     bytes += record === undefined ? 0 : contentLength(record);

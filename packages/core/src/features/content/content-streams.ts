@@ -16,6 +16,7 @@ import { clearTimeout, nextTurn, setTimeout } from "../../base/background.ts";
 import { randomClientId } from "../../documents/client-id.ts";
 import type { LiveDocument } from "../../documents/document-handle.ts";
 import { emptyDocumentUpdate } from "../../documents/empty-document.ts";
+import { storedBytesOf } from "../../documents/read-budget.ts";
 import { EMPTY_STATE, EMPTY_UPDATE } from "../../documents/writer.ts";
 import type { Writer } from "../../documents/writer.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
@@ -113,10 +114,9 @@ export class ContentStreams {
   async #load(name: string, options: ContentWriteOptions, onLost: (reason: Error) => void): Promise<Copy> {
     const { store, writer, assertOpen } = this.#parts;
     assertOpen();
-    const row = store.syncs.peek(() => store.readDocument(name));
     const lease = streamBudget.lease(options.principal ?? "");
     try {
-      const memory = new StreamMemory(lease, row === undefined ? 0 : row.headBytes + row.tailBytes);
+      const memory = new StreamMemory(lease, storedBytesOf(store, name));
       const handle = await writer.open(name, options, (empty) => {
         empty.onLost = onLost;
         memory.watch(empty);

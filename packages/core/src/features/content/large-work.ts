@@ -4,6 +4,7 @@
  */
 import { NameLocks } from "../../base/name-locks.ts";
 import type { HandleHost } from "../../documents/document-handle.ts";
+import { storedBytesOf } from "../../documents/read-budget.ts";
 import type { WorkerPool } from "../../engine/worker-pool.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import { LARGE_DOCUMENT_BYTES, LARGE_SOURCE_CHARACTERS } from "./limits.ts";
@@ -29,8 +30,7 @@ export class LargeWork {
    */
   run<T>(name: string, length: number, work: (release: () => void) => Promise<T>): Promise<T> {
     const { store, host, pool, queries } = this.#parts;
-    const row = store.syncs.peek(() => store.readDocument(name));
-    const storedBytes = row === undefined ? 0 : row.headBytes + row.tailBytes;
+    const storedBytes = storedBytesOf(store, name);
     if (length < LARGE_SOURCE_CHARACTERS && storedBytes < LARGE_DOCUMENT_BYTES) return work(() => {});
     return new Promise((resolve, reject) => {
       const turn = async (): Promise<void> => {

@@ -102,8 +102,9 @@ export const documentRoutes = {
         const rendered = await context.content.render(name, undefined, { root, format });
         return contentReply({ ...rendered, base: issueBase(context, rendered.base) });
       }
-      const base = currentBase(context);
-      const detail = await show(name, root !== undefined && kind !== undefined ? { as: { root, kind } } : {});
+      let base: string | undefined;
+      const options = root !== undefined && kind !== undefined ? { as: { root, kind } } : {};
+      const detail = await show(name, options, () => (base = currentBase(context)));
       if (detail === undefined || (detail.state === "deleted" && format !== "json")) throw notFound(name);
       headers["etag"] = etagOf(detail);
       if (base !== undefined) headers[BASE_HEADER] = issueBase(context, base);

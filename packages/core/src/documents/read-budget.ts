@@ -1,0 +1,56 @@
+/**
+ * The memory budget for documents that the main thread reads and passes to a worker thread. Without it, every request in
+ * the worker's queue would hold its own copy. Tasks that read the store in the worker need no such budget.
+ */
+import { budgetOf } from "../base/memory-budget.ts";
+import type { SqliteStore } from "../store/sqlite-store.ts";
+
+/** The stored size of the documents that wait for a worker thread. It shrinks with the container's memory limit. */
+const READS_BYTES_MAX = 64 * 1024 * 1024;
+/** A document up to this size takes no more than its request does, so it is not counted and never waits. */
+const SMALL_BYTES = 64 * 1024;
+
+export class ReadBudget {
+  readonly #waiting: (() => void)[] = [];
+  #bytesLeft: number;
+
+  constructor(bytesMax: number) {
+    this.#bytesLeft = bytesMax;
+  }
+
+  /** Runs `work` as soon as any memory is left, in order of arrival. It must not wait for another read. */
+  async hold<T>(bytes: number, work: () => Promise<T>): Promise<T> {
+    if (bytes <= SMALL_BYTES) return work();
+    await new Promise<void>((resolve) => {
+      this.#waiting.push(() => {
+        this.#bytesLeft -= bytes;
+        resolve();
+      });
+      this.#admit();
+    });
+    try {
+      return await work();
+    } finally {
+      this.#bytesLeft += bytes;
+      this.#admit();
+    }
+  }
+
+  #admit(): void {
+    while (this.#bytesLeft > 0 && this.#waiting.length > 0) this.#waiting.shift()!();
+  }
+}
+
+/** The budget of this thread, which all of its peers and spaces share. */
+const reads = new ReadBudget(budgetOf(READS_BYTES_MAX));
+
+/** Runs `work`, which reads the document, within the budget. The peer may have closed by then. */
+export function withReadBudget<T>(store: SqliteStore, name: string, work: () => Promise<T>): Promise<T> {
+  return reads.hold(storedBytesOf(store, name), work);
+}
+
+/** The size of a document, without waiting for the disk. */
+export function storedBytesOf(store: SqliteStore, name: string): number {
+  const row = store.syncs.peek(() => store.readDocument(name));
+  return row === undefined ? 0 : row.headBytes + row.tailBytes;
+}
