@@ -105,6 +105,8 @@ export const EARLY_REQUEST_MS = 5_000;
 export const EARLY_REQUESTS_MAX = 1_000;
 /** How long after its arrival a request may delay a peer that is asked to stop. */
 export const LATE_REQUEST_MS = 2_000;
+/** How long a stopping peer behind a proxy waits for the writes that it has received completely. */
+export const LATE_WRITE_MS = 15_000;
 /** How long after edits were kept a restore waits for the state in which another site has deleted the document. */
 export const DELETED_STATE_WAIT_MS = 3_000;
 

@@ -1,12 +1,14 @@
 /**
  * Lets a peer that is asked to stop answer the requests that have just arrived. A proxy cannot pass those to another
  * peer any more, so a rolling restart would otherwise fail them. An older request is a long poll or a slow upload, and
- * does not delay the stop.
+ * does not delay the stop. The exception is a proxy's write that has arrived completely, which on a busy machine can
+ * take longer, and which the proxy must not repeat.
  */
 import type { ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { performance } from "node:perf_hooks";
 import { nextTurn, sleep } from "../base/background.ts";
+import { LATE_WRITE_MS } from "../base/limits.ts";
 
 const POLL_MS = 5;
 /** In a longer turn of the event loop, connections are likely to have arrived since the port was polled. */
@@ -53,9 +55,18 @@ export class LateRequests {
     }
   }
 
-  async answered(): Promise<void> {
+  async answered(isBehindProxy: boolean): Promise<void> {
     // Open connections can keep bringing new requests.
     const deadline = performance.now() + this.#waitMs;
+    const writeDeadline = performance.now() + LATE_WRITE_MS;
     while (this.hasUnanswered && performance.now() < deadline) await sleep(POLL_MS);
+    if (!isBehindProxy) return;
+    const writes = [...this.#latest.values()].map(({ response }) => response);
+    while (writes.some(isRunningWrite) && performance.now() < writeDeadline) await sleep(POLL_MS);
   }
+}
+
+function isRunningWrite(response: ServerResponse | undefined): boolean {
+  if (response === undefined || response.headersSent || response.destroyed) return false;
+  return response.req.complete && response.req.method !== "GET";
 }

@@ -188,7 +188,7 @@ export class Listener {
 
   #answerLatest(): Promise<void> {
     void this.#binding?.stop();
-    return this.#requests.answered();
+    return this.#requests.answered(this.#hasServedProxy);
   }
 
   /** Stops accepting connections, and leaves the open ones alone. */

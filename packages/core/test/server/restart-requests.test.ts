@@ -5,6 +5,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { EARLY_REQUESTS_MAX } from "../../src/base/limits.ts";
 import { Consumers } from "../../src/features/consumers/consumers.ts";
 import { EarlyRequests } from "../../src/server/early-requests.ts";
+import { LateRequests } from "../../src/server/late-requests.ts";
 import { Listener } from "../../src/server/listener.ts";
 import type { PeerOptions } from "../../src/api/options.ts";
 import { withDelays } from "../delays.ts";
@@ -120,4 +121,18 @@ test("[LNK92] a stopping peer answers the proxy's connections that it has not ac
   await new Promise((resolve) => process.nextTick(resolve));
   await peer.close();
   expect(new Set(await Promise.all(answers))).toEqual(new Set(["HTTP/1.1 200 OK"]));
+});
+
+test("[LNK92] a stopping peer finishes a proxy's write that is no longer recent", async () => {
+  const answered = vi.spyOn(LateRequests.prototype, "answered");
+  const { peer, url, written, allow } = await startWithWrite({
+    behindProxy: ["loopback"],
+    ...withDelays({ lateRequestMs: 0 }),
+  });
+  const closed = peer.close();
+  await until(() => answered.mock.calls.length === 1);
+  await expect(ask(url, "GET", "/healthz")).rejects.toMatchObject({ code: "ECONNREFUSED" });
+  allow();
+  expect((await written).status).toBe(200);
+  await closed;
 });
