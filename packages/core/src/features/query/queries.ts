@@ -203,28 +203,37 @@ export class Queries {
     // The default timeout is meant for the query, so the time in which the projection catches up does not count.
     const waitsUntilMs = options.timeoutMs === undefined ? performance.now() + QUERY_TIMEOUT_MAX_MS : 0;
     let isWaiting = false;
+    let isCatchingUp = false;
     const extend = (): boolean => {
       const mayWait = isWaiting && this.#projection?.state.state !== "failing" && performance.now() < waitsUntilMs;
       if (mayWait) timer.refresh();
       return mayWait;
     };
-    const timer = setTimeout(() => extend() || ended.abort(timedOut(timeoutMs)), timeoutMs);
+    const timer = setTimeout(() => isCatchingUp || extend() || ended.abort(timedOut(timeoutMs)), timeoutMs);
     const onAbort = (): void => ended.abort(options.signal?.reason);
     options.signal?.addEventListener("abort", onAbort, { once: true });
     try {
       if (options.after !== undefined) {
         await this.#options.peer.waitFor(options.after, { timeoutMs, signal: ended.signal });
       }
-      const sequence = options.after !== undefined || "find" in work ? this.#options.store.lastSequence() : 0;
+      const last = this.#options.store.lastSequence();
+      const required = options.after !== undefined || "find" in work ? last : 0;
       let mayReplace = true;
       for (;;) {
-        while (!this.#isWhole(sequence)) {
+        while (!this.#isWhole(required)) {
           isWaiting = true;
           await this.#advance(ended.signal);
           extend();
           isWaiting = false;
         }
         const projection = this.#projection!;
+        if (projection.sequence < last) {
+          // This wait must not make the query fail, so its timeout starts afterwards.
+          isCatchingUp = true;
+          await this.#catchUp(last, (options.timeoutMs ?? QUERY_TIMEOUT_MAX_MS) / 2, ended.signal);
+          isCatchingUp = false;
+          timer.refresh();
+        }
         const { builds } = projection;
         const askedMs = performance.now();
         const job = { file: this.#file, ...work };
@@ -251,6 +260,24 @@ export class Queries {
   /** Whether the projection is complete and contains all changes up to `sequence`. */
   #isWhole(sequence: ArrivalSequence): boolean {
     return this.#projection?.state.state === "ready" && this.#projection.sequence >= sequence;
+  }
+
+  /** Waits until the projection has reached `sequence`, but gives up after `waitMs` or when it fails. */
+  async #catchUp(sequence: ArrivalSequence, waitMs: number, ended: AbortSignal): Promise<void> {
+    const projection = this.#projection!;
+    const late = new AbortController();
+    const timer = setTimeout(() => late.abort(), waitMs);
+    const signal = AbortSignal.any([ended, late.signal]);
+    try {
+      while (!this.#isWhole(sequence) && projection.state.state !== "failing" && !signal.aborted) {
+        projection.hurry();
+        await projection.changed(signal);
+        this.#assertOn();
+      }
+    } finally {
+      clearTimeout(timer);
+    }
+    ended.throwIfAborted();
   }
 
   /** Waits for the next pass of the projection. */
