@@ -17,6 +17,7 @@ import { renamedTo } from "./features/lineage/renamed-to.ts";
 import { listRecords } from "./features/records/list-records.ts";
 import { writeRecords } from "./features/records/write-records.ts";
 import { revocationTokens } from "./features/revocations/tokens.ts";
+import { missingPeers } from "./members/missing-peers.ts";
 import type { PeerContext } from "./peer-context.ts";
 import { finishErasure, recordParts, showDocument } from "./peer-backend.ts";
 import { createStatusReader } from "./peer-status.ts";
@@ -169,7 +170,9 @@ function replicaMethods(running: PeerContext) {
     verify: async ({ deep = false, perDocument, acceptMoving, timeoutMs = VERIFY_TIMEOUT_MS, signal } = {}) => {
       checkTimeout(timeoutMs);
       const asked = { type: "verify", deep, perDocument, acceptMoving, timeoutMs } as const;
-      return (await requests.ask<Verified>((request) => ({ ...asked, request }), { signal })).report;
+      const status = running.peer.status();
+      const { report } = await requests.ask<Verified>((request) => ({ ...asked, request }), { signal });
+      return { ...report, missing: missingPeers(status, report) };
     },
     compact: () => compactPeer(running),
     setRole: async (role) => {

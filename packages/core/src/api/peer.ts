@@ -142,14 +142,15 @@ export interface Peer<Doc = Y.Doc>
   changes(options?: ChangesOptions): AsyncIterable<Change>;
   /**
    * Runs one read-only SQLite statement over the tables `documents` and `documents_fts`. It runs in a separate process
-   * and blocks neither the event loop nor commits.
+   * and blocks neither the event loop nor commits. It sees the writes that this peer has acknowledged, unless the
+   * projection cannot catch up in time; see `QueryOptions.timeoutMs`.
    * Errors: YARROW_QUERY_INVALID, YARROW_QUERY_OFF, YARROW_QUERY_NOT_READY (the projection is being built),
    * YARROW_QUERY_BUSY, YARROW_QUERY_TIMEOUT, YARROW_QUERY_TOO_LARGE, YARROW_QUERY_FAILED.
    */
   query(sql: string, params?: QueryParams, options?: QueryOptions): Promise<QueryResult>;
   /** Rebuilds the SQL projection in the background. Queries wait for it. Errors: YARROW_QUERY_OFF. */
   rebuildProjection(): void;
-  /** Checks the integrity of this replica and compares it with every connected peer. */
+  /** Checks the integrity of this replica and compares it with every connected peer. `missing` lists the others. */
   verify(options?: {
     readonly deep?: boolean;
     /** Accept each document once it has been equal, so that peers can count as equal while users keep typing. */

@@ -63,5 +63,15 @@ export interface SpaceStatus {
 
 /** The result of `verify`. On a peer with spaces it merges the reports of all of them, and `spaces` lists them. */
 export interface PeerVerifyReport extends VerifyReport {
+  /** The peers that should be linked but are not, and were therefore not compared. They do not affect `equal`. */
+  readonly missing: readonly MissingPeer[];
   readonly spaces?: readonly { readonly name: string; readonly equal: boolean; readonly root: string }[] | undefined;
+}
+
+/** A field is null if it is unknown. */
+export interface MissingPeer {
+  readonly peerId: PeerId | null;
+  readonly name: string | null;
+  readonly url: string | null;
+  readonly reason: string;
 }

@@ -1,7 +1,6 @@
 /** Merges the outcomes of an operation that ran in every replica of a host: its spaces and its unlisted documents. */
 import { createHash } from "node:crypto";
 import { YarrowError } from "@yarrow/protocol";
-import type { VerifyReport } from "@yarrow/replica";
 import type { CompactReport } from "../api/peer.ts";
 import type { PeerVerifyReport } from "../api/spaces.ts";
 
@@ -40,7 +39,7 @@ export function listNames(names: readonly string[]): string {
   return `${names.slice(0, NAMES_SHOWN).join(", ") || "none"}${more}`;
 }
 
-export function combineVerified(parts: readonly Part<VerifyReport>[]): PeerVerifyReport {
+export function combineVerified(parts: readonly Part<PeerVerifyReport>[]): PeerVerifyReport {
   const reports = parts.map(({ value }) => value);
   const spaces = parts.map(({ space: name, value: { equal, root } }) => ({ name, equal, root }));
   return {
@@ -55,6 +54,7 @@ export function combineVerified(parts: readonly Part<VerifyReport>[]): PeerVerif
       },
     },
     peers: reports.flatMap(({ peers }) => peers),
+    missing: reports.flatMap(({ missing }) => missing),
     spaces,
   };
 }

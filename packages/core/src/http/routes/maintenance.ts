@@ -3,7 +3,6 @@ import type { PeerId, Role } from "@yarrow/protocol";
 import { z } from "zod";
 import { canWriteTo } from "../../backup/hand-over.ts";
 import type { BackupManifest } from "../../api/backup.ts";
-import type { PeerStatus } from "../../api/status.ts";
 import { VERIFY_TIMEOUT_MS } from "../../base/limits.ts";
 import { HttpError } from "../error-reply.ts";
 import { Reply } from "../reply.ts";
@@ -88,12 +87,10 @@ export const maintenanceRoutes = {
     kind: "long",
     handle: async ({ peer, replicas, query, signal }) => {
       const statuses = replicas().map((replica) => replica.peer.status());
-      const unlinked = statuses.flatMap(unlinkedPeers);
       const names = new Map(statuses.flatMap(({ links }) => links.map(({ peerId, name }) => [peerId, name] as const)));
       const report = await peer.verify({ ...query, signal });
-      const compared = new Set<string | null>(report.peers.map(({ peerId }) => peerId));
       const peers = report.peers.map((one) => ({ ...one, name: names.get(one.peerId) ?? null }));
-      return { ...report, peers, missing: unlinked.filter(({ peerId }) => !compared.has(peerId)) };
+      return { ...report, peers };
     },
   }),
 
@@ -241,33 +238,3 @@ export const maintenanceRoutes = {
     },
   }),
 };
-
-/** Addresses without an open link, and writers that are members of the cluster but have no known address. */
-function unlinkedPeers({
-  peerId: own,
-  publicKey,
-  role,
-  links,
-  members,
-  membership,
-}: PeerStatus): z.infer<typeof missingPeer>[] {
-  const addresses = links
-    .filter(({ state }) => state !== "open")
-    .map(({ peerId = null, name = null, url = null, state, trouble, via }) => {
-      const fallback = via === undefined ? "not connected" : `no direct link; changes pass through peer ${via}`;
-      const reason = state === "paused" ? "the link is paused" : (trouble?.detail ?? fallback);
-      return { peerId, name, url, reason };
-    });
-  // Only the writers of a full mesh are all expected to link with each other.
-  if (role !== "writer" || membership.mode !== "mesh") return addresses;
-  const listed = new Set([own, ...links.map(({ peerId }) => peerId)]);
-  // A space whose folder was replaced has a new peer id, but is still the member with its key.
-  const keys = new Set([publicKey, ...links.map((link) => link.publicKey)]);
-  const others = members.known.filter(
-    (one) => one.standing === "writer" && !listed.has(one.peerId) && !keys.has(one.publicKey),
-  );
-  return [
-    ...addresses,
-    ...others.map(({ peerId, name = null }) => ({ peerId, name, url: null, reason: "not connected" })),
-  ];
-}
