@@ -11,7 +11,7 @@ import { openObjectStore } from "../../src/archive/object-store/open-object-stor
 import { restoreArchive } from "../../src/archive/offline.ts";
 import { writeBase } from "../../src/archive/write-base.ts";
 import { Writer } from "../../src/documents/writer.ts";
-import { startPeer, temporaryFolder, until } from "../peers.ts";
+import { settle, startPeer, temporaryFolder } from "../peers.ts";
 import { append, cut, edit, filesWith, synced, textOf } from "../features/versions/helpers.ts";
 import { turn } from "./archived.ts";
 
@@ -32,7 +32,7 @@ async function startApart(...names) {
   };
   for (const data of folders)
     sites.push(await startPeer({ data, cluster: "test", peers: sites.map((site) => site.url) }));
-  await until(() => sites.every((site) => site.status().state === "ready"));
+  await settle(...sites);
   await upload();
   for (const name of names) await append(sites[0], name, "base");
   await synced(...sites);
@@ -76,7 +76,8 @@ it.each(["never", "before the edits", "after the edits"])(
         (await peer.keptEdits()).map(async ({ name, id }) => (await peer.openVersion(name, id)).roots.body?.value),
       )),
     ];
-    await expect.poll(read).toEqual(["base late", "ase", "base late"]);
+    await settle(peer);
+    expect(await read()).toEqual(["base late", "ase", "base late"]);
   },
 );
 
@@ -87,7 +88,8 @@ it("[ARC15] [LIN4] a restore does not bring back edits to the former name of an 
   await append(there, "a", " TOPSECRET");
   const data = await restore();
   const peer = await startPeer({ data });
-  await until(() => filesWith(data, "TOPSECRET").length === 0);
+  await settle(peer);
+  expect(filesWith(data, "TOPSECRET")).toEqual([]);
   expect([peer.documents().map(({ name }) => name), await peer.keptEdits()]).toEqual([["witness"], []]);
 });
 
@@ -113,7 +115,7 @@ it(
     const peer = await startPeer({ archive: { url } });
     await append(peer, "old", "base");
     await peer.saveVersion("old", { label: "first" });
-    await until(() => peer.status().archive.written.objects > 0 && peer.status().archive.waitingRows === 0);
+    await settle(peer);
     await peer.rename("old", "new");
     await peer.close();
     await restoreArchive(url, data);

@@ -17,7 +17,7 @@ import { restoreArchive } from "../../src/archive/offline.ts";
 import { openObjectStore } from "../../src/archive/object-store/open-object-store.ts";
 import { showArchived } from "../../src/archive/show-archived.ts";
 import { Maintenance } from "../../src/archive/maintenance.ts";
-import { startPeer, temporaryFolder, until } from "../peers.ts";
+import { settle, startPeer, temporaryFolder, until } from "../peers.ts";
 import { archived, write } from "./archived.ts";
 import { MemoryStore } from "./memory-store.ts";
 
@@ -27,7 +27,7 @@ it("[ARC10] [ARC11] nothing of it is left but its name, in log and base, and all
   const url = pathToFileURL(folder).href;
   const peer = await startPeer({ cluster: "test", archive: { url } });
   // The backfill of a new archive would store some of these documents a second time.
-  await until(() => peer.status().archive?.isComplete === true);
+  await settle(peer);
   await write(peer, "private", "the secret");
   await write(peer, "deleted", "the other secret");
   await write(peer, "kept", "x");

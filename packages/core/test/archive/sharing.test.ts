@@ -8,7 +8,7 @@ import { ArchiveReader } from "../../src/archive/archive-reader.ts";
 import { Archiver } from "../../src/archive/archiver.ts";
 import { listContents } from "../../src/archive/contents.ts";
 import { restoreArchive } from "../../src/archive/offline.ts";
-import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../peers.ts";
+import { rootsEqual, settle, startLine, startPeer, temporaryFolder, until } from "../peers.ts";
 import { archived, turn, write } from "./archived.ts";
 import { MemoryStore } from "./memory-store.ts";
 
@@ -52,10 +52,11 @@ it("[ARC4] running peers fill one archive, also with what one wrote that has non
 
   // This one writes no archive, as one that is killed before it could.
   const mute = await startPeer({ cluster: "test", peers: [first!.url!] });
-  await until(() => rootsEqual([first!, mute]));
+  await settle(first!, mute);
   await write(mute, "of the mute", "x");
   await until(() => rootsEqual([first!, second!, third!, mute]));
-  await archived(first!, second!, third!);
+  // Not hurried, so that the usual pauses are tested too.
+  await until(() => [first, second, third].every((peer) => peer.status().archive.waitingRows === 0));
   const { documents } = await restoreArchive(url, join(above, "new"));
   expect(documents.alive).toBe(31);
 });

@@ -5,8 +5,9 @@ import { LONG } from "../../../../../scripts/test/rounds.ts";
 import { readAttributions, resolveAttributions } from "../../../src/features/authors/authorship.ts";
 import { withSnapshot } from "../../../src/features/history/open-history.ts";
 import { connectControl } from "../../../src/http/control-client.ts";
-import { startLine, startPeer, temporaryFolder, until } from "../../peers.ts";
-import { append, byName, call, cut, edit, synced, tab, textOf } from "../versions/helpers.ts";
+import { settle, startLine, startPeer, temporaryFolder, until } from "../../peers.ts";
+import { append, byName, call, cut, edit, tab, textOf } from "../versions/helpers.ts";
+import { schedulerOf } from "../../delays.ts";
 
 const runsOf = async (peer, name = "a") => (await peer.authors(name)).runs.map(({ text, by }) => [by, text]);
 const namedBy = async (peer) => {
@@ -34,8 +35,9 @@ it("[WHO1] authors are the same on every peer after a partition, and on a peer t
     ["ann", "Cut. Ann. "],
     ["bob", "Bob."],
   ];
-  for (const peer of [late, a, b]) await expect.poll(() => runsOf(peer)).toEqual(expected);
-  await synced(a, b, late);
+  await holds(late, "Cut. Ann. Bob.");
+  await settle(a, b, late);
+  for (const peer of [late, a, b]) expect(await runsOf(peer)).toEqual(expected);
   expect([await a.authors("a"), await b.authors("a")]).toEqual([await late.authors("a"), await late.authors("a")]);
   expect(await namedBy(late)).toEqual(["ann", "bob"]);
 });
@@ -80,8 +82,9 @@ it.each([true, false])(
           ["dave", " Dave."],
         ]
       : [[undefined, "Ann. More yet. Dave."]];
-    for (const peer of [a, b]) await expect.poll(() => runsOf(peer)).toEqual(expected);
-    await synced(a, b);
+    await holds(a, "Ann. More yet. Dave.");
+    await settle(a, b);
+    for (const peer of [a, b]) expect(await runsOf(peer)).toEqual(expected);
     expect((await b.verify({ deep: true })).equal).toBe(true);
   },
 );
@@ -128,8 +131,8 @@ it("[WHO3] a crash before the authors were recorded loses none", async () => {
   const peer = await startPeer({ data, authors: true });
   await append(peer, "a", "one", "ann");
   await until(() => withSnapshot(data, (store) => readAttributions(store, "a").length === 1));
+  schedulerOf(peer).hold("authors");
   await append(peer, "a", "two", "bob");
-  // Copied in the same tick, before the recorder's timer.
   cpSync(data, copy, { recursive: true, filter: (file) => file === data || /yarrow\.db(-wal)?$/.test(file) });
   expect(withSnapshot(copy, (store) => readAttributions(store, "a").length)).toBe(1);
   await (await startPeer({ data: copy, authors: true })).close();

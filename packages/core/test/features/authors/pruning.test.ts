@@ -4,7 +4,7 @@ import { LONG } from "../../../../../scripts/test/rounds.ts";
 import { LEDGER_ROOT, formatAttributions } from "../../../src/features/authors/attributions.ts";
 import { OBSOLETE_MAX, planPruning } from "../../../src/features/authors/plan-pruning.ts";
 import { withSnapshot } from "../../../src/features/history/open-history.ts";
-import { startPeer, temporaryFolder, until } from "../../peers.ts";
+import { settle, startPeer, temporaryFolder, until } from "../../peers.ts";
 import { append, edit } from "../versions/helpers.ts";
 import { ANN, BOB, editEachMinute, movableDate, recordsOf } from "./long-use.ts";
 
@@ -32,8 +32,9 @@ it(
     const { runs } = await peer.authors("a", { root: "body" });
     await using note = await peer.open("a", { principal: ANN });
     await editEachMinute(note, 100, nextMinute, report);
-    await until(() => recordsOf(data, "a").some(({ to }) => to === 100));
-    await until(() => recordsOf(data, "a").length < 40);
+    await settle(peer);
+    expect(recordsOf(data, "a").map(({ to }) => to)).toContain(100);
+    expect(recordsOf(data, "a").length).toBeLessThan(40);
     const { entries } = await peer.history("a");
     expect(new Set(entries.flatMap(({ writers }) => writers.map(({ principal }) => principal)))).toEqual(
       new Set([ANN, BOB]),
@@ -118,7 +119,8 @@ it("[WHO21] the oldest records that cannot be joined are dropped after the histo
   const records = Array.from({ length: count }, (_, from) => record(from, from % 2 === 0 ? "ann" : "bob"));
   await importRecords(peer, [...records, record(5, "eve")]);
   await append(peer, "a", "!", "ann");
-  await until(() => recordsOf(data, "a").length < count);
+  await settle(peer);
+  expect(recordsOf(data, "a").length).toBeLessThan(count);
   const kept = recordsOf(data, "a").filter(({ client }) => client === written.clientID);
   expect(kept.filter(({ from }) => from < 100)).toEqual([records[0], records[5], record(5, "eve")]);
   expect(kept).toHaveLength(OBSOLETE_MAX + 3);

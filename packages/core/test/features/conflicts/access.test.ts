@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { exportStates } from "../../../src/backup/export-documents.ts";
 import { restoreBackup } from "../../../src/index.ts";
 import { caller } from "../../integration/application.ts";
-import { startPeer, temporaryFolder, until } from "../../peers.ts";
+import { startPeer, temporaryFolder } from "../../peers.ts";
 import {
   MARKDOWN,
   PLAN,
@@ -79,7 +79,7 @@ it("[CNF5] the conflicts and kept edits of a deleted document do not follow a la
   await here.conflicts();
   await here.delete("a");
   await heal(peers);
-  await until(async () => (await here.keptEdits()).length === 1);
+  expect(await here.keptEdits()).toHaveLength(1);
   await here.write("a", "A party.", MARKDOWN);
   await here.rename("a", "public");
   await heal(peers);

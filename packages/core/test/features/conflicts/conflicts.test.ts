@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import { LONG } from "../../../../../scripts/test/rounds.ts";
 import { askPeer } from "../../ask.ts";
-import { startPeer, temporaryFolder, until } from "../../peers.ts";
+import { settle, startPeer, temporaryFolder } from "../../peers.ts";
 import { MARKDOWN, PLAN, contentOf, cut, edit, heal, offlineUser, orphan, patch, removeRoof } from "./outage.ts";
 import { roofAsHeading, split, textsOf, typing } from "./outage.ts";
 
@@ -66,10 +66,10 @@ describe("after an outage", () => {
     const [{ id }] = await there.conflicts();
     await here.rename("a", "z");
     await heal(peers);
-    await expect.poll(() => here.conflicts()).toMatchObject([{ id, name: "z", text: "Soon" }]);
+    expect(await here.conflicts()).toMatchObject([{ id, name: "z", text: "Soon" }]);
     await here.erase("z");
     await heal(peers);
-    await expect.poll(async () => [await there.conflicts(), there.status().conflicts]).toEqual([[], 0]);
+    expect([await there.conflicts(), there.status().conflicts]).toEqual([[], 0]);
   });
 
   it(
@@ -87,7 +87,7 @@ describe("after an outage", () => {
       await edit(here, (doc) => doc.getXmlFragment("default").get(0).get(0).insert(0, "Ship. "));
       for (const name of ["a", "b"]) await edit(there, typing(" It leaks."), { name });
       await heal(peers);
-      await until(async () => (await here.conflicts()).length === 2);
+      expect(await here.conflicts()).toHaveLength(2);
       const [conflicts, kept] = [await here.conflicts(), await here.keptEdits()];
       expect(conflicts).toMatchObject(
         kept.map(({ name, id }) => ({ name, kind: "deleted", text: " It leaks.", version: id })),
@@ -118,7 +118,7 @@ it("[CNF8] restoring kept edits leaves open the typing that is hidden within the
   await edit(there, typing(" It leaks."));
   await heal([here, there]);
   await heal(peers);
-  await until(async () => (await here.conflicts()).length === 2);
+  expect(await here.conflicts()).toHaveLength(2);
   const { id } = (await here.conflicts()).find(({ kind }) => kind === "deleted");
   await here.restoreConflict("a", id);
   expect(await textsOf(here)).toEqual([" It leaks."]);
@@ -131,7 +131,7 @@ it("[CNF8] restoring kept edits as a version adds them to the document that has 
   await here.write("a", `${PLAN}\n\nThe ship's week.`, MARKDOWN);
   await edit(there, typing(" It leaks."));
   await heal(peers);
-  await until(async () => (await here.keptEdits()).length > 0);
+  expect(await here.keptEdits()).not.toEqual([]);
   const [{ id }] = await here.keptEdits();
   for (const changed of [true, false])
     expect(await here.restoreVersion("a", id)).toEqual({ changed, recreated: false });
@@ -277,7 +277,8 @@ describe("beyond the limit", () => {
     await move(peer, 1_001, "lost", 1);
     expect(await peer.conflicts()).toMatchObject([{ kind: "overwritten", version: expect.any(String) }]);
     await move(peer, 1_001, "lost", 2, 1_001);
-    await until(async () => (await peer.conflicts())[0].value.length === 2_002);
+    await settle(peer);
+    expect((await peer.conflicts())[0].value).toHaveLength(2_002);
     const [conflict, ...more] = await peer.conflicts();
     const positions = async (document) => new Set(Object.values((await document).roots.shapes.value).map(({ x }) => x));
     expect([more, (await peer.versions("board")).length]).toEqual([[], 1]);
@@ -298,7 +299,7 @@ it("[CNF8] restoring kept edits over HTTP also adds them to the document that ha
   await here.write("a", "The ship's week.", MARKDOWN);
   await edit(there, typing(" It leaks."));
   await heal([here, there]);
-  await until(async () => (await here.keptEdits()).length > 0);
+  expect(await here.keptEdits()).not.toEqual([]);
   const [{ id }] = await here.keptEdits();
   expect((await askPeer(data, "POST", `/revert/a?version=${id}`)).status).toBe(200);
   expect(await contentOf(here)).toMatch(/^(?=.*ship's week)(?=.*It leaks)/s);

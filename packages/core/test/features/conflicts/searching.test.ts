@@ -5,7 +5,7 @@ import * as Y from "yjs";
 import { Searcher } from "../../../src/features/conflicts/searcher.ts";
 import { SmallWrites } from "../../../src/features/content/small-writes.ts";
 import { WorkerPool } from "../../../src/engine/worker-pool.ts";
-import { rootsEqual, startPeer, until } from "../../peers.ts";
+import { settle, startPeer, until } from "../../peers.ts";
 import { connectSynced } from "../../stock-client.ts";
 import { authorize, base64, post, put } from "../../../../client/test/collection/collections.ts";
 import { cut } from "../versions/helpers.ts";
@@ -57,12 +57,12 @@ describe("typing in a paragraph at the moment when it is deleted", () => {
     const { peer, editors } = await startEditors(2);
     const [typist, remover] = editors;
     const site = await startPeer({ peers: [peer.url] });
-    await until(() => rootsEqual([peer, site]));
+    await settle(peer, site);
     await cut(site);
     await edit(site, (doc) => doc.getXmlFragment("default").push([new Y.XmlElement("paragraph")]));
     const now = vi.spyOn(Date, "now").mockReturnValue(Date.now());
     await site.pauseLinks(false);
-    await until(() => rootsEqual([peer, site]));
+    await settle(peer, site);
     await site.close();
     removeRoof(remover.doc);
     typing("Soon")(typist.doc);
@@ -103,7 +103,7 @@ it("[CNF10] typing and a new peer's catch-up need no search, and corrections onl
   }
   expect(searches()).toBe(1);
   const newcomer = await startPeer({ peers: [peer.url] });
-  await until(() => rootsEqual([peer, newcomer]));
+  await settle(peer, newcomer);
   await newcomer.conflicts();
   expect(searches()).toBe(1);
 });

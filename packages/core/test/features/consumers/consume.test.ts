@@ -23,14 +23,6 @@ function recorder(options = {}) {
       };
       return peer.consume("index", handler, { debounceMs: 0, ...options, ...more });
     },
-    /** Waits until the peers have handled everything up to a new marker, and removes the marker's event. */
-    async drain(...peers) {
-      const marker = `${options.prefix ?? ""}~marker${Math.random()}`;
-      await write(peers[0], marker);
-      await until(() => record.names().includes(marker) && rootsEqual(peers));
-      await until(() => peers.every((peer) => statusOf(peer).waiting === 0));
-      record.events = record.events.filter(({ name }) => !name.includes("~marker"));
-    },
   };
   return record;
 }
@@ -53,11 +45,12 @@ describe("one peer", () => {
     await Promise.all([write(peer, "team/new"), write(peer, "other")]);
     const record = recorder({ prefix: "team/" });
     await record.join(peer);
-    await record.drain(peer);
+    await settle(peer);
     expect(record.names()).toEqual(["team/new"]);
     const all = [];
     await peer.consume("all", ({ name }) => all.push(name), { existing: true });
-    await until(() => all.length === 4);
+    await settle(peer);
+    expect(all).toHaveLength(3);
     expect(all).toContain("team/old");
   });
 
@@ -76,7 +69,8 @@ describe("one peer", () => {
     const handler = async ({ fingerprint }) => void (seen.push(fingerprint) === 1 && (await write(peer, "a", "y")));
     await peer.consume("index", handler, { debounceMs: 0 });
     await write(peer, "a");
-    await until(() => seen.length === 2);
+    await settle(peer);
+    expect(seen).toHaveLength(2);
     expect(seen[1]).toBe(peer.documents()[0].fingerprint);
   });
 
@@ -86,7 +80,7 @@ describe("one peer", () => {
     const first = await startPeer({ data });
     await record.join(first);
     await write(first, "delivered");
-    await record.drain(first);
+    await settle(first);
     record.isDown = (peer) => peer === first;
     await write(first, "failed");
     await until(() =>
@@ -95,7 +89,7 @@ describe("one peer", () => {
     await first.close();
     const second = await startPeer({ data });
     await record.join(second);
-    await record.drain(second);
+    await settle(second);
     expect(record.names()).toEqual(["delivered", "failed"]);
   });
 
@@ -104,7 +98,7 @@ describe("one peer", () => {
     const record = recorder();
     const consumer = await record.join(peer);
     await Promise.all([write(peer, "unchanged"), write(peer, "deleted")]);
-    await record.drain(peer);
+    await settle(peer);
     await consumer.stop();
     const since = peer.cursor();
     await Promise.all([write(peer, "changed"), peer.delete("deleted")]);
@@ -115,7 +109,7 @@ describe("one peer", () => {
     });
     record.events = [];
     await record.join(peer);
-    await record.drain(peer);
+    await settle(peer);
     expect(record.names()).toEqual(["changed", "deleted"]);
   });
 
@@ -127,7 +121,7 @@ describe("one peer", () => {
       record.events = [];
       for (const name of names) await write(peer, name);
       await record.join(peer);
-      await record.drain(peer);
+      await settle(peer);
       await peer.close();
       return record.names();
     };
@@ -219,12 +213,14 @@ describe("several peers", () => {
       const record = recorder();
       const [here, there] = await startGroup(2, record);
       await write(here, "a");
-      await record.drain(here, there);
+      await settle(here, there);
       await there.pauseLinks(true);
       await here.delete("a");
-      await until(() => record.events.at(-1).type === "document.deleted");
+      await settle(here);
+      expect(record.events.at(-1).type).toBe("document.deleted");
       await write(there, "a");
-      await until(() => record.events.at(-1).type === "document.updated");
+      await settle(there);
+      expect(record.events.at(-1).type).toBe("document.updated");
       record.isDown = (peer) => peer === there;
       await there.pauseLinks(false);
       await until(() => record.events.at(-1).type === "document.deleted" && statusOf(there).waiting === 0);
@@ -236,14 +232,17 @@ describe("several peers", () => {
     const record = recorder();
     const [here, there] = await startGroup(2, record);
     await write(here, "a");
-    await record.drain(here, there);
+    await settle(here, there);
     await there.pauseLinks(true);
     await here.delete("a");
-    await until(() => record.events.at(-1).type === "document.deleted");
+    await settle(here);
+    expect(record.events.at(-1).type).toBe("document.deleted");
     await write(there, "a");
-    await until(() => record.events.at(-1).type === "document.updated");
+    await settle(there);
+    expect(record.events.at(-1).type).toBe("document.updated");
     await there.delete("a");
-    await until(() => record.events.at(-1).type === "document.deleted");
+    await settle(there);
+    expect(record.events.at(-1).type).toBe("document.deleted");
     expect(new Set(record.events.map(({ id }) => id)).size).toBe(record.events.length);
   });
 
@@ -255,17 +254,19 @@ describe("several peers", () => {
       const [here, there] = await startLine(2);
       const consumers = [await record.join(here), await record.join(there)];
       await write(here, "a");
-      await record.drain(here, there);
+      await settle(here, there);
       await there.pauseLinks(true);
       await here.delete("a");
-      await until(() => record.events.at(-1).type === "document.deleted");
+      await settle(here);
+      expect(record.events.at(-1).type).toBe("document.deleted");
       await write(there, "a");
-      await until(() => record.events.at(-1).type === "document.updated");
+      await settle(there);
+      expect(record.events.at(-1).type).toBe("document.updated");
       await Promise.all(consumers.map((consumer) => consumer.stop()));
       await there.pauseLinks(false);
-      await until(() => rootsEqual([here, there]));
+      await settle(here, there);
       for (const peer of [here, there]) await record.join(peer);
-      await record.drain(here, there);
+      await settle(here, there);
       expect(record.events.at(-1)).toMatchObject({ name: "a", type: "document.deleted" });
     },
   );
@@ -277,15 +278,15 @@ describe("several peers", () => {
       const record = recorder({ debounceMs: 1_000 });
       const [a, b, c] = await startGroup(3, record);
       const names = (await Promise.all([a, b, c].map((peer, index) => writeMany(peer, `p${index}/`, 200)))).flat();
-      await record.drain(a, b, c);
+      await settle(a, b, c);
       await c.pauseLinks(true);
       await until(() => statusOf(c).peers === 1 && statusOf(a).peers === 2);
       names.push(...(await writeMany(a, "left", 50)), ...(await writeMany(c, "right", 50)));
-      await until(() => record.events.length >= names.length);
+      await Promise.all([settle(a, b), settle(c)]);
       await c.pauseLinks(false);
-      await record.drain(a, b, c);
+      await settle(a, b, c);
       expect(record.names()).toEqual(names.sort(byName));
-      expect(a.status()).toMatchObject({ sessions: 0, documents: { alive: names.length + 2 } });
+      expect(a.status()).toMatchObject({ sessions: 0, documents: { alive: names.length } });
     },
   );
 
@@ -296,7 +297,7 @@ describe("several peers", () => {
     await until(() => writer.status().links.some(({ role }) => role === "follower") && statusOf(writer).peers === 2);
     record.isDown = (peer) => peer === writer;
     const names = await writeMany(writer, "a", 100);
-    await record.drain(writer, follower);
+    await settle(writer, follower);
     expect(record.names()).toEqual(names);
     await until(() => writer.status().problems.length === 0);
   });
@@ -313,13 +314,12 @@ describe("several peers", () => {
       const record = recorder();
       await record.join(first);
       const delivered = await writeMany(first, "delivered", 300);
-      await record.drain(first);
+      await settle(first);
       record.isDown = (peer) => peer === first;
       await write(first, "undelivered");
       const joiner = await startPeer({ peers: [first.url] });
       await record.join(joiner);
-      await until(() => record.names().includes("undelivered"));
-      await record.drain(first, joiner);
+      await settle(first, joiner);
       expect(record.names()).toEqual([...delivered, "undelivered"]);
     },
   );
@@ -358,13 +358,15 @@ describe("several peers", () => {
     const record = recorder();
     await record.join(a);
     await write(a, "a", "hello");
-    await until(() => rootsEqual([a, b]) && record.events.length === 1);
+    await settle(a, b);
+    expect(record.events).toHaveLength(1);
     for (const change of [(doc) => doc.getText("text").delete(0, 1), () => a.delete("a")]) {
       await b.pauseLinks(true);
       await using handle = await a.open("a");
       record.events = [];
       await change(handle.doc);
-      await until(() => record.events.length === 1);
+      await settle(a);
+      expect(record.events).toHaveLength(1);
       const [{ token, fingerprint }] = record.events;
       await expect(b.waitFor(token, { timeoutMs: 0 })).rejects.toMatchObject({ code: "YARROW_TIMEOUT" });
       await b.pauseLinks(false);

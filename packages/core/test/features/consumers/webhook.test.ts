@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { LONG } from "../../../../../scripts/test/rounds.ts";
 import { createPeer } from "../../../src/create-peer.ts";
 import { makeAuthority } from "../../certificates.ts";
-import { startPeer, temporaryFolder, until } from "../../peers.ts";
+import { settle, startPeer, temporaryFolder, until } from "../../peers.ts";
 import { SECRET, startReceiver, statusOf, write, writeMany } from "./receiver.ts";
 
 const hook = ({ url }, more = {}) => ({ url, secret: SECRET, debounceMs: 0, ...more });
@@ -14,7 +14,8 @@ test("[HOOK1] changes, deletions and erasures arrive as requests that the refere
   const steps = [() => write(peer, name), () => peer.delete(name), () => peer.erase(name), () => write(peer, name)];
   for (const [index, step] of steps.entries()) {
     await step();
-    await until(() => receiver.accepted.length === index + 1);
+    await settle(peer);
+    expect(receiver.accepted).toHaveLength(index + 1);
   }
   expect(receiver.accepted.map(({ type, data }) => [type, data.name, data.erasures])).toEqual([
     ["document.updated", name, 0],
@@ -64,7 +65,8 @@ test(
     expect(JSON.stringify([lines, peer.status()])).not.toMatch(new RegExp(`hunter2|private-|${SECRET.slice(6, 30)}`));
 
     receiver.respond = () => 200;
-    await until(() => statusOf(peer).waiting === 0 && peer.status().problems.length === 0);
+    await settle(peer);
+    expect(peer.status()).toMatchObject({ consumers: [{ waiting: 0 }], problems: [] });
     expect(receiver.accepted).toHaveLength(110);
   },
 );
@@ -106,7 +108,8 @@ test("Retry-After pauses all deliveries", LONG, async () => {
     times.push(performance.now()) > 1 ? 200 : void response.writeHead(429, { "retry-after": "2" }).end();
   const peer = await startPeer({ webhook: hook(receiver, { concurrency: 1 }) });
   await writeMany(peer, "a", 2);
-  await until(() => receiver.accepted.length === 2);
+  await settle(peer);
+  expect(receiver.accepted).toHaveLength(2);
   expect(times[1] - times[0]).toBeGreaterThanOrEqual(2_000);
 });
 

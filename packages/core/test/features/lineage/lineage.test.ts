@@ -11,9 +11,8 @@ import { ArrivalTimes } from "../../../src/features/history/arrival-times.ts";
 import { plan } from "../../../src/features/lineage/plan.ts";
 import { SqliteStore } from "../../../src/store/sqlite-store.ts";
 import { startTenants, write } from "../../http/prefix-tenants.ts";
-import { startLine, startPeer, temporaryFolder, until } from "../../peers.ts";
+import { settle, startLine, startPeer, temporaryFolder, until } from "../../peers.ts";
 import { append, byName, call, cut, edit, filesWith, synced, tab, textOf } from "../versions/helpers.ts";
-import { QUICK_ARCHIVE } from "../../delays.ts";
 
 const namesOf = (peer) => peer.documents().map(({ name }) => name);
 const labelsOf = async (peer, name) => (await peer.versions(name)).map(({ label }) => label).sort();
@@ -34,8 +33,6 @@ async function startApart(options = {}, prepare?) {
   const there = await startPeer({ cluster: "test", authors: true, peers: [here.url], ...options, data: folders[1] });
   await append(here, "a", "base", "ann");
   const prepared = await prepare?.(here);
-  await until(async () => (await textOf(there, "a")) !== "");
-  if (options.authors !== false) await until(async () => (await authorsOf(there, "a"))[0][1] !== undefined);
   await synced(here, there);
   await cut(there);
   const heal = async () => {
@@ -49,7 +46,8 @@ describe("a rename", () => {
   it("[LIN1] succeeds and reports a problem if the author records of the new name cannot be written", async () => {
     const peer = await startPeer({ authors: true });
     await append(peer, "a", "text", "ann");
-    await expect.poll(() => authorsOf(peer, "a")).toEqual([["text", "ann"]]);
+    await settle(peer);
+    expect(await authorsOf(peer, "a")).toEqual([["text", "ann"]]);
     await peer.saveVersion("a", { label: "saved" });
     vi.spyOn(LedgerWriter.prototype, "append").mockResolvedValue(undefined);
     await peer.rename("a", "b");
@@ -70,15 +68,11 @@ describe("a rename", () => {
       await append(here, "a", "another document");
       await heal();
       for (const peer of [here, there]) {
-        await expect
-          .poll(() => authorsOf(peer, "c"))
-          .toEqual([
-            ["ase", "ann"],
-            [" late", "bob"],
-          ]);
-        await expect
-          .poll(() => Promise.all(["a", "b", "c"].map((name) => labelsOf(peer, name))))
-          .toEqual([[], [], ["there"]]);
+        expect(await authorsOf(peer, "c")).toEqual([
+          ["ase", "ann"],
+          [" late", "bob"],
+        ]);
+        expect(await Promise.all(["a", "b", "c"].map((name) => labelsOf(peer, name)))).toEqual([[], [], ["there"]]);
         expect([await textOf(peer, "a"), await peer.keptEdits()]).toEqual(["another document", []]);
       }
     },
@@ -90,7 +84,7 @@ describe("a rename", () => {
     await here.rename("a", "b");
     expect(await labelsOf(here, "b")).toEqual(["secret"]);
     await heal();
-    for (const peer of [here, there]) await expect.poll(() => labelsOf(peer, "b")).toEqual([]);
+    for (const peer of [here, there]) expect(await labelsOf(peer, "b")).toEqual([]);
   });
 
   it("[LIN1] applies the removal of a version that an import brings under the old name", async () => {
@@ -106,7 +100,8 @@ describe("a rename", () => {
     expect(await labelsOf(renaming, "b")).toEqual(["secret"]);
     await removing.removeVersion("a", id);
     await transfer();
-    await expect.poll(() => labelsOf(renaming, "b")).toEqual([]);
+    await settle(renaming);
+    expect(await labelsOf(renaming, "b")).toEqual([]);
   });
 
   it("[LIN1] reads no more for the tenth name of a document than for the second", async () => {
@@ -154,8 +149,8 @@ describe("a rename", () => {
     await append(here, "c", " here", "bob");
     await heal();
     for (const peer of [here, there]) {
-      await expect.poll(() => labelsOf(peer, "b")).toEqual(["first"]);
-      await expect.poll(() => textOf(peer, "b")).toBe("base here");
+      expect(await labelsOf(peer, "b")).toEqual(["first"]);
+      expect(await textOf(peer, "b")).toBe("base here");
       expect(namesOf(peer)).toEqual(["b"]);
     }
   });
@@ -176,7 +171,7 @@ describe("a rename", () => {
     await here.rename("a", "b");
     await there.rename("a", "c");
     await heal();
-    await expect.poll(() => Promise.all([textOf(here, "b"), textOf(here, "c")])).toEqual(["base late", "base late"]);
+    expect(await Promise.all([textOf(here, "b"), textOf(here, "c")])).toEqual(["base late", "base late"]);
   });
 
   it("[LIN6] tells an editor the new name, only if the user may read it and the copy belongs to it", async () => {
@@ -229,17 +224,15 @@ describe("a deletion", () => {
     await append(there, "a", " late", "bob");
     await here.delete("a");
     await heal();
-    await until(() => events.length === 2);
+    expect(events).toHaveLength(2);
     const [kept] = await here.keptEdits();
     expect([kept.name, kept.kept, namesOf(here), problemsOf(here).at(-1)]).toEqual(["a", true, [], "kept"]);
     expect((await call(there, "GET", "/versions")).json).toMatchObject({ versions: [{ id: kept.id }], next: null });
     expect([await here.keptEdits({ prefix: "b" }), await here.keptEdits({ after: "a" })]).toEqual([[], []]);
-    await expect
-      .poll(() => authorsOf(here, "a", { version: kept.id }))
-      .toEqual([
-        ["base", "ann"],
-        [" late", "bob"],
-      ]);
+    expect(await authorsOf(here, "a", { version: kept.id })).toEqual([
+      ["base", "ann"],
+      [" late", "bob"],
+    ]);
     await here.restoreVersion("a", kept.id);
     await here.removeVersion("a", kept.id);
     await synced(here, there);
@@ -254,8 +247,7 @@ describe("a deletion", () => {
     await append(there, "full", " late");
     await here.delete("full");
     await heal();
-    await until(async () => (await here.keptEdits()).length > 0);
-    await synced(here, there);
+    expect(await here.keptEdits()).not.toEqual([]);
     const versions = await here.versions("full");
     const opened = await Promise.all(versions.map(({ id }) => here.openVersion("full", id)));
     expect(opened.map(({ roots }) => roots.body.value)).toEqual(["base late"]);
@@ -272,7 +264,7 @@ describe("a deletion", () => {
     await append(there, "witness", "y");
     await here.delete("witness");
     await heal();
-    await expect.poll(async () => (await here.keptEdits()).map(({ name }) => name)).toEqual(["witness"]);
+    expect((await here.keptEdits()).map(({ name }) => name)).toEqual(["witness"]);
     expect(await there.versions("a")).toEqual([]);
   });
 
@@ -281,15 +273,17 @@ describe("a deletion", () => {
     LONG,
     async () => {
       const options = { authors: false, historyMs: 1, limits: { sweepIntervalMs: 10 } };
-      const { here, there, heal, prepared } = await startApart(options, (peer) =>
+      const { here, there, prepared } = await startApart(options, (peer) =>
         Promise.all(Array.from({ length: 100 }, () => peer.saveVersion("a", { label: "full" }))),
       );
       await append(there, "a", " late");
       await here.delete("a");
-      await heal();
+      await there.pauseLinks(false);
       await until(() => problemsOf(there).includes("unsaved"));
       await here.removeVersion("a", prepared[0].id);
-      await until(async () => (await here.keptEdits()).length === 1 && !problemsOf(there).includes("unsaved"));
+      await settle(here, there);
+      expect(await here.keptEdits()).toHaveLength(1);
+      expect(problemsOf(there)).not.toContain("unsaved");
       expect((await here.openVersion("a", (await here.keptEdits())[0].id)).roots.body.value).toBe("base late");
     },
   );
@@ -301,7 +295,7 @@ describe("a deletion", () => {
     // The step is so slow that everything in it is already past the window.
     vi.spyOn(ArrivalTimes.prototype, "olderThan").mockImplementation(() => Date.now() + 60_000);
     await heal();
-    await until(async () => (await here.keptEdits()).length === 1);
+    expect(await here.keptEdits()).toHaveLength(1);
     expect((await here.openVersion("a", (await here.keptEdits())[0].id)).roots.body.value).toBe("base late");
   });
 
@@ -360,8 +354,7 @@ describe("an update that waits for its base", () => {
     await there.importUpdate("a", second);
     await end(here);
     await heal();
-    for (const peer of [here, there])
-      await expect.poll(async () => [await textOf(peer, "b"), await keptTexts(peer)]).toEqual([renamed, kept]);
+    for (const peer of [here, there]) expect([await textOf(peer, "b"), await keptTexts(peer)]).toEqual([renamed, kept]);
   });
 
   it("[LIN8] is kept with its bytes if no peer has the base, until an erasure", async () => {
@@ -385,10 +378,11 @@ describe("an update that waits for its base", () => {
 describe("an erasure", () => {
   it("[LIN4] reaches former names on every peer and in the archive, but not their new documents", LONG, async () => {
     const url = `file://${temporaryFolder()}`;
-    const { here, there, heal, folders } = await startApart({ ...QUICK_ARCHIVE, archive: { url } }, async (peer) => {
+    const { here, there, heal, folders } = await startApart({ archive: { url } }, async (peer) => {
       await append(peer, "a", " TOPSECRET");
       await peer.saveVersion("a", { label: "first" });
-      await until(async () => (await showArchived(url, "a").catch(() => undefined))?.state === "alive");
+      await settle(peer);
+      expect(await showArchived(url, "a")).toMatchObject({ state: "alive" });
       for (const [from, to] of ["ab", "bc"]) await peer.rename(from, to);
       await append(peer, "a", "new here", "ann");
     });
@@ -396,8 +390,8 @@ describe("an erasure", () => {
     expect(await here.erase("c")).toMatchObject({ formerNames: ["a", "b"], renamedTo: [] });
     expect(filesWith(folders[0], "TOPSECRET")).toEqual([]);
     await heal();
-    await until(() => filesWith(folders[1], "TOPSECRET").length === 0);
-    await until(() => filesWith(url.slice("file://".length), "TOPSECRET").length === 0);
+    expect(filesWith(folders[1], "TOPSECRET")).toHaveLength(0);
+    expect(filesWith(url.slice("file://".length), "TOPSECRET")).toHaveLength(0);
     expect([await textOf(there, "a"), await textOf(here, "b")]).toEqual(["new here", "new there"]);
   });
 
@@ -407,7 +401,7 @@ describe("an erasure", () => {
     await there.rename("a", "b");
     await here.erase("a");
     await heal();
-    await until(() => folders.every((folder) => filesWith(folder, "TOPSECRET").length === 0));
+    expect(folders.flatMap((folder) => filesWith(folder, "TOPSECRET"))).toEqual([]);
     expect([namesOf(here), await here.versions("b"), await here.keptEdits()]).toEqual([[], [], []]);
   });
 
@@ -457,12 +451,11 @@ describe("authors", () => {
     await expect(peer.rename("a", "b", { copies: 1, timeoutMs: 1 })).rejects.toThrow(/only 0 of 1/);
     await peer.importUpdate("b", updateOf("I do accept", 7));
     await peer.importUpdate("a", updateOf("I do reject", 7), { principal: "ann" });
-    await expect
-      .poll(() => authorsOf(peer, "b"))
-      .toEqual([
-        ["I do ", "ann"],
-        ["accept", undefined],
-      ]);
+    await settle(peer);
+    expect(await authorsOf(peer, "b")).toEqual([
+      ["I do ", "ann"],
+      ["accept", undefined],
+    ]);
   });
 
   it("[LIN5] of the last keystrokes before a demotion reach the other peers", async () => {
@@ -497,7 +490,7 @@ it("[LIN3] a full export carries kept edits, and leaves no rename pending", asyn
   await append(here, "old", "text");
   await here.rename("old", "new");
   await heal();
-  await until(async () => (await here.keptEdits()).length === 1);
+  expect(await here.keptEdits()).toHaveLength(1);
   const other = await startPeer();
   for (const { name, state } of exportStates(folders[0])) await other.importState(name, state);
   expect(await other.keptEdits()).toEqual(await here.keptEdits());
@@ -563,8 +556,8 @@ describe("a restore", () => {
       await here.rename("a", "b");
       await here.restoreVersion("b", prepared);
       await heal();
-      await until(async () => (await textOf(there, "b")).includes("five"));
-      await expect.poll(() => textOf(here, "b")).toBe("base two three four five");
+      expect(await textOf(there, "b")).toContain("five");
+      expect(await textOf(here, "b")).toBe("base two three four five");
     },
   );
 });

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import { LONG, sweep } from "../../../../../scripts/test/rounds.ts";
 import { exportStates } from "../../../src/backup/export-documents.ts";
-import { startPeer, temporaryFolder, until } from "../../peers.ts";
+import { settle, startPeer, temporaryFolder } from "../../peers.ts";
 import { append, cut, filesWith, synced, textOf } from "../versions/helpers.ts";
 
 const TEMPLATE = Y.encodeStateAsUpdate(typed(new Y.Doc(), "Title."));
@@ -112,7 +112,7 @@ describe("documents that only share a name", () => {
     );
     await here.rename("untitled", "party");
     await heal();
-    await expect.poll(() => keptOf(here)).toEqual([["untitled", "Title. board"]]);
+    expect(await keptOf(here)).toEqual([["untitled", "Title. board"]]);
     await here.importUpdate("party", first);
     await append(here, "untitled", "a third page");
     await here.rename("untitled", "third");
@@ -133,9 +133,10 @@ describe("documents that only share a name", () => {
     await first.seed("untitled", TEMPLATE);
     await append(first, "untitled", " board");
     await first.pauseLinks(false);
-    await until(async () => (await second.keptEdits()).length === 1);
+    await settle(first, second);
+    expect(await second.keptEdits()).toHaveLength(1);
     await heal();
-    await expect.poll(() => textOf(first, "party")).toBe("Title. late");
+    expect(await textOf(first, "party")).toBe("Title. late");
     expect(await keptOf(first)).toEqual([["untitled", "Title. board"]]);
   });
 
@@ -168,7 +169,7 @@ describe("documents that only share a name", () => {
     await append(there, "untitled", " late");
     await here.rename("untitled", "party");
     await heal();
-    await expect.poll(() => textOf(here, "party")).toBe("Title. late");
+    expect(await textOf(here, "party")).toBe("Title. late");
   });
 
   it("[LIN10] each send their editors to their own new name", LONG, async () => {
@@ -203,7 +204,7 @@ describe("documents that only share a name", () => {
     await append(here, "untitled", "next");
     await here.rename("untitled", "next");
     await synced(...sites);
-    await until(() => folders.every((folder) => filesWith(folder, "TOPSECRET").length === 0));
+    expect(folders.flatMap((folder) => filesWith(folder, "TOPSECRET"))).toEqual([]);
     expect([await textOf(here, "board"), await labelsOf(here, "board")]).toEqual(["Title. board", ["board"]]);
   });
 });
@@ -221,9 +222,7 @@ it.each(sweep(CREATIONS))(
     await there.saveVersion("untitled", { label: "late" });
     await here.rename("untitled", "party");
     await heal();
-    await expect
-      .poll(async () => [await textOf(here, "party"), await labelsOf(here, "party")])
-      .toEqual(["Title. late", ["late"]]);
+    expect([await textOf(here, "party"), await labelsOf(here, "party")]).toEqual(["Title. late", ["late"]]);
   },
 );
 
@@ -236,12 +235,15 @@ it("[LIN11] copies that two sites have loaded are one document if only one site 
   await here.rename("untitled", "draft");
   await here.rename("draft", "party");
   await heal();
-  await expect
-    .poll(async () => [await textOf(here, "party"), await labelsOf(here, "party"), await usersOf(here, "party")])
-    .toEqual(["Title. TOPSECRET", ["late"], ["bob"]]);
+  expect([await textOf(here, "party"), await labelsOf(here, "party"), await usersOf(here, "party")]).toEqual([
+    "Title. TOPSECRET",
+    ["late"],
+    ["bob"],
+  ]);
   expect(await keptOf(here)).toEqual([]);
   await here.erase("party");
-  await until(() => folders.every((folder) => filesWith(folder, "TOPSECRET").length === 0));
+  await settle(...sites);
+  expect(folders.flatMap((folder) => filesWith(folder, "TOPSECRET"))).toEqual([]);
 });
 
 describe("copies of a seed without an origin", () => {
@@ -263,7 +265,7 @@ describe("copies of a seed without an origin", () => {
   it("[LIN11] are one document if only one site renames it", LONG, async () => {
     const { sites, heal } = await splitAndType();
     await heal();
-    await expect.poll(() => textOf(sites[0], "party")).toBe("Title. late");
+    expect(await textOf(sites[0], "party")).toBe("Title. late");
   });
 
   it("[LIN11] stay apart if both sites rename them", async () => {

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LONG } from "../../../../../scripts/test/rounds.ts";
 import { createPeer } from "../../../src/create-peer.ts";
 import type { Peer, QueryCell } from "../../../src/index.ts";
-import { rootsEqual, startPeer, temporaryFolder, until } from "../../peers.ts";
+import { settle, startPeer, temporaryFolder, until } from "../../peers.ts";
 
 /** Queries run at a low priority, so the default timeout is too short on a busy machine. */
 const PATIENT = { timeoutMs: 60_000 };
@@ -55,11 +55,11 @@ describe("the projection", () => {
       ["recipes/tart", expect.stringContaining("[Zürich] plums")],
     ]);
     await write(peer, "recipes/tart", "Pie");
-    await until(async () => (await rowsOf(peer, TITLES))[1]?.[1] === "Pie");
+    expect((await rowsOf(peer, TITLES))[1]?.[1]).toBe("Pie");
     expect(await rowsOf(peer, found, ["tart"])).toEqual([]);
     expect(await rowsOf(peer, found, ["pie"])).toHaveLength(1);
     await peer.delete("recipes/tart");
-    await until(async () => (await rowsOf(peer, TITLES)).length === 1);
+    expect(await rowsOf(peer, TITLES)).toHaveLength(1);
     expect(await rowsOf(peer, found, ["pie"])).toEqual([]);
     const joined = `SELECT d.name FROM documents d JOIN documents_fts f ON f.rowid = d.id WHERE documents_fts MATCH 'lemons'`;
     expect(await rowsOf(peer, joined)).toEqual([["recipes/soup"]]);
@@ -71,9 +71,9 @@ describe("the projection", () => {
     const two = await startPeer({ cluster: "test", peers: [one.url ?? ""] });
     for (let index = 0; index < 20; index++)
       await write(index % 2 === 0 ? one : two, `n${index % 7}`, `title ${index}`, "x");
-    await until(() => rootsEqual([one, two]));
+    await settle(one, two);
     const all = "SELECT name, incarnation, fingerprint, error, kinds, body, text FROM documents ORDER BY name";
-    await until(async () => JSON.stringify(await rowsOf(one, all)) === JSON.stringify(await rowsOf(two, all)));
+    expect(await rowsOf(one, all)).toEqual(await rowsOf(two, all));
     const before = await rowsOf(one, all);
     expect(before).toHaveLength(7);
     const writable = new Database(join(data, "query.db"));

@@ -3,7 +3,7 @@ import { onTestFinished } from "vitest";
 import { WebSocket } from "ws";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
-import { rootsEqual, until } from "../../peers.ts";
+import { settle, until } from "../../peers.ts";
 
 export async function edit(peer, name, change, principal?) {
   await using note = await peer.open(name, { principal });
@@ -16,7 +16,7 @@ export const append = (peer, name, text, principal?) =>
 
 export const textOf = async (peer, name) => (await peer.show(name))?.roots.body?.value ?? "";
 
-export const synced = (...peers) => until(() => rootsEqual(peers));
+export const synced = (...peers) => settle(...peers);
 
 export async function cut(peer) {
   await peer.pauseLinks(true);

@@ -14,7 +14,7 @@ import { readAlive } from "../../../src/companions/read-stored.ts";
 import { withSnapshot } from "../../../src/features/history/open-history.ts";
 import { openSqliteStore } from "../../../src/store/open-store.ts";
 import { archived } from "../../archive/archived.ts";
-import { startLine, startPeer, temporaryFolder, until } from "../../peers.ts";
+import { settle, startLine, startPeer, temporaryFolder, until } from "../../peers.ts";
 import { append, byName, call, cut, edit, filesWith, synced, textOf } from "./helpers.ts";
 
 const labelsOf = async (peer, name) => (await peer.versions(name)).map(({ label }) => label).sort();
@@ -142,7 +142,8 @@ it("[VER5] erasing a document erases its versions and authors on every peer, als
   await a.saveVersion("kept", { label: "kept" });
   await a.saveVersion("a", { label: "SECRET label" });
   await a.removeVersion("a", (await a.saveVersion("a", { label: "SECRET removed" })).id);
-  await until(async () => (await b.authors("a").catch(() => undefined))?.runs[0].by === "SECRET user");
+  await settle(a, b);
+  expect((await b.authors("a")).runs[0].by).toBe("SECRET user");
   await cut(a);
   await b.saveVersion("a", { label: "SECRET late" });
   await a.erase("a");
@@ -153,7 +154,7 @@ it("[VER5] erasing a document erases its versions and authors on every peer, als
   await synced(a, b);
   for (const peer of [a, b])
     expect([await labelsOf(peer, "a"), await labelsOf(peer, "kept")]).toEqual([["new"], ["kept"]]);
-  await until(() => folders.every((folder) => filesWith(folder, "SECRET").length === 0));
+  expect(folders.flatMap((folder) => filesWith(folder, "SECRET"))).toEqual([]);
   expect(filesWith(folders[1], "other text")).not.toEqual([]);
 });
 
@@ -178,9 +179,7 @@ it(
     };
     await archived(peer);
     expect((await found()).filter((word) => !word.endsWith("-user"))).toHaveLength(6);
-    // Authors are recorded after a pause, during which the archive may already be complete.
-    await expect.poll(found).toHaveLength(9);
-    await archived(peer);
+    expect(await found()).toHaveLength(9);
     expect((await listArchived(url)).map(({ name }) => name)).toEqual(["erased", "kept"]);
     await peer.erase("erased");
     expect(await found()).toHaveLength(6);
