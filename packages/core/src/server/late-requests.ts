@@ -68,5 +68,7 @@ export class LateRequests {
 
 function isRunningWrite(response: ServerResponse | undefined): boolean {
   if (response === undefined || response.headersSent || response.destroyed) return false;
-  return response.req.complete && response.req.method !== "GET";
+  const { complete, method, url = "" } = response.req;
+  const isLongPoll = /[?&]waitMs=/.test(url);
+  return complete && method !== "GET" && !isLongPoll;
 }
