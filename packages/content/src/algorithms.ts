@@ -8,5 +8,5 @@ export type { OwnIds } from "./model/draft.ts";
 export { markOf } from "./model/write-marks.ts";
 export { recordEdit } from "./record-edit.ts";
 export { openStream } from "./stream/open-stream.ts";
-export type { RootStream, StreamRequest } from "./stream/open-stream.ts";
+export type { RootStream, StreamRequest } from "./stream/root-stream.ts";
 export { parseSchemaSpec } from "./schema/editor-schema.ts";

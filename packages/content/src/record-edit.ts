@@ -19,21 +19,21 @@ import { YarrowError } from "@yarrow/protocol";
 import { markSeed, mergeUpdates, seedId, wideId } from "@yarrow/replica";
 import { loadDoc } from "@yarrow/replica/content";
 import * as Y from "yjs";
-import { dropUnusedFormats } from "./model/unused-formats.ts";
-import { DerivedEdit, recordUpdate } from "./merge/derived-edit.ts";
+import { distinguishingDeletions, receiptOf } from "./merge/deletions.ts";
+import { DerivedEdit, applyLocally, recordUpdate } from "./merge/derived-edit.ts";
+import { mergeEdit } from "./merge/merge-edit.ts";
+import type { HiddenByWrite } from "./merge/merge-edit.ts";
+import { removedBy } from "./merge/removed-content.ts";
+import type { LateContent, RemovedIds } from "./merge/removed-content.ts";
 import { Containers, encodeUpdate } from "./model/containers.ts";
 import { Draft } from "./model/draft.ts";
 import type { OwnIds } from "./model/draft.ts";
 import { EditForm } from "./model/edit-form.ts";
 import { union } from "./model/id-sets.ts";
+import { isTextual } from "./model/items.ts";
+import { dropUnusedFormats } from "./model/unused-formats.ts";
 import { marksFor } from "./model/write-marks.ts";
 import type { WriteMark } from "./model/write-marks.ts";
-import { mergeEdit } from "./merge/merge-edit.ts";
-import type { HiddenByWrite } from "./merge/merge-edit.ts";
-import { removedBy } from "./merge/removed-content.ts";
-import type { LateContent, RemovedIds } from "./merge/removed-content.ts";
-import { distinguishingDeletions, receiptOf } from "./merge/deletions.ts";
-import { isTextual } from "./model/items.ts";
 
 export interface EditTarget {
   readonly name: string;
@@ -108,7 +108,7 @@ export function recordEdit<T>(target: EditTarget, edit: Edit<T>): RecordedEdit<T
   const [{ client, update }, { transaction }] = [change, draft];
   const containers = draft.containers?.updates ?? [];
   // To the merge, the containers are an earlier write that both sides have.
-  const addsContainers = current !== undefined && addTo(current, containers);
+  const addsContainers = current !== undefined && applyLocally(current, containers).changed.size > 0;
   const recorded = { result, stateVector, client, removed: removedBy(transaction, current) };
   const marks = marksFor(transaction, client, target, current);
   const receipt = target.baseKind && (target.release ?? Infinity) > 6 ? receiptOf(transaction, client) : undefined;
@@ -122,8 +122,8 @@ export function recordEdit<T>(target: EditTarget, edit: Edit<T>): RecordedEdit<T
   const kind = { isRepeat, isApplied, isVersion: target.baseKind === "version", late: target.late };
   const common = containers.length > 0 ? Y.snapshot(load([...target.base, ...containers])) : base;
   const currentParts = [...target.current, ...containers];
-  const states = { edited: transaction.doc, base: common, current, currentParts, ...kind };
-  const { additions, ...merged } = mergeEdit(draft, states, update, client);
+  const states = { draft, writer: client, edited: transaction.doc, base: common, current, currentParts, ...kind };
+  const { additions, ...merged } = mergeEdit(states, update);
   const changed = merged.changed || addsContainers;
   // The first attempt may have been stored by an earlier release, and then stays unmarked.
   const parts = [...containers, update, ...additions, ...(isRepeat ? [] : marks)];
@@ -161,7 +161,7 @@ function recordOwn<T>(target: EditTarget, edit: Edit<T>, doc: Y.Doc, own: OwnIds
   const edited = recordUpdate(doc, (transaction) => (drafted = draftEdit(target, edit, transaction, { own })));
   const { result, draft } = drafted;
   const marks = marksFor(draft.transaction, own.main, target);
-  if (marks.length > 0) addTo(doc, marks);
+  if (marks.length > 0) applyLocally(doc, marks);
   const update = edited && joined(edited, marks);
   const [stateVector, removed] = [Y.encodeStateVector(new Map()), removedBy(draft.transaction)];
   return { result, stateVector, update, changed: update !== undefined, ends: own.ends(), removed, edited: doc };
@@ -224,16 +224,6 @@ function findApplied<T>(target: EditTarget, edit: Edit<T>, usual: Derived<T>, cu
 /** How many clocks the edit takes. */
 function lengthOf({ transaction: { doc } }: Draft): number {
   return Y.getState(doc.store, doc.clientID);
-}
-
-/** Returns whether the updates have changed any shared type. */
-function addTo(doc: Y.Doc, updates: readonly Uint8Array[]): boolean {
-  return doc.transact((transaction) => {
-    for (const update of updates) Y.applyUpdate(doc, update);
-    // After a remote transaction, Yjs would make changes of its own.
-    transaction.local = true;
-    return transaction.changed.size > 0;
-  });
 }
 
 function joined(update: Uint8Array, others: readonly Uint8Array[]): Uint8Array {

@@ -78,7 +78,7 @@ describe("edits to different lines of plain text", () => {
         [edit(), edit()],
         [edit(), edit()],
       ];
-      const textOf = (edits) => old.flatMap((own, at) => new Map(edits).get(at) ?? own).join("\n") + end;
+      const textOf = (edits) => old.flatMap((own, at) => Object.fromEntries(edits)[at] ?? own).join("\n") + end;
       const result = merged("text", textOf([]), ...sides.map(textOf));
       return { seed, texts: [textOf([]), ...sides.map(textOf)], result, expected: textOf(sides.flat()) };
     });

@@ -3,6 +3,7 @@
  * Exhaustive searches are limited, so the time stays close to linear.
  */
 import { diffArrays } from "diff";
+import { countWhile } from "../model/search.ts";
 import { EDIT_DISTANCE_MAX, ROUNDS_MAX } from "../thresholds.ts";
 
 /** An index into the old sequence and one into the new sequence. Lists of pairs ascend in both. */
@@ -59,6 +60,14 @@ export class Matching {
     };
     for (let from = 0; from < this.#old.length; from++) follow(from, 1);
     for (let from = this.#old.length - 1; from > 0; from--) follow(from, -1);
+  }
+
+  /** Matches words that are unique alone, in twos or in threes, and their equal neighbours. */
+  addPassages(): void {
+    for (const length of [1, 2, 3]) {
+      this.addUnique(length);
+      this.extend();
+    }
   }
 
   /** The largest set of matches that keep their order. The others have moved. */
@@ -164,12 +173,7 @@ export function longestAscending(pairs: readonly Pair[]): Pair[] {
   }
   const chains: Chain[] = [];
   for (const pair of pairs) {
-    let [low, high] = [0, chains.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((chains[middle]?.pair[1] ?? 0) < pair[1]) low = middle + 1;
-      else high = middle;
-    }
+    const low = countWhile(chains.length, (at) => chains[at]!.pair[1] < pair[1]);
     chains[low] = { pair, previous: chains[low - 1] };
   }
   const longest: Pair[] = [];

@@ -62,8 +62,9 @@ export function sharedEnds(a: string, b: string): readonly [number, number] {
   return [start, end];
 }
 
-/** The changes in a result of the `diff` library, for texts that begin at `from` and `to`. */
-export function gapsOf(parts: readonly Change[], { from, to }: Pick<Gap, "from" | "to">): Gap[] {
+/** The changes in a result of the `diff` library, as ranges of the texts that `compared` is a part of. */
+export function gapsOf(parts: readonly Change[], compared: Gap): Gap[] {
+  let { from, to } = compared;
   return parts.flatMap(({ value: { length }, added, removed }) => {
     const gap = { from, fromEnd: added ? from : from + length, to, toEnd: removed ? to : to + length };
     [from, to] = [gap.fromEnd, gap.toEnd];

@@ -150,10 +150,7 @@ function findRuns(old: readonly TextBlock[], wanted: readonly TextBlock[], edite
     for (const [at, key] of before.keys.entries())
       if (key === after.keys[at]) matching.add(left.starts[block]! + at, right.starts[block]! + at);
   }
-  for (const length of [1, 2, 3]) {
-    matching.addUnique(length);
-    matching.extend();
-  }
+  matching.addPassages();
   const runs: Run[] = [];
   for (const [from, to] of matching.targets.entries()) {
     if (to < 0) continue;

@@ -1,17 +1,18 @@
 /** Edits the text of all blocks that a write changes, and links each passage that moves to its copy. */
 import * as Y from "yjs";
+import { isHiddenInMarkdown } from "../formats/views.ts";
+import type { View } from "../formats/views.ts";
+import type { Draft } from "../model/draft.ts";
+import { itemsOf, offsetId, typeIn } from "../model/items.ts";
+import type { RichMark } from "../model/nodes.ts";
+import { countWhile } from "../model/search.ts";
+import { BATCH_BLOCKS_MAX } from "../thresholds.ts";
 import { isCode, isInRow } from "./align-blocks.ts";
 import type { Pair } from "./align-keys.ts";
 import { alignText, tokenize } from "./align-text.ts";
 import type { Passage, TextBlock } from "./align-text.ts";
-import type { Draft } from "../model/draft.ts";
 import { editInline, formatsOf, isSameMark } from "./edit-inline.ts";
 import type { InlineContent, InlineHost } from "./edit-inline.ts";
-import { itemsOf, offsetId, typeIn } from "../model/items.ts";
-import type { RichMark } from "../model/nodes.ts";
-import { isHiddenInMarkdown } from "../formats/views.ts";
-import type { View } from "../formats/views.ts";
-import { BATCH_BLOCKS_MAX } from "../thresholds.ts";
 
 interface Block extends TextBlock, InlineContent {
   readonly view: View;
@@ -162,12 +163,7 @@ function hiddenMarks({ views }: Block): MarkSpan[] {
 
 /** Yields each span that overlaps a range, with the start and the length of the overlap. */
 function* overlaps<S extends Span>(spans: readonly S[], start: number, length: number): Generator<[S, number, number]> {
-  let [low, high] = [0, spans.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (spans[middle]!.start + spans[middle]!.length <= start) low = middle + 1;
-    else high = middle;
-  }
+  let low = countWhile(spans.length, (at) => spans[at]!.start + spans[at]!.length <= start);
   for (let span = spans[low]; span !== undefined && span.start < start + length; span = spans[++low]) {
     const first = Math.max(start, span.start);
     yield [span, first, Math.min(start + length, span.start + span.length) - first];

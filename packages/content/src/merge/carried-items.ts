@@ -7,8 +7,8 @@
 import { createHash } from "node:crypto";
 import * as encoding from "lib0/encoding";
 import * as Y from "yjs";
-import { union } from "../model/id-sets.ts";
-import type { IdRange } from "../model/items.ts";
+import { idSetOf } from "../model/id-sets.ts";
+import type { IdRange, SharedType } from "../model/items.ts";
 
 /** A position in a sequence. `parent` is the item of a nested type, or the name of a root. */
 export interface Place {
@@ -17,6 +17,12 @@ export interface Place {
   readonly right: Y.ID | null;
   /** The client ids for the first content at this position. Yjs orders insertions at one position by their ids. */
   ids?: ClientRange | undefined;
+}
+
+/** `final` translates ids that change before the update is stored. */
+export function placeIn(type: SharedType, left?: Y.ID, right?: Y.ID, final = (id: Y.ID): Y.ID => id): Place {
+  const parent = type._item === null ? Y.findRootTypeKey(type) : final(type._item.id);
+  return { parent, left: left ? final(left) : null, right: right ? final(right) : null };
 }
 
 /** Half-open. */
@@ -34,7 +40,7 @@ export class CarriedItems {
   readonly #writer: number;
   readonly #taken: ReadonlyMap<number, number>;
   readonly #sections = new Map<number, Y.Item[]>();
-  readonly #deleted = Y.createDeleteSet();
+  readonly #deleted: IdRange[] = [];
 
   /** `writer` is the client id of the write, and `taken` the state vector of its base. */
   constructor(writer: number, taken: ReadonlyMap<number, number>) {
@@ -47,7 +53,7 @@ export class CarriedItems {
   }
 
   get isEmpty(): boolean {
-    return this.#sections.size === 0 && this.#deleted.clients.size === 0;
+    return this.#sections.size === 0 && this.#deleted.length === 0;
   }
 
   /** Starts a client. `source` and `place` together must determine everything that is written under it. */
@@ -74,10 +80,8 @@ export class CarriedItems {
     return id;
   }
 
-  delete({ id: { client, clock }, length }: IdRange): void {
-    const ranges = this.#deleted.clients.get(client) ?? [];
-    this.#deleted.clients.set(client, ranges);
-    ranges.push({ clock, len: length });
+  delete({ id, length }: IdRange): void {
+    this.#deleted.push({ id, length });
   }
 
   encode(): Uint8Array {
@@ -90,8 +94,7 @@ export class CarriedItems {
       write(items.length, client, 0);
       for (const item of items) item.write(encoder, 0);
     }
-    // A union sorts and joins the ranges.
-    const { clients } = union(this.#deleted);
+    const { clients } = idSetOf(this.#deleted);
     write(clients.size);
     for (const [client, ranges] of clients) {
       write(client, ranges.length);

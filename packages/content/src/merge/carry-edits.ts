@@ -9,69 +9,36 @@
  * 3. Rich text whose block has no copy stays at the old position, in an otherwise empty block of the same type.
  */
 import * as Y from "yjs";
-import { isRowElement } from "../diff/align-blocks.ts";
 import { staleBase } from "../base.ts";
-import { CarriedItems, rank } from "./carried-items.ts";
+import { isRowElement } from "../diff/align-blocks.ts";
+import { isWord } from "../diff/align-text.ts";
+import type { Draft } from "../model/draft.ts";
+import { difference, idSetOf, rangesOf } from "../model/id-sets.ts";
+import { counterpart, findItem, itemsOf, offsetId, parentOf, sortedEntries, typeIn } from "../model/items.ts";
+import type { SharedType } from "../model/items.ts";
+import { idBeside, unitAt, unitIn } from "../model/units.ts";
+import type { Formats, Unit } from "../model/units.ts";
+import { placeIn, rank } from "./carried-items.ts";
 import type { ClientRange, Place } from "./carried-items.ts";
 import { asTyped, beganWithSpace, findMisplaced } from "./carry-order.ts";
 import type { Misplaced } from "./carry-order.ts";
 import { changedFormats } from "./concurrent-edits.ts";
-import type { ConcurrentEdits, Formats, Unit } from "./concurrent-edits.ts";
+import type { ConcurrentEdits, CurrentUnit } from "./concurrent-edits.ts";
 import { isMovedElsewhere, remnantOf } from "./deleted-sources.ts";
-import { followMoves, topOf } from "./follow-moves.ts";
-import type { Followed } from "./follow-moves.ts";
-import { movedMeanwhile, partsInBase } from "./move-context.ts";
-import type { Draft } from "../model/draft.ts";
-import { difference, idSetOf, rangesOf } from "../model/id-sets.ts";
-import {
-  characterAt,
-  counterpart,
-  findItem,
-  itemsOf,
-  offsetId,
-  parentOf,
-  sortedEntries,
-  typeIn,
-} from "../model/items.ts";
-import type { IdRange, SharedType } from "../model/items.ts";
-import { isWord } from "../diff/align-text.ts";
 import { FlatText } from "./flat-text.ts";
+import { topOf } from "./follow-moves.ts";
+import type { Followed } from "./follow-moves.ts";
+import type { MergePlan } from "./merge-plan.ts";
+import { movedMeanwhile, partsInBase } from "./move-context.ts";
 
-/** All ids are those of the document with the write. */
-export interface CarryPlan {
-  readonly items: CarriedItems;
-  /** The client ids of the write's own text. */
-  readonly writers: Set<number>;
-  /** Current entries, and the item of the type to set each one in. */
-  readonly entries: (readonly [Y.Item, Y.ID])[];
-  /** Characters, and the formatting to apply to each. */
-  readonly formats: (readonly [Y.ID, Formats])[];
-  /** Elements and texts that may be left empty because a user deleted the block that they came from. */
-  readonly emptied: Y.ID[];
-  /** The concurrent content that is copied, and where each copy begins. */
-  readonly copied: (readonly [IdRange, Y.ID])[];
-  /** The write's own content that is deleted because a user has deleted the block that it was added to. */
-  readonly dropped: IdRange[];
-  /** Types of the base, and the item of a type that receives their content under other rules. */
-  readonly received: (readonly [SharedType, Y.ID])[];
-  /** What must hold in the merged document, each with the reason to refuse the write otherwise. */
-  readonly checks: (readonly [problem: string, holdsIn: (merged: Y.Doc) => boolean])[];
-}
-
-/** `writer` is the client id that replaces the draft's in the write's update. Errors: YARROW_BASE_UNKNOWN. */
-export function planCarry(draft: Draft, edits: ConcurrentEdits, writer: number): CarryPlan {
-  return new Planner(draft, edits, writer).plan();
-}
-
-/** A unit of the edited document. */
-interface Position {
-  readonly id: Y.ID;
-  readonly item: Y.Item;
+/** Adds to `plan`. Errors: YARROW_BASE_UNKNOWN. */
+export function carryEdits(edits: ConcurrentEdits, plan: MergePlan, followed: Followed): void {
+  new Planner(edits, plan).carry(followed);
 }
 
 /** New units that lie between the same two units of the base. */
 interface Insertion {
-  readonly units: readonly Unit[];
+  readonly units: readonly CurrentUnit[];
   readonly ids: ClientRange;
 }
 
@@ -79,8 +46,7 @@ class Planner {
   readonly #draft: Draft;
   readonly #edits: ConcurrentEdits;
   readonly #edited: Y.Doc;
-  readonly #writer: number;
-  readonly #plan: CarryPlan;
+  readonly #plan: MergePlan;
   /** New content of removed types that has no word or sibling to follow. */
   readonly #stranded = new Map<SharedType, Insertion[]>();
   /** The write's items that are inserted again, each with its new id. */
@@ -88,32 +54,20 @@ class Planner {
   /** The edited root with its deleted content. */
   #wholeText: FlatText | undefined;
 
-  constructor(draft: Draft, edits: ConcurrentEdits, writer: number) {
-    this.#draft = draft;
+  constructor(edits: ConcurrentEdits, plan: MergePlan) {
+    this.#draft = edits.states.draft;
     this.#edits = edits;
     this.#edited = edits.states.edited;
-    this.#writer = writer;
-    this.#plan = {
-      items: new CarriedItems(writer, edits.states.base.sv),
-      writers: new Set([writer]),
-      entries: [],
-      formats: [],
-      emptied: [],
-      copied: [],
-      dropped: [],
-      received: [],
-      checks: [],
-    };
+    this.#plan = plan;
   }
 
-  plan(): CarryPlan {
+  carry(followed: Followed): void {
     const { current, isRepeat, late } = this.#edits.states;
     const { hasMoves, transaction } = this.#draft;
-    const followed = followMoves(this.#draft, this.#edits, this.#writer, this.#plan);
-    for (const type of isRepeat ? [] : transaction.changed.keys()) {
-      const theirs = this.#edits.changed.has(type) ? counterpart(type, current) : undefined;
+    for (const type of this.#edits.contested) {
+      const theirs = counterpart(type, current);
       if (theirs === undefined || !(type instanceof Y.Text)) continue;
-      for (const misplaced of findMisplaced(type, theirs, this.#edits, this.#writer))
+      for (const misplaced of findMisplaced(type, theirs, this.#edits))
         if (!misplaced.items.some((item) => followed.items.has(item))) this.#reinsert(type, misplaced);
     }
     if (!isRepeat && this.#edits.deleted.length > 0) this.#refuseLosses(followed);
@@ -121,7 +75,7 @@ class Planner {
     if (reworded.length > 0 && (!isRepeat || late !== undefined))
       throw staleBase("someone has changed or deleted text that the write both moves and rewords");
     if (hasMoves) this.#carryDeletions(followed);
-    const isCarried = ({ id, isNew }: Unit): boolean => !isNew || !Y.isDeleted(followed.settled, id);
+    const isCarried = ({ id, isNew }: CurrentUnit): boolean => !isNew || !Y.isDeleted(followed.settled, id);
     const order = (type: SharedType): string => JSON.stringify(type._item?.id ?? "");
     for (const type of [...this.#edits.changed].sort((left, right) => (order(left) < order(right) ? -1 : 1))) {
       const theirs = counterpart(type, current);
@@ -134,14 +88,13 @@ class Planner {
       else this.#carryChildren(type, copy, this.#edits.unitsOf(theirs));
     }
     this.#keepStranded();
-    return this.#plan;
   }
 
   /** Where a unit of the base is after the write, unless the write has dropped it. */
-  #follow(start: Y.ID): Position | undefined {
+  #follow(start: Y.ID): Unit | undefined {
     for (let id: Y.ID | undefined = start; id !== undefined; id = this.#draft.copyOf(id)) {
       const item = findItem(this.#edited, id);
-      if (item?.deleted === false) return { id, item };
+      if (item?.deleted === false) return unitIn(item, id);
     }
     return undefined;
   }
@@ -155,7 +108,7 @@ class Planner {
     if (id.client !== this.#edited.clientID) return id;
     const item = findItem(this.#edited, id)!;
     const start = this.#reinserted.get(item);
-    return start === undefined ? Y.createID(this.#writer, id.clock) : offsetId(start, id.clock - item.id.clock);
+    return start === undefined ? this.#edits.finalId(id) : offsetId(start, id.clock - item.id.clock);
   }
 
   #reinsert(text: SharedType, { items: run, ids }: Misplaced): void {
@@ -171,19 +124,15 @@ class Planner {
   }
 
   #place(parent: SharedType, left: Y.ID | undefined, right: Y.ID | undefined): Place {
-    return {
-      parent: parent._item === null ? Y.findRootTypeKey(parent) : this.#final(parent._item.id),
-      left: left === undefined ? null : this.#final(left),
-      right: right === undefined ? null : this.#final(right),
-    };
+    return placeIn(parent, left, right, (id) => this.#final(id));
   }
 
-  #after({ id, item }: Position): Place {
-    return this.#place(item.parent as SharedType, id, id.clock < item.lastId.clock ? offsetId(id, 1) : item.right?.id);
+  #after(unit: Unit): Place {
+    return this.#place(unit.item.parent as SharedType, unit.id, idBeside(unit, "after"));
   }
 
-  #before({ id, item }: Position): Place {
-    return this.#place(item.parent as SharedType, id.clock > item.id.clock ? offsetId(id, -1) : item.left?.lastId, id);
+  #before(unit: Unit): Place {
+    return this.#place(unit.item.parent as SharedType, idBeside(unit, "before"), unit.id);
   }
 
   /** Refuses a write whose copies or changes would vanish although no user has deleted them. */
@@ -278,10 +227,10 @@ class Planner {
     }
   }
 
-  #carryText(type: SharedType, copy: SharedType | undefined, units: readonly Unit[]): void {
+  #carryText(type: SharedType, copy: SharedType | undefined, units: readonly CurrentUnit[]): void {
     const { old, gaps } = divide(units);
     const positions = old.map(({ id }) => this.#follow(id));
-    const isSpace = (at: number): boolean => old[at] !== undefined && /\s/.test(this.#characterOf(old[at].id));
+    const isSpace = (at: number): boolean => old[at] !== undefined && /\s/.test(unitAt(this.#edited, old[at].id).text);
     const targets = new Set<SharedType>();
     for (const [at, { id, isLive, formats, baseFormats }] of old.entries()) {
       const position = positions[at];
@@ -309,7 +258,7 @@ class Planner {
       if (positions[beside]?.item.parent === word.item.parent) at = beside;
       const place = { ...(at < gap ? this.#after(positions[at]!) : this.#before(positions[at]!)), ids };
       const edge = at < gap ? typed.find(({ isLive }) => isLive) : typed.findLast(({ isLive }) => isLive);
-      const lacksSpace = at !== beside && !/\s/.test(characterAt(edge!.item, edge!.id));
+      const lacksSpace = at !== beside && !/\s/.test(edge!.text);
       if (lacksSpace && at < gap) this.#addSpace(typed, place);
       this.#copyUnits(typed, place, old[at]!.baseFormats);
       if (lacksSpace && at >= gap) this.#addSpace(typed, place);
@@ -319,7 +268,7 @@ class Planner {
     for (const target of targets) this.#plan.received.push([type, this.#final(target._item!.id)]);
   }
 
-  #carryChildren(type: SharedType, copy: SharedType | undefined, units: readonly Unit[]): void {
+  #carryChildren(type: SharedType, copy: SharedType | undefined, units: readonly CurrentUnit[]): void {
     const { old, gaps } = divide(units);
     for (const [gap, added] of gaps) {
       const sibling = copy && this.#lastIn(copy, old, gap);
@@ -331,7 +280,7 @@ class Planner {
   }
 
   /** The last of the units before `end` that is in `parent` after the write. */
-  #lastIn(parent: SharedType, units: readonly { readonly id: Y.ID }[], end: number): Position | undefined {
+  #lastIn(parent: SharedType, units: readonly { readonly id: Y.ID }[], end: number): Unit | undefined {
     for (let at = end - 1; at >= 0; at--) {
       const position = this.#follow(units[at]!.id);
       if (position?.item.parent === parent) return position;
@@ -345,12 +294,12 @@ class Planner {
   }
 
   /** `inherited` is the formatting that the place has. */
-  #copyUnits(units: readonly Unit[], place: Place, inherited: Formats): void {
+  #copyUnits(units: readonly CurrentUnit[], place: Place, inherited: Formats): void {
     const { items } = this.#plan;
     let client = 0;
     for (let first = 0, end = 1; first < units.length; first = end++) {
       const { id, item, isLive } = units[first]!;
-      const continues = (unit: Unit | undefined): boolean =>
+      const continues = (unit: CurrentUnit | undefined): boolean =>
         unit?.item === item && unit.isLive === isLive && unit.id.clock === id.clock + end - first;
       while (continues(units[end])) end++;
       if (!Y.compareIDs(units[first - 1]?.id ?? null, offsetId(id, -1))) client = items.open(id, place);
@@ -366,7 +315,7 @@ class Planner {
     }
   }
 
-  #addSpace(typed: readonly Unit[], place: Place): void {
+  #addSpace(typed: readonly CurrentUnit[], place: Place): void {
     const { items } = this.#plan;
     items.add(items.open(["space", typed[0]?.id], place), place, new Y.ContentString(" "));
   }
@@ -377,10 +326,6 @@ class Planner {
     if (Object.keys(changed).length === 0) return false;
     this.#plan.formats.push([id, changed]);
     return true;
-  }
-
-  #characterOf(id: Y.ID): string {
-    return characterAt(findItem(this.#edited, id)!, id);
   }
 
   #keepStranded(): void {
@@ -427,7 +372,7 @@ class Planner {
     const [item, parent] = [type._item!, parentOf(type)!];
     const copy = this.#copyOf(parent)!;
     if (copy._item !== null) this.#plan.received.push([parent, this.#final(copy._item.id)]);
-    if (copy === parent) return this.#after({ id: item.id, item });
+    if (copy === parent) return this.#after(unitIn(item, item.id));
     const siblings = [...itemsOf(parent)];
     const sibling = this.#lastIn(copy, siblings, siblings.indexOf(item));
     return sibling === undefined ? this.#place(copy, undefined, copy._start?.id) : this.#after(sibling);
@@ -435,9 +380,12 @@ class Planner {
 }
 
 /** The units of the base, and the new ones by the index of the unit that they precede. A gap has something live. */
-function divide(units: readonly Unit[]): { readonly old: Unit[]; readonly gaps: (readonly [number, Unit[]])[] } {
-  const old: Unit[] = [];
-  const gaps = new Map<number, Unit[]>();
+function divide(units: readonly CurrentUnit[]): {
+  readonly old: CurrentUnit[];
+  readonly gaps: (readonly [number, CurrentUnit[]])[];
+} {
+  const old: CurrentUnit[] = [];
+  const gaps = new Map<number, CurrentUnit[]>();
   for (const unit of units) {
     if (!unit.isNew) old.push(unit);
     else if (gaps.has(old.length)) gaps.get(old.length)?.push(unit);

@@ -4,12 +4,14 @@
  * an id on the right side of the typist's. The typing stays untouched, and with it the cursor and the keys still to come.
  */
 import * as Y from "yjs";
+import { staleBase } from "../base.ts";
+import { findItem, itemsOf, offsetId } from "../model/items.ts";
+import type { SharedType } from "../model/items.ts";
+import { unitIn } from "../model/units.ts";
+import type { Unit } from "../model/units.ts";
 import { rank } from "./carried-items.ts";
 import type { ClientRange } from "./carried-items.ts";
-import type { ConcurrentEdits } from "./concurrent-edits.ts";
-import { characterAt, findItem, itemsOf, offsetId } from "../model/items.ts";
-import type { SharedType } from "../model/items.ts";
-import { staleBase } from "../base.ts";
+import type { ConcurrentEdits, CurrentUnit } from "./concurrent-edits.ts";
 import { JOINED_LINES } from "./settled-lines.ts";
 
 /** Adjacent items of the write, and the half-open range of ids that puts them on the right side of the typing. */
@@ -25,13 +27,8 @@ export interface Misplaced {
 const [LOWEST, HIGHEST] = [rank(0, 64), rank(63, 64)];
 
 /** `ours` is a text in the edited document, and `theirs` the same text in the current one. */
-export function findMisplaced(
-  ours: SharedType,
-  theirs: SharedType,
-  edits: ConcurrentEdits,
-  writer: number,
-): Misplaced[] {
-  const { edited, current } = edits.states;
+export function findMisplaced(ours: SharedType, theirs: SharedType, edits: ConcurrentEdits): Misplaced[] {
+  const { edited, current, writer } = edits.states;
   const runs: Y.Item[][] = [];
   for (const item of itemsOf(ours)) {
     if (item.id.client !== edited.clientID) continue;
@@ -46,14 +43,15 @@ export function findMisplaced(
     const rivals = typed.filter((item) => !edits.isNew(item.id) || Y.compareIDs(item.origin, origin));
     if (rivals.length === 0 || typed.every(({ deleted }) => deleted)) return [];
     const clients = rivals.map(({ id }) => id.client);
-    const startsWord = right !== null && (left === null || /\s/.test(characterAt(left, left.lastId)));
+    const previous = left === null ? "\n" : unitIn(left, left.lastId).text;
+    const startsWord = right !== null && /\s/.test(previous);
     const live = landmarksOf(typed.filter(({ deleted }) => !deleted));
     // Whole lines go before an edit of the start of a line, and after an edit of its end.
-    const startsLine = left === null || characterAt(left, left.lastId) === "\n";
+    const startsLine = previous === "\n";
     const [addsLines, hasLines] = [landmarksOf(items), live].map((all) => {
       const edge = all.at(startsLine ? -1 : 0);
       return (
-        edge !== undefined && characterAt(edge.item, edits.isNew(edge.id) ? edge.id : offsetId(origin!, 1)) === "\n"
+        edge !== undefined && (edits.isNew(edge.id) ? edge : unitIn(edge.item, offsetId(origin!, 1))).text === "\n"
       );
     });
     const leadsOn = addsLines === hasLines ? startsWord && !beganWithSpace(live) : addsLines === startsLine;
@@ -66,37 +64,29 @@ export function findMisplaced(
   });
 }
 
-interface Character {
-  readonly item: Y.Item;
-  readonly id: Y.ID;
-}
-
 /**
  * Whether the first key of some typing was a space, although it is stored with a space at its end instead. The binding
  * puts a space that is typed before another one after it, so a user who continues a sentence seems to begin the next.
  */
-export function beganWithSpace(typed: readonly Character[]): boolean {
+export function beganWithSpace(typed: readonly Unit[]): boolean {
   const [first, space] = [typed[0]?.id, typed.find(isSpace)?.id];
   return first !== undefined && space?.client === first.client && space.clock < first.clock && isSpace(typed.at(-1)!);
 }
 
 /** Puts each space of typing that {@link beganWithSpace} before the word that it follows. */
-export function asTyped<Unit extends Character & { readonly isLive: boolean }>(stored: readonly Unit[]): Unit[] {
+export function asTyped(stored: readonly CurrentUnit[]): CurrentUnit[] {
   const spaces = stored.filter((unit) => unit.isLive && isSpace(unit));
   let next = 1;
   return [spaces[0]!, ...stored.flatMap((unit) => (unit === spaces[next - 1] ? (spaces[next++] ?? []) : unit))];
 }
 
-function isSpace({ item, id }: Character): boolean {
-  return characterAt(item, id) === " ";
+function isSpace({ text }: Unit): boolean {
+  return text === " ";
 }
 
 /** The first character of each item and the last of all, which suffice for {@link beganWithSpace}. */
-function landmarksOf(items: readonly Y.Item[]): Character[] {
-  return [
-    ...items.map((item) => ({ item, id: item.id })),
-    ...items.slice(-1).map((item) => ({ item, id: item.lastId })),
-  ];
+function landmarksOf(items: readonly Y.Item[]): Unit[] {
+  return [...items.map((item) => unitIn(item, item.id)), ...items.slice(-1).map((item) => unitIn(item, item.lastId))];
 }
 
 /** `start` contains `origin`, or is the first item. Yjs may have merged it with the typing that follows. */

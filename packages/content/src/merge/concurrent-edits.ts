@@ -1,20 +1,17 @@
 /** What others have changed in a document since the base of a write. */
 import * as Y from "yjs";
+import type { Draft } from "../model/draft.ts";
 import { difference, idSetOf, intersection, rangesOf } from "../model/id-sets.ts";
 import type { IdSet } from "../model/id-sets.ts";
-import { counterpart, findItem, itemsIn, itemsOf, offsetId, parentOf, typeIn } from "../model/items.ts";
+import { counterpart, findItem, itemsIn, itemsOf, parentOf, typeIn } from "../model/items.ts";
 import type { IdRange, SharedType } from "../model/items.ts";
 import { canonicalJson } from "../model/nodes.ts";
+import { formatsAfter, unitsOf } from "../model/units.ts";
+import type { Formats, Unit } from "../model/units.ts";
 import type { LateContent } from "./removed-content.ts";
 
-/** Y.Text formatting attributes. */
-export type Formats = Readonly<Record<string, unknown>>;
-
-/** One character, element or formatting item of a sequence. */
-export interface Unit {
-  readonly id: Y.ID;
-  /** The item that contains it in the current document. */
-  readonly item: Y.Item;
+/** A unit of the current document, and how it differs from the base. */
+export interface CurrentUnit extends Unit {
   readonly isNew: boolean;
   readonly isLive: boolean;
   readonly formats: Formats;
@@ -22,6 +19,9 @@ export interface Unit {
 }
 
 export interface States {
+  readonly draft: Draft;
+  /** The client id that replaces the draft's in the write's update. */
+  readonly writer: number;
   /** The base with the write's edit. It has all content of the base, including what has been deleted since. */
   readonly edited: Y.Doc;
   readonly base: Y.Snapshot;
@@ -50,13 +50,15 @@ export class ConcurrentEdits {
   readonly deleted: readonly IdRange[];
   /** The types of `edited` whose own children or entries have changed, or that hold a new type that has. */
   readonly changed = new Set<SharedType>();
+  /** Those that the write changes too. Empty for a repeated write. */
+  readonly contested: readonly SharedType[];
   /** Everything that the current document has deleted, before the write is merged into it. */
   readonly currentDeletions: IdSet;
   #listed: IdSet | undefined;
 
   constructor(states: States) {
     this.states = states;
-    const { current, edited, base, isRepeat, late } = states;
+    const { draft, current, edited, base, isRepeat, late } = states;
     for (const [client, structs] of current.store.clients) {
       const known = base.sv.get(client) ?? 0;
       if (Y.getState(current.store, client) <= known) continue;
@@ -73,11 +75,16 @@ export class ConcurrentEdits {
     this.deleted = rangesOf(difference(intersection(deleted, written), base.ds));
     for (const range of this.deleted)
       for (const item of itemsIn(edited, range)) this.changed.add(item.parent as SharedType);
+    this.contested = isRepeat ? [] : [...draft.transaction.changed.keys()].filter((type) => this.changed.has(type));
   }
 
   isNew({ client, clock }: Y.ID): boolean {
     return clock >= (this.states.base.sv.get(client) ?? 0);
   }
+
+  /** The id that a unit of the edited document has in the write's update. */
+  readonly finalId = (id: Y.ID): Y.ID =>
+    id.client === this.states.edited.clientID ? Y.createID(this.states.writer, id.clock) : id;
 
   isInBase(id: Y.ID): boolean {
     return !this.isNew(id) && !Y.isDeleted(this.states.base.ds, id);
@@ -100,21 +107,18 @@ export class ConcurrentEdits {
   }
 
   /** The new units of a current type, and the characters and elements that it had at the base. */
-  unitsOf(type: SharedType): Unit[] {
-    const units: Unit[] = [];
+  unitsOf(type: SharedType): CurrentUnit[] {
+    const units: CurrentUnit[] = [];
     let [formats, baseFormats]: [Formats, Formats] = [{}, {}];
-    for (const item of itemsOf(type)) {
-      for (let offset = 0; offset < item.length; offset++) {
-        const id = offsetId(item.id, offset);
-        const isNew = this.isNew(id);
-        if (!isNew && !this.isInBase(id)) continue;
-        const isLive = this.isLive(item, id);
-        const { content } = isNew || !item.deleted ? item : findItem(this.states.edited, id)!;
-        const isFormat = content instanceof Y.ContentFormat;
-        if (isFormat && isLive) formats = { ...formats, [content.key]: content.value };
-        if (isFormat && !isNew) baseFormats = { ...baseFormats, [content.key]: content.value };
-        if (isNew || !isFormat) units.push({ id, item, isNew, isLive: isLive && !isFormat, formats, baseFormats });
-      }
+    for (const { id, item, text } of unitsOf(type, () => true)) {
+      const isNew = this.isNew(id);
+      if (!isNew && !this.isInBase(id)) continue;
+      const isLive = this.isLive(item, id);
+      const original = isNew || !item.deleted ? item : findItem(this.states.edited, id)!;
+      const isFormat = original.content instanceof Y.ContentFormat;
+      if (isLive) formats = formatsAfter(formats, original);
+      if (!isNew) baseFormats = formatsAfter(baseFormats, original);
+      if (isNew || !isFormat) units.push({ id, item, text, isNew, isLive: isLive && !isFormat, formats, baseFormats });
     }
     return units;
   }

@@ -11,17 +11,18 @@
 import * as Y from "yjs";
 import { isLetter, isWord, wordPattern } from "../diff/align-text.ts";
 import type { IdSet } from "../model/id-sets.ts";
-import { characterAt, findItem, offsetId } from "../model/items.ts";
+import { offsetId } from "../model/items.ts";
+import { unitAt } from "../model/units.ts";
 import type { ConcurrentEdits } from "./concurrent-edits.ts";
 
-/** `surplus` is one of the two insertions in the merged document, and `deleted` what the write deletes. */
-export function countsOnce(edits: ConcurrentEdits, deleted: IdSet, surplus: readonly Y.Item[]): boolean {
+/** `surplus` is one of the two insertions in the merged document. */
+export function countsOnce(edits: ConcurrentEdits, surplus: readonly Y.Item[]): boolean {
   if (edits.states.isVersion) return true;
   const text = surplus.map(({ content }) => (content instanceof Y.ContentString ? content.str : "")).join("");
   if (text === "" || text.includes("\n")) return false;
   const [left, right] = [restOfWord(edits, surplus[0]!, "left"), restOfWord(edits, surplus[0]!, "right")];
   const replaces = (set: IdSet): boolean => [...left.ids, ...right.ids].some((id) => Y.isDeleted(set, id));
-  if (replaces(deleted) && replaces(edits.currentDeletions)) return true;
+  if (replaces(edits.states.draft.transaction.deleteSet) && replaces(edits.currentDeletions)) return true;
   const [old, changed] = [left.letters + right.letters, left.letters + text + right.letters];
   const words = (changed.match(wordPattern(changed)) ?? []).filter(isWord);
   return old !== "" && (words.length === 1 || !words.includes(old));
@@ -34,7 +35,7 @@ function restOfWord(edits: ConcurrentEdits, start: Y.Item, side: "left" | "right
     for (let at = 0; at < item.length; at++) {
       const id = offsetId(item.id, side === "left" ? item.length - 1 - at : at);
       if (!edits.isInBase(id)) continue;
-      const character = characterAt(findItem(edits.states.edited, id)!, id);
+      const character = unitAt(edits.states.edited, id).text;
       if (/\S/.test(character)) rest.ids.push(id);
       if (character !== "" && !isLetter(character)) return rest;
       rest.letters = side === "left" ? character + rest.letters : rest.letters + character;

@@ -8,16 +8,12 @@
  */
 import * as Y from "yjs";
 import { isWord, wordPattern } from "../diff/align-text.ts";
-import type { ConcurrentEdits } from "./concurrent-edits.ts";
-import { characterAt, itemsOf, offsetId, sortedEntries, typeIn } from "../model/items.ts";
+import { sortedEntries, typeIn } from "../model/items.ts";
 import type { SharedType } from "../model/items.ts";
 import { canonicalJson } from "../model/nodes.ts";
-
-/** A character or an element. */
-interface Unit {
-  readonly id: Y.ID;
-  readonly item: Y.Item;
-}
+import { unitsOf } from "../model/units.ts";
+import type { Unit } from "../model/units.ts";
+import type { ConcurrentEdits } from "./concurrent-edits.ts";
 
 /** What the write has added to a block whose copied text is deleted. */
 export interface Remnant {
@@ -40,13 +36,13 @@ export function isMovedElsewhere(edits: ConcurrentEdits, isAffected: (id: Y.ID) 
         receivers.add(struct.parent as SharedType);
   const inserted = new Set<string>();
   for (const type of receivers) {
-    const units = unitsOf(type, (item) => !item.deleted);
+    const units = [...unitsOf(type)];
     for (const run of runsOf(units, (id) => edits.isNew(id)))
       for (const feature of [...run, ...pairsOf(run)]) inserted.add(feature);
   }
   if (inserted.size === 0) return false;
   return [...edits.changed].some((type) => {
-    const units = unitsOf(type, (item) => edits.isInBase(item.id));
+    const units = [...unitsOf(type, (item) => item.countable && edits.isInBase(item.id))];
     return runsOf(units, isAffected).some((run) => {
       const pairs = pairsOf(run);
       return (pairs.length > 0 ? pairs : run).some((feature) => inserted.has(feature));
@@ -62,10 +58,9 @@ export function remnantOf(
 ): Remnant | undefined {
   const units: Y.ID[] = [];
   let surplus = 0;
-  for (const child of unitsOf(block, (item) => !item.deleted)) {
+  for (const child of unitsOf(block)) {
     const text = typeIn(child.item);
-    for (const { id, item } of text instanceof Y.XmlText ? unitsOf(text, (each) => !each.deleted) : [child]) {
-      const character = characterAt(item, id);
+    for (const { id, text: character } of text instanceof Y.XmlText ? unitsOf(text) : [child]) {
       if (isCopy(id) && !isDeleted(id) && character !== " ") return undefined;
       if (!isDeleted(id)) units.push(id);
       if (LETTER.test(character)) surplus += isDeleted(id) ? -1 : 1;
@@ -74,15 +69,9 @@ export function remnantOf(
   return { units, isMostlyNew: surplus > 0 };
 }
 
-function unitsOf(type: SharedType, isShown: (item: Y.Item) => boolean): Unit[] {
-  return [...itemsOf(type)]
-    .filter((item) => item.countable && isShown(item))
-    .flatMap((item) => Array.from({ length: item.length }, (_, offset) => ({ id: offsetId(item.id, offset), item })));
-}
-
 /** The tokens of each stretch of selected text, and a description of each other selected unit as a run of its own. */
 function runsOf(units: readonly Unit[], isSelected: (id: Y.ID) => boolean): string[][] {
-  const text = units.map(({ item, id }) => characterAt(item, id) || " ").join("");
+  const text = units.map((unit) => unit.text || " ").join("");
   const runs: string[][] = [[]];
   for (const { 0: token, index } of text.matchAll(wordPattern(text))) {
     if (units.slice(index, index + token.length).every(({ id }) => isSelected(id))) runs.at(-1)!.push(token);

@@ -44,6 +44,14 @@ export class DerivedEdit {
   }
 }
 
+/** Applies updates in a local transaction. After a remote one, Yjs would make changes of its own. */
+export function applyLocally(doc: Y.Doc, updates: readonly Uint8Array[]): Y.Transaction {
+  return doc.transact((transaction) => {
+    for (const update of updates) Y.applyUpdate(doc, update);
+    return Object.assign(transaction, { local: true });
+  });
+}
+
 /** Returns undefined if the edit changes nothing. */
 export function recordUpdate(doc: Y.Doc, edit: (transaction: Y.Transaction) => void): Uint8Array | undefined {
   let update: Uint8Array | undefined;

@@ -58,10 +58,7 @@ export class Moves {
       for (let at = 0; at < left.lengths[from]!; at++) this.#add(left.starts[from]! + at, right.starts[to]! + at);
     };
     const matching = new Matching(left.keys, right.keys);
-    for (const length of [1, 2, 3]) {
-      matching.addUnique(length);
-      matching.extend();
-    }
+    matching.addPassages();
     for (const [from, to] of matching.targets.entries()) if (to >= 0) add(from, to);
     this.#preferIds(left);
     // Text that repeats itself has no unique words, but is still in order after a split or a change of type.
@@ -239,7 +236,8 @@ export class Moves {
 }
 
 /** Extends a half-open range over the offsets on both sides that `belongs` accepts. */
-function widen(start: number, end: number, belongs: (offset: number) => boolean): [number, number] {
+function widen(from: number, to: number, belongs: (offset: number) => boolean): [number, number] {
+  let [start, end] = [from, to];
   while (belongs(start - 1)) start--;
   while (belongs(end)) end++;
   return [start, end];

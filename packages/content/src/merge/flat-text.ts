@@ -3,7 +3,9 @@ import * as Y from "yjs";
 import { NODE } from "../diff/align-text.ts";
 import { itemsOf, offsetId, typeIn } from "../model/items.ts";
 import type { IdRange, SharedType } from "../model/items.ts";
-import type { Formats } from "./concurrent-edits.ts";
+import { lastWhere } from "../model/search.ts";
+import { formatsAfter } from "../model/units.ts";
+import type { Formats } from "../model/units.ts";
 
 /** Consecutive characters of one item, an embed, or an element without children, such as an image. */
 export interface Span extends IdRange {
@@ -30,7 +32,7 @@ export class FlatText {
       for (const item of itemsOf(parent)) {
         const [{ content }, type] = [item, typeIn(item)];
         for (const { id, length } of shown(item)) {
-          if (content instanceof Y.ContentFormat) formats = { ...formats, [content.key]: content.value };
+          if (content instanceof Y.ContentFormat) formats = formatsAfter(formats, item);
           else if (type instanceof Y.XmlText || (type instanceof Y.XmlElement && !isLeaf(type as Y.XmlElement)))
             visit(type);
           else {
@@ -103,15 +105,4 @@ export function offsetsBetween(start: number, end: number): number[] {
 /** Empty paragraphs come and go as a user presses Enter, and cannot be told apart. */
 function isLeaf({ _start: first, nodeName }: Y.XmlElement): boolean {
   return first === null && nodeName !== "paragraph";
-}
-
-/** `holds` must be true for a prefix of the list. */
-function lastWhere<T>(list: readonly T[], holds: (element: T) => boolean): T | undefined {
-  let [low, high] = [0, list.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (holds(list[middle]!)) low = middle + 1;
-    else high = middle;
-  }
-  return list[low - 1];
 }

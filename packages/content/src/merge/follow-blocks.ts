@@ -1,14 +1,14 @@
 /** Keeps the blocks that a write adds beside neighbours that a user has split, wrapped or given another type. */
 import * as Y from "yjs";
 import { idSetOf, intersection } from "../model/id-sets.ts";
-import { counterpart, itemsOf, sortedEntries, typeIn } from "../model/items.ts";
+import { counterpart, descendantsOf, itemsOf, sortedEntries, typeIn } from "../model/items.ts";
 import type { SharedType } from "../model/items.ts";
+import { placeIn } from "./carried-items.ts";
 import type { Place } from "./carried-items.ts";
 import { DOUBTFUL, NOWHERE } from "./find-moves.ts";
 import { offsetsBetween } from "./flat-text.ts";
 import { checkRemains, hasMoves, isOwn, movedMeanwhile, withdraw } from "./move-context.ts";
 import type { MoveContext } from "./move-context.ts";
-import { descendantsOf } from "./removed-content.ts";
 
 /** The character of a block that is nearest to the new blocks. */
 interface Neighbour {
@@ -76,11 +76,7 @@ function placeRun(
   else if (before?.isMoved === false) left = before.holder;
   else throw movedMeanwhile();
   const right = left === null ? container!._start : left.right;
-  const place = {
-    parent: type._item?.id ?? Y.findRootTypeKey(type),
-    left: left?.lastId ?? null,
-    right: right?.id ?? null,
-  };
+  const place = placeIn(type, left?.lastId, right?.id);
   const client = context.plan.items.open(["follow", run[0]!.id.clock], place);
   context.plan.writers.add(client);
   for (const item of run) copy(context, client, item, place, null);

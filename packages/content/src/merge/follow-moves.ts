@@ -6,17 +6,16 @@
  * (`follow-blocks.ts`). A write is refused if it moves such text too, or if a change has no single place any more.
  */
 import * as Y from "yjs";
-import type { Draft } from "../model/draft.ts";
 import { idSetOf } from "../model/id-sets.ts";
 import type { IdSet } from "../model/id-sets.ts";
 import { counterpart, parentOf } from "../model/items.ts";
 import type { IdRange, SharedType } from "../model/items.ts";
-import type { CarryPlan } from "./carry-edits.ts";
 import type { ConcurrentEdits } from "./concurrent-edits.ts";
 import { Moves } from "./find-moves.ts";
 import { FlatText } from "./flat-text.ts";
 import { followBlocks } from "./follow-blocks.ts";
 import { followText } from "./follow-text.ts";
+import type { MergePlan } from "./merge-plan.ts";
 import { partsInBase } from "./move-context.ts";
 import { JOINED_LINES, SURPLUS, keepsNewLines, settledIn, surplusCheck } from "./settled-lines.ts";
 
@@ -30,8 +29,8 @@ export interface Followed {
 }
 
 /** Adds to `plan`. Errors: YARROW_BASE_UNKNOWN. */
-export function followMoves(draft: Draft, edits: ConcurrentEdits, writer: number, plan: CarryPlan): Followed {
-  const { edited, current, isRepeat, isApplied, isVersion } = edits.states;
+export function followMoves(edits: ConcurrentEdits, plan: MergePlan): Followed {
+  const { draft, current, isRepeat, isApplied, isVersion } = edits.states;
   const relocated = new Set<Y.Item>();
   const found: Moves[] = [];
   const settled: IdRange[] = [];
@@ -46,15 +45,14 @@ export function followMoves(draft: Draft, edits: ConcurrentEdits, writer: number
     for (const id of ids) settled.push({ id, length: 1 });
     const check = isRepeat || !isVersion ? undefined : surplusCheck(texts);
     if (check !== undefined) plan.checks.push([SURPLUS, (merged) => check(counterpart(top, merged)!)]);
-    const final = (id: Y.ID): Y.ID => (id.client === edited.clientID ? Y.createID(writer, id.clock) : id);
     if (top instanceof Y.Text && !isRepeat)
       plan.checks.push([
         JOINED_LINES,
-        (merged) => keepsNewLines(texts, new FlatText(counterpart(top, merged)!), final),
+        (merged) => keepsNewLines(texts, new FlatText(counterpart(top, merged)!), edits.finalId),
       ]);
     const unmoved = ids.map((id) => old.offsetOf(id)).filter((from) => from >= 0);
     const moves = new Moves(old, texts[1], unmoved);
-    const context = { draft, edits, moves, plan, copies: draft.copies, writer, relocated };
+    const context = { draft, edits, moves, plan, copies: draft.copies, relocated };
     for (const type of changed) if (type instanceof Y.XmlFragment && !isRepeat) followBlocks(context, type);
     followText(context, texts[2]);
     found.push(moves);

@@ -4,19 +4,19 @@ import { staleBase } from "../base.ts";
 import { isInRow } from "../diff/align-blocks.ts";
 import { isLetter } from "../diff/align-text.ts";
 import { idSetOf, intersection } from "../model/id-sets.ts";
-import { counterpart, itemsOf, offsetId, parentOf, typeIn } from "../model/items.ts";
+import { counterpart, descendantsOf, itemsOf, offsetId, parentOf, typeIn } from "../model/items.ts";
 import type { SharedType } from "../model/items.ts";
-import type { Place } from "./carried-items.ts";
+import { idBeside, unitIn } from "../model/units.ts";
+import type { Formats } from "../model/units.ts";
+import { REPLACED_CHARACTERS_MAX } from "../thresholds.ts";
+import { placeIn } from "./carried-items.ts";
 import { changedFormats } from "./concurrent-edits.ts";
-import type { Formats } from "./concurrent-edits.ts";
 import { DOUBTFUL, NOWHERE } from "./find-moves.ts";
 import type { Moves } from "./find-moves.ts";
 import { offsetsBetween } from "./flat-text.ts";
 import type { FlatText, Span } from "./flat-text.ts";
 import { checkRemains, hasMoves, isOwn, movedMeanwhile, withdraw } from "./move-context.ts";
 import type { MoveContext } from "./move-context.ts";
-import { descendantsOf } from "./removed-content.ts";
-import { REPLACED_CHARACTERS_MAX } from "../thresholds.ts";
 
 /** The write deletes the old offsets from `start` to `end` of one text, and inserts `added` there. */
 interface Change {
@@ -171,11 +171,8 @@ class TextFollower {
     this.#willChange(change.parent, to);
     const { item, parent, formats } = now.spanAt(to);
     const id = now.idAt(to);
-    const place: Place = {
-      parent: parent._item?.id ?? Y.findRootTypeKey(parent),
-      left: side === "after" ? id : id.clock > item.id.clock ? offsetId(id, -1) : (item.left?.lastId ?? null),
-      right: side === "before" ? id : id.clock < item.lastId.clock ? offsetId(id, 1) : (item.right?.id ?? null),
-    };
+    const beside = idBeside(unitIn(item, id), side);
+    const place = side === "after" ? placeIn(parent, id, beside) : placeIn(parent, beside, id);
     const client = plan.items.open(["follow", change.added[0]!.id.clock], place);
     plan.writers.add(client);
     this.#filled.add(parent);

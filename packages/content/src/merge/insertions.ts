@@ -56,15 +56,6 @@ function insertionsIn(place: readonly Y.Item[]): Insertion[] {
   return [...byClient].flatMap(([client, found]) => (present.has(client) ? { client, ...found, neighbours } : []));
 }
 
-/** The items with everything that is nested in them. */
-export function* withDescendants(items: Iterable<Y.Item>): Generator<Y.Item> {
-  for (const item of items) {
-    yield item;
-    const type = typeIn(item);
-    if (type !== undefined) yield* withDescendants([...itemsOf(type), ...type._map.values()]);
-  }
-}
-
 /** `counts` selects the items to read, so that the wording can be the current one or the original one. */
 export function wordingOf(items: Iterable<Y.Item>, counts: (item: Y.Item) => boolean): Wording {
   const wording = { parts: [] as string[], characters: 0, marks: new Set<string>() };

@@ -5,19 +5,17 @@ import type { Draft } from "../model/draft.ts";
 import type { IdSet } from "../model/id-sets.ts";
 import { counterpart, offsetId, parentOf } from "../model/items.ts";
 import type { IdRange, SharedType } from "../model/items.ts";
-import type { CarryPlan } from "./carry-edits.ts";
 import type { ConcurrentEdits } from "./concurrent-edits.ts";
 import type { Moves } from "./find-moves.ts";
+import type { MergePlan } from "./merge-plan.ts";
 
 export interface MoveContext {
   readonly draft: Draft;
   readonly edits: ConcurrentEdits;
   readonly moves: Moves;
-  readonly plan: CarryPlan;
+  readonly plan: MergePlan;
   /** What the write has copied from elsewhere in the base. */
   readonly copies: IdSet;
-  /** The client id that replaces the draft's in the write's update. */
-  readonly writer: number;
   /** The write's items that are deleted, and inserted again at another place. */
   readonly relocated: Set<Y.Item>;
 }
@@ -32,9 +30,9 @@ export function isOwn({ edits }: MoveContext, item: Y.Item): boolean {
 }
 
 /** Deletes one of the write's items from the place that it has in the base. */
-export function withdraw({ plan, writer, relocated }: MoveContext, item: Y.Item): void {
+export function withdraw({ plan, edits, relocated }: MoveContext, item: Y.Item): void {
   relocated.add(item);
-  plan.items.delete({ id: Y.createID(writer, item.id.clock), length: item.length });
+  plan.items.delete({ id: edits.finalId(item.id), length: item.length });
 }
 
 /** Whether text has been moved out of a type of the base, into it, or within it. */

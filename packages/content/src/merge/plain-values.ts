@@ -7,12 +7,12 @@
  */
 import { NO_IDENTITY, identitiesOf, jsonValue } from "@yarrow/replica/content";
 import * as Y from "yjs";
-import type { Draft } from "../model/draft.ts";
-import { counterpart, findItem, itemsOf, offsetId, parentOf, typeIn } from "../model/items.ts";
+import { counterpart, findItem, parentOf, typeIn } from "../model/items.ts";
 import type { IdRange, SharedType } from "../model/items.ts";
 import { canonicalJson, isObject } from "../model/nodes.ts";
-import type { CarryPlan } from "./carry-edits.ts";
+import { keyOf, unitsOf } from "../model/units.ts";
 import type { ConcurrentEdits } from "./concurrent-edits.ts";
+import type { MergePlan } from "./merge-plan.ts";
 
 /** A value that another user set after the base, and that the write has replaced or removed. */
 export interface OverwrittenValue {
@@ -55,19 +55,14 @@ interface Element {
 export class PlainValues {
   readonly #entries: ContestedEntry[] = [];
   readonly #elements = new Map<SharedType, ContestedElement[]>();
-  readonly #draft: Draft;
   readonly #edits: ConcurrentEdits;
-  readonly #writer: number;
 
   /** Call it before the write is applied to the current document. A repeated write has been merged already. */
-  constructor(draft: Draft, edits: ConcurrentEdits, plan: CarryPlan, writer: number) {
-    this.#draft = draft;
+  constructor(edits: ConcurrentEdits, plan: MergePlan) {
     this.#edits = edits;
-    this.#writer = writer;
     if (edits.states.isRepeat) return;
     this.#findEntries(plan);
-    for (const type of draft.transaction.changed.keys())
-      if (type instanceof Y.Array && edits.changed.has(type)) this.#findElements(type);
+    for (const type of edits.contested) if (type instanceof Y.Array) this.#findElements(type);
   }
 
   /** The values of keys that are merged here. Yjs drops one of each two. */
@@ -110,17 +105,23 @@ export class PlainValues {
     });
   }
 
-  #findEntries(plan: CarryPlan): void {
+  #findEntries(plan: MergePlan): void {
     const carried = new Map(plan.entries.map(([entry, target]) => [`${keyOf(target)} ${entry.parentSub}`, entry]));
-    for (const { map, key, old } of this.#draft.assignments) {
-      const place = map._item === null ? Y.findRootTypeKey(map) : this.#final(map._item.id);
+    for (const { map, key, old } of this.#edits.states.draft.assignments) {
+      const place = map._item === null ? Y.findRootTypeKey(map) : this.#edits.finalId(map._item.id);
       const moved = typeof place === "string" ? undefined : carried.get(`${keyOf(place)} ${key}`);
       const entry = moved ?? counterpart(map, this.#edits.states.current)?._map.get(key);
       if (entry === undefined || entry.deleted || !this.#edits.isNew(entry.lastId)) continue;
       const versions = { base: old, ours: map.get(key), theirs: entry.content.getContent().at(-1) as unknown };
       const ourId = map._map.get(key)?.lastId;
       if (Object.values(versions).every(isPlain))
-        this.#entries.push({ ...versions, map: place, key, ourId: ourId && this.#final(ourId), theirId: entry.lastId });
+        this.#entries.push({
+          ...versions,
+          map: place,
+          key,
+          ourId: ourId && this.#edits.finalId(ourId),
+          theirId: entry.lastId,
+        });
     }
   }
 
@@ -137,14 +138,10 @@ export class PlainValues {
       if (base === undefined || other === undefined || !edits.isNew(ours.id) || !edits.isNew(other.id)) continue;
       const isReplacedByBoth =
         findItem(edits.states.edited, base.id)!.deleted && Y.isDeleted(edits.currentDeletions, base.id);
-      const ids = { ourId: this.#final(ours.id), theirId: other.id };
+      const ids = { ourId: this.#edits.finalId(ours.id), theirId: other.id };
       if (isReplacedByBoth) contested.push({ base: base.value, ours: ours.value, theirs: other.value, ...ids });
     }
     if (contested.length > 0) this.#elements.set(array, contested);
-  }
-
-  #final(id: Y.ID): Y.ID {
-    return id.client === this.#edits.states.edited.clientID ? Y.createID(this.#writer, id.clock) : id;
   }
 }
 
@@ -171,12 +168,9 @@ function mergeVersions(versions: Versions, path: Path, onLost: (path: Path, valu
 /** The selected plain objects of an array by their identities, without those whose identity is not unique. */
 function identified(array: SharedType, isSelected: (id: Y.ID, item: Y.Item) => boolean): Map<string, Element> {
   const elements: Element[] = [];
-  for (const item of itemsOf(array)) {
-    if (!(item.content instanceof Y.ContentAny)) continue;
-    for (const [offset, value] of (item.content.arr as unknown[]).entries()) {
-      const id = offsetId(item.id, offset);
-      if (isRecord(value) && isSelected(id, item)) elements.push({ id, value });
-    }
+  for (const { id, item } of unitsOf(array, ({ content }) => content instanceof Y.ContentAny)) {
+    const value: unknown = item.content.getContent()[id.clock - item.id.clock];
+    if (isRecord(value) && isSelected(id, item)) elements.push({ id, value });
   }
   const names = identitiesOf(elements.map(({ value }) => value));
   const groups = [...Map.groupBy(elements, (_, at) => names[at]!)].filter(([name]) => name !== NO_IDENTITY);
@@ -196,14 +190,7 @@ function locator(): (type: SharedType) => Pick<OverwrittenValue, "root" | "path"
 }
 
 function indexesIn(array: SharedType): Map<string, number> {
-  const indexes = new Map<string, number>();
-  for (const { id, length, deleted, countable } of itemsOf(array))
-    if (countable && !deleted) for (let at = 0; at < length; at++) indexes.set(keyOf(offsetId(id, at)), indexes.size);
-  return indexes;
-}
-
-function keyOf({ client, clock }: Y.ID): string {
-  return `${client} ${clock}`;
+  return new Map(Array.from(unitsOf(array), ({ id }, index) => [keyOf(id), index]));
 }
 
 function isPlain(value: unknown): boolean {

@@ -6,12 +6,21 @@ import { Buffer } from "node:buffer";
 import { MERGED_LIMITS, scanUpdate } from "@yarrow/replica";
 import { loadDoc } from "@yarrow/replica/content";
 import * as Y from "yjs";
-import { decodeIdSet, deletionOf, difference, encodeIdSet, idSetOf, intersection } from "../model/id-sets.ts";
-import { rangesOf, union } from "../model/id-sets.ts";
+import {
+  decodeIdSet,
+  deletionOf,
+  difference,
+  encodeIdSet,
+  idSetOf,
+  intersection,
+  rangesOf,
+  union,
+} from "../model/id-sets.ts";
 import type { IdSet } from "../model/id-sets.ts";
-import { findItem, itemsIn, itemsOf, parentOf, typeIn } from "../model/items.ts";
+import { descendantsOf, findItem, itemsIn, parentOf, typeIn } from "../model/items.ts";
 import type { SharedType } from "../model/items.ts";
 import { DeletedContext } from "./deleted-context.ts";
+import { applyLocally } from "./derived-edit.ts";
 
 /** Encoded sets of Yjs ids. */
 export interface RemovedIds {
@@ -88,10 +97,7 @@ export function restoreBlocks(
   const added = difference(difference(live, known), byAuthors);
   const outside = difference(idSetOf(aware.flatMap(rangesOf)), inside);
   const deletions = difference(union(byAuthors, outside), idSetOf(blocks.flatMap(withAncestors)));
-  doc.transact((transaction) => {
-    Y.applyUpdate(doc, deletionOf(deletions));
-    transaction.local = true;
-  });
+  applyLocally(doc, [deletionOf(deletions)]);
   const current = (): Y.Doc => loadDoc([...earlier, ...later], new Uint8Array(), { gc: true });
   const old = items.filter(({ id }) => !Y.isDeleted(added, id));
   return {
@@ -107,21 +113,6 @@ export function restoreBlocks(
       return Y.encodeStateAsUpdate(doc);
     },
   };
-}
-
-/** Includes deleted items and overwritten entries, because new items may refer to them. */
-export function descendantsOf(blocks: Iterable<Y.Item>): Y.Item[] {
-  const found: Y.Item[] = [];
-  const addChildren = (item: Y.Item): void => {
-    const type = typeIn(item);
-    if (type === undefined) return;
-    for (const child of itemsOf(type)) found.push(child);
-    for (const last of type._map.values())
-      for (let entry: Y.Item | null = last; entry !== null; entry = entry.left) found.push(entry);
-  };
-  for (const block of blocks) addChildren(block);
-  for (const item of found) addChildren(item);
-  return found;
 }
 
 /**

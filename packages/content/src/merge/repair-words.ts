@@ -4,15 +4,16 @@
  */
 import * as Y from "yjs";
 import { isLetter } from "../diff/align-text.ts";
-import { itemsOf, offsetId } from "../model/items.ts";
+import { unitsOf } from "../model/units.ts";
+import type { Unit } from "../model/units.ts";
+import type { ConcurrentEdits } from "./concurrent-edits.ts";
+import type { MergePlan } from "./merge-plan.ts";
 
 /** `replaced`: only the write has deleted it. `written`: the write has inserted it. `typed`: someone else has. */
-export type Origin = "kept" | "replaced" | "written" | "typed";
+type Origin = "kept" | "replaced" | "written" | "typed";
 
-interface Character {
-  readonly value: string;
+interface Character extends Unit {
   readonly origin: Origin;
-  readonly client: number;
   /** Its index in the merged text, or that of the next character if it is replaced. */
   readonly index: number;
 }
@@ -20,21 +21,17 @@ interface Character {
 /** Deletes `length` characters, or inserts text. */
 type Repair = { readonly index: number } & ({ readonly length: number } | { readonly text: string });
 
-/** `text` has both edits. `originOf` returns undefined for a character that neither side sees. */
-export function repairWords(text: Y.XmlText, originOf: (id: Y.ID, item: Y.Item) => Origin | undefined): void {
+/** `text` has both edits. */
+export function repairWords(text: Y.XmlText, edits: ConcurrentEdits, plan: MergePlan): void {
   const repairs: Repair[] = [];
   let stretch: Character[] = [];
   let index = 0;
-  for (const item of itemsOf(text)) {
-    if (!(item.content instanceof Y.ContentString)) continue;
-    for (let offset = 0; offset < item.length; offset++) {
-      const origin = originOf(offsetId(item.id, offset), item);
-      if (origin === "kept" && stretch.length > 0) repairs.push(...repairsIn(stretch));
-      if (origin === "kept") stretch = [];
-      else if (origin !== undefined)
-        stretch.push({ value: item.content.str.charAt(offset), origin, client: item.id.client, index });
-      if (!item.deleted) index++;
-    }
+  for (const unit of unitsOf(text, ({ content }) => content instanceof Y.ContentString)) {
+    const origin = originOf(unit, edits, plan);
+    if (origin === "kept" && stretch.length > 0) repairs.push(...repairsIn(stretch));
+    if (origin === "kept") stretch = [];
+    else if (origin !== undefined) stretch.push({ ...unit, origin, index });
+    if (!unit.item.deleted) index++;
   }
   repairs.push(...repairsIn(stretch));
   for (const repair of repairs.reverse().sort((left, right) => right.index - left.index)) {
@@ -43,13 +40,20 @@ export function repairWords(text: Y.XmlText, originOf: (id: Y.ID, item: Y.Item) 
   }
 }
 
+/** Undefined for a character that neither side sees. */
+function originOf({ id, item }: Unit, edits: ConcurrentEdits, plan: MergePlan): Origin | undefined {
+  if (!item.deleted) return plan.writers.has(id.client) ? "written" : edits.isNew(id) ? "typed" : "kept";
+  const isReplaced = edits.isInBase(id) && !Y.isDeleted(edits.currentDeletions, id);
+  return isReplaced && edits.states.draft.copyOf(id) === undefined ? "replaced" : undefined;
+}
+
 /** `stretch` lies between two characters that both sides keep. */
 function repairsIn(stretch: readonly Character[]): Repair[] {
   if (!stretch.some(({ origin }) => origin === "typed")) return [];
   const theirs = stretch.filter(({ origin }) => origin !== "written");
   const written = stretch.filter(({ origin }) => origin === "written");
   const writtenWords = wordsOf(written);
-  const writtenAt = new Map(written.map(({ index, value }) => [index, value]));
+  const writtenAt = new Map(written.map(({ index, text }) => [index, text]));
   return wordsOf(theirs).flatMap((word): Repair[] => {
     const typed = word.filter(({ origin }) => origin === "typed");
     const [first, last] = [typed[0], typed.at(-1)];
@@ -62,21 +66,20 @@ function repairsIn(stretch: readonly Character[]): Repair[] {
     );
     if (same !== undefined && !isPartial) {
       // The other side may be a write too. Every peer must drop the same one of the two words.
-      return (first.client > same[0]!.client ? typed : same).map(({ index }) => ({ index, length: 1 }));
+      return (first.id.client > same[0]!.id.client ? typed : same).map(({ index }) => ({ index, length: 1 }));
     }
     if (same !== undefined) {
       const [next, writtenNext] = [
         theirs[theirs.indexOf(word.at(-1)!) + 1],
         written[written.indexOf(same.at(-1)!) + 1],
       ];
-      const isRepeated =
-        next?.origin === "typed" && next.value === writtenNext?.value && writtenNext === written.at(-1);
+      const isRepeated = next?.origin === "typed" && next.text === writtenNext?.text && writtenNext === written.at(-1);
       return [...typed, ...(isRepeated ? [next] : [])].map(({ index }) => ({ index, length: 1 }));
     }
     const repairs: Repair[] = [];
     let missing = isLetter(writtenAt.get(first.index - 1)) ? " " : "";
-    for (const { origin, value, index } of word) {
-      if (origin === "replaced") missing += value;
+    for (const { origin, text, index } of word) {
+      if (origin === "replaced") missing += text;
       else if (missing !== "") repairs.push({ index, text: missing });
       if (origin === "typed") missing = "";
     }
@@ -88,13 +91,13 @@ function repairsIn(stretch: readonly Character[]): Repair[] {
 function wordsOf(characters: readonly Character[]): Character[][] {
   const words: Character[][] = [];
   for (const [at, character] of characters.entries()) {
-    if (!isLetter(character.value)) continue;
-    if (isLetter(characters[at - 1]?.value)) words.at(-1)?.push(character);
+    if (!isLetter(character.text)) continue;
+    if (isLetter(characters[at - 1]?.text)) words.at(-1)?.push(character);
     else words.push([character]);
   }
   return words;
 }
 
 function textOf(characters: readonly Character[]): string {
-  return characters.map(({ value }) => value).join("");
+  return characters.map(({ text }) => text).join("");
 }

@@ -6,12 +6,12 @@
  * Such changes are recognized by the text that they leave. `same-insertions.ts` explains which of them is undone.
  */
 import * as Y from "yjs";
+import { itemsOf, offsetId } from "../model/items.ts";
+import { unitAt } from "../model/units.ts";
+import { SAME_CHANGE_DELETED_MAX, SAME_CHANGE_GAP_MAX, SAME_CHANGE_PIECES_MAX } from "../thresholds.ts";
 import type { ConcurrentEdits } from "./concurrent-edits.ts";
-import type { IdSet } from "../model/id-sets.ts";
-import { characterAt, findItem, itemsOf, offsetId } from "../model/items.ts";
 import { mayBeWrite } from "./same-insertions.ts";
 import type { Authors } from "./same-insertions.ts";
-import { SAME_CHANGE_DELETED_MAX, SAME_CHANGE_GAP_MAX, SAME_CHANGE_PIECES_MAX } from "../thresholds.ts";
 
 type Side = "ours" | "theirs";
 
@@ -36,9 +36,9 @@ interface SameChange {
   readonly end: number;
 }
 
-/** `text` has both edits. `deleted` is what the write deletes. */
-export function dropSameChanges(text: Y.Text, edits: ConcurrentEdits, deleted: IdSet, authors: Authors): void {
-  const pieces = [...piecesOf(text, edits, deleted, authors)];
+/** `text` has both edits. */
+export function dropSameChanges(text: Y.Text, edits: ConcurrentEdits, authors: Authors): void {
+  const pieces = [...piecesOf(text, edits, authors)];
   const changes: SameChange[] = [];
   for (let start = 0; start < pieces.length;) {
     const change = sameChangeAt(pieces, start, authors);
@@ -59,12 +59,8 @@ export function dropSameChanges(text: Y.Text, edits: ConcurrentEdits, deleted: I
 }
 
 /** Undefined stands for anything that a change cannot span, such as a format or an embed. */
-function* piecesOf(
-  text: Y.Text,
-  edits: ConcurrentEdits,
-  deleted: IdSet,
-  authors: Authors,
-): Generator<Piece | undefined> {
+function* piecesOf(text: Y.Text, edits: ConcurrentEdits, authors: Authors): Generator<Piece | undefined> {
+  const deleted = edits.states.draft.transaction.deleteSet;
   let index = 0;
   for (const item of itemsOf(text)) {
     const { id, length, content } = item;
@@ -86,7 +82,7 @@ function* piecesOf(
         const unit = offsetId(id, offset);
         const isIn = { ours: !Y.isDeleted(deleted, unit), theirs: !Y.isDeleted(edits.currentDeletions, unit) };
         if (!edits.isInBase(unit) || isIn.ours === isIn.theirs) continue;
-        const character = characterAt(findItem(edits.states.edited, unit)!, unit);
+        const character = unitAt(edits.states.edited, unit).text;
         // Half a surrogate pair cannot be inserted again on its own.
         yield /^\P{Surrogate}$/u.test(character) ? { text: character, index, isPresent: false, isIn } : undefined;
       }

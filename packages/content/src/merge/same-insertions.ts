@@ -11,9 +11,9 @@
  */
 import * as Y from "yjs";
 import { staleBase } from "../base.ts";
-import { renewItem, typeIn } from "../model/items.ts";
+import { descendantsOf, renewItem, typeIn } from "../model/items.ts";
 import type { SharedType } from "../model/items.ts";
-import { competingInsertions, withDescendants, wordingOf } from "./insertions.ts";
+import { competingInsertions, wordingOf } from "./insertions.ts";
 import type { Insertion, Wording } from "./insertions.ts";
 
 export interface Authors {
@@ -34,7 +34,7 @@ type Verdict = "ours" | "ours, disputed" | "theirs" | "edited part" | undefined;
 export function dropSameInsertions(transaction: Y.Transaction, type: SharedType, authors: Authors): void {
   for (const insertions of competingInsertions(type, authors.isNew)) {
     const ours = insertions.find(({ client }) => authors.isWriter(client));
-    if (ours === undefined || [...withDescendants(ours.items)].some(authors.isCopy)) continue;
+    if (ours === undefined || [...ours.items, ...descendantsOf(ours.items)].some(authors.isCopy)) continue;
     const written = wordingOf(ours.items, ({ deleted }) => !deleted);
     const others = insertions.filter(({ client }) => !authors.isWriter(client));
     const verdicts = others.map((theirs) => {
@@ -62,7 +62,7 @@ function surplusOf(authors: Authors, ours: Insertion, written: Wording, theirs: 
   const current = wordingOf(items, ({ deleted }) => !deleted);
   const original = wordingOf(items, ({ id }) => id.client === client);
   if (current.parts.length === 0) return undefined;
-  const isEdited = theirs.isInterrupted || [...withDescendants(items)].some(({ id }) => id.client !== client);
+  const isEdited = theirs.isInterrupted || descendantsOf(items).some(({ id }) => id.client !== client);
   const [hasOurs, isInOurs] = [contains(original, written), contains(written, original)];
   const isSurplus = isInOurs && !isEdited && contains(written, current);
   if (!hasOurs && !contains(current, written)) return isSurplus ? "theirs" : isInOurs ? "edited part" : undefined;

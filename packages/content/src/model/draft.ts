@@ -10,6 +10,7 @@ import { idSetOf } from "./id-sets.ts";
 import type { IdSet } from "./id-sets.ts";
 import { typeIn } from "./items.ts";
 import type { IdRange, OnCopy, SharedType } from "./items.ts";
+import { lastWhere } from "./search.ts";
 
 /** Client ids that the writer has used before and may continue, instead of a new id for this write. */
 export interface OwnIds {
@@ -99,14 +100,7 @@ export class Draft {
   copyOf({ client, clock }: Y.ID): Y.ID | undefined {
     if (!this.#isSorted) for (const links of this.#links.values()) links.sort((a, b) => a.clock - b.clock);
     this.#isSorted = true;
-    const links = this.#links.get(client) ?? [];
-    let [low, high] = [0, links.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (links[middle]!.clock <= clock) low = middle + 1;
-      else high = middle;
-    }
-    const link = links[low - 1];
+    const link = lastWhere(this.#links.get(client) ?? [], (one) => one.clock <= clock);
     if (link === undefined || clock >= link.clock + link.length) return undefined;
     return Y.createID(link.to.client, link.to.clock + clock - link.clock);
   }

@@ -37,11 +37,6 @@ export function isTextual(type: SharedType): boolean {
   return type instanceof Y.Text || type instanceof Y.XmlFragment;
 }
 
-/** Empty unless the item is text. */
-export function characterAt({ content, id: start }: Y.Item, { clock }: Y.ID): string {
-  return content instanceof Y.ContentString ? content.str.charAt(clock - start.clock) : "";
-}
-
 /** Undefined for a root. */
 export function parentOf(type: SharedType): SharedType | undefined {
   return type._item?.parent as SharedType | undefined;
@@ -70,6 +65,21 @@ export function withContent(items: Iterable<Y.Item>): Y.Item[] {
       if (!inner.deleted) all.add(inner);
   }
   return [...all];
+}
+
+/** Everything inside the blocks, including deleted items and overwritten entries. */
+export function descendantsOf(blocks: Iterable<Y.Item>): Y.Item[] {
+  const found: Y.Item[] = [];
+  const addChildren = (item: Y.Item): void => {
+    const type = typeIn(item);
+    if (type === undefined) return;
+    for (const child of itemsOf(type)) found.push(child);
+    for (const last of type._map.values())
+      for (let entry: Y.Item | null = last; entry !== null; entry = entry.left) found.push(entry);
+  };
+  for (const block of blocks) addChildren(block);
+  for (const item of found) addChildren(item);
+  return found;
 }
 
 export type OnCopy = (source: Y.Item, copy: Y.Item) => void;

@@ -1,17 +1,13 @@
 /** Reads and edits a Y.XmlText by the ids of its characters, which stay valid while other users type. */
 import * as Y from "yjs";
-import { idSetOf } from "../model/id-sets.ts";
-import { findItem, itemsIn, itemsOf, offsetId } from "../model/items.ts";
+import { idSetOf, rangesOf } from "../model/id-sets.ts";
+import { findItem, itemsIn, offsetId } from "../model/items.ts";
 import type { IdRange } from "../model/items.ts";
-import type { Attrs } from "../model/nodes.ts";
+import { formatsAfter, unitsOf } from "../model/units.ts";
+import type { Formats, Unit } from "../model/units.ts";
 
-/** Y.Text formatting attributes. Null removes one. */
-export type Formats = Readonly<Record<string, Attrs | null>>;
-
-/** One UTF-16 code unit. */
-export interface Character {
-  readonly id: Y.ID;
-  readonly text: string;
+/** A character as it was when its text was read. */
+export interface Character extends Unit {
   readonly formats: Formats;
   readonly isDeleted: boolean;
 }
@@ -20,10 +16,6 @@ export interface Character {
 export interface Place {
   readonly text: Y.XmlText;
   readonly after: Y.ID | undefined;
-}
-
-export function keyOf({ client, clock }: Y.ID): string {
-  return `${client}:${clock}`;
 }
 
 export function isDeleted({ _item: item }: Y.XmlText | Y.XmlFragment): boolean {
@@ -38,13 +30,9 @@ export function placeAfter(doc: Y.Doc, id: Y.ID): Place {
 export function charactersOf(text: Y.XmlText, counts: (item: Y.Item) => boolean = () => false): Character[] {
   const characters: Character[] = [];
   let formats: Formats = {};
-  for (const item of itemsOf(text)) {
-    const { content, id, deleted } = item;
-    if (content instanceof Y.ContentString) {
-      for (let at = 0; at < item.length; at++)
-        characters.push({ id: offsetId(id, at), text: content.str[at]!, formats, isDeleted: deleted });
-    } else if (content instanceof Y.ContentFormat && (!deleted || counts(item)))
-      formats = { ...formats, [content.key]: content.value as Attrs | null };
+  for (const { id, item, text: character } of unitsOf(text, ({ content }) => !(content instanceof Y.ContentDeleted))) {
+    if (character !== "") characters.push({ id, item, text: character, formats, isDeleted: item.deleted });
+    else if (!item.deleted || counts(item)) formats = formatsAfter(formats, item);
   }
   return characters;
 }
@@ -79,13 +67,8 @@ export function deleteRange(transaction: Y.Transaction, range: IdRange): void {
 
 /** Deletes whole ranges, because Yjs replaces a surrogate pair that is divided. */
 export function deleteCharacters(transaction: Y.Transaction, characters: readonly Character[]): void {
-  const ranges: { id: Y.ID; length: number }[] = [];
-  for (const { id } of characters) {
-    const last = ranges.at(-1);
-    if (last?.id.client === id.client && last.id.clock + last.length === id.clock) last.length++;
-    else ranges.push({ id, length: 1 });
-  }
-  for (const range of ranges) deleteRange(transaction, range);
+  for (const range of rangesOf(idSetOf(characters.map(({ id }) => ({ id, length: 1 })))))
+    deleteRange(transaction, range);
 }
 
 export function formatRange(transaction: Y.Transaction, range: IdRange, change: Formats): void {

@@ -9,6 +9,8 @@ import { findChanges, gapsOf, sharedEnds } from "../diff/align-plain.ts";
 import { formatsOf } from "../diff/edit-inline.ts";
 import { offsetId } from "../model/items.ts";
 import type { RichMark } from "../model/nodes.ts";
+import { keyOf } from "../model/units.ts";
+import type { Formats } from "../model/units.ts";
 import type { EditorSchema } from "../schema/editor-schema.ts";
 import {
   charactersOf,
@@ -18,10 +20,9 @@ import {
   formatRange,
   insertAt,
   isDeleted,
-  keyOf,
   placeAfter,
 } from "./characters.ts";
-import type { Character, Formats, Place } from "./characters.ts";
+import type { Character, Place } from "./characters.ts";
 import { isSameMarks } from "./same-node.ts";
 import { REPLACED, addSpan, splitSpans } from "./shown.ts";
 import type { Shown, Span } from "./shown.ts";

@@ -8,9 +8,11 @@ import * as Y from "yjs";
 import { idSetOf } from "../model/id-sets.ts";
 import { itemsIn, parentOf } from "../model/items.ts";
 import type { SharedType } from "../model/items.ts";
-import { charactersOf, copyTo, deleteCharacters, isDeleted, keyOf, placeAfter } from "./characters.ts";
+import { countWhile } from "../model/search.ts";
+import { keyOf } from "../model/units.ts";
+import { charactersOf, copyTo, deleteCharacters, isDeleted, placeAfter } from "./characters.ts";
 import type { Character, Place } from "./characters.ts";
-import type { StreamRequest } from "./open-stream.ts";
+import type { StreamRequest } from "./root-stream.ts";
 import { joinSpans, splitSpans } from "./shown.ts";
 import type { Shown } from "./shown.ts";
 
@@ -174,15 +176,10 @@ function grownTexts({ doc, beforeState, afterState }: Y.Transaction): Y.XmlText[
 /** The ids of the copies of the first characters of `gone`. */
 function copiesAmong(gone: readonly Character[], added: readonly Character[]): Y.ID[] {
   const [old, text] = [gone, added].map((characters) => characters.map((one) => one.text).join("")) as [string, string];
-  let [low, high] = [0, old.length];
-  while (low < high) {
-    const middle = (low + high + 1) >>> 1;
-    if (text.includes(old.slice(0, middle))) low = middle;
-    else high = middle - 1;
-  }
-  if (low < Math.min(COPIED_CHARACTERS_MIN, old.length / 2)) return [];
-  const start = text.lastIndexOf(old.slice(0, low));
-  return added.slice(start, start + low).map(({ id }) => id);
+  const length = countWhile(old.length, (last) => text.includes(old.slice(0, last + 1)));
+  if (length < Math.min(COPIED_CHARACTERS_MIN, old.length / 2)) return [];
+  const start = text.lastIndexOf(old.slice(0, length));
+  return added.slice(start, start + length).map(({ id }) => id);
 }
 
 function comesAfter(later: SharedType, earlier: SharedType): boolean {

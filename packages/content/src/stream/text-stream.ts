@@ -7,7 +7,7 @@ import type { IdRange } from "../model/items.ts";
 import { NONE } from "../model/nodes.ts";
 import type { ContentWarning } from "../types.ts";
 import { deleteRange, itemEndingAt } from "./characters.ts";
-import type { RootStream } from "./open-stream.ts";
+import type { RootStream } from "./root-stream.ts";
 
 export class TextStream implements RootStream {
   readonly hasRemovedText = false;

@@ -1,7 +1,7 @@
 /** Turns hidden Yjs items into findings. A finding has the hidden content and its place, and no text around it. */
 import { containerMarker } from "@yarrow/replica/content";
 import * as Y from "yjs";
-import type { Formats } from "../../merge/concurrent-edits.ts";
+import type { Formats } from "../../model/units.ts";
 import { isShape } from "../../merge/deleted-context.ts";
 import { idSetOf, intersection } from "../../model/id-sets.ts";
 import type { IdSet } from "../../model/id-sets.ts";

@@ -1,10 +1,10 @@
 /** Builds a state of a document in which removed blocks are back, with the hidden content that has arrived in them. */
 import type { LogSegment } from "@yarrow/replica";
 import * as Y from "yjs";
-import { descendantsOf, restoreBlocks } from "../../merge/removed-content.ts";
+import { restoreBlocks } from "../../merge/removed-content.ts";
 import { difference, encodeIdSet, idSetOf, intersection, rangesOf } from "../../model/id-sets.ts";
 import type { IdSet } from "../../model/id-sets.ts";
-import { itemsIn } from "../../model/items.ts";
+import { descendantsOf, itemsIn } from "../../model/items.ts";
 import type { Row } from "./arrivals.ts";
 import { outermostOf } from "./replay.ts";
 import type { Replay } from "./replay.ts";

@@ -8,7 +8,7 @@ import { createHash } from "node:crypto";
 import * as decoding from "lib0/decoding";
 import * as encoding from "lib0/encoding";
 import * as Y from "yjs";
-import type { Formats } from "../../merge/concurrent-edits.ts";
+import type { Formats } from "../../model/units.ts";
 import { idSetOf } from "../../model/id-sets.ts";
 import type { IdSet } from "../../model/id-sets.ts";
 import type { SharedType } from "../../model/items.ts";

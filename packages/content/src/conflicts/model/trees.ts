@@ -1,6 +1,6 @@
 /** Makes trees, which a `Writer` can write, from items and from values. */
 import * as Y from "yjs";
-import type { Formats } from "../../merge/concurrent-edits.ts";
+import type { Formats } from "../../model/units.ts";
 import type { IdSet } from "../../model/id-sets.ts";
 import { itemsOf, sortedEntries, typeIn } from "../../model/items.ts";
 import type { SharedType } from "../../model/items.ts";
