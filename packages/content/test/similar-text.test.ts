@@ -120,6 +120,7 @@ describe("text that was both moved and reworded", () => {
     "Order 18 for the north yard is open",
     "Order 170 for the north yard is open",
     "Order 17 for the far north yard is open",
+    "Order -17 for the north yard is open",
     "Offer 17 for the north yard is open",
     "Second Order 17 for the north yard is open",
     "Order for the north yard is open",

@@ -204,14 +204,14 @@ export class Moves {
   }
 
   /**
-   * Similar text in another place may be about something else, such as the next invoice. So no word may be lost from the
-   * deleted text, and none added to it, except for whole words in text that keeps its place, as after a split.
+   * Similar text in another place may be about something else, such as the next invoice. So nothing may be lost from the
+   * deleted text, or added to it, except for whole words in text that keeps its place, as after a split.
    */
   #doubtReworded(passages: readonly Passage[]): void {
     const { old, now, targets, sources, survivors } = this;
     const stays = (from: number): boolean => targets[from]! >= 0 && !this.isMoved(from);
-    const isTyped = (to: number): boolean => sources[to] === NOWHERE && isWord(now.text[to]);
-    const isLost = (from: number): boolean => targets[from]! < 0 && isWord(old.text[from]);
+    const isTyped = (to: number): boolean => sources[to] === NOWHERE && !now.isSpace(to);
+    const isLost = (from: number): boolean => targets[from]! < 0 && !old.isSpace(from);
     const doubtful: number[] = [];
     let [start, end, hasLost] = [0, 0, false];
     for (const { from, fromEnd, to, toEnd, offsets } of passages) {
@@ -222,6 +222,7 @@ export class Moves {
       const isInPlace = (survivors[start - 1] ?? -1) < to && toEnd <= (survivors[end] ?? Infinity);
       const isInLine = (at: number): boolean => sources[at] === NOWHERE && !now.startsLine(at < to ? at + 1 : at);
       const changesWord = (at: number): boolean =>
+        isLetter(now.text[at]) &&
         [at - 1, at + 1].some(
           (beside) => sources[beside]! >= 0 && isLetter(now.text[beside]) && now.isSameText(at, beside),
         );
