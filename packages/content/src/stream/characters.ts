@@ -37,14 +37,24 @@ export function charactersOf(text: Y.XmlText, counts: (item: Y.Item) => boolean 
   return characters;
 }
 
-/** Returns the id of the first new character. The others follow it. */
-export function insertAt({ text, after }: Place, added: string, formats: Formats): Y.ID {
-  const { store, clientID } = text.doc!;
-  const start = Y.getState(store, clientID);
-  text.insert(after === undefined ? 0 : indexAfter(text, after), added, { ...formats });
-  const items = itemsIn(text.doc!, { id: Y.createID(clientID, start), length: Infinity });
-  for (const { id, content } of items) if (content instanceof Y.ContentString) return id;
-  throw new Error("an insertion must add text");
+/**
+ * Returns the id of the first character of each run. The others follow it. Yjs walks the whole text to find the place,
+ * so adjacent runs should be inserted together.
+ */
+export function insertAt({ text, after }: Place, runs: readonly { insert: string; attributes: Formats }[]): Y.ID[] {
+  const doc = text.doc!;
+  const ids: Y.ID[] = [];
+  // At the end of the transaction, Yjs joins runs of the same format.
+  doc.transact(() => {
+    const id = Y.createID(doc.clientID, Y.getState(doc.store, doc.clientID));
+    const retained = after === undefined ? 0 : indexAfter(text, after);
+    const inserts = runs.map(({ insert, attributes }) => ({ insert, attributes: { ...attributes } }));
+    text.applyDelta(retained === 0 ? inserts : [{ retain: retained }, ...inserts]);
+    for (const item of itemsIn(doc, { id, length: Infinity }))
+      if (item.content instanceof Y.ContentString) ids.push(item.id);
+  });
+  if (ids.length !== runs.length) throw new Error("each run must add text");
+  return ids;
 }
 
 /** Inserts copies, with their formats changed by `change`, and returns their ids. */
@@ -55,7 +65,8 @@ export function copyTo(place: Place, characters: readonly Character[], change: F
     while (characters[to]?.formats === formats) to++;
     const added = characters.slice(from, to).map(({ text }) => text);
     const after = copies.at(-1) ?? place.after;
-    const first = insertAt({ text: place.text, after }, added.join(""), { ...formats, ...change });
+    const run = { insert: added.join(""), attributes: { ...formats, ...change } };
+    const first = insertAt({ text: place.text, after }, [run])[0]!;
     for (let at = 0; at < added.length; at++) copies.push(offsetId(first, at));
   }
   return copies;

@@ -61,7 +61,9 @@ export function editSpans(
       editor.keep(left.take(length), right.take(length));
     }
     while (left.position < fromEnd) editor.remove(left.take(fromEnd - left.position));
-    while (right.position < toEnd) editor.add(right.take(toEnd - right.position));
+    const added: Piece[] = [];
+    while (right.position < toEnd) added.push(right.take(toEnd - right.position));
+    for (const [owner, pieces] of Map.groupBy(added, (piece) => piece.owner)) editor.add(owner, pieces);
   }
 }
 
@@ -146,10 +148,13 @@ class SpanEditor {
     this.#ends.set(owner, offsetId(id, text.length - 1));
   }
 
-  add(wanted: Piece): void {
-    const place = this.#placeIn(wanted.owner);
+  add(owner: Shown, pieces: readonly Piece[]): void {
+    const place = this.#placeIn(owner);
     if (place === undefined) this.#host.onCutOff();
-    this.#record(wanted, place && insertAt(place, wanted.text, formatsOf(wanted.marks, this.#host.schema, undefined)));
+    const { schema } = this.#host;
+    const runs = pieces.map(({ text, marks }) => ({ insert: text, attributes: formatsOf(marks, schema, undefined) }));
+    const ids = place && insertAt(place, runs);
+    for (const [at, piece] of pieces.entries()) this.#record(piece, ids?.[at]);
   }
 
   #record({ owner, text, marks }: Piece, id: Y.ID | undefined): void {
