@@ -2,9 +2,9 @@
  * Runs each backup or restore job in its own worker thread, because it hashes and waits for disks for seconds at a
  * time.
  */
-import { AsyncResource } from "node:async_hooks";
 import { YarrowError } from "@yarrow/protocol";
 import type { YarrowErrorCode } from "@yarrow/protocol";
+import { SavedContext } from "../base/background.ts";
 import { messageOf } from "../base/error-message.ts";
 import { checkThreads } from "../base/check-threads.ts";
 import { BACKUP_LONG_MS, BACKUPS_AT_ONCE_MAX } from "../base/limits.ts";
@@ -76,11 +76,11 @@ export async function runInBackupThread<Result>(
   checkThreads();
   const thread = startThread<BackupRequest<unknown>, BackupThreadMessage>("backup");
   let outcome: BackupThreadMessage | undefined;
-  // Progress is reported in the caller's context.
-  const take = AsyncResource.bind((message: BackupThreadMessage) => {
-    if (message.kind === "progress") onProgress?.(message.progress);
+  const context = new SavedContext();
+  const take = (message: BackupThreadMessage): void => {
+    if (message.kind === "progress") context.runInAsyncScope(() => onProgress?.(message.progress));
     else outcome = message;
-  });
+  };
   thread.open(take).send({ job, stop, extraCas });
   signal?.addEventListener("abort", onAbort, { once: true });
   const { code, error } = await thread.ended;

@@ -16,16 +16,28 @@ export const clearImmediate: typeof timers.clearImmediate = timers.clearImmediat
 export const sleep: typeof timerPromises.setTimeout = timerPromises.setTimeout;
 export const nextTurn: typeof timerPromises.setImmediate = timerPromises.setImmediate;
 
+/** The async context in which it was created, for `runInAsyncScope`. */
+export class SavedContext extends AsyncResource {
+  constructor() {
+    super("Yarrow");
+  }
+
+  /** Without this, Jest reports the resource as an open handle. */
+  hasRef(): boolean {
+    return false;
+  }
+}
+
 // Node has no public way to get an empty context. A snapshot would not do, because frameworks load modules and create
 // the peer during their first request. Besides its ids, a resource holds only its context, under varying symbols.
-const empty = new AsyncResource("Yarrow");
+const empty = new SavedContext();
 for (const key of Object.getOwnPropertySymbols(empty))
   if (!String(key).includes("async_id")) Reflect.deleteProperty(empty, key);
 
 /** Runs `work`, and all that it starts, with every `AsyncLocalStorage` empty. */
 export function withoutContext<T>(work: () => T): T {
   // A resource of its own, because `enterWith` in a handler would change a shared one.
-  return empty.runInAsyncScope(() => new AsyncResource("Yarrow")).runInAsyncScope(work);
+  return empty.runInAsyncScope(() => new SavedContext()).runInAsyncScope(work);
 }
 
 export function setTimeout(callback: () => void, delayMs: number): NodeJS.Timeout {

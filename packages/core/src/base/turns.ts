@@ -5,8 +5,7 @@
  * Both share one queue, so that a client's old connection has ended before its new one begins. The number of open
  * connections bounds the queue.
  */
-import { AsyncResource } from "node:async_hooks";
-import { setImmediate } from "./background.ts";
+import { SavedContext, setImmediate } from "./background.ts";
 
 /** Connections that begin or end in one turn of the event loop. Higher: longer pauses during a reconnection storm. */
 export const CONNECTIONS_PER_TURN_MAX = 32;
@@ -18,7 +17,7 @@ let used = 0;
 export function inTurn(job: () => void): void {
   if (used === 0) setImmediate(nextTurn);
   if (used++ < CONNECTIONS_PER_TURN_MAX) return job();
-  const context = new AsyncResource("Yarrow");
+  const context = new SavedContext();
   waiting.push(() => context.runInAsyncScope(job));
 }
 

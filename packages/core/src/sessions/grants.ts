@@ -10,9 +10,9 @@
  *    reconnect with it.
  * 3. A stream of revocations can starve neither a request that revokes nor one that they cover only in part.
  */
-import { AsyncResource } from "node:async_hooks";
 import { YarrowError } from "@yarrow/protocol";
 import type { SubscriberId } from "@yarrow/replica";
+import { SavedContext } from "../base/background.ts";
 import type { Authorizer, Grant, Refused, Subject } from "../auth/authorize.ts";
 import { AUTHORIZE_UNAVAILABLE } from "../auth/authorize.ts";
 import type { GrantFilter } from "../auth/revocation-list.ts";
@@ -36,8 +36,8 @@ interface Watch {
   readonly request: AskingRequest;
   readonly subject: Subject;
   readonly answered: (answer: Grant | Refused) => void;
-  /** The async context of the request, in which `authorize` runs whatever has caused a renewal. */
-  readonly context: AsyncResource;
+  /** The async context of the request, in which every renewal calls `authorize`. */
+  readonly context: SavedContext;
   grant: Grant;
   timer: NodeJS.Timeout | undefined;
 }
@@ -108,7 +108,7 @@ export class Grants {
    * the watch, and so does calling the returned function.
    */
   watch(request: AskingRequest, subject: Subject, grant: Grant, answered: Watch["answered"]): () => void {
-    const watch: Watch = { request, subject, grant, answered, context: new AsyncResource("Yarrow"), timer: undefined };
+    const watch: Watch = { request, subject, grant, answered, context: new SavedContext(), timer: undefined };
     this.#watches.add(watch);
     this.#wait(watch);
     return () => this.#stop(watch);
