@@ -16,6 +16,7 @@ import { ProcessFrontend } from "./server/frontend.ts";
 import type { Frontend } from "./server/frontend.ts";
 import { createBackend } from "./peer-backend.ts";
 import { createPeerMethods } from "./peer-methods.ts";
+import { checkPeerName } from "./members/peer-names.ts";
 import { PeerServices } from "./peer-services.ts";
 import type { Lifecycle, PeerContext } from "./peer-context.ts";
 import type { PeerParts } from "./peer-services.ts";
@@ -125,6 +126,7 @@ export class RunningPeer implements PeerContext {
     // receive the clients' final edits and awareness removals.
     await loop.settled();
     await sessions.closeAll();
+    loop.submit({ type: "closing", isNamed: this.parts.options.name !== checkPeerName(undefined) });
     await loop.settled();
     await features.flush();
     await links.closeAll();

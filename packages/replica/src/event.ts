@@ -48,6 +48,7 @@ export type Event =
   | ForgetPeer
   | SetPeers
   | SetHealth
+  | Closing
   | CredentialsChanged
   | SetRole
   | Compact
@@ -315,6 +316,13 @@ export interface ForgetPeer {
 export interface SetHealth {
   readonly type: "set-health";
   readonly health: Pick<HealthReport, "problems" | "freePercent" | "repairs"> & { readonly isDiskFull: boolean };
+}
+
+/** The peer is about to close its links on purpose. */
+export interface Closing {
+  readonly type: "closing";
+  /** Whether it has another name than the default. */
+  readonly isNamed: boolean;
 }
 
 /** Replaces the configured addresses. */

@@ -236,7 +236,10 @@ function assembleLinks(
   const directory = createDirectory(options, () => membership);
   const common = { ...options, ...hooks, directory };
   const isCatchingUp = (): boolean => readiness.isWaiting;
-  const membership: Membership = new Membership({ ...common, isCatchingUp, links: () => links }, now);
+  const isReporting = (): boolean => sites.isReporting;
+  const siteLinks = () => (sites.isReporting ? sites.list.keptLinks() : undefined);
+  const topology = { isCatchingUp, isReporting, siteLinks, links: () => links };
+  const membership: Membership = new Membership({ ...common, ...topology }, now);
   const offered = FEATURE_EXPRESS_REPAIR | FEATURE_RESUMPTION | (options.compression ? FEATURE_COMPRESSION : 0);
   const links: Links = new Links({
     ...common,
@@ -252,7 +255,7 @@ function assembleLinks(
   });
   const readiness: Readiness = new Readiness({ ...common, links, isNew: () => filling.isNew }, now);
   const filling: Filling = new Filling({ ...common, ...documents, membership, links, readiness }, now);
-  const sites: Sites = new Sites({ ...common, membership, links, readiness, filling });
+  const sites: Sites = new Sites({ ...common, membership, links, readiness, filling }, now);
   return { directory, membership, links, readiness, filling, sites, linkHealth: new LinkHealth({ ...common, links }) };
 }
 

@@ -386,10 +386,12 @@ export class Replica {
         this.#parts.links.hurryDials(now);
         return void this.#later.push((then) => this.#parts.reconciler.hurry(then));
       case "forget-peer":
+      case "closing":
       case "set-health":
         return this.#parts.sites.takeEvent(event, now);
       case "set-peers":
-        return this.#parts.membership.setPeers(event.peers, now);
+        this.#parts.membership.setPeers(event.peers, now);
+        return this.#parts.sites.list.peersChanged(now);
       case "credentials-changed":
         return this.#parts.links.recheckCredentials(now);
       case "set-role":

@@ -41,8 +41,8 @@ export class NeighbourRows implements NeighbourStore {
 function parse(key: string, value: string): Neighbour | undefined {
   try {
     const stored = JSON.parse(value) as Neighbour;
-    const { peerId, name = "", url = "", addresses, firstAt, seenAt, reportedAt, report } = stored;
-    const texts = [name, url, ...addresses, ...(report ? [report.state, ...report.problems] : [])];
+    const { peerId, name = "", url = "", configuredUrl = "", addresses, firstAt, seenAt, reportedAt, report } = stored;
+    const texts = [name, url, configuredUrl, ...addresses, ...(report ? [report.state, ...report.problems] : [])];
     const counts = report ? [report.freePercent ?? 0, report.repairs, report.quarantined] : [];
     const isSound =
       /^[0-9a-f]{32}$/.test(peerId) &&

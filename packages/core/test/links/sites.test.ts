@@ -37,6 +37,23 @@ it("[SITE1] [SITE3] an office keeps a site and its last report across a restart,
   expect((await startPeer(options)).status().links).toEqual([]);
 });
 
+it.each([
+  ["is a job", {}, 1, []],
+  ["has a name", { name: "shop-1" }, 1, ["waiting"]],
+  ["has an address", { listen: "127.0.0.1:0" }, 1, ["waiting"]],
+  ["has run before", {}, 2, ["waiting"]],
+])("[SITE9] an office lists a peer that has closed, unless it is a job: it %s", async (_, options, runs, states) => {
+  const office = await startPeer({ cluster: "shops", discovery: false });
+  const common = { cluster: "shops", data: temporaryFolder(), listen: undefined, peers: [office.url] };
+  for (let run = 0; run < runs; run++) {
+    const peer = await startPeer({ ...common, ...options });
+    await until(() => office.status().links[0]?.health?.state === "ready");
+    await peer.close();
+    await until(() => office.status().links.every(({ state }) => state !== "open"));
+  }
+  expect(office.status().links.map(({ state }) => state)).toEqual(states);
+});
+
 it("[SITE3] the report of a space has the problems of its process, and not those of another space", async () => {
   const office = await startPeer({ cluster: "shops", spaces: { sales: {} } });
   const data = temporaryFolder();

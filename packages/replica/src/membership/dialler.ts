@@ -10,6 +10,8 @@
  * 2. Configured addresses are always candidates. They are preferred when there is no link. When the view is full they
  *    are still tried occasionally, as are peers that seem to be gone. This is how a partitioned cluster reconnects.
  *    The address of a peer's invitation is treated alike for as long as it is known.
+ * 3. A site dials its offices even with a full view, because they list it as away without a link. It stops when an
+ *    office has dropped the link as surplus.
  */
 import type { PeerId, Role, LinkPriority } from "@yarrow/protocol";
 import type { ReplicaConfig } from "../config.ts";
@@ -35,6 +37,9 @@ const FILL_MS = 5_000;
 const FILL_MAX_MS = 60_000;
 /** Newly joined peers that may be waiting to be dialled. */
 const JOINED_MAX = 12;
+/** More configured addresses than this are a list of the cluster's members, and not the offices of a site. */
+const OFFICES_MAX = 3;
+const NOT_AN_OFFICE: ReadonlySet<unknown> = new Set(["YARROW_LINK_SHED", "YARROW_LINK_LIMIT", "YARROW_LINK_SELF"]);
 
 export interface DiallerParts {
   readonly config: ReplicaConfig;
@@ -47,6 +52,8 @@ export interface DiallerParts {
   /** The address in this peer's own invitation. */
   readonly inviter?: string | undefined;
   readonly isCatchingUp?: () => boolean;
+  /** Whether this peer reports its health, and so can be a site. */
+  readonly isReporting?: () => boolean;
   readonly isLinked: (peerId: PeerId) => boolean;
   /** Whether no link is open. */
   readonly isAlone: () => boolean;
@@ -78,6 +85,7 @@ export class Dialler {
     if (views.mesh) return directory.takeDue(now, mayDial);
     const kept = this.#keepsSome ? directory.takeDue(now, mayDial, (target) => this.#keeps(target)) : [];
     const chosen = [
+      ...this.#missingOffices(),
       ...this.#takeJoined(now, mayDial),
       ...this.#takeRound(now, mayDial),
       ...this.#takeExtra(now, mayDial),
@@ -91,7 +99,8 @@ export class Dialler {
     const joined = this.#joined.size > 0 ? this.#joinedAt : Number.POSITIVE_INFINITY;
     const kept = this.#keepsSome ? directory.nextAmong((target) => this.#keeps(target)) : Number.POSITIVE_INFINITY;
     const extra = isAlone() ? Number.POSITIVE_INFINITY : Math.min(this.#probeAt, this.#refreshAt);
-    return Math.min(joined, kept, this.#roundAt, extra);
+    const offices = this.#missingOffices().flatMap((target) => (isOut(target) ? [] : target.dueAt));
+    return Math.min(joined, kept, this.#roundAt, extra, ...offices);
   }
 
   /** Returns the priority to announce in the hello of a dial to this address. */
@@ -105,7 +114,7 @@ export class Dialler {
       target !== undefined &&
       this.#isEntry(target) &&
       target.trouble?.code === "YARROW_VIEW_FULL" &&
-      (views.mesh || views.links().length < views.floor())
+      (views.mesh || views.links().length < views.floor() || this.#missingOffices().includes(target))
     )
       return "join";
     return views.mesh || this.#extra.has(url) || views.links().length < views.floor() ? "high" : "low";
@@ -151,6 +160,14 @@ export class Dialler {
   hurry(now: number): void {
     this.#rounds = 0;
     this.#roundAt = now;
+  }
+
+  /** Invariant 3. A peer without any link dials only in its rounds. */
+  #missingOffices(): Target[] {
+    const { directory, isReporting, isAlone } = this.#parts;
+    const entries = isReporting?.() && !isAlone() ? directory.targets().filter((target) => this.#isEntry(target)) : [];
+    if (entries.length > OFFICES_MAX) return [];
+    return entries.filter((target) => !this.#leadsToLinked(target) && !NOT_AN_OFFICE.has(target.trouble?.code));
   }
 
   #takeJoined(now: number, mayDial: MayDial): Target[] {

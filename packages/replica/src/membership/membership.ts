@@ -13,6 +13,7 @@ import { MeteredDials } from "../metered/metered-dials.ts";
 import type { Store } from "../store.ts";
 import { AddressBook } from "./address-book.ts";
 import { Dialler } from "./dialler.ts";
+import type { DiallerParts } from "./dialler.ts";
 import type { Directory, MayDial, Target } from "./directory.ts";
 import { isOut } from "./directory.ts";
 import { Exchange } from "./exchange.ts";
@@ -21,6 +22,7 @@ import type { Member } from "./roster.ts";
 import { Roster } from "./roster.ts";
 import { Unreachable } from "./unreachable.ts";
 import { Views } from "./views.ts";
+import type { ViewsParts } from "./views.ts";
 
 /** How often live peers are recounted, since peers drop out by falling silent. */
 const RECOUNT_MS = 5_000;
@@ -29,7 +31,7 @@ const RECOUNT_AT_ONCE_LINKS = 64;
 /** How often the last-seen times of peers are written to disk. */
 const NOTED_MS = 60 * 60_000;
 
-export interface MembershipParts {
+export interface MembershipParts extends Pick<DiallerParts, "isReporting">, Pick<ViewsParts, "siteLinks"> {
   readonly config: ReplicaConfig;
   readonly random: () => number;
   readonly store: Store;

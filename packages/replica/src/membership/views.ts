@@ -13,6 +13,7 @@
  * 4. A view holds the links that carry changes: for a writer its links to writers, for a follower its links to its
  *    sources.
  * 5. A peer that has no other way into the cluster is never declined, so one office can serve `linksMax` sites.
+ * 6. The link of a site is neither declined nor dropped, within the limit of `sites/site-list.ts`.
  *
  * Unlike in the paper, no neighbour is evicted for a newcomer. A view accepts peers that need a link more, up to twice
  * its size, and then asks its neighbours in turn whether their link can be dropped. A peer that declines a link also
@@ -52,6 +53,8 @@ export interface ViewsParts {
   readonly peerId: PeerId;
   readonly role: () => Role;
   readonly discovery: boolean;
+  /** Returns the test for invariant 6. */
+  readonly siteLinks?: () => ((link: Link) => boolean) | undefined;
 }
 
 export class Views {
@@ -135,7 +138,7 @@ export class Views {
     const kind = this.kindOf(link);
     if (this.mesh || kind === "kept") return true;
     if (kind === "idle") return false;
-    if (link.wish === "join") return true;
+    if (link.wish === "join" || this.#parts.siteLinks?.()?.(link)) return true;
     const same = this.#open().filter((other) => other !== link && this.kindOf(other) === kind).length;
     const target = kind === "feeding" && role() === "writer" ? FED_MAX : this.target();
     return same < (link.wish === "high" ? 2 * target : target);
@@ -208,6 +211,7 @@ export class Views {
     if (this.mesh) return false;
     const kind = this.kindOf(link);
     if (kind === "kept" || kind === "idle") return kind === "idle";
+    if (this.#parts.siteLinks?.()?.(link)) return false;
     const view = this.links();
     if (kind === "feeding") return role() === "writer" || view.length > this.target();
     if (view.length <= this.floor()) return false;
@@ -220,7 +224,9 @@ export class Views {
     if (this.mesh) return [];
     const idle = this.#open().filter((link) => this.kindOf(link) === "idle");
     const view = this.links();
-    return view.length > this.target() ? [...idle, ...view] : idle;
+    if (view.length <= this.target()) return idle;
+    const isSite = this.#parts.siteLinks?.();
+    return [...idle, ...view.filter((link) => !isSite?.(link))];
   }
 
   #open(): readonly Link[] {

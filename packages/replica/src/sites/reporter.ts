@@ -54,6 +54,7 @@ export class Reporter {
   /** The part of the report that the engine does not know by itself. */
   #outer: SetHealth["health"] | undefined;
   #checkAt = Number.POSITIVE_INFINITY;
+  #hasLeft = false;
 
   constructor(parts: ReporterParts) {
     this.#parts = parts;
@@ -63,6 +64,17 @@ export class Reporter {
   set(outer: SetHealth["health"], now: number): void {
     this.#outer = outer;
     this.checkSoon(now);
+  }
+
+  get isReporting(): boolean {
+    return this.#outer !== undefined;
+  }
+
+  /** Tells all neighbours at once that they need not list this peer when it is away. */
+  leave(now: number): void {
+    this.#hasLeft = true;
+    for (const link of this.#parts.links().open()) this.#toldOn(link).delete(SELF);
+    this.#checkAt = this.isReporting ? now : this.#checkAt;
   }
 
   checkSoon(now: number): void {
@@ -85,11 +97,11 @@ export class Reporter {
     for (const link of listeners) {
       const isUpstream = upstream.links.has(link);
       if (isUpstream) this.#relay(link, upstream.peers, now);
-      if (report.state === "joining" && now - link.openSince < JOINING_HELD_MS) {
+      if (report.state === "joining" && now - link.openSince < JOINING_HELD_MS && !this.#hasLeft) {
         this.checkSoon(now);
         continue;
       }
-      const depends = isUpstream || (link.weDialled && waysOut.every((other) => other === link));
+      const depends = !this.#hasLeft && (isUpstream || (link.weDialled && waysOut.every((other) => other === link)));
       const isMeteredSite = link.metered && !depends && sites.get(link.peerId)?.isSite === true;
       const intervalMs = isMeteredSite ? METERED_SITE_INTERVAL_MS : REPORT_INTERVAL_MS;
       const told = { content: JSON.stringify([depends, report]), isLinked: true, at: now };

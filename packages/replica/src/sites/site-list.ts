@@ -5,20 +5,26 @@
  * Invariants
  * 1. A *site* is a neighbour whose way into the cluster is this peer. It says so in its report. Until then, and for
  *    earlier releases, that is inferred from its hello.
- * 2. A site stays listed until it is forgotten, is replaced by its new disk, or shows that it has enough other links.
- *    Neither time nor hearsay removes it, because a peer that was cut off passes on old news as fresh.
- * 3. The list affects no link and no document.
+ * 2. A site stays listed until it is forgotten, is replaced by its new disk, or loses its configured address. Neither
+ *    time nor hearsay removes it, because a peer that was cut off passes on old news as fresh.
+ * 3. Only the end of its link shows that a site is away, so partial views keep that link. Beyond `KEPT_LINKS_MAX`, a
+ *    site that has enough other links loses it, and leaves the list.
  */
 import type { Health, HealthReport, PeerId } from "@yarrow/protocol";
 import type { Credentials } from "../links/credentials.ts";
 import type { Link } from "../links/link.ts";
 import type { Links } from "../links/links.ts";
+import type { Directory } from "../membership/directory.ts";
 import { StoreFullError } from "../store.ts";
 import { cleanReport, reportsHealth } from "./report.ts";
 import { findReplaced } from "./replacement.ts";
 
 /** Neighbours that are remembered. Beyond this, one that is no site is dropped, or else the site away longest. */
 const NEIGHBOURS_MAX = 4_096;
+/** Sites whose links are kept although they have others. It bounds the load on the seed of a large cluster. */
+const KEPT_LINKS_MAX = 256;
+/** A peer that stays linked this long after its configured address was removed is not being decommissioned. */
+const DECOMMISSION_MS = 10 * 60_000;
 /** Advertised addresses remembered per neighbour. */
 const ADDRESSES_KEPT_MAX = 4;
 /** How often the time is stored while sites are linked. After a crash, their absence counts from that time. */
@@ -36,6 +42,8 @@ export interface Neighbour {
   url: string | undefined;
   /** The addresses that it advertised, even those that are useless here. */
   addresses: readonly string[];
+  /** The address under which this peer was last configured to dial it, whichever side dialled. */
+  configuredUrl?: string | undefined;
   isSite: boolean;
   isLinked: boolean;
   /** When its first link opened. */
@@ -57,6 +65,7 @@ export interface SiteListParts {
   readonly peerId: PeerId;
   readonly peerName?: string;
   readonly links: () => Links;
+  readonly directory: Directory;
   readonly credentials?: Credentials | undefined;
   /** If omitted, the list lasts only as long as the process. */
   readonly neighbours?: NeighbourStore | undefined;
@@ -71,6 +80,7 @@ export class SiteList {
   /** Whether a peer may have replaced another since the last search: it is new, or has left and may have a successor. */
   #mayBeReplaced = false;
   #newestAt = 0;
+  #peersChangedAt = 0;
   #writeAt = Number.POSITIVE_INFINITY;
 
   constructor(parts: SiteListParts) {
@@ -84,6 +94,7 @@ export class SiteList {
       Object.assign(neighbour, { isLinked: false, seenAt: Math.max(neighbour.seenAt, notedAt) });
       this.#changed.set(neighbour.peerId, neighbour);
     }
+    for (const neighbour of this.#known.values()) this.#dropIfRemoved(neighbour);
   }
 
   get(peerId: PeerId | undefined): Readonly<Neighbour> | undefined {
@@ -92,6 +103,24 @@ export class SiteList {
 
   all(): Iterable<Readonly<Neighbour>> {
     return this.#known.values();
+  }
+
+  /** Returns a test for invariant 3. A configured peer needs no link, because dials show whether it is away. */
+  keptLinks(): (link: Link) => boolean {
+    const isKept = ({ peerId }: Link): boolean => {
+      const neighbour = this.get(peerId);
+      return neighbour?.isSite === true && neighbour.configuredUrl === undefined;
+    };
+    return this.#parts.links().open().filter(isKept).length <= KEPT_LINKS_MAX ? isKept : () => false;
+  }
+
+  /** Call when the configured addresses have been replaced. */
+  peersChanged(now: number): void {
+    this.#peersChangedAt = now;
+    for (const neighbour of this.#known.values()) {
+      if (neighbour.isLinked) this.#noteConfigured(neighbour);
+      else this.#dropIfRemoved(neighbour);
+    }
   }
 
   linkOpened(link: Link, now: number): void {
@@ -105,6 +134,7 @@ export class SiteList {
     this.#mayBeReplaced ||= neighbour.firstAt === now;
     neighbour.url = link.dialled ?? neighbour.url;
     neighbour.addresses = link.advertised.slice(0, ADDRESSES_KEPT_MAX);
+    this.#noteConfigured(neighbour);
     if (!reportsHealth(link)) neighbour.report = undefined;
     this.#store(neighbour, now);
   }
@@ -126,7 +156,7 @@ export class SiteList {
     this.#store(neighbour, now + REPORT_WRITE_MS);
   }
 
-  /** Call when a link was declined or dropped because the other peer has enough other links. */
+  /** The peer is no longer a site, as when its link was declined or dropped because it has enough others. */
   spared(peerId: PeerId): void {
     const neighbour = this.#known.get(peerId);
     if (neighbour?.isSite !== true) return;
@@ -141,6 +171,7 @@ export class SiteList {
     neighbour.isLinked = false;
     neighbour.seenAt = link.heardAt;
     this.#mayBeReplaced ||= this.#newestAt > neighbour.seenAt;
+    this.#dropIfRemoved(neighbour);
     this.#store(neighbour, now);
     // The status will never list this peer, so its times are of no use.
     if (!neighbour.isSite && neighbour.url === undefined && !link.advertises) this.forget(neighbour.peerId);
@@ -158,6 +189,7 @@ export class SiteList {
   wake(now: number): void {
     if (now < this.#writeAt) return;
     if (this.#mayBeReplaced) this.#dropReplaced(now);
+    this.#keepStaying(now);
     try {
       this.#parts.neighbours?.write(this.#changed, now);
       this.#changed.clear();
@@ -180,6 +212,35 @@ export class SiteList {
   #mayBeSite(link: Link): boolean {
     const isMember = link.proved && (this.#parts.credentials?.statements?.digest().length ?? 0) > 0;
     return link.hello?.role === "writer" || link.advertises || isMember;
+  }
+
+  #noteConfigured(neighbour: Neighbour): void {
+    const { peerId, url, addresses } = neighbour;
+    const configuredUrl = [url ?? "", ...addresses].find((address) => {
+      const target = this.#parts.directory.get(address);
+      return target?.configured === true && (target.peerId ?? peerId) === peerId;
+    });
+    if (configuredUrl === undefined || configuredUrl === neighbour.configuredUrl) return;
+    neighbour.configuredUrl = configuredUrl;
+    this.#store(neighbour, 0);
+  }
+
+  #isRemoved({ configuredUrl }: Neighbour): boolean {
+    return configuredUrl !== undefined && this.#parts.directory.get(configuredUrl)?.configured !== true;
+  }
+
+  /** Call it for a peer that is away. An operator who takes its address out of the settings does not expect it back. */
+  #dropIfRemoved(neighbour: Neighbour): void {
+    if (this.#isRemoved(neighbour)) this.spared(neighbour.peerId);
+  }
+
+  #keepStaying(now: number): void {
+    for (const neighbour of this.#known.values()) {
+      if (!neighbour.isLinked || !this.#isRemoved(neighbour)) continue;
+      if (now - Math.max(neighbour.seenAt, this.#peersChangedAt) < DECOMMISSION_MS) continue;
+      neighbour.configuredUrl = undefined;
+      this.#store(neighbour, now);
+    }
   }
 
   #add(peerId: PeerId, now: number): Neighbour {

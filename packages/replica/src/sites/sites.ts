@@ -4,7 +4,7 @@
  */
 import type { ClusterId, HealthMessage, PeerId } from "@yarrow/protocol";
 import { normalPeerAddress } from "@yarrow/protocol";
-import type { ForgetPeer, SetHealth } from "../event.ts";
+import type { Closing, ForgetPeer, SetHealth } from "../event.ts";
 import type { Link } from "../links/link.ts";
 import { withoutLoopback } from "../membership/loopback.ts";
 import type { Hold } from "../membership/membership.ts";
@@ -17,10 +17,15 @@ import type { Neighbour, SiteListParts } from "./site-list.ts";
 import { describeSites } from "./site-status.ts";
 import type { SitesStatus } from "./site-status.ts";
 
+/** The longest run of a peer that can count as a finished job. */
+const JOB_MS_MAX = 6 * 60 * 60_000;
+
 type Engine = "store" | "links" | "membership" | "directory" | "filling" | "readiness";
 
 export interface SitesParts
-  extends Pick<StatusParts, Engine>, Omit<SiteListParts, "links" | "replaced">, Pick<ReporterParts, "inviter"> {
+  extends Pick<StatusParts, Engine>, Omit<SiteListParts, Engine | "replaced">, Pick<ReporterParts, "inviter"> {
+  readonly addresses: readonly string[];
+  readonly metered?: boolean | undefined;
   /** The number of documents that are quarantined only in memory. */
   readonly failedDocuments: (now: number) => number;
   readonly clusterId: () => ClusterId | undefined;
@@ -31,19 +36,28 @@ export class Sites {
   readonly #reporter: Reporter;
   readonly #relayed = new RelayedReports();
   readonly #parts: SitesParts;
+  /** A peer that began empty, and has no address, name, invitation or metered line, is a job if it closes before this. */
+  readonly #jobUntil: number;
 
-  constructor(parts: SitesParts) {
+  constructor(parts: SitesParts, now: number) {
     this.#parts = parts;
+    const mayBeJob = parts.filling.isNew && parts.addresses.length === 0 && !parts.inviter && !parts.metered;
+    this.#jobUntil = mayBeJob ? now + JOB_MS_MAX : Number.NEGATIVE_INFINITY;
     const links = () => parts.links;
-    this.list = new SiteList({ ...parts, links, replaced: (former, now) => this.#replaced(former, now) });
+    this.list = new SiteList({ ...parts, links, replaced: (former, at) => this.#replaced(former, at) });
     const { store, failedDocuments, clusterId, filling, readiness } = parts;
     this.#reporter = new Reporter({
       ...parts,
       links,
       sites: this.list,
       isJoining: () => clusterId() === undefined || filling.stage !== "filled" || readiness.status !== undefined,
-      quarantined: (now) => store.countQuarantined() + failedDocuments(now),
+      quarantined: (at) => store.countQuarantined() + failedDocuments(at),
     });
+  }
+
+  /** An engine that is never told its health is neither a site nor an office, and keeps no links for that purpose. */
+  get isReporting(): boolean {
+    return this.#reporter.isReporting;
   }
 
   linkOpened(link: Link, now: number): void {
@@ -63,9 +77,10 @@ export class Sites {
     this.#reporter.checkSoon(now);
   }
 
-  takeEvent(event: ForgetPeer | SetHealth, now: number): void {
+  takeEvent(event: Closing | ForgetPeer | SetHealth, now: number): void {
     if (event.type === "forget-peer") this.#forget(event.peer, now);
-    else this.#reporter.set(event.health, now);
+    else if (event.type === "set-health") this.#reporter.set(event.health, now);
+    else if (!event.isNamed && now < this.#jobUntil) this.#reporter.leave(now);
   }
 
   /** Returns why a peer, given by id or address, cannot be forgotten, or undefined if it can. */

@@ -123,6 +123,76 @@ describe("a site that is away", () => {
     expect(fleet.peers.flatMap((peer) => fleet.away(peer))).toEqual([]);
   });
 
+  it("[SITE1] is listed although it has enough other links, also after restarts at both ends", () => {
+    const fleet = new Fleet();
+    const options = { neighbours: createDisk(), url: "ws://office:1" };
+    let office = fleet.start(options);
+    const shops = Array.from({ length: 16 }, () => fleet.start({ peers: [office.url] }));
+    const unlinked = () => idsOf(shops.filter((shop) => fleet.entryOf(shop, office)?.state !== "open"));
+    fleet.run(MINUTE);
+    expect([office.replica.status(fleet.now).membership.mode, unlinked()]).toEqual(["views", []]);
+
+    for (const peer of [office, shops[0]!]) fleet.remove(peer);
+    fleet.run(MINUTE);
+    office = fleet.start({ ...options, store: office.store });
+    shops[0] = fleet.start({ peers: [office.url], store: shops[0]!.store, url: shops[0]!.url });
+    fleet.run(MINUTE);
+    expect(unlinked()).toEqual([]);
+    for (const shop of shops.slice(0, 3)) fleet.remove(shop);
+    fleet.run(MINUTE);
+    expect(fleet.away(office)).toEqual(idsOf(shops.slice(0, 3)));
+  });
+
+  it("[SITE1] is listed if it had links with its tills before it reached an office with many sites", LONG, () => {
+    const fleet = new Fleet();
+    const office = fleet.start();
+    for (let count = 0; count < 14; count++) fleet.shop(office);
+    const server = fleet.start();
+    const tills = Array.from({ length: 7 }, () => fleet.start({ peers: [server.url] }));
+    fleet.run(10_000);
+    fleet.step(server, { type: "set-peers", peers: [office.url] });
+    fleet.run(3 * MINUTE);
+    for (const peer of [server, ...tills]) fleet.remove(peer);
+    fleet.run(MINUTE);
+    expect(fleet.away(office)).toEqual(idsOf([server]));
+  });
+
+  it.each([
+    [256, false],
+    [257, true],
+  ])("[SITE1] is asked to drop its link only beyond the limit: %i sites", (length, isAsked) => {
+    const fleet = new Fleet();
+    const office = fleet.start();
+    const sites = Array.from({ length }, (_, index) => new Stranger(fleet, office, 100 + index, { wish: "join" }));
+    fleet.run(10_000);
+    expect(sites.some((site) => site.heard("disconnect").length > 0)).toBe(isAsked);
+  });
+
+  it.each([
+    ["after it has stopped", undefined, false],
+    ["just before it stops", MINUTE, false],
+    ["long before it stops", 21 * MINUTE, true],
+  ])("[SITE8] has its address removed from the settings %s", (_, staysMs, isListed) => {
+    for (const restarts of [true, false]) {
+      const fleet = new Fleet();
+      const peers = ["ws://pod-0:1", "ws://pod-1:1", "ws://pod-2:1"];
+      const options = { neighbours: createDisk(), discovery: false, url: peers[0], peers };
+      let office = fleet.start(options);
+      const pods = peers.slice(1).map((url) => fleet.start({ discovery: false, url, peers }));
+      const shop = fleet.shop(office, { discovery: false });
+      fleet.run(MINUTE);
+      for (const peer of staysMs ? [shop] : [shop, ...pods]) fleet.remove(peer);
+      if (restarts) {
+        fleet.remove(office);
+        office = fleet.start({ ...options, peers: [office.url], store: office.store });
+      } else fleet.step(office, { type: "set-peers", peers: [office.url] });
+      fleet.run(staysMs ?? 0);
+      for (const pod of staysMs ? pods : []) fleet.remove(pod);
+      fleet.run(MINUTE);
+      expect(fleet.away(office)).toEqual(idsOf(isListed ? [...pods, shop] : [shop]));
+    }
+  });
+
   it("[SITE2] is replaced by a new peer with its name", () => {
     const fleet = new Fleet();
     const office = fleet.start({ peerName: "office" });
