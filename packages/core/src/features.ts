@@ -154,6 +154,7 @@ export class Features {
       reachOf: (name) => reachOf(store, name),
       filesOf: (name) => erasedFilesOf(store, name),
       sweepUploads: () => this.#sweepUploads(),
+      flush: () => this.authors.flush(),
       settle: (names) => finisher.settle(names),
     });
     const finisher = new Finisher({

@@ -99,7 +99,7 @@ export async function finishErasure(
 ): ReturnType<PeerBackend["finishErasure"]> {
   const wiped = features.erasures.wiped(signal, timeoutMs);
   const [archived] = await Promise.all([features.erasures.unarchive(name, signal), wiped]);
-  const { former, renamedTo } = await features.erasures.reach(name);
+  const { former, renamedTo } = await features.erasures.wholeReach(name);
   const formerNames = [...new Set(former.map((place) => place.name))].sort();
   const { links, archive } = peer.status();
   const holding = [

@@ -19,6 +19,8 @@ export const MESSAGE_AWARENESS = 1;
 /** Sent only by servers. */
 export const MESSAGE_AUTH = 2;
 export const MESSAGE_QUERY_AWARENESS = 3;
+/** Sent alone by Yarrow's client; see `wire/codes.ts` there. */
+const MESSAGE_SYNCED_BEFORE = 119;
 
 /** The Yjs encodings of an empty state vector and an empty update. */
 const NO_CLOCKS = Uint8Array.of(0);
@@ -29,7 +31,8 @@ export type ClientMessage =
   /** `answer` marks a SyncStep2, which a client sends in reply to SyncStep1 even if it has no changes. */
   | { readonly type: "update"; readonly update: Uint8Array; readonly answer: boolean }
   | { readonly type: "awareness"; readonly states: readonly DecodedState[] }
-  | { readonly type: "query-awareness" };
+  | { readonly type: "query-awareness" }
+  | { readonly type: "synced-before" };
 
 /** Returns the known messages of one frame, in order. Errors: YARROW_FRAME_INVALID. */
 export function decodeClientFrame(
@@ -72,6 +75,8 @@ function decodeMessage(
       return { type: "awareness", states: readPresence(reader, config, knows, isEcho) };
     case MESSAGE_QUERY_AWARENESS:
       return { type: "query-awareness" };
+    case MESSAGE_SYNCED_BEFORE:
+      return reader.remaining === 0 ? { type: "synced-before" } : undefined;
     default:
       return undefined;
   }

@@ -346,6 +346,8 @@ export class Relay {
       session.answers = true;
       return this.#attach(session, message.stateVector);
     }
+    // Other clients may use this type for messages of their own.
+    if (message.type === "synced-before") return void (session.wasSynced = session.backsOff);
     if (session.state.kind === "silent") return this.#hearEarly(session, message);
     if (!isAttached(session)) return;
     switch (message.type) {
@@ -382,6 +384,7 @@ export class Relay {
       // A SyncStep2 is all that the client has, so asking again about a gap in it would not help.
       answersGaps: session.answers && !answer,
       ownClient: session.ownClient ?? undefined,
+      wasSynced: session.wasSynced,
       isLive: session.hasSentState && !answer,
     } as const;
     const isCrowded = this.sessionsOf(name) > this.#config.editsCrowd || this.#outbox.isPacing(name);

@@ -77,6 +77,8 @@ export interface Session {
   answers: boolean;
   /** Whether it has sent its state. Until then, its updates may be edits that it made offline. */
   hasSentState: boolean;
+  /** Whether it has said that its content comes from a peer. */
+  wasSynced: boolean | undefined;
   /** The session's own awareness client id, once known. */
   clientId: number | undefined;
   /**
@@ -125,6 +127,7 @@ export function createSession(opened: SessionOpened, now: number): Session {
     returns: false,
     answers: false,
     hasSentState: false,
+    wasSynced: undefined,
     clientId: undefined,
     ownClient: undefined,
     admitted: false,

@@ -103,6 +103,8 @@ export interface Edit {
   readonly isStored?: boolean | undefined;
   /** The fingerprint of the state that the edit was computed from. On that state, it needs no search for conflicts. */
   readonly madeOn?: string | undefined;
+  /** The sender has its content from a peer, so the edit never begins a different document. */
+  readonly wasSynced?: boolean | undefined;
   readonly expects?: Expected;
   /** The edit is checked and acknowledged like any other, but not applied. */
   readonly isTrial?: boolean | undefined;

@@ -66,6 +66,7 @@ export { withoutContainers } from "./document/container-ids.ts";
 export { showCommonHistory } from "./document/seed.ts";
 export {
   endingMarks,
+  broughtMark,
   endingOf,
   isFenceFull,
   isMark,

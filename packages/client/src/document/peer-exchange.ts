@@ -15,6 +15,7 @@ import {
   MESSAGE_AUTH,
   MESSAGE_CONFLICTS,
   MESSAGE_SYNC,
+  MESSAGE_SYNCED_BEFORE,
   REASON_ERASED,
   REASON_SAVED,
   SYNC_STEP_1,
@@ -120,6 +121,7 @@ export class PeerExchange {
   #receiveRights(decoder: decoding.Decoder): void {
     // Only the first release rejects unknown messages, and it announces no rights.
     this.#document.provider.ws?.send(Uint8Array.of(MESSAGE_CONFLICTS));
+    if (this.isKnownToPeers) this.#document.provider.ws?.send(Uint8Array.of(MESSAGE_SYNCED_BEFORE));
     this.#document.publish({ readOnly: decoding.readVarUint(decoder) === AUTH_DENIED });
   }
 

@@ -120,7 +120,7 @@ export interface Peer<Doc = Y.Doc>
    * Resolves once this peer has scrubbed the content from its files. The signal cancels only the wait.
    * Errors: YARROW_DOCUMENT_NOT_FOUND (the name was never used), YARROW_FOLLOWER, YARROW_STORE_FULL,
    * YARROW_DOCUMENT_CHANGED (`expects` does not match), YARROW_TIMEOUT (erased, but scrubbing took longer than
-   * `timeoutMs`, by default 2 minutes).
+   * `timeoutMs`, by default 2 minutes, or the document was renamed to a name that has not reached this peer yet).
    */
   erase(name: string, options?: Pick<WriteOptions, "expects" | "timeoutMs" | "signal">): Promise<EraseReport>;
   /**

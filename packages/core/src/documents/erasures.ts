@@ -46,6 +46,8 @@ interface ErasuresParts {
   readonly sweepUploads: () => Promise<void>;
   /** Finishes the erasure under these names; see `lineage/finisher.ts`. */
   readonly settle: (names: readonly string[]) => Promise<void>;
+  /** Writes the author records that are still in memory. */
+  readonly flush: () => Promise<void>;
   readonly log: (line: LogLine) => void;
   readonly onFailed: (error: unknown) => void;
 }
@@ -58,6 +60,8 @@ export interface Reach {
   readonly former: readonly NamedIncarnation[];
   /** The names under which the document lives on. */
   readonly renamedTo: readonly string[];
+  /** It may also live on under a name that has not reached this peer yet. */
+  readonly isIncomplete: boolean;
 }
 
 /**
@@ -154,6 +158,7 @@ export class Erasures {
     checkName(name);
     const { store, writer, assertMayDelete } = this.#parts;
     assertMayDelete(name);
+    if ((await this.reach(name)).renamedTo.length > 0) await this.#finishRenames(name);
     await store.syncs.synced();
     const { id, incarnation } = store.readDocument(name) ?? { id: 0, incarnation: 0 };
     if (incarnation === 0) {
@@ -175,6 +180,24 @@ export class Erasures {
     }
     await writer.delete({ name, expects, forGood: true, records });
     return isAlive(incarnation) ? "alive" : "deleted";
+  }
+
+  /** The erasure removes the edits and authors that a new name still lacks. A failure must not prevent it. */
+  async #finishRenames(name: string): Promise<void> {
+    await this.#parts.flush();
+    await this.#parts.settle([name]).catch((error: unknown) => {
+      if (!(error instanceof YarrowError)) throw error;
+    });
+  }
+
+  /** Like `reach`, for the report of an erasure, which must not omit a name. Errors: YARROW_TIMEOUT. */
+  async wholeReach(name: string): Promise<Reach> {
+    const reach = await this.reach(name);
+    if (!reach.isIncomplete) return reach;
+    const message = `${name} is erased, but the document was renamed, and its new name has not reached this peer`;
+    throw new YarrowError("YARROW_TIMEOUT", message, {
+      hint: "The content still exists under that name. Repeat the erasure when the peers are equal, and erase the names that it reports.",
+    });
   }
 
   /** Erases the document from the archive; see `PeerArchive.erase`. Returns undefined if there is no archive. */

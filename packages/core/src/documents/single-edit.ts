@@ -26,6 +26,8 @@ export interface Edit {
   readonly isStored?: boolean;
   /** The fingerprint of the state that the edit was computed from. On that state, it needs no search for conflicts. */
   readonly madeOn?: string | undefined;
+  /** The sender has its content from a peer, so the edit never begins a different document. */
+  readonly wasSynced?: boolean | undefined;
   /** The edit is checked like any other, but not applied. */
   readonly isTrial?: boolean | undefined;
   /** Asks for the outcome's `transition`. */
@@ -86,13 +88,13 @@ export class SingleEdit implements HandleLike {
   }
 
   answered(answer: Answer): void {
-    const { update, incarnation, sender, isStored, madeOn, isTrial, wantsTransition } = this.#edit;
+    const { update, incarnation, sender, wasSynced, isStored, madeOn, isTrial, wantsTransition } = this.#edit;
     if (incarnation !== undefined && answer.incarnation !== incarnation) {
       return this.#leave({ state: "moved", detail: "the document was deleted or recreated in the meantime" });
     }
     this.#progress = "written";
     const { principal = "", expects } = this.#options;
-    const rules = { isStored, madeOn, isTrial, wantsTransition };
+    const rules = { wasSynced, isStored, madeOn, isTrial, wantsTransition };
     const edit = { type: "edit", subscriber: this.#subscriber, update, principal, sender, ...rules } as const;
     this.#host.submit(expects === undefined ? edit : { ...edit, expects });
   }

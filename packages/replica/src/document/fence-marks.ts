@@ -26,6 +26,7 @@ const SUBJECTS = {
   restored: 7,
   summary: 8,
   loaded: 9,
+  brought: 10,
 } as const;
 /** A summary mark is one of these many ids, from the same number upwards. Nearly all client ids are larger. */
 const SUMMARIES = 2 ** 26;
@@ -69,6 +70,11 @@ export function reusedMark(incarnation: Incarnation, client: number): number {
 /** Says that the session which created an incarnation brought these writers along, as it does with a template. */
 export function templateMarks(incarnation: Incarnation, clients: readonly number[]): number[] {
   return clients.slice(0, TEMPLATE_WRITERS_MAX).map((client) => markOf(SUBJECTS.template, incarnation, client));
+}
+
+/** Says that a client has brought the document to a peer that lacked it, where it therefore had no origin. */
+export function broughtMark(incarnation: Incarnation): number {
+  return markOf(SUBJECTS.brought, incarnation);
 }
 
 /** Says that this origin is a load from the application. The value is a hash of the writers that were loaded. */

@@ -23,9 +23,12 @@ const CREATIONS = 2 ** 27;
 /** A prime, so that the incarnations before and after an erasure get different tags. */
 const TAGS = 4_093;
 
-/** The new origin of an incarnation that this process creates with `first`. Reserved names are never renamed. */
+/**
+ * The new origin of an incarnation that this process creates with `first`. Reserved names are never renamed. If the
+ * session's own client has written to it, the origin derives from that id, and so is the same at a second peer.
+ */
 export function creationMarks(
-  processId: ProcessId,
+  { processId, client: own }: { readonly processId: ProcessId; readonly client?: number | undefined },
   name: string,
   incarnation: Incarnation,
   first: ScannedUpdate,
@@ -34,6 +37,8 @@ export function creationMarks(
   if (isReservedName(name)) return [];
   const creation = hashOf(incarnation, hashOfText(`${processId} ${name}`)) % CREATIONS;
   const clients = first.sections.map(({ client }) => client);
+  if (own && clients.includes(own))
+    return [originMark(incarnation, (own % TAGS) * CREATIONS + (hashOf(own) % CREATIONS))];
   const writers = withoutContainers(clients);
   const origin = ((writers[0] ?? clients[0] ?? 0) % TAGS) * CREATIONS + creation;
   return [originMark(incarnation, origin), ...(isLoaded ? [loadedMark(origin, writers)] : [])];

@@ -109,7 +109,7 @@ export class Importer {
     const { name, incarnation, fence, records, isLoaded } = event;
     if (records?.length) return fence;
     const creates = content !== undefined && incarnation > entry.incarnation;
-    const marks = creates ? creationMarks(this.#parts.processId, name, incarnation, content.scanned, isLoaded) : [];
+    const marks = creates ? creationMarks(this.#parts, name, incarnation, content.scanned, isLoaded) : [];
     return [...fence.filter((id) => !isOriginMark(id)), ...marks];
   }
 

@@ -23,6 +23,7 @@ import type { StagedChange } from "../catalog/staged-change.ts";
 import type { ReplicaConfig } from "../config.ts";
 import { decodeContribution } from "../document/contribution.ts";
 import { foreignMarks, lateForeignMarks } from "../document/origins.ts";
+import { isReservedName } from "../document/reserved-names.ts";
 import type { Effect, Fact } from "../effect.ts";
 import type { Confirmations } from "../copies/confirmations.ts";
 import type { CopyRequests } from "../copies/copies.ts";
@@ -89,8 +90,13 @@ export class Replication {
   #take(link: Link, message: Broadcast, isOwed: boolean, ageMs: number, now: number): void {
     const { catalog, gossip } = this.#parts;
     const entry = catalog.entry(message.name, now);
-    if (message.incarnation < entry.incarnation) {
-      this.#answerWithOurs(link, message.name);
+    const isOutdated = message.incarnation < entry.incarnation;
+    if (isOutdated || overtakesEnding(message, entry.incarnation)) {
+      if (isOutdated) this.#answerWithOurs(link, message.name);
+      else {
+        link.lag.doubt();
+        this.#parts.express.want(link, message.name, now);
+      }
       if (!isOwed) return;
       return this.#parts.later((then) => gossip.forward({ ...message, ageMs }, then, link.id));
     }
@@ -252,4 +258,12 @@ export class Replication {
   #observe(fact: Fact): void {
     this.#parts.emit({ type: "observe", fact });
   }
+}
+
+/**
+ * An edit carries no fence. If it ended an earlier incarnation, nothing would show whether that was deleted or renamed,
+ * so it is left to anti-entropy, which brings the fence along.
+ */
+function overtakesEnding({ name, incarnation, fence }: RemoteChange, ours: Incarnation): boolean {
+  return fence.length === 0 && isAlive(incarnation) && incarnation > ours + 1 && !isReservedName(name);
 }

@@ -21,7 +21,7 @@ import type { StagedChange, WrittenEdit } from "../catalog/staged-change.ts";
 import { Contribution } from "../document/contribution.ts";
 import { checkStoredName } from "../document/keys.ts";
 import { EMPTY_UPDATE } from "../document/merge.ts";
-import { templateMarks } from "../document/fence-marks.ts";
+import { broughtMark, templateMarks } from "../document/fence-marks.ts";
 import { creationMarks } from "../document/origins.ts";
 import { isOwn } from "../history/own-edit.ts";
 import { decodeStateVector } from "../document/state-vector.ts";
@@ -222,9 +222,11 @@ export class Subscribers {
           // document.
           if (incarnation > 0) return this.#evictStale(id, name);
         }
-        // An update that cannot begin a document continues one that another peer has created.
-        const marks = canBegin ? creationMarks(this.#parts.processId, name, incarnation + 1, scanned) : [];
-        catalog.move(staged, incarnation + 1, [...marks, ...templateMarks(incarnation + 1, othersIn(scanned, edit))]);
+        // An update that cannot begin a document continues one that another peer has created, as a synced one does.
+        const creator = { processId: this.#parts.processId, client: edit.ownClient };
+        const marks = canBegin ? creationMarks(creator, name, incarnation + 1, scanned) : [];
+        marks.push(...templateMarks(incarnation + 1, othersIn(scanned, edit)));
+        catalog.move(staged, incarnation + 1, edit.wasSynced === true ? [broughtMark(incarnation + 1)] : marks);
         this.#rebind(name, incarnation, entry.incarnation);
       }
       this.#apply(edit, scanned, staged, subscriber);

@@ -191,7 +191,15 @@ class RecordWrite {
     const incarnation = incarnationOf(store, name);
     if (incarnation > target) return false;
     const madeOn = sender.isSync ? undefined : fingerprintIfPlain(this.#parts, name, update);
-    const edit = { update, sender, incarnation, madeOn, stateVector: encodeStateVector(this.#content.clocks) };
+    const wasSynced = sender.isSync && this.#write.incarnation === target && this.#mayLag();
+    const edit = {
+      update,
+      sender,
+      wasSynced,
+      incarnation,
+      madeOn,
+      stateVector: encodeStateVector(this.#content.clocks),
+    };
     const { state } = await writer.submit(name, edit, { principal, signal, timeoutMs: COPIES_TIMEOUT_MS });
     return state === "saved";
   }

@@ -1,12 +1,22 @@
 /** Follows the renames of an incarnation to the places where its content belongs now. */
-import { lastErasure } from "@yarrow/protocol";
+import { ERASURE_STEP, lastErasure } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
-import { endingOf, originsOf, readSeen, withoutContainers } from "@yarrow/replica";
+import { broughtMark, endingOf, originsOf, readSeen, withoutContainers } from "@yarrow/replica";
 import type { Origin } from "@yarrow/replica";
-import { NO_LINEAGE, begunRecord, fenceOf, readLineage, widestReach } from "../../companions/records.ts";
+import {
+  NO_LINEAGE,
+  begunRecord,
+  fenceOf,
+  readLineage,
+  renamedRecords,
+  widestReach,
+} from "../../companions/records.ts";
 import type { Lineage, NamedIncarnation, RecordStore } from "../../companions/records.ts";
 import { overlap, sharesHistory } from "./identity.ts";
 import type { Identity } from "./identity.ts";
+
+/** The search for marks of renames ends after this many incarnations without any mark, as earlier releases left them. */
+const UNMARKED_MAX = 100;
 
 export interface Destination extends NamedIncarnation {
   readonly isAlive: boolean;
@@ -70,6 +80,25 @@ export class LineageReader {
     return (this.lineagesOf(name).get(incarnation)?.to.length ?? 0) > 0;
   }
 
+  /** Whether the fence says that the place was renamed, although the new name has not reached this peer yet. */
+  lacksNewName(place: NamedIncarnation): boolean {
+    return endingOf(this.#read(place.name).fence, place.incarnation) === "renamed" && !this.isRenamed(place);
+  }
+
+  /** In ascending order. It includes those that lack their new name, back to the last erasure but one. */
+  renamedIncarnations(name: string): Incarnation[] {
+    const { current, fence, lineages } = this.#read(name);
+    const renamed = new Set([...lineages.keys()].filter((incarnation) => this.isRenamed({ name, incarnation })));
+    for (const erasure of [lastErasure(current) - ERASURE_STEP, lastErasure(current)]) {
+      for (let one = erasure + 1, unmarked = 0; one > 0 && one < current && unmarked < UNMARKED_MAX; one += 2) {
+        const ending = endingOf(fence, one);
+        if (ending === "renamed") renamed.add(one);
+        else if (ending === undefined) unmarked++;
+      }
+    }
+    return [...renamed].sort((left, right) => left - right);
+  }
+
   /** The origins of all documents that are known to have been in this place. */
   originsOf({ name, incarnation }: NamedIncarnation): readonly Origin[] {
     const { fence, origins } = this.#read(name);
@@ -88,7 +117,8 @@ export class LineageReader {
   sourcesOf(starts: readonly NamedIncarnation[]): NamedIncarnation[] {
     const visited = new Map(starts.map((start) => [idOf(start), start]));
     for (const place of visited.values())
-      for (const source of this.lineageOf(place).from) visited.set(idOf(source), source);
+      for (const source of this.lineagesOf(place.name).get(place.incarnation)?.from ?? [])
+        visited.set(idOf(source), source);
     return [...visited.values()];
   }
 
@@ -106,23 +136,23 @@ export class LineageReader {
     let [isIncomplete, isErased, returns] = [false, false, false];
     for (const [id, place] of visited) {
       const { incarnation } = place;
-      const { current, fence } = this.#read(place.name);
+      const { current } = this.#read(place.name);
       const lineage = this.lineageOf(place);
       const { to, erased } = lineage;
       const known = this.#known.get(id);
+      const lacksRename = lineage.isIncomplete === true || this.lacksNewName(place);
       if (known !== undefined && known.found.length > 0 && !known.isIncomplete)
         for (const destination of known.found) found.set(idOf(destination), destination);
-      else if (erased === "all" || (erased === "only" && to.length === 0 && !lineage.isIncomplete)) isErased = true;
+      else if (erased === "all" || (erased === "only" && to.length === 0 && !lacksRename)) isErased = true;
       else if (current < incarnation) isIncomplete = true;
       else if (current === incarnation) found.set(id, { ...place, isAlive: true });
       else if (to.length > 0) {
         for (const next of to) visited.set(idOf(next), next);
         isIncomplete ||= lineage.isIncomplete === true;
         returns ||= to.some((next) => idOf(next) === idOf(start));
-      } else if (lineage.isIncomplete) isIncomplete = true;
-      // A rename of another document has ended this one like a deletion.
-      else if (endingOf(fence, incarnation) === "renamed" && !this.isRenamed(place)) isIncomplete = true;
+      } else if (lacksRename) isIncomplete = true;
       else if (lastErasure(current) > incarnation) isErased = true;
+      // A rename of another document ends this one like a deletion.
       else found.set(id, { ...place, isAlive: false });
     }
     const isCycle = returns && found.size === 0 && !isIncomplete && !isErased;
@@ -148,12 +178,27 @@ export class LineageReader {
     if (clocks === undefined) return true;
     const begun = this.#store.readDocument(begunRecord(source, target));
     if (begun === undefined) return undefined;
-    const copied = readSeen(fenceOf(begun), target.incarnation);
+    const marks = fenceOf(begun);
+    // The renaming peer had only an edit that was waiting for this document.
+    if (marks.size === 0 && renamed.length === 0) return true;
+    const copied = readSeen(marks, target.incarnation);
     if (sharesHistory(clocks, copied)) return true;
-    // An earlier release's document may have nothing but a seed. Only a second rename suggests that there were two.
+    // A state without an origin may share nothing but a seed. Only a second rename or origin suggests two documents.
     const { to, isIncomplete } = this.lineagesOf(source.name).get(source.incarnation)!;
-    if (origins.length > 0 || renamed.length > 0 || to.length > 1) return false;
+    if (to.length > 1) return false;
+    if (origins.length > 0 || renamed.length > 0) {
+      if (!this.#wasBrought(source)) return false;
+      // The next rename finds the mark through this record.
+      if (renamedRecords(source, target).some((record) => !this.#store.readDocument(record))) return undefined;
+    }
     return isIncomplete ? undefined : withoutContainers([...clocks.keys()]).some((client) => copied(client) > 0);
+  }
+
+  /** Whether a client has brought the only document in this place to a second peer, under this name or a former one. */
+  #wasBrought(place: NamedIncarnation): boolean {
+    const isMarked = ({ name, incarnation }: NamedIncarnation): boolean =>
+      this.#read(name).fence.has(broughtMark(incarnation));
+    return this.originsOf(place).length <= 1 && this.sourcesOf([place]).some(isMarked);
   }
 
   #read(name: string): Stored {

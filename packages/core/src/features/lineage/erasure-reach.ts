@@ -48,10 +48,15 @@ export function reachOf(store: RecordStore, name: string): Reach {
     const targets = reach === "all" ? [] : [...begun, ...to].filter((target) => !ids.has(idOf(target)));
     return targets.filter((target) => overlap(originsOf(place), reader.originsOf(target)));
   };
-  const living = [...own, ...erased]
+  const destinations = [...own, ...erased]
     .sort((left, right) => right.incarnation - left.incarnation)
     .flatMap(spared)
-    .flatMap((target) => reader.destinationsOf(target).found);
+    .map((target) => reader.destinationsOf(target));
+  const living = destinations.flatMap(({ found }) => found);
+  const lacksNewName = reader
+    .renamedIncarnations(name)
+    .map((incarnation) => ({ name, incarnation }))
+    .some((place) => reader.lacksNewName(place) && reader.lineageOf(place).erased !== "all");
   return {
     records: [
       ...renamed.flatMap((place) =>
@@ -61,6 +66,7 @@ export function reachOf(store: RecordStore, name: string): Reach {
     ],
     former: erased.filter((place) => place.name !== name),
     renamedTo: [...new Set(living.filter((place) => !ids.has(idOf(place))).map((place) => place.name))].sort(),
+    isIncomplete: lacksNewName || destinations.some(({ isIncomplete, cycle }) => isIncomplete || cycle !== undefined),
   };
 }
 

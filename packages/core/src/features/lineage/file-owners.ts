@@ -46,8 +46,7 @@ export function ownershipOf(reader: LineageReader, start: Home): Ownership {
       for (const target of to) visited.set(idOf(target), { ...target, origins });
       result.isIncomplete ||= isIncomplete === true;
       result.mayBeSpared ||= erased !== "all";
-    } else if (current < incarnation || isIncomplete || (ending === "renamed" && !reader.isRenamed(place)))
-      result.isIncomplete = true;
+    } else if (current < incarnation || isIncomplete || reader.lacksNewName(place)) result.isIncomplete = true;
     else {
       const restored = restoredIn(fence, incarnation, current).map((next) => ({ name, ...next }));
       for (const target of restored) visited.set(idOf(target), target);

@@ -39,9 +39,9 @@ export function endedIncarnations(current: Incarnation): Incarnation[] {
 
 /** An erasure of a name spares the documents that had been renamed away from it. Latest first. */
 export function renamedBeforeErasure(reader: LineageReader, name: string, current: Incarnation): Incarnation[] {
-  const renamed = [...reader.lineagesOf(name)].filter(([one, { to }]) => one < lastErasure(current) && to.length > 0);
-  return renamed
-    .map(([one]) => one)
+  return reader
+    .renamedIncarnations(name)
+    .filter((one) => one < lastErasure(current))
     .slice(-INCARNATIONS_MAX)
     .reverse();
 }
@@ -93,7 +93,11 @@ export function matchCopy(
   if (best === undefined) return mayBeErased && unmarked.every(({ isErased }) => isErased) ? "erased" : "unknown";
   const isOutranked = ({ writers }: Match): boolean =>
     writers.length < explained.size && writers.every((client) => explained.has(client));
-  if (!matches.every((other) => isOutranked(other) || fateOf(other) === fateOf(best))) return "ambiguous";
+  const rivals = matches.filter((other) => !isOutranked(other));
+  // Their fates cannot be compared until all are known.
+  const unfinished = rivals.find(({ destinations }) => destinations.isIncomplete);
+  if (unfinished !== undefined) return unfinished;
+  if (rivals.some((other) => fateOf(other) !== fateOf(best))) return "ambiguous";
   return mayBeErased ? "unknown" : best;
 }
 

@@ -4,7 +4,7 @@
  * A moved companion gets the incarnation of the document that holds it. A version that returns to a name therefore wins
  * over the deletion with which it left that name, in whichever order peers learn of the two.
  */
-import { ERASURE_STEP, isAlive } from "@yarrow/protocol";
+import { ERASURE_STEP, isAlive, lastErasure } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import { documentKey, originsOf } from "@yarrow/replica";
 import type { Store } from "@yarrow/replica";
@@ -16,7 +16,7 @@ import { scopeOf, versionNames } from "../../companions/stored-version.ts";
 import type { StateWrite } from "../../documents/writer.ts";
 import { removalOf } from "../versions/removal.ts";
 import { idOf } from "./destinations.ts";
-import type { Destination, Destinations } from "./destinations.ts";
+import type { Destination, Destinations, LineageReader } from "./destinations.ts";
 import { identityOf, readLast } from "./held-versions.ts";
 import type { HeldVersion } from "./held-versions.ts";
 import { overlap } from "./identity.ts";
@@ -80,10 +80,21 @@ function removalsUpstream({ store, reader }: Planning): IsRemoved {
     // The search below takes longer with every rename, so it runs only for the rare version that it can find.
     if (!wasEverRemoved(store, id)) return false;
     const key = idOf(place);
-    if (!sources.has(key)) sources.set(key, reader.sourcesOf([place]));
+    if (!sources.has(key)) sources.set(key, formerHolders(reader, place));
     const abouts = sources.get(key)!.map(({ name, incarnation }) => versionNames(name, incarnation, id).description);
     return [...new Set(abouts)].some((about) => fenceOf(store.readDocument(about)).has(REMOVED_MARK));
   };
+}
+
+/** A rename also takes along the versions of the deleted documents that had its name, which may have been renamed too. */
+function formerHolders(reader: LineageReader, start: NamedIncarnation): NamedIncarnation[] {
+  const visited = new Map([[idOf(start), start]]);
+  for (const place of visited.values()) {
+    const before = { name: place.name, incarnation: place.incarnation - 2 };
+    const isCarried = before.incarnation > lastErasure(place.incarnation) && !reader.isRenamed(before);
+    for (const one of [...reader.lineageOf(place).from, ...(isCarried ? [before] : [])]) visited.set(idOf(one), one);
+  }
+  return [...visited.values()];
 }
 
 function move(planning: Planning, version: HeldVersion, carrier: number, isRemoved: IsRemoved): void {

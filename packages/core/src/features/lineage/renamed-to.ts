@@ -1,10 +1,11 @@
 /** Tells an editor of a document that has ended under which name it goes on. */
 import { isAlive } from "@yarrow/protocol";
-import { compareNames, endingOf } from "@yarrow/replica";
+import { compareNames, endingOf, readSeen } from "@yarrow/replica";
 import type { Store } from "@yarrow/replica";
 import type { RenamedTo } from "../../api/copy.ts";
 import { readAlive } from "../../companions/read-stored.ts";
-import { fenceOf } from "../../companions/records.ts";
+import { begunRecord, fenceOf } from "../../companions/records.ts";
+import type { NamedIncarnation } from "../../companions/records.ts";
 import { LineageReader } from "./destinations.ts";
 import { narrow } from "./identity.ts";
 import { matchCopy } from "./match-copy.ts";
@@ -16,14 +17,15 @@ export function renamedTo(store: Store, name: string, clients: readonly number[]
   const current = row?.incarnation ?? 0;
   const last = current - (isAlive(current) ? 2 : 1);
   const reader = new LineageReader(store);
-  const renamed = [...reader.lineagesOf(name)].filter(([one, { to }]) => one < last && to.length > 0);
+  const renamed = reader.renamedIncarnations(name).filter((one) => one < last);
   // Without client ids, nothing shows that the caller has an earlier document of this name.
-  const candidates = [last, ...(clients.length === 0 ? [] : renamed.map(([one]) => one).reverse())];
+  const candidates = [last, ...(clients.length === 0 ? [] : renamed.reverse())];
   let pending = false;
   for (const incarnation of candidates.filter(fitting(store, name, clients))) {
     if (incarnation === last && endingOf(fence, last) !== "renamed") continue;
     const origins = narrow(reader.originsOf({ name, incarnation }), clients);
-    const { found, isIncomplete, cycle } = reader.following({ origins }).destinationsOf({ name, incarnation });
+    const own = reader.following({ origins });
+    const { found, isIncomplete, cycle } = own.destinationsOf({ name, incarnation });
     const names = found.filter((place) => place.isAlive).map((place) => place.name);
     const to = names.sort(compareNames).find((candidate) => {
       if (clients.length === 0) return true;
@@ -32,8 +34,24 @@ export function renamedTo(store: Store, name: string, clients: readonly number[]
     });
     if (to !== undefined) return { to, pending: false };
     pending ||= isIncomplete || cycle !== undefined;
+    // The new name can arrive before its content.
+    pending ||= names.length > 0 && mayHaveCopied(store, own, { name, incarnation }, clients);
   }
   return { to: undefined, pending: pending || (clients.length > 0 && !hasEnded(store, name, clients)) };
+}
+
+function mayHaveCopied(
+  store: Store,
+  reader: LineageReader,
+  source: NamedIncarnation,
+  clients: readonly number[],
+): boolean {
+  return reader.lineageOf(source).to.some((target) => {
+    const begun = store.readDocument(begunRecord(source, target));
+    const marks = fenceOf(begun);
+    const copied = readSeen(marks, target.incarnation);
+    return marks.size === 0 || clients.some((client) => copied(client) > 0);
+  });
 }
 
 /** Documents from one template share a writer, so the one with most of the caller's writers is meant. */
