@@ -146,6 +146,25 @@ describe("reading", () => {
     expect(shown(pumps)).toEqual({ 1: { a: 1, b: 2, d: 4 }, 2: { c: 3 } });
   });
 
+  it("[LIN13] brings a record to a lagging peer, where its edit follows a rename", async () => {
+    const [first, second] = await startLine(2, { authorize });
+    await put(first, "pumps/0", { a: 0 });
+    await until(() => rootsEqual([first, second]));
+    await second.pauseLinks(true);
+    await put(first, "pumps/1", { a: 1 });
+    const [near, far] = [await Wire.to(first), await Wire.to(second)];
+    far.cut();
+    const { pumps } = await loadPumps([near, far]);
+    near.cut();
+    far.mode = "up";
+    await pumps.patch("pumps/1", { b: 2 });
+    await pumps.saved();
+    await first.rename("pumps/1", "pumps/new");
+    await second.pauseLinks(false);
+    await expect.poll(() => stored(first, "pumps/new")).toEqual({ a: 1, b: 2 });
+    expect(await second.keptEdits()).toEqual([]);
+  });
+
   it("[COL4] says that a peer of an earlier release does not serve collections, and uses a later one", async () => {
     const old = createServer((_, response) => response.writeHead(405).end('{"error":"method not allowed"}'));
     await once(old.listen(0, "127.0.0.1"), "listening");

@@ -8,6 +8,7 @@
  *   r/<key>/<incarnation>/from/<key>/<incarnation>    the same fact, stored under the target
  *   r/<key>/<incarnation>/erased/all[/<origin>]       erase this incarnation, and whatever it was renamed to
  *   r/<key>/<incarnation>/erased/only[/<origin>]      erase only this incarnation; an origin spares other documents in it
+ *   r/<key>/<incarnation>/spared                      an erasure of the name has spared its rename, without knowing the target
  *   r/<key>/<incarnation>/waiting                     a kept version of it has updates with missing dependencies
  *   k/<key>/<version id>                              this version holds edits that a deletion had not seen
  *   k/<key>/conflicts                                 this name has had a ledger of conflicts
@@ -77,6 +78,10 @@ export function erasedRecords(erased: NamedIncarnation, { reach, origins }: Eras
 
 export function widestReach(erasures: readonly Erasure[]): ErasureReach | undefined {
   return erasures.some(({ reach }) => reach === "all") ? "all" : erasures[0]?.reach;
+}
+
+export function sparedRecord(renamed: NamedIncarnation): string {
+  return `${LINEAGE_PREFIX}${pathOf(renamed)}/spared`;
 }
 
 export function waitingRecord(deleted: NamedIncarnation): string {

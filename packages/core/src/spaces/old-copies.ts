@@ -5,6 +5,7 @@
  * erase a document that has since been created again in the space.
  */
 import { isAlive, lastErasure, YarrowError } from "@yarrow/protocol";
+import { withoutRenames } from "@yarrow/replica";
 import type { EraseReport } from "../api/documents.ts";
 import type { Peer } from "../api/peer.ts";
 import type { LogLine } from "../base/log.ts";
@@ -77,5 +78,6 @@ export function describeUncopied(name: string, space: PeerBackend, root: PeerBac
 async function carryErasure(name: string, from: Side, to: Side): Promise<void> {
   const { incarnation = 0, fence = [] } = (await from.erasures.read(name)) ?? {};
   const erasure = lastErasure(incarnation);
-  if (erasure > ((await to.erasures.read(name))?.incarnation ?? 0)) await to.erasures.adopt(name, erasure, fence);
+  if (erasure > ((await to.erasures.read(name))?.incarnation ?? 0))
+    await to.erasures.adopt(name, erasure, withoutRenames(fence, erasure));
 }

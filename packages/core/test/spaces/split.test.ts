@@ -63,6 +63,16 @@ it("[MOV11] an erasure on a peer that has only the space reaches the old copy, b
   expect(await textOf(host, "outside")).toBe("kept");
 });
 
+it("[MOV11] [LIN12] the old set does not wait for a rename that was made in the space", async () => {
+  const { host, copy } = await startUnsplit({ "shop/a": "text" });
+  await host.rename("shop/a", "shop/b");
+  await host.setSpaces({ shop: {} });
+  await copy();
+  await host.rename("shop/b", "shop/c");
+  expect(await host.erase("shop/b")).toMatchObject({ renamedTo: ["shop/c"] });
+  expect(await host.erase("shop/a")).toMatchObject({ was: "deleted" });
+});
+
 it("[MOV11] an erasure fails with the reason if the old copy is on a follower", async () => {
   const { host, copy } = await startUnsplit({ "shop/a": "secret" });
   await host.setSpaces({ shop: {} });

@@ -9,7 +9,7 @@
  * two concurrent deletions the larger value counts. A full fence drops its largest ids first, which are the marks. It
  * gets one small {@link summaryMark} in their place.
  */
-import { FENCE_IDS_MAX } from "@yarrow/protocol";
+import { ERASURE_STEP, FENCE_IDS_MAX, lastErasure } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 
 export type Ending = "deleted" | "renamed";
@@ -119,8 +119,11 @@ export function endingOf(fence: ReadonlySet<number>, incarnation: Incarnation): 
 /** The same fence with the latest renames marked as deletions, for a cluster that does not get their records. */
 export function withoutRenames(fence: readonly number[], incarnation: Incarnation): number[] {
   const deletions = new Map<number, number>();
-  for (let ended = incarnation; ended > Math.max(0, incarnation - 2 * fence.length); ended--)
-    deletions.set(markOf(SUBJECTS.renamed, ended), markOf(SUBJECTS.deleted, ended));
+  const beforeErasure = lastErasure(incarnation) - ERASURE_STEP + 2 * fence.length;
+  for (const last of [incarnation, beforeErasure]) {
+    for (let ended = last; ended > Math.max(0, last - 2 * fence.length); ended--)
+      deletions.set(markOf(SUBJECTS.renamed, ended), markOf(SUBJECTS.deleted, ended));
+  }
   return [...new Set(fence.map((id) => deletions.get(id) ?? id))];
 }
 

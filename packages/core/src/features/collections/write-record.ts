@@ -191,7 +191,7 @@ class RecordWrite {
     const incarnation = incarnationOf(store, name);
     if (incarnation > target) return false;
     const madeOn = sender.isSync ? undefined : fingerprintIfPlain(this.#parts, name, update);
-    const wasSynced = sender.isSync && this.#write.incarnation === target && this.#mayLag();
+    const wasSynced = sender.isSync && incarnation < target && this.#write.incarnation === target && this.#mayLag();
     const edit = {
       update,
       sender,

@@ -2,7 +2,7 @@
 import { isAlive, lastErasure } from "@yarrow/protocol";
 import { endingOf } from "@yarrow/replica";
 import type { Origin } from "@yarrow/replica";
-import { NO_LINEAGE, erasedRecords, fenceOf } from "../../companions/records.ts";
+import { NO_LINEAGE, erasedRecords, fenceOf, sparedRecord } from "../../companions/records.ts";
 import type { NamedIncarnation, RecordStore } from "../../companions/records.ts";
 import type { Reach } from "../../documents/erasures.ts";
 import { LineageReader, idOf } from "./destinations.ts";
@@ -53,12 +53,13 @@ export function reachOf(store: RecordStore, name: string): Reach {
     .flatMap(spared)
     .map((target) => reader.destinationsOf(target));
   const living = destinations.flatMap(({ found }) => found);
-  const lacksNewName = reader
-    .renamedIncarnations(name)
-    .map((incarnation) => ({ name, incarnation }))
-    .some((place) => reader.lacksNewName(place) && reader.lineageOf(place).erased !== "all");
+  // Marks from before an erasure may have been imported, and then no new name will ever arrive.
+  const unnamed = own
+    .filter((place) => reader.lacksNewName(place) && reader.lineageOf(place).erased !== "all")
+    .filter((place) => place.incarnation > lastErasure(current) || store.readDocument(sparedRecord(place)));
   return {
     records: [
+      ...unnamed.map(sparedRecord),
       ...renamed.flatMap((place) =>
         erasedRecords(place, { reach: spared(place).length === 0 ? "all" : "only", origins: originsOf(place) }),
       ),
@@ -66,7 +67,8 @@ export function reachOf(store: RecordStore, name: string): Reach {
     ],
     former: erased.filter((place) => place.name !== name),
     renamedTo: [...new Set(living.filter((place) => !ids.has(idOf(place))).map((place) => place.name))].sort(),
-    isIncomplete: lacksNewName || destinations.some(({ isIncomplete, cycle }) => isIncomplete || cycle !== undefined),
+    isIncomplete:
+      unnamed.length > 0 || destinations.some(({ isIncomplete, cycle }) => isIncomplete || cycle !== undefined),
   };
 }
 
