@@ -72,7 +72,7 @@ export function templateMarks(incarnation: Incarnation, clients: readonly number
   return clients.slice(0, TEMPLATE_WRITERS_MAX).map((client) => markOf(SUBJECTS.template, incarnation, client));
 }
 
-/** Says that a client has brought the document to a peer that lacked it, where it therefore had no origin. */
+/** Says that a client or an early edit has brought the document to a peer that lacked it, without its origin. */
 export function broughtMark(incarnation: Incarnation): number {
   return markOf(SUBJECTS.brought, incarnation);
 }

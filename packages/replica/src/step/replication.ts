@@ -22,6 +22,7 @@ import type { Catalog } from "../catalog/catalog.ts";
 import type { StagedChange } from "../catalog/staged-change.ts";
 import type { ReplicaConfig } from "../config.ts";
 import { decodeContribution } from "../document/contribution.ts";
+import { broughtMark } from "../document/fence-marks.ts";
 import { foreignMarks, lateForeignMarks } from "../document/origins.ts";
 import { isReservedName } from "../document/reserved-names.ts";
 import type { Effect, Fact } from "../effect.ts";
@@ -101,6 +102,7 @@ export class Replication {
       return this.#parts.later((then) => gossip.forward({ ...message, ageMs }, then, link.id));
     }
     const staged = catalog.staged(entry);
+    const lacksOrigin = message.incarnation > entry.incarnation && message.fence.length === 0;
     let changed = this.meet(staged, message);
     const usable: Segment[] = [];
     for (const segment of message.segments) {
@@ -109,6 +111,9 @@ export class Replication {
       if (outcome !== "unusable") usable.push(segment);
     }
     if (entry.pending.length > 0) this.#parts.express.want(link, message.name, now);
+    // The edit has overtaken the creation of its document. A follower's mark would never reach the writers.
+    if (lacksOrigin && entry.pending.length > 0 && this.#parts.role() === "writer" && !isReservedName(message.name))
+      catalog.joinFence(staged, [broughtMark(entry.incarnation)]);
     if (changed) link.progressAt = now;
     if (!changed && !isOwed) return;
     const segments = usable.length === message.segments.length ? message.segments : usable;

@@ -187,18 +187,18 @@ export class LineageReader {
     const { to, isIncomplete } = this.lineagesOf(source.name).get(source.incarnation)!;
     if (to.length > 1) return false;
     if (origins.length > 0 || renamed.length > 0) {
-      if (!this.#wasBrought(source)) return false;
+      if (!this.#wasBrought(source, target)) return false;
       // The next rename finds the mark through this record.
       if (renamedRecords(source, target).some((record) => !this.#store.readDocument(record))) return undefined;
     }
     return isIncomplete ? undefined : withoutContainers([...clocks.keys()]).some((client) => copied(client) > 0);
   }
 
-  /** Whether a client has brought the only document in this place to a second peer, under this name or a former one. */
-  #wasBrought(place: NamedIncarnation): boolean {
+  /** Whether the only document in this place has reached a peer without its origin, under any name up to `target`. */
+  #wasBrought(place: NamedIncarnation, target: NamedIncarnation): boolean {
     const isMarked = ({ name, incarnation }: NamedIncarnation): boolean =>
       this.#read(name).fence.has(broughtMark(incarnation));
-    return this.originsOf(place).length <= 1 && this.sourcesOf([place]).some(isMarked);
+    return this.originsOf(place).length <= 1 && [target, ...this.sourcesOf([place])].some(isMarked);
   }
 
   #read(name: string): Stored {
