@@ -68,6 +68,9 @@ export interface FeatureParts extends Pick<RevocationsParts, "names" | "authenti
   readonly assertOpen: () => void;
   /** Throws while a bridge to another server would bring the document back. */
   readonly assertMayDelete: (name: string) => void;
+  /** See `RepairWatch`. */
+  readonly onErased: () => void;
+  readonly hasLostName: (name: string) => boolean;
   readonly onKept: (version: KeptVersion) => void;
   readonly onConflict: (conflict: Conflict) => void;
   readonly isFollower: () => boolean;

@@ -1,6 +1,7 @@
 /** What a running peer offers to its endpoints, its HTTP routes and a host. */
 import { lastErasure } from "@yarrow/protocol";
 import { HandOvers } from "./backup/hand-over.ts";
+import { lostError } from "./companions/read-stored.ts";
 import { describeDocument } from "./documents/document-detail.ts";
 import { withReadBudget } from "./documents/read-budget.ts";
 import { importUpdate } from "./documents/import-update.ts";
@@ -16,6 +17,7 @@ import { OPERATIONS } from "./scopes/operations.ts";
 import { createLinkTargets } from "./server/backend.ts";
 import type { PeerBackend } from "./server/hosting.ts";
 import { DISK_STALLED } from "./store/disk-stall.ts";
+import { listKeptByOperator } from "./store/old-files.ts";
 import type { PeerContext } from "./peer-context.ts";
 
 /** The first protocol version with erasure. Older peers treat an erasure as a deletion. */
@@ -64,11 +66,13 @@ export async function showDocument(
   ...[name, options = {}, onRead]: Parameters<Sources["show"]>
 ): ReturnType<Peer["show"]> {
   await running.synced();
-  return withReadBudget(running.parts.store, name, async () => {
+  const detail = await withReadBudget(running.parts.store, name, async () => {
     await running.synced();
     onRead?.();
     return describeDocument(running.parts.replica, running.services.pool, name, running.parts.clock(), options);
   });
+  if (detail === undefined && running.services.repairs.hasLostName(name)) throw lostError(name);
+  return detail;
 }
 
 export function recordParts(running: PeerContext): Sources["records"] {
@@ -103,6 +107,7 @@ export async function finishErasure(
   const formerNames = [...new Set(former.map((place) => place.name))].sort();
   const { links, archive } = peer.status();
   const holding = [
+    ...listKeptByOperator(parts.store.folder),
     ...backups.holding(name, lastErasure(parts.store.readDocument(name)?.incarnation ?? 0)),
     // A backup from after the rename has the name itself, so these are the earlier ones.
     ...former.flatMap((place) => backups.holding(place.name, place.incarnation + 1)),

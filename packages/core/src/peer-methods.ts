@@ -24,6 +24,7 @@ import { createStatusReader } from "./peer-status.ts";
 import { withOptionChecks } from "./scopes/method-options.ts";
 import { callMethod, createRoutedMethods, OPERATIONS, OTHER_OPERATIONS } from "./scopes/operations.ts";
 import type { RoutedMethod } from "./scopes/operations.ts";
+import { findRetained } from "./store/old-files.ts";
 
 type Methods = Pick<Peer, RoutedMethod>;
 
@@ -106,8 +107,9 @@ function documentMethods(running: PeerContext) {
       if (features.loader !== undefined) await features.loader.deleteUnloaded(name, options.expects);
       const both = hosting && (await hosting.eraseWithOldCopy(name, options));
       if (both !== undefined) return both;
+      const removedFile = findRetained(store.folder);
       const was = await features.erasures.erase(name, options.expects);
-      return { was, ...(await finishErasure(running, name, options)) };
+      return { was, ...(await finishErasure(running, name, options)), ...(removedFile && { removedFile }) };
     },
     copy: (...request) => copier.copy(...request),
     rename: features.rename,
@@ -145,6 +147,8 @@ function documentMethods(running: PeerContext) {
     release: async (name) => {
       checkStoredName(name);
       const { outcome, detail } = await requests.ask<Released>((request) => ({ type: "release", request, name }));
+      if (running.services.repairs.releaseName(name) && outcome === "none")
+        return { outcome: "released", detail: "its record is lost, so it starts as a new document" };
       return { outcome, detail };
     },
   } satisfies Partial<Methods>;

@@ -41,6 +41,7 @@ import type { ArrivalTimes } from "./features/history/arrival-times.ts";
 import type { Peer } from "./api/peer.ts";
 import { Queries } from "./features/query/queries.ts";
 import { FileWatch } from "./repair/file-watch.ts";
+import { LossWatch } from "./repair/loss-watch.ts";
 import { RepairWatch } from "./repair/repair-watch.ts";
 import { BridgeEndpoint } from "./sessions/bridge-endpoint.ts";
 import type { PeerCredentials } from "./members/credentials.ts";
@@ -84,6 +85,8 @@ export interface PeerParts {
   readonly random: () => number;
 }
 
+const NO_DATABASE =
+  "yarrow.db was missing from a folder that has had one, so this peer has started with an empty replica";
 const NO_LOG =
   "yarrow.db was copied from a running or crashed peer without yarrow.db-wal; copy the whole folder, or use a backup";
 
@@ -133,6 +136,7 @@ export class PeerServices {
   readonly #relay: Relay;
   readonly #watchdog: Watchdog;
   readonly #stuckLinks: StuckLinks;
+  readonly #losses: LossWatch;
   readonly #factLog: FactLog;
   readonly #targets: Targets;
   readonly #conflictWatch = new ConflictWatch({ list: (name) => this.features.conflicts.list({ name }), visibleTo });
@@ -185,13 +189,15 @@ export class PeerServices {
     this.#stuckLinks = new StuckLinks(this.problems, this.peerNames.label);
     this.#factLog = new FactLog(options.log, clock, this.peerNames.of);
     if (store.lacksLog) this.problems.report("edits", NO_LOG);
+    if (store.wasMissing) this.problems.report("edits", NO_DATABASE);
     this.idle = new IdleCheckpoint(store, (error) => this.#owner.fail(error));
     this.backups = new Backups({ store, options, problems: this.problems, ended: () => this.idle.postpone() });
     this.features = this.#createFeatures();
     this.features.conflicts.onChanged((name, count) => this.#conflictWatch.changed(name, count));
     this.members = this.#createMemberAdmin();
     this.limits = new LimitWatch({ ...parts, ...this.#forWatches(), log: options.log });
-    this.repairs = new RepairWatch({ ...parts, ...this.#forWatches(), fail: owner.fail });
+    this.repairs = new RepairWatch({ ...parts, ...this.#forWatches(), log: options.log, fail: owner.fail });
+    this.#losses = new LossWatch(store, this.problems);
     this.fileWatch = new FileWatch({ ...parts, ...this.#forWatches(), log: options.log, fail: owner.fail });
   }
 
@@ -206,6 +212,7 @@ export class PeerServices {
       this.limits.start(),
       this.members.start(),
       this.repairs.start(),
+      this.#losses.start(),
       () => this.activity.close(),
       shareReplicaBudgets(this.#parts.replica.config, options.config),
       watchTrust(trust, () => this.loop.submit({ type: "credentials-changed" }), log, this.problems),
@@ -251,6 +258,8 @@ export class PeerServices {
       problems: this.problems,
       assertOpen: () => this.#owner.assertOpen(),
       assertMayDelete: this.bridge.assertMayDelete,
+      onErased: () => this.repairs.erased(),
+      hasLostName: (name) => this.repairs.hasLostName(name),
       onBehind: (name) => this.consumers.repeat(name),
       onKept: (version) => this.listeners.emit("kept", version),
       onConflict: (conflict) => this.listeners.emit("conflict", conflict),
@@ -285,6 +294,7 @@ export class PeerServices {
     this.members.observe(fact);
     this.limits.observe(fact);
     this.repairs.observe(fact);
+    this.#losses.observe(fact);
     if (fact.kind === "role") this.role = fact.role;
     this.#factLog.observe(fact);
     this.listeners.emit("fact", fact);

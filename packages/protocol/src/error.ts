@@ -342,7 +342,8 @@ export type YarrowErrorCode =
    */
   | "YARROW_STORE_NEWER"
   /**
-   * `yarrow.db` is damaged, so the peer stops or does not start. A peer that has ever taken changes from another
+   * `yarrow.db` is damaged or a read has failed, so the peer stops or does not start. The next start checks the file.
+   * If it is damaged, a peer that has ever taken changes from another
    * [repairs the file](../guides/data-folder.md#repair-a-damaged-file) at its next start, up to three times a day. For
    * any other, restore a backup or run `yarrow repair`.
    */

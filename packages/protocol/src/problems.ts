@@ -155,6 +155,12 @@ export const PROBLEMS = {
     title: "A proxy is blocking WebSockets",
     remedy: "Make the reverse proxy forward the `Upgrade` and `Connection` headers.",
   },
+  /** Documents have lost all or part of their content. */
+  quarantine: {
+    message: "documents have lost content and are quarantined",
+    title: "Documents have lost content",
+    remedy: "Link a peer that has them, or accept the loss with `yarrow quarantine release`.",
+  },
   /** The database was damaged and has been repaired. */
   repair: {
     message: "the database was damaged and has been repaired; check the disk",

@@ -295,12 +295,11 @@ export class Replica {
   read(name: string, now: number): ReplicaDocument | undefined {
     this.#beforeRead?.();
     const entry = this.#parts.catalog.entry(name, now);
-    const { row } = entry;
-    if (row === undefined || entry.incarnation === 0) return undefined;
+    if (entry.row === undefined || entry.incarnation === 0) return undefined;
     return {
-      row,
-      // If the first read finds damage, it rebuilds the entry, and the second read returns what survived.
+      // If the first read finds damage, it rebuilds the entry and its row, and the second read returns what survived.
       parts: this.#parts.encoder.parts(entry) ?? this.#parts.encoder.parts(entry) ?? [],
+      row: entry.row,
       deleteSet: entry.lattice.encodeDeleteSet(),
       pendingBytes: entry.pendingBytes,
     };

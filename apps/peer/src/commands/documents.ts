@@ -95,10 +95,15 @@ async function printAsTables(
 function rowOf(document: DocumentInfo): string[] {
   return [
     printable(document.name),
-    document.state === "alive" ? document.state : ink(document.state, "yellow"),
+    stateOf(document),
     String(document.incarnation),
     formatBytes(document.bytes),
     formatInstant(document.changedAt),
     document.fingerprint.slice(0, 12),
   ];
+}
+
+function stateOf({ state, unreadable, incomplete }: DocumentInfo): string {
+  if (unreadable || incomplete) return ink(unreadable ? "unreadable" : "incomplete", "red");
+  return state === "alive" ? state : ink(state, "yellow");
 }

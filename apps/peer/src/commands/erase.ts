@@ -35,7 +35,7 @@ export function defineErase(command: Command, end: (code: ExitCode) => void): vo
 
 const helpText: readonly Block[] = [
   "Erasure cannot be undone. It also removes anything that other peers write to the document before they learn of it. The command is safe to repeat.",
-  "With --json: {name, was, archive{url, objects}, peers[{peerId, url, state}], backups[], formerNames[], renamedTo[]}. Exit code 1: the document never existed, or a backup or another program kept the database busy for two minutes. In that case the erasure completes when the reader finishes.",
+  "With --json: {name, was, archive{url, objects}, peers[{peerId, url, state}], backups[], removedFile, formerNames[], renamedTo[]}. Exit code 1: the document never existed, or a backup or another program kept the database busy for two minutes. In that case the erasure completes when the reader finishes.",
   examples("yarrow erase notes/private --data ./a"),
 ];
 
@@ -52,13 +52,18 @@ async function erase(name: string, options: ControlOptions): Promise<ExitCode> {
   });
 }
 
-function describe(name: string, { was, archive, peers, backups, formerNames, renamedTo }: Report): string[] {
+function describe(
+  name: string,
+  { was, archive, peers, backups, removedFile, formerNames, renamedTo }: Report,
+): string[] {
   const having = (state: OtherPeer["state"]): string[] =>
     peers.filter((peer) => peer.state === state).map(({ peerId, url }) => printable(url ?? peerId ?? ""));
   const [told, older, away] = [having("told"), having("older"), having("away")];
+  const except = backups.some((file) => /\.damaged-[^/\\]*$/.test(file)) ? ", except those named below" : "";
   const again = was === "erased" ? "; it was already erased" : "";
   return [
-    `erased ${printable(name)}: no content is left in this peer's files${again}`,
+    `erased ${printable(name)}: no content is left in this peer's files${except}${again}`,
+    ...(removedFile ? [`removed ${printable(removedFile)}, the old file of a repair`] : []),
     // A peer of an earlier release reports neither list.
     ...(formerNames ?? []).map((former) => `erased its history under its former name ${printable(former)}`),
     ...(renamedTo ?? []).map((current) => `not erased: it was renamed, and still exists as ${printable(current)}`),

@@ -15,6 +15,8 @@ interface RepairOptions extends ControlOptions {
   readonly keep?: boolean;
 }
 
+const RETAINED = "; the peer removes it after the history window, or at an erasure";
+
 export function defineRepair(command: Command, end: (code: ExitCode) => void): void {
   command
     .description(
@@ -51,7 +53,7 @@ async function repair({ data, space, json, keep = false }: RepairOptions): Promi
     await printLine(hasSpaces ? `${name}: ${result}` : result);
     for (const document of loss.names) await printLine(`  ${JSON.stringify(document)}`);
     if (loss.incomplete > loss.names.length) await printLine(`  and ${loss.incomplete - loss.names.length} more`);
-    if (kept !== null) await printLine(`the damaged file is ${kept}`);
+    if (kept !== null) await printLine(`the damaged file is ${kept}${keep ? "" : RETAINED}`);
   }
   if (json) await printJson({ replicas });
   return replicas.some(({ lost }) => lost) ? EXIT_CODES.failed : EXIT_CODES.good;

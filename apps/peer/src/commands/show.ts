@@ -210,8 +210,8 @@ async function printContent(document: DocumentDetail, format: "text" | "update")
 
 /** The stable JSON output, which has everything except the raw update. */
 function withoutUpdate(document: Shown): object {
-  const { name, state, incarnation, fingerprint, contentDigest, pending, roots, past } = document;
-  const content = { name, state, incarnation, fingerprint, contentDigest, pending, roots };
+  const { name, state, incarnation, fingerprint, contentDigest, pending, incomplete, roots, past } = document;
+  const content = { name, state, incarnation, fingerprint, contentDigest, pending, incomplete, roots };
   return past === undefined ? content : { ...content, ...past, changedAt: past.changedAt ?? null };
 }
 
@@ -229,6 +229,7 @@ function formatDocument(document: Shown): string {
     facts.push(["changed", changedAt?.toISOString() ?? "before the start of the history"]);
     if (!whole) facts.push(["damaged", ink("some rows from that time are unreadable, so content is missing", "red")]);
   }
+  if (document.incomplete) facts.push(["damaged", ink("it is quarantined, and content may be missing", "red")]);
   if (document.pending > 0)
     facts.push([
       "pending",

@@ -38,7 +38,7 @@ export function findProblems(status: Status, links: readonly LinkView[]): Proble
   return all.toSorted((a, b) => Number(b.tone === "bad") - Number(a.tone === "bad"));
 }
 
-function* storageProblems({ state, documents, copies, query }: Status): Generator<Problem> {
+function* storageProblems({ state, documents, copies, query, problems }: Status): Generator<Problem> {
   if (state === "read-only")
     yield bad(
       "The disk is full",
@@ -51,7 +51,7 @@ function* storageProblems({ state, documents, copies, query }: Status): Generato
       "It accepts no new connections.",
       "If this is unexpected, check its log.",
     );
-  if (documents.quarantined > 0) {
+  if (documents.quarantined > 0 && !problems.some(({ part }) => part === "quarantine")) {
     const remedy = "Run `yarrow quarantine list`, and keep a link open so that another peer can repair the damage.";
     yield bad(
       `${count(documents.quarantined, "document")} in quarantine`,

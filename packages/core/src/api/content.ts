@@ -31,6 +31,8 @@ export interface ReadResult<Format extends ContentFormat = ContentFormat> {
   readonly base: string;
   /** The document's fingerprint, for {@link WriteOptions.expects}. */
   readonly fingerprint: string;
+  /** Set while the document is quarantined, and may lack part of its content. */
+  readonly incomplete?: true | undefined;
 }
 
 export interface ContentWriteOptions extends WriteOptions {

@@ -57,6 +57,10 @@ export interface DocumentInfo {
   /** Stored bytes of the current incarnation. */
   readonly bytes: number;
   readonly changedAt: Date;
+  /** Set while it is quarantined, and all of its content is lost. */
+  readonly unreadable?: true | undefined;
+  /** Set while it is quarantined, and may lack part of its content. */
+  readonly incomplete?: true | undefined;
 }
 
 export interface ListOptions {
@@ -88,6 +92,8 @@ export interface DocumentDetail {
   readonly contentDigest: string;
   /** The size in bytes of updates that are waiting for missing dependencies. */
   readonly pending: number;
+  /** Set while it is quarantined, and may lack part of its content. */
+  readonly incomplete?: true | undefined;
   readonly roots: Readonly<Record<string, RootContent>>;
   /** The whole document as one Yjs update, encoding V1. */
   readonly update: Uint8Array;
@@ -135,8 +141,10 @@ export interface EraseReport {
     readonly url: string | undefined;
     readonly state: "told" | "older" | "away";
   }[];
-  /** The known backups of this peer that may contain the document. They are not modified. */
+  /** The known backups, and files of `yarrow repair --keep`, that may contain the document. They are not modified. */
   readonly backups: readonly string[];
+  /** The old database file that a repair had retained, if this erasure has removed one. */
+  readonly removedFile?: string | undefined;
   /** The document's names before it was renamed. Its history under them is erased too. */
   readonly formerNames: readonly string[];
   /** The names that the document was renamed to, before the erasure. It is not erased under them. */

@@ -6,6 +6,8 @@ import type { WriteOptions } from "./documents.ts";
 export interface JsonRecord<Value = Record<string, unknown>> {
   readonly name: string;
   readonly value: Value;
+  /** Set while it is quarantined, and may lack part of its content. */
+  readonly incomplete?: true | undefined;
 }
 
 /** Conditions on one field, which must all hold. Only `$exists: false` matches a missing field. */

@@ -9,7 +9,7 @@ import fs from "node:fs";
 import path from "node:path";
 import Database from "better-sqlite3";
 import { YarrowError, isAlive } from "@yarrow/protocol";
-import { compareNames, encodeCopy, Inspector, isOriginMark, listVisible } from "@yarrow/replica";
+import { compareNames, encodeCopy, Inspector, isLost, isOriginMark, listVisible } from "@yarrow/replica";
 import type { DocumentRow } from "@yarrow/replica";
 import type { DocumentState, ExportedState } from "../api/transfer.ts";
 import { companionName, familyOf } from "../companions/names.ts";
@@ -246,7 +246,7 @@ function readState(
 ): DocumentState | undefined {
   const document = inspector.document(storedName);
   const parts = document?.wholeParts();
-  if (document === undefined || parts === undefined) return undefined;
+  if (document === undefined || parts === undefined || isLost(document.row)) return undefined;
   const { incarnation } = document.row;
   const update = isAlive(incarnation) ? encodeCopy(parts, document.deleteSet(), keepDeleted) : new Uint8Array();
   return { incarnation, fence: [...document.fence].filter((id) => !isOriginMark(id)), update, companion };

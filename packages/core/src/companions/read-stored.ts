@@ -1,6 +1,6 @@
 /** Reads documents from a snapshot of the store, in the worker thread. */
 import { YarrowError, isAlive } from "@yarrow/protocol";
-import { Inspector, loadDoc } from "@yarrow/replica";
+import { Inspector, isLost, loadDoc } from "@yarrow/replica";
 import type { DocumentRow, InspectedDocument, Store } from "@yarrow/replica";
 import type * as Y from "yjs";
 
@@ -22,9 +22,16 @@ export function readAlive(store: Store, name: string): InspectedDocument | undef
 /** Errors: YARROW_DOCUMENT_NOT_FOUND, YARROW_DOCUMENT_DELETED, YARROW_DOCUMENT_QUARANTINED. */
 export function readExisting(store: Store, name: string): InspectedDocument {
   const document = readAlive(store, name);
+  if (document !== undefined && isLost(document.row)) throw lostError(name);
   if (document !== undefined) return document;
   if (incarnationOf(store, name) > 0) throw new YarrowError("YARROW_DOCUMENT_DELETED", `${name} has been deleted`);
   throw new YarrowError("YARROW_DOCUMENT_NOT_FOUND", `this peer has no document named ${name}`);
+}
+
+export function lostError(name: string): YarrowError {
+  return new YarrowError("YARROW_DOCUMENT_QUARANTINED", `${name} cannot be read: this peer has lost its content`, {
+    hint: "Link a peer that has the document. To accept the loss and write it again, run `yarrow quarantine release NAME`.",
+  });
 }
 
 export function loadAlive(store: Store, name: string): Y.Doc | undefined {

@@ -1,9 +1,10 @@
 /** Listing and reading documents for the public API (`peer.documents` and `peer.show`). */
 import { YarrowError, isAlive } from "@yarrow/protocol";
-import { listVisible } from "@yarrow/replica";
+import { isLost, listVisible } from "@yarrow/replica";
 import type { DocumentRow, Replica, Store } from "@yarrow/replica";
 import { DOCUMENTS_PAGE, DOCUMENTS_PAGE_MAX } from "../base/limits.ts";
 import type { DocumentDetail, DocumentInfo, ListOptions, ShowOptions } from "../api/documents.ts";
+import { lostError } from "../companions/read-stored.ts";
 import type { WorkerPool } from "../engine/worker-pool.ts";
 import type { JobResult, DescribeWork } from "../engine/jobs.ts";
 
@@ -23,6 +24,7 @@ export async function describeDocument(
   const document = replica.read(name, now);
   if (document === undefined) return undefined;
   const { row, parts, deleteSet, pendingBytes } = document;
+  if (isLost(row)) throw lostError(name);
   const { incarnation, fingerprint } = row;
   const keepDeleted = replica.config.keepDeleted > 0;
   const content = await read(pool, { kind: "describe", parts, deleteSet, keepDeleted, as });
@@ -37,6 +39,7 @@ export async function describeDocument(
     fingerprint: Buffer.from(fingerprint).toString("hex"),
     contentDigest: content.contentDigest,
     pending: pendingBytes,
+    ...lossOf(row),
     roots: content.roots,
     update: content.update,
   };
@@ -71,5 +74,11 @@ function documentInfo(row: DocumentRow): DocumentInfo {
     fingerprint: Buffer.from(row.fingerprint).toString("hex"),
     bytes: row.headBytes + row.tailBytes,
     changedAt: new Date(row.lastArrivalMs),
+    ...lossOf(row),
   };
+}
+
+function lossOf(row: DocumentRow): Pick<DocumentInfo, "unreadable" | "incomplete"> | undefined {
+  if (!row.quarantined || !isAlive(row.incarnation)) return undefined;
+  return isLost(row) ? { unreadable: true } : { incomplete: true };
 }

@@ -48,6 +48,8 @@ interface ErasuresParts {
   readonly settle: (names: readonly string[]) => Promise<void>;
   /** Writes the author records that are still in memory. */
   readonly flush: () => Promise<void>;
+  /** Removes the copies that cannot be scrubbed. */
+  readonly onErased: () => void;
   readonly log: (line: LogLine) => void;
   readonly onFailed: (error: unknown) => void;
 }
@@ -253,11 +255,12 @@ export class Erasures {
   }
 
   async #run(): Promise<void> {
-    const { store, queries, sweepUploads, log } = this.#parts;
+    const { store, queries, sweepUploads, onErased, log } = this.#parts;
     const { signal } = this.#closing;
     for (let projected = 0; !signal.aborted;) {
       if (projected !== this.#erased) {
         projected = this.#erased;
+        if (store.isErasing) onErased();
         await queries.wipe();
         await sweepUploads();
         continue;

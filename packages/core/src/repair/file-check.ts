@@ -3,9 +3,8 @@
  * cannot see an index that lacks entries, a page that nothing refers to, or a wrong list of free pages.
  */
 import Database from "better-sqlite3";
-import { StoreCorruptError } from "@yarrow/replica";
 import { databaseFile } from "../store/database-file.ts";
-import { translateError } from "../store/sqlite-error.ts";
+import { mayBeDamage, translateError } from "../store/sqlite-error.ts";
 
 export interface FileCheckJob {
   readonly kind: "check-file";
@@ -21,7 +20,13 @@ export interface FileCheckResult {
 }
 
 /** Reads a snapshot on its own connection, and neither marks the folder nor stops the peer. */
-export function checkFile({ folder, part }: FileCheckJob): FileCheckResult {
+export function checkFile(job: FileCheckJob): FileCheckResult {
+  const result = checkPart(job);
+  // A failed read looks like damage.
+  return result.damage === undefined ? result : checkPart(job);
+}
+
+function checkPart({ folder, part }: FileCheckJob): FileCheckResult {
   let database: Database.Database | undefined;
   try {
     database = new Database(databaseFile(folder), { readonly: true, fileMustExist: true });
@@ -33,7 +38,7 @@ export function checkFile({ folder, part }: FileCheckJob): FileCheckResult {
     return { damage, isLast: table === undefined };
   } catch (error) {
     const translated = translateError(error, folder);
-    if (!(translated instanceof StoreCorruptError)) throw translated;
+    if (!mayBeDamage(translated)) throw translated;
     return { damage: translated.message, isLast: false };
   } finally {
     database?.close();

@@ -83,14 +83,18 @@ export class FileWatch {
   }
 
   async #checkPart(): Promise<void> {
-    const { store, log } = this.#parts;
+    const { store, log, problems } = this.#parts;
     const { signal } = this.#closing;
     const job: FileCheckJob = { kind: "check-file", folder: store.folder, part: this.#progress.nextPart };
     try {
       const { damage, isLast } = await backupSlots.run(() => runInBackupThread<FileCheckResult>(job), signal);
       if (signal.aborted) return;
-      // The position stays, so a restart that does not repair the file finds the damage again.
-      if (damage !== undefined) return this.#report(damage);
+      if (damage !== undefined) {
+        // The position stays, so the next attempt finds the damage again, or that it was only a failed read.
+        this.#wait(DAY_MS);
+        return this.#report(damage);
+      }
+      problems.end("damage");
       this.#progress = isLast ? { endedMs: Date.now(), nextPart: 0 } : { ...this.#progress, nextPart: job.part + 1 };
       const { endedMs, nextPart } = this.#progress;
       // Even a write without a sync would block the event loop on a disk that hangs.

@@ -72,6 +72,8 @@ export interface Identified {
   readonly nameless: number;
   /** Whether any content was removed, which may remain in the new file's free space. */
   readonly hasRemoved: boolean;
+  /** Whether some of it had been erased. */
+  readonly hasRemovedErased: boolean;
 }
 
 /** Call it in a transaction. The table `old.rebuilt` then lists the records that were lost or stale. */
@@ -87,10 +89,10 @@ export function identifyDocuments(database: Database.Database, survey: PageSurve
       if (name === undefined || !write(evidence, name)) nameless++;
     }
   }
-  const hasRemoved = removeOutdated(database, survey);
+  const removal = removeOutdated(database, survey);
   restoreHeads(database);
   rebuildEnded(database);
-  return { nameless, hasRemoved };
+  return { nameless, ...removal };
 }
 
 /** Finds a name in the name index. It must agree with the key index, unless that has lost the document. */
@@ -159,11 +161,13 @@ function stateOf(evidence: Evidence): State {
   };
 }
 
-/** Returns whether it removed anything. */
-function removeOutdated(database: Database.Database, survey: PageSurvey): boolean {
+function removeOutdated(database: Database.Database, survey: PageSurvey): Omit<Identified, "nameless"> {
+  let hasRemovedErased = false;
   const knowsEnded = survey.isIntact("ended") && survey.isIntact("ended_time");
   database.function("is_kept", (incarnation: number, current: number | null, hasEnding: number) => {
-    if (current === null || incarnation < lastErasure(current)) return 0;
+    const isErased = current !== null && incarnation < lastErasure(current);
+    hasRemovedErased ||= isErased;
+    if (current === null || isErased) return 0;
     return incarnation === current || !isAlive(incarnation) || hasEnding === 1 || !knowsEnded ? 1 : 0;
   });
   database.exec(`CREATE TABLE old.outdated (document INTEGER, incarnation INTEGER,
@@ -186,7 +190,7 @@ function removeOutdated(database: Database.Database, survey: PageSurvey): boolea
   database.exec(
     `DELETE FROM old.held WHERE ${outdated}; DELETE FROM fence WHERE document NOT IN (SELECT id FROM document)`,
   );
-  return removed.some((rows) => rows > 0);
+  return { hasRemoved: removed.some((rows) => rows > 0), hasRemovedErased };
 }
 
 /** A base replaces a head that is lost or older, because every row after the base is retained. */

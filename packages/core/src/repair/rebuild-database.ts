@@ -2,38 +2,44 @@
  * Builds a sound database from the pages of a damaged one, and finds out what was lost.
  */
 import Database from "better-sqlite3";
-import { equalBytes } from "@yarrow/protocol";
+import { equalBytes, ERASURE_STEP } from "@yarrow/protocol";
 import { rebuildSet } from "@yarrow/replica";
 import { createDataFile } from "../base/private-file.ts";
 import { Connection } from "../store/connection.ts";
 import { migrate } from "../store/migrations.ts";
 import { draftOf, scratchOf } from "../store/repaired-file.ts";
+import { DUE, DUE_AFTER_REPAIR } from "../store/scrub-schedule.ts";
 import { SqliteStore } from "../store/sqlite-store.ts";
 import type { TotalsRow } from "../store/totals.ts";
 import { createIncremental } from "../store/vacuum.ts";
 import { identifyDocuments } from "./identify-documents.ts";
 import { closeHistoryGaps, continueSequence, losePositions, provesPositions } from "./log-positions.ts";
 import type { PageSurvey } from "./page-survey.ts";
-import { hasLost, NAMES_MAX } from "./repair-record.ts";
+import { hasLost, LOST_KEYS_MAX, NAMES_MAX } from "./repair-record.ts";
 import type { Loss } from "./repair-record.ts";
 import { salvageMeta } from "./salvage-meta.ts";
 import { salvageRows } from "./salvage-rows.ts";
+
+export interface Rebuilt {
+  readonly loss: Loss;
+  /** See `RepairRecord`. */
+  readonly lostKeys: readonly string[];
+}
 
 /** The page cache of each of the two databases. Lower: the indexes are written many times. */
 const CACHE_KIB = 32 * 1024;
 
 /** Writes the draft that will replace `file`. The caller syncs it, and removes the scratch file. */
-export function rebuildDatabase(survey: PageSurvey, folder: string, file: string): Loss {
+export function rebuildDatabase(survey: PageSurvey, folder: string, file: string): Rebuilt {
   const database = createDraft(file);
   try {
     migrate(database, folder);
     const salvaged = database.transaction(() => {
       const { totals } = salvageRows(survey, database);
       salvageMeta(database, survey, folder);
-      const { nameless, hasRemoved } = identifyDocuments(database, survey);
+      const { nameless, hasRemoved, hasRemovedErased } = identifyDocuments(database, survey);
       const history = closeHistoryGaps(database, survey, totals);
-      // Removed rows remain in the new file's free space.
-      if (hasRemoved) database.exec("INSERT OR REPLACE INTO meta VALUES ('wiping', 'due')");
+      if (hasRemoved) scheduleScrub(database, hasRemovedErased);
       const missing = Math.max(nameless, countMissing(database, totals));
       return { missing, history, last: continueSequence(database, totals) };
     })();
@@ -41,7 +47,7 @@ export function rebuildDatabase(survey: PageSurvey, folder: string, file: string
     const hasAllNames = ["document", "document_name", "document_key", "bucket"].some((tree) => survey.isIntact(tree));
     const loss = { ...recompute(database, folder), missing, mayLackDocuments: missing > 0 || !hasAllNames, history };
     if (hasLost(loss) || !provesPositions(database, last)) losePositions(database, last);
-    return loss;
+    return { loss, lostKeys: missing > 0 ? listLostKeys(database) : [] };
   } finally {
     database.close();
   }
@@ -64,6 +70,20 @@ function createDraft(file: string): Database.Database {
     database.close();
     throw error;
   }
+}
+
+/** Removed rows remain in the new file's free space. An erasure is unfinished if the old file may have its content. */
+function scheduleScrub(database: Database.Database, hasRemovedErased: boolean): void {
+  const mark = database.prepare("SELECT value FROM meta WHERE key = 'wiping'").pluck().get();
+  const hasErasures = database.prepare("SELECT 1 FROM document WHERE incarnation >= ?").get(ERASURE_STEP) !== undefined;
+  const isErasing = hasRemovedErased || mark === DUE || (mark === undefined && hasErasures);
+  database.prepare("INSERT OR REPLACE INTO meta VALUES ('wiping', ?)").run(isErasing ? DUE : DUE_AFTER_REPAIR);
+}
+
+function listLostKeys(database: Database.Database): string[] {
+  const sql = `SELECT lower(hex(key)) FROM (SELECT key FROM old.item UNION SELECT key FROM old.key
+    EXCEPT SELECT key FROM document) LIMIT ${LOST_KEYS_MAX}`;
+  return database.prepare<[], string>(sql).pluck().all();
 }
 
 /** The documents that the old set tree or the old totals knew, and that have no record now. */

@@ -19,6 +19,8 @@ export interface Loss {
 }
 
 export const NAMES_MAX = 1_000;
+/** After a repair, this many documents that have lost their name are told apart from names that never existed. */
+export const LOST_KEYS_MAX = 10_000;
 /** A peer that has repaired itself this often within a day refuses to do it again, because its disk is failing. */
 export const REPAIRS_PER_DAY_MAX = 3;
 
@@ -28,19 +30,31 @@ export interface RepairRecord {
   readonly times: readonly number[];
   /** A summary of what the last repair lost. */
   readonly summary: string;
-  /** These two end when the peer has been equal to a neighbour. */
+  /** These three end when the peer has been equal to a neighbour. */
   readonly isUnequal: boolean;
   readonly mayLackDocuments: boolean;
+  /** The keys of documents that have lost their name, in hex. */
+  readonly lostKeys: readonly string[];
+  /** When a repair last retained the old file, in ms since 1970. */
+  readonly retainedMs?: number | undefined;
 }
 
-const NONE: RepairRecord = { count: 0, times: [], summary: "", isUnequal: false, mayLackDocuments: false };
+const NONE: RepairRecord = {
+  count: 0,
+  times: [],
+  summary: "",
+  isUnequal: false,
+  mayLackDocuments: false,
+  lostKeys: [],
+};
 
 /** A file that is missing or damaged counts as no repairs. */
 export function readRepairRecord(folder: string): RepairRecord {
   try {
     const record = JSON.parse(fs.readFileSync(path.join(folder, REPAIRS_FILE), "utf8")) as RepairRecord;
-    const { count, times, summary } = record;
-    return [count, ...times].every(Number.isSafeInteger) && typeof summary === "string" ? { ...NONE, ...record } : NONE;
+    const { count, times, summary, retainedMs = 0, lostKeys = [] } = record;
+    const isValid = [count, retainedMs, ...times].every(Number.isSafeInteger) && typeof summary === "string";
+    return isValid && Array.isArray(lostKeys) ? { ...NONE, ...record } : NONE;
   } catch {
     return NONE;
   }

@@ -1,11 +1,15 @@
 /**
  * The running peer's part in repairs. It records that the peer has a neighbour, stops the peer when any of its threads
- * finds damage, and reports the problem `repair` after one.
+ * finds damage, reports the problem `repair` after one, and removes the old file that it has retained.
  */
-import { StoreCorruptError } from "@yarrow/replica";
+import fs from "node:fs";
+import { documentKey, StoreCorruptError } from "@yarrow/replica";
 import type { Fact, Replica, ReplicaStatus } from "@yarrow/replica";
+import { messageOf } from "../base/error-message.ts";
+import type { LogLine } from "../base/log.ts";
 import type { Problems } from "../base/problems.ts";
 import { mayRepairItself, onDamage, recordNeighbour } from "../store/damage-mark.ts";
+import { findRetained, removeRetained } from "../store/old-files.ts";
 import { readRepairRecord, writeRepairRecord } from "./repair-record.ts";
 import type { RepairRecord } from "./repair-record.ts";
 
@@ -14,10 +18,13 @@ const REPORTED_MS = 7 * 24 * 60 * 60_000;
 /** How often the problem is reviewed while a link is open and the peer is not equal yet, and otherwise. */
 const UNEQUAL_REVIEW_MS = 1_000;
 const REVIEW_MS = 60 * 60_000;
+/** While its links stay the same, a peer that has only followers looks this often for one that has been promoted. */
+const NEIGHBOUR_SEARCH_MS = 1_000;
 
 export interface RepairWatchParts {
-  readonly store: { readonly folder: string };
-  readonly replica: Pick<Replica, "status">;
+  readonly store: { readonly folder: string; readonly isAccessControlled: boolean };
+  readonly replica: Pick<Replica, "status" | "config">;
+  readonly log: (line: LogLine) => void;
   readonly clock: () => number;
   readonly problems: Problems;
   readonly fail: (error: unknown) => void;
@@ -28,6 +35,7 @@ export class RepairWatch {
   readonly #openLinks = new Set<number>();
   #record: RepairRecord;
   #hasNeighbour: boolean;
+  #nextSearchMs = 0;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(parts: RepairWatchParts) {
@@ -55,9 +63,14 @@ export class RepairWatch {
     if (fact.kind === "link-down") this.#openLinks.delete(fact.link);
     if (fact.kind === "link-up") {
       this.#openLinks.add(fact.link);
-      if (this.#record.isUnequal) this.#schedule();
+      this.#nextSearchMs = 0;
+      if (this.#record.isUnequal) this.#schedule(UNEQUAL_REVIEW_MS);
     }
-    if (this.#hasNeighbour || this.#openLinks.size === 0 || !isFromNeighbour(fact)) return;
+    if (this.#hasNeighbour || this.#openLinks.size === 0 || !isChange(fact)) return;
+    const now = this.#parts.clock();
+    if (now < this.#nextSearchMs) return;
+    this.#nextSearchMs = now + NEIGHBOUR_SEARCH_MS;
+    if (!this.#parts.replica.status(now).links.some(({ feedsUs }) => feedsUs)) return;
     try {
       recordNeighbour(this.#parts.store.folder);
       this.#hasNeighbour = true;
@@ -66,37 +79,90 @@ export class RepairWatch {
     }
   }
 
-  #review(): void {
-    const { store, replica, clock, problems } = this.#parts;
-    if (this.#record.isUnequal && this.#openLinks.size > 0 && replica.status(clock()).links.some(isEqual)) {
-      this.#record = { ...this.#record, isUnequal: false, mayLackDocuments: false };
-      try {
-        writeRepairRecord(store.folder, this.#record);
-      } catch {
-        // After a restart, the peer then waits to be equal once more.
-      }
-    }
-    const { times, summary } = this.#record;
-    const lastMs = times.at(-1);
-    const isWaiting = this.#record.isUnequal && this.#hasNeighbour;
-    if (lastMs === undefined || (!isWaiting && Date.now() - lastMs >= REPORTED_MS)) return problems.end("repair");
-    const state = isWaiting ? "; this peer has not been equal to another since" : "";
-    problems.report("repair", `repaired at ${new Date(lastMs).toISOString()}: ${summary}${state}`);
-    this.#schedule();
+  /** Whether a repair has lost a document of this name together with the name. Ask it if the store has no such document. */
+  hasLostName(name: string): boolean {
+    const { lostKeys } = this.#record;
+    return lostKeys.length > 0 && lostKeys.includes(documentKey(name));
   }
 
-  #schedule(): void {
+  /** Lets such a name count as one that never existed. Returns false if it was not lost. */
+  releaseName(name: string): boolean {
+    if (!this.hasLostName(name)) return false;
+    const released = documentKey(name);
+    this.#update({ lostKeys: this.#record.lostKeys.filter((key) => key !== released) });
+    return true;
+  }
+
+  /** Call it at each erasure, because the retained file cannot be scrubbed. */
+  erased(): void {
+    if (this.#removeRetained("it may contain erased content")) this.#review();
+  }
+
+  #review(): void {
+    const { store, replica, clock, problems } = this.#parts;
+    if (this.#record.isUnequal && this.#openLinks.size > 0 && replica.status(clock()).links.some(isEqual))
+      this.#update({ isUnequal: false, mayLackDocuments: false, lostKeys: [] });
+    const { times, summary, isUnequal, mayLackDocuments } = this.#record;
+    const retained = this.#reviewRetained();
+    const lastMs = times.at(-1);
+    const isWaiting = isUnequal && this.#hasNeighbour;
+    if (!retained && !isWaiting && Date.now() - (lastMs ?? 0) >= REPORTED_MS) return problems.end("repair");
+    const details = [
+      lastMs !== undefined && `repaired at ${new Date(lastMs).toISOString()}: ${summary}`,
+      mayLackDocuments && store.isAccessControlled && "revocations may be lost, so repeat the recent ones",
+      isWaiting && "this peer has not been equal to another since",
+      retained && `the old file is kept as ${retained.file} for the history window, or until an erasure`,
+    ];
+    problems.report("repair", details.filter(Boolean).join("; "));
+    const delayMs = isUnequal && this.#openLinks.size > 0 ? UNEQUAL_REVIEW_MS : REVIEW_MS;
+    this.#schedule(Math.min(delayMs, retained?.leftMs ?? delayMs));
+  }
+
+  /** Removes the retained file if it has expired, and otherwise describes it. */
+  #reviewRetained(): { readonly file: string; readonly leftMs: number } | undefined {
+    const { store, replica, log } = this.#parts;
+    let file: string | undefined;
+    try {
+      file = findRetained(store.folder);
+      if (file === undefined) return undefined;
+      const leftMs = (this.#record.retainedMs ?? fs.statSync(file).mtimeMs) + replica.config.historyMs - Date.now();
+      if (leftMs > 0) return { file, leftMs };
+      this.#removeRetained("it is older than the history window");
+      return undefined;
+    } catch (error) {
+      const message = "could not remove the old database file; retrying later";
+      log({ level: "warn", message, fields: { error: messageOf(error) } });
+      return file === undefined ? undefined : { file, leftMs: REVIEW_MS };
+    }
+  }
+
+  #removeRetained(reason: string): boolean {
+    const file = removeRetained(this.#parts.store.folder);
+    if (file === undefined) return false;
+    this.#parts.log({ level: "warn", message: "removed the old database file of a repair", fields: { file, reason } });
+    return true;
+  }
+
+  #update(change: Partial<RepairRecord>): void {
+    this.#record = { ...this.#record, ...change };
+    try {
+      writeRepairRecord(this.#parts.store.folder, this.#record);
+    } catch {
+      // The change then lasts only until a restart, after which the peer waits to be equal once more.
+    }
+  }
+
+  #schedule(delayMs: number): void {
     clearTimeout(this.#timer);
-    const delayMs = this.#record.isUnequal && this.#openLinks.size > 0 ? UNEQUAL_REVIEW_MS : REVIEW_MS;
     this.#timer = setTimeout(() => this.#review(), delayMs).unref();
   }
 }
 
-function isEqual({ state, equal, verifiedMs }: ReplicaStatus["links"][number]): boolean {
-  return state === "open" && (equal || verifiedMs !== undefined);
+function isEqual({ state, equal, feedsUs, verifiedMs }: ReplicaStatus["links"][number]): boolean {
+  return state === "open" && (equal || (feedsUs && verifiedMs !== undefined));
 }
 
-function isFromNeighbour(fact: Fact): boolean {
+function isChange(fact: Fact): boolean {
   if (fact.kind === "broadcast-received") return !fact.duplicate;
   if (fact.kind === "round-ended") return fact.documents > 0;
   // The side that answers a round learns of its result only from the commit.

@@ -23,7 +23,7 @@ import { StoreCorruptError, StoreFailedError, StoreFullError } from "@yarrow/rep
 import { reportDamage } from "./damage-mark.ts";
 import { DATABASE_FILE } from "./database-file.ts";
 import { MetaCopy } from "./meta-copy.ts";
-import { translateError } from "./sqlite-error.ts";
+import { mayBeDamage, translateError } from "./sqlite-error.ts";
 import { SyncSchedule } from "./sync-schedule.ts";
 import { Totals } from "./totals.ts";
 
@@ -248,7 +248,7 @@ export class Connection {
   /** Translates an SQLite error into a store error and records its effect on the connection. */
   translate(error: unknown): unknown {
     const translated = translateError(error, this.folder);
-    if (translated instanceof StoreCorruptError && this.#failed === undefined && this.#reportsDamage)
+    if (mayBeDamage(translated) && this.#failed === undefined && this.#reportsDamage)
       reportDamage(this.folder, translated.message);
     if (translated instanceof StoreFailedError) this.#failed ??= translated;
     if (this.#state === "open" && error instanceof Database.SqliteError) {

@@ -5,17 +5,16 @@
 import fs from "node:fs";
 import path from "node:path";
 import { BroadcastChannel } from "node:worker_threads";
-import { StoreCorruptError } from "@yarrow/replica";
 import { removeSync } from "../base/held-files.ts";
 import { createDataFile } from "../base/private-file.ts";
 import { META_COPY_FILE } from "./meta-copy.ts";
-import { translateError } from "./sqlite-error.ts";
+import { mayBeDamage, translateError } from "./sqlite-error.ts";
 
 const DAMAGE_MARK = "repair-needed";
 const NEIGHBOUR_MARK = "has-neighbour";
 const DETAIL_LENGTH_MAX = 500;
 
-/** Asks the next start to repair the database. It stops nothing, and never throws. */
+/** Asks the next start to check the database, and to repair it if it fails. It stops nothing, and never throws. */
 export function requestRepair(folder: string, detail: string): void {
   const file = path.join(folder, DAMAGE_MARK);
   try {
@@ -54,7 +53,7 @@ export function reportDamage(folder: string, detail: string): void {
 /** For errors of statements that do not run through a `Connection`, which reports them by itself. */
 export function reportIfDamage(folder: string, error: unknown): void {
   const translated = translateError(error, folder);
-  if (translated !== error && translated instanceof StoreCorruptError) reportDamage(folder, translated.message);
+  if (translated !== error && mayBeDamage(translated)) reportDamage(folder, translated.message);
 }
 
 /** Calls `listener` after each {@link reportDamage} for the folder. Returns a function that stops listening. */
@@ -65,9 +64,14 @@ export function onDamage(folder: string, listener: (detail: string) => void): ()
   return () => channel.close();
 }
 
-/** Whether the peer has ever taken changes from a neighbour, which can then replace what a repair loses. */
+/** Whether the peer has had a neighbour whose changes it accepts, and which can then replace what a repair loses. */
 export function mayRepairItself(folder: string): boolean {
   return fs.existsSync(path.join(folder, NEIGHBOUR_MARK));
+}
+
+/** Whether the folder shows that a peer has run on its database. */
+export function wasUsed(folder: string): boolean {
+  return mayRepairItself(folder) || fs.existsSync(path.join(folder, META_COPY_FILE));
 }
 
 export function recordNeighbour(folder: string): void {

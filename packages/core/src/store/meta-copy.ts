@@ -28,6 +28,8 @@ export const COPIED_KEYS = [
 
 /** The key of the last start's epoch. */
 export const BOOT_KEY = "boot";
+/** The key of the durability with which that start has written its log. It is only in the copy, since 0.7.0. */
+export const DURABILITY_KEY = "durability";
 /** Selects what the copy should contain. */
 export const SELECT_COPIED = `SELECT key, value FROM meta WHERE key IN ('${COPIED_KEYS.join("', '")}')
   UNION ALL SELECT '${BOOT_KEY}', epoch FROM boot WHERE number = (SELECT max(number) FROM boot)`;
@@ -49,10 +51,10 @@ export class MetaCopy {
   /** Call it after each commit. If the file cannot be written, the next commit tries again. */
   update(): void {
     if (!this.#isOutdated) return;
-    const { folder, syncs } = this.#connection;
+    const { folder, syncs, durability } = this.#connection;
     const query = this.#connection.query<[string, string]>(SELECT_COPIED);
     try {
-      const json = JSON.stringify(syncs.peek(() => query.all()));
+      const json = JSON.stringify([...syncs.peek(() => query.all()), [DURABILITY_KEY, durability]]);
       if (readSound(folder) !== json) replaceFile(path.join(folder, META_COPY_FILE), `${textSeed(json)} ${json}`);
       this.#isOutdated = false;
     } catch {

@@ -7,7 +7,7 @@ import type { BootRow } from "@yarrow/replica";
 import { checkFreeSpace, checkRights, checkSqliteVersion, checkWritable } from "./boot-check.ts";
 import { Connection } from "./connection.ts";
 import { convertAtStartup } from "./conversion.ts";
-import { clearMarks } from "./damage-mark.ts";
+import { clearMarks, wasUsed } from "./damage-mark.ts";
 import { databaseFile, LOCK_FILE, refuseHalfRestored } from "./database-file.ts";
 import { lockFolders } from "./lock.ts";
 import { migrate } from "./migrations.ts";
@@ -69,6 +69,7 @@ export function openSqliteStore(options: SqliteStoreOptions): SqliteStore {
   let connection: Connection | undefined;
   try {
     settleRepair(folder, file);
+    const wasMissing = !fs.existsSync(file) && wasUsed(folder);
     if (!fs.existsSync(file)) {
       refuseHalfRestored(folder);
       clearMarks(folder);
@@ -84,7 +85,7 @@ export function openSqliteStore(options: SqliteStoreOptions): SqliteStore {
       copiesMeta: inspection !== undefined,
     });
     if (options.maxPages !== undefined) connection.limitPages(options.maxPages);
-    return new SqliteStore({ folder, connection, lock, now: options.now, hadLog });
+    return new SqliteStore({ folder, connection, lock, now: options.now, hadLog, wasMissing });
   } catch (error) {
     connection?.close();
     lock.release();

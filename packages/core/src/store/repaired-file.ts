@@ -8,8 +8,9 @@
 import fs from "node:fs";
 import path from "node:path";
 import { removeSync, renameSync } from "../base/held-files.ts";
-import { syncFolder } from "../base/private-file.ts";
+import { createDataFile, syncFolder } from "../base/private-file.ts";
 import { withdrawRepairRequest } from "./damage-mark.ts";
+import { retain } from "./old-files.ts";
 
 /** The record of the folder's repairs. A repair prepares its next version under the second name. */
 export const REPAIRS_FILE = "repairs.json";
@@ -24,7 +25,11 @@ export function scratchOf(file: string): string {
 }
 
 /** Call it with the folder locked, and the draft closed and synced. `file` is the database's real path. */
-export function commitRepair(folder: string, file: string): void {
+export function commitRepair(folder: string, file: string, retainsOld: boolean): void {
+  if (retainsOld) {
+    createDataFile(retainingMarkOf(file));
+    syncFolder(path.dirname(file));
+  }
   renameSync(draftOf(file), `${file}.repaired`);
   syncFolder(path.dirname(file));
   settleRepair(folder, file);
@@ -34,6 +39,11 @@ export function commitRepair(folder: string, file: string): void {
 export function settleRepair(folder: string, file: string): void {
   const next = path.join(folder, NEXT_REPAIRS_FILE);
   if (fs.existsSync(`${file}.repaired`)) {
+    if (fs.existsSync(retainingMarkOf(file))) {
+      retain(file);
+      removeSync(retainingMarkOf(file));
+      syncFolder(path.dirname(file));
+    }
     // SQLite would apply the old write-ahead log to the new file.
     for (const suffix of ["-wal", "-shm"]) removeSync(file + suffix, { force: true });
     if (fs.existsSync(next)) renameSync(next, path.join(folder, REPAIRS_FILE));
@@ -43,5 +53,11 @@ export function settleRepair(folder: string, file: string): void {
     renameSync(`${file}.repaired`, file);
     syncFolder(path.dirname(file));
   }
-  for (const leftover of [draftOf(file), scratchOf(file), next]) removeSync(leftover, { force: true });
+  for (const leftover of [draftOf(file), scratchOf(file), retainingMarkOf(file), next])
+    removeSync(leftover, { force: true });
+}
+
+/** Tells the opener that completes the repair to retain the old file. */
+function retainingMarkOf(file: string): string {
+  return `${file}.retaining`;
 }

@@ -11,7 +11,9 @@ import { FreeSpaceScrubber, pagesOfLog } from "./free-space-scrub.ts";
 import type { FreePages, PageNumber } from "./free-space-scrub.ts";
 
 const KEY = "wiping";
-const DUE = "due";
+export const DUE = "due";
+/** Scrubbing is due although nothing was erased. */
+export const DUE_AFTER_REPAIR = "repaired";
 export const WIPED = "done";
 
 /**
@@ -25,6 +27,8 @@ const AGAIN_MAX = 4_096;
 export type ScrubResult = "all" | "more" | "waiting" | "unfit";
 
 export class ScrubSchedule {
+  /** Whether scrubbing is due because of an erasure. */
+  isErasing: boolean;
   readonly #connection: Connection;
   readonly #write: Command;
   /** The page at which to resume. Undefined once the end of the file is reached. */
@@ -46,7 +50,8 @@ export class ScrubSchedule {
     );
     const mark = connection.query<[string]>(`SELECT value FROM meta WHERE key = '${KEY}'`).get();
     this.#isMarked = mark !== undefined;
-    if (mark?.[0] === DUE) this.restart();
+    this.isErasing = mark?.[0] === DUE;
+    if (this.isErasing || mark?.[0] === DUE_AFTER_REPAIR) this.restart();
   }
 
   get isDue(): boolean {
@@ -66,6 +71,7 @@ export class ScrubSchedule {
   /** Records that the open transaction erases data. */
   begin(): void {
     this.#write.run(DUE);
+    this.isErasing = true;
     this.#isMarked = true;
     this.restart();
   }
@@ -129,6 +135,7 @@ export class ScrubSchedule {
       throw error;
     }
     this.#isDue = false;
+    this.isErasing = false;
     return true;
   }
 

@@ -65,6 +65,7 @@ export interface SqliteStoreParts {
   readonly now: () => number;
   /** Whether the write-ahead log existed when the database was opened. */
   readonly hadLog?: boolean;
+  readonly wasMissing?: boolean;
 }
 
 interface HeldHistory {
@@ -149,6 +150,11 @@ export class SqliteStore implements Store {
   /** Whether the last process did not close the file. A power cut is the likeliest time for a disk to lose a write. */
   get wasLeftOpen(): boolean {
     return this.#parts.hadLog === true;
+  }
+
+  /** Whether this is a new database in a folder that has had one. */
+  get wasMissing(): boolean {
+    return this.#parts.wasMissing === true;
   }
 
   get synchronous(): "full" | "normal" {
@@ -399,6 +405,11 @@ export class SqliteStore implements Store {
   /** Whether erased data may remain in the file's free space. See {@link wipe}. */
   get isWipingDue(): boolean {
     return this.#scrub.isDue;
+  }
+
+  /** Whether an erasure is unfinished. A repair also makes scrubbing due. */
+  get isErasing(): boolean {
+    return this.#scrub.isErasing;
   }
 
   /** Scrubs erased data from the file's free space for about `forMs`. */

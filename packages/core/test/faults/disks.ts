@@ -1,11 +1,12 @@
-/** Disks that lose or garble pages of the database, and disks that hang. */
+/** Disks that lose or garble pages of the database, that fail to read for a while, and that hang. */
 import { execFileSync } from "node:child_process";
 import fs from "node:fs";
 import { join } from "node:path";
 import { QUICK_DISK_STALL } from "../delays.ts";
+import { burst, failQueries, oneIn, repairWithFailingReads } from "../repair/failing-reads.ts";
 import { hangDisk } from "../store/hung-disk.ts";
 import { textAt } from "./ledger.ts";
-import { type } from "./operations.ts";
+import { OPERATIONS, type } from "./operations.ts";
 import { waitUntil } from "./sites.ts";
 
 const PAGE_BYTES = 4_096;
@@ -70,14 +71,71 @@ export async function damageFile(run, site, kind, old) {
   site.mayHaveErasedBytes ||= kind === "stale pages" || kind === LOG_DAMAGE;
   run.note(`${site.label}: ${kind}, ${lost.length} pages, with ${excused.length} of its own edits`);
 
+  if (random.chance(0.5)) checkWithFailingReads(run, site, random);
   await sites.restart(site);
   for (const [name, word] of own) {
-    const text = await textAt(site.peer, name);
+    const text = await textAt(site.peer, name).catch((error) => {
+      if (error.code === "YARROW_DOCUMENT_QUARANTINED") return "";
+      throw error;
+    });
     if (text !== "" && text !== `${word} `) throw new Error(`mixed: ${name} shows ${text}`);
   }
   await healAndVerify(run);
   if (pagesWith(nameOf("deleted")) === 0 && (await textAt(site.peer, nameOf("deleted"))) !== "")
     throw new Error(`back: ${nameOf("deleted")} was deleted`);
+}
+
+/**
+ * A read fails at a random moment of each operation at a cut-off site, and more fail while its file is checked. No byte is
+ * damaged, so the ledger excuses nothing.
+ */
+export async function failReads(run, site) {
+  const { sites } = run;
+  const random = run.random.fork();
+  await run.heal();
+  await sites.cut(site);
+  const group = `unread${run.trace.length}`;
+  for (const name of ["type", random.pick(["save a version", "rename", "delete"])]) {
+    const place = { group, name: "a", other: "b" };
+    await run.perform(TYPE, site, place);
+    const operation = OPERATIONS.find((one) => one.name === name);
+    const [code, fails] = [random.pick(["SQLITE_CORRUPT", "SQLITE_IOERR_READ"]), burst(random.between(0, 12), 1)];
+    const prepare = async (step) => {
+      const call = await operation.prepare(step);
+      return (
+        call &&
+        (async (peer) => {
+          const restore = failQueries(fileOf(sites, site), code, () => fails() && (site.isStopped = true));
+          try {
+            await call(peer);
+          } finally {
+            restore();
+          }
+        })
+      );
+    };
+    await run.perform({ ...operation, name: `${name}, with ${code}`, prepare }, site, place);
+  }
+  await site.host.close();
+  checkWithFailingReads(run, site, random);
+  await sites.restart(site);
+}
+
+/** One attempt of a supervisor to start the site, which may end with an error that names the disk. */
+function checkWithFailingReads(run, site, random) {
+  const file = fileOf(run.sites, site);
+  const skipped = random.between(0, Math.ceil(fs.statSync(file).size / PAGE_BYTES) * random.pick([1, 4]));
+  const [count, period] = [random.pick([1, 10, Number.POSITIVE_INFINITY]), random.between(2, 60)];
+  const [what, fails] = random.pick([
+    [`${count} after ${skipped}`, burst(skipped, count)],
+    [`one in ${period}`, oneIn(period)],
+  ]);
+  run.note(`${site.label} checks its file while reads fail: ${what}`);
+  try {
+    repairWithFailingReads(join(file, ".."), fails);
+  } catch (error) {
+    if (error.code !== "YARROW_STORE_FAILED") throw error;
+  }
 }
 
 /** A user types at a site whose disk hangs. The site must step aside, and resume by itself with that edit. */

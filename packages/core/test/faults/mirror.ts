@@ -38,7 +38,7 @@ export class Mirror {
     const violations = [];
     for (const name of names) {
       const [stored, text] = [this.#rows.get(name), alive.has(name) ? await textAt(peer, name) : undefined];
-      if (text === undefined && this.excused.has(name)) continue;
+      if (!text && this.excused.has(name)) continue;
       if (stored !== text) violations.push(`mirror: the application has ${stored} for ${name}, and not ${text}`);
     }
     return violations;

@@ -2,7 +2,7 @@
 import { YarrowError } from "@yarrow/protocol";
 import { Application } from "./application.ts";
 import { check } from "./checks.ts";
-import { DAMAGES, damageFile, hang, readDatabase } from "./disks.ts";
+import { DAMAGES, damageFile, failReads, hang, readDatabase } from "./disks.ts";
 import { addFile } from "./files.ts";
 import { Ledger } from "./ledger.ts";
 import { OPERATIONS, saveVersion, type } from "./operations.ts";
@@ -133,6 +133,7 @@ export function runSeed(seed, { print, steps = STEPS, damages = [DAMAGES[seed % 
     }
     const typeAt = (site) => run.perform(OPERATIONS[0], site, { group: "plain", name: "a", other: "b" });
     await hang(run, random.pick(sites.all), typeAt);
+    await failReads(run, random.pick(sites.all));
   });
 }
 

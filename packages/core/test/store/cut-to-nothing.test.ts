@@ -1,4 +1,4 @@
-import { truncateSync } from "node:fs";
+import { rmSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { countDocuments } from "../../src/backup/export-documents.ts";
@@ -14,5 +14,8 @@ it("a database of no bytes is warned of, and neither a new nor a whole one", asy
   expect([await warningsOfAStart(), await warningsOfAStart()]).toEqual([0, 0]);
   truncateSync(join(data, "yarrow.db"));
   expect(() => countDocuments(data)).toThrow("is empty, possibly after a failed copy");
+  await expect(startPeer({ data })).rejects.toMatchObject({ code: "YARROW_STORE_CORRUPT" });
+  // Without this file, nothing shows that the folder has had documents.
+  rmSync(join(data, "meta-copy"));
   expect(await warningsOfAStart()).toBe(1);
 });

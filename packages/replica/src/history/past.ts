@@ -12,6 +12,7 @@ import type { Incarnation } from "@yarrow/protocol";
 import { isAlive, lastErasure } from "@yarrow/protocol";
 import { readBeginning, readRows } from "../catalog/entry-loader.ts";
 import { listVisible } from "../document/reserved-names.ts";
+import { isLost } from "../quarantine/lost.ts";
 import type { ArrivalSequence, DocumentRow, DocumentsQuery, SnapshotRow, Store } from "../store.ts";
 
 /** The read-only part of a store, which may belong to a running replica or to a copy. */
@@ -68,6 +69,10 @@ export function readPast(store: PastStore, name: string, timeMs: number): PastDo
   const row = store.readDocument(name);
   if (row === undefined) return { state: "absent", firstMs: undefined };
   const found = incarnationAt(store, row, timeMs);
+  if (isLost(row) && timeMs >= row.lastArrivalMs && found?.incarnation !== row.incarnation) {
+    const { incarnation, lastArrivalMs: changedMs } = row;
+    return { state: "alive", row, incarnation, parts: [], through: 0, changedMs, damaged: true };
+  }
   if (found === undefined && lastErasure(row.incarnation) > 0) return { state: "erased" };
   if (found === undefined) return { state: "absent", firstMs: firstArrival(store, row) };
   const { incarnation, through } = found;

@@ -7,6 +7,8 @@
  *    state afterwards (`receipts.ts`). The exception is an inherited document that is older than the group.
  * 3. The queue is bounded. When it is full, the cursor stops. If the log is pruned meanwhile, the missed changes are
  *    found by their documents' last sequence, so the history window never has to be extended.
+ * 4. Damage is no change, and the receiver may have the last good copy. A document without edits gets no event, and a
+ *    partly lost one gets its next with an edit, or when it leaves the quarantine.
  */
 import type { DocumentKey } from "@yarrow/protocol";
 import { isReservedName } from "@yarrow/replica";
@@ -76,6 +78,9 @@ export class Backlog {
   readonly #options: BacklogOptions;
   readonly #epoch: string;
   readonly #cursor: Cursor;
+  /** The quarantined documents that have lost a delivered state, and the size of the quarantine when last seen. */
+  readonly #undone = new Set<string>();
+  #quarantined = 0;
 
   constructor(options: BacklogOptions, now: number) {
     const { store, file, scope } = options;
@@ -104,7 +109,12 @@ export class Backlog {
   /** Whether there are changes to read, and space for them in the queue. */
   get canRead(): boolean {
     const { read, scan } = this.#cursor;
-    return this.queue.size < CONSUMER_QUEUE_MAX && (scan !== null || read < this.#options.store.lastSequence());
+    const hasChanges = scan !== null || read < this.#options.store.lastSequence() || this.#mayHaveReleased;
+    return this.queue.size < CONSUMER_QUEUE_MAX && hasChanges;
+  }
+
+  get #mayHaveReleased(): boolean {
+    return this.#undone.size > 0 && this.#options.store.countQuarantined() !== this.#quarantined;
   }
 
   /** Whether every change up to this log row has been queued. */
@@ -116,6 +126,7 @@ export class Backlog {
   /** Queues the next page of changes. */
   read(now: number): void {
     if (!this.canRead) return;
+    if (this.#mayHaveReleased) this.#repeatReleased(now);
     const { store } = this.#options;
     const cursor = this.#cursor;
     if (cursor.scan === null && cursor.read < store.prunedThrough()) {
@@ -205,8 +216,21 @@ export class Backlog {
   #repeatUndone(deliveries: SavedDeliveries | undefined, now: number): void {
     for (const [key, id] of deliveries?.latest ?? []) {
       const row = this.#options.store.readDocumentByKey(key as DocumentKey);
-      if (row !== undefined && eventIdOf(row) !== id && (this.wasLost || this.#hasPassed(row)))
-        this.#repeatRow(row, now);
+      if (row === undefined || eventIdOf(row) === id || !(this.wasLost || this.#hasPassed(row))) continue;
+      if (row.quarantined) this.#undone.add(row.name);
+      else this.#repeatRow(row, now);
+    }
+    this.#quarantined = this.#options.store.countQuarantined();
+  }
+
+  #repeatReleased(now: number): void {
+    const { store } = this.#options;
+    this.#quarantined = store.countQuarantined();
+    for (const name of this.#undone) {
+      const row = store.readDocument(name);
+      if (row?.quarantined) continue;
+      this.#undone.delete(name);
+      if (row !== undefined && !this.receipts.isLatest(row.key, eventIdOf(row))) this.repeat(name, now);
     }
   }
 

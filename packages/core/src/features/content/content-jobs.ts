@@ -51,6 +51,7 @@ interface Current extends Base {
   readonly parts: readonly Uint8Array[];
   /** Set if the document is loaded already. A merge patch that follows another then has no parts. */
   readonly loaded?: LoadedDoc | undefined;
+  readonly quarantined?: boolean;
   readonly fence?: Uint8Array | undefined;
   /** The end of the log when it was read. */
   readonly sequence?: ArrivalSequence;
@@ -113,7 +114,13 @@ function read(folder: string, name: string, { root, format, update, isBase }: Co
   const current = withSnapshot(folder, (store) => readCurrent(store, name));
   if (!isAlive(current.incarnation)) throw new YarrowError("YARROW_DOCUMENT_NOT_FOUND", `there is no document ${name}`);
   const rendered = renderRoot(load(current.parts), root, format);
-  return { format, ...rendered, base: formatBase(current), fingerprint: current.fingerprint };
+  return {
+    format,
+    ...rendered,
+    base: formatBase(current),
+    fingerprint: current.fingerprint,
+    ...(current.quarantined && { incomplete: true }),
+  };
 }
 
 /** The current state, and the parts of the state that the request is based on. */
@@ -274,8 +281,8 @@ function readCurrent(store: SqliteStore, name: string, request?: ContentEdit): C
 
 function stateOf(row: DocumentRow | undefined): Omit<Current, "parts"> {
   if (row === undefined) return { incarnation: 0, fingerprint: "", changedMs: 0 };
-  const { incarnation, lastArrivalMs: changedMs, fence } = row;
-  return { incarnation, fingerprint: Buffer.from(row.fingerprint).toString("hex"), changedMs, fence };
+  const { incarnation, lastArrivalMs: changedMs, fence, quarantined } = row;
+  return { incarnation, fingerprint: Buffer.from(row.fingerprint).toString("hex"), changedMs, fence, quarantined };
 }
 
 function readBase(

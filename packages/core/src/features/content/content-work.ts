@@ -66,6 +66,7 @@ export interface RenderedContent {
   /** Empty for a document that the request supplied, as is `fingerprint`. */
   readonly base: string;
   readonly fingerprint: string;
+  readonly incomplete?: true;
 }
 
 export interface PreparedEdit {

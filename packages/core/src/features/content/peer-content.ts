@@ -19,6 +19,7 @@ import { QUEUED_CHARACTERS_MAX } from "./limits.ts";
 import { checkReadOptions, checkWriteOptions } from "./options.ts";
 import { SmallWrites } from "./small-writes.ts";
 import type { SmallWritesParts } from "./small-writes.ts";
+import { lostError } from "../../companions/read-stored.ts";
 
 export interface PeerContentParts extends SmallWritesParts {
   readonly writer: Writer;
@@ -26,6 +27,8 @@ export interface PeerContentParts extends SmallWritesParts {
   /** The configured schema specification as JSON text. */
   readonly editorSchema: string | undefined;
   readonly ignoreConflicts: readonly string[];
+  /** See `RepairWatch.hasLostName`. */
+  readonly hasLostName: (name: string) => boolean;
   readonly tasks: TaskRunner;
   readonly oldestRelease: () => number | undefined;
   /** Returns undefined if the document has no version with this id. */
@@ -63,7 +66,13 @@ export class PeerContent {
     const rendered = await (past ? this.renderPast(past, options) : this.render(name, undefined, { root, format }));
     const content = contentOf(rendered) as ReadResult<Format>["content"];
     const { fingerprint } = past ?? rendered;
-    return { root: rendered.root, content, base: version ?? rendered.base, fingerprint };
+    return {
+      root: rendered.root,
+      content,
+      base: version ?? rendered.base,
+      fingerprint,
+      ...(rendered.incomplete && { incomplete: true }),
+    };
   }
 
   /** Renders a whole document that is given as an update, such as a past state, or else the stored document. */
@@ -74,6 +83,8 @@ export class PeerContent {
   ): Promise<RenderedContent> {
     checkName(name);
     this.#parts.assertOpen();
+    const { store, hasLostName } = this.#parts;
+    if (update === undefined && hasLostName(name) && store.readDocument(name) === undefined) throw lostError(name);
     return this.#large.run(name, update?.length ?? 0, () => this.#run("read", name, { ...what, update }));
   }
 

@@ -2,12 +2,13 @@
  * Remembers the merged state of small documents that change often, in the worker thread. Loading takes time for every
  * log row after the store's snapshot, and a patch per second leaves over a thousand between two compactions.
  */
-import { ifWhole, readAfter, readPast } from "@yarrow/replica";
+import { ifWhole, isLost, readAfter } from "@yarrow/replica";
 import type { DocumentRow } from "@yarrow/replica";
 import { loadDoc } from "@yarrow/replica/content";
 import * as Y from "yjs";
-import { readShortLog } from "../../companions/read-stored.ts";
+import { lostError, readShortLog } from "../../companions/read-stored.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
+import { readUpdates } from "../query/replica-source.ts";
 
 /** More updates than this are merged and remembered. */
 const PARTS_MAX = 16;
@@ -17,9 +18,10 @@ const DOCUMENTS_MAX = 128;
 
 const states = new Map<string, { readonly update: Uint8Array; readonly through: number }>();
 
-/** The updates that make up an existing document. Undefined if it is damaged. */
+/** The updates that make up an existing document. Undefined if it is damaged. Throws if it is lost. */
 export function readParts(store: SqliteStore, row: DocumentRow): readonly Uint8Array[] | undefined {
   const key = `${store.folder}\0${row.name}`;
+  if (row.quarantined) states.delete(key);
   const known = states.get(key);
   const parts = (known && readAfter(store, row, known.update, known.through)) ?? readStored(store, row);
   if (parts === undefined || parts.length <= PARTS_MAX) return parts;
@@ -33,8 +35,6 @@ export function readParts(store: SqliteStore, row: DocumentRow): readonly Uint8A
 
 /** Like {@link readParts}, but it remembers nothing. */
 export function readStored(store: SqliteStore, row: DocumentRow): readonly Uint8Array[] | undefined {
-  const parts = readShortLog(store, row);
-  if (parts !== undefined) return parts;
-  const past = readPast(store, row.name, Math.max(store.lastArrivalMs(), store.prunedThroughMs()));
-  return past.state === "alive" && !past.damaged ? ifWhole(row, past.parts) : undefined;
+  if (isLost(row)) throw lostError(row.name);
+  return readShortLog(store, row) ?? ifWhole(row, readUpdates(store, row));
 }

@@ -8,6 +8,7 @@
  */
 import path from "node:path";
 import Database from "better-sqlite3";
+import { isLost } from "@yarrow/replica";
 import type { ArrivalSequence, BootRow, DocumentId, Store } from "@yarrow/replica";
 import { Connection, withOpaqueParameters } from "../../store/connection.ts";
 import { reportIfDamage } from "../../store/damage-mark.ts";
@@ -29,6 +30,7 @@ export interface SourceDocument {
   readonly bytes: number;
 }
 
+const NO_FINGERPRINT = "0".repeat(32);
 const DOCUMENT = `SELECT id, name, incarnation, lower(hex(fingerprint)) AS fingerprint, last_sequence AS lastSequence,
   last_arrival_ms AS lastArrivalMs, head_bytes + tail_bytes AS bytes FROM document`;
 
@@ -127,7 +129,9 @@ export class ReplicaSource {
 
   /** See {@link readUpdates}. */
   parts(document: SourceDocument, after?: ArrivalSequence): Uint8Array[] | undefined {
-    return readUpdates((this.#store ??= this.#openStore()), document, after);
+    const store = (this.#store ??= this.#openStore());
+    const row = document.fingerprint === NO_FINGERPRINT && store.readDocument(document.name);
+    return row && isLost(row) ? undefined : readUpdates(store, document, after);
   }
 
   close(): void {

@@ -48,6 +48,17 @@ export async function* listRecords<Value>(
 
 /** Resolves to the JSON of a {@link Page}. */
 export async function readPage(parts: ListParts, request: PageRequest): Promise<string> {
+  const text = await selectPage(parts, request);
+  if (parts.store.countQuarantined() === 0) return text;
+  await parts.synced();
+  const page = JSON.parse(text) as Page<unknown>;
+  const records = page.records.map((record) =>
+    parts.store.readDocument(record.name)?.quarantined ? { ...record, incomplete: true } : record,
+  );
+  return `${JSON.stringify({ ...page, records })}\n`;
+}
+
+async function selectPage(parts: ListParts, request: PageRequest): Promise<string> {
   const { where = {}, sort, after = "", limit, timeoutMs, signal, user } = request;
   const prefix = checkText(request.prefix ?? "", NAME_BYTES_MAX, "prefix");
   const conditions = checkWhere(where);

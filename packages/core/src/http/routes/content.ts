@@ -19,6 +19,7 @@ const MERGE_PATCH = "application/merge-patch+json";
 
 /** The response header that identifies the state that was read. */
 export const BASE_HEADER = "yarrow-base";
+export const INCOMPLETE_HEADER = "yarrow-incomplete";
 
 const FORMAT_OF_TYPE: Readonly<Record<string, SourceOptions["format"]>> = {
   [TEXT]: "text",
@@ -133,9 +134,10 @@ export function isRichFormat(format: string | undefined): format is "markdown" |
   return format === "markdown" || format === "prosemirror" || format === "delta";
 }
 
-export function contentReply({ format, text: body, base, fingerprint }: RenderedContent): Reply {
+export function contentReply({ format, text: body, base, fingerprint, incomplete }: RenderedContent): Reply {
   const type = format === "markdown" ? `${MARKDOWN}; charset=utf-8` : JSON_TYPE;
   const state: Record<string, string> = base === "" ? {} : { [BASE_HEADER]: base, etag: `"${fingerprint}"` };
+  if (incomplete) state[INCOMPLETE_HEADER] = "true";
   return new Reply(200, { "content-type": type, "x-content-type-options": "nosniff", ...state }, body);
 }
 

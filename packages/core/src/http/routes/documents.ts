@@ -14,6 +14,7 @@ import type { RouteContext } from "../route.ts";
 import { issueBase } from "../signed-base.ts";
 import {
   BASE_HEADER,
+  INCOMPLETE_HEADER,
   MARKDOWN,
   contentReply,
   contentWritten,
@@ -37,6 +38,7 @@ export const fingerprint = z
   .string()
   .describe("32 hex digits, equal on peers with the same content. Also the ETag, unless the document is deleted.");
 export const roots = z.record(z.string(), z.object({ kind: z.enum(KINDS), value: z.unknown() }));
+export const incomplete = z.literal(true).describe("It is quarantined, and may lack part of its content.").optional();
 const timeoutMs = waiting.describe("How long to wait, in milliseconds.").optional();
 
 const shown = z.object({
@@ -46,6 +48,7 @@ const shown = z.object({
   fingerprint,
   contentDigest: z.string(),
   pending: z.number().describe("Bytes of updates that are waiting for missing dependencies."),
+  incomplete,
   roots,
   update: z.base64().describe("The whole document as a Yjs update, if `update=true` was given.").optional(),
 });
@@ -107,6 +110,7 @@ export const documentRoutes = {
       const detail = await show(name, options, () => (base = currentBase(context)));
       if (detail === undefined || (detail.state === "deleted" && format !== "json")) throw notFound(name);
       headers["etag"] = etagOf(detail);
+      if (detail.incomplete) headers[INCOMPLETE_HEADER] = "true";
       if (base !== undefined) headers[BASE_HEADER] = issueBase(context, base);
       if (format === "update") return new Reply(200, { "content-type": UPDATE }, detail.update);
       if (format === "text") return new Reply(200, { "content-type": `${TEXT}; charset=utf-8` }, textOf(detail, root));
@@ -186,6 +190,7 @@ export const documentRoutes = {
       backups: list(z.string()).describe(
         "Known backups that may still contain the document. Only operators see locations.",
       ),
+      removedFile: z.string().describe("The old file of a repair, if this erasure has removed one.").optional(),
       formerNames: list(z.string()).describe(
         "The document's names before it was renamed. Their history is erased too.",
       ),
@@ -199,6 +204,7 @@ export const documentRoutes = {
       return {
         was,
         backups,
+        ...(report.removedFile && { removedFile: caller.user === undefined ? report.removedFile : HIDDEN }),
         formerNames: await readableNames(context, report.formerNames),
         renamedTo: await readableNames(context, report.renamedTo),
         archive: archive === undefined ? null : { url: archive.url, objects: archive.objects ?? null },

@@ -14,7 +14,7 @@ import { CURSOR } from "../../documents/change-feed.ts";
 import { isEncrypted } from "../prefix-cursors.ts";
 import { flag, hostRoute, list, prefixScope, route, text, whole } from "../route.ts";
 import type { RouteContext } from "../route.ts";
-import { fingerprint, incarnation, state } from "./documents.ts";
+import { fingerprint, incarnation, incomplete, state } from "./documents.ts";
 
 const listed = z.object({
   name: z.string(),
@@ -23,6 +23,8 @@ const listed = z.object({
   fingerprint,
   bytes: z.number().describe("Stored bytes."),
   changedAt: z.iso.datetime(),
+  unreadable: z.literal(true).describe("It is quarantined, and all of its content is lost.").optional(),
+  incomplete,
 });
 
 const change = z.object({

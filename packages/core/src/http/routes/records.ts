@@ -13,6 +13,7 @@ import { Reply } from "../reply.ts";
 import { flag, jsonBody, list, prefixScope, route, text, whole } from "../route.ts";
 import type { RouteContext } from "../route.ts";
 import { contentWritten, putQuery } from "./content.ts";
+import { incomplete } from "./documents.ts";
 
 type Right = "write" | "manage";
 type WriteContext = RouteContext<{ readonly prefix?: string | undefined }, unknown>;
@@ -68,7 +69,7 @@ const LIMIT = `Default ${DOCUMENTS_PAGE}.`;
 const TIMEOUT = "With `where` or `sort`: the timeout, as for a query.";
 
 const page = z.object({
-  records: list(z.object({ name: z.string(), value: z.record(z.string(), z.unknown()) })),
+  records: list(z.object({ name: z.string(), value: z.record(z.string(), z.unknown()), incomplete })),
   next: z.string().nullable().describe("Null on the last page. A page of large records ends before `limit`."),
   unreadable: list(z.string()).describe("The names that were left out because they cannot be read.").optional(),
 });
