@@ -8,7 +8,7 @@ import { YarrowError } from "@yarrow/protocol";
 import { shellQuote } from "../base/shell-quote.ts";
 
 /** A peer does not repair itself if more pages than this stay unreadable. Higher: a failing disk can cost more data. */
-export const UNREADABLE_PAGES_MAX = 8;
+const UNREADABLE_PAGES_MAX = 8;
 /** After failed reads and their pauses have taken this long, the disk counts as failing. */
 const FAILED_READS_MS_MAX = 30_000;
 /** The retries that follow a failed read at once, before those with pauses. */

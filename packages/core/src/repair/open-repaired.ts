@@ -1,6 +1,5 @@
 /** Opens a peer's store. An error that may mean damage leads to a check of the file, and only a failed check to a repair. */
 import { runInBackupThread } from "../backup/run-backup.ts";
-import { delays } from "../base/delays.ts";
 import type { LogLine } from "../base/log.ts";
 import { requestRepair } from "../store/damage-mark.ts";
 import { openSqliteStore } from "../store/open-store.ts";
@@ -12,6 +11,8 @@ import { describeLoss } from "./repair-record.ts";
 
 /** One start checks the file at most this often. A read can fail again right after a check. */
 const CHECKS_MAX = 2;
+/** The pauses before a failed read is tried again. Higher: a dead disk takes longer to give its error. */
+const READ_PAUSES_MS = [10, 50, 200, 500, 1_000];
 const NAMES_PER_LINE = 50;
 const LOG_CUT_SHORT =
   "the end of the write-ahead log is incomplete, as after a power cut, and was dropped; the last edits may be missing";
@@ -42,7 +43,7 @@ export async function openRepaired(
 
 /** Repairs in a worker thread, so that the other spaces and the application keep running. */
 export function runRepair(folder: string, keep: boolean, starting?: RepairJob["starting"]): Promise<Repair> {
-  const job: RepairJob = { kind: "repair", folder, keep, starting, pausesMs: delays.readRetriesMs };
+  const job: RepairJob = { kind: "repair", folder, keep, starting, pausesMs: READ_PAUSES_MS };
   return runInBackupThread<Repair>(job);
 }
 

@@ -120,10 +120,12 @@ describe("failures", () => {
       { part: "space", detail: expect.stringMatching(/^space damaged: /) },
       { part: "space" },
     ]);
-    expect(lines.filter(({ level }) => level === "error").map(({ fields }) => fields.space)).toEqual([
-      "damaged",
-      "locked",
-    ]);
+    expect(
+      lines
+        .filter(({ level }) => level === "error")
+        .map(({ fields }) => fields.space)
+        .toSorted(),
+    ).toEqual(["damaged", "locked"]);
     expect([await ready(host), await ready(host, "/healthz"), await ready(host, "/locked/readyz")]).toEqual([
       200, 200, 503,
     ]);
