@@ -9,6 +9,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import { LONG, seeds } from "../../../scripts/test/rounds.ts";
+import { CONTAINERS_MAX, CONTAINERS_PER_WRITE_MAX } from "../src/limits.ts";
 import * as thresholds from "../src/thresholds.ts";
 import { copyOf } from "./editor.ts";
 import { BOUNDARIES, LARGE_BOUNDARIES, hashOf, revision, setUp } from "./recorded-writes.ts";
@@ -53,4 +54,8 @@ describe("the edits and refusals of release 0.6.0", () => {
 
   // The writes above notice a halved or doubled weight, but not every small step.
   it("[CNT5] come from the same thresholds", () => expect({ ...thresholds }).toEqual(RECORD.thresholds));
+
+  it("[CNT5] come from the same limits on containers, beyond which a shared write uses other ids", () => {
+    expect([CONTAINERS_MAX, CONTAINERS_PER_WRITE_MAX]).toEqual([2_000, 250]);
+  });
 });
