@@ -139,6 +139,28 @@ describe("restoring", () => {
     expect(read(docOf([...log, ...updates])).trim()).toBe(expected);
   });
 
+  it("[CNF7] at two sites gives a removed object with its typing once", () => {
+    const cell = new Y.Map([
+      ["id", 1],
+      ["source", new Y.Text("a = 1")],
+    ]);
+    const base = edited([], (doc) => doc.getArray("cells").push([cell]));
+    const removal = edited(base, (doc) => doc.getArray("cells").delete(0));
+    const typing = edited(base, (doc) => {
+      for (const at of [1, 2]) doc.getArray("cells").get(0).get("source").insert(at, "x");
+    });
+    const logs = [
+      [...base, ...removal, Y.mergeUpdates(typing)],
+      [...base, ...typing, ...removal],
+    ];
+    const updates = logs.map((log) => restore(log, conflictsOf(search(log))).update);
+    expect(
+      docOf([...logs[0], ...updates])
+        .getArray("cells")
+        .toJSON(),
+    ).toEqual([{ id: 1, source: "axx = 1" }]);
+  });
+
   it("[CNF7] recreates a removed object around a field, but replaces no other value for it", () => {
     const base = edited([], (doc) => doc.getMap("data").set("pump", new Y.Map([["old", 1]])));
     const change = edited(base, (doc) =>

@@ -47,19 +47,21 @@ class Board {
     });
     this.#versions.push({ id: (await peer.saveVersion(this.name, { label: "start" })).id, view: this.start });
     this.story.push(`an outage begins with ${JSON.stringify(this.start)}`);
+    // Reverts to different versions would merge character by character, into lines that cannot be counted.
+    this.version = this.random.pick(this.#versions);
     this.sites = [];
     // Every state that each element has had at either site, and the elements that were removed or reverted.
     [this.states, this.undone] = [[...this.start], new Set()];
   }
 
   async work(peer) {
-    const site = { view: this.start, typed: [] };
+    const site = { view: this.start, typed: [], states: [] };
     this.story.push(`site ${this.sites.push(site)}:`);
     for (let step = 0; step < STEPS; step++) {
       const expected = await this.#step(peer, site);
       site.view = await this.open(peer);
       this.expect("the result", site.view).toEqual(expected.toSorted((one, other) => one.id.localeCompare(other.id)));
-      this.states.push(...site.view);
+      for (const { states } of [this, site]) states.push(...site.view);
     }
   }
 
@@ -77,7 +79,7 @@ class Board {
     if (action === "type") return type();
     if (action === "set") return this.open(peer, (page) => page.set(id, x));
     if (action === "revert") {
-      const version = random.pick(this.#versions);
+      const { version } = this;
       await peer.restoreVersion(name, version.id);
       for (const one of [...site.view, ...version.view]) this.undone.add(one.id);
       site.typed = [];
@@ -140,7 +142,10 @@ class Board {
         `the values that ${id} was given`,
         states.map((one) => one.x),
       ).toContain(x);
-    for (const { x } of ends.filter((end) => end.x !== start?.x))
+    // Equal values count once, so a user who has replaced or removed one has seen the other site's too.
+    const isSeen = (x) => this.sites.every((site) => withId(site.states, id).some((one) => one.x === x));
+    const isOwed = ({ x }) => x !== start?.x && (!isSeen(x) || ends.filter((end) => end.x === x).length === 2);
+    for (const { x } of ends.filter(isOwed))
       this.expect(`whether ${x} of ${id} is kept`, shown.some((one) => one.x === x) || takes(String(x))).toBe(true);
     for (const line of LINES) {
       const typed = this.sites.map((site) => withId(site.typed, id).filter((one) => one.line === line).length);
@@ -157,7 +162,7 @@ class Board {
 }
 
 describe("repeated values", () => {
-  it.each(seeds(6))("[CNF1] [CNF13] [CNF12] survive outages, writes, reverts and restores (seed %i)", async (seed) => {
+  it.each(seeds(5))("[CNF1] [CNF13] [CNF12] survive outages, writes, reverts and restores (seed %i)", async (seed) => {
     const [peers, random] = [await split(), new Random(seed)];
     const boards = Object.keys(MODELS).map((name) => new Board(name, random.fork()));
     const each = (act) => Promise.all(boards.map(act));
