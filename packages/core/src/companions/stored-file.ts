@@ -66,6 +66,11 @@ export function homeKeyOf(storedName: string): DocumentKey | undefined {
   return /^[0-9a-f]{16}(?=\/)/.exec(storedName.slice(PIECES.length))?.[0] as DocumentKey | undefined;
 }
 
+/** The path of the upload that a description or a piece belongs to. */
+export function uploadPathOf(storedName: string): string {
+  return storedName.slice(PIECES.length, storedName.lastIndexOf("/"));
+}
+
 /** The homes under a name. It reads one row of each. */
 export function listHomes(store: Lister, name: string): Home[] {
   const found = new Set<string>();

@@ -1,19 +1,25 @@
 /** The work on conflicts that runs in the worker thread. Each task reads one snapshot of the store. */
+import { createHash } from "node:crypto";
 import { difference, encodeFinding, idSetOf, intersection, pathOf, restoreHidden } from "@yarrow/content/conflicts";
 import { separateRivals, union, valueOf } from "@yarrow/content/conflicts";
-import type { Finding } from "@yarrow/content/conflicts";
+import type { Finding, IdSet } from "@yarrow/content/conflicts";
 import { YarrowError } from "@yarrow/protocol";
-import { loadDoc, readEnded } from "@yarrow/replica";
+import { loadDoc, readEnded, readRoots } from "@yarrow/replica";
 import type { InspectedDocument, Store } from "@yarrow/replica";
 import * as Y from "yjs";
+import type { FileInfo } from "../../api/files.ts";
 import { incarnationOf, readAlive } from "../../companions/read-stored.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";
+import { hashId } from "../../companions/stored-file.ts";
 import type { StateWrite } from "../../documents/writer.ts";
+import type { SqliteStore } from "../../store/sqlite-store.ts";
+import { uploadsEverOf } from "../files/list-files.ts";
 import { snapshotTask } from "../history/open-history.ts";
 import type { Choice } from "./closed-rivals.ts";
 import { addDeletedStates, hasLateEdits, lacksSeenContent, readDeletedState } from "./deleted-states.ts";
 import { docOf, readKept, visibleIn, writtenIn } from "./kept-versions.ts";
 import type { KeptVersion } from "./kept-versions.ts";
+import { namesFile } from "./late-files.ts";
 import type { LateFiles } from "./late-files.ts";
 import { partsToRestore, restoreOptions } from "./list-changes.ts";
 import { listOpen } from "./list-conflicts.ts";
@@ -34,6 +40,10 @@ export const TASKS = {
     addDeletedStates(store, name, readKept(store, name)),
   ),
   prepareDismissal: snapshotTask(prepareDismissal),
+  prepareFileReceipt: snapshotTask((store: SqliteStore, name: string, way: Way, author: string | null) =>
+    markResolved(store, name, fileReceipt(store, way, author)),
+  ),
+  awaitsFile: snapshotTask(awaitsFile),
 };
 
 export interface RestoreRequest {
@@ -62,6 +72,8 @@ export interface PreparedRestore extends Partial<Omit<RivalRestore, "edit">> {
   /** The writes that close the conflict afterwards. */
   readonly resolution: StateWrite[];
 }
+
+type Way = Pick<LateFiles, "incarnation" | "target">;
 
 /** Client ids that no document has. Resolving one says that the version with that id was added to its document. */
 const RECEIPTS = 2 ** 49;
@@ -155,6 +167,24 @@ function restoreInto(
   const content = JSON.stringify(parts.map((part) => [pathOf(part), valueOf(part)]));
   const seen = readDeletedState(store, name, version)?.files;
   return { edit, findings, lateFiles: { incarnation: version.incarnation, target: incarnation, seen, content } };
+}
+
+/** Says that this peer has restored an author's kept edits; see `trailing-files.ts`. Null stands for any author. */
+function fileReceipt(store: SqliteStore, { incarnation, target }: Way, author: string | null): IdSet {
+  const hash = createHash("sha256").update(JSON.stringify([store.readPeerId(), incarnation, target, author]));
+  return idSetOf([{ id: Y.createID(RECEIPTS + hash.digest().readUIntBE(0, 6), 0), length: 1 }]);
+}
+
+/** Whether the living document names a file whose author's edits were restored into it, and has never had that file. */
+function awaitsFile(store: SqliteStore, name: string, way: Way, { id, by }: FileInfo): boolean {
+  const receipts = union(fileReceipt(store, way, null), fileReceipt(store, way, by ?? null));
+  const present = readAlive(store, name);
+  return (
+    present?.row.incarnation === way.target &&
+    intersection(receipts, readRecorded(store, name).resolved).clients.size > 0 &&
+    uploadsEverOf(store, name).every(({ idHash }) => idHash !== hashId(id)) &&
+    namesFile(JSON.stringify(readRoots(present.parts(), present.deleteSet())), id)
+  );
 }
 
 function recording(store: Store, place: NamedIncarnation, findings: readonly Finding[]): StateWrite[] {

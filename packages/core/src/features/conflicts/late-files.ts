@@ -21,7 +21,10 @@ export interface LateFiles {
 export function isLateFile({ seen, content }: LateFiles, author: string | null): (file: FileInfo) => boolean {
   return ({ id, by }) => {
     if (author !== null && by !== undefined && by !== author) return false;
-    const word = new RegExp(`(?<![\\w-])${id.replaceAll(/\W/g, "\\$&")}(?![\\w-])`);
-    return seen?.includes(hashId(id)) === false || word.test(content);
+    return seen?.includes(hashId(id)) === false || namesFile(content, id);
   };
+}
+
+export function namesFile(content: string, id: string): boolean {
+  return new RegExp(`(?<![\\w-])${id.replaceAll(/\W/g, "\\$&")}(?![\\w-])`).test(content);
 }

@@ -16,7 +16,6 @@ import type { AuthorRecorder } from "../authors/author-recorder.ts";
 import { incarnationOf } from "../../companions/read-stored.ts";
 import { keptRecord } from "../../companions/records.ts";
 import { isVersionId } from "../../companions/stored-version.ts";
-import type { FilesCopy } from "../../documents/copy.ts";
 import { checkPageLimit } from "../../documents/document-detail.ts";
 import { EMPTY_STATE, EMPTY_UPDATE } from "../../documents/writer.ts";
 import type { Edit, StateWrite } from "../../documents/writer.ts";
@@ -32,10 +31,12 @@ import { DELETED_STATE_POLL_MS, DISMISSALS_AT_ONCE } from "./limits.ts";
 import type { Listed } from "./list-conflicts.ts";
 import { Searcher } from "./searcher.ts";
 import type { SearcherParts } from "./searcher.ts";
+import { TrailingFiles } from "./trailing-files.ts";
+import type { TrailingFilesParts } from "./trailing-files.ts";
 import { visibleTo } from "./visibility.ts";
 import type { Viewer } from "./visibility.ts";
 
-export interface PeerConflictsParts extends SearcherParts, IndexParts {
+export interface PeerConflictsParts extends SearcherParts, IndexParts, TrailingFilesParts {
   readonly deletedStateWaitMs: number;
   readonly tasks: TaskRunner;
   readonly replica: Pick<Replica, "status">;
@@ -43,11 +44,6 @@ export interface PeerConflictsParts extends SearcherParts, IndexParts {
   readonly names: ServedNames;
   readonly recorder: AuthorRecorder;
   readonly versions: PeerVersions;
-  /** Some of the files of a deleted document. */
-  readonly filesOf: (
-    name: string,
-    only: { readonly incarnation: number; readonly has: (file: FileInfo) => boolean },
-  ) => Promise<FilesCopy | undefined>;
   readonly settled: () => Promise<void>;
   /** Lets the work on a large document take turns with other large work. */
   readonly inTurn: <T>(name: string, work: () => Promise<T>) => Promise<T>;
@@ -63,6 +59,7 @@ export class PeerConflicts {
   readonly #run: RunTask<typeof TASKS>;
   readonly #index: ConflictIndex;
   readonly #searcher: Searcher;
+  readonly #trailing: TrailingFiles;
   readonly #closed = new ClosedRivals();
 
   constructor(parts: PeerConflictsParts) {
@@ -73,6 +70,7 @@ export class PeerConflicts {
         ? parts.inTurn(name, () => run(task, name, ...args))
         : run(task, name, ...args);
     this.#index = new ConflictIndex(parts, (name) => this.#readAndComplete(name));
+    this.#trailing = new TrailingFiles(parts, this.#run);
     this.#searcher = new Searcher(parts, this.#run, (name) => this.#index.hasLedger(name));
   }
 
@@ -145,7 +143,9 @@ export class PeerConflicts {
     viewer: Viewer = OPERATOR,
   ): Promise<void> {
     const { copies, timeoutMs, signal, principal } = options;
-    await this.#restore("prepareRestore", name, checkId(id), { copies, timeoutMs, signal, principal }, viewer);
+    await this.#trailing.during(name, () =>
+      this.#restore("prepareRestore", name, checkId(id), { copies, timeoutMs, signal, principal }, viewer),
+    );
   }
 
   /** Whether a conflict that is no longer listed can still be restored; see `closed-rivals.ts`. */
@@ -157,7 +157,8 @@ export class PeerConflicts {
   restoreVersion(name: string, id: string, options: RevertOptions = {}): Promise<RevertResult> {
     const { store, versions } = this.#parts;
     const isKept = isVersionId(id) && store.syncs.peek(() => incarnationOf(store, keptRecord(name, id))) > 0;
-    return isKept ? this.#restore("prepareKeptRestore", name, id, options) : versions.restore(name, id, options);
+    if (!isKept) return versions.restore(name, id, options);
+    return this.#trailing.during(name, () => this.#restore("prepareKeptRestore", name, id, options));
   }
 
   /** See `Peer.dismissConflict`. */
@@ -230,6 +231,10 @@ export class PeerConflicts {
     writer.check(name, options);
     await this.#settle([name]);
     const author = (): string | null => this.#index.of(name).find((one) => one.id === id)?.by ?? null;
+    const expectFiles = async (incarnation: number, target: number): Promise<void> => {
+      const by = hasHistory ? author() : (viewer.user ?? "");
+      await this.#write(name, [await this.#run("prepareFileReceipt", name, { incarnation, target }, by)]);
+    };
     const prepared = await writer.change(name, options, async (document) => {
       const choice = this.#closed.get(name, id, viewer);
       const request = {
@@ -249,6 +254,7 @@ export class PeerConflicts {
         const has = (file: FileInfo): boolean => mayHave(file) && isLate(file);
         const late = await this.#parts.filesOf(name, { incarnation: lateFiles.incarnation, has });
         await late?.write({ name, incarnation: lateFiles.target }, { copies: 0 });
+        await expectFiles(lateFiles.incarnation, lateFiles.target);
       }
       // Submitted as the lock is released, so that a second request finds the conflict closed.
       let closing: Promise<void> | undefined;
@@ -280,7 +286,9 @@ export class PeerConflicts {
         return this.#restore(task, name, id, options, viewer);
       }
       // If the files cannot be written, the conflict stays open.
-      await files?.write({ name, incarnation: incarnationOf(this.#parts.store, name) }, options);
+      const incarnation = incarnationOf(this.#parts.store, name);
+      await files?.write({ name, incarnation }, options);
+      if (!hasHistory && source > 0) await expectFiles(source, incarnation);
       await this.#write(name, resolution);
     }
     await this.#index.due.finish([name]);

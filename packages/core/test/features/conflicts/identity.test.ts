@@ -6,7 +6,7 @@ import * as Y from "yjs";
 import { LONG } from "../../../../../scripts/test/rounds.ts";
 import { restoreAsListed } from "../../faults/conflicts.ts";
 import { caller } from "../../integration/application.ts";
-import { startPeer, until } from "../../peers.ts";
+import { startPeer } from "../../peers.ts";
 import { cut, edit, heal, offlineUser, patch, split } from "./outage.ts";
 
 const DATA = { format: "json", root: "data" };
@@ -148,8 +148,21 @@ describe.each([
   });
 });
 
-describe("kept edits", () => {
+describe("kept edits", LONG, () => {
   const [seal, hose] = ["Seal", "Hose"].map((article) => ({ article, quantity: 1 }));
+
+  /** Patches the present state as a device does. The returned function sends that, and resolves to its conflict's id. */
+  async function prepareWrite(peer, fields) {
+    const { doc, make } = await offlineUser(peer, "r");
+    const base64 = (bytes) => Buffer.from(bytes).toString("base64");
+    const write = { name: "r", incarnation: 1, client: doc.clientID, base: base64(Y.encodeStateAsUpdate(doc)) };
+    const body = JSON.stringify({ writes: [{ ...write, update: base64(make(() => applySharedPatch(doc, fields))) }] });
+    const headers = { authorization: "Bearer guest", "content-type": "application/json" };
+    return async () => {
+      await peer.fetch(new Request("http://localhost/documents", { method: "POST", headers, body }));
+      return (await peer.conflicts({ name: "r" }))[0].id;
+    };
+  }
 
   it("[CNF13] bring back a removed object whole, in the deleted record or in a new one", async () => {
     const peers = await split();
@@ -168,7 +181,6 @@ describe("kept edits", () => {
     }
     await heal(peers);
     for (const { name, fields } of cases) {
-      await until(async () => (await peers[0].conflicts({ name })).length > 0);
       await restoreAsListed(peers[0], (await peers[0].conflicts({ name }))[0]);
       expect((await peers[0].read(name, DATA)).content, name).toEqual({
         lines: { seal, hose: { ...hose, ...fields } },
@@ -176,24 +188,37 @@ describe("kept edits", () => {
     }
   });
 
-  it("[CNF24] are refused until the deleting site's state has arrived", LONG, async () => {
+  it.each([
+    ["a new record", "boss"],
+    ["its author's copy", "guest"],
+  ])("[CNF25] in %s get the files that they name when those arrive", async (_what, user) => {
+    const peers = await split(2, { authorize });
+    const [office, ship] = peers;
+    await patch(office, "r", { patient: "Miller" });
+    await heal(peers);
+    await cut(peers);
+    for (const [id, principal] of Object.entries({ named: "guest", other: "guest", foreign: "bob" }))
+      await ship.addFile("r", Buffer.from(id), { id, principal });
+    const send = await prepareWrite(office, { photos: "named, foreign" });
+    await office.delete("r");
+    if (user === "boss") await patch(office, "r", { patient: "Jones" });
+    expect((await caller(office, user)("POST", `/conflicts/r?conflict=${await send()}`)).status).toBe(200);
+    await heal(peers);
+    expect(await ship.files("r")).toMatchObject([{ id: "named", complete: true }]);
+  });
+
+  it("[CNF24] are refused until the deleting site's state has arrived", async () => {
     const peers = await split(2, { authorize });
     const [office, ship] = peers;
     await patch(office, "r", { limit: 10 });
     await heal(peers);
-    const { doc, make } = await offlineUser(ship, "r");
-    const base64 = (bytes) => Buffer.from(bytes).toString("base64");
-    const write = { name: "r", incarnation: 1, client: doc.clientID, base: base64(Y.encodeStateAsUpdate(doc)) };
-    const update = base64(make(() => applySharedPatch(doc, { note: "leaks" })));
+    const send = await prepareWrite(ship, { note: "leaks" });
     await cut(peers);
     await patch(office, "r", { limit: 6 });
     await office.delete("r");
     await heal(peers);
     await cut(peers);
-    const headers = { authorization: "Bearer ann", "content-type": "application/json" };
-    const body = JSON.stringify({ writes: [{ ...write, update }] });
-    await ship.fetch(new Request("http://localhost/documents", { method: "POST", headers, body }));
-    const [{ id }] = await ship.conflicts({ name: "r" });
+    const id = await send();
     await expect(ship.restoreConflict("r", id)).rejects.toMatchObject(UNRESTORABLE);
     await heal(peers);
     await ship.restoreConflict("r", id);

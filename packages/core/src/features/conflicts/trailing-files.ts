@@ -1,0 +1,78 @@
+/**
+ * Copies the files that reach a peer after it has restored the edits which name them. Files travel behind edits, from a
+ * device as from another site, and a restore cannot tell that one is missing. So it leaves a receipt in the ledger, and
+ * this handler examines each file that arrives for a deleted document.
+ */
+import { isAlive } from "@yarrow/protocol";
+import type { FileInfo } from "../../api/files.ts";
+import { ledgerRecord } from "../../companions/conflict-ledger.ts";
+import { incarnationOf } from "../../companions/read-stored.ts";
+import { hashId, homeKeyOf, listHomes, listUploads, uploadPathOf } from "../../companions/stored-file.ts";
+import type { FilesCopy } from "../../documents/copy.ts";
+import type { Change, Handler, NameQueue } from "../../engine/name-queue.ts";
+import type { RunTask } from "../../engine/tasks.ts";
+import type { SqliteStore } from "../../store/sqlite-store.ts";
+import type { TASKS } from "./conflict-tasks.ts";
+
+export interface TrailingFilesParts {
+  readonly store: SqliteStore;
+  readonly queue: NameQueue;
+  readonly isFollower: () => boolean;
+  /** Some of the files of a deleted document. */
+  readonly filesOf: (
+    name: string,
+    only: { readonly incarnation: number; readonly has: (file: FileInfo) => boolean },
+  ) => Promise<FilesCopy | undefined>;
+}
+
+export class TrailingFiles implements Handler {
+  readonly #parts: TrailingFilesParts;
+  readonly #run: RunTask<typeof TASKS>;
+  readonly #restoring: string[] = [];
+
+  constructor(parts: TrailingFilesParts, run: RunTask<typeof TASKS>) {
+    this.#parts = parts;
+    this.#run = run;
+    parts.queue.register("conflicts", this);
+  }
+
+  /** A file that arrives during the restore waits for its receipt and its edit. */
+  async during<T>(name: string, restore: () => Promise<T>): Promise<T> {
+    this.#restoring.push(name);
+    try {
+      return await restore();
+    } finally {
+      this.#restoring.splice(this.#restoring.indexOf(name), 1);
+    }
+  }
+
+  /** The description or any piece may be the last part of a file to arrive. */
+  dueAfter({ name, kind }: Change): string[] {
+    const key = kind === "written" ? homeKeyOf(name) : undefined;
+    return key !== undefined && (this.#parts.store.readDocumentByKey(key)?.incarnation ?? 0) > 1 ? [name] : [];
+  }
+
+  async handle(part: string): Promise<boolean> {
+    const { store, filesOf, isFollower } = this.#parts;
+    await store.syncs.synced();
+    const row = store.readDocumentByKey(homeKeyOf(part)!);
+    if (row === undefined || isFollower()) return true;
+    const { name, incarnation: target } = row;
+    if (this.#restoring.includes(name)) return false;
+    if (!isAlive(target) || incarnationOf(store, ledgerRecord(name)) === 0) return true;
+    const upload = listHomes(store, name)
+      .flatMap((home) => listUploads(store, home).map((one) => ({ ...one, source: home.incarnation })))
+      .find(({ path }) => path === uploadPathOf(part));
+    if (upload === undefined || upload.source >= target) return true;
+    const arrived: FileInfo[] = [];
+    const has = (file: FileInfo): boolean =>
+      file.complete && hashId(file.id) === upload.idHash && arrived.push(file) > 0;
+    const copy = await filesOf(name, { incarnation: upload.source, has });
+    if (
+      arrived.length > 0 &&
+      (await this.#run("awaitsFile", name, { incarnation: upload.source, target }, arrived[0]!))
+    )
+      await copy?.write({ name, incarnation: target }, { copies: 0 });
+    return true;
+  }
+}
