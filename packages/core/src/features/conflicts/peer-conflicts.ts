@@ -25,7 +25,7 @@ import type { PeerVersions } from "../versions/peer-versions.ts";
 import { ClosedRivals } from "./closed-rivals.ts";
 import { ConflictIndex } from "./conflict-index.ts";
 import type { IndexParts } from "./conflict-index.ts";
-import type { TASKS } from "./conflict-tasks.ts";
+import type { PreparedRestore, TASKS } from "./conflict-tasks.ts";
 import { isLateFile } from "./late-files.ts";
 import { DELETED_STATE_POLL_MS, DISMISSALS_AT_ONCE } from "./limits.ts";
 import type { Listed } from "./list-conflicts.ts";
@@ -221,40 +221,31 @@ export class PeerConflicts {
     viewer: Viewer = OPERATOR,
     waitedMs = 0,
   ): Promise<RevertResult> {
-    // Without this right, a user gets back only their own copy and files of a deleted document.
     const hasHistory = viewer.history !== false;
-    const mayHave = ({ by }: FileInfo): boolean => hasHistory || by === viewer.user;
     const { deletedStateWaitMs } = this.#parts;
     const mayWait = waitedMs < Math.min(deletedStateWaitMs, (options.timeoutMs ?? Number.POSITIVE_INFINITY) / 2);
     const waitMs = mayWait ? deletedStateWaitMs : 0;
-    const { writer, versions, editorSchema } = this.#parts;
+    const { writer, editorSchema } = this.#parts;
     writer.check(name, options);
     await this.#settle([name]);
-    const author = (): string | null => this.#index.of(name).find((one) => one.id === id)?.by ?? null;
-    const expectFiles = async (incarnation: number, target: number): Promise<void> => {
-      const by = hasHistory ? author() : (viewer.user ?? "");
-      await this.#write(name, [await this.#run("prepareFileReceipt", name, { incarnation, target }, by)]);
-    };
     const prepared = await writer.change(name, options, async (document) => {
       const choice = this.#closed.get(name, id, viewer);
-      const request = {
-        schema: editorSchema,
-        hasHistory,
-        choice,
-        waitMs,
-        lateMs: this.#lagMs() + this.#parts.deletedStateWaitMs,
-      };
-      const planned = await this.#run(task, name, id, request);
+      const lateMs = this.#lagMs() + deletedStateWaitMs;
+      const planned = await this.#run(task, name, id, { schema: editorSchema, hasHistory, choice, waitMs, lateMs });
       const [listed, { lateFiles, findings = [] }] = [this.#index.of(name), planned];
       // These and the files come first, because a stop after the edit must not lose them.
       await this.#write(name, findings);
       if (planned.waits || planned.version !== undefined) return planned;
       if (lateFiles !== undefined) {
-        const isLate = isLateFile(lateFiles, author());
-        const has = (file: FileInfo): boolean => mayHave(file) && isLate(file);
-        const late = await this.#parts.filesOf(name, { incarnation: lateFiles.incarnation, has });
-        await late?.write({ name, incarnation: lateFiles.target }, { copies: 0 });
-        await expectFiles(lateFiles.incarnation, lateFiles.target);
+        const author = listed.find((one) => one.id === id)?.by ?? null;
+        const copy = await this.#prepareFiles(
+          name,
+          lateFiles.incarnation,
+          viewer,
+          author,
+          isLateFile(lateFiles, author),
+        );
+        await copy(lateFiles.target, { copies: 0 });
       }
       // Submitted as the lock is released, so that a second request finds the conflict closed.
       let closing: Promise<void> | undefined;
@@ -266,33 +257,59 @@ export class PeerConflicts {
       await closing;
       return state === "moved" ? undefined : planned;
     });
-    const { edit, version, state: content, resolution, source = 0 } = prepared;
     if (prepared.waits) {
       await sleep(DELETED_STATE_POLL_MS, undefined, { signal: options.signal }).catch(() =>
         options.signal!.throwIfAborted(),
       );
       return this.#restore(task, name, id, options, viewer, waitedMs + DELETED_STATE_POLL_MS);
     }
-    const files =
-      hasHistory || source === 0 ? undefined : await this.#parts.filesOf(name, { incarnation: source, has: mayHave });
-    let result: RevertResult = { changed: edit !== undefined, recreated: false };
-    if (version !== undefined) {
+    let result: RevertResult = { changed: prepared.edit !== undefined, recreated: false };
+    if (prepared.version !== undefined) {
       // A conflict must not replace a document that was created meanwhile.
       const expects = task === "prepareRestore" ? "" : options.expects;
       try {
-        result = await versions.restore(name, version, { ...options, expects }, { content, withFiles: hasHistory });
+        result = await this.#restoreWhole(name, prepared, { ...options, expects }, viewer);
       } catch (error) {
         if (task !== "prepareRestore" || (error as YarrowError).code !== "YARROW_DOCUMENT_CHANGED") throw error;
         return this.#restore(task, name, id, options, viewer);
       }
-      // If the files cannot be written, the conflict stays open.
-      const incarnation = incarnationOf(this.#parts.store, name);
-      await files?.write({ name, incarnation }, options);
-      if (!hasHistory && source > 0) await expectFiles(source, incarnation);
-      await this.#write(name, resolution);
     }
     await this.#index.due.finish([name]);
     return result;
+  }
+
+  /** Without `history`, a user gets back only their own copy and files. If those fail, the conflict stays open. */
+  async #restoreWhole(
+    name: string,
+    prepared: PreparedRestore,
+    options: RevertOptions,
+    viewer: Viewer,
+  ): Promise<RevertResult> {
+    const { version, state: content, resolution, source = 0 } = prepared;
+    const withFiles = viewer.history !== false;
+    const copy =
+      withFiles || source === 0 ? undefined : await this.#prepareFiles(name, source, viewer, null, () => true);
+    const result = await this.#parts.versions.restore(name, version!, options, { content, withFiles });
+    await copy?.(incarnationOf(this.#parts.store, name), { ...options, expects: undefined });
+    await this.#write(name, resolution);
+    return result;
+  }
+
+  /** The returned function copies files of a deleted document, and lets those of `author` follow that are still on their way. */
+  async #prepareFiles(
+    name: string,
+    incarnation: number,
+    { history, user }: Viewer,
+    author: string | null,
+    isWanted: (file: FileInfo) => boolean,
+  ): Promise<(target: number, options: RevertOptions) => Promise<void>> {
+    const has = (file: FileInfo): boolean => (history !== false || file.by === user) && isWanted(file);
+    const files = await this.#parts.filesOf(name, { incarnation, has });
+    return async (target, options) => {
+      await files?.write({ name, incarnation: target }, options);
+      const by = history === false ? (user ?? "") : author;
+      await this.#write(name, [await this.#run("prepareFileReceipt", name, { incarnation, target }, by)]);
+    };
   }
 
   /** The time since this peer had all that its neighbouring writers had. One that is away may have no link in the status. */

@@ -9,7 +9,8 @@ import { MODELS, visit } from "./boards.ts";
 import { cut, heal, split } from "./outage.ts";
 
 const VALUES = [1, 2, 3];
-const LINES = ["total += 1", "total += 2", "total -= 1"];
+/** Each is one word, because a revert writes word by word, and each of its words can be a conflict of its own. */
+const LINES = ["total+=1", "total+=2", "total-=1"];
 const OUTAGES = 3;
 const STEPS = 5;
 
@@ -21,7 +22,7 @@ const without = (view, id) => view.filter((one) => one.id !== id);
 class Board {
   story = [];
   #added = 0;
-  #versions = [];
+  readonly #versions = [];
 
   constructor(name, random) {
     Object.assign(this, { name, random, model: MODELS[name] });
