@@ -29,6 +29,7 @@ class Board {
   }
 
   expect(what, actual) {
+    // oxlint-disable-next-line vitest/valid-expect -- The caller adds the matcher.
     return expect(actual, `${this.name}: ${what}, after\n${this.story.join("\n")}\n`);
   }
 
