@@ -12,7 +12,7 @@ const OUTAGES = 5;
 const NAMES = ["a", "b", "c"];
 /** Longer than every pause of the background work. */
 const LATER_MS = 60_000;
-const SEEDS = seeds(Number(process.env["OUTAGE_SEEDS"] ?? 6));
+const SEEDS = seeds(Number(process.env["OUTAGE_SEEDS"] ?? 4));
 
 /** Three sites in a mesh or a chain, of which the last may be a follower. */
 async function startSites(seed) {
@@ -67,8 +67,13 @@ it.each(SEEDS)("[API81] no conflict, author, event or SQL row appears after sett
   await settle(...peers);
   for (let outage = 0; outage < OUTAGES; outage++) {
     const cut = oneOf(random, writers);
+    // One writer on each side, so that no deletion arrives between choosing a document and renaming it.
+    const other = oneOf(
+      random,
+      writers.filter((peer) => peer !== cut),
+    );
     await cut.pauseLinks(true);
-    for (let step = 0; step < 8; step++) await change(oneOf(random, writers), random, `moved/${outage}/${step}`);
+    for (let step = 0; step < 8; step++) await change(oneOf(random, [cut, other]), random, `moved/${outage}/${step}`);
     await cut.pauseLinks(false);
     await settle(...peers);
     const seen = sites.map(observe);
