@@ -119,7 +119,7 @@ async function assemble() {
 function mergeBillsOfMaterials(folder) {
   const paths = listFiles(folder)
     .filter((path) => path.endsWith(".cdx.json"))
-    .sort();
+    .sort((a, b) => a.localeCompare(b, "en"));
   const parts = paths.map((path) => JSON.parse(readFileSync(join(folder, path), "utf8")));
   const libraries = new Map(parts.flatMap((part) => part.components).map((library) => [library["bom-ref"], library]));
   const { name, version } = readManifest(".");

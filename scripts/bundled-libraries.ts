@@ -23,5 +23,8 @@ export function bundledLibraries(suffix = ""): { name: string }[] {
   };
   const options = { outDir: "", outFilename: `sbom${suffix}.cdx`, includeWellKnown: false };
   // More scanners read version 1.6 than the newest. Without a timestamp, builds are reproducible.
-  return [licences, sbom({ ...options, specVersion: "1.6", autodetect: false, saveTimestamp: false })];
+  return [
+    licences,
+    sbom({ ...options, specVersion: "1.6", autodetect: false, saveTimestamp: false }) as { name: string },
+  ];
 }

@@ -1,11 +1,11 @@
-/** A peer in a service that keeps its current request in AsyncLocalStorage. */
+/** A peer in a framework that keeps its current request in AsyncLocalStorage. */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { afterAll, expect, test } from "vitest";
 import { CONNECTIONS_PER_TURN_MAX, inTurn } from "../src/base/turns.ts";
 import { connectSynced } from "./stock-client.ts";
-import { startPeer, until } from "./peers.ts";
+import { startPeer, temporaryFolder, until } from "./peers.ts";
 
 const context = new AsyncLocalStorage<string>();
 afterAll(() => context.disable());
@@ -49,4 +49,10 @@ test("[HOST1] the request during which the package is loaded is forgotten too", 
     });
     expect(JSON.parse(stdout)).toEqual([null, "first request"]);
   }
+});
+
+test("a module that is evaluated twice learns from the error's message how to keep its peer", async () => {
+  const data = temporaryFolder();
+  await startPeer({ data });
+  await expect(startPeer({ data })).rejects.toThrow("() => (globalThis.peer ??= createPeer(");
 });

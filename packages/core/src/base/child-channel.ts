@@ -39,6 +39,7 @@ export const ANSWERS_DESCRIPTOR = 4;
 const NEWLINE = 10;
 
 /** Reports that this child is ready, and calls `handle` for each message. The default is the channel of this thread. */
+// oxlint-disable-next-line typescript/no-unnecessary-type-parameters
 export function serveJobs<Request, Answer>(
   handle: (request: Request, answer: Send<Answer>, job: number) => unknown,
   channel: Channel = portChannel((workerData as ThreadData).port),

@@ -129,7 +129,7 @@ export class SharedWorkers {
     return new Promise((resolve) => {
       const done = (): void => resolve();
       const post: Task["post"] = (send) => send({ kind: "batch", jobs: [] });
-      void thread.worker.ended.then(done);
+      void thread.worker.ended.then(() => resolve());
       this.#assign(thread, { timeoutMs: WORK_TIMEOUT_MS, idleMs: WORK_IDLE_MS, post, done, runInline: done });
     });
   }
