@@ -57,6 +57,7 @@ const checksAfterBuild = [
   { name: "house rules", command: "node", args: ["scripts/tidy.ts"] },
 ];
 const packages = { name: "packages", command: "node", args: ["scripts/packages.ts"] };
+const site = { name: "site", command: "npm", args: ["--prefix", "site", "run", "--silent", "build"] };
 const testsReport = join(results, "vitest.json");
 const timesReport = join(results, "times.json");
 const tests = {
@@ -68,13 +69,13 @@ const tests = {
 
 /** What runs after the install and the build. `projects` are those of `vitest.config.ts`. */
 const parts = {
-  checks: { checks: true },
+  checks: { checks: true, site: true },
   tests: { projects: "tests*" },
   e2e: { projects: "e2e*", packages: true },
   deploy: { projects: "deploy" },
 };
 const quick = { checks: true, projects: "tests*" };
-const everything = { checks: true, projects: "*", packages: true };
+const everything = { checks: true, projects: "*", packages: true, site: true };
 
 process.exitCode = await main(process.argv.slice(2));
 
@@ -110,7 +111,7 @@ async function main(args) {
 
 async function runPlan(plan) {
   const isFull = plan !== quick;
-  const checked = runInOrder(plan.checks ? checksOfSources : []);
+  const checked = runInOrder([...(plan.checks ? checksOfSources : []), ...(plan.site ? [site] : [])]);
   const built = await run(build);
   if (built.ok) env.TEST_THREADS_URL = new URL("../apps/peer/dist/", import.meta.url).href;
   if (isFull) env.TEST_ALL = "1";

@@ -153,3 +153,37 @@ jobs:
         run: >-
           gh release create "$GITHUB_REF_NAME" ./* --repo "$GITHUB_REPOSITORY" --verify-tag --prerelease="$PRERELEASE"
           --notes "See the [changelog]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/CHANGELOG.md)."
+
+  site:
+    needs: [names, github]
+    if: needs.names.outputs.channel == 'latest' && vars.PUBLISH_SITE == 'true'
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: read
+      pages: read
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+      - id: pages
+        uses: actions/configure-pages@v5
+      - env:
+          SITE_BASE: ${{ steps.pages.outputs.base_path }}
+        run: npm --prefix site run build
+      - uses: actions/upload-pages-artifact@v4
+        with:
+          path: site/dist
+
+  pages:
+    # A job of its own, so that the site's build tools get no right to publish.
+    needs: site
+    runs-on: ubuntu-24.04
+    environment: github-pages
+    permissions:
+      pages: write
+      id-token: write
+    steps:
+      - uses: actions/deploy-pages@v4

@@ -167,14 +167,13 @@ describe("one package", () => {
 });
 
 describe("links", () => {
-  test("a link leads to a file or a folder, and to a heading as it is written there", () => {
+  test("a link leads to a heading as it is written there", () => {
     const page = [
       "# A page\n\n## The `--data` folder, twice\n\n## Twice\n\n## Twice",
       "[own](#the---data-folder-twice) [second](#twice-1) [other](guide.md#a-guide) [folder](../packages) [web](https://a.b/c)",
-      "[none](gone.md) [none](guide.md#gone) [none](#twice-2)\n```sh\n[in code](gone.md)\n```",
+      "[none](guide.md#gone) [none](#twice-2)\n```sh\n[in code](#gone)\n```",
     ];
     expectBroken("links", { "docs/page.md": page.join("\n"), "docs/guide.md": "# A guide\n" }, [
-      "docs/page.md gone.md is a broken link",
       "docs/page.md guide.md#gone is a broken link",
       "docs/page.md #twice-2 is a broken link",
     ]);

@@ -1,15 +1,12 @@
 /**
- * Broken-link check: Markdown links, and pages named in source code, must point to existing files and headings. A guide
- * must not link to the specification, which is written for contributors.
+ * The link checks that the site's build does not make: linked headings exist, and so do pages that source code names. A
+ * guide must not link to the specification, which is written for contributors.
  */
 import { posix } from "node:path";
 import type { Rule, Violation, Workspace } from "./workspace.ts";
 
 const FENCED = /^(`{3,}).*?^\1$/gms;
 const LINK = /\]\(([^)\s]+)\)/g;
-const EXTERNAL = /^[a-z]+:/;
-/** The workspace lists only text files, so links to images cannot be checked. */
-const PICTURE = /\.(?:png|svg)$/;
 const GUIDE = /^docs\/guides\/(?!README)/;
 const NAMED_PAGE = /\bdocs\/[\w/-]+\.md\b/g;
 
@@ -19,7 +16,7 @@ export const links: Rule = (workspace) => {
   for (const [path, text] of workspace.files) {
     if (!path.endsWith(".md")) continue;
     for (const [, target = ""] of text.replaceAll(FENCED, "").matchAll(LINK)) {
-      if (!EXTERNAL.test(target) && !isThere(workspace, path, target)) report(path, `${target} is a broken link`);
+      if (lacksHeading(workspace, path, target)) report(path, `${target} is a broken link`);
       if (GUIDE.test(path) && target.startsWith("../SPEC.md")) report(path, "links to SPEC; state the facts instead");
     }
   }
@@ -32,13 +29,10 @@ export const links: Rule = (workspace) => {
   return violations;
 };
 
-function isThere(workspace: Workspace, from: string, target: string): boolean {
+function lacksHeading(workspace: Workspace, from: string, target: string): boolean {
   const [file = "", heading] = target.split("#");
-  const path = file === "" ? from : posix.join(posix.dirname(from), file).replace(/\/$/, "");
-  const page = workspace.files.get(path);
-  if (page === undefined)
-    return PICTURE.test(path) || [...workspace.files.keys()].some((one) => one.startsWith(`${path}/`));
-  return heading === undefined || headingsOf(page).has(heading);
+  const page = workspace.files.get(file === "" ? from : posix.join(posix.dirname(from), file));
+  return page !== undefined && heading !== undefined && !headingsOf(page).has(heading);
 }
 
 /** The anchors that GitHub generates for a page's headings. */

@@ -9,7 +9,7 @@ import type { Rule, Violation, Workspace } from "./workspace.ts";
 const RULES: readonly { name: string; demand: string; rule: Rule }[] = [
   { name: "layers", demand: "imports only go down", rule: layers },
   { name: "one package", demand: "the published package lists every dependency it needs", rule: onePackage },
-  { name: "links", demand: "linked pages and headings exist", rule: links },
+  { name: "links", demand: "linked headings and named pages exist", rule: links },
   { name: "error codes", demand: "each code is documented and tested", rule: errorCodes },
   { name: "spec", demand: "each rule is named in a test title", rule: spec },
   { name: "words", demand: "no unfinished-work markers or machine-specific paths", rule: words },

@@ -1,0 +1,52 @@
+/** The manual's web site. Every Markdown file of the repository is a page, so the build checks all their links. */
+import { cpSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { slug } from "github-slugger";
+import { defineConfig } from "vitepress";
+import { repositoryMarkdown } from "./markdown.ts";
+import { search } from "./search.ts";
+import { sidebarOf } from "./sidebar.ts";
+
+const root = fileURLToPath(new URL("../..", import.meta.url));
+const { version, description } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+const linkedFiles = new Set<string>();
+
+export default defineConfig({
+  title: "Yarrow",
+  description,
+  base: `${process.env.SITE_BASE ?? ""}/`,
+  head: [["link", { rel: "icon", href: "data:," }]],
+  srcDir: root,
+  srcExclude: ["lib/**", "test-results/**"],
+  outDir: "dist",
+  cacheDir: "node_modules/.cache",
+  rewrites: { "README.md": "index.md" },
+  ignoreDeadLinks: "localhostLinks",
+  metaChunk: true,
+  markdown: {
+    // As on GitHub: the same anchors, and braces are text.
+    anchor: { slugify: slug },
+    attrs: { disable: true },
+    config: (markdown) => repositoryMarkdown(markdown, linkedFiles),
+  },
+  vite: {
+    // The pages are outside this folder, and would not find its Vue.
+    resolve: { alias: { "vue/server-renderer": fileURLToPath(import.meta.resolve("vue/server-renderer")) } },
+    // The search index is one large chunk, which loads on demand.
+    build: { chunkSizeWarningLimit: 2000 },
+  },
+  themeConfig: {
+    nav: [
+      { text: "Contents", link: "/docs/guides/README" },
+      { text: "Troubleshooting", link: "/docs/guides/troubleshooting" },
+      { text: version, link: "/CHANGELOG" },
+    ],
+    sidebar: sidebarOf(root),
+    outline: [2, 3],
+    search: { provider: "local", options: search },
+  },
+  buildEnd({ outDir }) {
+    for (const file of linkedFiles) cpSync(join(root, file), join(outDir, `${file}.txt`));
+  },
+});

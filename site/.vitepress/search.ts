@@ -1,0 +1,24 @@
+/** The search. VitePress sends the functions of `miniSearch` to the browser as text, so they can use no outer names. */
+import type { DefaultTheme } from "vitepress";
+
+/** These repeat the manual's words for contributors, and would crowd out its pages. */
+const NOT_SEARCHED = /^(?:packages\/|scripts\/|docs\/(?:SPEC|QUERY|guides\/README|reference\/exports)\.md)/;
+
+export const search: DefaultTheme.LocalSearchOptions = {
+  detailedView: true,
+  _render: (source, env, markdown) => (NOT_SEARCHED.test(env.relativePath) ? "" : markdown.render(source, env)),
+  miniSearch: {
+    options: {
+      // Drops filler words and plurals, so that a whole question finds what its keywords find.
+      processTerm: (term) =>
+        /^(?:an?|and|are|be|can|do|does|for|how|i|if|in|is|it|my|of|on|or|the|to|what|when|which|why|with)$/i.test(term)
+          ? null
+          : term.toLowerCase().replace(/(?<=\w\w[^s])s$/, ""),
+    },
+    searchOptions: {
+      fuzzy: (term) => (term.length > 5 ? 0.2 : false),
+      boostDocument: (id) =>
+        /\/(?:apps\/|ARCHITECTURE|BENCHMARKS|CHANGELOG|CONTRIBUTING|PROTOCOL|UPGRADING)/.test(id) ? 0.4 : 1,
+    },
+  },
+};
