@@ -1,8 +1,9 @@
 /**
- * Generates the limits reference. It lists every constant in the limits modules, and any other constant whose comment
- * describes a trade-off (`Higher:`, `Lower:` and so on).
+ * Generates the limits reference. After the common limits, it lists every constant in the limits modules, and any other
+ * constant whose comment describes a trade-off (`Higher:`, `Lower:` and so on).
  */
 import type { Module, Workspace } from "../tidy/workspace.ts";
+import { COMMON_LIMITS } from "./common-limits.ts";
 import { declarationsOf, membersOf } from "./declared.ts";
 import type { Declared } from "./declared.ts";
 import { code, page, table } from "./markdown.ts";
@@ -29,6 +30,7 @@ const CHAPTERS: readonly { readonly title: string; readonly about?: string; read
     about: "Limits of the connections of `@yarrow/client`. Each open document also counts as a session.",
     modules: /^packages\/core\/src\/sessions\/connection-limits\.ts$/,
   },
+  { title: "Content and streams", modules: /^packages\/(?:content\/src|core\/src\/features\/content)\/limits\.ts$/ },
   { title: "Queries", modules: /^packages\/core\/src\/(?:\w+\/)*query-limits\.ts$/ },
   { title: "Records", modules: /^packages\/core\/src\/features\/records\/limits\.ts$/ },
   { title: "Conflicts", modules: /^packages\/core\/src\/features\/conflicts\/limits\.ts$/ },
@@ -40,8 +42,17 @@ const CHAPTERS: readonly { readonly title: string; readonly about?: string; read
 const TRADE_OFF = /\b(?:Higher|Lower|More|Fewer|Larger|Smaller): /;
 
 const ABOUT =
+  "These are the limits that applications meet. [All constants](#all-constants) follow, including the internal ones. " +
+  "For the load that a peer can carry, see [capacity planning](../guides/capacity-planning.md).";
+const ABOUT_CONSTANTS =
   "Every queue, cache, message and retry has a limit. Most are constants in the code and cannot be configured. " +
   "*Higher* and *Lower* describe the effect of changing the value.";
+
+/** The larger units of bytes and milliseconds, in descending order. */
+const MULTIPLES: Readonly<Record<string, Readonly<Record<string, number>>>> = {
+  bytes: { GiB: 1024 ** 3, MiB: 1024 ** 2, KiB: 1024 },
+  ms: { h: 3_600_000, s: 1000 },
+};
 
 interface Limit {
   readonly name: string;
@@ -52,15 +63,40 @@ interface Limit {
 export function limitsPage(workspace: Workspace): string {
   const numbers = new Numbers(workspace);
   const sources = [...workspace.modules.values()].filter(({ path }) => /^(?:packages|apps)\/\w+\/src\//.test(path));
+  const listed: Limit[] = [];
   const parts = CHAPTERS.map(({ title, about, modules }) => {
     const limits = sources.filter(({ path }) => modules.test(path)).flatMap((module) => limitsOf(module, numbers));
     if (limits.length === 0) throw new Error(`no limits found for the section "${title}"`);
-    return [`## ${title}`, ...(about === undefined ? [] : [about]), limitTable(limits)].join("\n\n");
+    listed.push(...limits);
+    return [`### ${title}`, ...(about === undefined ? [] : [about]), limitTable(limits)].join("\n\n");
   });
   const elsewhere = sources
     .filter(({ path }) => !CHAPTERS.some(({ modules }) => modules.test(path)))
     .flatMap((module) => limitsWithTradeOff(module, numbers));
-  return page("Limits", ABOUT, ...parts, "## Other limits", limitTable(elsewhere.toSorted(byName)));
+  return page(
+    "Limits",
+    ABOUT,
+    ...commonLimits(listed),
+    "## All constants",
+    ABOUT_CONSTANTS,
+    ...parts,
+    "### Other limits",
+    limitTable(elsewhere.toSorted(byName)),
+  );
+}
+
+function commonLimits(limits: readonly Limit[]): string[] {
+  const quantity = (_: string, name: string): string => {
+    const [limit, second] = limits.filter((one) => one.name === name);
+    if (limit === undefined || second !== undefined) throw new Error(`expected exactly one limit named ${name}`);
+    const multiples = Object.entries(MULTIPLES[unitOf(name)] ?? {});
+    const [unit, size] = multiples.find(([, one]) => limit.value % one === 0) ?? [unitOf(name), 1];
+    return `${(limit.value / size).toLocaleString("en-US")} ${unit}`.trim();
+  };
+  return Object.entries(COMMON_LIMITS).flatMap(([title, rows]) => {
+    const cells = rows.map(([what, limit]) => [what, limit.replaceAll(/\{(\w+)\}/g, quantity)]);
+    return [`## ${title}`, table(["Limit", "Maximum"], cells)];
+  });
 }
 
 /** Collects constants, and interface members whose values are in a `*_DEFAULTS` object of the same module. */
@@ -130,8 +166,7 @@ function unitOf(name: string): string {
 
 function formatValue(value: number, unit: string): string {
   if (value === Number.MAX_SAFE_INTEGER) return "2^53 − 1";
-  if (value >= 2 ** 31 && unit !== "bytes")
-    return Number.isInteger(Math.log2(value)) ? `2^${Math.log2(value)}` : "2^53 − 1";
+  if (value >= 2 ** 31 && unit !== "bytes" && Number.isInteger(Math.log2(value))) return `2^${Math.log2(value)}`;
   for (const [size, prefix] of [
     [1024 ** 2, "Mi"],
     [1024, "Ki"],
