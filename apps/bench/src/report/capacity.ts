@@ -61,24 +61,22 @@ export function diskUse({ growth, files }: Run): string[] {
 export function millionUsers(run: Run): string[] {
   const { tabs, documents, documentKB } = MILLION_USERS;
   const [rate, totalGB] = [tabs * UPDATES_PER_TAB, (documents * documentKB) / 1e6];
-  const row = (label: string, cellOf: (groups: number, spaces: number) => string | number): (string | number)[] => [
-    label,
-    ...[1, someSpaces(run)].map((spaces) => cellOf(Math.ceil(rate / plannedRate(run, spaces)), spaces)),
-  ];
+  const spaces = someSpaces(run);
+  const groups = Math.ceil(rate / plannedRate(run, spaces));
   const rows = [
-    row(`Groups: ${formatCell(rate)} divided by the planned write rate`, (groups) => groups),
-    row("Spaces", (groups, spaces) => groups * spaces),
-    row("Peers, at three per group", (groups) => 3 * groups),
-    row("Tabs per peer", (groups) => about(tabs / groups / 3)),
-    row("Tabs per peer with one peer down", (groups) => about(tabs / groups / 2)),
-    row("Documents per space", (groups, spaces) => about(documents / groups / spaces)),
-    row("Documents on each peer's disk, without history", (groups) => `${about(totalGB / groups)} GB`),
+    [`Groups: ${formatCell(rate)} divided by the planned write rate`, groups],
+    [`Spaces, at ${formatCell(spaces)} per group`, groups * spaces],
+    ["Peers, at three per group", 3 * groups],
+    ["Tabs per peer", about(tabs / groups / 3)],
+    ["Tabs per peer with one peer down", about(tabs / groups / 2)],
+    ["Documents per space", about(documents / groups / spaces)],
+    ["Documents on each peer's disk, without history", `${about(totalGB / groups)} GB`],
   ];
   return [
     wrap(`Assume that a tenth of the users have a tab open at the peak, that a tenth of those type five keys per second,
       and that each user owns ${documents / 1e6} documents of ${documentKB} KB. That makes ${formatCell(tabs)} tabs,
       ${formatCell(rate)} updates per second and ${totalGB} GB.`),
-    formatMarkdown(["", "one large space per group", `${formatCell(someSpaces(run))} spaces per group`], rows),
+    formatMarkdown(["item", "estimate"], rows),
   ];
 }
 
