@@ -31,8 +31,17 @@ export default defineConfig({
     config: (markdown) => repositoryMarkdown(markdown, linkedFiles),
   },
   vite: {
-    // The pages are outside this folder, and would not find its Vue.
-    resolve: { alias: { "vue/server-renderer": fileURLToPath(import.meta.resolve("vue/server-renderer")) } },
+    plugins: [
+      {
+        // The pages are outside this folder, and would not find its Vue.
+        name: "resolve-vue",
+        enforce: "pre",
+        resolveId(id, _importer, { ssr }) {
+          if (!/^vue(?:\/|$)/.test(id)) return undefined;
+          return ssr ? { id, external: true } : this.resolve(id, fileURLToPath(import.meta.url));
+        },
+      },
+    ],
     // The search index is one large chunk, which loads on demand.
     build: { chunkSizeWarningLimit: 2000 },
   },
