@@ -9,6 +9,8 @@ export const search: DefaultTheme.LocalSearchOptions = {
   _render: (source, env, markdown) => (NOT_SEARCHED.test(env.relativePath) ? "" : markdown.render(source, env)),
   miniSearch: {
     options: {
+      // A flag also counts as one word, so that `--copies` finds the flag before other copies.
+      tokenize: (text) => [...(text.match(/[\p{L}\p{N}]+/gu) ?? []), ...(text.match(/--\w[\w-]*/g) ?? [])],
       // Drops filler words and plurals, so that a whole question finds what its keywords find.
       processTerm: (term) =>
         /^(?:an?|and|are|be|can|do|does|for|how|i|if|in|is|it|my|of|on|or|the|to|what|when|which|why|with)$/i.test(term)
