@@ -1,7 +1,7 @@
 /** Reads documents from a snapshot of the store, in the worker thread. */
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import { Inspector, isLost, loadDoc } from "@yarrow/replica";
-import type { DocumentRow, InspectedDocument, Store } from "@yarrow/replica";
+import type { ArrivalSequence, DocumentRow, InspectedDocument, Store } from "@yarrow/replica";
 import type * as Y from "yjs";
 
 /** The most rows in a short log. */
@@ -53,4 +53,23 @@ export function readShortLog(store: Pick<Store, "readLog">, row: DocumentRow): U
 
 export function incarnationOf(store: Pick<Store, "readDocument">, name: string): number {
   return store.readDocument(name)?.incarnation ?? 0;
+}
+
+/**
+ * The updates of the current incarnation, oldest first, optionally only those after a sequence. Undefined if a row is
+ * damaged.
+ */
+export function readUpdates(
+  store: Store,
+  { id, incarnation }: Pick<DocumentRow, "id" | "incarnation">,
+  after?: ArrivalSequence,
+): Uint8Array[] | undefined {
+  const head = after === undefined ? store.readSnapshot(id, incarnation, "head") : undefined;
+  if (head !== undefined && head.update === undefined) return undefined;
+  const parts = head?.update === undefined ? [] : [head.update];
+  for (const { segments } of store.readLog(id, incarnation, after ?? head?.sequence ?? 0, Number.MAX_SAFE_INTEGER)) {
+    if (segments === undefined) return undefined;
+    for (const { update } of segments) parts.push(update);
+  }
+  return parts;
 }

@@ -72,7 +72,7 @@ export class DiskReader {
   }
 
   failure(): YarrowError {
-    const message = `the disk under ${path.dirname(this.#file)} keeps failing to read ${path.basename(this.#file)} (${this.lastError}); the file has been left as it is`;
+    const message = `the disk under ${path.dirname(this.#file)} keeps failing to read ${path.basename(this.#file)} or its log (${this.lastError}); the file has been left as it is`;
     return new YarrowError("YARROW_STORE_FAILED", message, {
       hint: `Check the disk, its cable and the system log, then start again. If the errors stay, \`yarrow repair --data ${shellQuote(this.#folder)}\` saves what is readable.`,
     });

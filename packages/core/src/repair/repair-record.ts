@@ -51,10 +51,11 @@ const NONE: RepairRecord = {
 /** A file that is missing or damaged counts as no repairs. */
 export function readRepairRecord(folder: string): RepairRecord {
   try {
-    const record = JSON.parse(fs.readFileSync(path.join(folder, REPAIRS_FILE), "utf8")) as RepairRecord;
-    const { count, times, summary, retainedMs = 0, lostKeys = [] } = record;
+    const stored = JSON.parse(fs.readFileSync(path.join(folder, REPAIRS_FILE), "utf8")) as Partial<RepairRecord>;
+    const record = { ...NONE, ...stored };
+    const { count, times, summary, retainedMs = 0, lostKeys } = record;
     const isValid = [count, retainedMs, ...times].every(Number.isSafeInteger) && typeof summary === "string";
-    return isValid && Array.isArray(lostKeys) ? { ...NONE, ...record } : NONE;
+    return isValid && Array.isArray(lostKeys) ? record : NONE;
   } catch {
     return NONE;
   }

@@ -123,7 +123,7 @@ describe("failures", () => {
     expect(
       lines
         .filter(({ level }) => level === "error")
-        .map(({ fields }) => fields.space)
+        .map(({ fields }) => String(fields.space))
         .toSorted(),
     ).toEqual(["damaged", "locked"]);
     expect([await ready(host), await ready(host, "/healthz"), await ready(host, "/locked/readyz")]).toEqual([

@@ -6,9 +6,8 @@ import { ifWhole, isLost, readAfter } from "@yarrow/replica";
 import type { DocumentRow } from "@yarrow/replica";
 import { loadDoc } from "@yarrow/replica/content";
 import * as Y from "yjs";
-import { lostError, readShortLog } from "../../companions/read-stored.ts";
+import { lostError, readShortLog, readUpdates } from "../../companions/read-stored.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
-import { readUpdates } from "../query/replica-source.ts";
 
 /** More updates than this are merged and remembered. */
 const PARTS_MAX = 16;

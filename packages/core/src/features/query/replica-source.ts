@@ -9,7 +9,8 @@
 import path from "node:path";
 import Database from "better-sqlite3";
 import { isLost } from "@yarrow/replica";
-import type { ArrivalSequence, BootRow, DocumentId, Store } from "@yarrow/replica";
+import type { ArrivalSequence, BootRow, DocumentId } from "@yarrow/replica";
+import { readUpdates } from "../../companions/read-stored.ts";
 import { Connection, withOpaqueParameters } from "../../store/connection.ts";
 import { reportIfDamage } from "../../store/damage-mark.ts";
 import { DATABASE_FILE } from "../../store/database-file.ts";
@@ -150,23 +151,4 @@ export class ReplicaSource {
     if (!this.#numbers.has(sql)) this.#numbers.set(sql, this.#database.prepare(sql).pluck());
     return Number(this.#numbers.get(sql)!.get() ?? 0);
   }
-}
-
-/**
- * The updates of the current incarnation, oldest first, optionally only those after a sequence. Undefined if a row is
- * damaged.
- */
-export function readUpdates(
-  store: Store,
-  { id, incarnation }: Pick<SourceDocument, "id" | "incarnation">,
-  after?: ArrivalSequence,
-): Uint8Array[] | undefined {
-  const head = after === undefined ? store.readSnapshot(id, incarnation, "head") : undefined;
-  if (head !== undefined && head.update === undefined) return undefined;
-  const parts = head?.update === undefined ? [] : [head.update];
-  for (const { segments } of store.readLog(id, incarnation, after ?? head?.sequence ?? 0, Number.MAX_SAFE_INTEGER)) {
-    if (segments === undefined) return undefined;
-    for (const { update } of segments) parts.push(update);
-  }
-  return parts;
 }

@@ -6,7 +6,7 @@ import type { DocumentRow, Store } from "@yarrow/replica";
 import { jsonValue, readRoots } from "@yarrow/replica/content";
 import type { RootContent } from "../../api/documents.ts";
 import type { Peer } from "../../api/peer.ts";
-import { readUpdates } from "../query/replica-source.ts";
+import { readUpdates } from "../../companions/read-stored.ts";
 
 /** The JSON of a document that has no JSON root `data`. A page shows it as an empty object. */
 const NO_DATA = "null";
