@@ -144,13 +144,7 @@ function documentMethods(running: PeerContext) {
     broadcastStateless: (...request) => sessions.broadcastStateless(...request),
     waitFor: (token, options) =>
       waitForToken(requests, revocationTokens(token).get(store.readClusterId()) ?? token, options),
-    release: async (name) => {
-      checkStoredName(name);
-      const { outcome, detail } = await requests.ask<Released>((request) => ({ type: "release", request, name }));
-      if (running.services.repairs.releaseName(name) && outcome === "none")
-        return { outcome: "released", detail: "its record is lost, so it starts as a new document" };
-      return { outcome, detail };
-    },
+    release: (name) => release(running, name),
   } satisfies Partial<Methods>;
 }
 
@@ -190,6 +184,14 @@ function replicaMethods(running: PeerContext) {
     forgetPeer: (peer) => links.forget(peer),
     quarantined: () => replica.quarantined(clock()),
   } satisfies Partial<Methods>;
+}
+
+async function release({ services: { requests, repairs } }: PeerContext, name: string): ReturnType<Peer["release"]> {
+  checkStoredName(name);
+  const { outcome, detail } = await requests.ask<Released>((request) => ({ type: "release", request, name }));
+  if (repairs.releaseName(name) && outcome === "none")
+    return { outcome: "released", detail: "its record is lost, so it starts as a new document" };
+  return { outcome, detail };
 }
 
 function pastOf(running: PeerContext, instant: Parameters<Peer["at"]>[0]): ReturnType<Peer["at"]> {
