@@ -4,6 +4,7 @@ pmOnFail: ignore
 packages:
   - packages/*
   - apps/*
+  - "!apps/site"
   - scripts
 allowBuilds:
   # The `node` wrapper links the binary it brings; better-sqlite3 ships prebuilt binaries and must not compile.

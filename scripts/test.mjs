@@ -57,7 +57,7 @@ const checksAfterBuild = [
   { name: "house rules", command: "node", args: ["scripts/tidy.ts"] },
 ];
 const packages = { name: "packages", command: "node", args: ["scripts/packages.ts"] };
-const site = { name: "site", command: "npm", args: ["--prefix", "site", "run", "--silent", "build"] };
+const site = { name: "site", command: "npm", args: ["--prefix", "apps/site", "run", "--silent", "build"] };
 const testsReport = join(results, "vitest.json");
 const timesReport = join(results, "times.json");
 const tests = {
@@ -111,12 +111,14 @@ async function main(args) {
 
 async function runPlan(plan) {
   const isFull = plan !== quick;
-  const checked = runInOrder([...(plan.checks ? checksOfSources : []), ...(plan.site ? [site] : [])]);
+  const checked = runInOrder(plan.checks ? checksOfSources : []);
   const built = await run(build);
   if (built.ok) env.TEST_THREADS_URL = new URL("../apps/peer/dist/", import.meta.url).href;
   if (isFull) env.TEST_ALL = "1";
   // These run concurrently: installs wait for the network, tests wait for timers, and most checks use one core.
   const lanes = [plan.checks ? checksAfterBuild : [], plan.packages ? [packages] : []];
+  // After the checks, which would read its temporary files.
+  if (plan.site) lanes[0] = [...lanes[0], site];
   if (plan.projects !== undefined) {
     const form = isFull
       ? ["--reporter=default", "--reporter=./scripts/test/times-reporter.ts"]

@@ -172,10 +172,10 @@ jobs:
         uses: actions/configure-pages@v5
       - env:
           SITE_BASE: ${{ steps.pages.outputs.base_path }}
-        run: npm --prefix site run build
+        run: npm --prefix apps/site run build
       - uses: actions/upload-pages-artifact@v4
         with:
-          path: site/dist
+          path: apps/site/dist
 
   pages:
     # A job of its own, so that the site's build tools get no right to publish.

@@ -33,6 +33,7 @@ const LAYERS: readonly Layer[] = [
   { name: "examples", below: ["client", "core"] },
   { name: "notes", below: ["client", "core"] },
   { name: "playground", below: [] },
+  { name: "site", below: [] },
 ];
 
 /** The playground shows that stock providers are enough. The console beside it shares the peer's status and problems. */

@@ -59,7 +59,7 @@ export interface Workspace {
 }
 
 const ROOTS = ["packages", "apps", "scripts", "docs", ".ci"];
-const IGNORED_FOLDERS = new Set(["node_modules", "dist", ".next", "coverage", "test-results"]);
+const IGNORED_FOLDERS = new Set(["node_modules", "dist", ".next", ".temp", "coverage", "test-results"]);
 const TEXT = /\.(?:ts|tsx|js|mjs|cjs|json|yaml|yml|md|html|css|sh|py)$|^(?:run|LICENSE)$/;
 const MODULE = /\.(?:ts|tsx|js|mjs)$/;
 

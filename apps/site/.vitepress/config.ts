@@ -8,7 +8,7 @@ import { repositoryMarkdown } from "./markdown.ts";
 import { search } from "./search.ts";
 import { sidebarOf } from "./sidebar.ts";
 
-const root = fileURLToPath(new URL("../..", import.meta.url));
+const root = fileURLToPath(new URL("../../..", import.meta.url));
 const { version, description } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 const linkedFiles = new Set<string>();
 
