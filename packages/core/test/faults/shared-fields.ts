@@ -3,14 +3,16 @@ import { waitUntil } from "./sites.ts";
 
 const SHARED = { format: "merge-patch", shared: true };
 
-/** The sites may be cut off from each other. This one may then rename the document. */
+/** The sites may be cut off from each other. This one may then rename the document. Each also makes an equal sale. */
 export async function createSameObject({ sites, peer, name, random, ledger }) {
   const own = `${name}/record-${ledger.records.size}`;
-  const record = { names: [own], fields: [] };
+  const record = { names: [own], fields: [], sales: 0 };
   ledger.records.set(own, record);
   const add = async (at, target, field) => {
     await at.write(target, { photos: { [field]: { taken: true } } }, SHARED);
     record.fields.push(field);
+    await sell(at, `${own}-bill`, field);
+    record.sales++;
   };
   if (random.chance(0.5)) await peer.write(own, { status: "new" }, SHARED);
   const others = sites.all.filter((site) => site.peer !== peer && site.peer.status().role === "writer");
@@ -24,6 +26,18 @@ export async function createSameObject({ sites, peer, name, random, ledger }) {
   };
 }
 
+async function sell(peer, name, till) {
+  await peer.write(name, { [till]: true }, SHARED);
+  const { content, base } = await peer.read(name, { format: "json" });
+  await peer.write(name, { sales: [...(content.sales ?? []), "coffee"] }, { ...SHARED, base });
+}
+
+/** Those that are visible or listed. */
+async function countSales(peer, name) {
+  const { content } = await peer.read(name, { format: "json" });
+  return [...(content.sales ?? []), ...(await peer.conflicts({ name })).flatMap(({ value }) => value)].length;
+}
+
 /** No field may be a conflict, unless its whole document was kept because another site renamed one of that name. */
 export async function checkSharedFields(sites, ledger) {
   const [{ peer }] = sites.all;
@@ -32,7 +46,9 @@ export async function checkSharedFields(sites, ledger) {
     const states = [await peer.show(name), ...(await Promise.all(kept.map(({ id }) => peer.openVersion(name, id))))];
     return states.flatMap((state) => Object.keys(state?.roots.data?.value.photos ?? {}));
   };
-  for (const { names, fields } of ledger.records.values()) {
+  for (const { names, fields, sales = 0 } of ledger.records.values()) {
+    const bill = `${names[0]}-bill`;
+    if (sales > 0) await waitUntil(`${bill} has ${sales} sales`, async () => (await countSales(peer, bill)) >= sales);
     await waitUntil(`${names[0]} has the fields ${fields.join()}`, async () => {
       const present = (await Promise.all(names.map(photosOf))).flat();
       return fields.every((field) => present.includes(field));

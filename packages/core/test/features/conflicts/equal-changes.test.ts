@@ -3,9 +3,10 @@ import { applySharedPatch } from "@yarrow/content/shared-patch";
 import { showCommonHistory } from "@yarrow/replica";
 import { expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../../scripts/test/rounds.ts";
+import { LONG, seeds } from "../../../../../scripts/test/rounds.ts";
 import { Writer } from "../../../src/documents/writer.ts";
 import { CONFLICTS_MAX } from "../../../src/features/conflicts/limits.ts";
+import { Random } from "../../faults/random.ts";
 import { startPeer } from "../../peers.ts";
 import { cut, edit, heal, offlineUser, patch, split } from "./outage.ts";
 
@@ -110,6 +111,37 @@ it("[CNF21] each removed copy comes back once and in its place, wherever it is r
   await heal(peers);
   for (const [name, [, , v]] of Object.entries(cases))
     expect(await outcomeOf(peers[2], name)).toEqual({ v, listed: [] });
+});
+
+it.each(seeds(5))("[CNF21] every sale is visible or listed exactly once (seed %i)", LONG, async (seed) => {
+  const random = new Random(seed);
+  // Additions after a deleted element can also be listed as rivals, which remove nothing and show the whole bill.
+  const isCopy = (value) => value[0] !== "water";
+  const sold = new Map(Array.from({ length: 8 }, (_, index) => [`bill/${index}`, ["water"]]));
+  const peers = await outage(
+    (peer) => peer.writeRecords([...sold].map(([name, v]) => ({ name, value: { v } }))),
+    () => {},
+    3,
+  );
+  for (const menu of [["tea"], ["tea", "coffee"], ["coffee", "cake"]]) {
+    for (const [name, sales] of sold) {
+      for (const [at, peer] of peers.entries()) {
+        for (const { id, value } of random.chance(0.2) ? await peer.conflicts({ name }) : [])
+          if (isCopy(value)) await peer.restoreConflict(name, id);
+        if (random.chance(0.2)) continue;
+        sales.push(random.pick(menu));
+        const way = random.pick([WAYS.same, WAYS.same, WAYS.same, WAYS.yjs]);
+        await way(peer, name, [...(await dataOf(peer, name)).v, sales.at(-1)], USERS[at]);
+      }
+    }
+    await heal(random.pick([peers, peers.slice(1), peers.slice(0, 2)]));
+    await cut(peers);
+  }
+  await heal(peers);
+  for (const [name, sales] of sold) {
+    const { v, listed } = await outcomeOf(random.pick(peers), name);
+    expect([...v, ...listed.filter(isCopy).flat()].sort(), JSON.stringify({ name, v, listed })).toEqual(sales.sort());
+  }
 });
 
 it("[CNF21] equal replacements by Yjs clients both stay, and are rivals", async () => {
