@@ -3,6 +3,9 @@ import { join } from "node:path";
 import { createPeer } from "@yarrow/core";
 import { parse } from "csv-parse/sync";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import * as Y from "yjs";
+import { markOf } from "../../../packages/content/src/model/write-marks.ts";
+import { connectControl } from "../../../packages/core/src/http/control-client.ts";
 import { LONG } from "../../../scripts/test/rounds.ts";
 import { readText } from "../src/records/read-text.ts";
 import { run, Workbench } from "./command.ts";
@@ -182,6 +185,15 @@ describe("import", () => {
     const { stderr } = await load(columnOf(['{"a":{"x":1}}', "", "{}", "[1, 2]"]));
     expect(stderr.match(/(?<=removes the stored key ")[^"]+/g)).toEqual(["a.y", "b", "a"]);
     expect((await values()).map(({ v }) => v)).toEqual([{ a: { x: 1 } }, undefined, {}, [1, 2]]);
+  });
+
+  test("[CNF21] marks its elements as imported", async () => {
+    const { prefix, load } = table();
+    await load('{"sku":"a","tags":["x"]}');
+    await using peer = await connectControl(daemon.data);
+    const doc = new Y.Doc();
+    Y.applyUpdate(doc, (await peer.show(`${prefix}a`)).update);
+    expect(markOf(doc, doc.getMap("data").get("tags")._start.id.client)).toBe("import");
   });
 
   test("[CSV7] a new row gets the types of its own collection", async () => {
