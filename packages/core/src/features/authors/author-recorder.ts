@@ -118,6 +118,11 @@ export class AuthorRecorder {
     this.#running = undefined;
   }
 
+  /** Starts the next batch shortly, even if users keep typing. */
+  flushSoon(): void {
+    if (this.#isRecording()) this.#nextBatch.within(IDLE_MS);
+  }
+
   /** Shrinks all large ledgers, unless this peer records nothing. */
   prune(): Promise<void> {
     return this.#pruner.pruneAll();

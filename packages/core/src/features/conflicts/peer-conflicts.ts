@@ -71,6 +71,8 @@ export class PeerConflicts {
         : run(task, name, ...args);
     this.#index = new ConflictIndex(parts, (name) => this.#readAndComplete(name));
     this.#trailing = new TrailingFiles(parts, this.#run);
+    // Until its authors are recorded, other peers list a conflict without `by`, and may hide it from its own user.
+    this.#index.onChanged(() => parts.recorder.flushSoon());
     this.#searcher = new Searcher(parts, this.#run, (name) => this.#index.hasLedger(name));
   }
 
