@@ -1,11 +1,10 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createPeer } from "@yarrow/core";
+import { connectControl } from "@yarrow/core/command";
 import { parse } from "csv-parse/sync";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import * as Y from "yjs";
-import { markOf } from "../../../packages/content/src/model/write-marks.ts";
-import { connectControl } from "../../../packages/core/src/http/control-client.ts";
 import { LONG } from "../../../scripts/test/rounds.ts";
 import { readText } from "../src/records/read-text.ts";
 import { run, Workbench } from "./command.ts";
@@ -193,7 +192,9 @@ describe("import", () => {
     await using peer = await connectControl(daemon.data);
     const doc = new Y.Doc();
     Y.applyUpdate(doc, (await peer.show(`${prefix}a`)).update);
-    expect(markOf(doc, doc.getMap("data").get("tags")._start.id.client)).toBe("import");
+    const { client } = doc.getMap("data").get("tags")._start.id;
+    const importMark = 2 ** 31 + ((client + 479_909) % 2 ** 31);
+    expect([...doc.store.clients.keys()]).toContain(importMark);
   });
 
   test("[CSV7] a new row gets the types of its own collection", async () => {

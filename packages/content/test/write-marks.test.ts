@@ -35,6 +35,6 @@ it("[CNF21] neither a retry of an unmarked write nor a write without elements ge
   expect(clientsOf(record(first, { n: 1 }, { mark: "write" }))).toHaveLength(1);
 });
 
-it("[EDT2] the author does not count while the cluster has a peer of 0.6.0", () => {
+it("[EDT97] the author does not count while the cluster has a peer of 0.6.0", () => {
   expect(record(first, { v: [1, 2] }, { author: "ann", release: 6 }).update).toEqual(second.update);
 });

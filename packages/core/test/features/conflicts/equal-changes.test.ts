@@ -50,7 +50,7 @@ async function outage(prepare, work, count = 2) {
 it.each([
   ["derived", 0],
   ["reused", 5],
-])("[CNF21] [EDT2] an equal addition under %s ids stays or is listed, by its source", LONG, async (_ids, earlier) => {
+])("[CNF21] [CNF90] an equal addition under %s ids stays or is listed, by its source", LONG, async (_ids, earlier) => {
   const [once, twice] = [
     ["tea", "coffee"],
     ["tea", "coffee", "coffee"],
@@ -140,7 +140,9 @@ it.each(seeds(5))("[CNF21] every sale is visible or listed exactly once (seed %i
   await heal(peers);
   for (const [name, sales] of sold) {
     const { v, listed } = await outcomeOf(random.pick(peers), name);
-    expect([...v, ...listed.filter(isCopy).flat()].sort(), JSON.stringify({ name, v, listed })).toEqual(sales.sort());
+    expect([...v, ...listed.filter(isCopy).flat()].map(String).sort(), JSON.stringify({ name, v, listed })).toEqual(
+      sales.sort(),
+    );
   }
 });
 
@@ -169,7 +171,7 @@ it("[CNF21] a restored copy with an id is whole, and no rival of the other", asy
   expect(await outcomeOf(peer, "a")).toEqual({ v: [line, line], listed: [] });
 });
 
-it("[CNF21] a copy stays until its conflict is stored", async () => {
+it("[CNF90] a copy stays until its conflict is stored", async () => {
   const peer = await startPeer();
   await WAYS.anonymous(peer, "a", []);
   const merge = vi.spyOn(Writer.prototype, "merge").mockRejectedValue(new Error("the disk has failed"));
@@ -181,7 +183,7 @@ it("[CNF21] a copy stays until its conflict is stored", async () => {
   await expect.poll(() => outcomeOf(peer, "a")).toEqual({ v: ["x"], listed: [["x"]] });
 });
 
-it("[CNF21] a copy stays if the document has no space for its conflict", LONG, async () => {
+it("[CNF90] a copy stays if the document has no space for its conflict", LONG, async () => {
   const peer = await startPeer();
   await WAYS.anonymous(peer, "a", []);
   for (const [value, user] of [await offlineUser(peer), await offlineUser(peer)].entries())
@@ -194,7 +196,7 @@ it("[CNF21] a copy stays if the document has no space for its conflict", LONG, a
   expect((await dataOf(peer, "a")).v).toEqual(["x", "x"]);
 });
 
-it("[EDT2] equal requests of two users count twice, unless they create, have a base or edit text", LONG, async () => {
+it("[EDT97] equal requests of two users count twice, unless they create, have a base or edit text", LONG, async () => {
   const names = ["users", "one user", "base", "text"];
   const peers = await outage(
     async (peer) => {
