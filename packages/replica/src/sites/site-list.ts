@@ -167,7 +167,8 @@ export class SiteList {
   linkEnded(link: Link, now: number): void {
     const neighbour = link.announced && this.#known.get(link.announced.peerId);
     const open = this.#parts.links().open();
-    if (neighbour === undefined || open.some(({ peerId }) => peerId === neighbour.peerId)) return;
+    // A link that replaces this one may still be declined, and then ends without a call.
+    if (neighbour === undefined || open.some(({ announced }) => announced?.peerId === neighbour.peerId)) return;
     neighbour.isLinked = false;
     neighbour.seenAt = link.heardAt;
     this.#mayBeReplaced ||= this.#newestAt > neighbour.seenAt;

@@ -313,6 +313,23 @@ describe("a shop's server", () => {
     expect(fleet.seenBy(office).indirect).toEqual([]);
   });
 
+  it("[SITE5] stops reporting a neighbour whose second link has replaced the first and was then declined", () => {
+    const fleet = new Fleet();
+    const office = fleet.start({ discovery: false });
+    const server = fleet.start({ peers: [office.url] });
+    const [first] = Array.from(
+      { length: 14 },
+      (_, index) => new Stranger(fleet, server, 100 + index, { wish: "join" }),
+    );
+    first!.say({ type: "health", depends: false, report: REPORT });
+    fleet.run(2_000);
+    expect(fleet.seenBy(office).indirect).toHaveLength(14);
+    const second = new Stranger(fleet, server, 200, { peerId: peerIdOf(100), processId: "0000000000000064" });
+    fleet.run(2_000);
+    expect([first!.open, second.code]).toEqual([false, "YARROW_VIEW_FULL"]);
+    expect(fleet.seenBy(office).indirect).toHaveLength(13);
+  });
+
   it("[SITE5] passes reports to its inviter, whose address is not configured", () => {
     const fleet = new Fleet();
     const office = fleet.start();
