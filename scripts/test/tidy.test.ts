@@ -290,6 +290,7 @@ test("the rules read this repository, and find its packages", () => {
     "relay",
     "replica",
     "simulator",
+    "site",
   ]);
 });
 
