@@ -29,7 +29,7 @@ import { Containers, encodeUpdate } from "./model/containers.ts";
 import { Draft } from "./model/draft.ts";
 import type { OwnIds } from "./model/draft.ts";
 import { EditForm } from "./model/edit-form.ts";
-import { union } from "./model/id-sets.ts";
+import { rangesOf, union } from "./model/id-sets.ts";
 import { isTextual } from "./model/items.ts";
 import { dropUnusedFormats } from "./model/unused-formats.ts";
 import { marksFor } from "./model/write-marks.ts";
@@ -207,6 +207,7 @@ function findApplied<T>(target: EditTarget, edit: Edit<T>, usual: Derived<T>, cu
     isDeletedIn(current, draft.transaction);
   const { release: first, others } = usual.form;
   if (others.size === 0 || isApplied(usual)) return undefined;
+  if (editsIn(Y.snapshot(current)) - editsIn(usual.base) < usual.form.fewestEdits()) return undefined;
   for (const release of others) {
     try {
       const other = derive({ ...target, release }, edit, load(target.base), current);
@@ -219,6 +220,11 @@ function findApplied<T>(target: EditTarget, edit: Edit<T>, usual: Derived<T>, cu
     }
   }
   return undefined;
+}
+
+/** How many positions have been inserted, plus how many have been deleted. */
+function editsIn({ sv, ds }: Y.Snapshot): number {
+  return [...sv.values(), ...rangesOf(ds).map(({ length }) => length)].reduce((sum, count) => sum + count, 0);
 }
 
 /** How many clocks the edit takes. */

@@ -55,7 +55,7 @@ export const COMPARED_CHARACTERS_MAX = 4_000_000;
 export const CHANGES_MAX = 30_000;
 /** Lines or words of one piece that are compared. The search makes a string of each. */
 export const COMPARED_TOKENS_MAX = 500_000;
-/** The largest edit distance, in lines, for which whole lines are matched. */
+/** The largest edit distance, in lines, for which a minimal diff of whole lines is searched. */
 export const LINE_EDITS_MAX = 1_000;
 /** Lines of one text for which releases up to 0.5.0 match them. */
 export const COMPARED_LINES_MAX = 1_000_000;

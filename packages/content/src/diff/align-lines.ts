@@ -6,25 +6,25 @@ import { countOf } from "../model/nodes.ts";
 import { COMPARED_TOKENS_MAX, LINE_EDITS_MAX } from "../thresholds.ts";
 import { align } from "./align.ts";
 import type { Features } from "./align.ts";
-import { fillGaps, matchInOrder, wholeOf } from "./align-keys.ts";
+import { fillGaps, matchEqual, matchInOrder, wholeOf } from "./align-keys.ts";
 import type { Gap, Pair, Subsequence } from "./align-keys.ts";
 import { wordPattern } from "./align-text.ts";
 
 /**
  * The ranges of characters that differ. Each is a changed line, whole lines that are added or removed, or a passage whose
- * line ends have moved. Undefined if too many lines differ.
+ * line ends have moved. Undefined if a text has too many lines.
  */
 export function changedLines(before: string, after: string): Gap[] | undefined {
   if ([before, after].some((text) => countOf(text, "\n") > COMPARED_TOKENS_MAX)) return undefined;
   const [old, wanted] = [before.split("\n"), after.split("\n")];
-  // A blank line or a closing brace says less about its place than similar lines around it do.
-  const anchors = matchInOrder(withWords(old), withWords(wanted), LINE_EDITS_MAX);
-  if (anchors === undefined) return undefined;
-  const pairs: Pair[] = [];
-  fillGaps(wholeOf(old, wanted), anchors, pairs, (gap) => {
+  const part = changedPart(old, wanted);
+  const anchors = matchLines(withWords(old, part.from, part.fromEnd), withWords(wanted, part.to, part.toEnd));
+  const pairs: Pair[] = part.from > 0 ? [[part.from - 1, part.to - 1]] : [];
+  fillGaps(part, anchors, pairs, (gap) => {
     for (const [from, to] of pairChanged(old.slice(gap.from, gap.fromEnd), wanted.slice(gap.to, gap.toEnd)))
       pairs.push([gap.from + from, gap.to + to]);
   });
+  if (part.fromEnd < old.length) pairs.push([part.fromEnd, part.toEnd]);
   const gaps: Gap[] = [];
   let [line, other, from, to] = [0, 0, 0, 0];
   const pass = (lineEnd: number, otherEnd: number): void => {
@@ -43,9 +43,49 @@ export function changedLines(before: string, after: string): Gap[] | undefined {
   return gaps;
 }
 
-function withWords(lines: readonly string[]): Subsequence {
-  const indexes = [...lines.keys()].filter((at) => /[\p{L}\p{N}]/u.test(lines[at]!));
+/**
+ * Leaves out the equal lines at both ends, as far as the search would pair them anyway. It pairs from the start, so
+ * the equal end begins at a line that the changed part does not have.
+ */
+function changedPart(old: readonly string[], wanted: readonly string[]): Gap {
+  let { from, fromEnd, toEnd } = wholeOf(old, wanted);
+  while (from < fromEnd && old[from] === wanted[from]) from++;
+  while (from < fromEnd && from < toEnd && old[fromEnd - 1] === wanted[toEnd - 1]) {
+    fromEnd--;
+    toEnd--;
+  }
+  while (from > 0 && !hasWords(old[from - 1]!)) from--;
+  const changed = new Set([...old.slice(from, fromEnd), ...wanted.slice(from, toEnd)].map((line) => line.trim()));
+  while (fromEnd < old.length && (!hasWords(old[fromEnd]!) || changed.has(old[fromEnd]!.trim()))) {
+    fromEnd++;
+    toEnd++;
+  }
+  return { from, fromEnd, to: from, toEnd };
+}
+
+/** A blank line or a closing brace says less about its place than similar lines around it do. */
+function hasWords(line: string): boolean {
+  return /[\p{L}\p{N}]/u.test(line);
+}
+
+function withWords(lines: readonly string[], start: number, end: number): Subsequence {
+  const indexes = Array.from({ length: end - start }, (_, at) => start + at).filter((at) => hasWords(lines[at]!));
   return { indexes, keys: indexes.map((at) => lines[at]!.trim()) };
+}
+
+/** Pairs equal lines: as many as possible, or by a patience diff if that search would take too long. */
+function matchLines(old: Subsequence, wanted: Subsequence): Pair[] {
+  const [left, right] = [alsoIn(old, wanted), alsoIn(wanted, old)];
+  const isInOrder = left.keys.length === right.keys.length && left.keys.every((key, at) => key === right.keys[at]);
+  const unpaired = old.keys.length - left.keys.length + wanted.keys.length - right.keys.length;
+  // The other lines never match, but they can decide between equally good pairs of repeated lines.
+  const pairs = isInOrder || unpaired > LINE_EDITS_MAX ? undefined : matchInOrder(old, wanted, LINE_EDITS_MAX);
+  return pairs ?? matchEqual(left.keys, right.keys).map(([from, to]) => [left.indexes[from]!, right.indexes[to]!]);
+}
+
+function alsoIn({ keys, indexes }: Subsequence, other: Subsequence): Subsequence {
+  const known = new Set(other.keys);
+  return { keys: keys.filter((key) => known.has(key)), indexes: indexes.filter((_, at) => known.has(keys[at]!)) };
 }
 
 /** Pairs similar lines, and the rest by position. Lines that are split or joined stay unpaired, to keep their words. */
@@ -56,6 +96,8 @@ function pairChanged(old: readonly string[], wanted: readonly string[]): Pair[] 
   const pairs: Pair[] = [];
   const { inOrder } = align(old, wanted, (line) => line, featuresOf);
   fillGaps(wholeOf(old, wanted), inOrder, pairs, (gap) => {
+    // Among so many lines, a position says less than their words do.
+    if (Math.min(gap.fromEnd - gap.from, gap.toEnd - gap.to) > LINE_EDITS_MAX / 2) return;
     for (let { from, to } = gap; from < gap.fromEnd && to < gap.toEnd;) pairs.push([from++, to++]);
   });
   return pairs;

@@ -4,7 +4,7 @@
  */
 import { diffChars, diffLines } from "diff";
 import type * as Y from "yjs";
-import { writesAs } from "../model/edit-form.ts";
+import { formOf, writesAs } from "../model/edit-form.ts";
 import { countOf } from "../model/nodes.ts";
 import { CHARACTER_EDITS_MAX, COMPARED_CHARACTERS_MAX, COMPARED_LINES_MAX, LINE_EDITS_MAX } from "../thresholds.ts";
 import { wholeOf } from "./align-keys.ts";
@@ -17,6 +17,9 @@ export function editText(text: Y.Text, wanted: string): void {
   const transaction = text.doc?._transaction;
   const textsIn: TextsIn = (gap) => [plain.slice(gap.from, gap.fromEnd), wanted.slice(gap.to, gap.toEnd)];
   const middle = trimmed(wholeOf(plain, wanted), plain, wanted);
+  // Another form may pair a nested text with another value.
+  const form = text._item === null ? formOf(transaction) : undefined;
+  if (form !== undefined) form.fewestEdits = () => fewestEdits(...textsIn(middle));
   const spansLines = plain !== "" && textsIn(middle).some((part) => part.includes("\n"));
   const lines = spansLines && !writesAs(transaction, 6) ? changedLines(plain, wanted) : undefined;
   const gaps = lines?.map((gap) => trimmed(gap, ...textsIn(gap))) ?? [middle];

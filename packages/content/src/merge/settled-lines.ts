@@ -65,11 +65,25 @@ export function keepsNewLines([old, ...sides]: Texts, merged: FlatText, final: (
     return false;
   };
   return sides.every((side) =>
-    [...side.text.matchAll(/\S[^\n]*/g)].every(({ index }) => {
-      const offset = hasOldText(side, index) ? -1 : merged.offsetOf(final(side.idAt(index)));
+    [...linesWithNewText(side, old)].every((start) => {
+      const offset = hasOldText(side, start) ? -1 : merged.offsetOf(final(side.idAt(start)));
       return offset < 0 || !hasOldText(merged, offset);
     }),
   );
+}
+
+/** The offset of the first visible character of each line that may have been written since `old`. */
+function* linesWithNewText(side: FlatText, old: FlatText): Generator<number> {
+  const line = /\S[^\n]*/g;
+  for (const { start, length } of side.spans) {
+    if (old.offsetOf(side.idAt(start + length - 1)) >= 0) continue;
+    if (line.lastIndex < start) line.lastIndex = side.text.lastIndexOf("\n", start) + 1;
+    while (line.lastIndex < start + length) {
+      const match = line.exec(side.text);
+      if (match === null) return;
+      yield match.index;
+    }
+  }
 }
 
 /** Ignores spacing, which is no reason to refuse a write. */

@@ -10,6 +10,8 @@ export class EditForm {
   readonly release: number;
   /** The releases that may make another edit for this request. */
   readonly others = new Set<number>();
+  /** A lower bound on the positions that the request inserts and deletes, in whichever form. */
+  fewestEdits = (): number => 0;
 
   constructor(release: number = Infinity) {
     this.release = release;
@@ -21,7 +23,11 @@ export class EditForm {
  * that has asked is drafted in both forms if its document has changed since the base.
  */
 export function writesAs(transaction: Y.Transaction | null | undefined, last: 5 | 6): boolean {
-  const form = transaction?.meta.get(EditForm) as EditForm | undefined;
+  const form = formOf(transaction);
   form?.others.add(form.release <= last ? last + 1 : last);
   return form !== undefined && form.release <= last;
+}
+
+export function formOf(transaction: Y.Transaction | null | undefined): EditForm | undefined {
+  return transaction?.meta.get(EditForm) as EditForm | undefined;
 }
