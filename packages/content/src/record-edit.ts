@@ -28,7 +28,7 @@ import type { LateContent, RemovedIds } from "./merge/removed-content.ts";
 import { Containers, encodeUpdate } from "./model/containers.ts";
 import { Draft } from "./model/draft.ts";
 import type { OwnIds } from "./model/draft.ts";
-import { EditForm } from "./model/edit-form.ts";
+import { EditForm, writesAs } from "./model/edit-form.ts";
 import { rangesOf, union } from "./model/id-sets.ts";
 import { isTextual } from "./model/items.ts";
 import { dropUnusedFormats } from "./model/unused-formats.ts";
@@ -184,7 +184,11 @@ function derive<T>(target: EditTarget, edit: Edit<T>, doc: Y.Doc, current: Y.Doc
   const editsText = [...drafted.draft.transaction.changed.keys()].some(isTextual);
   const author = editsText || (target.release ?? Infinity) <= 6 ? "" : (target.author ?? "");
   const state = withoutMarkers(base);
-  const deletions = target.baseKind === "version" ? "" : distinguishingDeletions(drafted.draft);
+  const deleted = target.baseKind === "version" ? "" : distinguishingDeletions(drafted.draft);
+  // Releases up to 0.6.0 leave the deletions out. Their edit is as long as this one, which usually rules it out.
+  const mayBeApplied = deleted !== "" && [...(current?.store.clients.keys() ?? [])].some(isApplied);
+  const isEarlier = mayBeApplied ? writesAs(drafted.draft.transaction, 6) : drafted.form.release <= 6;
+  const deletions = isEarlier ? "" : deleted;
   const narrow = (round: number): number => {
     const digest = derived.digest(editContext(isFirst ? scope : author, round), state, deletions);
     return isFirst ? seedId(digest) : digest.readUInt32BE();

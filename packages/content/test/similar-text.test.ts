@@ -49,6 +49,16 @@ describe.each([
   });
 
   it.each([
+    ["One tea.", "One tea. One coffee.", "One tea. One coffee. One coffee."],
+    ["Say helo to Ann", "Say hello to Ann and Bob", "Say hello to Ann and Bob and Bob"],
+    ["Say helo", "Say hello", "Say hello"],
+  ])("[EDT17] differ only in what they delete, and change %j to %j", (old, wanted, expected) => {
+    const writes = [`${wanted}\n\nThe very end\n`, `${wanted}\n\nThe end\n`];
+    for (const order of [writes, writes.toReversed()])
+      expect(merged(format, `${old}\n\nThe very end\n`, ...order, ...order)).toBe(`${expected}\n\nThe end\n`);
+  });
+
+  it.each([
     ["Call teh yard", "Call the yard"],
     ["Say helo now", "Say hello now"],
     ["Two seal", "Two seals"],
@@ -95,10 +105,40 @@ describe("edits to different lines of plain text", () => {
     expect(read(base, "text")).toBe(lines(11, 43, 33));
   });
 
+  it.each([600, 1_200])("[EDT18] are both applied if one write adds lines and changes %i others", (count) => {
+    const groups = (lines) => Array.from({ length: count }, (_, at) => lines(`Order ${at}`)).join("");
+    const textOf = (isWritten, isDeleted) =>
+      groups((order) => {
+        const written = isWritten ? `${order} is paid\nTea 2 is due\n` : `${order} is due\n`;
+        return isDeleted && order.endsWith("00") ? written : `${written}Tea 1 is due\n`;
+      });
+    const base = written(textOf(false, false), TEXT);
+    const updates = [textOf(true, false), textOf(false, true)].map((wanted) => prepare(base, wanted, TEXT).update);
+    for (const update of updates) Y.applyUpdate(base, update);
+    expect(read(base, "text")).toBe(textOf(true, true));
+  });
+
   it("[EDT18] delete nothing from a new line beside the line that they delete", () => {
     const lines = (numbers) => numbers.replaceAll(/(\d+) ?/g, "Invoice $1 is open\n");
     const texts = ["93 10 18 97 63 85", "93 52 10 18 63 85", "93 18 97 63 856"].map(lines);
     expect(merged("text", ...texts)).toBe(lines("93 52 18 63 856"));
+  });
+
+  it.each([
+    ["12 12 21 21 11 12", "12 21 21 12", "12 12 21 21 21 11 12 12", "12 21 21 21 12 12"],
+    ["12 21 12 11 12 21", "12 11 21 12 11 11 12 21", "21 12 11 21", "11 21 12 11 11 21"],
+    ["12 12 12 12 11 11", "12 12 11 11", "12 12 21 12 12 11 11 11", "12 12 21 11 11 11"],
+  ])("[EDT18] are both applied to a code block, and to a paragraph with hard breaks, with the lines %s", (...texts) => {
+    const blocks = texts.map((numbers) => `\`\`\`\n${numbers.replaceAll(/(\d+) ?/g, "Order $1 is due\n")}\`\`\`\n`);
+    expect(merged("markdown", ...blocks.slice(0, 3))).toBe(blocks[3]);
+    const broken = texts.map((numbers) => `${numbers.replaceAll(/(\d+) ?/g, "Order $1 is due\\\n")}End\n`);
+    expect(merged("markdown", ...broken.slice(0, 3))).toBe(broken[3]);
+  });
+
+  it("[EDT18] are refused if a new line of a code block or a paragraph would lose its line end", () => {
+    const blocks = ["tea\ncake", "tea\ncoffee\ncake", "tea"].map((code) => `~~~\n${code}\n~~~\n`);
+    expect(merged("markdown", ...blocks)).toBe("refused");
+    expect(merged("markdown", "tea\\\ncake", "tea\\\ncoffee\\\ncake", "tea")).toBe("refused");
   });
 
   it("[EDT18] are refused if a typed line would lose its line end", () => {

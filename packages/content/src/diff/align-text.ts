@@ -86,13 +86,17 @@ export function tokenize(views: readonly View[]): Tokens {
   return tokens;
 }
 
-/** The first `edited` blocks of both lists are pairs. The other old ones are removed, and the other new ones added. */
+/**
+ * The first blocks of both lists are pairs, and `known` has for each the tokens that are matched already. The other old
+ * blocks are removed, and the other new ones added.
+ */
 export function alignText<Block extends TextBlock>(
   old: readonly Block[],
   wanted: readonly Block[],
-  edited: number,
+  known: readonly (readonly Pair[])[],
 ): TextAlignment<Block> {
-  const runs = findRuns(old, wanted, edited);
+  const edited = known.length;
+  const runs = findRuns(old, wanted, known);
   const anchors: Pair[][] = Array.from({ length: edited }, () => []);
   const isInPlace = ({ source, target }: Run): boolean => source === target && source < edited;
   for (const run of runs) {
@@ -140,16 +144,11 @@ class Joined {
   }
 }
 
-function findRuns(old: readonly TextBlock[], wanted: readonly TextBlock[], edited: number): Run[] {
+function findRuns(old: readonly TextBlock[], wanted: readonly TextBlock[], known: readonly (readonly Pair[])[]): Run[] {
   const [left, right] = [new Joined(old, MOVED_OUT), new Joined(wanted, MOVED_IN)];
   const matching = new Matching(left.keys, right.keys);
-  // Blocks in which only marks change.
-  for (let block = 0; block < edited; block++) {
-    const [before, after] = [old[block]!.tokens, wanted[block]!.tokens];
-    if (before.text !== after.text) continue;
-    for (const [at, key] of before.keys.entries())
-      if (key === after.keys[at]) matching.add(left.starts[block]! + at, right.starts[block]! + at);
-  }
+  for (const [block, pairs] of known.entries())
+    for (const [from, to] of pairs) matching.add(left.starts[block]! + from, right.starts[block]! + to);
   matching.addPassages();
   const runs: Run[] = [];
   for (const [from, to] of matching.targets.entries()) {

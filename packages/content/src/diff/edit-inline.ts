@@ -12,6 +12,7 @@ import { MOVED_IN, MOVED_OUT, NODE, isWord } from "./align-text.ts";
 import type { Tokens } from "./align-text.ts";
 import type { EditorSchema } from "../schema/editor-schema.ts";
 import { NONE, canonicalJson, invalidContent, isText, quoted } from "../model/nodes.ts";
+import { writesAs } from "../model/edit-form.ts";
 import type { Attrs, RichMark, Where } from "../model/nodes.ts";
 import { isHiddenInMarkdown } from "../formats/views.ts";
 import type { View } from "../formats/views.ts";
@@ -75,6 +76,7 @@ export function editInline(
         return !isAnnotation(mark) || isCorrection || words.some((token) => isAt(before.starts[token] ?? 0));
       };
       editor.keep(equal + leading);
+      if (removed === "" && added.endsWith(NODE)) editor.avoidSplit();
       editor.replace(end - start, added.length - leading - trailing, inherits);
       equal = trailing;
     }
@@ -231,6 +233,12 @@ class InlineEditor {
       else this.#insertNode(wanted);
     }
     this.#delete(removed - head);
+  }
+
+  /** At the start of a text, content that ends with a node, such as a line with its hard break, can go before it. */
+  avoidSplit(): void {
+    const isAtStart = this.#open !== undefined && this.#open !== this.#last;
+    if (isAtStart && !writesAs(this.#parent.doc?._transaction, 6)) this.#open = undefined;
   }
 
   finish(): void {

@@ -3,14 +3,17 @@ import * as Y from "yjs";
 import { isHiddenInMarkdown } from "../formats/views.ts";
 import type { View } from "../formats/views.ts";
 import type { Draft } from "../model/draft.ts";
+import { writesAs } from "../model/edit-form.ts";
 import { itemsOf, offsetId, typeIn } from "../model/items.ts";
+import { isText } from "../model/nodes.ts";
 import type { RichMark } from "../model/nodes.ts";
-import { countWhile } from "../model/search.ts";
+import { countWhile, lastWhere } from "../model/search.ts";
 import { BATCH_BLOCKS_MAX } from "../thresholds.ts";
 import { isCode, isInRow } from "./align-blocks.ts";
 import type { Pair } from "./align-keys.ts";
-import { alignText, tokenize } from "./align-text.ts";
-import type { Passage, TextBlock } from "./align-text.ts";
+import { changedLines } from "./align-lines.ts";
+import { NODE, alignText, tokenize } from "./align-text.ts";
+import type { Passage, TextBlock, Tokens } from "./align-text.ts";
 import { editInline, formatsOf, isSameMark } from "./edit-inline.ts";
 import type { InlineContent, InlineHost } from "./edit-inline.ts";
 
@@ -122,7 +125,8 @@ export class TextEdits {
     const edited = part(this.#edited);
     const old = [...edited.map(([before]) => before), ...part(this.#removed)].map(blockOf);
     const wanted = [...edited.map(([, after]) => after), ...part(this.#added)].map(blockOf);
-    const { kept, passages } = alignText(old, wanted, edited.length);
+    const known = edited.map((_, at) => unchangedTokens(old[at]!, wanted[at]!));
+    const { kept, passages } = alignText(old, wanted, known);
     for (const [at, pairs] of kept.entries()) this.#aligned.set(wanted[at]!.view, [old[at]!, wanted[at]!, pairs]);
     for (const passage of passages) {
       const { source } = passage;
@@ -191,4 +195,29 @@ function copyMarks(passage: Passage<Block>, marked: MarkSpan[], targets: ItemSpa
   const around = marksAt(from).filter((mark) => before.some((other) => isSameMark(mark, other)));
   const end = previous.to + previous.length;
   if (around.length > 0 && to > end) apply(around, end, to - end);
+}
+
+/** The tokens of a block in which only marks change, or of the lines that a block of several lines keeps. */
+function unchangedTokens(source: Block, target: Block): Pair[] {
+  const [before, after] = [source.tokens, target.tokens];
+  const isEqual = ([from, to]: Pair): boolean => before.keys[from] === after.keys[to];
+  if (before.text === after.text) return before.keys.map((_, at): Pair => [at, at]).filter(isEqual);
+  const [old, wanted] = [withLineFeeds(source), withLineFeeds(target)];
+  const hasLines = old.includes("\n") || wanted.includes("\n");
+  if (!hasLines || writesAs(source.view.node.shared?.doc?._transaction, 6)) return [];
+  const gaps = changedLines(old, wanted);
+  if (gaps === undefined) return [];
+  const outside = ({ starts }: Tokens, side: "from" | "to"): number[] =>
+    starts.flatMap((start, at) =>
+      start < (lastWhere(gaps, (gap) => gap[side] <= start)?.[`${side}End`] ?? 0) ? [] : at,
+    );
+  const targets = outside(after, "to");
+  return outside(before, "from")
+    .map((from, at): Pair => [from, targets[at]!])
+    .filter(isEqual);
+}
+
+/** The text of a block, with a line feed for each hard break. */
+function withLineFeeds({ views }: Block): string {
+  return views.map((view) => (isText(view) ? view.text : view.role === "hardBreak" ? "\n" : NODE)).join("");
 }

@@ -4,21 +4,28 @@
  */
 import { createHash } from "node:crypto";
 import * as Y from "yjs";
+import { isLetter, isWord } from "../diff/align-text.ts";
 import type { Draft } from "../model/draft.ts";
-import { writesAs } from "../model/edit-form.ts";
 import { rangesOf } from "../model/id-sets.ts";
 import { isTextual, typeIn } from "../model/items.ts";
 import type { SharedType } from "../model/items.ts";
 
-/** Two writes that add the same lines or blocks, and delete different ones, are two writes. Empty for any other edit. */
+/**
+ * Two writes that add the same words, lines or blocks, and delete different things, are two writes. Empty for any other
+ * edit, because two copies of a correction or of a move would garble the text.
+ */
 export function distinguishingDeletions({ transaction, hasMoves }: Draft): string {
   const { doc, deleteSet, changed } = transaction;
   if (hasMoves || deleteSet.clients.size === 0) return "";
   const written = (doc.store.clients.get(doc.clientID) ?? []) as Y.Item[];
-  const added = written.filter(({ parent }) => changed.has(parent as SharedType));
-  const isWhole = (item: Y.Item): boolean =>
-    item.content instanceof Y.ContentString ? /^\n|\n$/.test(item.content.str) : typeIn(item) instanceof Y.XmlElement;
-  return added.length > 0 && added.every(isWhole) && !writesAs(transaction, 6) ? describe(transaction) : "";
+  const isAddition = (item: Y.Item): boolean => {
+    if (!changed.has(item.parent as SharedType)) return false;
+    if (!(item.content instanceof Y.ContentString)) return typeIn(item) instanceof Y.XmlElement;
+    const characters = [...new Set(item.content.str)];
+    const replaces = [item.left?.lastId, item.right?.id].some((id) => id && Y.isDeleted(deleteSet, id));
+    return characters.includes("\n") || (!replaces && characters.some(isWord) && !characters.every(isLetter));
+  };
+  return written.some(isAddition) ? describe(transaction) : "";
 }
 
 /**

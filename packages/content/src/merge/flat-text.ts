@@ -6,6 +6,7 @@ import type { IdRange, SharedType } from "../model/items.ts";
 import { lastWhere } from "../model/search.ts";
 import { formatsAfter } from "../model/units.ts";
 import type { Formats } from "../model/units.ts";
+import { COMMON_NAMES } from "../schema/editor-names.ts";
 
 /** Consecutive characters of one item, an embed, or an element without children, such as an image. */
 export interface Span extends IdRange {
@@ -21,6 +22,7 @@ export class FlatText {
   /** The half-open range of offsets that each element and text covers. */
   readonly ranges = new Map<SharedType, readonly [number, number]>();
   readonly #byClient: Map<number, Span[]>;
+  #withLineFeeds: string | undefined;
 
   /** `shown` selects the parts of an item that count. The default is what the document shows. */
   constructor(top: SharedType, shown = (item: Y.Item): readonly IdRange[] => (item.deleted ? [] : [item])) {
@@ -52,6 +54,13 @@ export class FlatText {
     this.text = parts.join("");
     this.#byClient = Map.groupBy(this.spans, ({ id }) => id.client);
     for (const spans of this.#byClient.values()) spans.sort((one, other) => one.id.clock - other.id.clock);
+  }
+
+  /** The text with a line feed in place of each hard break. */
+  get withLineFeeds(): string {
+    return (this.#withLineFeeds ??= this.text.replaceAll(NODE, (node, at: number) =>
+      isHardBreak(this.spanAt(at).item) ? "\n" : node,
+    ));
   }
 
   spanAt(offset: number): Span {
@@ -100,6 +109,11 @@ export class FlatText {
 
 export function offsetsBetween(start: number, end: number): number[] {
   return Array.from({ length: end - start }, (_, at) => start + at);
+}
+
+export function isHardBreak(item: Y.Item): boolean {
+  const type = typeIn(item);
+  return type instanceof Y.XmlElement && COMMON_NAMES.roleOf(type.nodeName) === "hardBreak";
 }
 
 /** Empty paragraphs come and go as a user presses Enter, and cannot be told apart. */

@@ -8,11 +8,11 @@
 import * as Y from "yjs";
 import { idSetOf } from "../model/id-sets.ts";
 import type { IdSet } from "../model/id-sets.ts";
-import { counterpart, parentOf } from "../model/items.ts";
+import { counterpart, itemsOf, parentOf } from "../model/items.ts";
 import type { IdRange, SharedType } from "../model/items.ts";
 import type { ConcurrentEdits } from "./concurrent-edits.ts";
 import { Moves } from "./find-moves.ts";
-import { FlatText } from "./flat-text.ts";
+import { FlatText, isHardBreak } from "./flat-text.ts";
 import { followBlocks } from "./follow-blocks.ts";
 import { followText } from "./follow-text.ts";
 import type { MergePlan } from "./merge-plan.ts";
@@ -40,16 +40,13 @@ export function followMoves(edits: ConcurrentEdits, plan: MergePlan): Followed {
     if (now === undefined || !theirs.has(top) || !(top instanceof Y.Text || top instanceof Y.XmlFragment)) continue;
     const old = new FlatText(top, (item) => partsInBase(edits, item));
     const texts = [old, new FlatText(now), new FlatText(top)] as const;
-    const contested = isRepeat ? [] : changed.filter((type) => type instanceof Y.Text && edits.changed.has(type));
-    const ids = contested.flatMap((type) => [...settledIn(type, texts, edits)]);
+    const contested = isRepeat ? [] : changed.filter((type) => edits.changed.has(type));
+    const ids = contested.flatMap((type) => (type instanceof Y.Text ? [...settledIn(type, texts, edits)] : []));
     for (const id of ids) settled.push({ id, length: 1 });
     const check = isRepeat || !isVersion ? undefined : surplusCheck(texts);
     if (check !== undefined) plan.checks.push([SURPLUS, (merged) => check(counterpart(top, merged)!)]);
-    if (top instanceof Y.Text && !isRepeat)
-      plan.checks.push([
-        JOINED_LINES,
-        (merged) => keepsNewLines(texts, new FlatText(counterpart(top, merged)!), edits.finalId),
-      ]);
+    for (const type of contested)
+      if (type instanceof Y.Text || [...itemsOf(type)].some(isHardBreak)) guardLines(type, edits, plan);
     const unmoved = ids.map((id) => old.offsetOf(id)).filter((from) => from >= 0);
     const moves = new Moves(old, texts[1], unmoved);
     const context = { draft, edits, moves, plan, copies: draft.copies, relocated };
@@ -65,4 +62,14 @@ export function followMoves(edits: ConcurrentEdits, plan: MergePlan): Followed {
 export function topOf(type: SharedType): SharedType {
   const parent = parentOf(type);
   return parent instanceof Y.XmlFragment && type._item?.parentSub === null ? topOf(parent) : type;
+}
+
+/** Applies to plain text, and to rich text of several lines. */
+function guardLines(text: SharedType, edits: ConcurrentEdits, plan: MergePlan): void {
+  const flatIn = (doc: Y.Doc): FlatText => new FlatText(counterpart(text, doc)!);
+  if (counterpart(text, edits.states.current) === undefined) return;
+  const old = new FlatText(text, (item) => partsInBase(edits, item));
+  const texts = [old, flatIn(edits.states.current), new FlatText(text)] as const;
+  if (topOf(text) === text || texts.some((flat) => flat.withLineFeeds.includes("\n")))
+    plan.checks.push([JOINED_LINES, (merged) => keepsNewLines(texts, flatIn(merged), edits.finalId)]);
 }

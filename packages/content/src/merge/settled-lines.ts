@@ -59,8 +59,8 @@ export function surplusCheck(texts: Texts): ((merged: SharedType) => boolean) | 
  */
 export function keepsNewLines([old, ...sides]: Texts, merged: FlatText, final: (id: Y.ID) => Y.ID): boolean {
   const hasOldText = (flat: FlatText, offset: number): boolean => {
-    const end = flat.text.indexOf("\n", offset);
-    for (let at = flat.text.lastIndexOf("\n", offset) + 1; at < (end < 0 ? flat.text.length : end); at++)
+    const end = flat.withLineFeeds.indexOf("\n", offset);
+    for (let at = flat.withLineFeeds.lastIndexOf("\n", offset) + 1; at < (end < 0 ? flat.text.length : end); at++)
       if (!flat.isSpace(at) && old.offsetOf(flat.idAt(at)) >= 0) return true;
     return false;
   };
@@ -77,9 +77,9 @@ function* linesWithNewText(side: FlatText, old: FlatText): Generator<number> {
   const line = /\S[^\n]*/g;
   for (const { start, length } of side.spans) {
     if (old.offsetOf(side.idAt(start + length - 1)) >= 0) continue;
-    if (line.lastIndex < start) line.lastIndex = side.text.lastIndexOf("\n", start) + 1;
+    if (line.lastIndex < start) line.lastIndex = side.withLineFeeds.lastIndexOf("\n", start) + 1;
     while (line.lastIndex < start + length) {
-      const match = line.exec(side.text);
+      const match = line.exec(side.withLineFeeds);
       if (match === null) return;
       yield match.index;
     }

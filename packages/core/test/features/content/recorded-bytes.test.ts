@@ -19,6 +19,14 @@ import { KINDS, editAsUser, sharedRecord } from "./recorded-content.ts";
 const FILE = new URL("recorded-bytes.json", import.meta.url);
 const RECORD = JSON.parse(readFileSync(FILE, "utf8"));
 const SEEDS = [1, 2, 3, 4];
+/** Beside an older peer, this write meets text that was both moved and changed, which is not followed (EDT19). */
+const AFTER_REFUSAL = {
+  "Delta 1: second write from that base": "YARROW_BASE_UNKNOWN",
+  "Delta 1: write during edits": "d2214b60fa0c",
+  "Delta 1: write during more edits": "5ad4b9386b6e",
+  "Delta 1: revert": "14155d210816",
+  "Delta 1: restore": "150f953f0b13",
+};
 
 const loadable = new Map();
 let peer;
@@ -51,7 +59,10 @@ function recorded(outcomes) {
       RECORD[`${key}, corrected`] = (RECORD[key] ??= outcome) === outcome ? undefined : outcome;
     writeFileSync(FILE, `${JSON.stringify(RECORD, undefined, 2)}\n`);
   }
-  return outcomes.map(([key]) => [key, (older === undefined && RECORD[`${key}, corrected`]) || RECORD[key]]);
+  return outcomes.map(([key]) => [
+    key,
+    (older === undefined ? RECORD[`${key}, corrected`] : AFTER_REFUSAL[key]) ?? RECORD[key],
+  ]);
 }
 
 /** Each step has its own random numbers, so that a corrected entry affects as few others as possible. */
