@@ -103,7 +103,7 @@ export class Features {
   #files: Promise<PeerFiles> | undefined;
 
   constructor(parts: FeatureParts) {
-    const { options, store, replica, clock, host, assertOpen } = parts;
+    const { options, store, replica, clock, host } = parts;
     const settled = (): Promise<void> => host.settled();
     const tasks = (this.tasks = new TaskRunner({ ...parts, folder: options.folder, settled }));
     this.#olderPeers = new OlderPeers(replica, clock);
@@ -131,14 +131,7 @@ export class Features {
       inTurn: (name, work) => large.run(name, 0, work),
       carry: (...hidden) => this.content.lateEdits.carry(...hidden),
     });
-    this.seeds = new Seeds({
-      ...shared,
-      documents: async (query) => {
-        await store.syncs.synced();
-        assertOpen();
-        return listDocuments(store, query);
-      },
-    });
+    this.seeds = new Seeds({ ...shared, documents: (query) => listSynced(parts, query) });
     this.loader = options.load && new Loader({ ...shared, hook: options.load, editorSchema: options.editorSchema });
     this.revocations = new Revocations(shared);
     const isCatchingUp = (): boolean => replica.status(clock()).catchingUp !== undefined;
@@ -247,4 +240,13 @@ export class Features {
   async #sweepUploads(): Promise<void> {
     if (this.#files !== undefined || this.#forFiles.uploadFolder.exists) await (await this.files()).resumable.sweep();
   }
+}
+
+async function listSynced(
+  { store, assertOpen }: FeatureParts,
+  query: Parameters<typeof listDocuments>[1],
+): Promise<ReturnType<typeof listDocuments>> {
+  await store.syncs.synced();
+  assertOpen();
+  return listDocuments(store, query);
 }

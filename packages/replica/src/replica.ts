@@ -358,23 +358,14 @@ export class Replica {
       case "announce-presence":
         return this.#parts.publisher.presence(event, now);
       case "link-opened":
-        return this.#parts.links.linkOpened(event, now);
       case "link-frame":
-        return this.#parts.links.frame(event.link, event.bytes, now, (link, message) =>
-          this.#inbox.take(link, message, now),
-        );
       case "link-heard":
-        return this.#parts.links.heard(event.link, now);
       case "link-closed":
-        return this.#parts.links.linkClosed(event.link, event.reason, now);
       case "link-congested":
       case "link-drained":
-        return this.#parts.publisher.congestion(event.link, event.type === "link-congested", now);
       case "dial-connected":
-        return this.#parts.directory.connected(event.url, now);
       case "dial-failed":
-        this.#parts.membership.dialFailed(event.url);
-        return this.#parts.links.dialFailed(event.url, now, { code: event.code, detail: event.reason });
+        return this.#takeFromSocket(event, now);
       case "pause-links":
         return this.#pauseLinks(event, now);
       case "limit-link":
@@ -403,6 +394,29 @@ export class Replica {
         return void this.#later.push((then) => this.#parts.quarantine.release(event, then));
       case "work-done":
         return void this.#later.push((then) => this.#parts.workQueue.finished(event.work, event.result, then));
+    }
+  }
+
+  #takeFromSocket(event: Extract<Event, { type: `${"link" | "dial"}-${string}` }>, now: number): void {
+    switch (event.type) {
+      case "link-opened":
+        return this.#parts.links.linkOpened(event, now);
+      case "link-frame":
+        return this.#parts.links.frame(event.link, event.bytes, now, (link, message) =>
+          this.#inbox.take(link, message, now),
+        );
+      case "link-heard":
+        return this.#parts.links.heard(event.link, now);
+      case "link-closed":
+        return this.#parts.links.linkClosed(event.link, event.reason, now);
+      case "link-congested":
+      case "link-drained":
+        return this.#parts.publisher.congestion(event.link, event.type === "link-congested", now);
+      case "dial-connected":
+        return this.#parts.directory.connected(event.url, now);
+      case "dial-failed":
+        this.#parts.membership.dialFailed(event.url);
+        return this.#parts.links.dialFailed(event.url, now, { code: event.code, detail: event.reason });
     }
   }
 

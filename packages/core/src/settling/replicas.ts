@@ -18,7 +18,7 @@ export interface RunningReplica {
   readonly clock: () => number;
 }
 
-export interface Hosted {
+interface Hosted {
   readonly space?: string;
   /** A text says why the space is not running. */
   readonly running: RunningReplica | string;
