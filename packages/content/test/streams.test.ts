@@ -323,3 +323,14 @@ test.each(seeds(20))("[STRM2] plain text equals one write, with the document's l
   write(stored, { find: HOLE, replace: added }, { format: "replace" });
   expect(read(doc, "text")).toBe(read(stored, "text"));
 });
+
+test("[STRM5] text that has left the window counts towards the limit of Markdown syntax", () => {
+  const parsed = parseMarkdown("a", { hasBlockImages: true, hasFlatLists: false }, new Differences(true));
+  const window = new MarkdownWindow({ parse: () => parsed, check: () => {} });
+  const addQuote = () => {
+    window.add(`${">".repeat(90)}${"a\n".repeat(4_000)}\nb\n\n`);
+    window.shorten();
+  };
+  for (let quotes = 0; quotes < 8; quotes++) addQuote();
+  expect(addQuote).toThrow("pieces of Markdown syntax");
+});

@@ -8,7 +8,7 @@
  * A few constructs, such as link definitions, reach further back. The stream parses the whole text once at its end.
  */
 import type { Token } from "markdown-it";
-import { Tokenizer } from "../formats/markdown/markdown-tokenizer.ts";
+import { Tokenizer, checkSteps } from "../formats/markdown/markdown-tokenizer.ts";
 import { NONE, isText, textRun } from "../model/nodes.ts";
 import type { RichNode } from "../model/nodes.ts";
 import { CONTAINER_MARKERS } from "./hold-back.ts";
@@ -46,6 +46,8 @@ export class MarkdownWindow {
   #source = "";
   #graft: Graft | undefined;
   #hasNewLine = false;
+  /** The tokenizer's steps for the text that was left out. The parse at the end of the stream will take them again. */
+  #droppedSteps = 0;
 
   constructor(parser: WindowParser) {
     this.#parser = parser;
@@ -69,13 +71,13 @@ export class MarkdownWindow {
   /** The line that closes the open fence, if there is one. */
   fenceEnd(): string {
     if (!/```|~~~/.test(this.#source)) return "";
-    const { type, markup, map, content = "" } = openTokens(`${this.#source}x`).at(-1) ?? {};
+    const { type, markup, map, content = "" } = openTokens(new Tokenizer(`${this.#source}x`)).at(-1) ?? {};
     if (type !== "fence" || !content.trimEnd().endsWith("x")) return "";
     const markers = CONTAINER_MARKERS.exec(this.#source.split("\n")[map![0]]!)![0];
     return `\n${markers.replaceAll(/[^>\t]/g, " ")}${markup}\n`;
   }
 
-  /** Leaves out what is finished. Errors: those of `check`. */
+  /** Leaves out what is finished. Errors: those of `check`, and YARROW_UPDATE_TOO_LARGE. */
   shorten(): void {
     if (this.#hasNewLine) this.#dropLines();
     this.#hasNewLine = false;
@@ -89,7 +91,8 @@ export class MarkdownWindow {
 
   #dropLines(): void {
     const head = this.#source.slice(0, this.#source.lastIndexOf("\n") + 1);
-    const open = openTokens(head);
+    const tokenized = new Tokenizer(head);
+    const open = openTokens(tokenized);
     const [outer, leaf] = [open[0]?.map, open.at(-1)];
     if (!outer || !leaf?.map) return;
     const lines = head.split("\n");
@@ -103,25 +106,26 @@ export class MarkdownWindow {
     const isGap = (line: string, at: number): boolean => kept.has(at + 1) && /^[\s>]*$/.test(line);
     const short = lines.filter((line, at) => at >= from || kept.has(at) || isGap(line, at)).join("\n");
     // After a blank line, a rule cannot be taken for the start of front matter.
-    this.#replace(head, short.startsWith("\n") ? short : `\n${short}`);
+    this.#replace(head, tokenized.steps, short.startsWith("\n") ? short : `\n${short}`);
   }
 
   #dropWords(): void {
     const end = /\p{L}(?=\P{L}{0,40}$)/u.exec(this.#source.slice(-50));
     if (end === null) return;
     const head = this.#source.slice(0, this.#source.length - 50 + end.index + end[0].length);
-    const leaf = openTokens(head).at(-1);
+    const tokenized = new Tokenizer(head);
+    const leaf = openTokens(tokenized).at(-1);
     if (leaf?.type !== "paragraph_open") return;
     const lines = head.split("\n");
     const before = lines.slice(0, leaf.map![0]).join("\n");
     const length = head.length - before.length;
     if (length < PARAGRAPH_CHARACTERS) return;
     const short = `${before}\n${CONTAINER_MARKERS.exec(lines[leaf.map![0]]!)![0]}${end[0]}`;
-    this.#replace(head, short, length < PARAGRAPH_CHARACTERS_MAX);
+    this.#replace(head, tokenized.steps, short, length < PARAGRAPH_CHARACTERS_MAX);
   }
 
   /** Replaces the start of the window, if the shorter text ends in the same nodes. */
-  #replace(head: string, short: string, needsClosedMarks = false): void {
+  #replace(head: string, headSteps: number, short: string, needsClosedMarks = false): void {
     if (short.length >= head.length) return;
     const [whole, part] = [this.#parseAll(head), this.#parser.parse(short)];
     if (whole === undefined || part === undefined || (needsClosedMarks && mayHaveOpenMark(whole))) return;
@@ -129,14 +133,15 @@ export class MarkdownWindow {
     if (graft === false) return;
     this.#graft = graft;
     this.#source = short + this.#source.slice(head.length);
+    checkSteps((this.#droppedSteps += headSteps - new Tokenizer(short).steps));
   }
 }
 
 /** The last block that holds text, preceded by the containers that it is in. */
-function openTokens(source: string): Token[] {
+function openTokens({ blocks }: Tokenizer): Token[] {
   const stack: Token[] = [];
   let open: Token[] = [];
-  for (const token of new Tokenizer(source).blocks) {
+  for (const token of blocks) {
     if (LEAVES.test(token.type) || token.type === "list_item_open") open = [...stack, token];
     if (token.nesting === 1) stack.push(token);
     else if (token.nesting === -1) stack.pop();

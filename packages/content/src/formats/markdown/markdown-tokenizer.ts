@@ -34,12 +34,22 @@ export class Tokenizer {
     this.blocks = markdown.parse(source, this.#progress);
   }
 
+  /** The work so far, which `MARKDOWN_STEPS_MAX` limits. */
+  get steps(): number {
+    return this.#progress.steps;
+  }
+
   /** Tokenizes the content of a block. The `map` of a token starts with its offset in `source`, except for plain text. */
   inline(source: string): Token[] {
     const tokens: Token[] = [];
     markdown.inline.parse(source, markdown, this.#progress, tokens);
     return tokens;
   }
+}
+
+/** Throws if one document may not take so many steps. */
+export function checkSteps(steps: number): void {
+  if (steps > MARKDOWN_STEPS_MAX) throw tooLarge(`${MARKDOWN_STEPS_MAX} pieces of Markdown syntax`);
 }
 
 export function unescape(text: string): string {
@@ -96,7 +106,7 @@ function checkTokens({ length }: readonly Token[]): void {
 }
 
 function step(env: Env): false {
-  if (++(env as Progress).steps > MARKDOWN_STEPS_MAX) throw tooLarge(`${MARKDOWN_STEPS_MAX} pieces of Markdown syntax`);
+  checkSteps(++(env as Progress).steps);
   return false;
 }
 

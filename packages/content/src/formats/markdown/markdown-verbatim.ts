@@ -58,7 +58,7 @@ export function verbatimAt(source: string, at: number): Verbatim | undefined {
 /** If a line opens math that continues on the next lines, returns the delimiter that closes it. */
 export function mathBlockEnd(line: string): string | undefined {
   if (line.startsWith("$$")) return line.includes("$$", 2) ? undefined : "$$";
-  return line.trimEnd() === String.raw`\[` ? String.raw`\]` : undefined;
+  return line.trimEnd() === "\\[" ? "\\]" : undefined;
 }
 
 /**
