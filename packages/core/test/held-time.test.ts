@@ -1,5 +1,6 @@
 /** A peer in a program's tests that hold the time. */
-import { expect, it, vi } from "vitest";
+import { performance } from "node:perf_hooks";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { startPeer } from "./peers.ts";
 
 it.each(["before", "after"])("[API8] a peer that is opened %s time stands still goes on saving", async (when) => {
@@ -17,6 +18,9 @@ it.each(["before", "after"])("[API8] a peer that is opened %s time stands still 
 
 it("[HOST2] consumers, streams and the query index go on under fake timers", async () => {
   vi.useFakeTimers();
+  // Sinon stops this clock too.
+  const clock = vi.spyOn(performance, "now").mockReturnValue(0);
+  onTestFinished(() => clock.mockRestore());
   const peer = await startPeer();
   const handled = Promise.withResolvers();
   await peer.consume("store", ({ name }) => handled.resolve(name), { debounceMs: 5 });

@@ -10,7 +10,6 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { createPeer } from "@yarrow/core";
 import type { Peer } from "@yarrow/core";
 import Database from "better-sqlite3";
 import * as Y from "yjs";
@@ -94,7 +93,9 @@ function setClocksBack(ms: number): void {
   performance.now = () => steady() + passedMs;
 }
 
-function open(data: string, history: { historyMs?: number } = {}): Promise<Peer> {
+async function open(data: string, history: { historyMs?: number } = {}): Promise<Peer> {
+  // Yarrow keeps the clock that it finds when it is imported.
+  const { createPeer } = await import("@yarrow/core");
   const limits = { sweepIntervalMs: 100, sweepDocumentsMax: 1_000, ...history };
   return createPeer({ data, cluster: CLUSTER, discovery: false, authors: true, durability: "normal", limits, yjs: Y });
 }

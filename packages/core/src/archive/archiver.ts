@@ -11,7 +11,6 @@
  *    changes, backfills and erasures. The `audit` lane writes manifests and looks for missing objects.
  * 5. One lane may advance the mark while another is waiting, so the mark never moves backwards.
  */
-import { performance } from "node:perf_hooks";
 import { YarrowError } from "@yarrow/protocol";
 import type { ClusterId, PeerId } from "@yarrow/protocol";
 import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
@@ -19,6 +18,7 @@ import { DEFAULT_DELAYS } from "../base/delays.ts";
 import type { ArchiveDelays } from "../base/delays.ts";
 import { messageOf } from "../base/error-message.ts";
 import { SharedBudget } from "../base/memory-budget.ts";
+import { performance } from "../base/performance.ts";
 import { onInterval } from "../base/shared-timer.ts";
 import { unlessAborted } from "../base/unless-aborted.ts";
 import { ReplicaSource } from "../features/query/replica-source.ts";

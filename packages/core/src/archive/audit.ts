@@ -8,8 +8,8 @@
  * 2. Only a backfill that began after the loss was found counts as its repair.
  * 3. A manifest is deleted only after the one that includes it has been written.
  */
-import { performance } from "node:perf_hooks";
 import type { ClusterId } from "@yarrow/protocol";
+import { performance } from "../base/performance.ts";
 import { encodeObject } from "./archive-object.ts";
 import { takeInventory } from "./find-missing.ts";
 import type { Inventory, MissingObject } from "./find-missing.ts";

@@ -13,9 +13,9 @@
 import { createHash } from "node:crypto";
 import fs from "node:fs";
 import path from "node:path";
-import { performance } from "node:perf_hooks";
 import type { JWK, JWTVerifyGetKey } from "jose";
 import { messageOf } from "../base/error-message.ts";
+import { performance } from "../base/performance.ts";
 import { replaceFile } from "../base/private-file.ts";
 import type { Authorities } from "../base/trusted-authorities.ts";
 import { fetchKeySet, keysIn } from "./fetch-key-set.ts";

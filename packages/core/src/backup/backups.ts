@@ -1,11 +1,11 @@
 /** The backup queue of a running peer: runs one backup at a time and tracks the results. */
 import fs from "node:fs";
 import path from "node:path";
-import { performance } from "node:perf_hooks";
 import type { Incarnation } from "@yarrow/protocol";
 import { YarrowError } from "@yarrow/protocol";
 import { messageOf } from "../base/error-message.ts";
 import { BACKUP_BYTES_PER_SECOND } from "../base/limits.ts";
+import { performance } from "../base/performance.ts";
 import { unlessAborted } from "../base/unless-aborted.ts";
 import type { LogLine } from "../base/log.ts";
 import type { Problems } from "../base/problems.ts";

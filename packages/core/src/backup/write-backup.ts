@@ -12,11 +12,11 @@
 import { randomBytes } from "node:crypto";
 import fs from "node:fs";
 import path from "node:path";
-import { performance } from "node:perf_hooks";
 import Database from "better-sqlite3";
 import { YarrowError } from "@yarrow/protocol";
 import { removeSync, renameSync } from "../base/held-files.ts";
 import { BACKUP_WAL_BYTES_MAX } from "../base/limits.ts";
+import { performance } from "../base/performance.ts";
 import { FREE_BYTES_MIN, readFreeBytes } from "../store/boot-check.ts";
 import { CHECKPOINT_PAGES } from "../store/connection.ts";
 import { syncSnapshot } from "../store/sync-file.ts";

@@ -9,7 +9,7 @@
  * 4. A forward jump may be a mistake that is corrected a minute later. It does not count towards the age of data until
  *    a day of real time has passed, so a wrong clock cannot make retention remove data early.
  */
-import { performance } from "node:perf_hooks";
+import { performance } from "./performance.ts";
 
 /** The difference between the peer's clock and the system clock. */
 interface Disagreement {

@@ -2,7 +2,7 @@
  * A table of recently active users or documents. An entry expires a fixed time after it was last set, and the oldest
  * one is evicted when the table is full. Every use removes the expired entries, so the table needs no timer.
  */
-import { performance } from "node:perf_hooks";
+import { performance } from "./performance.ts";
 
 export class ExpiringMap<Value> {
   readonly #entriesMax: number;

@@ -5,8 +5,8 @@
  * 1. A deadline runs in a later turn of the event loop, outside the async context of the caller that set it.
  * 2. A part reports work as pending from the end of the step that made it due until its results are committed.
  */
-import { performance } from "node:perf_hooks";
 import { clearImmediate, clearTimeout, setImmediate, setTimeout } from "./background.ts";
+import { performance } from "./performance.ts";
 
 export type PartName =
   | "authors"

@@ -11,10 +11,10 @@
  *    It belongs to the waiting user who holds the least.
  * 4. An upload is refused if it has waited too long, or if its sender has stalled while another waits for its memory.
  */
-import { performance } from "node:perf_hooks";
 import { clearInterval, setInterval } from "node:timers";
 import { DOCUMENT_BYTES_MAX } from "@yarrow/protocol";
 import { budgetOf } from "./memory-budget.ts";
+import { performance } from "./performance.ts";
 
 /**
  * Memory for the HTTP bodies and WebSocket messages that a process is receiving. It shrinks with the container's memory

@@ -4,11 +4,11 @@
  * projection, which this module scrubs in the background. The database records that a scrub is due, so it resumes after
  * a crash.
  */
-import { performance } from "node:perf_hooks";
 import { ERASURE_STEP, isAlive, lastErasure, YarrowError } from "@yarrow/protocol";
 import { checkName, decodeFence, StoreFullError } from "@yarrow/replica";
 import type { DocumentRow, Fact } from "@yarrow/replica";
 import { sleep } from "../base/background.ts";
+import { performance } from "../base/performance.ts";
 import type { NamedIncarnation } from "../companions/records.ts";
 import type { NameQueue } from "../engine/name-queue.ts";
 import { CompanionEraser } from "./companion-eraser.ts";

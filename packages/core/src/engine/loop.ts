@@ -17,12 +17,12 @@
  * 6. The events that wait for a busy disk take at most BACKLOG_BYTES_MAX. Beyond that, the loop blocks until the disk
  *    answers, which stops all input at its source.
  */
-import { performance } from "node:perf_hooks";
 import type { Effect, Event } from "@yarrow/replica";
 import { StepPacer, holdUntilSynced } from "@yarrow/relay";
 import type { AwarenessStep, SessionEffect, SessionEvent } from "@yarrow/relay";
 import { clearImmediate, clearTimeout, setImmediate, setTimeout, withoutContext } from "../base/background.ts";
 import { BACKLOG_BYTES_MAX } from "../base/limits.ts";
+import { performance } from "../base/performance.ts";
 import type { SyncSchedule } from "../store/sync-schedule.ts";
 
 export type Input = Event | SessionEvent;

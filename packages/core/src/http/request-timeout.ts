@@ -3,9 +3,9 @@
  * request that is not authorized, has been refused, or has stalled.
  */
 import type { IncomingMessage, Server } from "node:http";
-import { performance } from "node:perf_hooks";
 import type { Duplex } from "node:stream";
 import { REQUEST_PROGRESS_BYTES } from "../base/limits.ts";
+import { performance } from "../base/performance.ts";
 
 type ClientErrorListener = (error: Error & { readonly code?: string }, socket: Duplex) => void;
 

@@ -6,12 +6,12 @@
  *    them, which commits the edits that were still queued.
  * 3. Background work is hurried only when nothing is left to exchange, so that it sees all edits of an outage at once.
  */
-import { performance } from "node:perf_hooks";
 import { YarrowError } from "@yarrow/protocol";
 import type { Peer } from "../api/peer.ts";
 import type { SettledOptions } from "../api/settled.ts";
 import { clearTimeout, setTimeout, sleep } from "../base/background.ts";
 import { SETTLED_TIMEOUT_MS } from "../base/limits.ts";
+import { performance } from "../base/performance.ts";
 import { unlessAborted } from "../base/unless-aborted.ts";
 import { checkTimeout } from "../documents/fresh-reads.ts";
 import { TIMER_MS_MAX } from "../engine/loop.ts";

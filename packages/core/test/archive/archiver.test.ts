@@ -7,6 +7,7 @@ import { ArchiveReader } from "../../src/archive/archive-reader.ts";
 import { Archiver } from "../../src/archive/archiver.ts";
 import type { ObjectStore } from "../../src/archive/object-store/object-store.ts";
 import { readDocument } from "../../src/archive/read-archive.ts";
+import { performance } from "../../src/base/performance.ts";
 import { unlessAborted } from "../../src/base/unless-aborted.ts";
 import { withSnapshot } from "../../src/features/history/open-history.ts";
 import { rootsEqual, startPeer, temporaryFolder, until } from "../peers.ts";

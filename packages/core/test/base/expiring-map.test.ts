@@ -1,6 +1,6 @@
-import { performance } from "node:perf_hooks";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { ExpiringMap } from "../../src/base/expiring-map.ts";
+import { performance } from "../../src/base/performance.ts";
 
 it("forgets an entry a fixed time after it was last set, and the oldest one when it is full", () => {
   const clock = vi.spyOn(performance, "now").mockReturnValue(0);

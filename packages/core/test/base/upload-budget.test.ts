@@ -4,6 +4,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
+import { performance } from "../../src/base/performance.ts";
 import { UPLOAD_STALL_MS, UPLOAD_WAIT_MS, UploadBudget, uploads } from "../../src/base/upload-budget.ts";
 import { Multiplexer } from "../../../client/src/wire/multiplexer.ts";
 import { Channel } from "../../src/sessions/channel.ts";

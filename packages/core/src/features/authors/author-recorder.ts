@@ -9,9 +9,9 @@
  * 3. A repair may lose attributions whose edits survive, and then moves the pruning watermark past every position. With
  *    such a position, or none, recording starts again where it first did, and adds only what the ledgers lack.
  */
-import { performance } from "node:perf_hooks";
 import type { ArrivalSequence, Fact } from "@yarrow/replica";
 import { nextTurn } from "../../base/background.ts";
+import { performance } from "../../base/performance.ts";
 import type { Problems } from "../../base/problems.ts";
 import { RateLimiter } from "../../base/rate-limiter.ts";
 import type { Deadline, Scheduler } from "../../base/scheduler.ts";

@@ -1,7 +1,7 @@
 /** Knows which documents have open conflicts, and reports each new one. It is a handler of the queue of names. */
-import { performance } from "node:perf_hooks";
 import { isDeepStrictEqual } from "node:util";
 import type { Conflict } from "../../api/conflicts.ts";
+import { performance } from "../../base/performance.ts";
 import { isLedger, ledgerRecord } from "../../companions/conflict-ledger.ts";
 import { incarnationOf } from "../../companions/read-stored.ts";
 import { KEPT_PREFIX, keptRecord, listAll, ownerKeyOf } from "../../companions/records.ts";

@@ -4,7 +4,6 @@
  * The first replay starts from the latest snapshot, and usually finds nothing. Only otherwise does a second one read the
  * whole log, to learn where the content was and who wrote it.
  */
-import { performance } from "node:perf_hooks";
 import type { OutlineData } from "@yarrow/content";
 import {
   ONLINE_MS,
@@ -26,6 +25,7 @@ import { isAlive } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import type { ArrivalSequence, Store } from "@yarrow/replica";
 import * as Y from "yjs";
+import { performance } from "../../base/performance.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";
 import type { StateWrite } from "../../documents/writer.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";

@@ -7,11 +7,11 @@
  * 2. That does not hold next to hidden text, so every change of a document that has some is examined.
  * 3. Changes are checked against the outline that the document's last search has left.
  */
-import { performance } from "node:perf_hooks";
 import { Outline } from "@yarrow/content";
 import type { Incarnation } from "@yarrow/protocol";
 import { isReservedName } from "@yarrow/replica";
 import type { ArrivalSequence, Fact } from "@yarrow/replica";
+import { performance } from "../../base/performance.ts";
 import type { Writer } from "../../documents/writer.ts";
 import type { Change, DueNames, Handler, NameQueue, Work } from "../../engine/name-queue.ts";
 import type { RunTask } from "../../engine/tasks.ts";

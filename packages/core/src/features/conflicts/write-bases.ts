@@ -2,7 +2,7 @@
  * Remembers the states that devices have made their writes on, until the search. After the history window, only such a
  * state still says which field an edit has changed, and what that field had before.
  */
-import { performance } from "node:perf_hooks";
+import { performance } from "../../base/performance.ts";
 import { BASES_BYTES_MAX, BASES_MAX, BASE_IDLE_MS } from "./limits.ts";
 
 export class WriteBases {

@@ -5,8 +5,8 @@
  * The sizes bound the time of one write. Writes that wait together are computed in slices, so that they share a commit
  * and live edits get a step in between.
  */
-import { performance } from "node:perf_hooks";
 import { YarrowError } from "@yarrow/protocol";
+import { performance } from "../../base/performance.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import type { editSmall } from "./content-jobs.ts";
 import type { ContentEdit, PreparedEdit } from "./content-work.ts";

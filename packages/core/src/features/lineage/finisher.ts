@@ -2,12 +2,12 @@
  * Finishes deletions, renames and erasures on this peer, whichever peer started them. It is a handler of the queue of
  * names: it asks `plan.ts` what remains to be done for a name, and does it.
  */
-import { performance } from "node:perf_hooks";
 import { YarrowError, lastErasure } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import { isReservedName } from "@yarrow/replica";
 import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
 import { nextTurn } from "../../base/background.ts";
+import { performance } from "../../base/performance.ts";
 import type { AuthorRecorder } from "../authors/author-recorder.ts";
 import { ExpiringMap } from "../../base/expiring-map.ts";
 import { NameLocks } from "../../base/name-locks.ts";

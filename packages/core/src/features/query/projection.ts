@@ -8,11 +8,11 @@
  *    is shared by such peers only. The others continue in a new thread at once, without reporting a failure.
  * 4. After `rebuild`, the state changes only with reports from that rebuild, which is repeated if the thread dies first.
  */
-import { performance } from "node:perf_hooks";
 import type { ArrivalSequence, DocumentId } from "@yarrow/replica";
 import { messageOf } from "../../base/error-message.ts";
 import { WORK_YOUNG_HEAP_MIB } from "../../base/limits.ts";
 import type { LogLine } from "../../base/log.ts";
+import { performance } from "../../base/performance.ts";
 import type { ServedNames } from "../../scopes/served-names.ts";
 import type { Child } from "../../base/child.ts";
 import { joinThread } from "../../base/shared-thread.ts";

@@ -11,7 +11,6 @@
  * call cannot be terminated. Each SQL query gets a fresh connection, so it cannot affect the next one.
  */
 import path from "node:path";
-import { performance } from "node:perf_hooks";
 import { YarrowError } from "@yarrow/protocol";
 import { endOfPrefix } from "@yarrow/replica";
 import type { ArrivalSequence, Fact, Store } from "@yarrow/replica";
@@ -19,6 +18,7 @@ import type { Counters } from "../../base/counters.ts";
 import type { Peer } from "../../api/peer.ts";
 import type { QueryOptions, QueryResult, QueryStatus } from "../../api/query.ts";
 import type { LogLine } from "../../base/log.ts";
+import { performance } from "../../base/performance.ts";
 import type { Scheduler } from "../../base/scheduler.ts";
 import type { ServedNames } from "../../scopes/served-names.ts";
 import type { SearchOptions, SearchResults } from "../../api/search.ts";

@@ -6,8 +6,8 @@
  * 2. A user never occupies every process that the peer may use.
  * 3. When the queue is full, the longest lane loses its newest query.
  */
-import { performance } from "node:perf_hooks";
 import { YarrowError } from "@yarrow/protocol";
+import { performance } from "../../base/performance.ts";
 import type { QueryChild, QueryReply } from "./query-child.ts";
 import { QUERIES_WAITING_MAX, QUERY_PROCESSES_MAX, QUERY_PROCESS_AFTER_MS } from "./query-limits.ts";
 import { dispatchQueries, joinPool, leavePool } from "./query-pool.ts";

@@ -5,10 +5,10 @@
  * The driver has neither an authorizer nor a memory limit. Instead, the connection is read-only, the statement must be
  * a read (`check-sql.ts`), and a second thread kills the process if it uses too much memory (`query-watch.ts`).
  */
-import { performance } from "node:perf_hooks";
 import Database from "better-sqlite3";
 import { messageOf } from "../../base/error-message.ts";
 import type { QueryParams } from "../../api/query.ts";
+import { performance } from "../../base/performance.ts";
 import { readsOnlyCurrentTables } from "./current-tables.ts";
 import { openProjection, sharedProjection } from "./query-connection.ts";
 import { runFind } from "./run-find.ts";

@@ -6,7 +6,7 @@
  * 2. A result is shared for at most QUERY_SHARED_MS, because a query may use the current time.
  * 3. A query is cancelled only when its last caller has stopped waiting, regardless of which caller started it.
  */
-import { performance } from "node:perf_hooks";
+import { performance } from "../../base/performance.ts";
 import { unlessAborted } from "../../base/unless-aborted.ts";
 import type { QueryReply } from "./query-child.ts";
 import { QUERY_SHARED_BYTES_MAX, QUERY_SHARED_MAX, QUERY_SHARED_MS } from "./query-limits.ts";

@@ -8,12 +8,12 @@
  * 3. Stored bytes include deleted content, so a document that seems close to a limit is compacted to find its real
  *    size. The pause between such compactions doubles while it stays close.
  */
-import { performance } from "node:perf_hooks";
 import { isReservedName } from "@yarrow/replica";
 import type { Compacted, Fact, Replica } from "@yarrow/replica";
 import { clearTimeout, nextTurn, setTimeout } from "../../base/background.ts";
 import { messageOf } from "../../base/error-message.ts";
 import type { LogLine } from "../../base/log.ts";
+import { performance } from "../../base/performance.ts";
 import type { Problems } from "../../base/problems.ts";
 import { COMPANION_PREFIX } from "../../companions/names.ts";
 import type { Requests } from "../../engine/requests.ts";

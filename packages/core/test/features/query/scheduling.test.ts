@@ -4,6 +4,7 @@ import Database from "better-sqlite3";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { LONG } from "../../../../../scripts/test/rounds.ts";
 import { createCounters } from "../../../src/base/counters.ts";
+import { performance } from "../../../src/base/performance.ts";
 import { Scheduler } from "../../../src/base/scheduler.ts";
 import { Projection } from "../../../src/features/query/projection.ts";
 import { PROJECTION_FILE } from "../../../src/features/query/projection-schema.ts";

@@ -1,0 +1,5 @@
+/** The real monotonic clock, which keeps running under an application's fake timers as those of `background.ts` do. */
+import hooks from "node:perf_hooks";
+
+// Copied, because Sinon replaces the global object and also the method of this module's object.
+export const performance: { now(): number } = { now: hooks.performance.now.bind(hooks.performance) };
