@@ -96,6 +96,19 @@ describe.each([
     expect(peer.documents({ deleted: true })).toEqual(before);
   });
 
+  it("[OPT1] refuses dryRun in the body of a write that takes no body", async () => {
+    const { peer, data, before } = await start();
+    const send = (method, route, body) =>
+      ask(data, method, `/${route}/${NAME}`, { body, headers: { "content-length": String(body.length) } });
+    expect((await send("POST", "erase", '{"dryRun":true}')).text).toContain("no dry run");
+    expect((await send("DELETE", "documents", '{"dry_run":1}')).text).toContain("no dry run");
+    expect(peer.documents({ deleted: true })).toEqual(before);
+    for (const body of ['{"dryRun":false}', "null", "not JSON"]) {
+      await put(peer, NAME, "old");
+      expect((await send("DELETE", "documents", body)).status).toBe(200);
+    }
+  });
+
   it("[OPT2] refuses a string in place of options that select documents", async () => {
     const { peer } = await start();
     for (const method of ["records", "documents", "changes", "conflicts", "keptEdits", "dismissConflicts", "revoke"])

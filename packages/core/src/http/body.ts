@@ -24,6 +24,8 @@ export interface Sender {
 }
 
 const [QUOTE, BACKSLASH, COMMA, BRACKET, BRACE] = Buffer.from('"\\,[{');
+/** The largest body that is searched for options on a route that takes no body. */
+const IGNORED_BYTES_MAX = 4_096;
 const LONG_NUMBER = /[\s:,[-]\d{16}/;
 const AHEAD = "Mount the peer's handler ahead of middleware that reads bodies, such as express.json().";
 
@@ -76,6 +78,23 @@ export async function readBody(
   if (schema !== undefined) return readJson(bytes, schema, spec);
   const charset = /charset="?([^"\s]+)/i.exec(parameters.join(";"))?.[1] ?? "utf-8";
   return { type, bytes, text: () => decodeText(bytes, charset) } satisfies RawBody;
+}
+
+/** The fields of a small JSON body that was sent to a route without one. Any other body has none. */
+export async function readIgnoredFields(
+  request: HttpRequest,
+  signal: AbortSignal,
+  sender: Sender,
+): Promise<[string, unknown][]> {
+  const bytesMax = Number(request.header("content-length"));
+  if (!(bytesMax > 0 && bytesMax <= IGNORED_BYTES_MAX) || request.wasRead()) return [];
+  const tooLarge = (): Error => new HttpError(400, "the body is longer than its Content-Length");
+  const bytes = await readBytes(request, { bytesMax, tooLarge, sender, signal });
+  try {
+    return Object.entries(JSON.parse(new TextDecoder().decode(bytes)) as object);
+  } catch {
+    return [];
+  }
 }
 
 /**

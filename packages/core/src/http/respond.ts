@@ -10,7 +10,7 @@ import type { Operation } from "../scopes/operations.ts";
 import { spaceOf } from "../scopes/space-name.ts";
 import { DISK_STALLED } from "../store/disk-stall.ts";
 import { markRevoking } from "../auth/revoker.ts";
-import { readBody } from "./body.ts";
+import { readBody, readIgnoredFields } from "./body.ts";
 import { conditionalRead, expectationOf } from "./conditions.ts";
 import { HttpError, errorBody, isInternal, jsonReply, errorReply } from "./error-reply.ts";
 import type { ErrorBody } from "./error-reply.ts";
@@ -168,6 +168,10 @@ async function prepare(
     progressed: request.progressed,
   };
   const body = await (early ?? readBody(request, route.body, signal, countBytes, sender));
+  if (route.body === undefined && isWrite(route, request)) {
+    for (const [field, value] of await readIgnoredFields(request, signal, sender))
+      if (isDryRun(field) && value) throw noDryRun(field);
+  }
   // Status, health and metrics read nothing that is unsynced, and must answer while the disk hangs.
   if (route.right !== "observe") await sources.synced();
   // An upload can take longer than its credential lasts.
@@ -306,8 +310,7 @@ function withoutUrlToken(request: HttpRequest): HttpRequest {
 /** A write that has no parameters ignores those that it gets, unless the caller expects it to change nothing. */
 function checkIgnored(route: Route, search: URLSearchParams, log: Api["log"]): void {
   for (const [name, value] of search) {
-    if (isDryRun(name) && value !== "false" && value !== "0")
-      throw new HttpError(400, `unknown parameter ${name}; this route has no dry run, and nothing was changed`);
+    if (isDryRun(name) && value !== "false" && value !== "0") throw noDryRun(name);
     if (name === "token" || warned.has(route)) continue;
     warned.add(route);
     const fields = {
@@ -316,6 +319,10 @@ function checkIgnored(route: Route, search: URLSearchParams, log: Api["log"]): v
     };
     log({ level: "warn", message: "ignored an unknown parameter of an HTTP request", fields });
   }
+}
+
+function noDryRun(name: string): HttpError {
+  return new HttpError(400, `unknown parameter ${name}; this route has no dry run, and nothing was changed`);
 }
 
 function readQuery(route: Route, known: readonly string[], search: URLSearchParams): unknown {
