@@ -11,6 +11,7 @@ import { spaceOf } from "../scopes/space-name.ts";
 import { DISK_STALLED } from "../store/disk-stall.ts";
 import { markRevoking } from "../auth/revoker.ts";
 import { readBody, readIgnoredFields } from "./body.ts";
+import type { Sender } from "./body.ts";
 import { conditionalRead, expectationOf } from "./conditions.ts";
 import { HttpError, errorBody, isInternal, jsonReply, errorReply } from "./error-reply.ts";
 import type { ErrorBody } from "./error-reply.ts";
@@ -167,11 +168,7 @@ async function prepare(
     confirm: () => access.confirm(),
     progressed: request.progressed,
   };
-  const body = await (early ?? readBody(request, route.body, signal, countBytes, sender));
-  if (route.body === undefined && isWrite(route, request)) {
-    for (const [field, value] of await readIgnoredFields(request, signal, sender))
-      if (isDryRun(field) && value) throw noDryRun(field);
-  }
+  const body = await (early ?? bodyOf(request, route, signal, countBytes, sender));
   // Status, health and metrics read nothing that is unsynced, and must answer while the disk hangs.
   if (route.right !== "observe") await sources.synced();
   // An upload can take longer than its credential lasts.
@@ -319,6 +316,21 @@ function checkIgnored(route: Route, search: URLSearchParams, log: Api["log"]): v
     };
     log({ level: "warn", message: "ignored an unknown parameter of an HTTP request", fields });
   }
+}
+
+/** A write that takes no body ignores one, with the same exception. */
+async function bodyOf(
+  request: HttpRequest,
+  route: Route,
+  signal: AbortSignal,
+  received: (bytes: number) => void,
+  sender: Sender,
+): Promise<unknown> {
+  if (route.body === undefined && isWrite(route, request)) {
+    for (const [field, value] of await readIgnoredFields(request, signal, sender))
+      if (isDryRun(field) && value) throw noDryRun(field);
+  }
+  return readBody(request, route.body, signal, received, sender);
 }
 
 function noDryRun(name: string): HttpError {
