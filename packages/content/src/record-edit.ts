@@ -25,7 +25,7 @@ import { mergeEdit } from "./merge/merge-edit.ts";
 import type { HiddenByWrite } from "./merge/merge-edit.ts";
 import { removedBy } from "./merge/removed-content.ts";
 import type { LateContent, RemovedIds } from "./merge/removed-content.ts";
-import { Containers, encodeUpdate } from "./model/containers.ts";
+import { Containers } from "./model/containers.ts";
 import { Draft } from "./model/draft.ts";
 import type { OwnIds } from "./model/draft.ts";
 import { EditForm, writesAs } from "./model/edit-form.ts";
@@ -34,6 +34,7 @@ import { isTextual } from "./model/items.ts";
 import { dropUnusedFormats } from "./model/unused-formats.ts";
 import { marksFor } from "./model/write-marks.ts";
 import type { WriteMark } from "./model/write-marks.ts";
+import { encodeUpdate } from "./model/encode-update.ts";
 
 export interface EditTarget {
   readonly name: string;
@@ -113,7 +114,7 @@ export function recordEdit<T>(target: EditTarget, edit: Edit<T>): RecordedEdit<T
   const marks = marksFor(transaction, client, target, current);
   const receipt = target.baseKind && (target.release ?? Infinity) > 6 ? receiptOf(transaction, client) : undefined;
   if (receipt !== undefined && !target.fence.has(receipt) && !(current ?? loaded).store.clients.has(receipt))
-    marks.push(encodeUpdate([[new Y.GC(Y.createID(receipt, 0), 1)]]));
+    marks.push(encodeUpdate([new Y.GC(Y.createID(receipt, 0), 1)]));
   if (current === undefined) return { ...recorded, update: joined(update, [...containers, ...marks]), changed: true };
   const length = lengthOf(draft);
   const isRepeat = length > 0 ? Y.getState(current.store, client) === length : isDeletedIn(current, transaction);

@@ -5,10 +5,10 @@
  * clocks from there. So two peers that carry the same run write the same items, even if one has seen more of it.
  */
 import { createHash } from "node:crypto";
-import * as encoding from "lib0/encoding";
 import * as Y from "yjs";
 import { idSetOf } from "../model/id-sets.ts";
 import type { IdRange, SharedType } from "../model/items.ts";
+import { encodeUpdate } from "../model/encode-update.ts";
 
 /** A position in a sequence. `parent` is the item of a nested type, or the name of a root. */
 export interface Place {
@@ -85,21 +85,7 @@ export class CarriedItems {
   }
 
   encode(): Uint8Array {
-    const encoder = new Y.UpdateEncoderV1();
-    const write = (...numbers: number[]): void => {
-      for (const number of numbers) encoding.writeVarUint(encoder.restEncoder, number);
-    };
-    write(this.#sections.size);
-    for (const [client, items] of [...this.#sections].sort(([left], [right]) => right - left)) {
-      write(items.length, client, 0);
-      for (const item of items) item.write(encoder, 0);
-    }
-    const { clients } = idSetOf(this.#deleted);
-    write(clients.size);
-    for (const [client, ranges] of clients) {
-      write(client, ranges.length);
-      for (const { clock, len } of ranges) write(clock, len);
-    }
-    return encoder.toUint8Array();
+    const items = [...this.#sections].sort(([left], [right]) => right - left).flatMap(([, section]) => section);
+    return encodeUpdate(items, idSetOf(this.#deleted));
   }
 }

@@ -8,6 +8,7 @@
 import * as Y from "yjs";
 import { Matching, matchEqual } from "../diff/align-keys.ts";
 import { NODE, isLetter, isWord, wordPattern } from "../diff/align-text.ts";
+import type { Tokens } from "../diff/align-text.ts";
 import { offsetId, typeIn } from "../model/items.ts";
 import type { SharedType } from "../model/items.ts";
 import { canonicalJson } from "../model/nodes.ts";
@@ -19,12 +20,6 @@ import { CHANGED_CHARACTERS_MAX, CONTEXT_CHARACTERS, PASSAGE_WORDS } from "../th
 export const NOWHERE = -1;
 /** In place of an offset: similar text has been typed elsewhere, but it differs too much to be taken for a move. */
 export const DOUBTFUL = -2;
-
-interface Tokens {
-  readonly keys: string[];
-  readonly starts: number[];
-  readonly lengths: number[];
-}
 
 /** Half-open ranges of both texts, and the parts of the old one that have moved from one to the other. */
 interface Passage {
@@ -246,7 +241,7 @@ function widen(from: number, to: number, belongs: (offset: number) => boolean): 
 
 /** The words, other characters and nodes that have no partner yet. */
 function tokensOf(flat: FlatText, partners: Int32Array): Tokens {
-  const tokens: Tokens = { keys: [], starts: [], lengths: [] };
+  const tokens: Tokens = { text: flat.text, keys: [], starts: [], lengths: [] };
   for (let start = partners.indexOf(NOWHERE), end; start >= 0; start = partners.indexOf(NOWHERE, end)) {
     const { item, parent } = flat.spanAt(start);
     const node = typeIn(item);

@@ -18,6 +18,7 @@ import * as Y from "yjs";
 import { CONTAINERS_MAX, CONTAINERS_PER_WRITE_MAX } from "../limits.ts";
 import { counterpart, findItem, typeIn } from "./items.ts";
 import type { SharedType } from "./items.ts";
+import { encodeUpdate } from "./encode-update.ts";
 
 /** A document that exists, or that the write creates. */
 export interface Place {
@@ -103,7 +104,7 @@ export class Containers {
     const { fence, current } = this.#surroundings;
     const { store } = this.#transaction.doc;
     const structs = build(0);
-    const content = digest(encodeUpdate([structs]));
+    const content = digest(encodeUpdate(structs));
     const end = structs.reduce((sum, { length }) => sum + length, 0);
     for (let round = 0; ; round++) {
       const client = derivedId(kind, scope, round, content);
@@ -122,7 +123,7 @@ export class Containers {
   #apply(client: number, build: Build, kind: keyof typeof MARKER_LENGTHS): void {
     const { doc, local } = this.#transaction;
     const marker = new Y.GC(Y.createID(containerMarker(client), 0), MARKER_LENGTHS[kind]);
-    const update = encodeUpdate([build(client), [marker]]);
+    const update = encodeUpdate([...build(client), marker]);
     Y.applyUpdate(doc, update);
     // Yjs now takes the whole transaction for a remote one, and would replace the document's client id.
     this.#transaction.local = local;
@@ -193,21 +194,4 @@ function itemsFor(client: number, position: Position, whole: object): Y.Item[] {
   };
   write(position, whole);
   return items;
-}
-
-/** Each section has the structs of one client from clock 0. The clients must be in descending order. */
-export function encodeUpdate(sections: readonly (readonly (Y.Item | Y.GC)[])[]): Uint8Array {
-  const encoder = new Y.UpdateEncoderV1();
-  const write = (...numbers: number[]): void => {
-    for (const number of numbers) encoding.writeVarUint(encoder.restEncoder, number);
-  };
-  write(sections.length);
-  for (const structs of sections) {
-    write(structs.length, structs[0]!.id.client, 0);
-    for (const struct of structs) struct.write(encoder, 0);
-  }
-  const garbage = sections.flat().filter((struct) => struct instanceof Y.GC);
-  write(garbage.length);
-  for (const { id, length } of garbage) write(id.client, 1, id.clock, length);
-  return encoder.toUint8Array();
 }

@@ -114,3 +114,12 @@ function joinRuns(content: readonly RichNode[]): RichNode[] {
 function withAttrs(attrs: Attrs): { readonly attrs?: Attrs } {
   return Object.keys(attrs).length > 0 ? { attrs } : {};
 }
+
+export function unlessInvalid<T>(attempt: () => T): T | undefined {
+  try {
+    return attempt();
+  } catch (error) {
+    if (error instanceof YarrowError && error.code === "YARROW_CONTENT_INVALID") return undefined;
+    throw error;
+  }
+}

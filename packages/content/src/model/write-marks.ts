@@ -6,8 +6,9 @@
  */
 import { containerMarker } from "@yarrow/replica/content";
 import * as Y from "yjs";
-import { encodeUpdate, isWrittenArray } from "./containers.ts";
+import { isWrittenArray } from "./containers.ts";
 import type { SharedType } from "./items.ts";
+import { encodeUpdate } from "./encode-update.ts";
 
 export type WriteMark = "write" | "import";
 
@@ -37,5 +38,5 @@ export function marksFor(
   if (!mark || !added.some((item) => item instanceof Y.Item && isWrittenArray(item.parent as SharedType))) return [];
   const ids = markIds(client, mark, beforeState.size === 0);
   if (ids.some((id) => fence.has(id) || doc.store.clients.has(id) || current.store.clients.has(id))) return [];
-  return [encodeUpdate(ids.map((id) => [new Y.GC(Y.createID(id, 0), 1)]))];
+  return [encodeUpdate(ids.map((id) => new Y.GC(Y.createID(id, 0), 1)))];
 }

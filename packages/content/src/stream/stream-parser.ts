@@ -1,9 +1,8 @@
 /** Parses the Markdown of a stream into top-level blocks of the document's editor, and checks them. */
 import { createHash } from "node:crypto";
-import { YarrowError } from "@yarrow/protocol";
 import { Differences } from "../formats/markdown/markdown-differences.ts";
 import { applyMarkdown } from "../formats/markdown/markdown-edit.ts";
-import { NO_ATTRS, NONE, element, isText } from "../model/nodes.ts";
+import { NO_ATTRS, NONE, element, isText, unlessInvalid } from "../model/nodes.ts";
 import type { RichNode, Where } from "../model/nodes.ts";
 import type { EditorSchema } from "../schema/editor-schema.ts";
 import type { ContentWarning } from "../types.ts";
@@ -70,14 +69,5 @@ export class StreamParser {
   #check(node: RichNode): void {
     this.#schema.checkNode(node, false);
     for (const child of node.content) if (!isText(child)) this.#check(child);
-  }
-}
-
-export function unlessInvalid<T>(attempt: () => T): T | undefined {
-  try {
-    return attempt();
-  } catch (error) {
-    if (error instanceof YarrowError && error.code === "YARROW_CONTENT_INVALID") return undefined;
-    throw error;
   }
 }

@@ -2,6 +2,7 @@
 import type { LogSegment } from "@yarrow/replica";
 import type * as Y from "yjs";
 import type { IdSet } from "../../model/id-sets.ts";
+import { countWhile } from "../../model/search.ts";
 
 /** The updates of one commit. */
 export interface Row {
@@ -66,13 +67,7 @@ export class Arrivals {
 
   #insertionOf({ client, clock }: Y.ID): Insertion | undefined {
     const insertions = this.#insertions.get(client) ?? [];
-    let [low, high] = [0, insertions.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (insertions[middle]!.end <= clock) low = middle + 1;
-      else high = middle;
-    }
-    const found = insertions[low];
+    const found = insertions[countWhile(insertions.length, (at) => insertions[at]!.end <= clock)];
     return found && clock >= found.start ? found : undefined;
   }
 }

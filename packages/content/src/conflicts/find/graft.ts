@@ -2,11 +2,11 @@
  * Yjs discards an item whose container has been garbage-collected. This gives such items a root of their own instead,
  * so that they keep their content and their order.
  */
-import * as encoding from "lib0/encoding";
 import * as Y from "yjs";
 import type { IdSet } from "../../model/id-sets.ts";
 import { findItem, typeIn } from "../../model/items.ts";
 import type { SharedType } from "../../model/items.ts";
+import { encodeUpdate } from "../../model/encode-update.ts";
 
 type Struct = ReturnType<typeof Y.decodeUpdate>["structs"][number];
 
@@ -51,23 +51,4 @@ export function graft(doc: Y.Doc, structs: readonly Struct[], deletions: IdSet):
     isChanged = true;
   }
   return isChanged ? encodeUpdate(structs, deletions) : undefined;
-}
-
-function encodeUpdate(structs: readonly Struct[], { clients }: IdSet): Uint8Array {
-  const encoder = new Y.UpdateEncoderV1();
-  const write = (...numbers: number[]): void => {
-    for (const number of numbers) encoding.writeVarUint(encoder.restEncoder, number);
-  };
-  const sections = Map.groupBy(structs, ({ id }) => id.client);
-  write(sections.size);
-  for (const [client, section] of sections) {
-    write(section.length, client, section[0]!.id.clock);
-    for (const struct of section) struct.write(encoder, 0);
-  }
-  write(clients.size);
-  for (const [client, ranges] of clients) {
-    write(client, ranges.length);
-    for (const { clock, len } of ranges) write(clock, len);
-  }
-  return encoder.toUint8Array();
 }

@@ -8,6 +8,7 @@ import type { IdSet } from "../../model/id-sets.ts";
 import { itemsIn, itemsOf, offsetId } from "../../model/items.ts";
 import type { IdRange, SharedType } from "../../model/items.ts";
 import { NO_IDENTITY, identityOf } from "./identity.ts";
+import { keyOf } from "../../model/units.ts";
 
 export class Successors {
   readonly #doc: Y.Doc;
@@ -68,8 +69,4 @@ export class Successors {
       return { id: Y.createID(id.client, from), length: to - from, deleted, hasIds };
     });
   }
-}
-
-function keyOf({ client, clock }: Y.ID): string {
-  return `${client} ${clock}`;
 }

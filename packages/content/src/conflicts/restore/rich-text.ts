@@ -1,12 +1,11 @@
 /** Chooses where restored rich text is valid. An editor deletes any node that violates its schema. */
 import { createHash } from "node:crypto";
-import { YarrowError } from "@yarrow/protocol";
 import * as Y from "yjs";
 import { isRowElement } from "../../diff/align-blocks.ts";
 import { readFragment, readShallow } from "../../formats/read-fragment.ts";
 import { findItem, itemsOf, parentOf, typeIn } from "../../model/items.ts";
 import type { SharedType } from "../../model/items.ts";
-import { isText } from "../../model/nodes.ts";
+import { isText, unlessInvalid } from "../../model/nodes.ts";
 import type { RichNode } from "../../model/nodes.ts";
 import { CONTAINER, GROUP } from "../../schema/blocknote.ts";
 import { EditorSchema } from "../../schema/editor-schema.ts";
@@ -165,13 +164,4 @@ function endOf(parent: SharedType): Position {
 
 function hash(text: string): number {
   return createHash("sha256").update(text).digest().readUIntBE(0, 6);
-}
-
-function unlessInvalid<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch (error) {
-    if (error instanceof YarrowError && error.code === "YARROW_CONTENT_INVALID") return undefined;
-    throw error;
-  }
 }
