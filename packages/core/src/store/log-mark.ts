@@ -9,7 +9,10 @@ export class LogMark {
 
   constructor(
     connection: Connection,
-    key: `${"authors" | "lineage" | "conflicts" | "swept"}_through` | "recording_from" | `removed_after ${string}`,
+    key:
+      | `${"authors" | "lineage" | "conflicts" | "files" | "swept"}_through`
+      | "recording_from"
+      | `removed_after ${string}`,
   ) {
     this.#connection = connection;
     this.#key = key;

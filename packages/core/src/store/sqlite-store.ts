@@ -90,6 +90,7 @@ export class SqliteStore implements Store {
   readonly authorsStart: LogMark;
   readonly lineageMark: LogMark;
   readonly conflictsMark: LogMark;
+  readonly filesMark: LogMark;
   readonly peerNames: PeerNamesRow;
   readonly refills: RefillMark;
   readonly neighbours: NeighbourRows;
@@ -132,6 +133,7 @@ export class SqliteStore implements Store {
     this.authorsStart = new LogMark(connection, "recording_from");
     this.lineageMark = new LogMark(connection, "lineage_through");
     this.conflictsMark = new LogMark(connection, "conflicts_through");
+    this.filesMark = new LogMark(connection, "files_through");
     this.peerNames = new PeerNamesRow(connection);
     this.refills = new RefillMark(connection);
     this.neighbours = new NeighbourRows(connection);

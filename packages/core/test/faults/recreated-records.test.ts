@@ -1,6 +1,7 @@
 /** The part of the fault test in which users delete, recreate and restore records; see `recreated-records.ts`. */
 import { expect, it } from "vitest";
 import { IS_FULL_RUN, LONG } from "../../../../scripts/test/rounds.ts";
+import { settle } from "../peers.ts";
 import { RecreatedRecords } from "./recreated-records.ts";
 import { Run } from "./run.ts";
 
@@ -23,3 +24,30 @@ it.each(SEEDS)(
     await expect(run.verify(steps, replay).finally(() => records.close())).resolves.toBeUndefined();
   },
 );
+
+it("[FLT1] [CNF25] a late file follows restored edits, after whichever commit their peer stops", LONG, async () => {
+  const run = new Run(1);
+  const { sites } = run;
+  const [office, editor, camera] = sites.all;
+  const steps = async () => {
+    for (let commits = 1, wasStopped = true; wasStopped; commits++) {
+      const name = `${sites.prefix}visit-${commits}`;
+      const patch = ({ peer }, fields) => peer.write(name, fields, { format: "merge-patch", principal: "ann" });
+      await patch(office, { patient: "Miller" });
+      await run.heal();
+      for (const site of [editor, camera]) await sites.cut(site);
+      await camera.peer.addFile(name, Buffer.from("photo"), { id: "wound", principal: "ann" });
+      await patch(editor, { photo: "wound" });
+      await office.peer.delete(name);
+      await patch(office, { patient: "Jones" });
+      await sites.connect(editor);
+      await settle(office.peer, editor.peer);
+      await office.peer.restoreConflict(name, (await office.peer.conflicts({ name }))[0].id);
+      expect(await office.peer.files(name)).toEqual([]);
+      wasStopped = await run.reconnect(camera, office, commits);
+      await run.heal();
+      for (const { peer } of sites.all) expect(await peer.files(name)).toMatchObject([{ id: "wound", complete: true }]);
+    }
+  };
+  await expect(run.verify(steps, "vitest run packages/core/test/faults/recreated-records")).resolves.toBeUndefined();
+});

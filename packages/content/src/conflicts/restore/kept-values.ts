@@ -13,7 +13,7 @@ import { changesBetween } from "../model/field-changes.ts";
 import type { FieldChange, Step } from "../model/finding.ts";
 import { NO_IDENTITY, identityOf } from "../model/identity.ts";
 import { elementName, elementsOf, jsonTextOf, locate } from "../model/locate.ts";
-import { leaf, treesOf } from "../model/trees.ts";
+import { treesOf } from "../model/trees.ts";
 import type { RemovedObjects } from "../model/trees.ts";
 
 export interface KeptEdits {
@@ -59,22 +59,11 @@ export function withWholeValues(parts: readonly HiddenContent[], edits: KeptEdit
   });
 }
 
-/**
- * The objects of a kept state, as the author of its edits had them. `parts` are given for another document, which has not
- * removed them. There, a top-level map without an id is treated like the root if the parts only add keys to it.
- */
-export function keptObjectsIn(kept: Y.Doc, unseen: IdSet, parts?: readonly HiddenContent[]): RemovedObjects {
+/** The objects of a kept state, as the author of its edits had them. */
+export function keptObjectsIn(kept: Y.Doc): RemovedObjects {
   return (id) => {
     const item = findItem(kept, Y.createID(...id));
-    if (item === undefined || item.deleted) return undefined;
-    const inside = parts?.filter(({ place }) => place.route?.[0]?.id.join() === id.join()) ?? [];
-    const addsKey = ({ place, runs }: HiddenContent): boolean => {
-      const { id: own, origin } = itemAt(kept, place.route![1]?.id ?? runs[0]!.trees[0]!.id);
-      return Y.isDeleted(unseen, own) && (origin === null || Y.isDeleted(unseen, origin));
-    };
-    const [whole] = treesOf([item]);
-    const isSection = item.parentSub !== null && identityOf(typeIn(item)) === NO_IDENTITY;
-    return isSection && inside.length > 0 && inside.every(addsKey) ? leaf(id, whole!.content) : whole;
+    return item === undefined || item.deleted ? undefined : treesOf([item])[0];
   };
 }
 

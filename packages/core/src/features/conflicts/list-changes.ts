@@ -30,7 +30,7 @@ export function partsToRestore(
 ): { readonly parts: readonly HiddenContent[]; readonly separated?: Finding[] } & Pick<RestoreOptions, "removed"> {
   if (version === undefined) return { parts };
   const kept = docOf(version);
-  const removed = keptObjectsIn(kept, ids);
+  const removed = keptObjectsIn(kept);
   // A version of release 0.3.0 does not say which of its text is new.
   if (version.unseen === undefined) {
     const shown = visibleText(doc);
@@ -41,7 +41,7 @@ export function partsToRestore(
   const separated = separateRivals(kept, { ...readRecorded(store, name), wanted: ids, isOnlyWanted: true });
   const edits = { kept, unseen: unseenIn(version), deleted };
   const wholes = withWholeValues(partsOf(kept, version, ids), edits, doc);
-  return { parts: wholes, separated, removed: keptObjectsIn(kept, edits.unseen, wholes) };
+  return { parts: wholes, separated, removed };
 }
 
 /** Only a user with `history` gets back the other fields of a removed object. */

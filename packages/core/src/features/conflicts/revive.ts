@@ -45,7 +45,7 @@ export function revive(
   apply(deleted);
   apply(Y.encodeStateAsUpdate(kept, Y.encodeStateVector(doc)));
   // The user has asked for the late edits, so they win wherever the merge decides otherwise.
-  const options = { schema, fence: fenceOf(row), removed: keptObjectsIn(kept, ids) };
+  const options = { schema, fence: fenceOf(row), removed: keptObjectsIn(kept) };
   const hidden = partsOf(kept, version, difference(ids, visibleIn(doc, ids)));
   const rivals = openRivals(
     doc,

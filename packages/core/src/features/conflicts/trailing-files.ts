@@ -11,6 +11,7 @@ import { hashId, homeKeyOf, listHomes, listUploads, uploadPathOf } from "../../c
 import type { FilesCopy } from "../../documents/copy.ts";
 import type { Change, Handler, NameQueue } from "../../engine/name-queue.ts";
 import type { RunTask } from "../../engine/tasks.ts";
+import type { LogMark } from "../../store/log-mark.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import type { TASKS } from "./conflict-tasks.ts";
 
@@ -26,6 +27,9 @@ export interface TrailingFilesParts {
 }
 
 export class TrailingFiles implements Handler {
+  readonly mark: LogMark;
+  /** Releases that stored no position left no receipts either. */
+  readonly skipsPast = true;
   readonly #parts: TrailingFilesParts;
   readonly #run: RunTask<typeof TASKS>;
   readonly #restoring: string[] = [];
@@ -33,6 +37,7 @@ export class TrailingFiles implements Handler {
   constructor(parts: TrailingFilesParts, run: RunTask<typeof TASKS>) {
     this.#parts = parts;
     this.#run = run;
+    this.mark = parts.store.filesMark;
     parts.queue.register("conflicts", this);
   }
 

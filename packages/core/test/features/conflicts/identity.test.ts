@@ -1,12 +1,13 @@
 /** Writes, conflicts and reverts agree on which object an element is, and a removed object comes back whole. */
 import { applySharedPatch } from "@yarrow/content/shared-patch";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { YKeyValue } from "y-utility/y-keyvalue";
 import * as Y from "yjs";
 import { LONG } from "../../../../../scripts/test/rounds.ts";
+import { TrailingFiles } from "../../../src/features/conflicts/trailing-files.ts";
 import { restoreAsListed } from "../../faults/conflicts.ts";
 import { caller } from "../../integration/application.ts";
-import { startPeer } from "../../peers.ts";
+import { settle, startPeer, temporaryFolder } from "../../peers.ts";
 import { cut, edit, heal, offlineUser, patch, split } from "./outage.ts";
 
 const DATA = { format: "json", root: "data" };
@@ -205,6 +206,39 @@ describe("kept edits", LONG, () => {
     expect((await caller(office, user)("POST", `/conflicts/r?conflict=${await send()}`)).status).toBe(200);
     await heal(peers);
     expect(await ship.files("r")).toMatchObject([{ id: "named", complete: true }]);
+  });
+
+  it("[CNF25] get a file that arrived just before a stop", async () => {
+    const options = { authorize, cluster: "test", data: temporaryFolder() };
+    const office = await startPeer(options);
+    const peers = [office, await startPeer({ cluster: "test", peers: [office.url] })];
+    await patch(office, "r", { patient: "Miller" });
+    await heal(peers);
+    await cut(peers);
+    await peers[1].addFile("r", Buffer.from("photo"), { id: "named", principal: "guest" });
+    const send = await prepareWrite(office, { photos: "named" });
+    await office.delete("r");
+    await patch(office, "r", { patient: "Jones" });
+    await office.restoreConflict("r", await send());
+    using postponed = vi.spyOn(TrailingFiles.prototype, "handle").mockResolvedValue(false);
+    await heal(peers);
+    expect(await office.files("r")).toEqual([]);
+    for (const peer of peers) await peer.close();
+    postponed.mockRestore();
+    const restarted = await startPeer(options);
+    await settle(restarted);
+    expect(await restarted.files("r")).toMatchObject([{ id: "named", complete: true }]);
+  });
+
+  it("[CNF13] that add a key to a top-level map bring all of it into a new record", async () => {
+    const peer = await startPeer({ authorize });
+    await patch(peer, "r", { hose }, { shared: true });
+    const send = await prepareWrite(peer, { hose: { note: "wet" } });
+    await peer.delete("r");
+    await patch(peer, "r", { seal }, { shared: true });
+    await send();
+    await restoreAsListed(peer, (await peer.conflicts())[0]);
+    expect((await peer.read("r", DATA)).content).toEqual({ seal, hose: { ...hose, note: "wet" } });
   });
 
   it("[CNF24] are refused until the deleting site's state has arrived", async () => {
