@@ -133,7 +133,7 @@ export class Features {
     });
     this.seeds = new Seeds({ ...shared, documents: (query) => listSynced(parts, query) });
     this.loader = options.load && new Loader({ ...shared, hook: options.load, editorSchema: options.editorSchema });
-    this.revocations = new Revocations(shared);
+    this.revocations = new Revocations({ ...shared, log: options.log });
     const isCatchingUp = (): boolean => replica.status(clock()).catchingUp !== undefined;
     const unfinished = new UnfinishedUploads({ ...shared, isCatchingUp });
     const uploadFolder = new UploadFolder(store.folder);
@@ -232,8 +232,7 @@ export class Features {
     this.#closing.abort(reason);
     this.authors.stop();
     this.loader?.close(reason);
-    this.revocations.close();
-    await Promise.all([this.tasks.close(), this.erasures.close(reason), this.queue.close()]);
+    await Promise.all([this.revocations.close(), this.tasks.close(), this.erasures.close(reason), this.queue.close()]);
     await (await this.#files?.catch(() => undefined))?.resumable.close();
   }
 

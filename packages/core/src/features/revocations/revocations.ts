@@ -6,6 +6,7 @@
  * 2. A space's records apply only to its own names, because its members are trusted with nothing else.
  * 3. A peer deletes only its own expired records, so a wrong clock cannot remove those of other peers.
  * 4. The records of operators and of users are in separate documents, so users cannot fill the operators' one.
+ * 5. A record that the database has lost still applies from the second copy. Its peer stores it again for the others.
  */
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import type { ArrivalSequence, DocumentRow, Fact, Replica } from "@yarrow/replica";
@@ -15,6 +16,7 @@ import { RepeatedRevocations } from "../../auth/repeated-revocations.ts";
 import { RevocationList } from "../../auth/revocation-list.ts";
 import type { Revocation } from "../../auth/revocation-list.ts";
 import type { Revoker } from "../../auth/revoker.ts";
+import type { LogLine } from "../../base/log.ts";
 import { REVOCATIONS_PREFIX } from "../../companions/names.ts";
 import { appendEdit } from "../../documents/append-edit.ts";
 import { continuedId } from "../../documents/own-clients.ts";
@@ -24,11 +26,14 @@ import type { Authentication } from "../../sessions/authentication.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import { Quota } from "./quota.ts";
 import { RECORDS_ROOT, checkRevocation, dayOf, readRecords } from "./records.ts";
+import { RevocationCopy } from "./revocation-copy.ts";
+import type { Copied } from "./revocation-copy.ts";
 
 export interface RevocationsParts {
   readonly store: SqliteStore;
   readonly replica: Pick<Replica, "read">;
   readonly clock: () => number;
+  readonly log: (line: LogLine) => void;
   readonly writer: Writer;
   readonly names: ServedNames;
   /** Undefined if authentication is off. The peer can still write records for the others. */
@@ -57,6 +62,7 @@ const KEEP_MS = 90 * DAY_MS;
 export class Revocations {
   readonly #parts: RevocationsParts;
   readonly #list = new RevocationList();
+  readonly #copy: RevocationCopy;
   readonly #positions = new Map<string, Position>();
   /** The requests that wait for the next write, by the name of the document that gets their records. */
   readonly #queued = new Map<string, Queued[]>();
@@ -67,6 +73,7 @@ export class Revocations {
 
   constructor(parts: RevocationsParts) {
     this.#parts = parts;
+    this.#copy = new RevocationCopy(parts.store.folder, parts.log);
   }
 
   start(): void {
@@ -78,7 +85,10 @@ export class Revocations {
   observe(fact: Fact): void {
     if (fact.kind !== "reserved-changed" || !fact.name.startsWith(REVOCATIONS_PREFIX)) return;
     const row = this.#parts.store.readDocument(fact.name);
-    if (row !== undefined) this.#apply(this.#read(row), true);
+    if (row === undefined) return;
+    const entries = this.#read(row);
+    this.#copy.add(entries);
+    this.#apply(this.#addToList(entries), true);
   }
 
   /** See `Peer.revoke`. */
@@ -88,20 +98,25 @@ export class Revocations {
     const text = record.name ?? record.prefix ?? "";
     // The record would not reach the peers that serve these names.
     if (names.excludes(text) || this.#confine(record) === undefined) throw names.refusal(text);
-    this.#parts.writer.check("the revocation");
     const { store } = this.#parts;
     const name =
       REVOCATIONS_PREFIX + dayOf(Date.now()) + (record.by === undefined ? "/" : "/users/") + store.readPeerId();
-    const queued = this.#queued.get(name) ?? this.#startBatch(name);
-    const token = await new Promise<string>((resolve) => queued.push({ record, resolve }));
-    await this.#applied;
+    const token = await this.#write(name, record);
+    await Promise.all([this.#applied, this.#copy.written]);
     return token;
   }
 
-  close(): void {
+  close(): Promise<void> {
     clearInterval(this.#expiry);
     this.#passes?.close();
     this.#parts.authentication?.authorizer.revocations.delete(this.#list);
+    return this.#copy.written;
+  }
+
+  async #write(name: string, record: Revocation): Promise<string> {
+    this.#parts.writer.check("the revocation");
+    const queued = this.#queued.get(name) ?? this.#startBatch(name);
+    return new Promise<string>((resolve) => queued.push({ record, resolve }));
   }
 
   /** Requests join the returned list until it is their turn to be written. */
@@ -118,6 +133,11 @@ export class Revocations {
       const outcome = await document.submit(appendEdit(start, RECORDS_ROOT, records), {});
       if (outcome.state === "saved") return outcome.token;
       throw new YarrowError("YARROW_PEER_BUSY", `the revocation was not stored: ${outcome.detail}; try again`);
+    });
+    // The write can fail before its turn, for example when the peer closes.
+    token.catch(() => {
+      if (this.#queued.get(name) === queued) this.#queued.delete(name);
+      for (const { resolve } of queued) resolve(token);
     });
     return queued;
   }
@@ -137,17 +157,23 @@ export class Revocations {
   /** Rebuilds the list without the expired records, and returns its records. */
   #readAll(): Revocation[] {
     const { store, writer } = this.#parts;
-    const oldest = REVOCATIONS_PREFIX + dayOf(Date.now() - KEEP_MS);
+    const oldestDay = dayOf(Date.now() - KEEP_MS);
+    const oldest = REVOCATIONS_PREFIX + oldestDay;
     const rows = store.listDocuments({ prefix: REVOCATIONS_PREFIX, limit: Number.MAX_SAFE_INTEGER, include: "alive" });
     for (const { name } of rows.filter((row) => row.name < oldest && row.name.endsWith(store.readPeerId())))
       writer.delete({ name }).catch(() => undefined);
     this.#list.clear();
     this.#positions.clear();
-    return rows.filter(({ name }) => name > oldest).flatMap((row) => this.#read(row));
+    const stored = rows.filter(({ name }) => name > oldest).flatMap((row) => this.#read(row));
+    const lost = this.#copy.reconcile(stored, oldestDay);
+    // A write that fails is repeated at the next start, or after a day.
+    for (const [document, record] of lost.filter(([name]) => name.endsWith(store.readPeerId())))
+      this.#write(REVOCATIONS_PREFIX + document, record).catch(() => undefined);
+    return this.#addToList([...stored, ...lost]);
   }
 
-  /** Adds a document's unread records to the list, and returns them. */
-  #read(row: DocumentRow): Revocation[] {
+  /** Returns a document's unread records. */
+  #read(row: DocumentRow): Copied[] {
     const { name, incarnation, lastSequence: sequence } = row;
     if (!isAlive(incarnation)) return [];
     const known = this.#positions.get(name);
@@ -160,7 +186,12 @@ export class Revocations {
     this.#positions.set(name, { incarnation, sequence, clocks, quota });
     const stored = updates.flatMap((update) => readRecords(update, clocks));
     if (name.endsWith(store.readPeerId())) for (const record of stored) quota.count(record);
-    const records = stored.flatMap((one) => this.#confine(one) ?? []);
+    return stored.map((record) => [name.slice(REVOCATIONS_PREFIX.length), record]);
+  }
+
+  /** Returns the records as they apply here. */
+  #addToList(entries: readonly Copied[]): Revocation[] {
+    const records = entries.flatMap(([, one]) => this.#confine(one) ?? []);
     for (const record of records) this.#list.add(record);
     return records;
   }
