@@ -56,7 +56,7 @@ export { writePast } from "./history/write-past.ts";
 export type { WholeDocument } from "./history/set-writer.ts";
 export type { EndedState } from "./history/set-writer.ts";
 export { SetWriter } from "./history/set-writer.ts";
-export { hasNoEdits, isLost } from "./quarantine/lost.ts";
+export { awaitsRefill, isLost, lacksFirstEdit } from "./quarantine/lost.ts";
 export { ifWhole } from "./catalog/load-check.ts";
 export { wholeDocument } from "./catalog/whole-document.ts";
 export { decodeFence, encodeFence } from "./document/fence.ts";

@@ -163,7 +163,7 @@ export function assembleParts(options: PartsOptions) {
   const publisher: Publisher = new Publisher({ ...options, ...spreading, catalog, links, reconciler, lag, role });
   const evict = (name: string, detail: string): void => subscribers.quarantine(name, detail);
   const maintenance = assembleMaintenance(options, documents, links);
-  const repairs = new Repairs({ ...options, ...documents, ...maintenance, evict, suspect: (at) => lag.lost(at) });
+  const repairs = new Repairs({ ...options, ...documents, ...maintenance, role, evict, suspect: (at) => lag.lost(at) });
   const quarantine: Quarantine = new Quarantine({ ...options, ...documents, ...maintenance, repairs, links });
   return {
     ...documents,
@@ -198,6 +198,7 @@ export function timedParts(parts: Parts): readonly Waking[] {
     { when: "beforeCommit", part: parts.confirmations },
     { when: "afterCommit", part: parts.roles },
     { when: "afterCommit", part: parts.records },
+    { when: "beforeCommit", part: parts.repairs.marking },
     { when: "afterCommit", part: parts.repairs },
     { when: "afterCommit", part: parts.publisher },
     { when: "afterCommit", part: parts.reconciler },

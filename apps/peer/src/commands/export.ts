@@ -1,6 +1,7 @@
 /** `yarrow export`: writes documents as Yjs updates that other programs can read. */
 import { existsSync, statSync } from "node:fs";
 import { countDocuments, exportDocuments, exportStates, hasDocuments, YarrowError } from "@yarrow/core";
+import type { ExportedState } from "@yarrow/core";
 import { storedReplicas } from "@yarrow/core/command";
 import type { Command } from "commander";
 import { EXIT_CODES } from "../exit-code.ts";
@@ -32,6 +33,8 @@ interface Totals {
   documents: number;
   bytes: number;
   readonly damaged: string[];
+  /** Only if some exported documents may lack part of their content. */
+  incomplete?: string[];
   /** Only in a full export. */
   deleted?: number;
 }
@@ -72,6 +75,7 @@ export function defineExport(command: Command, end: (code: ExitCode) => void): v
 
 const helpText: readonly Block[] = [
   "Damaged documents are skipped and listed, and the exit code is then 1. With --json: {documents, bytes, damaged[]}, and with --full also {deleted}.",
+  "Documents that have lost a part are exported and listed, with --json as {incomplete[]}.",
   'Each line has the form {"name":"notes/today","update":"…"}, where update is a Yjs V1 update in base64.',
   "With --full, lines have the keys name, incarnation, fence, content and companion instead. `yarrow import` merges them as replication would, so deleted documents stay deleted.",
   examples(
@@ -109,7 +113,7 @@ async function exportAll(place: string, options: ExportOptions): Promise<ExitCod
   const result: Totals = { documents: 0, bytes: 0, damaged: [], ...(full ? { deleted: 0 } : {}) };
   try {
     const total = countDocuments(source.path, { spaces: source.spaces ?? [] });
-    for (const [name, exported] of readAll(source, full)) {
+    for (const [{ name, incomplete }, exported] of readAll(source, full)) {
       if (stopped) throw new YarrowError("YARROW_BACKUP_FAILED", "the export was interrupted by a signal");
       bar.at("exporting documents", result.documents, total);
       if (exported === undefined) {
@@ -117,6 +121,7 @@ async function exportAll(place: string, options: ExportOptions): Promise<ExitCod
         continue;
       }
       await target.write(name, exported);
+      if (incomplete && result.incomplete?.at(-1) !== name) (result.incomplete ??= []).push(name);
       addTo(result, exported);
     }
     await target.finish();
@@ -144,9 +149,9 @@ const NOT_FULL =
 function* readAll(
   { path, prefix, spaces = [] }: ExportSource,
   full: boolean,
-): Generator<[string, Exported | undefined], void> {
-  if (full) for (const { name, state } of exportStates(path, prefix, { spaces })) yield [name, state];
-  else for (const { name, update } of exportDocuments(path, prefix, { spaces })) yield [name, update];
+): Generator<[Pick<ExportedState, "name" | "incomplete">, Exported | undefined], void> {
+  if (full) for (const one of exportStates(path, prefix, { spaces })) yield [one, one.state];
+  else for (const one of exportDocuments(path, prefix, { spaces })) yield [one, one.update];
 }
 
 function addTo(totals: Totals, exported: Exported): void {
@@ -165,6 +170,8 @@ function isSameFile(place: string, source: string): boolean {
 
 async function report(place: string, { json }: ExportOptions, result: Totals): Promise<void> {
   for (const name of result.damaged) process.stderr.write(`skipped damaged document: ${printable(name)}\n`);
+  for (const name of result.incomplete ?? [])
+    process.stderr.write(`exported incomplete document: ${printable(name)}\n`);
   if (place === "-") return;
   const deletions = result.deleted ? ` and ${count(result.deleted, "deletion")}` : "";
   if (json) await printJson(result);

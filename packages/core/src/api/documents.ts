@@ -57,7 +57,7 @@ export interface DocumentInfo {
   /** Stored bytes of the current incarnation. */
   readonly bytes: number;
   readonly changedAt: Date;
-  /** Set while it is quarantined, and all of its content is lost. */
+  /** Set while all of its content is lost. */
   readonly unreadable?: true | undefined;
   /** Set while it is quarantined, and may lack part of its content. */
   readonly incomplete?: true | undefined;

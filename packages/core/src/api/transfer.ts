@@ -18,6 +18,8 @@ export interface ExportedState {
   readonly name: string;
   /** Undefined if the stored document or companion is damaged. */
   readonly state: DocumentState | undefined;
+  /** Set while it is quarantined, and may lack part of its content. */
+  readonly incomplete?: true | undefined;
 }
 
 export interface ImportStateOptions extends Pick<WriteOptions, "copies" | "signal"> {

@@ -11,7 +11,7 @@ import Database from "better-sqlite3";
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import { compareNames, encodeCopy, Inspector, isLost, isOriginMark, listVisible } from "@yarrow/replica";
 import type { DocumentRow } from "@yarrow/replica";
-import type { DocumentState, ExportedState } from "../api/transfer.ts";
+import type { ExportedState } from "../api/transfer.ts";
 import { companionName, familyOf } from "../companions/names.ts";
 import { exportedFilesOf } from "../features/lineage/export-files.ts";
 import { spaceOf, UNLISTED } from "../scopes/space-name.ts";
@@ -30,6 +30,8 @@ export interface ExportedDocument {
    * `keepDeleted`. Undefined if the stored document is damaged.
    */
   readonly update: Uint8Array | undefined;
+  /** Set while it is quarantined, and may lack part of its content. */
+  readonly incomplete?: true | undefined;
 }
 
 export interface ExportOptions {
@@ -73,8 +75,8 @@ export function* exportDocuments(
   prefix = "",
   options: ExportOptions = {},
 ): Generator<ExportedDocument, void> {
-  for (const { name, state } of readRanges(rangesOf(source, prefix, options), false))
-    yield { name, update: state?.update };
+  for (const { state, ...document } of readRanges(rangesOf(source, prefix, options), false))
+    yield { ...document, update: state?.update };
 }
 
 /**
@@ -186,7 +188,7 @@ function* readPages(source: string, selection: Selection): Generator<ExportedSta
   for (;;) {
     const page = read((store) => readPage(store, selection, after));
     if (page.length === 0) return;
-    for (const { position, state } of page) yield { name: position.name, state };
+    for (const { exported } of page) yield exported;
     after = page.at(-1)?.position;
   }
 }
@@ -195,7 +197,7 @@ function readPage(
   store: SqliteStore,
   selection: Selection,
   after: Position | undefined,
-): { position: Position; state: DocumentState | undefined }[] {
+): { position: Position; exported: ExportedState }[] {
   const clusterId = store.readClusterId();
   if (clusterId === undefined) return [];
   const inspector = new Inspector(store, clusterId);
@@ -203,8 +205,9 @@ function readPage(
   const page = [];
   let bytes = 0;
   for (const position of positionsAfter(store, selection, after)) {
-    const state = readState(inspector, position, keepDeleted);
-    page.push({ position, state });
+    const exported = readState(inspector, position, keepDeleted);
+    const { state } = exported;
+    page.push({ position, exported });
     bytes += (state?.update.length ?? 0) + 8 * (state?.fence.length ?? 0);
     if (bytes >= PAGE_BYTES || page.length >= PAGE_DOCUMENTS) break;
   }
@@ -241,13 +244,14 @@ function companionsOf(store: SqliteStore, { name, incarnation }: DocumentRow, af
 
 function readState(
   inspector: Inspector,
-  { companion, storedName }: Position,
+  { name, companion, storedName }: Position,
   keepDeleted: boolean,
-): DocumentState | undefined {
+): ExportedState {
   const document = inspector.document(storedName);
   const parts = document?.wholeParts();
-  if (document === undefined || parts === undefined || isLost(document.row)) return undefined;
-  const { incarnation } = document.row;
+  if (document === undefined || parts === undefined || isLost(document.row)) return { name, state: undefined };
+  const { incarnation, quarantined } = document.row;
   const update = isAlive(incarnation) ? encodeCopy(parts, document.deleteSet(), keepDeleted) : new Uint8Array();
-  return { incarnation, fence: [...document.fence].filter((id) => !isOriginMark(id)), update, companion };
+  const state = { incarnation, fence: [...document.fence].filter((id) => !isOriginMark(id)), update, companion };
+  return { name, state, ...(quarantined && isAlive(incarnation) && { incomplete: true }) };
 }

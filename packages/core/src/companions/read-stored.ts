@@ -28,9 +28,11 @@ export function readExisting(store: Store, name: string): InspectedDocument {
   throw new YarrowError("YARROW_DOCUMENT_NOT_FOUND", `this peer has no document named ${name}`);
 }
 
-export function lostError(name: string): YarrowError {
-  return new YarrowError("YARROW_DOCUMENT_QUARANTINED", `${name} cannot be read: this peer has lost its content`, {
-    hint: "Link a peer that has the document. To accept the loss and write it again, run `yarrow quarantine release NAME`.",
+export class LostError extends YarrowError {}
+
+export function lostError(name: string): LostError {
+  return new LostError("YARROW_DOCUMENT_QUARANTINED", `${name} cannot be read: its content was lost`, {
+    hint: "Link a peer that has the document, or write or delete it. If it is quarantined, first run `yarrow quarantine release NAME`.",
   });
 }
 

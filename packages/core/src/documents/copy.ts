@@ -5,10 +5,11 @@
 import { createHash } from "node:crypto";
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
-import { checkName, seedUpdate } from "@yarrow/replica";
+import { checkName, isLost, seedUpdate } from "@yarrow/replica";
 import type { ReplicaDocument } from "@yarrow/replica";
 import type { CopyResult } from "../api/copy.ts";
 import type { WriteOptions } from "../api/documents.ts";
+import { lostError } from "../companions/read-stored.ts";
 import type { NamedIncarnation } from "../companions/records.ts";
 import type { RunTask, TaskRunner } from "../engine/tasks.ts";
 import { copyContent } from "./copy-content.ts";
@@ -103,6 +104,7 @@ export class DocumentCopier {
       throw new YarrowError("YARROW_DOCUMENT_QUARANTINED", `${name} is damaged on this peer`, {
         hint: "Use another peer.",
       });
+    if (isLost(source.row)) throw lostError(name);
     if (expects === undefined || expects === "*" || expects === fingerprintOf(source)) return source;
     throw new YarrowError("YARROW_DOCUMENT_CHANGED", `${name} does not have the expected fingerprint`);
   }

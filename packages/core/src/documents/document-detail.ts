@@ -79,6 +79,6 @@ function documentInfo(row: DocumentRow): DocumentInfo {
 }
 
 function lossOf(row: DocumentRow): Pick<DocumentInfo, "unreadable" | "incomplete"> | undefined {
-  if (!row.quarantined || !isAlive(row.incarnation)) return undefined;
-  return isLost(row) ? { unreadable: true } : { incomplete: true };
+  if (isLost(row)) return { unreadable: true };
+  return row.quarantined && isAlive(row.incarnation) ? { incomplete: true } : undefined;
 }

@@ -65,7 +65,7 @@ export class LossWatch {
       limit: Number.MAX_SAFE_INTEGER,
     });
     if (revocations.some(({ quarantined }) => quarantined))
-      details.push("revoked tokens may be accepted again, so repeat the recent revocations");
+      details.push("lost revocations apply only if a `revocations-DAY` file has them");
     this.#problems.report("quarantine", details.join("; "));
   }
 }

@@ -109,7 +109,9 @@ export class RepairWatch {
     if (!retained && !isWaiting && Date.now() - (lastMs ?? 0) >= REPORTED_MS) return problems.end("repair");
     const details = [
       lastMs !== undefined && `repaired at ${new Date(lastMs).toISOString()}: ${summary}`,
-      mayLackDocuments && store.isAccessControlled && "revocations may be lost, so repeat the recent ones",
+      mayLackDocuments &&
+        store.isAccessControlled &&
+        "lost revocations apply only if a `revocations-DAY` file has them",
       isWaiting && "this peer has not been equal to another since",
       retained && `the old file is kept as ${retained.file} for the history window, or until an erasure`,
     ];

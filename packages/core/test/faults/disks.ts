@@ -81,6 +81,9 @@ export async function damageFile(run, site, kind, old) {
     if (text !== "" && text !== `${word} `) throw new Error(`mixed: ${name} shows ${text}`);
   }
   await healAndVerify(run);
+  // Users give up what no peer could supply. Any other unreadable document fails the final check.
+  for (const [name] of excused) if (site.peer.documents({ prefix: name })[0]?.unreadable) await site.peer.delete(name);
+  await sites.settle();
   if (pagesWith(nameOf("deleted")) === 0 && (await textAt(site.peer, nameOf("deleted"))) !== "")
     throw new Error(`back: ${nameOf("deleted")} was deleted`);
 }

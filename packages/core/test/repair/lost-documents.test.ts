@@ -1,18 +1,18 @@
 /** How documents that a repair could not save appear to readers, writers, consumers and devices. */
 import { expect, onTestFinished, test } from "vitest";
 import { LONG } from "../../../../scripts/test/rounds.ts";
-import { exportDocuments } from "../../src/backup/export-documents.ts";
+import { exportDocuments, exportStates } from "../../src/backup/export-documents.ts";
 import { repairFolder } from "../../src/repair/repair-folder.ts";
 import { Device } from "../faults/device.ts";
-import { startPeer, until } from "../peers.ts";
+import { rootsEqual, startPeer, until } from "../peers.ts";
 import { pageWith, problemOf, saleOf, SALES, stoppedShop } from "./shop.ts";
 import { overwrite, pagesOf } from "./sites.ts";
 
 const [LOST, PARTLY] = ["sales/b", "sales/c"];
 const QUARANTINED = { code: "YARROW_DOCUMENT_QUARANTINED" };
 const WITH_API = { authorize: () => ({ user: "ann", access: "manage" }) };
-const get = (peer, path) =>
-  fetch(peer.url.replace("ws:", "http:") + path, { headers: { authorization: "Bearer ann" } });
+const get = (peer, path, init = {}) =>
+  fetch(peer.url.replace("ws:", "http:") + path, { ...init, headers: { authorization: "Bearer ann" } });
 
 function loseAndRepair(folder, pages) {
   overwrite(folder, pages);
@@ -42,6 +42,8 @@ test("[STO96] a lost document is unreadable and a partly lost one is flagged, un
   });
   expect(peer.documents()).toMatchObject([{}, { unreadable: true }, { incomplete: true }, {}]);
   expect([...exportDocuments(data)].filter(({ update }) => !update)).toEqual([{ name: LOST }]);
+  for (const exported of [exportDocuments(data), exportStates(data)])
+    expect([...exported].filter(({ incomplete }) => incomplete)).toMatchObject([{ name: PARTLY }]);
   expect(problemOf(peer, "quarantine")).toBe(`unreadable: "${LOST}"; incomplete: "${PARTLY}"`);
   await expect(peer.write(LOST, { paid: true }, { format: "merge-patch" })).rejects.toMatchObject(QUARANTINED);
 
@@ -76,6 +78,34 @@ test.each(["first", "second"])(
       expect((await one.read("edited", { format: "json" })).content).toEqual({ body: "again" });
   },
 );
+
+test.each(["record", "plain text"])(
+  "[STO96] a loss stays unreadable at equal peers until a %s is written",
+  async (kind) => {
+    const office = await startPeer({ ...WITH_API, cluster: "test" });
+    const shop = await startPeer({ ...WITH_API, data: await repairedShop(), peers: [office.url] });
+    await until(() => shop.quarantined().length === 0 && office.documents()[1]?.unreadable);
+    for (const peer of [shop, office]) {
+      expect((await get(peer, `/documents/${LOST}`)).status).toBe(503);
+      expect((await get(peer, `/documents/${LOST}?format=json`)).status).toBe(503);
+      expect((await (await get(peer, "/records")).json()).unreadable).toEqual([LOST]);
+      await expect(peer.rename(LOST, "other")).rejects.toMatchObject(QUARANTINED);
+    }
+    if (kind === "record") await shop.writeRecords([SALES[1]]);
+    else expect((await get(office, `/documents/${LOST}`, { method: "PUT", body: "again" })).ok).toBe(true);
+    await until(() => rootsEqual([shop, office]));
+    for (const peer of [shop, office]) expect((await get(peer, `/documents/${LOST}`)).status).toBe(200);
+  },
+);
+
+test("[STO96] a document that was imported without edits is readable, and causes an event", async () => {
+  const [peer, names] = [await startPeer({ cluster: "test" }), []];
+  const consumer = await peer.consume("mirror", ({ name }) => void names.push(name), { debounceMs: 0 });
+  await peer.importState("blank", { incarnation: 1, fence: [], update: new Uint8Array(2) });
+  await consumer.flush();
+  expect(names).toEqual(["blank"]);
+  expect((await peer.show("blank")).roots).toEqual({});
+});
 
 test("[STO96] a document that has lost its name too is not reported as absent", async () => {
   const data = await stoppedShop();
@@ -122,5 +152,5 @@ test("[STO96] a device keeps a lost record and refills it", LONG, async () => {
 test("[STO97] the status says that revocations are lost", async () => {
   const data = await stoppedShop((peer) => peer.revoke({ user: "<ann>" }));
   const peer = await startPeer({ data: loseAndRepair(data, [pageWith(data, "ann")]) });
-  expect(problemOf(peer, "quarantine")).toContain("revoked tokens may be accepted again");
+  expect(problemOf(peer, "quarantine")).toContain("lost revocations");
 });

@@ -27,6 +27,7 @@ const SUBJECTS = {
   summary: 8,
   loaded: 9,
   brought: 10,
+  lost: 11,
 } as const;
 /** A summary mark is one of these many ids, from the same number upwards. Nearly all client ids are larger. */
 const SUMMARIES = 2 ** 26;
@@ -75,6 +76,11 @@ export function templateMarks(incarnation: Incarnation, clients: readonly number
 /** Says that a client or an early edit has brought the document to a peer that lacked it, without its origin. */
 export function broughtMark(incarnation: Incarnation): number {
   return markOf(SUBJECTS.brought, incarnation);
+}
+
+/** Says that a peer has lost all content of this incarnation, and that an equal peer had none either. */
+export function lostMark(incarnation: Incarnation): number {
+  return markOf(SUBJECTS.lost, incarnation);
 }
 
 /** Says that this origin is a load from the application. The value is a hash of the writers that were loaded. */

@@ -1,13 +1,31 @@
-/** Tells a document whose content is lost from an empty one, which always has at least one edit. */
+/** Tells a document whose content is lost from an empty one. */
 import { isAlive } from "@yarrow/protocol";
+import { lostMark } from "../document/fence-marks.ts";
+import { decodeFence } from "../document/fence.ts";
+import { beganWith, originsOf } from "../document/origins.ts";
 import type { DocumentRow } from "../store.ts";
 
-/** Whether the document exists without a single edit. Other peers get a lost document in this state. */
-export function hasNoEdits({ incarnation, fingerprint }: Pick<DocumentRow, "incarnation" | "fingerprint">): boolean {
+/** Whether this peer or another has lost all of the document. Any edit ends that. */
+export function isLost(row: DocumentRow): boolean {
+  return hasNoEdits(row) && (row.quarantined || fenceOf(row).has(lostMark(row.incarnation)));
+}
+
+/** Whether the document is lost, and no other peer has been asked for it yet. */
+export function awaitsRefill(row: DocumentRow): boolean {
+  return row.quarantined && hasNoEdits(row);
+}
+
+/** Whether the document's first edit is lost or has not arrived. An import of an empty update never had one. */
+export function lacksFirstEdit(row: DocumentRow): boolean {
+  if (!hasNoEdits(row)) return false;
+  const origins = originsOf(fenceOf(row), row.incarnation);
+  return isLost(row) || origins.length === 0 || !origins.every((origin) => beganWith(origin, 0));
+}
+
+function hasNoEdits({ incarnation, fingerprint }: DocumentRow): boolean {
   return isAlive(incarnation) && fingerprint.every((byte) => byte === 0);
 }
 
-/** Whether this peer has lost all of the document, and may yet get it back. */
-export function isLost(row: DocumentRow): boolean {
-  return row.quarantined && hasNoEdits(row);
+function fenceOf({ fence = new Uint8Array() }: DocumentRow): ReadonlySet<number> {
+  return decodeFence(fence);
 }

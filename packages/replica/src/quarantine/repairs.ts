@@ -4,11 +4,15 @@
  * prove that it is restored.
  */
 import { YarrowError } from "@yarrow/protocol";
+import type { Role } from "@yarrow/protocol";
 import type { Catalog } from "../catalog/catalog.ts";
 import type { Compactor } from "../compaction/compactor.ts";
+import { lostMark } from "../document/fence-marks.ts";
 import { encodeFence } from "../document/fence.ts";
+import { isReservedName } from "../document/reserved-names.ts";
 import type { Effect } from "../effect.ts";
 import type { Isolation } from "./isolation.ts";
+import { awaitsRefill } from "./lost.ts";
 import type { Store } from "../store.ts";
 
 /** Number of documents for which the time and cause of the damage are remembered. */
@@ -21,6 +25,7 @@ export interface RepairsParts {
   readonly catalog: Catalog;
   readonly compactor: Pick<Compactor, "compact">;
   readonly isolation: Isolation;
+  readonly role: () => Role;
   readonly suspect: (now: number) => void;
   /** Evicts the document's subscribers. They may have the lost content, and will send it when they reconnect. */
   readonly evict: (name: string, detail: string) => void;
@@ -31,10 +36,17 @@ export class Repairs {
   readonly #parts: RepairsParts;
   /** The documents that were quarantined when the sets were last equal. */
   readonly #proved = new Set<string>();
+  /** Those of them that this step releases after its commit. */
+  readonly #due = new Set<string>();
   /** Whether the store may have quarantined documents that were not loaded since the start. */
   #hasUnloaded = true;
   /** Documents found damaged since the start and not yet repaired, oldest first. */
   readonly found = new Map<string, { readonly sinceMs: number; readonly detail: string }>();
+  /** Runs before the commit, so that a loss is marked before its document leaves the quarantine. */
+  readonly marking = {
+    nextDeadline: (): number => (this.#proved.size > 0 ? 0 : Number.POSITIVE_INFINITY),
+    wake: (now: number): void => this.#takeProved(now),
+  };
 
   constructor(parts: RepairsParts) {
     this.#parts = parts;
@@ -52,7 +64,7 @@ export class Repairs {
   /** Damage may be found by a reader between two steps. */
   nextDeadline(): number {
     const { catalog, isolation } = this.#parts;
-    return catalog.damaged.size > 0 || isolation.hasUntold || this.#proved.size > 0 ? 0 : Number.POSITIVE_INFINITY;
+    return catalog.damaged.size > 0 || isolation.hasUntold ? 0 : Number.POSITIVE_INFINITY;
   }
 
   /** Call when nothing is staged. */
@@ -64,15 +76,15 @@ export class Repairs {
     }
     for (const [name, detail] of catalog.damaged) {
       this.#proved.delete(name);
+      this.#due.delete(name);
       this.#note(name, detail, now);
       evict(name, `${detail} is damaged`);
       emit({ type: "observe", fact: { kind: "quarantined", name, detail } });
       suspect(now);
     }
     catalog.damaged.clear();
-    if (this.#proved.size === 0) return;
-    for (const name of [...this.#proved].slice(0, RELEASES_PER_STEP)) {
-      this.#proved.delete(name);
+    for (const name of this.#due) {
+      this.#due.delete(name);
       if (catalog.quarantined.has(name)) isolation.guard(name, now, () => void this.release(name, now));
     }
   }
@@ -106,6 +118,27 @@ export class Repairs {
       this.#parts.compactor.compact(entry, () => {});
     emit({ type: "observe", fact: { kind: "repaired", name } });
     return true;
+  }
+
+  #takeProved(now: number): void {
+    for (const name of this.#proved) {
+      if (this.#due.size === RELEASES_PER_STEP) return;
+      this.#proved.delete(name);
+      this.#due.add(name);
+      this.#parts.isolation.guard(name, now, () => this.#markIfLost(name, now));
+    }
+  }
+
+  /** Other peers have received such a document without content, and would take it for an empty one. */
+  #markIfLost(name: string, now: number): void {
+    const { catalog, role } = this.#parts;
+    // A follower's mark would never reach the writers.
+    if (role() !== "writer" || isReservedName(name)) return;
+    const entry = catalog.entry(name, now);
+    if (entry.row === undefined || !awaitsRefill(entry.row) || catalog.damaged.has(name)) return;
+    const staged = catalog.staged(entry);
+    catalog.joinFence(staged, [lostMark(entry.row.incarnation)]);
+    if (staged.fenceGrew) staged.imported = staged.announce = true;
   }
 
   #note(name: string, detail: string, now: number): void {

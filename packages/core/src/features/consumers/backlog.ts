@@ -7,7 +7,7 @@
  *    state afterwards (`receipts.ts`). The exception is an inherited document that is older than the group.
  * 3. The queue is bounded. When it is full, the cursor stops. If the log is pruned meanwhile, the missed changes are
  *    found by their documents' last sequence, so the history window never has to be extended.
- * 4. Damage is no change, and the receiver may have the last good copy. A document without edits gets no event, and a
+ * 4. Damage is no change, and the receiver may have the last good copy. A wholly lost document gets no event, and a
  *    partly lost one gets its next with an edit, or when it leaves the quarantine.
  */
 import type { DocumentKey } from "@yarrow/protocol";

@@ -11,7 +11,7 @@
 import { setMaxListeners } from "node:events";
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import type { DocumentKey } from "@yarrow/protocol";
-import { checkName, hasNoEdits } from "@yarrow/replica";
+import { checkName, lacksFirstEdit } from "@yarrow/replica";
 import type { DocumentRow, Phase, Store } from "@yarrow/replica";
 import type { ConsumeHandler, ConsumerStatus, FlushOptions } from "../../api/consumers.ts";
 import type { LogLine } from "../../base/log.ts";
@@ -347,7 +347,7 @@ export class Dispatcher {
     for (const queued of due.sort((a, b) => a.failures - b.failures).slice(0, CONSUMER_RESERVATIONS_MAX)) {
       const row = this.#host.store.readDocument(queued.name);
       const id = row && eventIdOf(row);
-      if (row === undefined || id === undefined || hasNoEdits(row) || receipts.isLatest(queued.key, id))
+      if (row === undefined || id === undefined || lacksFirstEdit(row) || receipts.isLatest(queued.key, id))
         this.#backlog.settle(queued, row && stateOf(row), now);
       else if (receipts.isLatest(queued.key, queued.tried?.id)) this.#backlog.settle(queued, queued.tried, now);
       else candidates.push({ queued, row, id });
@@ -401,7 +401,7 @@ export class Dispatcher {
     const timer = setTimeout(() => abort.abort(new Error(`no response within ${timeoutMs} ms`)), timeoutMs);
     try {
       const row = this.#host.store.readDocument(queued.name);
-      if (row === undefined || hasNoEdits(row)) return;
+      if (row === undefined || lacksFirstEdit(row)) return;
       const id = eventIdOf(row);
       const { receipts } = this.#backlog;
       if (!receipts.isLatest(row.key, id)) {

@@ -22,12 +22,13 @@ import { decodeIdSet, encodeIdSet, union } from "@yarrow/content/conflicts";
 import type { HiddenByWrite } from "@yarrow/content/conflicts";
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
-import { decodeFence, decodeStateVector, findState, mergeUpdates, readSince } from "@yarrow/replica";
+import { decodeFence, decodeStateVector, findState, isLost, mergeUpdates, readSince } from "@yarrow/replica";
 import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
 import { loadDoc } from "@yarrow/replica/content";
 import * as Y from "yjs";
 import { readRecorded, resolve } from "../conflicts/open-conflicts.ts";
 import { recordWrite } from "../conflicts/record-write.ts";
+import { lostError } from "../../companions/read-stored.ts";
 import { emptyDocumentUpdate } from "../../documents/empty-document.ts";
 import { OwnClients } from "../../documents/own-clients.ts";
 import type {
@@ -52,6 +53,7 @@ interface Current extends Base {
   /** Set if the document is loaded already. A merge patch that follows another then has no parts. */
   readonly loaded?: LoadedDoc | undefined;
   readonly quarantined?: boolean;
+  readonly isLost?: boolean;
   readonly fence?: Uint8Array | undefined;
   /** The end of the log when it was read. */
   readonly sequence?: ArrivalSequence;
@@ -113,6 +115,7 @@ function read(folder: string, name: string, { root, format, update, isBase }: Co
   }
   const current = withSnapshot(folder, (store) => readCurrent(store, name));
   if (!isAlive(current.incarnation)) throw new YarrowError("YARROW_DOCUMENT_NOT_FOUND", `there is no document ${name}`);
+  if (current.isLost) throw lostError(name);
   const rendered = renderRoot(load(current.parts), root, format);
   return {
     format,
@@ -282,7 +285,14 @@ function readCurrent(store: SqliteStore, name: string, request?: ContentEdit): C
 function stateOf(row: DocumentRow | undefined): Omit<Current, "parts"> {
   if (row === undefined) return { incarnation: 0, fingerprint: "", changedMs: 0 };
   const { incarnation, lastArrivalMs: changedMs, fence, quarantined } = row;
-  return { incarnation, fingerprint: Buffer.from(row.fingerprint).toString("hex"), changedMs, fence, quarantined };
+  return {
+    incarnation,
+    fingerprint: Buffer.from(row.fingerprint).toString("hex"),
+    changedMs,
+    fence,
+    quarantined,
+    isLost: isLost(row),
+  };
 }
 
 function readBase(

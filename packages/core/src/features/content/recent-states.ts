@@ -2,7 +2,7 @@
  * Remembers the merged state of small documents that change often, in the worker thread. Loading takes time for every
  * log row after the store's snapshot, and a patch per second leaves over a thousand between two compactions.
  */
-import { ifWhole, isLost, readAfter } from "@yarrow/replica";
+import { ifWhole, awaitsRefill, readAfter } from "@yarrow/replica";
 import type { DocumentRow } from "@yarrow/replica";
 import { loadDoc } from "@yarrow/replica/content";
 import * as Y from "yjs";
@@ -17,7 +17,7 @@ const DOCUMENTS_MAX = 128;
 
 const states = new Map<string, { readonly update: Uint8Array; readonly through: number }>();
 
-/** The updates that make up an existing document. Undefined if it is damaged. Throws if it is lost. */
+/** The updates that make up an existing document. Undefined if it is damaged. Throws if it awaits a refill. */
 export function readParts(store: SqliteStore, row: DocumentRow): readonly Uint8Array[] | undefined {
   const key = `${store.folder}\0${row.name}`;
   if (row.quarantined) states.delete(key);
@@ -34,6 +34,6 @@ export function readParts(store: SqliteStore, row: DocumentRow): readonly Uint8A
 
 /** Like {@link readParts}, but it remembers nothing. */
 export function readStored(store: SqliteStore, row: DocumentRow): readonly Uint8Array[] | undefined {
-  if (isLost(row)) throw lostError(row.name);
+  if (awaitsRefill(row)) throw lostError(row.name);
   return readShortLog(store, row) ?? ifWhole(row, readUpdates(store, row));
 }

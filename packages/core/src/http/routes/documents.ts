@@ -5,6 +5,7 @@ import { z } from "zod";
 import { WAIT_TIMEOUT_MS } from "../../base/limits.ts";
 import type { DocumentDetail, EraseReport, RootContent } from "../../api/documents.ts";
 import { documentOfToken } from "../../documents/fresh-reads.ts";
+import { LostError } from "../../companions/read-stored.ts";
 import { etagOf } from "../conditions.ts";
 import { HttpError } from "../error-reply.ts";
 import { Reply } from "../reply.ts";
@@ -243,6 +244,11 @@ function withoutLocations({
   };
 }
 
+/** A lost document has no roots. The write decides whether it may be written again. */
+function ignoreLoss(error: unknown): undefined {
+  if (!(error instanceof LostError)) throw error;
+}
+
 function notFound(name: string): YarrowError {
   return new YarrowError("YARROW_DOCUMENT_NOT_FOUND", `there is no document ${name}`);
 }
@@ -267,7 +273,7 @@ async function rootFor({ show, name, query }: RouteContext<{ readonly root?: str
   readonly root: string;
   readonly others: string[];
 }> {
-  const { roots: found = {} } = (await show(name)) ?? {};
+  const { roots: found = {} } = (await show(name).catch(ignoreLoss)) ?? {};
   const names = Object.keys(found);
   if (query.root === undefined && names.length > 1) throw severalRoots(names);
   const root = query.root ?? names[0] ?? DEFAULT_ROOT;

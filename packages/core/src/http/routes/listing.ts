@@ -23,7 +23,7 @@ const listed = z.object({
   fingerprint,
   bytes: z.number().describe("Stored bytes."),
   changedAt: z.iso.datetime(),
-  unreadable: z.literal(true).describe("It is quarantined, and all of its content is lost.").optional(),
+  unreadable: z.literal(true).describe("All of its content is lost.").optional(),
   incomplete,
 });
 
