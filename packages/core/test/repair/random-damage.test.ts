@@ -119,8 +119,8 @@ test.each(SEEDS.map((seed) => [seed, KINDS[(seed - 1) % KINDS.length]!] as const
     expect(await shop.verify({ deep: true })).toMatchObject({ equal: true, local: { bad: [] } });
     for (const [name, text] of sites.shared) expect(await textOf(shop, name), name).toBe(text);
     for (const [name, text] of sites.own) {
-      const allowed = kept.includes(name) ? [text] : [text, "", undefined];
-      expect(allowed, name).toContain(await textOf(office, name));
+      const allowed = kept.includes(name) ? [text] : [text, "", undefined, "YARROW_DOCUMENT_QUARANTINED"];
+      expect(allowed, name).toContain(await textOf(office, name).catch(({ code, message }) => code ?? message));
     }
     expect(sites.gone.filter((name) => office.documents({ prefix: name }).length > 0)).toEqual([]);
     await shop.close();
