@@ -1,5 +1,5 @@
 /** Sets of Yjs ids, in the form that Yjs uses for deletions: sorted ranges of clocks for each client. */
-import { Buffer } from "node:buffer";
+import { fromBase64, toBase64 } from "lib0/buffer";
 import * as Y from "yjs";
 import type { IdRange } from "./items.ts";
 
@@ -55,15 +55,18 @@ export function intersection(left: IdSet, right: IdSet): IdSet {
 }
 
 export function encodeIdSet(set: IdSet): string {
-  return Buffer.from(Y.encodeSnapshot(Y.createSnapshot(set, new Map()))).toString("base64");
+  return toBase64(Y.encodeSnapshot(Y.createSnapshot(set, new Map())));
 }
 
 export function decodeIdSet(text: string): IdSet {
-  return Y.decodeSnapshot(Buffer.from(text, "base64")).ds;
+  return Y.decodeSnapshot(fromBase64(text)).ds;
 }
 
 /** An update that deletes these ids. */
 export function deletionOf(set: IdSet): Uint8Array {
   // A snapshot is a delete set and a state vector. An empty state vector, like an empty list of structs, is one zero.
-  return Buffer.concat([Uint8Array.of(0), Y.encodeSnapshot(Y.createSnapshot(set, new Map())).subarray(0, -1)]);
+  const snapshot = Y.encodeSnapshot(Y.createSnapshot(set, new Map()));
+  const update = new Uint8Array(snapshot.length);
+  update.set(snapshot.subarray(0, -1), 1);
+  return update;
 }
