@@ -174,6 +174,7 @@ describe("one peer", () => {
       lastSequence: () => 1,
       readPhase: () => undefined,
       listDocuments: () => rows,
+      countQuarantined: () => 0,
     };
     const backlog = new Backlog(
       { store, names: new ServedNames(), file: join(temporaryFolder(), "c"), scope: "", prefix: "", existing: true },

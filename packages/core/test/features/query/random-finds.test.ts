@@ -133,6 +133,7 @@ function openProjection() {
   const records = new Map();
   const parts = {
     names: new ServedNames(),
+    store: { countQuarantined: () => 0 },
     synced: async () => undefined,
     show: async (name) => ({ state: "alive", roots: { data: { kind: "map", value: records.get(name) } } }),
     queries: { find: async (find) => runFind(database, { ...find, end: endOfPrefix(find.prefix) }) },
