@@ -37,6 +37,13 @@ export interface CollectionRecord<Value = Record<string, unknown>> {
   readonly value: Value;
   /** The number of open conflicts that the user may see, as a peer has last reported it. Absent if there are none. */
   readonly conflicts?: number;
+  /** Present from a peer's refusal of the record's unsaved changes until they are saved or discarded. */
+  readonly refused?: {
+    readonly code: "denied" | "invalid" | "too-large" | "deleted";
+    readonly reason: string;
+    /** The record without those changes. Undefined if the peer has none. */
+    readonly value: Value | undefined;
+  };
 }
 
 /** Objects merge field by field, `null` removes a field, and any other value replaces it (RFC 7396). */

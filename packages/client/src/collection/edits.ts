@@ -71,7 +71,7 @@ export function reapply(table: RecordTable, edits: readonly Edit[]): Edit | unde
 
 /** Several tabs may do this at once. The ids are a hash of the input, so that they all make the same edit. */
 function remake(edits: readonly Edit[], view: View, patches: readonly object[]): Edit | undefined {
-  const { name, order, prefix } = edits[0]!;
+  const { name, order, prefix, refused } = edits[0]!;
   const input = [edits.map(({ id }) => id), view.incarnation, digest(view.state ?? EMPTY_UPDATE)].join();
   const hash = new Uint32Array(digest(encodeUtf8(input)).buffer);
   const doc = load(view.state);
@@ -80,5 +80,5 @@ function remake(edits: readonly Edit[], view: View, patches: readonly object[]):
   const change = changeOf(name, view, doc, patches, true);
   if (change.update === EMPTY_UPDATE) return undefined;
   const hiding = view.state ? hideUnseenValues(doc, valueOf(view.state), Math.min(hash[0]!, hash[1]!)) : [];
-  return { ...change, update: Y.mergeUpdates([change.update!, ...hiding]), id: hash.join(""), order, prefix };
+  return { ...change, update: Y.mergeUpdates([change.update!, ...hiding]), id: hash.join(""), order, prefix, refused };
 }

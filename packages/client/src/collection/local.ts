@@ -15,10 +15,11 @@ import type { TabChannel } from "../storage/tabs.ts";
 import { EARLY_PATCH_MS, STORE_LOAD_MS } from "../wire/collection-limits.ts";
 import { targetOf } from "../wire/collection-protocol.ts";
 import { reapply, recreate } from "./edits.ts";
+import { isSameJson } from "./json.ts";
 import { RecordStore } from "./store.ts";
 import type { StoredCollection } from "./store.ts";
 import { RecordTable } from "./table.ts";
-import type { Edit, Row } from "./table.ts";
+import type { Edit, Refusal, Row } from "./table.ts";
 
 export interface LocalOwner {
   /** Anything may have changed. `names` are those of changed rows, and `added` is an edit that the owner has not made. */
@@ -115,6 +116,16 @@ export class LocalRecords {
     const stored = this.#replace(edits, names, added);
     this.owner.changed(names, added);
     return stored;
+  }
+
+  /** Marks the edit, or the one that has replaced it meanwhile. The caller tells the owner. */
+  refuse({ name, order }: Edit, refusal: Refusal): void {
+    const edit = this.table.editsOf(name).find((other) => other.order === order);
+    if (!edit) return;
+    this.table.changed.add(name);
+    if (isSameJson(refusal, edit.refused)) return;
+    edit.refused = refusal;
+    this.store?.saveRefusal(edit);
   }
 
   /** Invariant 3. */

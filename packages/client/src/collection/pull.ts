@@ -56,6 +56,7 @@ export class RecordPuller {
         requests.succeeded();
         if (!wasConnected) {
           if (!pusher.sending.size) pusher.requests.peer = requests.peer;
+          pusher.retry();
           pusher.requests.wake();
         }
         for (const name of this.#ahead) pusher.ahead.add(name);
@@ -115,6 +116,7 @@ export class RecordPuller {
     const announced: PeerRecord[] = [];
     let stored: Promise<unknown> | undefined;
     for await (const line of this.#requests.post<PullLine>("changes", { waitMs }, body, waitMs)) {
+      if (body.since) this.#pusher.retry(line.records.map(({ name }) => name));
       announced.push(...line.records.filter(isAnnounced));
       const records = line.records.filter((record) => !isAnnounced(record));
       const names = acceptRecords(this.#local.table, { ...line, records }, asked, this.#ahead);

@@ -5,7 +5,8 @@
  * Invariants
  *
  * 1. An edit counts as saved only when a peer has answered so.
- * 2. The edits of a name are sent in order, and none is sent behind one that was refused.
+ * 2. The edits of a name are sent in order, and none is sent behind one that was refused. An edit that is `invalid` is
+ *    sent again together with its successors, as soon as there is a new one or the peer's record changes.
  * 3. A draft is sent only after a peer has answered. A failed request may have arrived, so it would end the draft.
  */
 import type { ClientError } from "../base/api.ts";
@@ -37,6 +38,8 @@ export class RecordPusher {
   readonly #local: LocalRecords;
   readonly #names: () => Iterable<string>;
   readonly #needBase = new Set<string>();
+  /** For the names that were refused as `invalid`: see `Step.through`. */
+  readonly #invalid = new Map<string, Edit | undefined>();
   /** The refused name that is being tried again. */
   #retried: string | undefined;
   #retryTimer: ReturnType<typeof setInterval> | undefined;
@@ -51,12 +54,19 @@ export class RecordPusher {
 
   /** Sends the table's edits. Those of one turn of the event loop share a request. */
   push(): void {
+    for (const [name, through] of this.#invalid)
+      if (this.#local.table.editsOf(name).at(-1) !== through) this.retry([name]);
     for (const names of [this.refusals, this.postponed])
       for (const name of names.keys()) if (!this.#local.table.editsOf(name).length) names.delete(name);
     if (this.#isPushing || this.requests.isClosed) return;
     this.#retryTimer ??= setInterval(() => this.#retryRefused(), REFUSED_WRITE_RETRY_MS);
     this.#isPushing = true;
     queueMicrotask(() => void this.#keepPushing());
+  }
+
+  /** A rule may now decide otherwise about these names, so the next `push` sends them. */
+  retry(names: Iterable<string> = this.#invalid.keys()): void {
+    for (const name of names) if (this.#invalid.delete(name)) this.refusals.delete(name);
   }
 
   errorOf(name: string): ClientError | undefined {
@@ -143,7 +153,7 @@ export class RecordPusher {
     const results = [...response.results];
     const [saved, later]: [Edit[], (() => void)[]] = [[], []];
     let delay: ClientError | undefined;
-    for (const { name, writes, edits, isProbe } of batch) {
+    for (const { name, writes, edits, isProbe, through } of batch) {
       const own = results.splice(0, writes.length);
       const { outcome, message } = own.find((result) => result.outcome !== "saved") ?? own[0]!;
       if (outcome === "skipped") continue;
@@ -153,6 +163,7 @@ export class RecordPusher {
       this.postponed.delete(name);
       this.#needBase.delete(name);
       const wasRefused = this.refusals.delete(name);
+      this.#invalid.delete(name);
       if (name === this.#retried) this.#retried = undefined;
       const hasEnded = (table.rows.get(name)?.incarnation ?? 0) > targetOf(edits[0]!.incarnation);
       if (outcome === "saved") {
@@ -163,7 +174,11 @@ export class RecordPusher {
       else if (outcome === "later" || outcome === "outdated") {
         this.postponed.add(name);
         delay = clientError("unavailable", `${name}: ${message ?? outcome}`);
-      } else this.refusals.set(name, clientError(outcome, `${name}: ${message}`));
+      } else {
+        this.refusals.set(name, clientError(outcome, `${name}: ${message}`));
+        if (outcome === "invalid") this.#invalid.set(name, through);
+        local.refuse(edits[0]!, { code: outcome, reason: message ?? outcome });
+      }
       if (outcome !== "deleted" || !response.cluster) continue;
       // Once the edit is discarded, the user must see the record that the peer has, even if that is an older one.
       table.forget(name);

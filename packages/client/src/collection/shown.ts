@@ -41,7 +41,9 @@ export class ShownRecords {
     for (const name of table.changed) {
       const [source, conflicts, position] = [table.jsonOf(name), table.conflicts.get(name), this.#positionOf(name)];
       const before = entries[position]?.name === name ? entries[position] : undefined;
-      const wanted = { name, value: source, ...(conflicts && { conflicts }) };
+      const refusal = table.editsOf(name)[0]?.refused;
+      const refused = refusal && { ...refusal, value: table.rows.get(name)?.value };
+      const wanted = { name, value: source, ...(conflicts && { conflicts }), ...(refused && { refused }) };
       if (source && before && isSameJson(source, before.source) && isSameJson(wanted, this.#copies[position]))
         before.source = source;
       else if (source || before) {

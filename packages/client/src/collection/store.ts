@@ -90,6 +90,14 @@ export class RecordStore {
     return (this.#lastRows = this.#lastRows.then(() => (this.#failures.has(ROWS) ? undefined : this.#writeRows())));
   }
 
+  /** Another tab may have removed the edit, which must not return. After a failure, the next page asks a peer again. */
+  saveRefusal(edit: Edit): void {
+    if (!this.#database) return;
+    transact(this.#database, [EDITS], "relaxed", async ({ edits }) => {
+      if (await resultOf(edits.count(edit.id))) edits.put(edit, edit.id);
+    }).catch(() => {});
+  }
+
   /** Reads the database again if it has edits that the table lacks. It never rejects. */
   async refresh(): Promise<void> {
     const database = this.#database;

@@ -15,6 +15,7 @@ import * as Y from "yjs";
 import { DELETED_RECORDS_MAX, DELETION_HOLD_MS, REMOVED_EDITS_MAX, ROW_PARTS_MAX } from "../wire/collection-limits.ts";
 import { DIGEST_LENGTH, targetOf } from "../wire/collection-protocol.ts";
 import type { CountChanges } from "../wire/collection-protocol.ts";
+import type { CollectionRecord } from "./api.ts";
 import { AsideRows } from "./aside.ts";
 import { covers } from "./updates.ts";
 import { valueOf } from "./values.ts";
@@ -63,7 +64,11 @@ export interface Edit extends Source {
   readonly earlyPatch?: string | undefined;
   /** Set if it was begun offline: an id that joining keeps. See `LocalRecords.drafts`. */
   readonly draft?: string | undefined;
+  /** A peer's last answer to the write that began with this edit. It is the only field that changes. */
+  refused?: Refusal | undefined;
 }
+
+export type Refusal = Omit<NonNullable<CollectionRecord["refused"]>, "value">;
 
 /** A record with its unsaved edits. `state` is undefined if it does not exist. */
 export interface View extends Source, Pick<Edit, "creator"> {

@@ -8,7 +8,7 @@ import { isInRemovedContainer } from "../wire/removed-container.ts";
 import { knownOf } from "./peer-rows.ts";
 import { isSameDocument } from "./table.ts";
 import type { Edit, RecordTable, Row } from "./table.ts";
-import { EMPTY_UPDATE, absorb, mergeEdits, load } from "./updates.ts";
+import { EMPTY_UPDATE, absorb, covers, mergeEdits, load } from "./updates.ts";
 
 /** Writes that travel in one request, and the edits that are saved once they all are. */
 export interface Step {
@@ -17,6 +17,8 @@ export interface Step {
   readonly edits: readonly Edit[];
   /** The write only asks for the record, which its early patches are waiting for. */
   readonly isProbe?: boolean;
+  /** The last edit that the step has considered. A later one may correct what a peer refuses. */
+  readonly through?: Edit | undefined;
 }
 
 /** `plain` has no extensions, and `short` leaves out the base where it can. */
@@ -25,6 +27,8 @@ export type Form = "plain" | "long" | "short";
 interface Run {
   readonly edits: readonly Edit[];
   readonly update: Uint8Array | undefined;
+  /** If it is not that of the first edit. */
+  readonly base?: Uint8Array;
 }
 
 /** Passes on content that the peer lacks. It merges the states itself, and so finds their conflicts. */
@@ -36,14 +40,23 @@ export function stateWrites({ name, incarnation, cluster, follower, state, parts
 export function* editSteps(table: RecordTable, name: string, form: Form): Generator<Step> {
   const [all, row] = [table.editsOf(name), table.rows.get(name)];
   if (table.hasEarlyPatches(name)) {
-    yield { name, edits: all, writes: [{ name, incarnation: 0, base: toBase64(EMPTY_UPDATE) }], isProbe: true };
+    yield {
+      name,
+      edits: all,
+      writes: [{ name, incarnation: 0, base: toBase64(EMPTY_UPDATE) }],
+      isProbe: true,
+      through: all.at(-1),
+    };
     return;
   }
   for (let at = 0; at < all.length;) {
-    const { edits, update } = runOf(all.slice(at, at + JOINED_EDITS_MAX), form);
-    const first = edits[0]!;
-    const { incarnation, cluster, follower, base, creator } = first;
-    const clients = [...new Set(edits.flatMap(({ client }) => client ?? []))];
+    const first = all[at]!;
+    const { incarnation, cluster, follower, creator, refused } = first;
+    const isInvalid = refused?.code === "invalid";
+    const candidates = all.slice(at, isInvalid ? undefined : at + JOINED_EDITS_MAX);
+    const run = (refused && deletionOf(candidates, row)) ?? runOf(candidates, form, isInvalid);
+    const { edits, update, base = first.base } = run;
+    const clients = [...new Set(edits.flatMap(({ client }) => client ?? []))].slice(-JOINED_EDITS_MAX);
     const known = form === "plain" ? undefined : knownOf(table, row);
     const isShort = form === "short" && known && update && standsForBase(row!, first, update);
     const write: Write = {
@@ -55,13 +68,25 @@ export function* editSteps(table: RecordTable, name: string, form: Form): Genera
       ...(update ? { update: toBase64(update) } : { delete: true }),
       ...(form !== "plain" && { cluster, follower, known, clients: clients.length > 1 ? clients : undefined }),
     };
-    yield { name, edits, writes: !at && row?.parts ? [...stateWrites(row, form), write] : [write] };
+    const writes = !at && row?.parts ? [...stateWrites(row, form), write] : [write];
+    yield { name, edits, writes, through: (isInvalid ? all : edits).at(-1) };
     at += edits.length;
   }
 }
 
-/** Joins the first edits into one update, so that no reader gets a value that its user has already replaced. */
-function runOf(candidates: readonly Edit[], form: Form): Run {
+/** If the user has deleted a record after refused edits, the deletion travels without them, also in its base. */
+function deletionOf(candidates: readonly Edit[], row: Row | undefined): Run | undefined {
+  const edits = candidates.slice(0, candidates.findIndex(({ update }) => !update) + 1);
+  if (edits.length < 2 || !edits.every((edit) => isSameDocument(edit, edits[0]!))) return undefined;
+  const hasSeenRow = row?.state && isSameDocument(row, edits[0]!) && covers(edits.at(-1)!.base, row.state);
+  return { edits, update: undefined, base: hasSeenRow ? row.state : edits[0]!.base };
+}
+
+/**
+ * Joins the first edits into one update, so that no reader gets a value that its user has already replaced. `isInvalid`:
+ * the first one can be saved only together with its correction, so all edits of its document are joined.
+ */
+function runOf(candidates: readonly Edit[], form: Form, isInvalid = false): Run {
   const first = candidates[0]!;
   if (!first.update || (candidates.length === 1 && first.update.length <= RECORD_WHOLE_BYTES_MAX))
     return { edits: [first], update: first.update };
@@ -75,7 +100,7 @@ function runOf(candidates: readonly Edit[], form: Form): Run {
     const vector = Y.encodeStateVector(doc);
     if (edits.length && absorb(doc, base)) {
       // The row has changed between the edits. A base that the peer must examine needs a write of its own.
-      if (form === "plain" || !cluster || edit.follower) break;
+      if (!isInvalid && (form === "plain" || !cluster || edit.follower)) break;
       updates.push(Y.diffUpdate(base, vector));
     }
     Y.applyUpdate(doc, update);
@@ -85,7 +110,7 @@ function runOf(candidates: readonly Edit[], form: Form): Run {
   const update = mergeEdits(first.base, updates);
   // Joining must not make a write too large for a peer or a proxy.
   const fits = edits.length === 1 || update.length <= RECORD_BATCH_BYTES + edits.at(-1)!.update!.length;
-  return fits ? { edits, update } : runOf(edits.slice(0, edits.length >> 1), form);
+  return fits || isInvalid ? { edits, update } : runOf(edits.slice(0, edits.length >> 1), form);
 }
 
 /** Whether a peer that has the row can do without the edit's base. */
