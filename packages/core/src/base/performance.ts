@@ -3,3 +3,10 @@ import hooks from "node:perf_hooks";
 
 // Copied, because Sinon replaces the global object and also the method of this module's object.
 export const performance: { now(): number } = { now: hooks.performance.now.bind(hooks.performance) };
+
+const { nodeTiming } = hooks.performance;
+
+/** The total time that this thread's event loop has spent waiting for work. */
+export function idleMs(): number {
+  return nodeTiming.idleTime;
+}

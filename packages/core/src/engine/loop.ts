@@ -1,7 +1,7 @@
 /**
  * The event loop that drives the engine. Events are queued, and once per turn of Node's event loop the whole queue is
  * processed as one step. This gives group commit: the next batch accumulates during a commit, and an idle peer adds no
- * delay. While many users type, their keystrokes wait a few milliseconds for a shared step (`relay/step-pacer.ts`).
+ * delay. On a peer near its limit, keystrokes wait a few milliseconds for a shared step (`relay/step-pacer.ts`).
  *
  * On a slow disk, a step's commit is synced in the thread pool (`store/sync-schedule.ts`). The loop holds the step's
  * effects until then. Sockets are still accepted and read meanwhile, and their events form the next batch.
@@ -22,7 +22,7 @@ import { StepPacer, holdUntilSynced } from "@yarrow/relay";
 import type { AwarenessStep, SessionEffect, SessionEvent } from "@yarrow/relay";
 import { clearImmediate, clearTimeout, setImmediate, setTimeout, withoutContext } from "../base/background.ts";
 import { BACKLOG_BYTES_MAX } from "../base/limits.ts";
-import { performance } from "../base/performance.ts";
+import { idleMs, performance } from "../base/performance.ts";
 import type { SyncSchedule } from "../store/sync-schedule.ts";
 
 export type Input = Event | SessionEvent;
@@ -111,7 +111,7 @@ export class Loop {
 
   constructor(options: LoopOptions) {
     this.#options = options;
-    this.#pacer = options.pacer ?? new StepPacer();
+    this.#pacer = options.pacer ?? new StepPacer(idleMs);
     options.syncs.attach({
       wake: () => this.#schedule(),
       resume: () => this.#guard(() => this.#resume()),
