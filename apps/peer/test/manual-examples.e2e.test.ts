@@ -45,7 +45,7 @@ function findExamples(page: string, markdown: string) {
 }
 
 /** Returns the compiler's errors, each with the page and line of its example. */
-async function typeCheck(examples: ReturnType<typeof findExamples>): Promise<string[]> {
+async function typeCheck(examples: ReturnType<typeof findExamples>, strict = false): Promise<string[]> {
   const project = mkdtempSync(join(folder, "check-"));
   for (const [index, { language, code }] of examples.entries()) {
     // The DOM has a global `name` of another type, and in the browser `peer` is an address.
@@ -64,7 +64,7 @@ async function typeCheck(examples: ReturnType<typeof findExamples>): Promise<str
     module: "preserve",
     noEmit: true,
     skipLibCheck: true,
-    strict: false,
+    strict,
     types: ["node"],
   };
   writeFileSync(join(project, "tsconfig.json"), JSON.stringify({ compilerOptions }));
@@ -108,6 +108,36 @@ test("the results of writeRecords have a token, unless an entry is typed as a de
     // @ts-expect-error
     (await peer.writeRecords([{ name, delete: true }]))[0].token;`;
   expect(await typeCheck([{ where: "records", language: "ts", code }])).toEqual([]);
+});
+
+test("records and the URL of a listening peer are typed, and variables still hold any peer", async () => {
+  const code = `import { createPeer } from "@yarrow/core";
+    import type { JsonRecord, Peer, RecordDeletion } from "@yarrow/core";
+    interface Order { total: number; status: "open" | "paid"; buyer?: { name: string; town: string }; tags: string[] }
+    let office = await createPeer({ data: "a", listen: "127.0.0.1:0" });
+    const url: string = office.url;
+    const shop = await createPeer({ data: "b", peers: [office.url] });
+    // @ts-expect-error
+    const none: string = shop.url;
+    const general: Peer = office;
+    [office].push(shop, general);
+    office = shop;
+    const wrapper: typeof createPeer = (options) => createPeer(options);
+    const total: number | undefined = (await shop.record<Order>("a"))?.value.total;
+    await shop.writeRecords<Order>([
+      { name: "a", value: { status: "paid", buyer: { town: null }, tags: ["x"] }, exists: true },
+      { name: "b", delete: true },
+    ]);
+    const patches = ["a"].map((name) => ({ name, value: { total: 1 }, exists: true }));
+    (await shop.writeRecords(patches))[0].token;
+    // @ts-expect-error
+    await shop.writeRecords<Order>([{ name: "a", value: { total: "1" } }]);
+    // @ts-expect-error
+    await shop.writeRecords<Order>([{ name: "a", value: { totl: 1 } }]);
+    await shop.writeRecords<JsonRecord | RecordDeletion>([{ name: "a", value: { n: 1 } }, { name: "b", delete: true }]);
+    (await shop.writeRecords<JsonRecord<Order>>([{ name: "a", value: { total: 1 } }]))[0].token;
+    const generic = <T extends JsonRecord>(rows: T[]) => shop.writeRecords(rows);`;
+  expect(await typeCheck([{ where: "types", language: "ts", code }], true)).toEqual([]);
 });
 
 const programs = examples.filter(({ code }) => code.startsWith("const peer = await createPeer({ data:"));

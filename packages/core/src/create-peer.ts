@@ -61,6 +61,11 @@ const ISOLATED =
  * YARROW_CLUSTER_MISMATCH, YARROW_STORE_LOCKED, YARROW_STORE_NEWER, YARROW_STORE_CORRUPT, YARROW_SQLITE_UNSUPPORTED,
  * YARROW_DISK_SPACE_LOW, YARROW_NODE_UNSUPPORTED.
  */
+export function createPeer<Doc = Y.Doc>(
+  options: PeerOptions<Doc> & { readonly listen: string },
+): Promise<Peer<Doc, string>>;
+/** Starts a peer that may not listen, and then has no `url`. */
+export function createPeer<Doc = Y.Doc>(options: PeerOptions<Doc>): Promise<Peer<Doc>>;
 export async function createPeer<Doc = Y.Doc>(options: PeerOptions<Doc>): Promise<Peer<Doc>> {
   // The peer outlives the request in which a framework may create it.
   const peer = await withoutContext(() => open(options as PeerOptions));

@@ -15,6 +15,7 @@ import { LinkAdmin } from "./engine/link-admin.ts";
 import { importedFileName } from "./features/lineage/export-files.ts";
 import { renamedTo } from "./features/lineage/renamed-to.ts";
 import { listRecords } from "./features/records/list-records.ts";
+import { recordOf } from "./features/records/stored-records.ts";
 import { writeRecords } from "./features/records/write-records.ts";
 import { revocationTokens } from "./features/revocations/tokens.ts";
 import { missingPeers } from "./members/missing-peers.ts";
@@ -93,6 +94,7 @@ function documentMethods(running: PeerContext) {
       return handle;
     },
     show: (name, options) => showDocument(running, name, options),
+    record: async (name) => recordOf(await showDocument(running, name)),
     read: (...request) => content.read(...request),
     write: (...request) => content.write(...request),
     seed: (...request) => features.seeds.seed(...request),

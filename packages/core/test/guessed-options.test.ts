@@ -10,7 +10,7 @@ const INVALID = { code: "YARROW_CONFIG_INVALID" };
 
 /** The methods that store nothing. Any other, also a new one, must be in `WRITES`. */
 const READS =
-  `show read renamedTo history versions openVersion files readFile authors waitFor documents changes search records
+  `show read record renamedTo history versions openVersion files readFile authors waitFor documents changes search records
   keptEdits conflicts verify waitUntilFresh quarantined query cursor at status counters recheck space handleUpgrade handleRequest
   fetch on close`.split(/\s+/);
 

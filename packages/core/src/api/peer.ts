@@ -38,7 +38,9 @@ import type { PeerVerifyReport, SpaceList } from "./spaces.ts";
 import type { PeerStatus } from "./status.ts";
 
 /** An embedded peer. Close it, or declare it with `await using`. */
-export interface Peer<Doc = Y.Doc>
+// `Listen` is the type of the option `listen`. With `any`, one variable can hold peers that listen and peers that do not.
+// oxlint-disable-next-line typescript/no-explicit-any
+export interface Peer<Doc = Y.Doc, Listen = any>
   extends
     AsyncDisposable,
     PastMethods<Doc>,
@@ -53,7 +55,7 @@ export interface Peer<Doc = Y.Doc>
   readonly peerId: PeerId;
   readonly processId: ProcessId;
   /** The URL for clients and peers, `ws://host:port`. Undefined if the peer does not listen. */
-  readonly url: string | undefined;
+  readonly url: string | (Listen extends string ? never : undefined);
   /** The URL for metrics and status, `http://host:port`. Undefined without the `admin` option. */
   readonly adminUrl: string | undefined;
   /** `http://host:port` of the `metricsListen` address, while it is bound. */

@@ -49,6 +49,20 @@ export interface WrittenRecord {
   readonly token: string;
 }
 
+/** Any of the value's fields, also of nested objects. `null` removes a field, and an array is given whole. */
+type MergePatch<Value> = { readonly [Key in keyof Value]?: FieldPatch<Value[Key]> | null };
+type FieldPatch<Value> = Value extends readonly unknown[]
+  ? Readonly<Value>
+  : Value extends object
+    ? MergePatch<Value>
+    : Value;
+
+/** A JSON merge patch for a record of the type `Value`. */
+export interface RecordPatch<Value = object> extends JsonRecord<object & MergePatch<Value>> {
+  /** If true, the patch fails instead of creating a record that this peer does not have. False is refused. */
+  readonly exists?: boolean | undefined;
+}
+
 /** In place of a record, this deletes its document. */
 export interface RecordDeletion {
   readonly name: string;
@@ -74,7 +88,16 @@ type ResultOf<Entry> = Entry extends { readonly value: unknown }
     ? WrittenRecord
     : DeletedRecord;
 
+/** The type argument of `writeRecords` describes the values, or else whole entries, whose values are not checked. */
+type ValueOf<Type> = unknown extends Type
+  ? object
+  : Type extends JsonRecord<object> | RecordDeletion
+    ? object
+    : NoInfer<Type>;
+
 export interface RecordMethods {
+  /** Reads one record, or resolves to undefined if it does not exist. Errors: YARROW_DOCUMENT_QUARANTINED. */
+  record<Value = Record<string, unknown>>(name: string): Promise<JsonRecord<Value> | undefined>;
   /**
    * Yields records in order of name or of `sort`, with every write that this peer has acknowledged. Errors: YARROW_CONFIG_INVALID;
    * YARROW_DOCUMENT_QUARANTINED after the last record, if some could not be read; with `where` or `sort`, those of `query`.
@@ -85,8 +108,11 @@ export interface RecordMethods {
    * succeeds or fails by itself, and the results are in the same order. Errors: a `RecordsFailedError` with all results
    * if any has failed; YARROW_FOLLOWER.
    */
-  writeRecords<Entry = JsonRecord<object>>(
-    records: readonly (JsonRecord<object> | (Entry & RecordDeletion))[],
+  writeRecords<
+    Type = unknown,
+    Entry = Type extends JsonRecord<object> ? Type : unknown extends Type ? Type : RecordDeletion,
+  >(
+    records: readonly (RecordPatch<ValueOf<Type>> | (Entry & RecordDeletion))[],
     options?: Omit<WriteOptions, "expects">,
   ): Promise<readonly (WrittenRecord | ResultOf<Entry>)[]>;
 }

@@ -30,6 +30,7 @@ const PAGE = ["prefix", "after", "limit"] as const;
 const SIGNATURES: Readonly<Record<CheckedMethod, Signature>> = {
   open: writes(1, "signal", "principal"),
   show: reads(1, "as"),
+  record: reads(1),
   read: reads(1, "format", "root", "version"),
   write: writes(2, ...WRITE, "format", "root", "base", "dryRun", "append", "shared", "check", "lossy"),
   seed: writes(2, ...WRITE),

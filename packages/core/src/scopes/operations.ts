@@ -48,6 +48,7 @@ export const OPERATIONS = {
   open: { scope: "name", reloads: true, edits: true },
   show: { scope: "name", routes: ["GET /documents/{name}"] },
   read: { scope: "name" },
+  record: { scope: "name" },
   write: {
     scope: "name",
     edits: true,

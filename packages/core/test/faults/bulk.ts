@@ -25,7 +25,7 @@ export async function writeInBulk({ sites, peer, name, user, random, ledger }) {
   };
 }
 
-/** Creates two records, and deletes them in one call. `wrongLists` checks that they stay deleted. */
+/** Creates two records, deletes them, and patches them if they exist. `wrongLists` checks that they stay deleted. */
 export async function deleteInBulk({ peer, name, user, ledger }) {
   const names = [0, 1].map((index) => `${name}/deleted-${ledger.bulkDeletions.length}-${index}`);
   const acknowledged = [];
@@ -36,11 +36,14 @@ export async function deleteInBulk({ peer, name, user, ledger }) {
       .writeRecords(records, { principal: user })
       .catch((error) => error.results ?? Promise.reject(error));
     if (more.delete) acknowledged.push(...results.flatMap((result) => (result.changed ? result.name : [])));
-    const failed = results.find(({ code }) => code);
+    const failed = results.find(({ code }) => code && !(more.exists && code === "YARROW_DOCUMENT_NOT_FOUND"));
     if (failed) throw new YarrowError(failed.code, failed.error);
   };
   await send(peer, { value: { mistaken: true } });
-  return (at) => send(at, { delete: true });
+  return async (at) => {
+    await send(at, { delete: true });
+    await send(at, { value: { migrated: true }, exists: true });
+  };
 }
 
 /** A list reads most records without Yjs, and must give the same values whatever has happened to them. */

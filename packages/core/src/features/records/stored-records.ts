@@ -4,8 +4,9 @@ import { YarrowError } from "@yarrow/protocol";
 import { ifWhole, isLost, mergeUpdates } from "@yarrow/replica";
 import type { DocumentRow, Store } from "@yarrow/replica";
 import { jsonValue, readRoots } from "@yarrow/replica/content";
-import type { RootContent } from "../../api/documents.ts";
+import type { DocumentDetail, RootContent } from "../../api/documents.ts";
 import type { Peer } from "../../api/peer.ts";
+import type { JsonRecord } from "../../api/records.ts";
 import { readUpdates } from "../../companions/read-stored.ts";
 
 /** The JSON of a document that has no JSON root `data`. A page shows it as an empty object. */
@@ -39,6 +40,13 @@ export async function readInWorker(
     unreadable.push(name);
     return undefined;
   }
+}
+
+/** See `Peer.record`. */
+export function recordOf<Value>(document: DocumentDetail | undefined): JsonRecord<Value> | undefined {
+  if (document?.state !== "alive") return undefined;
+  const value = JSON.parse(shownValue(valueOf(document.roots))) as Value;
+  return { name: document.name, value, ...(document.incomplete && { incomplete: true }) };
 }
 
 function valueOf({ data }: Readonly<Record<string, RootContent>>): string {

@@ -18,6 +18,7 @@ export interface WriteParts {
   readonly writer: Writer;
   readonly content: PeerContent;
   readonly loader: Loader | undefined;
+  readonly show: (name: string) => Promise<unknown>;
   /** Throws unless the peer is open and serves the name. */
   readonly enter: (name: string) => void;
   /** Resolves to whether the document existed. */
@@ -74,15 +75,17 @@ export async function writeEach(
   const [order, asking] = [new NameLocks(), new NameLocks()];
   const write = async (index: number, name: string, onCommitted: () => void): Promise<Result> => {
     try {
-      const source = sourceOf(records[index]);
+      const patch = patchOf(records[index]);
       const lane = String(index % RECORDS_ASKING_MAX);
-      if (source === undefined) {
+      if (patch === undefined) {
         await asking.hold(lane, undefined, () => admitDeletion(name, request, signal));
         return { name, changed: await parts.delete(name) };
       }
       const principal = await asking.hold(lane, undefined, () => admit(parts, name, request, signal));
       const options = { ...PATCH, isImport, principal, copies, timeoutMs, signal, onCommitted };
-      const { changed, token } = await parts.content.writeSource(name, source, options);
+      const { changed, token } = await parts.content
+        .writeSource(name, patch.source, { ...options, expects: patch.expects })
+        .catch((error: unknown) => failPatch(parts, name, error));
       return { name, changed, token };
     } catch (error) {
       signal?.throwIfAborted();
@@ -114,10 +117,18 @@ export function namesOf(records: readonly unknown[]): string[] {
   return Array.from(records, (record?: Partial<JsonRecord>) => (typeof record?.name === "string" ? record.name : ""));
 }
 
-/** Returns the JSON of a patch, or undefined for a deletion. */
-function sourceOf(record: unknown): string | undefined {
-  const fields = (typeof record === "object" ? (record ?? {}) : {}) as Partial<JsonRecord> & { delete?: unknown };
-  const { name, value, delete: isDeletion, ...others } = fields;
+/** The only precondition of a patch is that its record exists. */
+async function failPatch({ show }: WriteParts, name: string, error: unknown): Promise<never> {
+  if (!(error instanceof YarrowError) || error.code !== "YARROW_DOCUMENT_CHANGED") throw error;
+  // This throws for a record that a damaged disk has lost, which must not be reported as deleted.
+  await show(name);
+  throw new YarrowError("YARROW_DOCUMENT_NOT_FOUND", `${name} does not exist, and its patch has "exists": true`);
+}
+
+/** Returns the JSON of a patch with its precondition, or undefined for a deletion. */
+function patchOf(record: unknown): { readonly source: string; readonly expects: "*" | undefined } | undefined {
+  const fields = (typeof record === "object" ? (record ?? {}) : {}) as Record<string, unknown>;
+  const { name, value, delete: isDeletion, exists, ...others } = fields;
   if (typeof name !== "string") throw new YarrowError("YARROW_NAME_INVALID", "a record needs a name that is a string");
   checkName(name);
   const [other] = Object.keys(others);
@@ -125,11 +136,13 @@ function sourceOf(record: unknown): string | undefined {
     const message = `a record has only a name and a value; move ${JSON.stringify(other.slice(0, 80))} into the value`;
     throw new YarrowError("YARROW_CONTENT_INVALID", message);
   }
+  if (exists !== undefined && (exists !== true || isDeletion !== undefined))
+    throw new YarrowError("YARROW_CONTENT_INVALID", '"exists" can only be true, and only in a record with a value');
   if (isDeletion === true && value === undefined) return undefined;
   if (isDeletion !== undefined)
     throw new YarrowError("YARROW_CONTENT_INVALID", 'a record has either a value or "delete": true, and not both');
   const source = stringifyJson(value, true);
-  if (source.startsWith("{")) return source;
+  if (source.startsWith("{")) return { source, expects: exists === true ? "*" : undefined };
   throw new YarrowError("YARROW_CONTENT_INVALID", "the value of a record must be a JSON object");
 }
 

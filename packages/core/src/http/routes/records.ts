@@ -28,6 +28,7 @@ const patch = z.unknown().meta({
   properties: {
     name: { type: "string" },
     value: { type: "object", additionalProperties: true, description: "A JSON merge patch." },
+    exists: { const: true, description: "With `value`: fail instead of creating a record that does not exist." },
     delete: {
       const: true,
       description: "Instead of `value`: delete the document, which needs the right to manage it.",

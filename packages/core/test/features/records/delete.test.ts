@@ -60,3 +60,31 @@ it("[BLK10] the edits of a site that was cut off from a deletion in bulk become 
   await expect.poll(() => office.conflicts()).toMatchObject([{ name: "items/0001", kind: "deleted" }]);
   expect(await list(shop)).toEqual([]);
 });
+
+it("[BLK12] a patch with exists changes a record, but neither creates nor revives one", async () => {
+  const peer = await startPeer({ authorize: () => ({ user: "ann", access: "manage" }) });
+  await peer.writeRecords(["kept", "gone"].map((name) => ({ name, value: { old: 1 } })));
+  const patch = (name, value = { fresh: 1 }) => ({ name, value, exists: true });
+  const missing = [patch("gone"), patch("gone", {}), patch("never"), patch("never", { long: "x".repeat(200_000) })];
+  const invalid = [
+    { ...patch("never"), exists: false },
+    { ...deletionOf("kept"), exists: true },
+  ];
+  const { json } = await post(peer.url, {}, [patch("kept"), patch("kept"), deletionOf("gone"), ...missing, ...invalid]);
+  expect(outcomesOf(json.results)).toEqual([
+    ...[true, false, true],
+    ...missing.map(() => "YARROW_DOCUMENT_NOT_FOUND"),
+    ...invalid.map(() => "YARROW_CONTENT_INVALID"),
+  ]);
+  const records = await Promise.all(["kept", "gone", "never"].map((name) => peer.record(name)));
+  expect(records).toStrictEqual([{ name: "kept", value: { fresh: 1, old: 1 } }, undefined, undefined]);
+});
+
+it("[BLK12] a deletion wins over a patch with exists that is being prepared", async () => {
+  const peer = await startPeer();
+  const records = numbered("", 20);
+  await peer.writeRecords(records);
+  const patches = records.map(({ name }, index) => ({ name, value: { text: "x".repeat(index ** 4) }, exists: true }));
+  await Promise.allSettled([peer.writeRecords(patches), ...records.map(({ name }) => peer.delete(name))]);
+  expect(await list(peer)).toEqual([]);
+});
