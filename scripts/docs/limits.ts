@@ -32,6 +32,7 @@ const CHAPTERS: readonly { readonly title: string; readonly about?: string; read
   },
   { title: "Content and streams", modules: /^packages\/(?:content\/src|core\/src\/features\/content)\/limits\.ts$/ },
   { title: "Queries", modules: /^packages\/core\/src\/(?:\w+\/)*query-limits\.ts$/ },
+  { title: "Validation rules", modules: /^packages\/replica\/src\/rules\/limits\.ts$/ },
   { title: "Records", modules: /^packages\/core\/src\/features\/records\/limits\.ts$/ },
   { title: "Conflicts", modules: /^packages\/core\/src\/features\/conflicts\/limits\.ts$/ },
   { title: "Collections", modules: /^packages\/client\/src\/wire\/collection-limits\.ts$/ },

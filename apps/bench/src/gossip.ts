@@ -154,7 +154,7 @@ class Run {
     const stateVector = Y.encodeStateVector(doc);
     this.#mesh.give(peer, { type: "attach", subscriber, name: nameOf(index), stateVector });
     doc.on("update", (update: Uint8Array) =>
-      this.#mesh.give(peer, { type: "edit", subscriber, update, principal: "" }),
+      this.#mesh.give(peer, { type: "edit", subscriber, by: "peer", update, principal: "" }),
     );
     return { peer, doc, subscriber };
   }

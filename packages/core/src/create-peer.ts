@@ -41,6 +41,7 @@ import { DATABASE_FILE, hasOtherNames, isCutToNothing } from "./store/database-f
 import { networkDiskUnder } from "./store/network-disk.ts";
 import { recordBoot } from "./store/open-store.ts";
 import type { SqliteStore } from "./store/sqlite-store.ts";
+import { createRules } from "./engine/write-rules.ts";
 
 interface Opened {
   readonly store: SqliteStore;
@@ -195,6 +196,7 @@ function assemble(options: CheckedOptions, opened: Opened): RunningPeer {
     compression: options.compression ? zlibCompression : undefined,
     config: { ...replicaBudgets(), ...options.config },
     copies: options.copies,
+    rules: createRules(options.validate, options.log, clock),
     now: clock(),
     beforeRead: () => store.syncs.beforeRead(),
     olderThan: (ageMs) => archive?.holdBack(times.olderThan(ageMs)) ?? times.olderThan(ageMs),

@@ -6,7 +6,7 @@
 import { YarrowError } from "@yarrow/protocol";
 import type { Role } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
-import type { Fact, Replica, RoleSet, SetRole } from "@yarrow/replica";
+import type { Actor, Fact, Replica, RoleSet, SetRole } from "@yarrow/replica";
 import type { Conflict } from "./api/conflicts.ts";
 import type { CopyResult } from "./api/copy.ts";
 import type { KeptVersion } from "./api/versions.ts";
@@ -19,7 +19,6 @@ import { PeerConflicts } from "./features/conflicts/peer-conflicts.ts";
 import { LargeWork } from "./features/content/large-work.ts";
 import { PeerContent } from "./features/content/peer-content.ts";
 import { DocumentCopier } from "./documents/copy.ts";
-import type { CopyOptions } from "./documents/copy.ts";
 import { listDocuments } from "./documents/document-detail.ts";
 import type { HandleHost } from "./documents/document-handle.ts";
 import { Erasures } from "./documents/erasures.ts";
@@ -45,7 +44,7 @@ import { erasedFilesOf } from "./features/lineage/file-owners.ts";
 import { KeptEdits } from "./features/lineage/kept-edits.ts";
 import { Finisher } from "./features/lineage/finisher.ts";
 import { rename } from "./features/lineage/rename.ts";
-import type { RenameParts } from "./features/lineage/rename.ts";
+import type { RenameOptions, RenameParts } from "./features/lineage/rename.ts";
 import { StaleEdits } from "./features/lineage/stale-edits.ts";
 import type { CheckedOptions } from "./options.ts";
 import type { Queries } from "./features/query/queries.ts";
@@ -107,7 +106,7 @@ export class Features {
     const settled = (): Promise<void> => host.settled();
     const tasks = (this.tasks = new TaskRunner({ ...parts, folder: options.folder, settled }));
     this.#olderPeers = new OlderPeers(replica, clock);
-    const writer = (this.writer = new Writer(host, options.copies));
+    const writer = (this.writer = new Writer(host, options.copies, (name) => replica.hasRule(name)));
     const queue = (this.queue = new NameQueue(store, parts.problems, parts.scheduler));
     const [hasOlderPeers, oldestRelease] = [this.#olderPeers.exist, () => this.#olderPeers.oldest()];
     const shared = { ...parts, writer, queue, tasks, settled, handles: host, hasOlderPeers, oldestRelease };
@@ -173,15 +172,17 @@ export class Features {
   readonly files = (): Promise<PeerFiles> =>
     (this.#files ??= import("./features/files/peer-files.ts").then(({ PeerFiles }) => PeerFiles.load(this.#forFiles)));
 
-  readonly rename = (from: string, to: string, options?: CopyOptions): Promise<CopyResult> =>
+  readonly rename = (from: string, to: string, options: RenameOptions): Promise<CopyResult> =>
     rename(this.#shared, from, to, options);
 
   /** Resolves to true if the document existed. */
-  readonly delete = async (name: string, expects?: string): Promise<boolean> => {
+  readonly delete = async (name: string, by: Actor, expects?: string): Promise<boolean> => {
     checkName(name);
     this.#shared.assertMayDelete(name);
+    // A rule must see the content that the application has.
+    if (this.writer.hasRule(name) && this.loader?.isNeeded(name) === true) await this.loader.load(name);
     if (this.loader !== undefined && (await this.loader.deleteUnloaded(name, expects))) return true;
-    return this.writer.delete({ name, expects, ending: "deleted" });
+    return this.writer.delete({ name, by, expects, ending: "deleted" });
   };
 
   /** Call it before accepting edits, which may need the disk space of the previous process's unfinished uploads. */

@@ -43,6 +43,8 @@ import type { Delays } from "./base/delays.ts";
 import { LOADS_RUNNING_MAX, LOAD_TIMEOUT_MS } from "./features/loading/load-limits.ts";
 import type { LoadHook } from "./features/loading/hook-calls.ts";
 import { chooseYjs } from "./documents/yjs-module.ts";
+import { checkRules } from "./engine/write-rules.ts";
+import type { RuleList } from "./engine/write-rules.ts";
 
 export interface CheckedOptions {
   /** Absolute. */
@@ -80,6 +82,7 @@ export interface CheckedOptions {
   /** Undefined: authentication is off. */
   readonly authorize: Authorize | undefined;
   readonly load: LoadHook | undefined;
+  readonly validate: RuleList;
   readonly durability: "full" | "normal";
   readonly copies: CopiesPolicy;
   /** Undefined: there is no list of trusted peer keys. */
@@ -147,6 +150,7 @@ const OPTIONS: { readonly [option in keyof Required<PeerOptions>]: true } = {
   allowOrigins: true,
   authorize: true,
   load: true,
+  validate: true,
   tls: true,
   userLimits: true,
   behindProxy: true,
@@ -230,6 +234,7 @@ export function checkOptions(options: PeerOptions): CheckedOptions {
     insecureLinks: options.insecureLinks === true,
     authorize: checkFunction("authorize", options.authorize) ?? undefined,
     load: checkLoad(options.load),
+    validate: checkRules(options.validate),
     durability: synchronous,
     copies,
     trust: options.trust === undefined ? undefined : new TrustedKeys(checkText("trust", options.trust)),

@@ -19,6 +19,8 @@ import type { PeerBackend } from "./server/hosting.ts";
 import { DISK_STALLED } from "./store/disk-stall.ts";
 import { listKeptByOperator } from "./store/old-files.ts";
 import type { PeerContext } from "./peer-context.ts";
+import { importState } from "./documents/import-state.ts";
+import { importedFileName } from "./features/lineage/export-files.ts";
 
 /** The first protocol version with erasure. Older peers treat an erasure as a deletion. */
 const ERASING_PROTOCOL = 4;
@@ -75,6 +77,15 @@ export async function showDocument(
   return detail;
 }
 
+/** See `Peer.importState`. */
+export function importDocument(
+  { parts: { store }, services: { features, bridge } }: PeerContext,
+  ...request: Parameters<Sources["importState"]>
+): ReturnType<Peer["importState"]> {
+  const fileName = (name: string, companion: string) => importedFileName(store, name, companion);
+  return importState({ writer: features.writer, store, assertMayDelete: bridge.assertMayDelete, fileName }, ...request);
+}
+
 export function recordParts(running: PeerContext): Sources["records"] {
   const { names, queries, features } = running.services;
   const { writer, content, loader } = features;
@@ -88,9 +99,9 @@ export function recordParts(running: PeerContext): Sources["records"] {
     show: (name) => showDocument(running, name),
     synced: () => running.synced(),
     enter: (name) => running.enter(OPERATIONS.write, name),
-    delete: (name) => {
+    delete: (name, by) => {
       running.enter(OPERATIONS.delete, name);
-      return features.delete(name);
+      return features.delete(name, by);
     },
   };
 }
@@ -133,6 +144,7 @@ function createSources(running: PeerContext): Sources {
     peer,
     names,
     mergeUpdate: (...request) => importUpdate({ writer, pool: services.pool }, ...request, MIXED_SENDER),
+    importState: (...request) => importDocument(running, ...request),
     deleteDocument: services.features.delete,
     copier,
     rename: services.features.rename,

@@ -8,11 +8,9 @@ import { compactPeer } from "./compact-peer.ts";
 import { checkPageLimit, listDocuments } from "./documents/document-detail.ts";
 import { LiveDocument } from "./documents/document-handle.ts";
 import { checkTimeout, waitForToken, waitUntilFresh } from "./documents/fresh-reads.ts";
-import { importState } from "./documents/import-state.ts";
 import { importUpdate } from "./documents/import-update.ts";
 import { checkPrincipal } from "./documents/writer.ts";
 import { LinkAdmin } from "./engine/link-admin.ts";
-import { importedFileName } from "./features/lineage/export-files.ts";
 import { renamedTo } from "./features/lineage/renamed-to.ts";
 import { listRecords } from "./features/records/list-records.ts";
 import { recordOf } from "./features/records/stored-records.ts";
@@ -20,12 +18,13 @@ import { writeRecords } from "./features/records/write-records.ts";
 import { revocationTokens } from "./features/revocations/tokens.ts";
 import { missingPeers } from "./members/missing-peers.ts";
 import type { PeerContext } from "./peer-context.ts";
-import { finishErasure, recordParts, showDocument } from "./peer-backend.ts";
+import { finishErasure, importDocument, recordParts, showDocument } from "./peer-backend.ts";
 import { createStatusReader } from "./peer-status.ts";
 import { withOptionChecks } from "./scopes/method-options.ts";
 import { callMethod, createRoutedMethods, OPERATIONS, OTHER_OPERATIONS } from "./scopes/operations.ts";
 import type { RoutedMethod } from "./scopes/operations.ts";
 import { findRetained } from "./store/old-files.ts";
+import { asOperator, operator } from "./documents/actor.ts";
 
 type Methods = Pick<Peer, RoutedMethod>;
 
@@ -84,27 +83,24 @@ export function createPeerMethods(running: PeerContext): Peer {
 
 function documentMethods(running: PeerContext) {
   const { store, hosting } = running.parts;
-  const { handleHost: handles, features, pool, sessions, bridge, requests } = running.services;
+  const { handleHost: handles, features, pool, sessions, requests } = running.services;
   const { writer, history, versions, content, copier } = features;
   return {
     open: async (name, options = {}) => {
       options.signal?.throwIfAborted();
-      const handle = new LiveDocument(handles, name, checkPrincipal(options.principal));
+      const handle = new LiveDocument(handles, name, checkPrincipal(options.principal), operator(options.principal));
       await handle.opened(options.signal);
       return handle;
     },
     show: (name, options) => showDocument(running, name, options),
     record: async (name) => recordOf(await showDocument(running, name)),
     read: (...request) => content.read(...request),
-    write: (...request) => content.write(...request),
-    seed: (...request) => features.seeds.seed(...request),
-    importUpdate: (name, update, options) => importUpdate({ writer, pool }, name, update, options) as Promise<never>,
-    importState: (...request) => {
-      const { assertMayDelete } = bridge;
-      const fileName = (name: string, companion: string) => importedFileName(store, name, companion);
-      return importState({ writer, store, assertMayDelete, fileName }, ...request);
-    },
-    delete: (name) => features.delete(name),
+    write: (name, value, options) => content.write(name, value, asOperator(options)),
+    seed: (name, value, options) => features.seeds.seed(name, value, asOperator(options)),
+    importUpdate: (name, update, options) =>
+      importUpdate({ writer, pool }, name, update, asOperator(options)) as Promise<never>,
+    importState: (name, state, options) => importDocument(running, name, state, asOperator(options)),
+    delete: (name) => features.delete(name, operator()),
     erase: async (name, options = {}) => {
       if (features.loader !== undefined) await features.loader.deleteUnloaded(name, options.expects);
       const both = hosting && (await hosting.eraseWithOldCopy(name, options));
@@ -113,8 +109,8 @@ function documentMethods(running: PeerContext) {
       const was = await features.erasures.erase(name, options.expects);
       return { was, ...(await finishErasure(running, name, options)), ...(removedFile && { removedFile }) };
     },
-    copy: (...request) => copier.copy(...request),
-    rename: features.rename,
+    copy: (from, to, options) => copier.copy(from, to, asOperator(options)),
+    rename: (from, to, options) => features.rename(from, to, { ...asOperator(options), sourceBy: operator() }),
     renamedTo: async (name, { clients } = {}) => {
       await handles.settled();
       await running.synced();
@@ -125,11 +121,11 @@ function documentMethods(running: PeerContext) {
       return features.kept.list(options, checkPageLimit(options.limit), (name) => running.services.names.has(name));
     },
     history: (...request) => history.history(...request),
-    revert: (...request) => history.revert(...request),
+    revert: (name, to, options) => history.revert(name, to, asOperator(options)),
     saveVersion: (...request) => versions.save(...request),
     versions: (name) => versions.list(name),
     openVersion: (...request) => versions.open(...request),
-    restoreVersion: (...request) => features.conflicts.restoreVersion(...request),
+    restoreVersion: (name, id, options) => features.conflicts.restoreVersion(name, id, asOperator(options)),
     removeVersion: (...request) => versions.remove(...request),
     addFile: async (...request) => (await features.files()).add(...request),
     files: async (...request) => (await (await features.files()).list(...request)).map(({ info }) => info),
@@ -139,7 +135,7 @@ function documentMethods(running: PeerContext) {
       return files.remove(name, await files.find(name, id, options));
     },
     conflicts: (options) => features.conflicts.list(options),
-    restoreConflict: (name, id, options) => features.conflicts.restore(name, id, options),
+    restoreConflict: (name, id, options) => features.conflicts.restore(name, id, asOperator(options)),
     dismissConflict: (...request) => features.conflicts.dismiss(...request),
     dismissConflicts: (options) => features.conflicts.dismissAll(options),
     authors: (...request) => versions.authors(...request),

@@ -329,7 +329,7 @@ export class PeerServices {
       stateless: (message) => this.listeners.emit("stateless", message),
       conflicts: this.#conflictWatch,
       staleEdits: () => this.features.staleEdits,
-      mayWrite: async (...question) => this.authentication?.grants.mayWrite(...question) ?? true,
+      mayWrite: async (...question) => this.authentication?.grants.mayWrite(...question) ?? "write",
       spoke: (session) => this.bridge.opened(session),
       closed: (session, id, hasSpoken) => {
         this.authentication?.grants.release(id);

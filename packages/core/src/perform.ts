@@ -40,6 +40,7 @@ export function perform(effect: Output, targets: Targets): void {
     case "rebound":
       return targets.handles.perform(effect);
     case "admitted":
+    case "refused":
     case "presence":
     case "presence-lost":
     case "presence-wanted":

@@ -57,6 +57,11 @@ export type YarrowErrorCode =
    * because the document has changed on this peer. Nothing was written. Read the document again and retry.
    */
   | "YARROW_DOCUMENT_CHANGED"
+  /**
+   * A rule of the `validate` option has refused the write (HTTP 422), and nothing of it was stored. The message has the
+   * rule's reason. Correct the content, or write as a user who may make this change.
+   */
+  | "YARROW_WRITE_REFUSED"
   /** The target of a copy or rename already exists. Nothing was written. Choose another name, or delete it first. */
   | "YARROW_DOCUMENT_EXISTS"
   /**

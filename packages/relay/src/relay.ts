@@ -378,6 +378,7 @@ export class Relay {
       type: "edit",
       subscriber: id,
       update,
+      by: { user: rights.principal, access: rights.access },
       principal: rights.principal,
       sender: rights.principal ? { client: session.ownClient ?? undefined, isSync: answer } : undefined,
       perhapsRead: answer || hasNoStructs(update),
@@ -485,6 +486,8 @@ export class Relay {
         return this.#attachments.gap(session, effect.stateVector);
       case "evict":
         return this.#sessions.evicted(session, closeCodeOf(effect.reason), effect.detail, effect.reason === "deleted");
+      case "refused":
+        return;
       case "saved":
         if (effect.waits !== true) this.#attachments.reportResult(session, effect.edits, true);
         return;

@@ -15,6 +15,7 @@ export type Effect =
   | Confirmed
   | Echo
   | Gap
+  | Refused
   | Evict
   | Rebound
   | PresenceChanged
@@ -115,6 +116,18 @@ export interface Gap {
   readonly type: "gap";
   readonly subscriber: SubscriberId;
   readonly stateVector: Uint8Array;
+}
+
+/**
+ * Under a rule, nothing of a session's next `edits` edits was applied. They are its last ones of the batch, so this follows
+ * their predecessors' `saved`. The session stays attached. An embedded handle is evicted instead.
+ */
+export interface Refused {
+  readonly type: "refused";
+  readonly subscriber: SubscriberId;
+  readonly edits: number;
+  /** Undefined if the edits could not be judged yet. The session should then be asked for its whole state. */
+  readonly reason: string | undefined;
 }
 
 /**
@@ -297,6 +310,8 @@ export type Fact =
       readonly rows: number;
     }
   | { readonly kind: "refused-update"; readonly name: string; readonly code: YarrowErrorCode; readonly detail: string }
+  /** A write under a rule was refused. The reason is left out, because it may quote content. */
+  | { readonly kind: "write-refused"; readonly name: string }
   | { readonly kind: "pending"; readonly name: string; readonly bytes: number }
   | { readonly kind: "commit-failed"; readonly name: string; readonly code: YarrowErrorCode; readonly detail: string }
   /** Another peer restarted from older data: `behind` of its previously seen changes are missing. */

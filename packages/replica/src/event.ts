@@ -22,6 +22,17 @@ export type RequestId = number;
 /** A job that runs in a worker thread. Assigned by the replica. */
 export type WorkId = number;
 
+/** The maker of a write. The application's rules check the writes of users, and not the peer's own maintenance. */
+export type Actor = UserActor | "peer";
+
+export interface UserActor {
+  /** "" if unknown. */
+  readonly user: string;
+  readonly access: "write" | "manage";
+  /** The operator or the embedding program. It has no rate limit, and may delete a document that cannot be checked. */
+  readonly isOperator?: true;
+}
+
 export type Event =
   | Attach
   | Edit
@@ -79,6 +90,7 @@ export interface Edit {
   readonly subscriber: SubscriberId;
   /** An unvalidated Yjs update, encoding V1. The replica keeps the bytes, so do not reuse the buffer. */
   readonly update: Uint8Array;
+  readonly by: Actor;
   /** The author, or "" if unknown. */
   readonly principal: string;
   /** Set if the update may include other users' edits, which are then stored without `principal`. */
@@ -128,6 +140,9 @@ export interface DeleteDocument {
   readonly type: "delete";
   readonly request: RequestId;
   readonly name: string;
+  readonly by: Actor;
+  /** The deletion is checked, but not applied. */
+  readonly isTrial?: boolean | undefined;
   /** Also erase its history on every peer, even if it is already deleted. Does nothing if it is already erased. */
   readonly forGood?: true;
   readonly expects?: Expected;
@@ -148,11 +163,12 @@ export interface ImportState {
   readonly type: "import";
   readonly request: RequestId;
   readonly name: string;
+  readonly by: Actor;
   readonly incarnation: Incarnation;
   readonly fence: readonly number[];
   /** An unvalidated Yjs update, encoding V1, with the whole document. Ignored if the incarnation is a deletion. */
   readonly update: Uint8Array;
-  /** An update with missing dependencies, which may become pending. */
+  /** An update with missing dependencies, which may become pending. Only the peer itself may pass one. */
   readonly waiting?: Uint8Array | undefined;
   /** Merge even if the documents are unrelated. */
   readonly force: boolean;

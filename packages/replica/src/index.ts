@@ -1,5 +1,6 @@
 export type * from "./event.ts";
 export type * from "./effect.ts";
+export type { Rules } from "./rules/write-checker.ts";
 export type * from "./store.ts";
 export type { Hold, MembershipStatus } from "./membership/membership.ts";
 export type { RolledBack } from "./membership/high-water.ts";

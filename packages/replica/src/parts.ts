@@ -60,6 +60,8 @@ import { Scrubber } from "./verification/scrubber.ts";
 import { Verifier } from "./verification/verifier.ts";
 import { VerifyPages } from "./verification/verify-pages.ts";
 import { WorkQueue } from "./work/work-queue.ts";
+import { WriteChecker } from "./rules/write-checker.ts";
+import type { Rules } from "./rules/write-checker.ts";
 
 export interface PartsOptions {
   readonly config: ReplicaConfig;
@@ -80,6 +82,7 @@ export interface PartsOptions {
   readonly mayLackDocuments?: boolean | undefined;
   readonly credentials?: Credentials | undefined;
   readonly compression?: Compression | undefined;
+  readonly rules?: Rules | undefined;
   readonly now: number;
   readonly olderThan?: ((ageMs: number) => number) | undefined;
   /** Applies until a role is set explicitly. */
@@ -268,7 +271,7 @@ function createDirectory({ config, random, peers, now }: PartsOptions, membershi
 }
 
 /** Builds the parts that store and read documents, and that keep state about other peers and the data folder. */
-function assembleDocuments({ config, store, peerId, emit, clusterId }: PartsOptions) {
+function assembleDocuments({ config, store, peerId, emit, later, clusterId, rules }: PartsOptions) {
   const key = createFingerprintKey(clusterId() ?? UNDECIDED);
   const tree = new SetTree(store, key, config.leafDocumentsMax);
   const catalog: Catalog = new Catalog(
@@ -287,7 +290,21 @@ function assembleDocuments({ config, store, peerId, emit, clusterId }: PartsOpti
   const highWater = new HighWater({ store, peerId, emit });
   const merges = new MergeRecords();
   const phase = new FolderPhase(store);
-  return { tree, catalog, isolation, workQueue, encoder, surplus, resumption, responder, highWater, merges, phase };
+  const checker = new WriteChecker({ rules, store, catalog, encoder, isolation, emit, later });
+  return {
+    tree,
+    catalog,
+    checker,
+    isolation,
+    workQueue,
+    encoder,
+    surplus,
+    resumption,
+    responder,
+    highWater,
+    merges,
+    phase,
+  };
 }
 
 /** Builds the parts that spread changes and awareness. */

@@ -42,6 +42,7 @@ import { describeStatus } from "./status.ts";
 import type { DocumentRow, Store } from "./store.ts";
 import { StoreFullError } from "./store.ts";
 import { firstMissing } from "./verification/first-missing.ts";
+import type { Rules } from "./rules/write-checker.ts";
 
 export interface ReplicaOptions {
   readonly store: Store;
@@ -76,6 +77,8 @@ export interface ReplicaOptions {
   readonly credentials?: Credentials;
   /** If omitted, links are not compressed in either direction. */
   readonly compression?: Compression | undefined;
+  /** The application's rules for writes. See `rules/README.md`. */
+  readonly rules?: Rules | undefined;
   readonly config?: Partial<ReplicaConfig>;
   /** The replica acknowledgements that an edit waits for. Default: only the local commit. */
   readonly copies?: Partial<CopiesPolicy>;
@@ -256,6 +259,11 @@ export class Replica {
     return this.#parts.catalog.entry(name, now).lattice.encodeStateVector();
   }
 
+  /** Like `stateVector`, without the edits that wait for copies. A client takes it for an acknowledgement. */
+  acknowledgedStateVector(name: string, now: number): Uint8Array {
+    return this.#parts.subscribers.acknowledgedStateVector(this.#parts.catalog.entry(name, now));
+  }
+
   /** Whether a document already contains an update. False if the update is invalid or the document is quarantined. */
   holds(name: string, update: Uint8Array, now: number): boolean {
     const { catalog, isolation } = this.#parts;
@@ -328,6 +336,11 @@ export class Replica {
   /** Why this replica refuses local writes; undefined if it accepts them. */
   refusal(): RoleRefusal | undefined {
     return this.#parts.roles.refusal();
+  }
+
+  /** Whether a rule checks the writes to this name. */
+  hasRule(name: string): boolean {
+    return this.#parts.checker.covers(name);
   }
 
   #take(event: Event, now: number): void {
@@ -445,7 +458,7 @@ export class Replica {
   #delete(event: DeleteDocument, now: number): void {
     const failure = this.#parts.roles.refusal();
     if (failure !== undefined) return this.#emit({ type: "deleted", request: event.request, existed: false, failure });
-    const answer = stageDeletion(this.#parts.catalog, event, now);
+    const answer = stageDeletion(this.#parts, event, now);
     if (answer !== undefined) this.#emit(answer);
   }
 

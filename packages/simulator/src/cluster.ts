@@ -192,7 +192,7 @@ export class Cluster {
   /** Deletes a document, or occasionally erases it. */
   deleteDocument(name: string, peer: SimulatedPeer): void {
     const isErasure = this.counters.deletions % ERASED_OF === ERASED_OF - 1;
-    peer.submit({ type: "delete", request: peer.nextId(), name, ...(isErasure ? { forGood: true } : {}) });
+    peer.submit({ type: "delete", by: "peer", request: peer.nextId(), name, ...(isErasure ? { forGood: true } : {}) });
   }
 
   run(ms: number): void {

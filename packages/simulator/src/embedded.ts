@@ -74,7 +74,7 @@ export class Embedded {
       send: (update) => {
         if (subscriber !== this.#subscriber) return;
         for (const witness of world.witnesses) witness.offered?.(peer, editor.client, editor.clockOf(editor.client));
-        peer.submit({ type: "edit", subscriber, update, principal: "service" });
+        peer.submit({ type: "edit", subscriber, by: "peer", update, principal: "service" });
       },
     });
     const stateVector = Y.encodeStateVector(editor.doc);

@@ -54,7 +54,7 @@ async function fill(): Promise<void> {
     for (let at = from; at < until; at++) {
       const subscriber = at + 1;
       events.push({ type: "attach", subscriber, name: documentAt(at), stateVector: NOTHING });
-      events.push({ type: "edit", subscriber, update: firstUpdate(at), principal: "" });
+      events.push({ type: "edit", subscriber, by: "peer", update: firstUpdate(at), principal: "" });
       events.push({ type: "detach", subscriber });
     }
     replica.step(events, Date.now());

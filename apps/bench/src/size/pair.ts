@@ -112,7 +112,13 @@ class Pair {
       side,
       subscribers.map((one) => ({ type: "attach", ...one, stateVector: NOTHING })),
     );
-    const edits = subscribers.map(({ subscriber }) => ({ type: "edit", subscriber, update, principal: "" }));
+    const edits = subscribers.map(({ subscriber }) => ({
+      type: "edit",
+      subscriber,
+      by: "peer",
+      update,
+      principal: "",
+    }));
     const ms = timed(() => this.step(side, edits));
     this.step(
       side,

@@ -33,6 +33,8 @@ export function countFact(to: Instruments, fact: Fact): void {
       return countCommit(to, fact);
     case "refused-update":
       return to.add("yarrow_refused_updates_total", 1, { code: fact.code });
+    case "write-refused":
+      return to.add("yarrow_writes_refused_total", 1);
     case "commit-failed":
       return to.add("yarrow_commit_failures_total", 1, { code: fact.code });
     case "copies-confirmed":

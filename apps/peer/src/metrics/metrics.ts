@@ -118,6 +118,11 @@ export const METRICS = {
     worry: "any",
     labels: ["code"],
   },
+  yarrow_writes_refused_total: {
+    kind: "counter",
+    help: "Writes refused under a rule of `--validate`, including repeated attempts",
+    worry: "rising after a deployment: the application and its rules disagree",
+  },
   yarrow_refused_updates_total: {
     kind: "counter",
     help: "Updates rejected, by error code",

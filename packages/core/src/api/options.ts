@@ -10,6 +10,7 @@ import type { Load } from "./load.ts";
 import type { SpaceList } from "./spaces.ts";
 import type { LogLine } from "../base/log.ts";
 import type { Problem } from "../base/problems.ts";
+import type { WriteRules } from "./validate.ts";
 
 /** The conditions that an edit must meet before it is acknowledged to its author. */
 export interface DurabilityOptions {
@@ -173,6 +174,11 @@ export interface PeerOptions<Doc = Y.Doc> {
    * a newer Yjs state when a document is opened after no client had it open. Default: none.
    */
   readonly load?: Load | undefined;
+  /**
+   * Rules that accept or refuse writes, by the prefix of the names that they cover. A refused write is neither stored nor
+   * shown, and fails with YARROW_WRITE_REFUSED. Give every writer of the cluster the same rules. Default: none.
+   */
+  readonly validate?: WriteRules | undefined;
   /**
    * Addresses or CIDR ranges of reverse proxies that terminate TLS, or "loopback" for a proxy on this machine. The
    * client address is then taken from `X-Forwarded-For`. Together with `authorize`, this allows listening on a

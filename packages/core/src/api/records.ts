@@ -79,6 +79,8 @@ export interface FailedRecord {
   readonly name: string;
   readonly error: string;
   readonly code: YarrowErrorCode;
+  /** With YARROW_WRITE_REFUSED, the reason that the rule gave. */
+  readonly reason?: string | undefined;
 }
 
 /** Only an entry that is typed as a deletion may lack a `token`. One of the type `any` or `unknown` counts as a record. */

@@ -278,3 +278,6 @@ export const JSON_VALUES_MAX = 65_536;
 
 /** Default backup read rate: a gigabyte in under ten seconds, while leaving disk bandwidth for commits. */
 export const BACKUP_BYTES_PER_SECOND = 128 * MIB;
+
+/** Length of the reason for which a rule refuses a write. A longer one is cut. */
+export const REASON_CHARACTERS_MAX = 500;

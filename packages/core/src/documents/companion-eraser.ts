@@ -36,7 +36,9 @@ export class CompanionEraser implements Handler {
 
   async handle(name: string): Promise<boolean> {
     const left = this.outdated(name).filter(({ incarnation }) => incarnation !== lastErasure(incarnation));
-    await Promise.all(left.map((row) => this.#writer.delete({ name: row.name, forGood: true }).catch(unlessFollower)));
+    await Promise.all(
+      left.map((row) => this.#writer.delete({ by: "peer", name: row.name, forGood: true }).catch(unlessFollower)),
+    );
     return true;
   }
 

@@ -20,6 +20,7 @@ import type { SqliteStore } from "../store/sqlite-store.ts";
 import { withReadBudget } from "./read-budget.ts";
 import { EMPTY_STATE, deletedMeanwhile } from "./writer.ts";
 import type { Writer } from "./writer.ts";
+import type { Acting } from "./actor.ts";
 
 export interface CopyHost {
   readonly store: SqliteStore;
@@ -40,7 +41,7 @@ export interface FilesCopy {
   readonly write: (target: NamedIncarnation, options: WriteOptions) => Promise<void>;
 }
 
-export interface CopyOptions extends WriteOptions {
+export interface CopyOptions extends Acting {
   /** Called with the size of the new document, for the caller's quota. */
   readonly onWrite?: (bytes: number) => void;
 }
@@ -58,7 +59,7 @@ export class DocumentCopier {
   }
 
   /** See `Peer.copy`. */
-  async copy(from: string, to: string, options: CopyOptions = {}): Promise<CopyResult> {
+  async copy(from: string, to: string, options: CopyOptions): Promise<CopyResult> {
     this.check(from, to, options);
     await this.#host.settled();
     this.#host.assertOpen();

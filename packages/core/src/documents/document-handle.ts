@@ -12,7 +12,18 @@
  */
 import { YarrowError, assert } from "@yarrow/protocol";
 import type { Incarnation, PeerId } from "@yarrow/protocol";
-import type { Answer, Copies, Deliver, Event, Evict, Gap, RequestId, RoleRefusal, SubscriberId } from "@yarrow/replica";
+import type {
+  Actor,
+  Answer,
+  Copies,
+  Deliver,
+  Event,
+  Evict,
+  Gap,
+  RequestId,
+  RoleRefusal,
+  SubscriberId,
+} from "@yarrow/replica";
 import * as Y from "yjs";
 import type { Awareness } from "y-protocols/awareness";
 import { randomClientId } from "./client-id.ts";
@@ -97,16 +108,18 @@ export class LiveDocument implements DocumentHandle {
   /** Why the Y.Doc was replaced. The listeners are notified once the new one has its content. */
   #replacement: Error | undefined;
   readonly #principal: string;
+  readonly #by: Actor;
   /** Created on first use. */
   #awareness: HandleAwareness | undefined;
   #applying = false;
   #fruitless = 0;
   #retry: NodeJS.Timeout | undefined;
 
-  constructor(host: HandleHost, name: string, principal: string) {
+  constructor(host: HandleHost, name: string, principal: string, by: Actor) {
     this.#host = host;
     this.name = name;
     this.#principal = principal;
+    this.#by = by;
     this.#yjs = host.yjs();
     this.#doc = this.#createDoc();
     this.#subscriber = this.#attach();
@@ -297,7 +310,7 @@ export class LiveDocument implements DocumentHandle {
   }
 
   #submit(update: Uint8Array): void {
-    this.#host.submit({ type: "edit", subscriber: this.#subscriber, update, principal: this.#principal });
+    this.#host.submit({ type: "edit", subscriber: this.#subscriber, update, by: this.#by, principal: this.#principal });
   }
 
   #attach(): SubscriberId {

@@ -117,7 +117,9 @@ export class Erasures {
     const left = filesOf(name).filter(({ incarnation }) => lastErasure(incarnation) === 0);
     await Promise.all(
       left.map((row) =>
-        writer.merge({ name: row.name, incarnation: ERASURE_STEP }, { copies: 0 }, name).catch(unlessFollower),
+        writer
+          .merge({ name: row.name, incarnation: ERASURE_STEP }, { by: "peer", copies: 0 }, name)
+          .catch(unlessFollower),
       ),
     );
     return was;
@@ -153,7 +155,7 @@ export class Erasures {
 
   /** Applies an erasure that another cluster has made, as replication would. Errors: those of a deletion. */
   async adopt(name: string, incarnation: number, fence: readonly number[]): Promise<void> {
-    await this.#parts.writer.merge({ name, incarnation, fence }, { copies: 0, timeoutMs: WIPED_MS });
+    await this.#parts.writer.merge({ name, incarnation, fence }, { by: "peer", copies: 0, timeoutMs: WIPED_MS });
   }
 
   async #eraseDocument(name: string, expects?: string): Promise<ErasedState> {
@@ -175,12 +177,12 @@ export class Erasures {
         throw new YarrowError("YARROW_DOCUMENT_CHANGED", `${name}: the document has already been erased`);
       // An earlier release erases only the name. A follower refuses this, and gets the records from a writer.
       if (records.some((record) => store.readDocument(record) === undefined))
-        await writer.delete({ name, incarnation, records }).catch(unlessFollower);
+        await writer.delete({ by: "peer", name, incarnation, records }).catch(unlessFollower);
       await store.syncs.write(() => store.transaction(() => store.eraseBefore(id, incarnation)));
       this.#wipe();
       return "erased";
     }
-    await writer.delete({ name, expects, forGood: true, records });
+    await writer.delete({ by: "peer", name, expects, forGood: true, records });
     return isAlive(incarnation) ? "alive" : "deleted";
   }
 

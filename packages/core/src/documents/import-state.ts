@@ -10,6 +10,7 @@ import { REMOVED_MARK, decodeDescription } from "../companions/stored-version.ts
 import type { SqliteStore } from "../store/sqlite-store.ts";
 import { checkState } from "./checked-updates.ts";
 import type { Writer } from "./writer.ts";
+import type { Acting } from "./actor.ts";
 
 export interface ImportStateHost {
   readonly writer: Writer;
@@ -27,7 +28,7 @@ export async function importState(
   host: ImportStateHost,
   name: string,
   state: DocumentState,
-  options: ImportStateOptions = {},
+  options: Acting<ImportStateOptions>,
 ): Promise<ImportStateResult> {
   const { writer, store } = host;
   checkState(name, state);

@@ -11,6 +11,7 @@ import type { Writer } from "./writer.ts";
 import type { ImportOptions } from "../api/documents.ts";
 import type { WorkerPool } from "../engine/worker-pool.ts";
 import { asEncodingV1 } from "./convert-update.ts";
+import type { Acting } from "./actor.ts";
 
 export interface ImportHost {
   readonly writer: Writer;
@@ -27,7 +28,7 @@ export async function importUpdate(
   { writer, pool }: ImportHost,
   name: string,
   update: Uint8Array,
-  options: ImportOptions = {},
+  options: Acting<ImportOptions>,
   sender?: Sender,
 ): Promise<string> {
   checkName(name);

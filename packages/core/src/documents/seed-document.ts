@@ -12,6 +12,7 @@ import { EMPTY_STATE } from "./writer.ts";
 import type { Writer } from "./writer.ts";
 import type { WorkerPool } from "../engine/worker-pool.ts";
 import { asEncodingV1 } from "./convert-update.ts";
+import type { Acting } from "./actor.ts";
 
 /**
  * Larger content is prepared in the worker thread. For smaller content, the round trip would cost more than the work.
@@ -34,7 +35,7 @@ export class Seeds {
   }
 
   /** See {@link Peer.seed}. */
-  async seed(name: string, content: unknown, options: SeedOptions = {}): Promise<boolean> {
+  async seed(name: string, content: unknown, options: Acting<SeedOptions>): Promise<boolean> {
     checkName(name);
     const { writer, pool, hasOlderPeers } = this.#host;
     writer.check(name, options);

@@ -11,7 +11,7 @@ import { evictedError } from "./evicted.ts";
 import type { HandleLike } from "./handles.ts";
 import { TIMER_MS_MAX } from "../engine/loop.ts";
 import { COPIES_TIMEOUT_MS } from "../base/limits.ts";
-import type { WriteOptions } from "../api/documents.ts";
+import type { Acting } from "./actor.ts";
 
 export interface Edit {
   readonly update: Uint8Array;
@@ -51,7 +51,7 @@ export class SingleEdit implements HandleLike {
   readonly name: string;
   readonly #host: HandleHost;
   readonly #edit: Edit;
-  readonly #options: WriteOptions;
+  readonly #options: Acting;
   readonly #subscriber: SubscriberId;
   readonly #settle: Settle;
   readonly #timer: NodeJS.Timeout | undefined;
@@ -59,7 +59,7 @@ export class SingleEdit implements HandleLike {
   #transition: Transition | undefined;
   readonly #onAbort = (): void => this.#giveUp(this.#options.signal?.reason);
 
-  private constructor(host: HandleHost, edit: Edit & { readonly name: string }, options: WriteOptions, settle: Settle) {
+  private constructor(host: HandleHost, edit: Edit & { readonly name: string }, options: Acting, settle: Settle) {
     this.name = edit.name;
     this.#host = host;
     this.#edit = edit;
@@ -83,7 +83,7 @@ export class SingleEdit implements HandleLike {
   }
 
   /** See `Writer.submit`. */
-  static write(host: HandleHost, edit: Edit & { readonly name: string }, options: WriteOptions): Promise<Outcome> {
+  static write(host: HandleHost, edit: Edit & { readonly name: string }, options: Acting): Promise<Outcome> {
     return new Promise((resolve, reject) => new SingleEdit(host, edit, options, { resolve, reject }));
   }
 
@@ -93,9 +93,9 @@ export class SingleEdit implements HandleLike {
       return this.#leave({ state: "moved", detail: "the document was deleted or recreated in the meantime" });
     }
     this.#progress = "written";
-    const { principal = "", expects } = this.#options;
+    const { principal = "", expects, by } = this.#options;
     const rules = { wasSynced, isStored, madeOn, isTrial, wantsTransition };
-    const edit = { type: "edit", subscriber: this.#subscriber, update, principal, sender, ...rules } as const;
+    const edit = { type: "edit", subscriber: this.#subscriber, update, by, principal, sender, ...rules } as const;
     this.#host.submit(expects === undefined ? edit : { ...edit, expects });
   }
 

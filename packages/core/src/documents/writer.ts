@@ -12,6 +12,7 @@
  * 1. `change` holds the document's lock, because two edits that were compared with the same state would merge into a
  *    mixture of both. The other writes commute with everything, as live edits do, and wait for no lock.
  * 2. Only `change` continues this process's client ids (`own-clients.ts`), so no two edits can claim the same clocks.
+ * 3. Every write names its actor (`actor.ts`), and that of a user can fail with YARROW_WRITE_REFUSED.
  */
 import { PRINCIPAL_BYTES_MAX, YarrowError, isAlive } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
@@ -28,6 +29,8 @@ import { OwnWritesTable } from "./own-clients.ts";
 import type { Clocks, OwnWrites } from "./own-clients.ts";
 import { SingleEdit } from "./single-edit.ts";
 import type { Edit, Outcome } from "./single-edit.ts";
+import type { Acting } from "./actor.ts";
+import { failedWrite } from "./evicted.ts";
 
 export type { Edit } from "./single-edit.ts";
 
@@ -39,7 +42,7 @@ export interface LockedDocument {
    * Like {@link Writer.submit}, and releases the lock as soon as the edit is committed here. `ends` has the clocks of
    * this process's client ids after the edit.
    */
-  submit(edit: Edit & { readonly ends?: Clocks | undefined }, options: WriteOptions): Promise<Outcome>;
+  submit(edit: Edit & { readonly ends?: Clocks | undefined }, options: Acting): Promise<Outcome>;
 }
 
 export interface StateWrite {
@@ -69,12 +72,15 @@ export const EMPTY_STATE: Uint8Array = Uint8Array.of(0);
 const ATTEMPTS = 5;
 
 export class Writer {
+  /** Whether a rule of the `validate` option checks the writes to a name. */
+  readonly hasRule: (name: string) => boolean;
   readonly #host: HandleHost;
   readonly #policy: Partial<CopiesPolicy>;
   readonly #locks = new NameLocks();
   readonly #own = new OwnWritesTable();
 
-  constructor(host: HandleHost, policy: Partial<CopiesPolicy>) {
+  constructor(host: HandleHost, policy: Partial<CopiesPolicy>, hasRule: (name: string) => boolean) {
+    this.hasRule = hasRule;
     this.#host = host;
     this.#policy = policy;
   }
@@ -123,8 +129,15 @@ export class Writer {
    * Resolves once the edit is committed here and on the required number of other peers. Errors: those of `saved`;
    * YARROW_TIMEOUT if the local commit is not confirmed in time; YARROW_COPIES_MISSING if only the copies are missing.
    */
-  submit(name: string, edit: Edit, options: WriteOptions): Promise<Outcome> {
+  submit(name: string, edit: Edit, options: Acting): Promise<Outcome> {
     return SingleEdit.write(this.#host, { ...edit, name }, options);
+  }
+
+  /** Call it before writing anything that must precede the edit, such as its conflicts. Errors: those of `submit`. */
+  async askRules(name: string, { update, incarnation, stateVector }: Edit, options: Acting): Promise<void> {
+    if (!this.hasRule(name)) return;
+    const { by, expects, timeoutMs, signal } = options;
+    await this.submit(name, { update, incarnation, stateVector, isTrial: true }, { by, expects, timeoutMs, signal });
   }
 
   /**
@@ -133,11 +146,11 @@ export class Writer {
    */
   async open(
     name: string,
-    { principal, signal }: WriteOptions,
+    { principal, signal, by }: Acting,
     watch: (handle: LiveDocument) => void,
   ): Promise<LiveDocument> {
     const host = Object.create(this.#host, { yjs: { value: () => Y } }) as HandleHost;
-    const handle = new LiveDocument(host, name, checkPrincipal(principal));
+    const handle = new LiveDocument(host, name, checkPrincipal(principal), by);
     handle.doc.gc = false;
     watch(handle);
     await handle.opened(signal);
@@ -148,23 +161,39 @@ export class Writer {
    * Merges a state as replication would. Unlike an edit, it passes the fence. `shown` is the name for error messages.
    * Errors: those of `Peer.importState`, and YARROW_DOCUMENT_CHANGED.
    */
-  async merge(write: StateWrite, options: ImportStateOptions, shown: string = write.name): Promise<ImportStateResult> {
-    const { copies, signal, force = true, timeoutMs: limitMs = COPIES_TIMEOUT_MS } = options;
+  async merge(
+    write: StateWrite,
+    options: Acting<ImportStateOptions>,
+    shown: string = write.name,
+  ): Promise<ImportStateResult> {
+    const { by, copies, signal, force = true, timeoutMs: limitMs = COPIES_TIMEOUT_MS } = options;
     const policy = this.#policy;
     const degradesMs = copies === undefined && policy.whenMissing === "degrade" ? policy.timeoutMs : undefined;
     const timeoutMs = Math.min(limitMs, degradesMs ?? limitMs);
     const update = isAlive(write.incarnation) ? (write.update ?? EMPTY_UPDATE) : new Uint8Array();
     const { failure, reached } = await this.#host.requests.ask<Copies>(
-      (request) => ({ type: "import", request, fence: [], isStored: true, ...write, update, force, copies, timeoutMs }),
+      (request) => ({
+        type: "import",
+        request,
+        fence: [],
+        isStored: true,
+        ...write,
+        by,
+        update,
+        force,
+        copies,
+        timeoutMs,
+      }),
       { signal },
     );
     if (failure === undefined) return { outcome: "merged" };
     const { code, detail } = failure;
     if (code === "YARROW_DOCUMENT_DELETED") return { outcome: "superseded" };
-    if (code !== "YARROW_COPIES_MISSING") {
+    if (code === "YARROW_DOCUMENT_EXISTS") {
       const hint = "Import it under another name, or force the import to let the later deletion win.";
-      throw new YarrowError(code, `${shown}: ${detail}`, code === "YARROW_DOCUMENT_EXISTS" ? { hint } : {});
+      throw new YarrowError(code, `${shown}: ${detail}`, { hint });
     }
+    if (code !== "YARROW_COPIES_MISSING") throw failedWrite(shown, failure);
     if (timeoutMs === degradesMs) return { outcome: "merged" };
     const wanted = copies ?? this.#host.copiesWanted;
     const message = `${shown}: committed here, but only ${reached.length} of ${wanted} other peers confirmed it within ${timeoutMs} ms`;
@@ -175,7 +204,7 @@ export class Writer {
   async delete(deletion: Omit<DeleteDocument, "type" | "request">): Promise<boolean> {
     const { requests } = this.#host;
     const { existed, failure } = await requests.ask<Deleted>((request) => ({ ...deletion, type: "delete", request }));
-    if (failure !== undefined) throw new YarrowError(failure.code, `${deletion.name}: ${failure.detail}`);
+    if (failure !== undefined) throw failedWrite(deletion.name, failure);
     return existed;
   }
 }

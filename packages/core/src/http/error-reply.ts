@@ -5,6 +5,7 @@ import { messageOf } from "../base/error-message.ts";
 import { StreamShareError } from "../features/content/stream-budget.ts";
 import { ErasedError } from "../features/files/errors.ts";
 import { Reply } from "./reply.ts";
+import { WriteRefusedError } from "../documents/evicted.ts";
 
 /** An error with an HTTP status. Any caller may see its message, so it must not name paths or other documents. */
 export class HttpError extends Error {
@@ -68,6 +69,7 @@ const STATUSES: Partial<Record<YarrowErrorCode, number>> = {
   // Not 404, which a caller would take to mean that the document does not exist.
   YARROW_SPACE_UNKNOWN: 421,
   YARROW_SPACE_AWAY: 421,
+  YARROW_WRITE_REFUSED: 422,
   YARROW_QUERY_TIMEOUT: 504,
   YARROW_TIMEOUT: 504,
   YARROW_COPIES_MISSING: 504,
@@ -91,6 +93,7 @@ const SHOWN_TO_USERS: ReadonlySet<YarrowErrorCode> = new Set([
   "YARROW_TOKEN_INVALID",
   "YARROW_UPDATE_INVALID",
   "YARROW_CONTENT_INVALID",
+  "YARROW_WRITE_REFUSED",
   "YARROW_BASE_UNKNOWN",
   "YARROW_PASSAGE_NOT_FOUND",
   "YARROW_PASSAGE_AMBIGUOUS",
@@ -152,6 +155,7 @@ export interface ErrorBody {
   readonly code?: string;
   readonly hint?: string;
   readonly erased?: true;
+  readonly reason?: string;
 }
 
 /** Whether an application user is told nothing about the cause, which must then be logged for the operator. */
@@ -175,6 +179,7 @@ export function errorBody(error: unknown, isUser: boolean): ErrorBody {
     ...coded,
     ...(error instanceof RefusedUserError && { code: "YARROW_ACCESS_DENIED" }),
     ...(error instanceof ErasedError && { erased: true }),
+    ...(error instanceof WriteRefusedError && { reason: error.reason }),
   };
 }
 

@@ -19,6 +19,7 @@ import { RequestAccess } from "./guard.ts";
 import type { Guard, HttpRequest } from "./guard.ts";
 import { Reply } from "./reply.ts";
 import { includes } from "./rights.ts";
+import { actorOf } from "./route.ts";
 import type { HostSources, RequestContext, Route, Scope, Sources } from "./route.ts";
 import { findRoute, ROUTES } from "./route-list.ts";
 import { splitSpacePath } from "./space-path.ts";
@@ -174,6 +175,7 @@ async function prepare(
   // An upload can take longer than its credential lasts.
   await access.confirm();
   if (name !== undefined) replica?.enter(operation, name);
+  const principal = caller.user ?? (query as { readonly principal?: string }).principal ?? "";
   const context: RequestContext<unknown, unknown> = {
     name: name ?? "",
     query,
@@ -188,7 +190,8 @@ async function prepare(
     demand: (right, scope) => access.demand(request, right, scope, { isRead: route.isRead }),
     check: (right, scope) => access.check(request, right, scope),
     countBytes,
-    principal: caller.user ?? (query as { readonly principal?: string }).principal ?? "",
+    principal,
+    by: actorOf(caller, principal),
     expects: route.conditional ? expectationOf(request, sources.peer, name ?? "") : undefined,
     headers: {},
     signal,

@@ -16,7 +16,7 @@ import type { CollectionParts } from "../features/collections/parts.ts";
 import type { CursorCipher } from "./prefix-cursors.ts";
 import type { PeerConflicts } from "../features/conflicts/peer-conflicts.ts";
 import type { PeerContent } from "../features/content/peer-content.ts";
-import type { WriteOptions } from "../api/documents.ts";
+import type { DocumentState, ImportStateOptions } from "../api/transfer.ts";
 import type { MemberAdmin } from "../members/member-admin.ts";
 import type { Peer } from "../api/peer.ts";
 import type { PeerOptions } from "../api/options.ts";
@@ -29,6 +29,11 @@ import type { Usage } from "../features/usage/top-report.ts";
 import type { PeerFiles } from "../features/files/peer-files.ts";
 import type { Reply } from "./reply.ts";
 import type { Right } from "./rights.ts";
+import type { Acting } from "../documents/actor.ts";
+import { operator } from "../documents/actor.ts";
+import { includes } from "./rights.ts";
+import type { UserActor } from "@yarrow/replica";
+import type { RenameOptions } from "../features/lineage/rename.ts";
 
 /** What a right applies to. */
 export interface Scope {
@@ -52,6 +57,12 @@ export interface Caller {
   readonly user: string | undefined;
   /** Set if the caller must not see deleted text. */
   readonly history?: false | undefined;
+}
+
+/** `caller` must have been admitted to the document that is written. */
+export function actorOf({ user, right }: Caller, principal: string): UserActor {
+  if (!includes(right, "manage")) return { user: user ?? principal, access: "write" };
+  return user === undefined ? operator(principal) : { user, access: "manage" };
 }
 
 /** The parts that a host of several spaces can provide as well as a single peer. */
@@ -84,17 +95,22 @@ export interface Sources extends HostSources {
   readonly names: ServedNames;
   readonly activity: Usage["activity"];
   /** Resolves to a consistency token. */
-  readonly mergeUpdate: (name: string, update: Uint8Array, options: WriteOptions) => Promise<string>;
-  readonly deleteDocument: (name: string, expects: string | undefined) => Promise<boolean>;
+  readonly mergeUpdate: (name: string, update: Uint8Array, options: Acting) => Promise<string>;
+  readonly importState: (
+    name: string,
+    state: DocumentState,
+    options: Acting<ImportStateOptions>,
+  ) => ReturnType<Peer["importState"]>;
+  readonly deleteDocument: (name: string, by: UserActor, expects: string | undefined) => Promise<boolean>;
   readonly copier: DocumentCopier;
-  readonly rename: DocumentCopier["copy"];
+  readonly rename: (from: string, to: string, options: RenameOptions) => ReturnType<Peer["rename"]>;
   readonly content: PeerContent;
   /** `onRead` is called at the moment when the document is read, which may be after a wait. */
   readonly show: (...request: [...Parameters<Peer["show"]>, onRead?: () => void]) => ReturnType<Peer["show"]>;
   readonly history: PeerHistory;
   readonly versions: PeerVersions;
   readonly files: () => Promise<PeerFiles>;
-  readonly restoreVersion: Peer["restoreVersion"];
+  readonly restoreVersion: PeerConflicts["restoreVersion"];
   readonly conflicts: PeerConflicts;
   readonly feed: ChangeFeed;
   readonly cursors: CursorCipher;
@@ -132,6 +148,8 @@ export interface RequestContext<Query, Body> {
   readonly countBytes: (bytes: number) => void;
   /** The author to record: the authenticated user if there is one, otherwise the `principal` parameter or "". */
   readonly principal: string;
+  /** The caller as the actor of a write within the route's scope. For another document, see {@link actorOf}. */
+  readonly by: UserActor;
   /** On a conditional route, the request's preconditions in the form of `WriteOptions.expects`. */
   readonly expects: string | undefined;
   /** Response headers, which the handler may add to. */

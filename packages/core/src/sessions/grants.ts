@@ -137,8 +137,8 @@ export class Grants {
     this.#held.set(id, { request, release });
   }
 
-  /** Whether the credential of a session lets its user write to another document. Errors: YARROW_TIMEOUT. */
-  mayWrite(id: SubscriberId, { user, path }: SessionInfo, name: string): Promise<boolean> {
+  /** The access of a session's credential to another document, if it allows writing. Errors: YARROW_TIMEOUT. */
+  mayWrite(id: SubscriberId, { user, path }: SessionInfo, name: string): Promise<"write" | "manage" | false> {
     const request = this.#held.get(id)?.request;
     if (request === undefined) return Promise.resolve(false);
     // `authorize` may read the name from the URL.
@@ -147,7 +147,7 @@ export class Grants {
     const url = [base === undefined ? target : base + encodeURIComponent(name), ...query].join("?");
     return new Promise((resolve, reject) => {
       void this.ask(Object.create(request, { url: { value: url } }) as AskingRequest, name, (answer) => {
-        if (answer.granted) resolve(answer.user === user && answer.access !== "read");
+        if (answer.granted) resolve(answer.user === user && answer.access !== "read" && answer.access);
         else if (answer.because === "denied") resolve(false);
         else reject(new YarrowError("YARROW_TIMEOUT", answer.reason));
       });

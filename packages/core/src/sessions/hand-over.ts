@@ -28,8 +28,8 @@ export interface StaleWriter {
   readonly clients?: readonly number[] | undefined;
   /** Set for Yarrow's client, which hands over only a document that it has synced, and then follows its rename. */
   readonly wasSynced?: boolean;
-  /** Whether the user may write to a document now. It is false once the session has been closed. */
-  mayWrite(name: string): Promise<boolean>;
+  /** The user's access to a document, if they may write to it now. It is false once the session has been closed. */
+  mayWrite(name: string): Promise<"write" | "manage" | false>;
 }
 
 /** `refused` is final, and `later` is not. */

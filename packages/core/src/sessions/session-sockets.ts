@@ -135,7 +135,7 @@ export interface SessionSocketsOptions {
   /** Takes the edits of sessions whose document was deleted or renamed. Without it, they are closed at once. */
   readonly staleEdits?: () => StaleEditsPort;
   /** Whether the credential of an open session allows writing to another document. */
-  readonly mayWrite?: (id: SubscriberId, session: SessionInfo, name: string) => Promise<boolean>;
+  readonly mayWrite?: (id: SubscriberId, session: SessionInfo, name: string) => Promise<"write" | "manage" | false>;
   /** Default {@link SESSION_HEARTBEAT_MS}. */
   readonly heartbeatMs?: number;
 }
@@ -417,8 +417,11 @@ export class SessionSockets {
       ...session.info,
       client: session.ownClient ?? undefined,
       wasSynced: socket instanceof Channel && socket.isYarrowClient,
-      mayWrite: async (name) =>
-        isWriting() && (name === session.info.name || (await mayWrite!(id, session.info, name))) && isWriting(),
+      mayWrite: async (name) => {
+        const { info } = session;
+        const access = isWriting() && (name === info.name ? info.access : await mayWrite!(id, info, name));
+        return isWriting() && access !== "read" && access;
+      },
     });
     const stale: StaleSession = {
       writer,

@@ -4,16 +4,25 @@ import type { Catalog } from "../catalog/catalog.ts";
 import { endingMarks, isFenceFull, summaryMark } from "../document/fence-marks.ts";
 import type { Deleted } from "../effect.ts";
 import type { DeleteDocument } from "../event.ts";
+import type { WriteChecker } from "../rules/write-checker.ts";
 
 /** A record has no content. It is stored as a deleted document, so that only its name replicates. */
 const RECORD_INCARNATION = 2;
 
 /** Returns the answer, or undefined if the answer follows the commit. */
-export function stageDeletion(catalog: Catalog, event: DeleteDocument, now: number): Deleted | undefined {
-  const { name, request, expects, forGood, ending } = event;
+export function stageDeletion(
+  { catalog, checker }: { readonly catalog: Catalog; readonly checker: WriteChecker },
+  event: DeleteDocument,
+  now: number,
+): Deleted | undefined {
+  const { name, request, expects, forGood, ending, by } = event;
   const entry = catalog.entry(name, now);
-  const changed = entry.refusalOf(expects);
-  if (changed !== undefined) return { type: "deleted", request, existed: entry.alive, failure: changed };
+  const isChecked = entry.alive && forGood !== true && (event.incarnation ?? entry.incarnation) === entry.incarnation;
+  const failure =
+    entry.refusalOf(expects) ??
+    (isChecked ? checker.check(catalog.staged(entry), { by, update: undefined }, now).refusal : undefined);
+  if (failure !== undefined || event.isTrial === true)
+    return { type: "deleted", request, existed: entry.alive, failure };
   stageRecords(catalog, event.records ?? [], [], now);
   const { incarnation, alive } = entry;
   const isLeft = forGood === true ? incarnation > lastErasure(incarnation) : alive;

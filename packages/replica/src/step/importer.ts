@@ -27,9 +27,11 @@ import type { Isolation } from "../quarantine/isolation.ts";
 import type { RoleRefusal } from "../roles.ts";
 import { stageRecords } from "./deleter.ts";
 import type { Replication } from "./replication.ts";
+import type { WriteChecker } from "../rules/write-checker.ts";
 
 export interface ImporterParts {
   readonly catalog: Catalog;
+  readonly checker: WriteChecker;
   readonly replication: Replication;
   readonly isolation: Isolation;
   readonly copies: CopyRequests;
@@ -87,7 +89,10 @@ export class Importer {
     assert(event.incarnation > 0, "an imported document has existed");
     const entry = catalog.entry(event.name, now);
     const contribution = content?.contribution ?? new Contribution();
-    const refused = entry.refusalOf(event.expects) ?? refusalOf(event, entry, contribution);
+    const refused =
+      entry.refusalOf(event.expects) ??
+      refusalOf(event, entry, contribution) ??
+      this.#check(event, entry, content, now);
     if (refused !== undefined) return this.#fail(event, refused);
     if (event.records !== undefined)
       stageRecords(catalog, event.records, seenMarks(event.incarnation, contribution.clocks), now);
@@ -102,6 +107,19 @@ export class Importer {
     if (changed) staged.imported = staged.announce = true;
     const failure = event.waiting && this.#offerWaiting(staged, event.waiting);
     later((then) => (failure ? this.#fail(event, failure) : this.#committed(event, staged, contribution, then)));
+  }
+
+  /** To a rule, a later incarnation is the deletion of the present document, and then a new one. */
+  #check(event: ImportState, entry: Entry, content: Content | undefined, now: number): Failure | undefined {
+    const { catalog, checker } = this.#parts;
+    const { by, incarnation } = event;
+    if (by === "peer" || !checker.covers(entry.name)) return undefined;
+    assert(event.waiting === undefined, "nothing of a user's import becomes pending");
+    const staged = catalog.staged(entry);
+    const isNew = incarnation > entry.incarnation;
+    const deletes = isNew && entry.alive && lastErasure(incarnation) < entry.incarnation;
+    const refusal = deletes ? checker.check(staged, { by, update: undefined }, now).refusal : undefined;
+    return refusal ?? (content && checker.check(staged, { by, update: content.scanned, isNew }, now).refusal);
   }
 
   /** Only a rename, which comes with records, continues a document. Any other import may be a template. */

@@ -11,6 +11,8 @@
  *    immediately.
  * 4. Answers are encoded after the commit, so subscribers see only what is on disk. If a subscriber attaches
  *    repeatedly, only the last attach is answered.
+ * 5. When a rule refuses an edit, the subscriber's later edits of that batch are refused with it. It is told after the
+ *    commit, so that its earlier edits are acknowledged first.
  */
 import type { Incarnation, ProcessId, YarrowErrorCode } from "@yarrow/protocol";
 import { isAlive, YarrowError } from "@yarrow/protocol";
@@ -37,6 +39,8 @@ import type { DocumentState, Effect, EvictReason, Fact } from "../effect.ts";
 import type { Attach, Detach, Edit, SubscriberId } from "../event.ts";
 import { HeldEdits } from "./held-edits.ts";
 import type { Confirmations } from "../copies/confirmations.ts";
+import { INCOMPLETE } from "../rules/write-checker.ts";
+import type { Refusal, WriteChecker } from "../rules/write-checker.ts";
 
 interface Subscriber {
   readonly id: SubscriberId;
@@ -50,6 +54,8 @@ interface Subscriber {
   readonly wrote: Contribution | undefined;
   /** Number of edits so far, to detect writes made while `unconfirmed` was being confirmed. */
   edits: number;
+  /** How many of its edits in this batch are refused. */
+  refused: number;
 }
 
 /** A subscriber's attach request. */
@@ -72,6 +78,7 @@ export interface Written {
 
 export interface SubscribersParts {
   readonly catalog: Catalog;
+  readonly checker: WriteChecker;
   readonly encoder: Encoder;
   readonly config: ReplicaConfig;
   readonly confirmations: Confirmations;
@@ -188,6 +195,7 @@ export class Subscribers {
     if (subscriber === undefined) {
       return this.#evict(id, "invalid", "YARROW_FRAME_INVALID", "an update came before a state vector");
     }
+    if (subscriber.refused > 0) return void subscriber.refused++;
     const { name } = subscriber;
     try {
       if (this.#held.takes(edit, name, now)) return;
@@ -207,32 +215,59 @@ export class Subscribers {
       if (this.#isRefused(edit, scanned, entry, now)) return;
       const changed = entry.refusalOf(edit.expects);
       if (changed !== undefined) return this.#evict(id, "invalid", changed.code, `${quote(name)}: ${changed.detail}`);
-      if (edit.isTrial === true) {
-        if (entry.alive) catalog.checkSize(staged, scanned);
-        return void staged.edits.push({ subscriber: id, outcome: "echo", update });
-      }
-      const empty = scanned.sections.length === 0 && scanned.deletes.length === 0;
-      if (!entry.alive) {
-        if (empty) return void staged.edits.push({ subscriber: id, outcome: "echo", update });
-        const { incarnation } = entry;
-        const canBegin = catalog.canBegin(scanned);
-        if (!canBegin) {
-          if (edit.answersGaps === true) return void staged.edits.push({ subscriber: id, outcome: "pending", update });
-          // The update depends on deleted content, as far as this peer knows. Accepting it would recreate an empty
-          // document.
-          if (incarnation > 0) return this.#evictStale(id, name);
-        }
-        // An update that cannot begin a document continues one that another peer has created, as a synced one does.
-        const creator = { processId: this.#parts.processId, client: edit.ownClient };
-        const marks = canBegin ? creationMarks(creator, name, incarnation + 1, scanned) : [];
-        marks.push(...templateMarks(incarnation + 1, othersIn(scanned, edit)));
-        catalog.move(staged, incarnation + 1, edit.wasSynced === true ? [broughtMark(incarnation + 1)] : marks);
-        this.#rebind(name, incarnation, entry.incarnation);
-      }
-      this.#apply(edit, scanned, staged, subscriber);
+      this.#admit(edit, scanned, staged, subscriber, now);
     } catch (error) {
       this.#refuse(id, error, name);
     }
+  }
+
+  /** Asks the rules about an edit that has passed the fence, and stages it. */
+  #admit(edit: Edit, scanned: ScannedUpdate, staged: StagedChange, subscriber: Subscriber, now: number): void {
+    const { catalog, checker } = this.#parts;
+    const { subscriber: id, update, by, isTrial } = edit;
+    const { entry } = staged;
+    const empty = scanned.sections.length === 0 && scanned.deletes.length === 0;
+    if (empty && !entry.alive) return void staged.edits.push({ subscriber: id, outcome: "echo", update });
+    const continues = !entry.alive && isTrial !== true && !catalog.canBegin(scanned);
+    // The update depends on deleted content, as far as this peer knows. Accepting it would recreate an empty document.
+    if (continues && edit.answersGaps !== true && entry.incarnation > 0) return this.#evictStale(id, entry.name);
+    // SESSIONS_READ_ONLY: the relay does not report refusals yet.
+    if (subscriber.wrote === undefined && checker.covers(entry.name))
+      return this.#refuseRest(subscriber, edit, INCOMPLETE);
+    const { refusal, onStaged } = checker.check(staged, { by, update: scanned, isTrial, subscriber: id }, now);
+    if (refusal !== undefined) return this.#refuseRest(subscriber, edit, refusal);
+    if (isTrial === true) {
+      if (entry.alive) catalog.checkSize(staged, scanned);
+      return void staged.edits.push({ subscriber: id, outcome: "echo", update });
+    }
+    if (!entry.alive) {
+      if (continues && edit.answersGaps === true)
+        return void staged.edits.push({ subscriber: id, outcome: "pending", update });
+      const { name, incarnation } = entry;
+      // An update that cannot begin a document continues one that another peer has created, as a synced one does.
+      const creator = { processId: this.#parts.processId, client: edit.ownClient };
+      const marks = continues ? [] : creationMarks(creator, name, incarnation + 1, scanned);
+      marks.push(...templateMarks(incarnation + 1, othersIn(scanned, edit)));
+      catalog.move(staged, incarnation + 1, edit.wasSynced === true ? [broughtMark(incarnation + 1)] : marks);
+      this.#rebind(name, incarnation, entry.incarnation);
+    }
+    this.#apply(edit, scanned, staged, subscriber);
+    onStaged?.();
+  }
+
+  /** Invariant 5. */
+  #refuseRest(subscriber: Subscriber, { answersGaps }: Edit, refusal: Refusal): void {
+    const { id } = subscriber;
+    const { code, detail } = refusal;
+    const isJudged = code === "YARROW_WRITE_REFUSED" && !(refusal === INCOMPLETE && answersGaps === true);
+    subscriber.refused = 1;
+    this.#parts.later(() => {
+      const edits = subscriber.refused;
+      subscriber.refused = 0;
+      if (this.#byId.get(id) !== subscriber) return;
+      if (subscriber.wrote !== undefined) return this.#evict(id, "invalid", code, detail);
+      this.#parts.emit({ type: "refused", subscriber: id, edits, reason: isJudged ? detail : undefined });
+    });
   }
 
   #apply(edit: Edit, scanned: ScannedUpdate, staged: StagedChange, subscriber: Subscriber): void {
@@ -268,6 +303,7 @@ export class Subscribers {
    * promotion.
    */
   wake(now: number): void {
+    this.#parts.checker.wake();
     for (const event of this.#held.takeReady()) this.#takeHeld(event, now);
     if (this.#ahead.size === 0) return;
     const refusal = this.#parts.refusal();
@@ -308,8 +344,9 @@ export class Subscribers {
 
   /** Delivers a committed change to the document's subscribers. */
   committed(change: StagedChange, now: number): void {
-    const { confirmations } = this.#parts;
+    const { confirmations, checker } = this.#parts;
     const { entry } = change;
+    checker.committed(change);
     if (change.moved) {
       confirmations.drop(entry.name);
       this.#moved(change);
@@ -338,6 +375,10 @@ export class Subscribers {
   /** Evicts a subscriber that opened or wrote to a quarantined document. */
   turnAway(id: SubscriberId, name: string, detail: string): void {
     this.#evict(id, "quarantined", "YARROW_DOCUMENT_QUARANTINED", `${quote(name)}: ${detail}`);
+  }
+
+  acknowledgedStateVector(entry: Entry): Uint8Array {
+    return this.#acknowledgements.stateVector(entry);
   }
 
   nameOf(id: SubscriberId): string | undefined {
@@ -369,6 +410,7 @@ export class Subscribers {
       unconfirmed: account(),
       wrote: account(),
       edits: 0,
+      refused: 0,
     };
     this.#byId.set(id, subscriber);
     this.#countSession(subscriber, 1);

@@ -64,7 +64,7 @@ export class LedgerWriter {
       const openText = formatAttributions(open);
       const text = formatAttributions(all.filter((attribution) => !open.includes(attribution))) + openText;
       const edit = appendEdit(before, LEDGER_ROOT, new Y.ContentString(text), before.openLength);
-      if ((await document.submit(edit, { copies: 0 })).state !== "saved") return false;
+      if ((await document.submit(edit, { by: "peer", copies: 0 })).state !== "saved") return false;
       this.#positions.set(ledger, { client, clock: clock + text.length, open, openLength: openText.length });
       return { from: clock, to: clock + text.length };
     });
@@ -86,7 +86,7 @@ export class LedgerWriter {
       const update = added === undefined ? deletion : mergeUpdates([added.update, deletion]);
       // The size limit does not apply, because a full ledger needs this edit most.
       const edit = { update, incarnation, stateVector: EMPTY_STATE, ends: added?.ends, isStored: true };
-      return document.submit(edit, { copies: 0 });
+      return document.submit(edit, { by: "peer", copies: 0 });
     });
   }
 }

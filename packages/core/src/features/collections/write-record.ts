@@ -9,13 +9,14 @@
  * 4. A base adds what this peer lacks, but never content of another cluster, which a recovery may have removed on purpose.
  *    `refill.ts` has the exception.
  * 5. A base deletes only what a user has deleted. Content that a merge has hidden must be found as a conflict.
+ * 6. The rules of `validate` judge a base as its user's write, because a device cannot vouch for other users.
  */
 import { REFILL_INCARNATION_MAX, targetOf } from "@yarrow/client/wire";
 import type { Write, WriteResult } from "@yarrow/client/wire";
 import { YarrowError } from "@yarrow/protocol";
 import { MERGED_LIMITS, appliesTo, contributionOf, encodeStateVector, endingMarks } from "@yarrow/replica";
 import { mergeUpdates, scanUpdate, withoutContainers } from "@yarrow/replica";
-import type { Sender } from "@yarrow/replica";
+import type { Sender, UserActor } from "@yarrow/replica";
 import { COPIES_TIMEOUT_MS } from "../../base/limits.ts";
 import { incarnationOf, readAlive } from "../../companions/read-stored.ts";
 import { fenceOf } from "../../companions/records.ts";
@@ -30,11 +31,13 @@ import { covers, differenceFrom, extentOf, extentOfKnown, fromBase64 } from "./k
 import type { Extent } from "./known-states.ts";
 import type { CollectionParts } from "./parts.ts";
 import { fingerprintIfPlain } from "./plain-edit.ts";
+import { WriteRefusedError } from "../../documents/evicted.ts";
 
 /** A user who has been found to have the right to this write. */
 export interface RecordWriter {
   readonly user: string;
-  readonly mayWrite: (name: string) => Promise<boolean>;
+  readonly by: UserActor;
+  readonly mayWrite: (name: string) => Promise<UserActor["access"] | false>;
   readonly mayDelete: (name: string) => Promise<boolean>;
   readonly signal: AbortSignal;
   /** The write is from a cluster that this one has replaced. */
@@ -109,7 +112,7 @@ class RecordWrite {
     const latest = targetOf(present);
     this.#parts.conflicts.noteBase(name, this.#base);
     if ((await this.#addBase(latest)) && (await this.#submitEdit(edit, latest))) return SAVED;
-    return this.#handOver(edit);
+    return this.#handOver();
   }
 
   /** The earlier documents of the name were lost with their cluster, so there is no deletion to wait for. */
@@ -118,7 +121,10 @@ class RecordWrite {
     const { name } = this.#write;
     const hasContent = this.#content.clocks.size > 0 || this.#edit !== undefined;
     if (!hasContent || target === 1 || target > REFILL_INCARNATION_MAX || incarnationOf(store, name) > 0) return;
-    await writer.merge({ name, incarnation: target }, { signal: this.#writer.signal });
+    const { by, signal } = this.#writer;
+    // A rule must see a new document with its content, and a refusal must leave no empty one.
+    const update = writer.hasRule(name) ? this.#withEdit(this.#base) : EMPTY_UPDATE;
+    await writer.merge({ name, incarnation: target, update }, { by, signal });
     await synced();
   }
 
@@ -170,7 +176,16 @@ class RecordWrite {
       : this.#base;
     const lacksHidden = follower && !covers(this.#content, contributionOf(scanUpdate(lacking, MERGED_LIMITS)));
     if (!isNeeded && lacksHidden && this.#mayLag()) return true;
-    return this.#submit(lacking, UNKNOWN_SENDER, target);
+    return this.#submit(lacking, UNKNOWN_SENDER, target).catch((error: unknown) => {
+      if (!(error instanceof WriteRefusedError) || this.#edit === undefined) throw error;
+      // The edit may correct its base.
+      const { client, clients } = this.#write;
+      return this.#submit(this.#withEdit(lacking), { client, clients, isSync: true }, target);
+    });
+  }
+
+  #withEdit(base: Uint8Array): Uint8Array {
+    return this.#edit === undefined ? base : mergeUpdates([base, scanUpdate(this.#edit).bytes]);
   }
 
   #mayLag(): boolean {
@@ -186,7 +201,7 @@ class RecordWrite {
   async #submit(update: Uint8Array, sender: Sender, target: number): Promise<boolean> {
     const { store, writer, synced } = this.#parts;
     const { name } = this.#write;
-    const { user: principal, signal } = this.#writer;
+    const { user: principal, by, signal } = this.#writer;
     await synced();
     const incarnation = incarnationOf(store, name);
     if (incarnation > target) return false;
@@ -200,15 +215,14 @@ class RecordWrite {
       madeOn,
       stateVector: encodeStateVector(this.#content.clocks),
     };
-    const { state } = await writer.submit(name, edit, { principal, signal, timeoutMs: COPIES_TIMEOUT_MS });
+    const { state } = await writer.submit(name, edit, { by, principal, signal, timeoutMs: COPIES_TIMEOUT_MS });
     return state === "saved";
   }
 
-  async #handOver(edit: Uint8Array): Promise<WriteResult> {
+  async #handOver(): Promise<WriteResult> {
     const { store, staleEdits, synced } = this.#parts;
     const { name, client, clients } = this.#write;
-    scanUpdate(edit);
-    const whole = mergeUpdates([this.#base, edit]);
+    const whole = this.#withEdit(this.#base);
     await synced();
     const [fence, living] = [fenceOf(store.readDocument(name)), readAlive(store, name)];
     const { sections } = scanUpdate(whole, MERGED_LIMITS);
@@ -253,7 +267,8 @@ class RecordWrite {
       return [client, Math.min(clock, this.#content.clocks.get(client) ?? 0)];
     });
     const fence = endingMarks(incarnation, "deleted", new Map(seen));
-    await writer.merge({ name, incarnation: incarnation + 1, fence }, { signal: this.#writer.signal });
+    const { by, signal } = this.#writer;
+    await writer.merge({ name, incarnation: incarnation + 1, fence }, { by, signal });
     return SAVED;
   }
 }

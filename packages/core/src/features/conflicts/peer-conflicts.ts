@@ -35,6 +35,7 @@ import { TrailingFiles } from "./trailing-files.ts";
 import type { TrailingFilesParts } from "./trailing-files.ts";
 import { visibleTo } from "./visibility.ts";
 import type { Viewer } from "./visibility.ts";
+import type { Acting } from "../../documents/actor.ts";
 
 export interface PeerConflictsParts extends SearcherParts, IndexParts, TrailingFilesParts {
   readonly deletedStateWaitMs: number;
@@ -141,12 +142,12 @@ export class PeerConflicts {
   async restore(
     name: string,
     id: string,
-    options: RestoreConflictOptions = {},
+    options: Acting<RestoreConflictOptions>,
     viewer: Viewer = OPERATOR,
   ): Promise<void> {
-    const { copies, timeoutMs, signal, principal } = options;
+    const { by, copies, timeoutMs, signal, principal } = options;
     await this.#trailing.during(name, () =>
-      this.#restore("prepareRestore", name, checkId(id), { copies, timeoutMs, signal, principal }, viewer),
+      this.#restore("prepareRestore", name, checkId(id), { by, copies, timeoutMs, signal, principal }, viewer),
     );
   }
 
@@ -156,7 +157,7 @@ export class PeerConflicts {
   }
 
   /** See `Peer.restoreVersion`. */
-  restoreVersion(name: string, id: string, options: RevertOptions = {}): Promise<RevertResult> {
+  restoreVersion(name: string, id: string, options: Acting<RevertOptions>): Promise<RevertResult> {
     const { store, versions } = this.#parts;
     const isKept = isVersionId(id) && store.syncs.peek(() => incarnationOf(store, keptRecord(name, id))) > 0;
     if (!isKept) return versions.restore(name, id, options);
@@ -219,7 +220,7 @@ export class PeerConflicts {
     task: "prepareRestore" | "prepareKeptRestore",
     name: string,
     id: string,
-    options: RevertOptions,
+    options: Acting<RevertOptions>,
     viewer: Viewer = OPERATOR,
     waitedMs = 0,
   ): Promise<RevertResult> {
@@ -235,6 +236,8 @@ export class PeerConflicts {
       const lateMs = this.#lagMs() + deletedStateWaitMs;
       const planned = await this.#run(task, name, id, { schema: editorSchema, hasHistory, choice, waitMs, lateMs });
       const [listed, { lateFiles, findings = [] }] = [this.#index.of(name), planned];
+      if (planned.edit !== undefined && (findings.length > 0 || lateFiles !== undefined))
+        await writer.askRules(name, planned.edit, options);
       // These and the files come first, because a stop after the edit must not lose them.
       await this.#write(name, findings);
       if (planned.waits || planned.version !== undefined) return planned;
@@ -284,7 +287,7 @@ export class PeerConflicts {
   async #restoreWhole(
     name: string,
     prepared: PreparedRestore,
-    options: RevertOptions,
+    options: Acting<RevertOptions>,
     viewer: Viewer,
   ): Promise<RevertResult> {
     const { version, state: content, resolution, source = 0 } = prepared;
@@ -336,7 +339,7 @@ export class PeerConflicts {
   }
 
   async #write(name: string, writes: readonly StateWrite[]): Promise<void> {
-    await Promise.all(writes.map((write) => this.#parts.writer.merge(write, { copies: 0 }, name)));
+    await Promise.all(writes.map((write) => this.#parts.writer.merge(write, { by: "peer", copies: 0 }, name)));
   }
 
   async #settle(names: Parameters<ConflictIndex["due"]["finish"]>[0]): Promise<void> {

@@ -130,8 +130,8 @@ export class Searcher implements Handler {
       searched = await this.#search(name, work);
     }
     const { writes, removal, waitMs, through } = searched;
-    await Promise.all(writes.map((write) => writer.merge(write, { copies: 0 }, name)));
-    if (removal !== undefined) await writer.merge(removal, { copies: 0 });
+    await Promise.all(writes.map((write) => writer.merge(write, { by: "peer", copies: 0 }, name)));
+    if (removal !== undefined) await writer.merge(removal, { by: "peer", copies: 0 });
     if (searched.open !== undefined) this.#noteOffline(name);
     if (waitMs === undefined) {
       const examined = this.#examined.get(name);

@@ -31,6 +31,8 @@ import { StreamShareError, streamBudget } from "./stream-budget.ts";
 import type { Lease } from "./stream-budget.ts";
 import { StreamMemory } from "./stream-memory.ts";
 import { StreamSource, isAsyncIterable } from "./stream-source.ts";
+import type { Acting } from "../../documents/actor.ts";
+import { WriteRefusedError } from "../../documents/evicted.ts";
 
 export interface ContentStreamsParts {
   readonly store: SqliteStore;
@@ -69,7 +71,7 @@ export class ContentStreams {
   }
 
   /** See `Peer.write`. The source is closed on every error. */
-  async write(name: string, content: unknown, options: ContentWriteOptions): Promise<WriteResult> {
+  async write(name: string, content: unknown, options: Acting<ContentWriteOptions>): Promise<WriteResult> {
     const { format, signal, principal = "", timeoutMs: silenceMs = STREAM_SILENCE_MS } = options;
     const sizes =
       format === "text"
@@ -99,19 +101,19 @@ export class ContentStreams {
     else this.#running.set(user, count);
   }
 
-  async #admit(name: string, options: ContentWriteOptions): Promise<void> {
+  async #admit(name: string, options: Acting<ContentWriteOptions>): Promise<void> {
     const { writer, assertOpen } = this.#parts;
     assertOpen();
     checkName(name);
     writer.check(name, options);
     if (this.#running.get(options.principal ?? "")! > STREAMS_MAX)
       throw new StreamShareError(`this user is already running ${STREAMS_MAX} streams`);
-    const { expects, signal } = options;
+    const { by, expects, signal } = options;
     const nothing = { update: EMPTY_UPDATE, incarnation: undefined, stateVector: EMPTY_STATE };
-    if (expects !== undefined) await writer.submit(name, nothing, { expects, signal, copies: 0 });
+    if (expects !== undefined) await writer.submit(name, nothing, { by, expects, signal, copies: 0 });
   }
 
-  async #load(name: string, options: ContentWriteOptions, onLost: (reason: Error) => void): Promise<Copy> {
+  async #load(name: string, options: Acting<ContentWriteOptions>, onLost: (reason: Error) => void): Promise<Copy> {
     const { store, writer, assertOpen } = this.#parts;
     assertOpen();
     const lease = streamBudget.lease(options.principal ?? "");
@@ -133,7 +135,7 @@ export class ContentStreams {
     name: string,
     source: StreamSource,
     request: StreamRequest,
-    options: ContentWriteOptions,
+    options: Acting<ContentWriteOptions>,
   ): Promise<WriteResult> {
     const { openStream, withParseMemory } = await import("@yarrow/content/algorithms");
     const limited = <T>(work: () => T): T => withParseMemory(streamBudget.parseBytesMax, work);
@@ -189,7 +191,7 @@ export class ContentStreams {
     const { resolve } = await import("../conflicts/open-conflicts.ts");
     await handle.saved({ copies: 0 });
     await Promise.all(
-      resolve(store, handle.name, typing).map((write) => writer.merge(write, { copies: 0 }, handle.name)),
+      resolve(store, handle.name, typing).map((write) => writer.merge(write, { by: "peer", copies: 0 }, handle.name)),
     );
   }
 }
@@ -254,8 +256,10 @@ function stopped(name: string, error: unknown, isLost: boolean): unknown {
   const outcome = isLost ? "the text that was saved until then is not taken back" : "the text that had arrived stays";
   const note = `the stream into ${name} has stopped, and ${outcome}`;
   if (!(error instanceof YarrowError) || error.code === "YARROW_COPIES_MISSING") return error;
+  if (error instanceof WriteRefusedError) return new WriteRefusedError(`${error.message}; ${note}`, error.reason);
   // Clients repeat a request that a busy peer has refused, which would write that part twice.
-  const code = error instanceof StreamShareError ? "YARROW_UPDATE_TOO_LARGE" : error.code;
+  const code =
+    error.code === "YARROW_PEER_BUSY" || error instanceof StreamShareError ? "YARROW_UPDATE_TOO_LARGE" : error.code;
   return new YarrowError(code, `${error.message}; ${note}`, {
     cause: error.cause,
     ...(error.hint && { hint: error.hint }),

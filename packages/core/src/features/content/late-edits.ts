@@ -5,13 +5,14 @@
  * write, which carries the typing to the block's copy and resolves the conflict. Repeating it twice changes nothing.
  */
 import { decodeIdSet, intersection } from "@yarrow/content";
-import type { Store } from "@yarrow/replica";
+import type { Actor, Store } from "@yarrow/replica";
 import type { Writer } from "../../documents/writer.ts";
 import type { RunTask } from "../../engine/tasks.ts";
 import type { TASKS } from "./content-jobs.ts";
 import type { Removal } from "./content-work.ts";
 import type { LargeWork } from "./large-work.ts";
 import { REMEMBERED_CHARACTERS_MAX } from "./limits.ts";
+import { WriteRefusedError } from "../../documents/evicted.ts";
 
 /** What a remembered write counts besides its content. */
 const ENTRY_CHARACTERS = 256;
@@ -21,8 +22,8 @@ export class LateEdits {
   readonly #writer: Writer;
   readonly #run: RunTask<typeof TASKS>;
   readonly #large: LargeWork;
-  /** Oldest first, each with its size. */
-  readonly #removals = new Map<Removal, number>();
+  /** Oldest first, each with its size and its actor. */
+  readonly #removals = new Map<Removal, { readonly size: number; readonly by: Actor }>();
   #characters = 0;
 
   constructor(store: Store, writer: Writer, run: RunTask<typeof TASKS>, large: LargeWork) {
@@ -33,11 +34,11 @@ export class LateEdits {
   }
 
   /** Call it when the write is committed. */
-  remember(removal: Removal): void {
+  remember(removal: Removal, by: Actor): void {
     const { request, ids } = removal;
     const baseBytes = typeof request.base === "object" ? request.base.update.length : 0;
     const size = request.source.length + baseBytes + ids.blocks.length + ids.inside.length + ENTRY_CHARACTERS;
-    this.#removals.set(removal, size);
+    this.#removals.set(removal, { size, by });
     this.#characters += size;
     for (const oldest of this.#removals.keys()) {
       // A write cannot be repeated once its history has expired.
@@ -49,15 +50,16 @@ export class LateEdits {
   /** `containers` are the encoded ids of the types around hidden content. Resolves to whether any was merged. */
   async carry(name: string, containers: string): Promise<boolean> {
     const reached = decodeIdSet(containers);
-    const removals = [...this.#removals.keys()].filter(
-      (removal) => removal.name === name && intersection(decodeIdSet(removal.ids.blocks), reached).clients.size > 0,
+    const removals = [...this.#removals].filter(
+      ([removal]) => removal.name === name && intersection(decodeIdSet(removal.ids.blocks), reached).clients.size > 0,
     );
     let hasMerged = false;
-    for (const removal of removals) if (await this.#repeat(removal)) hasMerged = true;
+    for (const [removal, { by }] of removals)
+      if (await this.#repeat(removal, by).catch(unlessRefused)) hasMerged = true;
     return hasMerged;
   }
 
-  #repeat(removal: Removal): Promise<boolean> {
+  #repeat(removal: Removal, by: Actor): Promise<boolean> {
     const { name } = removal;
     return this.#writer.change(name, {}, async (document) => {
       // If repeating the write exceeds the worker's limits, the typing stays a conflict.
@@ -65,15 +67,21 @@ export class LateEdits {
         .run(name, 0, () => this.#run("carry", name, removal))
         .catch(() => this.#forget(removal));
       if (carried === undefined) return false;
-      const outcome = carried.edit && (await document.submit(carried.edit, { copies: 0 }));
+      const outcome = carried.edit && (await document.submit(carried.edit, { by, copies: 0 }));
       if (outcome?.state === "moved") return false;
-      await Promise.all(carried.resolution.map((write) => this.#writer.merge(write, { copies: 0 }, name)));
+      await Promise.all(carried.resolution.map((write) => this.#writer.merge(write, { by: "peer", copies: 0 }, name)));
       return true;
     });
   }
 
   #forget(removal: Removal): undefined {
-    this.#characters -= this.#removals.get(removal) ?? 0;
+    this.#characters -= this.#removals.get(removal)?.size ?? 0;
     this.#removals.delete(removal);
   }
+}
+
+/** Typing that a rule refuses in its new place stays a conflict. */
+function unlessRefused(error: unknown): false {
+  if (error instanceof WriteRefusedError) return false;
+  throw error;
 }

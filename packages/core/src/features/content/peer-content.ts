@@ -20,6 +20,7 @@ import { checkReadOptions, checkWriteOptions } from "./options.ts";
 import { SmallWrites } from "./small-writes.ts";
 import type { SmallWritesParts } from "./small-writes.ts";
 import { lostError } from "../../companions/read-stored.ts";
+import type { Acting } from "../../documents/actor.ts";
 
 export interface PeerContentParts extends SmallWritesParts {
   readonly writer: Writer;
@@ -37,7 +38,7 @@ export interface PeerContentParts extends SmallWritesParts {
   readonly versions: { open(name: string, version: string): Promise<PastDocument> };
 }
 
-export type SourceOptions = Omit<ContentWriteOptions, "format"> &
+export type SourceOptions = Omit<Acting<ContentWriteOptions>, "format"> &
   Pick<ContentEdit, "format" | "isPlain" | "isImport"> &
   Pick<Edit, "onCommitted" | "wantsTransition">;
 
@@ -99,7 +100,7 @@ export class PeerContent {
   }
 
   /** See `Peer.write`. */
-  async write(name: string, content: unknown, options: ContentWriteOptions): Promise<WriteResult> {
+  async write(name: string, content: unknown, options: Acting<ContentWriteOptions>): Promise<WriteResult> {
     checkWriteOptions(options);
     if (isStream(content, options)) return this.#streams.write(name, content, options);
     return this.writeSource(name, sourceOf(content, options.format), { ...options, wantsTransition: true });
@@ -162,9 +163,13 @@ export class PeerContent {
     const committed = (): void => {
       onCommitted();
       if (removal !== undefined && repeatBase !== undefined)
-        this.lateEdits.remember({ ...removal, request: { ...request, base: base ?? repeatBase, own: undefined } });
+        this.lateEdits.remember(
+          { ...removal, request: { ...request, base: base ?? repeatBase, own: undefined } },
+          options.by,
+        );
     };
-    await Promise.all(conflicts.map((write) => writer.merge(write, { copies: 0 }, name)));
+    if (conflicts.length > 0) await writer.askRules(name, { update, incarnation, stateVector }, options);
+    await Promise.all(conflicts.map((write) => writer.merge(write, { by: "peer", copies: 0 }, name)));
     this.#parts.assertOpen();
     if (removal !== undefined) store.removalMark(name).write(removal.after);
     const own = changed && base === undefined ? ends : undefined;
@@ -180,11 +185,11 @@ export class PeerContent {
   /** The replica checks the edit of a dry run, so that it fails as the write would. */
   async #try(name: string, prepared: PreparedEdit, options: SourceOptions): Promise<WriteResult | undefined> {
     const { root, others, warnings, changed, incarnation, stateVector, update = EMPTY_UPDATE, preview } = prepared;
-    const { expects, timeoutMs, signal } = options;
+    const { by, expects, timeoutMs, signal } = options;
     signal?.throwIfAborted();
     this.#parts.assertOpen();
     const trial = { update, incarnation, stateVector, isTrial: true };
-    const outcome = await this.#parts.writer.submit(name, trial, { expects, timeoutMs, signal });
+    const outcome = await this.#parts.writer.submit(name, trial, { by, expects, timeoutMs, signal });
     if (outcome.state !== "saved") return undefined;
     return { root, changed, token: outcome.token, others, ...(warnings && { warnings }), content: contentOf(preview!) };
   }

@@ -199,7 +199,9 @@ export class PeerFiles {
     const { writer } = this.#parts;
     writer.check(name);
     const parts = (file?.uploads ?? []).flatMap((upload) => [...pieceNames(upload), descriptionName(upload)]);
-    await Promise.all(parts.map((part) => writer.merge({ name: part, incarnation: 2 }, { copies: 0 }, name)));
+    await Promise.all(
+      parts.map((part) => writer.merge({ name: part, incarnation: 2 }, { by: "peer", copies: 0 }, name)),
+    );
     return file !== undefined;
   }
 

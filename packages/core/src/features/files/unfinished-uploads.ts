@@ -66,8 +66,8 @@ export class UnfinishedUploads implements Handler {
     const pieces =
       describedIn(store, path) > 0 ? [] : listPieces(store, path).filter((row) => isAlive(row.incarnation));
     // A follower continues when it is promoted.
-    await Promise.all(pieces.map(({ name }) => writer.delete({ name })))
-      .then(() => writer.delete({ name: marker }))
+    await Promise.all(pieces.map(({ name }) => writer.delete({ by: "peer", name })))
+      .then(() => writer.delete({ by: "peer", name: marker }))
       .catch(unlessFollower);
     return true;
   }

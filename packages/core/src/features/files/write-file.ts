@@ -54,7 +54,12 @@ export async function writeFile(
     const edit = { update: encodeFilePart(value), incarnation, stateVector: EMPTY_STATE, onCommitted: () => resolve() };
     const confirm = async (): Promise<void> => {
       try {
-        const { state } = await writer.submit(part, edit, { copies: missing ? 0 : wanted, timeoutMs, signal });
+        const { state } = await writer.submit(part, edit, {
+          by: "peer",
+          copies: missing ? 0 : wanted,
+          timeoutMs,
+          signal,
+        });
         if (state !== "saved") throw removedMeanwhile(name);
       } catch (error) {
         if (error instanceof YarrowError) error.message = error.message.replace(part, () => `the file of ${name}`);

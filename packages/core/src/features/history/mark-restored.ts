@@ -26,5 +26,5 @@ export async function markRestored(
   if (row === undefined || row.incarnation < incarnation) return;
   if (!isAlive(source) || source >= incarnation || source < lastErasure(incarnation)) return;
   const fence = restoredMarks(fenceOf(row), source, incarnation);
-  await writer.merge({ name, incarnation: row.incarnation, fence }, { copies: 0 });
+  await writer.merge({ name, incarnation: row.incarnation, fence }, { by: "peer", copies: 0 });
 }

@@ -29,6 +29,7 @@ import type {
   RevertOptions,
   RevertResult,
 } from "../../api/history.ts";
+import type { Acting } from "../../documents/actor.ts";
 
 export interface PeerHistoryParts {
   readonly times: ArrivalTimes;
@@ -73,7 +74,7 @@ export class PeerHistory {
     return { entries: entries.map(describeChange), next, since: oldestMs === 0 ? undefined : new Date(oldestMs) };
   }
 
-  async revert(name: string, instant: Instant, options: RevertOptions = {}): Promise<RevertResult> {
+  async revert(name: string, instant: Instant, options: Acting<RevertOptions>): Promise<RevertResult> {
     this.#parts.assertOpen();
     checkName(name);
     const place = this.#locate(instant);
@@ -90,7 +91,7 @@ export class PeerHistory {
    */
   async applyRevert(
     name: string,
-    options: RevertOptions,
+    options: Acting<RevertOptions>,
     prepare: () => Promise<((RevertEdit | { readonly state: "same" }) & { readonly source: number }) | undefined>,
   ): Promise<RevertResult> {
     const { writer, store, assertOpen } = this.#parts;
@@ -128,10 +129,10 @@ export class PeerHistory {
   }
 
   /** A revert that changes nothing must still fail on a stale `expects`. An empty edit makes the replica check it. */
-  async #checkExpectation(name: string, { expects, timeoutMs, signal }: RevertOptions): Promise<void> {
+  async #checkExpectation(name: string, { by, expects, timeoutMs, signal }: Acting<RevertOptions>): Promise<void> {
     if (expects === undefined) return;
     const edit = { update: EMPTY_UPDATE, incarnation: undefined, stateVector: EMPTY_STATE };
-    await this.#parts.writer.submit(name, edit, { expects, timeoutMs, signal });
+    await this.#parts.writer.submit(name, edit, { by, expects, timeoutMs, signal });
   }
 
   async #open(name: string, place: ArrivalTime, { as }: PastOptions = {}): Promise<PastDocument> {

@@ -142,7 +142,9 @@ export class Finisher implements Handler {
         return { ...plan, next: [...next] };
       }
       writer.check(name);
-      const writes = plan.writes.map((write) => writer.merge(write, { copies: 0 }, name).catch(unlessChanged));
+      const writes = plan.writes.map((write) =>
+        writer.merge(write, { by: "peer", copies: 0 }, name).catch(unlessChanged),
+      );
       const records = [...Map.groupBy(attributions, (gathered) => gathered.name)].map(([target, all]) =>
         this.#copyOnce(target, plannedAtMs, async () => {
           if ((await Promise.all(all.map((one) => recorder.write(one)))).includes("skipped")) unwritable.add(target);

@@ -7,10 +7,11 @@
  * 2. The target gets the source's Yjs items with their ids, so any two states of the document merge under any name. It
  *    also gets the source's origins, by which other peers recognize their states of the document.
  * 3. A retry recognizes its target by the record, which no user can write.
+ * 4. Rules judge the deletion of the source and the new target before the first commit, and nothing after it.
  */
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import { originMark, originsOf } from "@yarrow/replica";
-import type { Store } from "@yarrow/replica";
+import type { Actor, Store } from "@yarrow/replica";
 import type { CopyResult } from "../../api/copy.ts";
 import type { AuthorRecorder } from "../authors/author-recorder.ts";
 import { VERSIONS_BYTES_MAX, VERSIONS_MAX } from "../../base/limits.ts";
@@ -40,12 +41,17 @@ export interface RenameParts {
   readonly assertOpen: () => void;
 }
 
+export interface RenameOptions extends CopyOptions {
+  /** The actor with their access to the source. `by` has their access to the target. */
+  readonly sourceBy: Actor;
+}
+
 /** See `Peer.rename`. */
 export async function rename(
   parts: RenameParts,
   from: string,
   to: string,
-  options: CopyOptions = {},
+  options: RenameOptions,
 ): Promise<CopyResult> {
   const { store, writer, copier, assertOpen } = parts;
   copier.check(from, to, options);
@@ -60,7 +66,7 @@ export async function rename(
     if (isAlive(here) || !isRetry) await createTarget(parts, source, target, isRetry, options);
     assertOpen();
     options.signal?.throwIfAborted();
-    await writer.delete({ ...source, ending: "renamed", records: renamedRecords(source, target) });
+    await writer.delete({ ...source, by: "peer", ending: "renamed", records: renamedRecords(source, target) });
     await parts.recorder.flush();
     await parts.finisher.settle([from]);
     assertOpen();
@@ -75,21 +81,22 @@ async function createTarget(
   source: NamedIncarnation,
   target: NamedIncarnation,
   isRetry: boolean,
-  options: CopyOptions,
+  options: RenameOptions,
 ): Promise<void> {
   const { store, writer, copier, assertOpen } = parts;
   const document = copier.source(source.name, options.expects);
   if (!isRetry && isAlive(incarnationOf(store, target.name))) throw exists(target.name);
   const versionBytes = isRetry ? 0 : checkVersions(store, source.name, target.name);
   const update = (await copier.content(document, "rename"))!;
+  if (writer.hasRule(source.name)) await writer.delete({ ...source, by: options.sourceBy, isTrial: true });
   assertOpen();
   options.signal?.throwIfAborted();
   options.onWrite?.(update.length + versionBytes);
   const origins = originsOf(fenceOf(document.row), source.incarnation);
   const fence = origins.map((origin) => originMark(target.incarnation, origin));
   const write = { ...target, update, fence, expects: isRetry ? "*" : "", records: [begunRecord(source, target)] };
-  const { copies, timeoutMs, signal } = options;
-  const { outcome } = await writer.merge(write, { copies, timeoutMs, signal }).catch((error: unknown) => {
+  const { by, copies, timeoutMs, signal } = options;
+  const { outcome } = await writer.merge(write, { by, copies, timeoutMs, signal }).catch((error: unknown) => {
     if (!(error instanceof YarrowError) || error.code !== "YARROW_DOCUMENT_CHANGED") throw error;
     throw isRetry ? deletedMeanwhile(target.name) : exists(target.name);
   });
@@ -98,7 +105,7 @@ async function createTarget(
   for (const id of outcome === "merged" ? versionSizes(store, source.name).keys() : []) {
     const writes = await run("planEarlyCopy", source.name, id, source.incarnation, target);
     await Promise.all(
-      writes.map((one) => writer.merge(one, { copies, timeoutMs, signal }, `a version of ${target.name}`)),
+      writes.map((one) => writer.merge(one, { by: "peer", copies, timeoutMs, signal }, `a version of ${target.name}`)),
     );
     assertOpen();
   }

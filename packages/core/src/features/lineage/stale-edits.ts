@@ -1,6 +1,6 @@
 /**
  * Saves the edits that a tab hands over after its document was deleted or renamed (`sessions/hand-over.ts`). They go to
- * the new name as an ordinary edit if the user may write there, and otherwise become a kept version.
+ * the new name as an ordinary edit if the user and the rules allow that, and otherwise become a kept version.
  *
  * 1. Nothing is stored for an erased document, or if it is not certain to which document the edits belong.
  * 2. Handing over the same state again, on any peer, changes nothing.
@@ -26,6 +26,7 @@ import { isKept, keptWrites } from "./keep.ts";
 import { endedIncarnations, renamedBeforeErasure, seenClocks } from "./match-copy.ts";
 import type { TASKS } from "./plan.ts";
 import type { Forward, StalePlan } from "./plan-stale-edits.ts";
+import { WriteRefusedError } from "../../documents/evicted.ts";
 
 /** Bytes of hand-overs that are being saved. Further tabs are told to try again. */
 const STALE_BYTES_MAX = 64 * 1024 * 1024;
@@ -114,16 +115,19 @@ export class StaleEdits implements StaleEditsPort {
 
   async #forward(stale: StaleWriter, { name, incarnation, update, whole }: Forward): Promise<Forwarded> {
     const { writer, names } = this.#parts;
-    if (!names.has(name) || !(await stale.mayWrite(name))) return "refused";
+    const access = names.has(name) && (await stale.mayWrite(name));
+    if (access === false) return "refused";
+    const by = { user: stale.user, access };
     const sender = { client: stale.client, clients: stale.clients, isSync: true };
     const edit = { update, incarnation, stateVector: EMPTY_STATE, sender };
     try {
-      const { state } = await writer.submit(name, edit, { principal: stale.user, timeoutMs: COPIES_TIMEOUT_MS });
+      const { state } = await writer.submit(name, edit, { by, principal: stale.user, timeoutMs: COPIES_TIMEOUT_MS });
       if (state === "saved") return state;
       // The document may be back under a name whose fence has one of the tab's writers. A merge passes the fence.
-      const { outcome } = await writer.merge({ name, incarnation, update: whole }, {});
+      const { outcome } = await writer.merge({ name, incarnation, update: whole }, { by });
       return outcome === "merged" ? "saved" : "moved";
     } catch (error) {
+      if (error instanceof WriteRefusedError) return "refused";
       if (error instanceof YarrowError && error.code === "YARROW_DOCUMENT_TOO_LARGE") return "refused";
       throw error;
     }
@@ -143,7 +147,7 @@ export class StaleEdits implements StaleEditsPort {
       log({ level: "warn", message, fields: { name: place.name, user } });
       return "refused";
     }
-    await Promise.all(writes.map((write) => writer.merge(write, {}, place.name)));
+    await Promise.all(writes.map((write) => writer.merge(write, { by: "peer" }, place.name)));
     const [minute, scope] = [Math.floor(Date.now() / MINUTE_MS), String(place.incarnation)];
     const attributions = (unseen ?? [])
       .filter(([client, from, to]) => from < to && (client === stale.client || stale.clients?.includes(client)))

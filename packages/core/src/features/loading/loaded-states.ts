@@ -32,7 +32,10 @@ export class LoadedStates {
     const before = this.#read(state.name)?.lastSequence ?? 0;
     try {
       // The application has the content, so there is no need to wait for other peers.
-      const { outcome } = await this.#writer.merge({ ...state, isLoaded: true }, { force: false, copies: 0 });
+      const { outcome } = await this.#writer.merge(
+        { ...state, isLoaded: true },
+        { by: "peer", force: false, copies: 0 },
+      );
       if (outcome === "merged" && state.update?.length) this.#noteImport(state.name, before);
       return outcome === "merged";
     } catch (error) {

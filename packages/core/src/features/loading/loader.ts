@@ -120,7 +120,7 @@ export class Loader {
       const incarnation = this.#incarnationOf(name);
       if (isAlive(incarnation) || host.refusal() !== undefined || this.isNeededToEdit(name)) return;
       if ((await this.#calls.isAbsent(name)) && this.#closed === undefined)
-        await writer.merge({ name: absentRecord({ name, incarnation }), incarnation: 2 }, { copies: 0 });
+        await writer.merge({ name: absentRecord({ name, incarnation }), incarnation: 2 }, { by: "peer", copies: 0 });
     };
     await unlessAborted(record(), AbortSignal.timeout(RELOAD_WAIT_MS)).catch(() => undefined);
   }

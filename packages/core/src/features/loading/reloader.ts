@@ -144,7 +144,7 @@ export class Reloader {
       isRow ||= verdict === "row";
     }
     if (!isRow && this.#writable(name)?.incarnation === incarnation)
-      for (const write of saveUnmerged(store, name, update)) await writer.merge(write, { copies: 0 }, name);
+      for (const write of saveUnmerged(store, name, update)) await writer.merge(write, { by: "peer", copies: 0 }, name);
     return isRow;
   }
 }

@@ -6,6 +6,7 @@ import { setMaxListeners } from "node:events";
 import { stringifyJson } from "@yarrow/content";
 import { YarrowError } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
+import type { UserActor } from "@yarrow/replica";
 import type { WriteOptions } from "../../api/documents.ts";
 import type { DeletedRecord, FailedRecord, JsonRecord, WrittenRecord } from "../../api/records.ts";
 import { NameLocks } from "../../base/name-locks.ts";
@@ -13,6 +14,8 @@ import type { Writer } from "../../documents/writer.ts";
 import type { PeerContent } from "../content/peer-content.ts";
 import type { Loader } from "../loading/loader.ts";
 import { RECORDS_ASKING_MAX, RECORDS_WRITING_MAX } from "./limits.ts";
+import { operator } from "../../documents/actor.ts";
+import { WriteRefusedError } from "../../documents/evicted.ts";
 
 export interface WriteParts {
   readonly writer: Writer;
@@ -22,13 +25,13 @@ export interface WriteParts {
   /** Throws unless the peer is open and serves the name. */
   readonly enter: (name: string) => void;
   /** Resolves to whether the document existed. */
-  readonly delete: (name: string) => Promise<boolean>;
+  readonly delete: (name: string, by: UserActor) => Promise<boolean>;
 }
 
 interface WriteRequest extends Omit<WriteOptions, "expects"> {
   readonly isImport?: boolean | undefined;
-  /** Resolves to the author, or throws if the caller lacks that right to the name. */
-  readonly authorize?: (name: string, right: "write" | "manage") => Promise<string>;
+  /** Resolves to the actor, or throws if the caller lacks that right to the name. */
+  readonly authorize: (name: string, right: "write" | "manage") => UserActor | Promise<UserActor>;
   /** The message that the caller may see. */
   readonly describe?: (error: YarrowError) => string;
 }
@@ -56,7 +59,8 @@ export async function writeRecords(
   records: readonly unknown[],
   { principal, copies, timeoutMs, signal }: WriteOptions = {},
 ): Promise<readonly (WrittenRecord | DeletedRecord)[]> {
-  const results = await writeEach(parts, records, { principal, copies, timeoutMs, signal });
+  const authorize = (): UserActor => operator(principal);
+  const results = await writeEach(parts, records, { principal, copies, timeoutMs, signal, authorize });
   if (results.every((result) => "changed" in result)) return results;
   throw new RecordsFailedError(results);
 }
@@ -78,11 +82,12 @@ export async function writeEach(
       const patch = patchOf(records[index]);
       const lane = String(index % RECORDS_ASKING_MAX);
       if (patch === undefined) {
-        await asking.hold(lane, undefined, () => admitDeletion(name, request, signal));
-        return { name, changed: await parts.delete(name) };
+        const by = await asking.hold(lane, undefined, () => admitDeletion(name, request, signal));
+        return { name, changed: await parts.delete(name, by) };
       }
-      const principal = await asking.hold(lane, undefined, () => admit(parts, name, request, signal));
-      const options = { ...PATCH, isImport, principal, copies, timeoutMs, signal, onCommitted };
+      const by = await asking.hold(lane, undefined, () => admit(parts, name, request, signal));
+      const principal = by.user || request.principal;
+      const options = { ...PATCH, isImport, by, principal, copies, timeoutMs, signal, onCommitted };
       const { changed, token } = await parts.content
         .writeSource(name, patch.source, { ...options, expects: patch.expects })
         .catch((error: unknown) => failPatch(parts, name, error));
@@ -90,7 +95,12 @@ export async function writeEach(
     } catch (error) {
       signal?.throwIfAborted();
       if (!(error instanceof YarrowError)) throw error;
-      return { name, error: describe(error), code: error.code };
+      return {
+        name,
+        error: describe(error),
+        code: error.code,
+        ...(error instanceof WriteRefusedError && { reason: error.reason }),
+      };
     }
   };
   const results: Promise<Result>[] = [];
@@ -146,31 +156,32 @@ function patchOf(record: unknown): { readonly source: string; readonly expects: 
   throw new YarrowError("YARROW_CONTENT_INVALID", "the value of a record must be a JSON object");
 }
 
-/** Resolves to the author. Access is checked first, so that no other error tells a stranger anything about the name. */
+/** Access is checked first, so that no other error tells a stranger anything about the name. */
 async function admit(
   { enter, loader }: WriteParts,
   name: string,
-  { authorize, principal }: WriteRequest,
+  { authorize }: WriteRequest,
   signal: AbortSignal | undefined,
-): Promise<string | undefined> {
+): Promise<UserActor> {
   signal?.throwIfAborted();
-  const author = (await authorize?.(name, "write")) ?? principal;
+  const by = await authorize(name, "write");
   enter(name);
-  if (loader?.isNeededToEdit(name) !== true) return author;
+  if (loader?.isNeededToEdit(name) !== true) return by;
   await loader.loadToEdit(name, signal);
   // A load can take longer than a grant lasts.
-  await authorize?.(name, "write");
+  const renewed = await authorize(name, "write");
   enter(name);
-  return author;
+  return renewed;
 }
 
 async function admitDeletion(
   name: string,
   { authorize, copies = 0 }: WriteRequest,
   signal: AbortSignal | undefined,
-): Promise<void> {
+): Promise<UserActor> {
   signal?.throwIfAborted();
-  await authorize?.(name, "manage");
+  const by = await authorize(name, "manage");
   if (copies > 0)
     throw new YarrowError("YARROW_CONFIG_INVALID", "a deletion cannot wait for copies; send it in a call without them");
+  return by;
 }

@@ -130,7 +130,7 @@ export class Revocations {
       for (const { resolve } of batch) resolve(token);
       const records = new Y.ContentAny(batch.map(({ record }) => JSON.stringify(record)));
       const start = continuedId(document.own, this.#positions.get(name)?.clocks ?? new Map());
-      const outcome = await document.submit(appendEdit(start, RECORDS_ROOT, records), {});
+      const outcome = await document.submit(appendEdit(start, RECORDS_ROOT, records), { by: "peer" });
       if (outcome.state === "saved") return outcome.token;
       throw new YarrowError("YARROW_PEER_BUSY", `the revocation was not stored: ${outcome.detail}; try again`);
     });
@@ -161,7 +161,7 @@ export class Revocations {
     const oldest = REVOCATIONS_PREFIX + oldestDay;
     const rows = store.listDocuments({ prefix: REVOCATIONS_PREFIX, limit: Number.MAX_SAFE_INTEGER, include: "alive" });
     for (const { name } of rows.filter((row) => row.name < oldest && row.name.endsWith(store.readPeerId())))
-      writer.delete({ name }).catch(() => undefined);
+      writer.delete({ by: "peer", name }).catch(() => undefined);
     this.#list.clear();
     this.#positions.clear();
     const stored = rows.filter(({ name }) => name > oldest).flatMap((row) => this.#read(row));

@@ -27,6 +27,8 @@ import {
 import type { NewVersion, StoredVersion, VersionNames } from "../../companions/stored-version.ts";
 import { removalOf } from "./removal.ts";
 import type { TASKS } from "./version-tasks.ts";
+import type { Acting } from "../../documents/actor.ts";
+import { asOperator } from "../../documents/actor.ts";
 
 export interface PeerVersionsParts {
   readonly tasks: TaskRunner;
@@ -95,7 +97,7 @@ export class PeerVersions {
   async restore(
     name: string,
     id: string,
-    options: RevertOptions = {},
+    options: Acting<RevertOptions>,
     { content, withFiles = true }: { readonly content?: Uint8Array | undefined; readonly withFiles?: boolean } = {},
   ): Promise<RevertResult> {
     this.#check(name);
@@ -105,8 +107,8 @@ export class PeerVersions {
       const prepared = await this.#run("prepareRestore", name, id, content, this.#parts.hasOlderPeers(6));
       if (prepared.state !== "behind") return withFiles ? prepared : { ...prepared, source: 0 };
       // These are other users' edits, so they are written without a name, as if they had been replicated.
-      const { timeoutMs, signal, copies } = options;
-      await writer.submit(name, prepared, { timeoutMs, signal, copies });
+      const { by, timeoutMs, signal, copies } = options;
+      await writer.submit(name, prepared, { by, timeoutMs, signal, copies });
       hasCaughtUp = true;
       return undefined;
     });
@@ -121,7 +123,7 @@ export class PeerVersions {
     await settled();
     this.#parts.assertOpen();
     const writes = removalOf(store, name, id);
-    await Promise.all(writes.map((write) => writer.merge(write, { copies: 0 }, name)));
+    await Promise.all(writes.map((write) => writer.merge(write, { by: "peer", copies: 0 }, name)));
     return writes.length > 0;
   }
 
@@ -164,7 +166,7 @@ export class PeerVersions {
 
   async #create(name: string, companion: string, update: Uint8Array, options: RevertOptions): Promise<void> {
     const edit = { update, incarnation: 0, stateVector: EMPTY_STATE };
-    const outcome = await this.#parts.writer.submit(companion, edit, options).catch((error: unknown) => {
+    const outcome = await this.#parts.writer.submit(companion, edit, asOperator(options)).catch((error: unknown) => {
       if (error instanceof YarrowError)
         error.message = error.message.replace(companion, () => `the version of ${name}`);
       throw error;

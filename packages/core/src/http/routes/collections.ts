@@ -26,8 +26,9 @@ import { admitRefill, refillOffer } from "../../features/collections/refill.ts";
 import { writeRecord } from "../../features/collections/write-record.ts";
 import { OTHER_OPERATIONS } from "../../scopes/operations.ts";
 import { HttpError, errorBody, errorReply, isInternal } from "../error-reply.ts";
-import { jsonBody, list, prefixScope, route, text, whole } from "../route.ts";
+import { actorOf, jsonBody, list, prefixScope, route, text, whole } from "../route.ts";
 import type { RouteContext } from "../route.ts";
+import { WriteRefusedError } from "../../documents/evicted.ts";
 
 type Context<Body = unknown> = RouteContext<
   { readonly prefix?: string | undefined; readonly waitMs?: number | undefined },
@@ -277,27 +278,29 @@ async function save(context: Context, one: Write): Promise<WriteResult> {
   const { collections, demand, names, principal: user, signal } = context;
   const { name } = one;
   context.enter(OTHER_OPERATIONS.edit, name);
-  await demand(one.delete ? "manage" : "write", { name });
+  const by = actorOf(await demand(one.delete ? "manage" : "write", { name }), user);
   await collections.synced();
   const isRefill = admitRefill(collections.store, context.query.prefix ?? "", one);
   await context.load?.(name, signal, true);
-  const may = (right: "write" | "manage", other: string): Promise<boolean> =>
+  const may = (right: "write" | "manage", other: string): Promise<typeof right | false> =>
     demand(right, { name: other }).then(
-      () => true,
+      (caller) => actorOf(caller, user).access,
       (error: unknown) => (REFUSALS[errorReply(error).status] === "denied" ? false : Promise.reject(error)),
     );
   return writeRecord(collections, one, {
     user,
+    by,
     signal,
     isRefill,
     mayWrite: (other) => may("write", other),
-    mayDelete: async (other) => names.has(other) && (await may("manage", other)),
+    mayDelete: async (other) => names.has(other) && (await may("manage", other)) !== false,
   });
 }
 
 function failureOf({ caller, signal, log }: Context, error: unknown): WriteResult {
   signal.throwIfAborted();
   if (error instanceof YarrowError && error.code === "YARROW_FOLLOWER") throw error;
+  if (error instanceof WriteRefusedError) return { outcome: "invalid", message: error.reason };
   if (isInternal(error))
     log({ level: "error", message: "a write of a collection failed", fields: { error: messageOf(error) } });
   const message = errorBody(error, caller.user !== undefined).error;

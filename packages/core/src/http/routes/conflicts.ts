@@ -77,13 +77,13 @@ export const conflictRoutes = {
     result: z.object({ restored: z.literal(true) }),
     kind: "long",
     handle: async (context) => {
-      const { conflicts, caller, name, principal, signal } = context;
+      const { conflicts, caller, name, by, principal, signal } = context;
       const { conflict: id, ...options } = context.query;
       const found = await find(context, id);
       if (found === undefined && !conflicts.isClosedRival(name, id, caller)) throw conflictNotFound(name, id);
       // The request is small, but it writes the content again.
       context.countBytes(Buffer.byteLength(found?.text ?? ""));
-      await conflicts.restore(name, id, { ...options, principal, signal }, caller);
+      await conflicts.restore(name, id, { ...options, by, principal, signal }, caller);
       return { restored: true as const };
     },
   }),

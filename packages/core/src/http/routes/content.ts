@@ -145,7 +145,7 @@ function write(
   context: RouteContext<Omit<PutQuery, "format">, RawBody>,
   format: SourceOptions["format"],
 ): Promise<WriteResult> {
-  const { content, name, body, query, expects, signal, principal } = context;
+  const { content, name, body, query, expects, signal, by, principal } = context;
   if (query.base !== undefined && !mayUseBase(context, query.base))
     throw unknownBase(name, "without the right to history, an earlier base must come from your own read at this peer");
   const source = decodeBody(body);
@@ -153,7 +153,7 @@ function write(
   if (format !== "text" && source.includes("\0"))
     throw new HttpError(400, 'the body contains NUL characters; if it is UTF-16, add "; charset=utf-16le" to its type');
   const wantsTransition = context.caller.history !== false;
-  return content.writeSource(name, source, { ...query, format, expects, signal, principal, wantsTransition });
+  return content.writeSource(name, source, { ...query, format, expects, signal, by, principal, wantsTransition });
 }
 
 /** The current state hides nothing, so its base may also come from another peer or user. */

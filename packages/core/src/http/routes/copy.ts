@@ -3,7 +3,7 @@ import { checkName } from "@yarrow/replica";
 import { z } from "zod";
 import type { CopyOptions } from "../../documents/copy.ts";
 import { refuseHistory } from "../guard.ts";
-import { route, text, waiting, whole } from "../route.ts";
+import { actorOf, route, text, waiting, whole } from "../route.ts";
 import type { RouteContext } from "../route.ts";
 
 const target = {
@@ -33,7 +33,11 @@ export const copyRoutes = {
     conditional: true,
     query: target,
     result,
-    handle: async (context) => context.rename(context.name, context.query.to, await authorizeTarget(context, true)),
+    handle: async (context) =>
+      context.rename(context.name, context.query.to, {
+        ...(await authorizeTarget(context, true)),
+        sourceBy: context.by,
+      }),
   }),
 };
 
@@ -49,5 +53,6 @@ async function authorizeTarget(
   if (movesHistory && caller.history === false && atTarget.history !== false) throw refuseHistory();
   names.checkTarget(query.to);
   await context.load?.(query.to, signal);
-  return { copies: query.copies, timeoutMs: query.timeoutMs, principal, expects, signal, onWrite: countBytes };
+  const by = actorOf(atTarget, principal);
+  return { by, copies: query.copies, timeoutMs: query.timeoutMs, principal, expects, signal, onWrite: countBytes };
 }

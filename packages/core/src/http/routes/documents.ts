@@ -134,9 +134,9 @@ export const documentRoutes = {
     skipsLoad: (_search, { right }, type) => right === "own" && !type.toLowerCase().includes(TEXT),
     result: written,
     handle: async (context) => {
-      const { body, mergeUpdate, name, query, expects, signal, principal } = context;
+      const { body, mergeUpdate, name, query, expects, signal, by, principal } = context;
       if (body.type === TEXT) return writePlain(context, "append", `${body.text()}\n`);
-      return { token: await mergeUpdate(name, body.bytes, { ...query, expects, signal, principal }), others: [] };
+      return { token: await mergeUpdate(name, body.bytes, { ...query, expects, signal, by, principal }), others: [] };
     },
   }),
 
@@ -157,7 +157,7 @@ export const documentRoutes = {
     right: "manage",
     conditional: true,
     result: z.object({ deleted: z.boolean().describe("False if the document did not exist.") }),
-    handle: async ({ deleteDocument, name, expects }) => ({ deleted: await deleteDocument(name, expects) }),
+    handle: async ({ deleteDocument, name, by, expects }) => ({ deleted: await deleteDocument(name, by, expects) }),
   }),
 
   "POST /erase/{name}": route({
@@ -258,9 +258,9 @@ async function writePlain(
   format: "text" | "append",
   source: string,
 ): Promise<{ token: string; others: string[]; content?: unknown }> {
-  const { content, name, query, expects, signal, principal } = context;
+  const { content, name, query, expects, signal, by, principal } = context;
   const { root, others } = await rootFor(context);
-  const options = { ...query, root, format, isPlain: true, expects, signal, principal };
+  const options = { ...query, root, format, isPlain: true, expects, signal, by, principal };
   const { token, content: preview } = await content.writeSource(name, source, options);
   return preview === undefined ? { token, others } : { token, others, content: preview };
 }

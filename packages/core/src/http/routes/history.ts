@@ -144,9 +144,9 @@ export const historyRoutes = {
       recreated: z.boolean().describe("True if the document had been deleted."),
     }),
     kind: "long",
-    handle: ({ history, restoreVersion, name, query, principal, expects, signal }) => {
+    handle: ({ history, restoreVersion, name, query, by, principal, expects, signal }) => {
       const target = targetOf(query);
-      const options = { copies: query.copies, timeoutMs: query.timeoutMs, principal, expects, signal };
+      const options = { copies: query.copies, timeoutMs: query.timeoutMs, by, principal, expects, signal };
       return typeof target === "string" ? restoreVersion(name, target, options) : history.revert(name, target, options);
     },
   }),

@@ -45,11 +45,15 @@ export const importRoutes = {
     result: z.object({
       outcome: z.enum(["merged", "superseded"]).describe("superseded: this state has since been deleted here."),
     }),
-    handle: async ({ peer, name, query, body: { content = "", fence = [], ...rest }, caller, demand, signal }) => {
+    handle: async (context) => {
+      const { importState, records, name, query, caller, by, demand, signal } = context;
+      const { content = "", fence = [], ...rest } = context.body;
       // Companions name authors, and users may write only under their own name.
       const isReserved = rest.companion !== undefined || rest.incarnation > USER_INCARNATION_MAX;
       if (isReserved && caller.user !== undefined) await demand("operate", { name });
-      return peer.importState(name, { ...rest, fence, update: Buffer.from(content, "base64") }, { ...query, signal });
+      // A rule must see the content that the application has.
+      if (caller.user !== undefined && records.writer.hasRule(name)) await context.load?.(name, signal);
+      return importState(name, { ...rest, fence, update: Buffer.from(content, "base64") }, { ...query, by, signal });
     },
   }),
 };

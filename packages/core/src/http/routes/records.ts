@@ -1,6 +1,7 @@
 /** Routes that list, find, write and delete many JSON records at once. */
 import { YarrowError } from "@yarrow/protocol";
 import type { YarrowErrorCode } from "@yarrow/protocol";
+import type { UserActor } from "@yarrow/replica";
 import { z } from "zod";
 import { DOCUMENTS_PAGE } from "../../base/limits.ts";
 import { QUERY_TIMEOUT_MAX_MS, WHERE_VALUES_MAX } from "../../features/query/query-limits.ts";
@@ -10,7 +11,7 @@ import type { PageRequest } from "../../features/records/list-records.ts";
 import { writeEach } from "../../features/records/write-records.ts";
 import { HttpError, errorBody, isInternal, jsonReply } from "../error-reply.ts";
 import { Reply } from "../reply.ts";
-import { flag, jsonBody, list, prefixScope, route, text, whole } from "../route.ts";
+import { actorOf, flag, jsonBody, list, prefixScope, route, text, whole } from "../route.ts";
 import type { RouteContext } from "../route.ts";
 import { contentWritten, putQuery } from "./content.ts";
 import { incomplete } from "./documents.ts";
@@ -138,7 +139,12 @@ export const recordRoutes = {
         z.union([
           z.object({ name: z.string(), changed: z.boolean(), token: contentWritten.shape.token }),
           z.object({ name: z.string(), changed: z.boolean() }).describe("A deletion."),
-          z.object({ name: z.string(), error: z.string(), code: text<YarrowErrorCode>() }),
+          z.object({
+            name: z.string(),
+            error: z.string(),
+            code: text<YarrowErrorCode>(),
+            reason: z.string().optional(),
+          }),
         ]),
       ),
     }),
@@ -181,11 +187,11 @@ async function authorize(
   { query: { prefix = "" }, check, principal }: WriteContext,
   name: string,
   right: Right,
-): Promise<string> {
+): Promise<UserActor> {
   if (!name.startsWith(prefix))
     throw new YarrowError("YARROW_NAME_INVALID", `the name does not start with the prefix ${JSON.stringify(prefix)}`);
   try {
-    return (await check(right, { name })).user ?? principal;
+    return actorOf(await check(right, { name }), principal);
   } catch (error) {
     if (!(error instanceof HttpError)) throw error;
     const message = error.hint === undefined ? error.message : `${error.message}. ${error.hint}`;

@@ -1,0 +1,25 @@
+/** Limits on checking writes against the application's rules, which happens on the main thread. */
+
+/**
+ * Stored size up to which a document under a rule can grow. Up to twice this size, it still takes deletions. Higher:
+ * loading one pauses the peer for longer.
+ */
+export const CHECKED_BYTES_MAX = 4 * 1024 * 1024;
+
+/** Processor time for applying one update under a rule, or for loading its document, besides the time per MiB. */
+export const CHECK_MS = 200;
+
+/** Further processor time for each MiB of that update or document. */
+export const CHECK_PER_MIB_MS = 500;
+
+/** Estimated memory of the documents that stay loaded for rules. The one that was written last always stays. */
+export const CHECKED_CACHE_BYTES_MAX = 48 * 1024 * 1024;
+
+/** Processor time that one user's refused writes and dry runs may take at once. Further writes are told to try later. */
+export const WASTED_BURST_MS = 500;
+
+/** Processor time per second that they may take in the long run. */
+export const WASTED_PER_SECOND_MS = 50;
+
+/** Users for whom that time is tracked. */
+export const WASTING_USERS_MAX = 10_000;

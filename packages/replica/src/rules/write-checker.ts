@@ -1,0 +1,247 @@
+/** Checks users' writes against the application's rules, before anything is staged. `README.md` has the invariants. */
+import type { Catalog } from "../catalog/catalog.ts";
+import type { Encoder } from "../catalog/encoder.ts";
+import { storedBytes } from "../catalog/size-checks.ts";
+import type { StagedChange } from "../catalog/staged-change.ts";
+import { appliesTo, contributionOf } from "../document/absorb.ts";
+import { cutFromClocks } from "../document/cut-from-clocks.ts";
+import { encodeDeleteSet } from "../document/delete-set.ts";
+import { isReservedName } from "../document/reserved-names.ts";
+import { countObjects } from "../document/scan-update.ts";
+import type { ScannedUpdate } from "../document/scan-update.ts";
+import type { Effect } from "../effect.ts";
+import type { Actor, SubscriberId, UserActor } from "../event.ts";
+import type { Isolation } from "../quarantine/isolation.ts";
+import type { Store } from "../store.ts";
+import type { Proposed, Roots } from "./json-view.ts";
+import { CHECKED_BYTES_MAX, CHECK_MS, CHECK_PER_MIB_MS } from "./limits.ts";
+import { ViewCache, emptyView } from "./view-cache.ts";
+import type { Loaded } from "./view-cache.ts";
+import { WasteLimiter } from "./waste-limiter.ts";
+
+/** The application's rules, as the I/O layer provides them. */
+export interface Rules {
+  covers(name: string): boolean;
+  /** Returns the reason for a refusal. It never throws. */
+  judge(write: {
+    readonly name: string;
+    readonly by: UserActor;
+    readonly before: Roots | undefined;
+    readonly after: Roots | undefined;
+  }): string | undefined;
+  /** Runs `work`, interrupts it after `timeoutMs`, and returns its processor time in ms. Default: no limit. */
+  readonly timed?: (work: () => void, timeoutMs: number) => number;
+}
+
+export interface Refusal {
+  readonly code: "YARROW_WRITE_REFUSED" | "YARROW_PEER_BUSY" | "YARROW_DOCUMENT_QUARANTINED";
+  readonly detail: string;
+}
+
+export interface CheckedWrite {
+  readonly by: Actor;
+  /** Undefined for a deletion. */
+  readonly update: ScannedUpdate | undefined;
+  /** The update begins a later incarnation, so the present content does not count. */
+  readonly isNew?: boolean;
+  readonly isTrial?: boolean | undefined;
+  readonly subscriber?: SubscriberId;
+}
+
+export interface Verdict {
+  readonly refusal?: Refusal;
+  /** Call it once the update is staged, so that its document stays loaded. */
+  readonly onStaged?: () => void;
+}
+
+export interface WriteCheckerParts {
+  readonly rules?: Rules | undefined;
+  readonly store: Store;
+  readonly catalog: Catalog;
+  readonly encoder: Encoder;
+  readonly isolation: Isolation;
+  readonly emit: (effect: Effect) => void;
+  readonly later: (task: (now: number) => void) => void;
+}
+
+/** One write on its way through the check. */
+interface Check {
+  readonly staged: StagedChange;
+  readonly by: UserActor;
+  readonly exists: boolean;
+  /** The new part of the update. Undefined for a deletion. */
+  readonly update: Uint8Array | undefined;
+  /** By how much the timeouts are extended. */
+  stretch: number;
+  /** Processor time so far, and that of the update alone. */
+  spentMs: number;
+  updateMs: number;
+}
+
+export const INCOMPLETE: Refusal = refused("the write depends on changes that this peer does not have");
+const TOO_LARGE = refused(`a document under a rule can have at most ${CHECKED_BYTES_MAX} bytes`);
+const TOO_COMPLEX = refused("the write or its document takes too long to check");
+const UNREADABLE = refused("the write or its document is not well-formed Yjs content");
+const MIXED = refused("a root must be only one of a map, an array, a text and XML");
+const BUSY: Refusal = {
+  code: "YARROW_PEER_BUSY",
+  detail: "this user's writes took too long to check; try again later",
+};
+const STARVED: Refusal = { code: "YARROW_PEER_BUSY", detail: "the machine is too busy to check it; try again later" };
+const DAMAGED: Refusal = { code: "YARROW_DOCUMENT_QUARANTINED", detail: "the document is damaged on this peer" };
+
+const UNCHECKED: Verdict = {};
+const NO_CLOCKS: ReadonlyMap<number, number> = new Map();
+/** Yjs may compare each new struct with every other. Up to this many pairs, that is too quick to need a timeout. */
+const UNTIMED_PAIRS_MAX = 100_000;
+/** Timeouts count elapsed time, so a check that has had too little of the processor is repeated with longer ones. */
+const STRETCHES = [1, 4, 16];
+
+export class WriteChecker {
+  readonly #parts: WriteCheckerParts;
+  readonly #views: ViewCache;
+  readonly #waste = new WasteLimiter();
+
+  constructor(parts: WriteCheckerParts) {
+    this.#parts = parts;
+    this.#views = new ViewCache(parts.store, parts.catalog);
+  }
+
+  covers(name: string): boolean {
+    return this.#parts.rules?.covers(name) === true && !isReservedName(name);
+  }
+
+  /** Judges a write against the stored and staged state of its document, and changes neither. */
+  check(staged: StagedChange, write: CheckedWrite, now: number): Verdict {
+    const { name } = staged.entry;
+    if (write.by === "peer" || !this.covers(name)) return UNCHECKED;
+    const verdict = this.#decide(staged, write, write.by, now);
+    if (verdict.refusal?.code === "YARROW_WRITE_REFUSED")
+      this.#parts.emit({ type: "observe", fact: { kind: "write-refused", name } });
+    return verdict;
+  }
+
+  committed(change: StagedChange): void {
+    if (this.#parts.rules !== undefined) this.#views.committed(change);
+  }
+
+  wake(): void {
+    if (this.#parts.rules !== undefined) this.#views.dropIdle();
+  }
+
+  #decide(staged: StagedChange, write: CheckedWrite, by: UserActor, now: number): Verdict {
+    const { alive, lattice } = staged.entry;
+    const exists = alive && write.isNew !== true;
+    let update: Uint8Array | undefined;
+    if (write.update !== undefined) {
+      const [clocks, contribution] = [exists ? lattice.stateVector : NO_CLOCKS, contributionOf(write.update)];
+      if (exists && lattice.covers(contribution)) return UNCHECKED;
+      if (!appliesTo(clocks, write.update)) return { refusal: INCOMPLETE };
+      // This is what would be stored. Yjs would ignore a deleted struct that it knows, but the lattice counts it.
+      update = cutFromClocks(write.update, clocks, encodeDeleteSet(contribution.deletes));
+    }
+    const account = by.user || (write.subscriber ?? "");
+    if (by.isOperator !== true && this.#waste.isExceeded(account, now)) return { refusal: BUSY };
+    const check: Check = { staged, by, exists, update, stretch: 1, spentMs: 0, updateMs: 0 };
+    const verdict = fits(check) ? this.#judgeInTime(check) : { refusal: TOO_LARGE };
+    const { refusal } = verdict;
+    if (by.isOperator === true) {
+      const isUncheckable = refusal === TOO_LARGE || refusal === TOO_COMPLEX || refusal === UNREADABLE;
+      return update === undefined && isUncheckable ? UNCHECKED : verdict;
+    }
+    // An accepted update counts only as far as it is slower than its size explains.
+    const excessMs = Math.max(0, check.updateMs - msForBytes(update?.length ?? 0) - CHECK_MS / 10);
+    this.#waste.charge(account, refusal !== undefined || write.isTrial === true ? check.spentMs : excessMs, now);
+    return verdict;
+  }
+
+  #judgeInTime(check: Check): Verdict {
+    for (const stretch of STRETCHES) {
+      check.stretch = stretch;
+      const verdict = this.#judge(check);
+      if (verdict.refusal !== STARVED) return verdict;
+    }
+    return { refusal: STARVED };
+  }
+
+  #judge(check: Check): Verdict {
+    const { staged, by, exists, update } = check;
+    const { name } = staged.entry;
+    const loaded = exists ? this.#views.take(staged) : emptyView();
+    if (loaded === undefined) return this.#damaged(name);
+    const { view } = loaded;
+    // If the update is not staged, the next writer has to load the document again.
+    if (update !== undefined) check.spentMs += loaded.loadMs;
+    const behind = loaded.behind.splice(0);
+    const unloaded = behind.length > 0 ? this.#run(check, loaded, behind, () => view.follow(behind)) : undefined;
+    if (unloaded !== undefined) return { refusal: unloaded };
+    const before = exists ? view.roots : undefined;
+    const keep = (): void => this.#views.keep(staged, loaded);
+    if (update === undefined) keep();
+    else {
+      let proposed = "changed" as Proposed;
+      const { spentMs } = check;
+      const refusal = this.#run(check, loaded, [update], () => (proposed = view.propose(update)));
+      check.updateMs = check.spentMs - spentMs;
+      if (refusal !== undefined) return { refusal };
+      if (proposed === "mixed" || proposed === "misplaced")
+        return { refusal: proposed === "mixed" ? MIXED : UNREADABLE };
+      if (proposed === "same" && exists) return { onStaged: keep };
+    }
+    const reason = this.#parts.rules!.judge({ name, by, before, after: update && view.roots });
+    if (reason !== undefined) return { refusal: refused(reason) };
+    return update === undefined ? UNCHECKED : { onStaged: keep };
+  }
+
+  /** Runs `work`, which applies these updates to the view, within their time limit. */
+  #run(check: Check, loaded: Loaded, updates: readonly Uint8Array[], work: () => void): Refusal | undefined {
+    let [bytes, added] = [0, 0];
+    for (const update of updates) {
+      const { structs, splits, types, values } = countObjects(update);
+      bytes += update.length;
+      added += structs + splits;
+      loaded.objects += structs + types + values;
+    }
+    loaded.bytes += bytes;
+    let outcome = TOO_COMPLEX as Refusal | undefined;
+    const attempt = (): void => {
+      try {
+        work();
+        outcome = undefined;
+      } catch {
+        outcome = UNREADABLE;
+      }
+    };
+    const { timed } = this.#parts.rules!;
+    if (timed === undefined || added * loaded.objects <= UNTIMED_PAIRS_MAX) {
+      attempt();
+      return outcome;
+    }
+    const limitMs = Math.ceil(CHECK_MS + msForBytes(bytes));
+    const ms = timed(attempt, limitMs * check.stretch);
+    check.spentMs += ms;
+    loaded.loadMs = Math.max(loaded.loadMs, ms);
+    return outcome === TOO_COMPLEX && ms < limitMs * 0.75 ? STARVED : outcome;
+  }
+
+  /** Reading the document after the commit starts its repair. */
+  #damaged(name: string): Verdict {
+    const { catalog, encoder, isolation, later } = this.#parts;
+    later((then) => isolation.guard(name, then, () => encoder.parts(catalog.entry(name, then))));
+    return { refusal: DAMAGED };
+  }
+}
+
+function fits({ staged, exists, update }: Check): boolean {
+  const bytes = (exists ? storedBytes(staged.entry, staged).all : 0) + (update?.length ?? 0);
+  const hasStructs = update !== undefined && update[0] !== 0;
+  return bytes <= (hasStructs ? 1 : 2) * CHECKED_BYTES_MAX;
+}
+
+function msForBytes(bytes: number): number {
+  return (bytes / 2 ** 20) * CHECK_PER_MIB_MS;
+}
+
+function refused(detail: string): Refusal {
+  return { code: "YARROW_WRITE_REFUSED", detail };
+}
