@@ -157,7 +157,7 @@ export const PROBLEMS = {
   },
   /** Documents have lost all or part of their content. */
   quarantine: {
-    message: "documents have lost content and are quarantined",
+    message: "documents have lost content",
     title: "Documents have lost content",
     remedy: "Link a peer that has them, or accept the loss with `yarrow quarantine release`.",
   },

@@ -152,7 +152,7 @@ export function assembleParts(options: PartsOptions) {
 
   const equal = (link: Link, at: number): void => {
     link.meter?.rest();
-    repairs.equal();
+    repairs.equal(link);
     merges.equal(link, at);
     spreading.express.equal(link);
     documents.resumption.equal(link);

@@ -404,7 +404,7 @@ export class Replica {
       case "verify":
         return void this.#later.push((then) => this.#parts.verifier.start(event, then));
       case "release":
-        return void this.#later.push((then) => this.#parts.quarantine.release(event, then));
+        return void this.#later.push(this.#parts.quarantine.release(event, now));
       case "work-done":
         return void this.#later.push((then) => this.#parts.workQueue.finished(event.work, event.result, then));
     }

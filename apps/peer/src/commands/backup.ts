@@ -1,6 +1,6 @@
 /** `yarrow backup`: backs up a running peer, or verifies an existing backup. */
 import { resolve } from "node:path";
-import { backupInSet, isBackupSet, storedReplicas, YarrowError } from "@yarrow/core/command";
+import { backupInSet, isBackupSet, listNames, storedReplicas, YarrowError } from "@yarrow/core/command";
 import type { Part } from "@yarrow/core/command";
 import type { BackupManifest, BackupProgress } from "@yarrow/core";
 import { Option } from "commander";
@@ -175,7 +175,7 @@ export function withoutParts({ database, ...manifest }: BackupManifest): object 
 }
 
 export function formatManifest(word: string, file: string, manifest: BackupManifest): string {
-  const { documents, database, rows } = manifest;
+  const { documents, database, rows, unreadable } = manifest;
   const damage = `${count(rows.damaged, "row")} already damaged on the original disk: ${rows.examples.join(", ")}`;
   return formatFacts([
     ["backup", `${ink(printable(file), "bold")}  ${ink(word, "green")}`],
@@ -188,6 +188,8 @@ export function formatManifest(word: string, file: string, manifest: BackupManif
       "size",
       `${formatBytes(database.bytes)}, ${count(rows.checked, "row")}, ${formatNumber(manifest.logRows)} of them in the log`,
     ],
+    ...(documents.quarantined ? [["quarantined", ink(count(documents.quarantined, "document"), "red")] as const] : []),
+    ...(unreadable ? [["unreadable", ink(printable(listNames(unreadable)), "red")] as const] : []),
     ...(rows.damaged === 0 ? [] : [["damage", ink(damage, "red")] as const]),
   ]);
 }

@@ -1,5 +1,6 @@
 /** `yarrow search`: full-text search over the documents of a running peer. */
 import type { SearchResult } from "@yarrow/core";
+import { listNames } from "@yarrow/core/command";
 import { Option } from "commander";
 import type { Command } from "commander";
 import { withPeer } from "../control.ts";
@@ -44,7 +45,7 @@ export function defineSearch(command: Command, end: (code: ExitCode) => void): v
 }
 
 const helpText: readonly Block[] = [
-  "With --json: {results[{name, score, snippet, highlights[{start, end}]}], total}. Use `yarrow query` for phrases, wildcards and OR.",
+  "With --json: {results[{name, score, snippet, highlights[{start, end}]}], total}, and {unreadable[]} if documents are lost. Use `yarrow query` for phrases, wildcards and OR.",
   examples("yarrow search quarterly report --data ./a", "yarrow search budget --prefix team/7/ --json --data ./a"),
 ];
 
@@ -56,6 +57,7 @@ async function search(q: string, options: SearchCommandOptions): Promise<ExitCod
     else {
       for (const result of found.results) await printLine(`${printable(result.name)}\n  ${highlighted(result)}`);
       await printLine(`${found.results.length} of ${count(found.total, "matching document")}`);
+      if (found.unreadable) await printLine(`unreadable, and not searched: ${printable(listNames(found.unreadable))}`);
     }
     return EXIT_CODES.good;
   });

@@ -53,6 +53,8 @@ export interface BackupManifest {
     readonly pending: number;
     readonly quarantined: number;
   };
+  /** Up to 100 names whose content was already lost. Absent if there are none. */
+  readonly unreadable?: readonly string[] | undefined;
   readonly logRows: number;
   /** The public keys for client authentication that the peer received with its invitation. */
   readonly signInKeys?: readonly string[] | undefined;

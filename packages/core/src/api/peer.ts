@@ -211,7 +211,8 @@ export interface Peer<Doc = Y.Doc, Listen = any>
   quarantined(): QuarantinedDocument[];
   /**
    * Retries a quarantined document: reloads and checks its rows, then admits sessions again. The outcome is `kept` if
-   * that fails (`detail` says why), and `none` if the document is not quarantined. Errors: YARROW_NAME_INVALID.
+   * that fails (`detail` says why), and `none` if the document is neither quarantined nor lost. A lost one becomes
+   * empty on every peer. Errors: YARROW_NAME_INVALID.
    */
   release(name: string): Promise<ReleaseReport>;
   /**

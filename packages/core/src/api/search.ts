@@ -29,6 +29,8 @@ export interface SearchResults {
   readonly results: readonly SearchResult[];
   /** The number of matching documents, regardless of `limit` and `offset`. */
   readonly total: number;
+  /** Up to 100 names within `prefix` that were not searched, because their content is lost. Absent if there are none. */
+  readonly unreadable?: readonly string[] | undefined;
 }
 
 export interface SearchResult {

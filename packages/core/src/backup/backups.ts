@@ -166,10 +166,11 @@ export class Backups {
     }
   }
 
-  #tell({ rows, database, root, lastSequence }: BackupManifest, file: string): void {
+  #tell({ rows, database, root, lastSequence, unreadable }: BackupManifest, file: string): void {
     const { log } = this.#parts.options;
     const fields = { file, bytes: database.bytes, root, lastSequence };
     log({ level: "info", message: "backed up", fields });
+    if (unreadable) log({ level: "warn", message: "the backup lacks lost documents", fields: { file, unreadable } });
     if (rows.damaged === 0) return;
     const { damaged, examples } = rows;
     log({

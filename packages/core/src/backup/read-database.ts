@@ -11,8 +11,10 @@ import type { BackupManifest } from "../api/backup.ts";
 
 export type DatabaseFacts = Pick<
   BackupManifest,
-  "schema" | "peerId" | "clusterId" | "epoch" | "lastSequence" | "documents" | "logRows" | "root"
+  "schema" | "peerId" | "clusterId" | "epoch" | "lastSequence" | "documents" | "logRows" | "root" | "unreadable"
 >;
+
+const UNREADABLE_NAMED_MAX = 100;
 
 /** Opens a file that no process is writing, without leaving a journal next to it. */
 export function openAtRest(file: string): Database.Database {
@@ -37,7 +39,7 @@ export function readFacts(database: Database.Database): DatabaseFacts {
     lastSequence,
     documents: { alive, deleted, pending, quarantined },
     logRows,
-    root: clusterId === undefined ? undefined : readRoot(database, clusterId),
+    ...(clusterId === undefined ? { root: undefined } : inspect(database, clusterId)),
   };
 }
 
@@ -47,14 +49,15 @@ function readSchema(database: Database.Database): number {
   return Number(database.prepare<[], string>(read).pluck().get() ?? 0);
 }
 
-/** Computes the fingerprint from the document records. Returns undefined if damaged rows would need repairing first. */
-function readRoot(database: Database.Database, clusterId: ClusterId): string | undefined {
+/** Reads the document records. The fingerprint is undefined if damaged rows would need repairing first. */
+function inspect(database: Database.Database, clusterId: ClusterId): Pick<DatabaseFacts, "root" | "unreadable"> {
   try {
     const connection = new Connection(database, database.name);
     const lock = { release: () => {} };
     const store = new SqliteStore({ folder: database.name, connection, lock, now: () => 0 });
-    return toHex(new Inspector(store, clusterId).sum());
+    const unreadable = store.lost.list(UNREADABLE_NAMED_MAX);
+    return { root: toHex(new Inspector(store, clusterId).sum()), ...(unreadable.length > 0 && { unreadable }) };
   } catch {
-    return undefined;
+    return { root: undefined };
   }
 }

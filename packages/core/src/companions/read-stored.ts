@@ -32,7 +32,7 @@ export class LostError extends YarrowError {}
 
 export function lostError(name: string): LostError {
   return new LostError("YARROW_DOCUMENT_QUARANTINED", `${name} cannot be read: its content was lost`, {
-    hint: "Link a peer that has the document, or write or delete it. If it is quarantined, first run `yarrow quarantine release NAME`.",
+    hint: "Link a peer that has the document, or accept the loss with `yarrow quarantine release NAME`.",
   });
 }
 

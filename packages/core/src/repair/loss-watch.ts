@@ -5,7 +5,7 @@ import type { Problems } from "../base/problems.ts";
 import { REVOCATIONS_PREFIX } from "../companions/names.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 
-/** The problem names this many documents, and counts the rest. */
+/** The problem names this many quarantined documents, and as many lost ones. */
 const NAMED_MAX = 20;
 /** Each new text is logged, so changes are collected for this long. */
 const UPDATE_MS = 1_000;
@@ -13,7 +13,9 @@ const UPDATE_MS = 1_000;
 export class LossWatch {
   readonly #store: SqliteStore;
   readonly #problems: Problems;
-  #isReported = false;
+  #named = new Set<string>();
+  #hasQuarantined = false;
+  #revision = 0;
   #isStopped = false;
   #timer: NodeJS.Timeout | undefined;
 
@@ -31,11 +33,17 @@ export class LossWatch {
     };
   }
 
-  observe({ kind }: Fact): void {
-    // A commit can refill or delete a document.
-    if (kind !== "quarantined" && !(this.#isReported && (kind === "repaired" || kind === "committed"))) return;
-    if (!this.#isReported || this.#store.countQuarantined() === 0) this.#update();
+  observe(fact: Fact): void {
+    if (!this.#mayChange(fact)) return;
+    if (this.#named.size === 0 || (this.#hasQuarantined && this.#store.countQuarantined() === 0)) this.#update();
     else this.#timer ??= setTimeout(() => void this.#updateLater(), UPDATE_MS).unref();
+  }
+
+  #mayChange(fact: Fact): boolean {
+    if (fact.kind !== "committed") return fact.kind === "quarantined" || fact.kind === "repaired";
+    // A commit can refill or delete a document, or bring another peer's loss.
+    if (this.#hasQuarantined || this.#revision !== this.#store.lost.revision) return true;
+    return this.#named.size > 0 && fact.names.some((name) => this.#named.has(name));
   }
 
   async #updateLater(): Promise<void> {
@@ -51,14 +59,19 @@ export class LossWatch {
   #update(): void {
     const store = this.#store;
     const count = store.countQuarantined();
-    this.#isReported = count > 0;
-    if (count === 0) return this.#problems.end("quarantine");
-    const rows = store.listQuarantined(NAMED_MAX).flatMap((name) => store.readDocument(name) ?? []);
+    const lost = store.lost.list(NAMED_MAX + 1);
+    this.#hasQuarantined = count > 0;
+    this.#revision = store.lost.revision;
+    this.#named = new Set([...store.listQuarantined(NAMED_MAX), ...lost.slice(0, NAMED_MAX)]);
+    if (this.#named.size === 0) return this.#problems.end("quarantine");
+    const rows = [...this.#named].flatMap((name) => store.readDocument(name) ?? []);
     const groups = Map.groupBy(rows, (row) => (isLost(row) ? "unreadable" : "incomplete"));
     const details = [...groups].map(
       ([how, some]) => `${how}: ${some.map(({ name }) => JSON.stringify(name)).join(", ")}`,
     );
-    if (count > rows.length) details.push(`${count - rows.length} more in \`yarrow quarantine list\``);
+    const more = count - rows.filter((row) => row.quarantined).length;
+    if (more > 0) details.push(`${more} more in \`yarrow quarantine list\``);
+    else if (lost.length > NAMED_MAX) details.push("more in `yarrow documents`");
     const revocations = store.listDocuments({
       prefix: REVOCATIONS_PREFIX,
       include: "alive",

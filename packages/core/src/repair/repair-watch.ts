@@ -161,7 +161,7 @@ export class RepairWatch {
 }
 
 function isEqual({ state, equal, feedsUs, verifiedMs }: ReplicaStatus["links"][number]): boolean {
-  return state === "open" && (equal || (feedsUs && verifiedMs !== undefined));
+  return state === "open" && feedsUs && (equal || verifiedMs !== undefined);
 }
 
 function isChange(fact: Fact): boolean {

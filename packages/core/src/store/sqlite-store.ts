@@ -46,6 +46,7 @@ import type { FolderLock } from "./lock.ts";
 import { LogMark } from "./log-mark.ts";
 import { convertRemovalNotes, removalKeyOf } from "./removal-marks.ts";
 import { LogTable } from "./log-table.ts";
+import { LostRows } from "./lost-rows.ts";
 import type { NewLogRow } from "./log-table.ts";
 import { OpenMark } from "./open-mark.ts";
 import { NeighbourRows } from "./neighbour-rows.ts";
@@ -76,6 +77,7 @@ interface HeldHistory {
 export class SqliteStore implements Store {
   readonly #parts: SqliteStoreParts;
   readonly #connection: Connection;
+  readonly lost: LostRows;
   readonly #documents: DocumentTable;
   readonly #log: LogTable;
   readonly #snapshots: SnapshotTable;
@@ -122,6 +124,7 @@ export class SqliteStore implements Store {
     this.lastSequence = this.syncs.view(() => connection.totals.sequence);
     this.#counts = this.syncs.view(() => this.#countRows());
     this.#documents = new DocumentTable(connection);
+    this.lost = new LostRows(connection, this.#documents);
     this.#log = new LogTable(connection, damaged);
     this.#snapshots = new SnapshotTable(connection, damaged);
     this.#pending = new PendingTable(connection);
@@ -281,6 +284,7 @@ export class SqliteStore implements Store {
 
   writeDocument(row: DocumentRow & { readonly fence: Uint8Array }, keepsFence = false): void {
     this.#documents.write(row, keepsFence);
+    this.lost.note(row);
   }
 
   /** The names of all documents that were ever erased. This scans the whole table. */

@@ -1,10 +1,11 @@
 /** How documents that a repair could not save appear to readers, writers, consumers and devices. */
+import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { exportDocuments, exportStates } from "../../src/backup/export-documents.ts";
 import { repairFolder } from "../../src/repair/repair-folder.ts";
 import { Device } from "../faults/device.ts";
-import { rootsEqual, startPeer, until } from "../peers.ts";
+import { rootsEqual, startPeer, temporaryFolder, until } from "../peers.ts";
 import { pageWith, problemOf, saleOf, SALES, stoppedShop } from "./shop.ts";
 import { overwrite, pagesOf } from "./sites.ts";
 
@@ -105,6 +106,66 @@ test("[STO96] a document that was imported without edits is readable, and causes
   await consumer.flush();
   expect(names).toEqual(["blank"]);
   expect((await peer.show("blank")).roots).toEqual({});
+});
+
+test("[STO96] a lost document stays unreadable when a follower has copied the loss", async () => {
+  const peer = await startPeer({ ...WITH_API, data: await repairedShop() });
+  const follower = await startPeer({ cluster: "test", role: "follower", peers: [peer.url] });
+  await until(() => peer.quarantined().every(({ name }) => name !== PARTLY));
+  for (const one of [peer, follower]) await expect(one.show(LOST)).rejects.toMatchObject(QUARANTINED);
+  expect(peer.quarantined()).toMatchObject([{ name: LOST }]);
+  expect((await follower.release(LOST)).outcome).toBe("kept");
+  await startPeer({ cluster: "test", peers: [peer.url] });
+  await until(() => peer.quarantined().length === 0);
+});
+
+test.each(["no", "other"])("[STO98] a peer with %s documents never has a lost one without its mark", async (has) => {
+  const [office, seen] = [await startPeer({ cluster: "test" }), new Set()];
+  if (has === "other") await office.writeRecords([saleOf("other")]);
+  office.on("fact", ({ kind }) => {
+    if (kind === "committed") for (const { unreadable } of office.documents({ prefix: LOST })) seen.add(unreadable);
+  });
+  await startPeer({ data: await repairedShop(), peers: [office.url] });
+  await until(() => seen.size > 0);
+  expect([...seen]).toEqual([true]);
+});
+
+test("[STO98] the status, queries and backups of another peer name a loss until it is released", LONG, async () => {
+  const shop = await startPeer({ ...WITH_API, data: await repairedShop() });
+  const options = { cluster: "test", data: temporaryFolder(), peers: [shop.url], query: true };
+  const first = await startPeer(options);
+  await until(() => shop.quarantined().length === 0 && problemOf(first, "quarantine") !== undefined);
+  await first.close();
+  const office = await startPeer(options);
+  const errors = async () => (await office.query("SELECT name, error FROM documents WHERE body IS NULL")).rows;
+  const backUp = () => office.backup(join(temporaryFolder(), "backup"));
+  expect(problemOf(office, "quarantine")).toBe(`unreadable: "${LOST}"`);
+  expect(await errors()).toEqual([[LOST, "damaged"]]);
+  await expect(Array.fromAsync(office.records({ where: { paid: true } }))).rejects.toThrow(LOST);
+  expect(await office.search("sales")).toMatchObject({ total: 3, unreadable: [LOST] });
+  expect(await office.search("sales", { prefix: "sales/a" })).not.toHaveProperty("unreadable");
+  expect((await backUp()).unreadable).toEqual([LOST]);
+
+  expect((await shop.release(LOST)).outcome).toBe("released");
+  await until(() => [shop, office].every((peer) => problemOf(peer, "quarantine") === undefined));
+  await expect.poll(errors).toEqual([]);
+  expect((await office.show(LOST)).roots).toEqual({});
+  expect(await backUp()).not.toHaveProperty("unreadable");
+  expect((await office.release(LOST)).outcome).toBe("none");
+});
+
+test.each(["refilled", "written"])("[STO98] a device omits another peer's loss until it is %s", LONG, async (how) => {
+  const [old, fresh] = [new Device("ann", "sales/"), new Device("ann", "sales/")];
+  for (const device of [old, fresh]) onTestFinished(() => device.close());
+  const host = await startPeer({ ...WITH_API, cluster: "test" });
+  const data = await repairedShop((first) => old.load({ prefix: "" }, { host: first }));
+  const shop = await startPeer({ ...WITH_API, data, peers: [host.url] });
+  await until(() => shop.quarantined().length === 0);
+  await fresh.load({ prefix: "" }, { host });
+  expect(fresh.records.state.records.map(({ name }) => name)).toEqual(["sales/a", PARTLY, "sales/d"]);
+  if (how === "written") await fresh.records.patch(LOST, SALES[1].value);
+  await (how === "written" ? fresh : old).visit({ host }, () => !shop.documents({ prefix: LOST })[0].unreadable);
+  expect((await shop.show(LOST)).roots.data.value).toEqual(SALES[1].value);
 });
 
 test("[STO96] a document that has lost its name too is not reported as absent", async () => {

@@ -100,7 +100,7 @@ export class ExpressRepair {
       if (now < (large.get(name) ?? 0) || link.outgoing.holds(name)) continue;
       isolation.guard(name, now, () =>
         differenceFor(catalog.entry(name, now), theirs, encoder, (difference) => {
-          if (difference === undefined || isNothing(difference)) return;
+          if (difference === undefined || isNothing(difference) || catalog.withholds(theirs)) return;
           if (difference.update.length > bytesMax) {
             if (large.size >= EXPRESS_DOCUMENTS_MAX) large.clear();
             return void large.set(name, now + config.roundTimeoutMs);

@@ -179,7 +179,7 @@ export class Responder {
         let answered = false;
         differenceFor(entry, theirs, this.#encoder, (difference) => {
           answered = true;
-          if (difference !== undefined) batch.add(difference);
+          if (difference !== undefined && !this.#catalog.withholds(theirs)) batch.add(difference);
           if (!inPlace) next(i + 1);
         });
         inPlace = false;

@@ -22,6 +22,7 @@ import { scanUpdate } from "../document/scan-update.ts";
 import { DIFFERENCE_LIMITS, MERGED_LIMITS, UPDATE_LIMITS } from "../document/update-limits.ts";
 import type { Edit } from "../event.ts";
 import { attribute } from "../history/own-edit.ts";
+import { lacksLossMark } from "../quarantine/lost.ts";
 import type { DocumentRow, LogSegment, SegmentSource, Store } from "../store.ts";
 import type { Entry } from "./entry.ts";
 import { loadAbsent, loadEntry, rebuildEntry } from "./entry-loader.ts";
@@ -72,6 +73,8 @@ export class Catalog {
   readonly quarantined = new Set<string>();
   /** Documents rebuilt only in memory because the disk was full, and their damage. Their stored rows are unchanged. */
   readonly unrecorded = new Map<string, string>();
+  /** Lost documents that another peer gets as soon as they are marked; see `quarantine/repairs.ts`. */
+  readonly withheld = new Set<string>();
   readonly #mend: (entry: Entry, setAside: () => void) => boolean;
   readonly #check: (entry: Entry) => string | undefined;
 
@@ -162,6 +165,14 @@ export class Catalog {
     this.quarantined.add(entry.name);
     this.#account(entry);
     return recorded;
+  }
+
+  /** Without its mark, a lost document would look empty to a peer that has never had it. This requests the mark. */
+  withholds(theirs: { readonly name: string; readonly incarnation: Incarnation }): boolean {
+    const row = this.peek(theirs.name)?.row;
+    if (row === undefined || theirs.incarnation >= row.incarnation || !lacksLossMark(row)) return false;
+    this.withheld.add(row.name);
+    return true;
   }
 
   /** The change this batch makes to an entry. */

@@ -78,9 +78,18 @@ export function broughtMark(incarnation: Incarnation): number {
   return markOf(SUBJECTS.brought, incarnation);
 }
 
-/** Says that a peer has lost all content of this incarnation, and that an equal peer had none either. */
-export function lostMark(incarnation: Incarnation): number {
-  return markOf(SUBJECTS.lost, incarnation);
+/**
+ * A fence only grows, so these marks are numbered. The first says that a peer has lost all content of the incarnation
+ * and that another had none either, the second that an operator has accepted the loss, and so on.
+ */
+export function nextLossMark(fence: ReadonlySet<number>, incarnation: Incarnation): number {
+  let mark = markOf(SUBJECTS.lost, incarnation);
+  while (fence.has(mark)) mark++;
+  return mark;
+}
+
+export function isMarkedLost(fence: ReadonlySet<number>, incarnation: Incarnation): boolean {
+  return nextLossMark(fence, incarnation) % 2 === 1;
 }
 
 /** Says that this origin is a load from the application. The value is a hash of the writers that were loaded. */

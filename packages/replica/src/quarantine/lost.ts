@@ -1,18 +1,26 @@
 /** Tells a document whose content is lost from an empty one. */
 import { isAlive } from "@yarrow/protocol";
-import { lostMark } from "../document/fence-marks.ts";
+import { isFenceFull, isMarkedLost } from "../document/fence-marks.ts";
 import { decodeFence } from "../document/fence.ts";
 import { beganWith, originsOf } from "../document/origins.ts";
+import { isReservedName } from "../document/reserved-names.ts";
 import type { DocumentRow } from "../store.ts";
 
-/** Whether this peer or another has lost all of the document. Any edit ends that. */
+/** Whether this peer or another has lost all of the document. Any edit ends that, and so does a release. */
 export function isLost(row: DocumentRow): boolean {
-  return hasNoEdits(row) && (row.quarantined || fenceOf(row).has(lostMark(row.incarnation)));
+  return hasNoEdits(row) && (row.quarantined || isMarkedLost(fenceOf(row), row.incarnation));
 }
 
 /** Whether the document is lost, and no other peer has been asked for it yet. */
 export function awaitsRefill(row: DocumentRow): boolean {
   return row.quarantined && hasNoEdits(row);
+}
+
+/** Whether the document is lost, and its fence can say so but does not yet. */
+export function lacksLossMark(row: DocumentRow | undefined): boolean {
+  if (row === undefined || !awaitsRefill(row) || isReservedName(row.name)) return false;
+  const fence = fenceOf(row);
+  return !isMarkedLost(fence, row.incarnation) && !isFenceFull(fence);
 }
 
 /** Whether the document's first edit is lost or has not arrived. An import of an empty update never had one. */

@@ -11,6 +11,7 @@ import type { Effect } from "../effect.ts";
 import type { ReleaseDocument } from "../event.ts";
 import type { Isolation } from "./isolation.ts";
 import type { Links } from "../links/links.ts";
+import { isLost } from "./lost.ts";
 import type { Repairs } from "./repairs.ts";
 import type { SetTree } from "../set-tree/set-tree.ts";
 import type { Store } from "../store.ts";
@@ -19,6 +20,11 @@ import type { RecordCheck } from "../verification/record-check.ts";
 
 /** Maximum number of damaged documents listed. The rest are only counted. */
 const QUARANTINE_LISTED_MAX = 1_000;
+const LOSS_ACCEPTED = { outcome: "released", detail: "its content is lost, so it is now empty" } as const;
+const LOSS_KEPT = {
+  outcome: "kept",
+  detail: "its content is lost; release it at a writer with free disk space",
+} as const;
 
 export interface QuarantinedDocument {
   readonly name: string;
@@ -76,9 +82,20 @@ export class Quarantine {
     return this.#parts.isolation.list(now).length;
   }
 
-  /** Call when nothing is staged. */
-  release({ request, name }: ReleaseDocument, now: number): void {
-    this.#parts.emit({ type: "released", request, ...this.#release(name, now) });
+  /** Stages what replicates of a release. Call the result after the commit. */
+  release({ request, name }: ReleaseDocument, now: number): (then: number) => void {
+    const wasLost = this.#isLost(name);
+    if (wasLost) this.#parts.repairs.acceptLoss(name, now);
+    return (then) => {
+      let result = this.#release(name, then);
+      if (wasLost && result.outcome !== "kept") result = this.#isLost(name) ? LOSS_KEPT : LOSS_ACCEPTED;
+      this.#parts.emit({ type: "released", request, ...result });
+    };
+  }
+
+  #isLost(name: string): boolean {
+    const row = this.#parts.store.readDocument(name);
+    return row !== undefined && isLost(row);
   }
 
   #release(name: string, now: number): { readonly outcome: "released" | "kept" | "none"; readonly detail: string } {

@@ -1,18 +1,20 @@
 /**
  * Tracks the repair of damaged documents. As soon as damage is found, the document's record is updated to describe only
  * the intact content. Its fingerprint then shows other peers that something is missing, and equal roots with any peer
- * prove that it is restored.
+ * prove that it is restored. A wholly lost document waits for a peer that could have supplied it, because a follower
+ * becomes equal by copying the loss. It gets a mark before it is sent to a peer that lacks it, or leaves the quarantine.
  */
 import { YarrowError } from "@yarrow/protocol";
 import type { Role } from "@yarrow/protocol";
 import type { Catalog } from "../catalog/catalog.ts";
+import type { Entry } from "../catalog/entry.ts";
 import type { Compactor } from "../compaction/compactor.ts";
-import { lostMark } from "../document/fence-marks.ts";
+import { isMarkedLost, nextLossMark } from "../document/fence-marks.ts";
 import { encodeFence } from "../document/fence.ts";
-import { isReservedName } from "../document/reserved-names.ts";
 import type { Effect } from "../effect.ts";
 import type { Isolation } from "./isolation.ts";
-import { awaitsRefill } from "./lost.ts";
+import type { Link } from "../links/link.ts";
+import { awaitsRefill, lacksLossMark } from "./lost.ts";
 import type { Store } from "../store.ts";
 
 /** Number of documents for which the time and cause of the damage are remembered. */
@@ -34,8 +36,8 @@ export interface RepairsParts {
 
 export class Repairs {
   readonly #parts: RepairsParts;
-  /** The documents that were quarantined when the sets were last equal. */
-  readonly #proved = new Set<string>();
+  /** The documents that were quarantined when the sets were last equal, and whether that peer could supply them. */
+  readonly #proved = new Map<string, boolean>();
   /** Those of them that this step releases after its commit. */
   readonly #due = new Set<string>();
   /** Whether the store may have quarantined documents that were not loaded since the start. */
@@ -44,8 +46,12 @@ export class Repairs {
   readonly found = new Map<string, { readonly sinceMs: number; readonly detail: string }>();
   /** Runs before the commit, so that a loss is marked before its document leaves the quarantine. */
   readonly marking = {
-    nextDeadline: (): number => (this.#proved.size > 0 ? 0 : Number.POSITIVE_INFINITY),
-    wake: (now: number): void => this.#takeProved(now),
+    nextDeadline: (): number =>
+      this.#proved.size + this.#parts.catalog.withheld.size > 0 ? 0 : Number.POSITIVE_INFINITY,
+    wake: (now: number): void => {
+      this.#markWithheld(now);
+      this.#takeProved(now);
+    },
   };
 
   constructor(parts: RepairsParts) {
@@ -53,12 +59,12 @@ export class Repairs {
   }
 
   /** Our set is equal to that of another peer. */
-  equal(): void {
+  equal({ feedsUs }: Pick<Link, "feedsUs">): void {
     const { catalog, store } = this.#parts;
     if (this.#hasUnloaded)
       for (const name of store.listQuarantined(Number.MAX_SAFE_INTEGER)) catalog.quarantined.add(name);
     this.#hasUnloaded = false;
-    for (const name of catalog.quarantined) this.#proved.add(name);
+    for (const name of catalog.quarantined) if (feedsUs || !this.#proved.has(name)) this.#proved.set(name, feedsUs);
   }
 
   /** Damage may be found by a reader between two steps. */
@@ -120,24 +126,47 @@ export class Repairs {
     return true;
   }
 
-  #takeProved(now: number): void {
-    for (const name of this.#proved) {
-      if (this.#due.size === RELEASES_PER_STEP) return;
-      this.#proved.delete(name);
-      this.#due.add(name);
-      this.#parts.isolation.guard(name, now, () => this.#markIfLost(name, now));
+  /** Stages the mark that makes a lost document an empty one on every peer. */
+  acceptLoss(name: string, now: number): void {
+    const { catalog, isolation } = this.#parts;
+    catalog.withheld.delete(name);
+    this.#proved.delete(name);
+    isolation.guard(name, now, () => this.#setLost(catalog.entry(name, now), false));
+  }
+
+  #markWithheld(now: number): void {
+    const { catalog, isolation } = this.#parts;
+    for (const name of catalog.withheld) {
+      catalog.withheld.delete(name);
+      isolation.guard(name, now, () => this.#markIfLost(name, now));
     }
   }
 
-  /** Other peers have received such a document without content, and would take it for an empty one. */
+  #takeProved(now: number): void {
+    if (this.#proved.size === 0) return;
+    for (const [name, couldSupply] of [...this.#proved].slice(0, RELEASES_PER_STEP)) {
+      this.#proved.delete(name);
+      this.#parts.isolation.guard(name, now, () => {
+        this.#markIfLost(name, now);
+        const { row } = this.#parts.catalog.entry(name, now);
+        if (row !== undefined && (couldSupply || !awaitsRefill(row))) this.#due.add(name);
+      });
+    }
+  }
+
   #markIfLost(name: string, now: number): void {
+    const entry = this.#parts.catalog.entry(name, now);
+    if (lacksLossMark(entry.row)) this.#setLost(entry, true);
+  }
+
+  #setLost(entry: Entry, lost: boolean): void {
     const { catalog, role } = this.#parts;
+    const { name, fence, incarnation, row } = entry;
     // A follower's mark would never reach the writers.
-    if (role() !== "writer" || isReservedName(name)) return;
-    const entry = catalog.entry(name, now);
-    if (entry.row === undefined || !awaitsRefill(entry.row) || catalog.damaged.has(name)) return;
+    if (role() !== "writer" || catalog.damaged.has(name)) return;
+    if (incarnation !== row?.incarnation || isMarkedLost(fence, incarnation) === lost) return;
     const staged = catalog.staged(entry);
-    catalog.joinFence(staged, [lostMark(entry.row.incarnation)]);
+    catalog.joinFence(staged, [nextLossMark(fence, incarnation)]);
     if (staged.fenceGrew) staged.imported = staged.announce = true;
   }
 

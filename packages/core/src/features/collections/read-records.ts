@@ -4,7 +4,7 @@ import { DIGEST_LENGTH, PULL_RECORDS, RECORD_BATCH_BYTES, RECORD_INLINE_BYTES_MA
 import { RECORD_WHOLE_BYTES_MAX } from "@yarrow/client/wire";
 import type { Known, PeerRecord } from "@yarrow/client/wire";
 import { YarrowError, isAlive } from "@yarrow/protocol";
-import { encodeCopy, awaitsRefill, listVisible } from "@yarrow/replica";
+import { encodeCopy, isLost, listVisible } from "@yarrow/replica";
 import type { DocumentRow, ReplicaDocument } from "@yarrow/replica";
 import { nextTurn } from "../../base/background.ts";
 import { lostError } from "../../companions/read-stored.ts";
@@ -74,7 +74,7 @@ async function readRecord(
   const document = parts.replica.read(name, parts.clock());
   if (document === undefined) return undefined;
   // A device that has the record finds its digest unmatched, and sends it.
-  if (awaitsRefill(document.row)) throw lostError(name);
+  if (isLost(document.row)) throw lostError(name);
   const { incarnation } = document.row;
   const record = { name, incarnation, digest: digestOf(document.row) };
   if (!isAlive(incarnation)) return record;

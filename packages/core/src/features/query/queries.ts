@@ -12,7 +12,7 @@
  */
 import path from "node:path";
 import { YarrowError } from "@yarrow/protocol";
-import { endOfPrefix } from "@yarrow/replica";
+import { endOfPrefix, lacksFirstEdit } from "@yarrow/replica";
 import type { ArrivalSequence, Fact, Store } from "@yarrow/replica";
 import type { Counters } from "../../base/counters.ts";
 import type { Peer } from "../../api/peer.ts";
@@ -49,7 +49,7 @@ export interface QueriesOptions {
   readonly enabled: boolean | undefined;
   readonly indexes: readonly string[];
   readonly peer: Pick<Peer, "status" | "waitFor">;
-  readonly store: Pick<Store, "lastSequence">;
+  readonly store: Pick<Store, "lastSequence" | "readDocument">;
   readonly names: ServedNames;
   readonly counters: Counters;
   readonly log: (line: LogLine) => void;
@@ -107,6 +107,10 @@ export class Queries {
 
   observe(fact: Fact): void {
     if (fact.kind === "quarantined" || fact.kind === "repaired") this.#projection?.touch(fact.name);
+    if (fact.kind !== "ended" || fact.isSettled || this.#projection === undefined) return;
+    // The mark of a loss, or of its release, changes only the fence.
+    const row = this.#options.store.readDocument(fact.name);
+    if (row !== undefined && lacksFirstEdit(row)) this.#projection.touch(fact.name);
   }
 
   /** Errors: see `Peer.query`. */

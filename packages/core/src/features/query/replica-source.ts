@@ -8,7 +8,7 @@
  */
 import path from "node:path";
 import Database from "better-sqlite3";
-import { awaitsRefill } from "@yarrow/replica";
+import { isLost } from "@yarrow/replica";
 import type { ArrivalSequence, BootRow, DocumentId } from "@yarrow/replica";
 import { readUpdates } from "../../companions/read-stored.ts";
 import { Connection, withOpaqueParameters } from "../../store/connection.ts";
@@ -132,7 +132,7 @@ export class ReplicaSource {
   parts(document: SourceDocument, after?: ArrivalSequence): Uint8Array[] | undefined {
     const store = (this.#store ??= this.#openStore());
     const row = document.fingerprint === NO_FINGERPRINT && store.readDocument(document.name);
-    return row && awaitsRefill(row) ? undefined : readUpdates(store, document, after);
+    return row && isLost(row) ? undefined : readUpdates(store, document, after);
   }
 
   close(): void {

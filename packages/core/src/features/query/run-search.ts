@@ -8,6 +8,7 @@
 import type Database from "better-sqlite3";
 import type { SearchResults } from "../../api/search.ts";
 import { NO_END } from "./projection-schema.ts";
+import { SEARCH_RESULTS_MAX } from "./query-limits.ts";
 import { snippetOf } from "./snippet.ts";
 import { phrasesOf } from "./words.ts";
 import type { SearchTerm } from "./words.ts";
@@ -58,7 +59,14 @@ export function runSearch(database: Database.Database, { text, prefix, end, limi
       const document = read.get(id)!;
       return { name: document.name, score, ...snippetOf(document.text, text) };
     });
-  return { results, total: candidates.length };
+  const unreadable = database
+    .prepare<[object], string>(
+      `SELECT name FROM documents INDEXED BY without_body WHERE ${IN_PREFIX} AND error = 'damaged'
+       ORDER BY name LIMIT ${SEARCH_RESULTS_MAX}`,
+    )
+    .pluck()
+    .all(range);
+  return { results, total: candidates.length, ...(unreadable.length > 0 && { unreadable }) };
 }
 
 /** Terms contain no ASCII punctuation, and the quotes keep them from being read as operators. */

@@ -31,7 +31,11 @@ export const searchRoutes = {
       after: text().describe("A consistency token. The results include that write.").optional(),
       timeoutMs: whole(1, QUERY_TIMEOUT_MAX_MS).describe(`Default ${QUERY_TIMEOUT_MS}.`).optional(),
     },
-    result: z.object({ results: list(result), total: z.number().describe("The number of matching documents.") }),
+    result: z.object({
+      results: list(result),
+      total: z.number().describe("The number of matching documents."),
+      unreadable: list(z.string()).describe("Names that were not searched, because their content is lost.").optional(),
+    }),
     handle: async (context) => {
       const { q, after, ...options } = context.query;
       if (after !== undefined) await waitForWrite(context, after, options.timeoutMs ?? QUERY_TIMEOUT_MS);
