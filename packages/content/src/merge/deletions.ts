@@ -16,7 +16,8 @@ import type { SharedType } from "../model/items.ts";
  */
 export function distinguishingDeletions({ transaction, hasMoves }: Draft): string {
   const { doc, deleteSet, changed } = transaction;
-  if (hasMoves || deleteSet.clients.size === 0) return "";
+  // An edit may delete formatting items of its own, which tell it from no other.
+  if (hasMoves || [...deleteSet.clients.keys()].every((client) => client === doc.clientID)) return "";
   const written = (doc.store.clients.get(doc.clientID) ?? []) as Y.Item[];
   const isAddition = (item: Y.Item): boolean => {
     if (!changed.has(item.parent as SharedType)) return false;

@@ -19,7 +19,10 @@ import { KINDS, editAsUser, sharedRecord } from "./recorded-content.ts";
 const FILE = new URL("recorded-bytes.json", import.meta.url);
 const RECORD = JSON.parse(readFileSync(FILE, "utf8"));
 const SEEDS = [1, 2, 3, 4];
-/** Beside an older peer, this write meets text that was both moved and changed, which is not followed (EDT19). */
+/**
+ * Beside an older peer, this write meets text that was both moved and changed, which is not followed (EDT19). The hashes
+ * are those that release 0.6.0 produces without that write.
+ */
 const AFTER_REFUSAL = {
   "Delta 1: second write from that base": "YARROW_BASE_UNKNOWN",
   "Delta 1: write during edits": "d2214b60fa0c",
@@ -155,4 +158,8 @@ describe.each([["the recorded bytes"], ["the recorded bytes beside a peer of 0.6
     const outcomes = [...load.outcomes, ...empty.outcomes];
     expect(outcomes).toEqual(recorded(outcomes));
   });
+});
+
+it("[CNT5] the first edit of a document has no second entry, because sites that have never met may both make it", () => {
+  expect(Object.keys(RECORD).filter((key) => /: (create|seed|load), corrected$/.test(key))).toEqual([]);
 });
