@@ -65,9 +65,10 @@ export class Ancestry {
     // A restore writes after all deleted elements, including those that were deleted before.
     for (let left: Y.Item | null = item; left?.deleted === true; left = left.left)
       if (Y.isDeleted(arrival.deleted, left.lastId)) return true;
-    // The log leaves out only deletions that had arrived before.
-    const wasDeleted = ({ index, deleted }: Arrival): boolean => index < arrival.index && Y.isDeleted(deleted, origin);
-    return this.#lists(arrival, origin) !== false && this.#arrivals.all.some(wasDeleted);
+    // The log leaves out only deletions that had arrived before. After a mere deletion, an addition is as likely.
+    const wasReplaced = ({ index, deleted, inserts }: Arrival): boolean =>
+      inserts && index < arrival.index && Y.isDeleted(deleted, origin);
+    return this.#lists(arrival, origin) !== false && this.#arrivals.all.some(wasReplaced);
   }
 }
 

@@ -12,7 +12,7 @@ import { findItem, itemsOf } from "../../model/items.ts";
 import type { IdRange, SharedType } from "../../model/items.ts";
 import { Ancestry, hasSeen } from "./ancestry.ts";
 import type { SeenClocks } from "./ancestry.ts";
-import { areSimultaneous } from "./arrivals.ts";
+import { ONLINE_MS, areSimultaneous } from "./arrivals.ts";
 import type { Arrival, Arrivals, Row } from "./arrivals.ts";
 import type { Twin } from "./find-twins.ts";
 import { twinsIn } from "./find-twins.ts";
@@ -39,7 +39,7 @@ interface Candidate extends Pick<Y.Item, "id" | "origin" | "rightOrigin"> {
   readonly arrival: Arrival;
 }
 
-/** A deletion and a later insertion of the same user count as one replacement within this time. */
+/** In a text, a deletion and a later insertion of the same user count as one replacement within this time. */
 const REPLACEMENT_MS = 600_000;
 /** The log repeats known deletions as long as their Base64 is shorter than this; see `absorb` in the replica. */
 const UNTRIMMED_CHARACTERS_MAX = 300;
@@ -97,19 +97,9 @@ export class RivalFinder {
     );
     const firstValues = this.#insertionsIn(isWanted).flatMap((candidate) => this.#firstValuesAt(candidate) ?? []);
     const narrowed = (rivalry: Rivalry): Rivalry[] => {
-      const [later, earlier] = rivalry.sides;
-      const [one, other] = contested(this.#doc, [later.ranges, earlier.ranges]);
-      return one!.length === 0
-        ? []
-        : [
-            {
-              ...rivalry,
-              sides: [
-                { ...later, ranges: one! },
-                { ...earlier, ranges: other! },
-              ],
-            },
-          ];
+      const kept = contested(this.#doc, [rivalry.sides[0].ranges, rivalry.sides[1].ranges]);
+      const side = (at: 0 | 1): Side => ({ ...rivalry.sides[at], ranges: kept[at]! });
+      return kept[0]!.length === 0 ? [] : [{ ...rivalry, sides: [side(0), side(1)] }];
     };
     return [
       ...[...replacements, ...firstValues].flatMap(narrowed),
@@ -315,9 +305,14 @@ export class RivalFinder {
   #mayReplace(item: Y.Item, id: Y.ID): boolean {
     const own = this.#arrivals.of(item.id);
     if (own === undefined || own.isFirst) return true;
-    const deletion = this.#deletionBefore(own, id, REPLACEMENT_MS);
+    // A program replaces elements at once. Whatever it appends later has the same origin, but is an addition.
+    const deletion = this.#deletionBefore(
+      own,
+      id,
+      item.content instanceof Y.ContentString ? REPLACEMENT_MS : ONLINE_MS,
+    );
     if (deletion === undefined) return !this.#arrivals.all[0]!.isFirst;
-    return deletion.row === own.row || (!deletion.inserts && deletion.segment.principal === own.segment.principal);
+    return deletion.row === own.row || (!deletion.inserts && mayShareAuthor(deletion, own));
   }
 
   #deletionBefore({ index, row }: Arrival, id: Y.ID, withinMs: number): Arrival | undefined {
@@ -363,6 +358,10 @@ export function isPlainSequence(type: SharedType): boolean {
 function splitAtOrigins(transaction: Y.Transaction, candidates: readonly Candidate[]): void {
   for (const id of candidates.flatMap((one) => [one.origin ?? one.id, one.rightOrigin ?? one.id]))
     Y.iterateDeletedStructs(transaction, idSetOf([{ id, length: 1 }]), () => {});
+}
+
+function mayShareAuthor({ segment: one }: Arrival, { segment: other }: Arrival): boolean {
+  return one.principal === other.principal && (one.source === "local") === (other.source === "local");
 }
 
 function identitiesIn({ content }: Y.Item): string[] {
