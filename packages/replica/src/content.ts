@@ -17,4 +17,5 @@ export type { ReadableContent } from "./document/readable-document.ts";
 export { ReadableDocument } from "./document/readable-document.ts";
 export { ID_FIELDS, NO_IDENTITY, aliasOf, areDistinct, identitiesOf, identityOf } from "./history/identity.ts";
 export { isKeyValue, isPlainObject } from "./history/identity.ts";
+export { isRevertClient } from "./history/insertions.ts";
 export { MERGED_LIMITS } from "./document/update-limits.ts";

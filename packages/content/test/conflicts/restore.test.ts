@@ -2,7 +2,8 @@
 import { describe, expect, it } from "vitest";
 import { yXmlFragmentToProseMirrorRootNode } from "@tiptap/y-tiptap";
 import * as Y from "yjs";
-import { Replay, assemble, describeRivals, idSetOf, textOf } from "../../src/conflicts.ts";
+import { revertUpdate } from "../../../replica/src/history/revert.ts";
+import { Replay, assemble, describeRivals, idSetOf, restoreHidden, textOf } from "../../src/conflicts.ts";
 import { FULL, fullSchema, node, paragraph, read, shown, text, type, typed } from "../editor.ts";
 import { blockNote } from "../editors.ts";
 import { open, writeBlocks } from "./bindings.ts";
@@ -244,6 +245,39 @@ describe("findings with only the fields of release 0.4.0", () => {
         .doc.getMap("data")
         .toJSON(),
     ).toEqual({ pump: { bar: 2 } });
+  });
+
+  const addTag = (map) => map.set("tag", "new");
+  const retype = (map) => map.get("text").insert(1, "x");
+
+  it.each([
+    ["an id", () => ({ id: "a" }), addTag],
+    ["an id in a shared text", () => ({ id: new Y.Text("a") }), retype],
+    ["a nested id", () => ({ el: { id: "a" } }), retype],
+  ])("[CNF13] bring back an element with %s whole, and not at all without the history", (_what, identity, change) => {
+    const card = new Y.Map(Object.entries({ ...identity(), text: new Y.Text("ab") }));
+    const base = edited([], (doc) => doc.getArray("cards").push([card]));
+    const own = [...base, ...edited(base, (doc) => change(doc.getArray("cards").get(0)))];
+    const log = [...own, ...edited(base, (doc) => doc.getArray("cards").delete(0))];
+    const conflicts = oldConflicts(search(log).findings);
+    expect(restore(log, conflicts).doc.getArray("cards").toJSON()).toEqual(docOf(own).getArray("cards").toJSON());
+    expect(restoreHidden(docOf(log), conflicts, { fence: new Set() }).failed).toHaveLength(1);
+  });
+
+  it("[CNF13] recreate a removed object that was empty", () => {
+    const base = edited([], (doc) => doc.getMap("data").set("pump", new Y.Map()));
+    const edits = [(data) => data.delete("pump"), (data) => addTag(data.get("pump"))];
+    const log = [...base, ...edits.flatMap((edit) => edited(base, (doc) => edit(doc.getMap("data"))))];
+    const { doc } = restore(log, oldConflicts(search(log).findings));
+    expect(doc.getMap("data").toJSON()).toEqual({ pump: { tag: "new" } });
+  });
+
+  it("[CNF26] do not bring back a removed object with a part of a revert", () => {
+    const past = edited([], (doc) => doc.getMap("data").set("pump", new Y.Map([["text", new Y.Text("one two")]])));
+    const parts = edited(past, (doc) => doc.getMap("data").get("pump").get("text").delete(0, 7));
+    const { update } = revertUpdate({ past, present: { incarnation: "same", parts }, fence: new Set() });
+    const log = [...past, ...parts, update, ...edited([...past, ...parts], (doc) => doc.getMap("data").delete("pump"))];
+    expect(restore(log, oldConflicts(search(log).findings).slice(1, 2)).failed).toHaveLength(1);
   });
 
   it.each([false, true])("[CNF13] are visible in Lexical (garbage-collected: %s)", (isCollected) => {

@@ -56,7 +56,7 @@ export function writeInsertions(
   const isFew = insertions.length <= CLIENTS_MAX;
   const written = isFew ? insertions.flatMap((whole) => (whole.parts?.length ? whole.parts : whole)) : insertions;
   for (const [index, insertion] of written.entries()) {
-    const digest = sha256(encoding.encode((encoder) => describe(encoder, insertion, then)));
+    const digest = digestOf(insertion, then);
     const key = isFew ? index : digest[0]! % CLIENTS_MAX;
     const group = groups.get(key) ?? [];
     groups.set(key, group);
@@ -69,6 +69,26 @@ export function writeInsertions(
       client = deriveId(String(client), texts);
     for (const { insertion } of group) write(transaction, insertion, then, client);
   }
+}
+
+/** Whether a revert has derived this id from the items that have it. The document must still have their content. */
+export function isRevertClient({ store }: Y.Doc, client: number): boolean {
+  const isOwn = (item: Y.Item | null): boolean => item?.id.client === client;
+  const insertions: (Insertion & { readonly contents: Copy[] })[] = [];
+  for (const item of store.clients.get(client) ?? []) {
+    if (!(item instanceof Y.Item) || item.content instanceof Y.ContentDeleted) return false;
+    const { origin, rightOrigin, parentSub: key, content } = item;
+    const parent = item.parent as SharedType;
+    if (isOwn(parent._item)) continue;
+    if (origin?.client !== client) insertions.push({ parent, key, origin, rightOrigin, contents: [] });
+    insertions.at(-1)?.contents.push({ content, source: item });
+  }
+  const texts = insertions.map((insertion) => digestOf(insertion, isOwn).join()).join(" ");
+  let id = deriveId("", texts);
+  // Only an id that is taken is derived again.
+  for (let left = store.clients.size; left > 0 && id !== client && store.clients.has(id); left--)
+    id = deriveId(String(id), texts);
+  return id === client;
 }
 
 export function typeOf(item: Y.Item | undefined): SharedType | undefined {
@@ -102,6 +122,10 @@ function write(transaction: Y.Transaction, insertion: Insertion, then: View, cli
       if (entry !== undefined) write(transaction, { ...inside, key: name, contents: [copyOf(entry)] }, then, client);
     }
   }
+}
+
+function digestOf(insertion: Insertion, then: View): Uint8Array {
+  return sha256(encoding.encode((encoder) => describe(encoder, insertion, then)));
 }
 
 /** The description does not depend on how the content is split into items, which differs between peers. */

@@ -20,6 +20,7 @@ import { elementsNamed, jsonTextOf } from "../model/locate.ts";
 import type { ElementsById } from "../model/locate.ts";
 import { jsonOf, valueOf } from "../model/render.ts";
 import type { Replay } from "./replay.ts";
+import { revertFragments } from "./split-reverts.ts";
 import { contentsOf } from "../model/trees.ts";
 
 export interface Subject {
@@ -103,6 +104,7 @@ class Describer {
     }
     const editOf = ({ id, parent }: Y.Item): string => JSON.stringify([id.client, (parent as SharedType)._item?.id]);
     const changing = new Set([...new Set(tops.values())].filter((top) => this.#isChange(top)).map(editOf));
+    const isFragment = revertFragments(this.#subject.doc, (item) => this.#isHidden(item));
     const findings = [...groups.values()].flatMap(({ top, pieces }) => {
       if (isStructural(top) || isBlockId(top) || this.#isConvertedCopy(top)) return [];
       const users = [...new Set(pieces.flatMap(({ id }) => replay?.arrivals.userOf(Y.createID(...id)) ?? []))];
@@ -115,7 +117,10 @@ class Describer {
           : undefined;
       if (changes === null) return [];
       const whole = replay?.rivals.isFirstValue(top) === true && { isWhole: true as const };
-      return { ...finding, place: { ...finding.place, isChange: changing.has(editOf(top)), changes, ...whole } };
+      // The parts of a kept version, which has no replay, are restored together.
+      const fragment = replay && isFragment(top) && { isFragment: true as const };
+      const isChange = changing.has(editOf(top));
+      return { ...finding, place: { ...finding.place, isChange, changes, ...whole, ...fragment } };
     });
     return { findings: [...findings, ...entries], replaced: idSetOf(replaced) };
   }

@@ -1,12 +1,13 @@
 /** Reads a removed object from a document's history, so that an edit inside it can bring it back whole. */
 import * as Y from "yjs";
-import { idSetOf, union } from "../../model/id-sets.ts";
+import { idSetOf, rangesOf, union } from "../../model/id-sets.ts";
 import { findItem, itemsOf, typeIn } from "../../model/items.ts";
 import type { SharedType } from "../../model/items.ts";
 import { treesOf } from "../model/trees.ts";
 import type { RemovedObjects } from "../model/trees.ts";
 import type { Row } from "./arrivals.ts";
 import { Replay } from "./replay.ts";
+import { revertFragments } from "./split-reverts.ts";
 
 /** An object is as the edit that removed it saw it. Only a text or array with the given insertions is as their author had it. */
 export function removedObjectsIn(rows: readonly Row[], schema: string | undefined): RemovedObjects {
@@ -14,6 +15,7 @@ export function removedObjectsIn(rows: readonly Row[], schema: string | undefine
   const hidden = idSetOf(rows.flatMap((row) => replay.apply(row)));
   const { doc, removed, arrivals } = replay;
   const isHidden = ({ id }: Y.Item): boolean => Y.isDeleted(hidden, id);
+  const isFragment = revertFragments(doc, isHidden);
   /** Hidden values are conflicts of their own, so a key has the value that they have overwritten. */
   const seenValueOf = (last: Y.Item): Y.Item[] => {
     let item: Y.Item | null = last;
@@ -34,6 +36,9 @@ export function removedObjectsIn(rows: readonly Row[], schema: string | undefine
         return ids;
       };
       for (const ids of [hidden, removed, inserted]) split(ids);
+      // Releases up to 0.6.0 do not mark the parts of a revert.
+      const first = rangesOf(inserted).map((range) => findItem(doc, range.id))[0];
+      if (first && isFragment(first)) return undefined;
       const isInserted = (item: Y.Item): boolean => Y.isDeleted(inserted, item.id);
       const contentOf = (type: SharedType, holder: Y.Item): Y.Item[] => {
         const [entries, items] = [[...type._map.values()], [...itemsOf(type)]];
@@ -55,6 +60,6 @@ export function removedObjectsIn(rows: readonly Row[], schema: string | undefine
       for (const item of shown)
         for (const inner of typeIn(item) ? contentOf(typeIn(item)!, item) : []) shown.add(inner);
       const isKnown = [...shown].every(({ content }) => !(content instanceof Y.ContentDeleted));
-      return isKnown && shown.size > 1 ? treesOf([top!], (item) => shown.has(item))[0] : undefined;
+      return isKnown ? treesOf([top!], (item) => shown.has(item))[0] : undefined;
     });
 }

@@ -49,6 +49,8 @@ export interface Place {
   readonly isChange?: boolean;
   /** The elements are the first value of an array, and no addition to it. Release 0.5.0 does not say. */
   readonly isWhole?: true;
+  /** It is one of several parts of a revert; see `../find/split-reverts.ts`. Release 0.6.0 does not say. */
+  readonly isFragment?: true;
   /** How an object differs from the one that its author replaced, if that is known. */
   readonly changes?: readonly FieldChange[] | undefined;
 }
@@ -152,8 +154,10 @@ export function idsOf(pieces: readonly Pick<Piece, "id" | "content">[]): IdSet {
 }
 
 /** Peers differ in how much history they have, and in their release. The finding that says most about a place counts. */
-export function detailOf({ place: { route, isChange, isWhole, changes } }: Finding): number {
-  return route === null ? 0 : 1 + Number(isChange !== undefined) + Number(changes !== undefined || isWhole === true);
+export function detailOf({ place: { route, isChange, isWhole, isFragment, changes } }: Finding): number {
+  return route === null
+    ? 0
+    : 1 + Number(isChange !== undefined) + Number((changes ?? isWhole ?? isFragment) !== undefined);
 }
 
 /** A client id that no document has, for something that has no Yjs id of its own. */

@@ -32,7 +32,7 @@ export interface Located {
 export type ElementsById = Map<unknown, Map<string, Slot[]>>;
 
 /** The steps to the container of a conflict's content, including those inside a plain value. */
-export function stepsOf({ place: { route, field, isChange }, key }: HiddenContent): readonly Step[] {
+export function stepsOf({ place: { route, field }, key }: HiddenContent): readonly Step[] {
   const inside = (field?.path ?? []).slice(0, -1).map((at, depth): Step => {
     const identity = depth === 0 && field!.identity !== NO_IDENTITY ? field!.identity : undefined;
     return { id: [0, Infinity], shape: { type: "map", name: "" }, at, attributes: NO_ATTRS, identity };
@@ -40,8 +40,7 @@ export function stepsOf({ place: { route, field, isChange }, key }: HiddenConten
   return [...(route ?? []), ...inside].map((step, depth, all) => {
     // A nested id does not identify the fields beside it: another comment of the same author would get them.
     const isInAliased = step.alias?.startsWith(`[${JSON.stringify(all[depth + 1]?.at ?? key)},`) === true;
-    // Release 0.4.0 restored every field by itself.
-    return { ...step, ...(isInAliased && { identity: step.alias }), ...(isChange === undefined && { isBare: true }) };
+    return isInAliased ? { ...step, identity: step.alias } : step;
   });
 }
 

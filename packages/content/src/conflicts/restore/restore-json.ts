@@ -21,6 +21,7 @@ import type { Writer } from "./writer.ts";
 export const REFUSALS = {
   noPlace: "the document no longer has a place for it",
   removed: "it changes an object or list that has been removed or replaced",
+  fragment: "it is only a part of a revert; repeat the revert instead",
 } as const;
 
 export type Refusal = (typeof REFUSALS)[keyof typeof REFUSALS];

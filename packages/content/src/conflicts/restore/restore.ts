@@ -6,10 +6,12 @@ import type { IdSet } from "../../model/id-sets.ts";
 import { itemsOf, typeIn } from "../../model/items.ts";
 import type { SharedType } from "../../model/items.ts";
 import { isElement } from "../model/assemble.ts";
-import type { HiddenContent } from "../model/assemble.ts";
+import type { HiddenContent, Tree } from "../model/assemble.ts";
 import type { Step } from "../model/finding.ts";
+import { NO_IDENTITY, aliasOf, identityOf } from "../model/identity.ts";
 import { isLexicalElement } from "../model/lexical.ts";
 import { elementsNamed, locate, stepsOf } from "../model/locate.ts";
+import { treeValue } from "../model/render.ts";
 import { idsIn } from "../model/trees.ts";
 import type { RemovedObjects } from "../model/trees.ts";
 import { REFUSALS, recreate, restoreEntry, restoreInsertion } from "./restore-json.ts";
@@ -57,6 +59,7 @@ function restoreWhole(
   back: { ids: IdSet },
 ): Refusal | undefined {
   const { place, key, runs } = conflict;
+  if (place.isFragment === true) return REFUSALS.fragment;
   const own = idsIn(runs.flatMap(({ trees }) => trees));
   if (intersection(own, back.ids).clients.size > 0)
     return difference(own, back.ids).clients.size === 0 ? undefined : REFUSALS.removed;
@@ -67,21 +70,24 @@ function restoreWhole(
   const depth = steps.length - located.gone.length;
   const isObject =
     depth < place.route.length && located.gone.find(({ shape }) => shape.type !== "array")?.shape.type === "map";
-  const whole =
-    isObject && isMissing(located.parent, top!)
-      ? options.removed?.(top!.id, key === null ? own : idSetOf([]))
-      : undefined;
-  const copy = whole && recreate(writer, { ...located, gone: [top!] }, whole)?._item?.id;
+  if (top === undefined || !isObject) return restore(writer, conflict, options);
+  const read = (): Tree | undefined => options.removed?.(top.id, key === null ? own : idSetOf([]));
+  const retry = (step: Step): Refusal | undefined =>
+    restoreWhole(writer, { ...conflict, place: { ...place, route: place.route!.with(depth, step) } }, options, back);
+  const isNamed = typeof top.at === "string" || (top.identity ?? top.alias) !== undefined;
+  // Releases up to 0.6.0 record no alias, and no id that is a shared text, but the history has them.
+  const known = isNamed ? undefined : read();
+  const value = known && treeValue(known);
+  if (identityOf(value) !== NO_IDENTITY) return retry({ ...top, identity: identityOf(value) });
+  const name = top.identity ?? top.alias ?? aliasOf(value);
+  // An element without an identity may have moved, or have come back with another of its conflicts.
+  const isMissing =
+    typeof top.at === "string" || (name !== undefined && elementsNamed(located.parent, name).length === 0);
+  const whole = isMissing ? (known ?? read()) : undefined;
+  const copy = whole && recreate(writer, { ...located, gone: [top] }, whole)?._item?.id;
   if (copy === undefined) return restore(writer, conflict, options);
   back.ids = union(back.ids, idsIn([whole!]));
-  const route = place.route.with(depth, { ...top!, id: [copy.client, copy.clock], identity: undefined });
-  return restoreWhole(writer, { ...conflict, place: { ...place, route } }, options, back);
-}
-
-/** An element without an identity may have moved, or have come back with another of its conflicts. */
-function isMissing(parent: SharedType, { at, identity, alias }: Step): boolean {
-  const name = identity ?? alias;
-  return typeof at === "string" || (name !== undefined && elementsNamed(parent, name).length === 0);
+  return retry({ ...top, id: [copy.client, copy.clock], identity: undefined });
 }
 
 function restore(writer: Writer, conflict: HiddenContent, options: RestoreOptions): Refusal | undefined {
