@@ -54,6 +54,11 @@ export function intersection(left: IdSet, right: IdSet): IdSet {
   return difference(left, difference(left, right));
 }
 
+/** Splits the items at the boundaries of each set, until the transaction ends. */
+export function splitAt(transaction: Y.Transaction, ...sets: readonly IdSet[]): void {
+  for (const set of sets) Y.iterateDeletedStructs(transaction, set, () => {});
+}
+
 export function encodeIdSet(set: IdSet): string {
   return toBase64(Y.encodeSnapshot(Y.createSnapshot(set, new Map())));
 }

@@ -1,6 +1,6 @@
 /** Reads and edits a Y.XmlText by the ids of its characters, which stay valid while other users type. */
 import * as Y from "yjs";
-import { idSetOf, rangesOf } from "../model/id-sets.ts";
+import { idSetOf, rangesOf, splitAt } from "../model/id-sets.ts";
 import { findItem, itemsIn, offsetId } from "../model/items.ts";
 import type { IdRange } from "../model/items.ts";
 import { formatsAfter, unitsOf } from "../model/units.ts";
@@ -97,7 +97,7 @@ export function itemEndingAt(transaction: Y.Transaction, last: Y.ID): Y.Item {
 
 function exactItems(transaction: Y.Transaction, range: IdRange): Y.Item[] {
   // This splits the items at both ends. Yjs 13.6.0 exports no other function that does.
-  Y.iterateDeletedStructs(transaction, idSetOf([range]), () => {});
+  splitAt(transaction, idSetOf([range]));
   return [...itemsIn(transaction.doc, range)];
 }
 

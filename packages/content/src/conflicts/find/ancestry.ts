@@ -4,6 +4,7 @@
  */
 import * as Y from "yjs";
 import { findItem, offsetId } from "../../model/items.ts";
+import { keyOf } from "../../model/units.ts";
 import type { Arrival, Arrivals } from "./arrivals.ts";
 
 /** The origins that are followed from one element. */
@@ -55,7 +56,7 @@ export class Ancestry {
       const isTogether =
         arrival === undefined ? !before.deleted : this.#arrivals.of(origin) === arrival && (isNext || !before.deleted);
       if (!isTogether && !(before.deleted && this.#replaces(arrival, origin, before))) return;
-      if (!isTogether) yield [`${origin.client} ${origin.clock}`, id];
+      if (!isTogether) yield [keyOf(origin), id];
       id = origin;
     }
   }

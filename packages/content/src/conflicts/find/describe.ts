@@ -3,7 +3,7 @@ import { containerMarker } from "@yarrow/replica/content";
 import * as Y from "yjs";
 import type { Formats } from "../../model/units.ts";
 import { isShape } from "../../merge/deleted-context.ts";
-import { idSetOf, intersection } from "../../model/id-sets.ts";
+import { idSetOf, intersection, splitAt } from "../../model/id-sets.ts";
 import type { IdSet } from "../../model/id-sets.ts";
 import { findItem, itemsOf, parentOf, typeIn } from "../../model/items.ts";
 import type { IdRange, SharedType } from "../../model/items.ts";
@@ -47,9 +47,7 @@ export interface Described {
 
 export function describeHidden(subject: Subject): Described {
   return subject.doc.transact((transaction) => {
-    // Iterating splits the items at the boundaries of a set, until the transaction ends.
-    for (const set of [subject.hidden, subject.removed, subject.wanted, intersection(subject.wanted, subject.named)])
-      Y.iterateDeletedStructs(transaction, set, () => {});
+    splitAt(transaction, subject.hidden, subject.removed, subject.wanted, intersection(subject.wanted, subject.named));
     const items: Y.Item[] = [];
     Y.iterateDeletedStructs(transaction, subject.wanted, (item) => void (item instanceof Y.Item && items.push(item)));
     return new Describer(subject).describe(items);

@@ -7,7 +7,7 @@
  */
 import { containerMarker, inferKind } from "@yarrow/replica/content";
 import * as Y from "yjs";
-import { difference, encodeIdSet, idSetOf } from "../../model/id-sets.ts";
+import { difference, encodeIdSet, idSetOf, splitAt } from "../../model/id-sets.ts";
 import { findItem, itemsOf } from "../../model/items.ts";
 import type { IdRange, SharedType } from "../../model/items.ts";
 import { Ancestry, hasSeen } from "./ancestry.ts";
@@ -354,10 +354,9 @@ export function isPlainSequence(type: SharedType): boolean {
   );
 }
 
-/** Iterating splits the items, until the transaction ends. */
 function splitAtOrigins(transaction: Y.Transaction, candidates: readonly Candidate[]): void {
   for (const id of candidates.flatMap((one) => [one.origin ?? one.id, one.rightOrigin ?? one.id]))
-    Y.iterateDeletedStructs(transaction, idSetOf([{ id, length: 1 }]), () => {});
+    splitAt(transaction, idSetOf([{ id, length: 1 }]));
 }
 
 function mayShareAuthor({ segment: one }: Arrival, { segment: other }: Arrival): boolean {

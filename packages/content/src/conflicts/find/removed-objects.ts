@@ -1,6 +1,6 @@
 /** Reads a removed object from a document's history, so that an edit inside it can bring it back whole. */
 import * as Y from "yjs";
-import { idSetOf, rangesOf, union } from "../../model/id-sets.ts";
+import { idSetOf, rangesOf, splitAt, union } from "../../model/id-sets.ts";
 import { findItem, itemsOf, typeIn } from "../../model/items.ts";
 import type { SharedType } from "../../model/items.ts";
 import { treesOf } from "../model/trees.ts";
@@ -30,12 +30,7 @@ export function removedObjectsIn(rows: readonly Row[], schema: string | undefine
       const top = findItem(doc, Y.createID(...id));
       // An element that is hidden itself comes back with its own conflict.
       if (typeIn(top) === undefined || !top!.deleted || (isHidden(top!) && top!.parentSub === null)) return undefined;
-      const split = (ids: typeof hidden): typeof hidden => {
-        // Iterating splits the items at the boundaries of a set, until the transaction ends.
-        Y.iterateDeletedStructs(transaction, ids, () => {});
-        return ids;
-      };
-      for (const ids of [hidden, removed, inserted]) split(ids);
+      splitAt(transaction, hidden, removed, inserted);
       // Releases up to 0.6.0 do not mark the parts of a revert.
       const first = rangesOf(inserted).map((range) => findItem(doc, range.id))[0];
       if (first && isFragment(first)) return undefined;
@@ -51,7 +46,8 @@ export function removedObjectsIn(rows: readonly Row[], schema: string | undefine
           ...new Set(items.filter(isOwn ? isInserted : isHidden).flatMap((one) => arrivals.of(one.id) ?? [])),
         ];
         const concurrent = edits.filter(({ listed }) => !Y.isDeleted(listed, holder.id));
-        const replaced = split(union(...concurrent.map((edit) => (isOwn ? edit.listed : edit.deleted))));
+        const replaced = union(...concurrent.map((edit) => (isOwn ? edit.listed : edit.deleted)));
+        splitAt(transaction, replaced);
         const stays = (item: Y.Item): boolean =>
           isHidden(item) ? isInserted(item) : Y.isDeleted(replaced, item.id) ? !isOwn : Y.isDeleted(removed, item.id);
         return [...entries.flatMap(seenValueOf), ...[...itemsOf(type)].filter(stays)];

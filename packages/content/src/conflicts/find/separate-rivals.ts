@@ -3,7 +3,7 @@
  * would no longer be listed. So one side stays, and each other one becomes an ordinary hidden value of its key.
  */
 import * as Y from "yjs";
-import { deletionOf, difference, intersection, rangesOf } from "../../model/id-sets.ts";
+import { deletionOf, difference, intersection, rangesOf, splitAt } from "../../model/id-sets.ts";
 import type { IdSet } from "../../model/id-sets.ts";
 import type { Tree } from "../model/assemble.ts";
 import { lengthOf } from "../model/finding.ts";
@@ -55,7 +55,7 @@ function describeSide(doc: Y.Doc, side: RivalConflict): { readonly value: unknow
     atMs,
   );
   const [tree] = doc.transact((transaction) => {
-    Y.iterateDeletedStructs(transaction, rivals, () => {});
+    splitAt(transaction, rivals);
     return treesOf([container._item!], ({ deleted, id }) => !deleted && !Y.isDeleted(rivals, id));
   });
   const own = piecesOf(tree!, pieces[0]!.id[0], pieces[0]!.key);

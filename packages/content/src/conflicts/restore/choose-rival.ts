@@ -1,6 +1,7 @@
 /** Restores one side of a text or an array in which Yjs has joined two values. */
 import * as Y from "yjs";
 import { recordUpdate } from "../../merge/derived-edit.ts";
+import { splitAt } from "../../model/id-sets.ts";
 import { itemsOf } from "../../model/items.ts";
 import type { RivalConflict } from "../model/rivals.ts";
 import { isWrittenArray } from "../../model/containers.ts";
@@ -19,7 +20,7 @@ export function chooseRival(
   return recordUpdate(container.doc!, (transaction) => {
     const writer = new Writer(transaction, options);
     Y.iterateDeletedStructs(transaction, rivals, (item) => (item as Y.Item).delete(transaction));
-    Y.iterateDeletedStructs(transaction, authored, () => {});
+    splitAt(transaction, authored);
     const isChosen = ({ id }: Y.Item): boolean => Y.isDeleted(authored, id);
     let run: Y.Item[] = [];
     for (const item of [...itemsOf(container)]) {

@@ -4,7 +4,7 @@
  */
 import * as Y from "yjs";
 import { recordUpdate } from "../../merge/derived-edit.ts";
-import { idSetOf, rangesOf } from "../../model/id-sets.ts";
+import { idSetOf, rangesOf, splitAt } from "../../model/id-sets.ts";
 import type { IdSet } from "../../model/id-sets.ts";
 import { findItem, itemsOf } from "../../model/items.ts";
 import type { SharedType } from "../../model/items.ts";
@@ -24,7 +24,7 @@ export interface SavedRival {
 
 export function saveRival({ container, authored, users, isPartial }: RivalConflict): SavedRival {
   return container.doc!.transact((transaction) => {
-    Y.iterateDeletedStructs(transaction, authored, () => {});
+    splitAt(transaction, authored);
     const runs: Y.Item[][] = [[]];
     for (const item of itemsOf(container)) {
       if (Y.isDeleted(authored, item.id)) runs.at(-1)!.push(item);

@@ -15,6 +15,7 @@ import { treeValue } from "../model/render.ts";
 import { treeOfStep } from "./rich-text.ts";
 import { joinRuns, positionOf } from "./runs.ts";
 import { leaf } from "../model/trees.ts";
+import { endOf } from "./writer.ts";
 import type { Writer } from "./writer.ts";
 
 /** Why a conflict cannot be restored. */
@@ -103,7 +104,7 @@ export function restoreInsertion(writer: Writer, root: SharedType, conflict: Hid
   if (rest.length === 0) return undefined;
   const container = recreate(writer, located);
   if (container === undefined) return gone.some(needsContent) ? REFUSALS.removed : REFUSALS.noPlace;
-  writer.write({ parent: container, left: [...itemsOf(container)].at(-1) ?? null }, joinRuns(rest));
+  writer.write(endOf(container), joinRuns(rest));
   return undefined;
 }
 
@@ -122,7 +123,7 @@ export function recreate(
     const key = typeof step.at === "string" ? step.at : undefined;
     if (key !== undefined && entryOf(parent, key) !== undefined) return undefined;
     const old = findItem(writer.transaction.doc, Y.createID(...step.id));
-    const left = key !== undefined ? null : old?.parent === parent ? old : ([...itemsOf(parent)].at(-1) ?? null);
+    const left = key !== undefined ? null : old?.parent === parent ? old : endOf(parent).left;
     parent = typeIn(writer.write({ parent, left, key }, [whole ?? emptyContainer(step)])!)!;
   }
   return parent;

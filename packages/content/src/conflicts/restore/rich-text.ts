@@ -13,6 +13,8 @@ import { isElement } from "../model/assemble.ts";
 import type { Tree } from "../model/assemble.ts";
 import type { Id, Shape, Step } from "../model/finding.ts";
 import { richNodesOf, textOf } from "../model/render.ts";
+import { leaf } from "../model/trees.ts";
+import { endOf } from "./writer.ts";
 import type { Position } from "./writer.ts";
 
 /** The wrappers are written into each other, and the trees into the last. */
@@ -69,7 +71,7 @@ export class RichText {
     const old = gone.map(treeOfStep);
     const text = { text: textOf({ key: null, runs: [{ trees: hidden, clues: [] }] }), formats: {} };
     // The id is a hash, because this text does not follow from the id of its first character.
-    const plain: Tree[] = [{ id: [hash(text.text), -1], content: text, entries: [], children: [] }];
+    const plain: Tree[] = [leaf([hash(text.text), -1], text)];
     const list = this.#schema?.nameOf("bulletList") ?? "";
     const around = (trees: readonly Tree[]): Tree[][] => {
       const inner = isInline(trees) ? paragraph(trees) : [];
@@ -123,7 +125,7 @@ export function treeOfStep({ id, shape, attributes }: Step): Tree {
     ...wrapper(id, shape),
     entries: entries.map(([key, old]) => {
       const value = key === "id" && typeof old === "string" ? `${hash(old).toString(16)}-${id.join("-")}` : old;
-      return [key, { id, content: { value }, entries: [], children: [] }];
+      return [key, leaf(id, { value })];
     }),
   };
 }
@@ -133,7 +135,7 @@ export function withoutFormats(trees: readonly Tree[]): Tree[] {
 }
 
 function wrapper(id: Id, shape: Shape): Tree {
-  return { id, content: { shape }, entries: [], children: [] };
+  return leaf(id, { shape });
 }
 
 /** The content of blocks that are not valid as they are, one level after another. */
@@ -156,10 +158,6 @@ function isInline(trees: readonly Tree[]): boolean {
 
 function nest(wrappers: readonly Tree[], trees: readonly Tree[]): readonly Tree[] {
   return wrappers.reduceRight((children, outer) => [{ ...outer, children }], trees);
-}
-
-function endOf(parent: SharedType): Position {
-  return { parent, left: [...itemsOf(parent)].at(-1) ?? null };
 }
 
 function hash(text: string): number {

@@ -8,6 +8,7 @@
 import { createHash } from "node:crypto";
 import * as encoding from "lib0/encoding";
 import * as Y from "yjs";
+import { splitAt } from "../../model/id-sets.ts";
 import type { Formats } from "../../model/units.ts";
 import { itemsOf } from "../../model/items.ts";
 import type { SharedType } from "../../model/items.ts";
@@ -78,8 +79,7 @@ export class Writer {
 
   /** Splits off the item that has only this id. */
   isolate({ client, clock }: Y.ID): Y.Item {
-    // Iterating over a set splits the items at its boundaries.
-    Y.iterateDeletedStructs(this.transaction, { clients: new Map([[client, [{ clock, len: 1 }]]]) }, () => {});
+    splitAt(this.transaction, { clients: new Map([[client, [{ clock, len: 1 }]]]) });
     return Y.getItem(this.transaction.doc.store, Y.createID(client, clock));
   }
 
@@ -97,6 +97,10 @@ export class Writer {
       if (!fence.has(id) && !this.transaction.doc.store.clients.has(id)) return id;
     }
   }
+}
+
+export function endOf(parent: SharedType): Position {
+  return { parent, left: [...itemsOf(parent)].at(-1) ?? null };
 }
 
 function formatsAfter(parent: SharedType, left: Y.Item | null): Formats {
