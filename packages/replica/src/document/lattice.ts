@@ -25,8 +25,8 @@ const CLIENT_BYTES = 56;
 const DELETED_CLIENT_BYTES = 200;
 const RANGE_BYTES = 20;
 
-/** With more clients than this, the encoded delete set is kept until the next deletion. It takes a millisecond to build. */
-const CACHED_DELETE_SET_CLIENTS_MIN = 2_048;
+/** From this many clients on, the encoded state vector and delete set are kept until they change. Each tab that opens needs both. */
+const CACHED_CLIENTS_MIN = 512;
 
 /** Scratch space, valid only within one call. */
 const scratch: Fingerprint = createFingerprint();
@@ -47,6 +47,7 @@ export class Lattice {
    */
   readonly #deleteDigests = new Map<number, number>();
   #rangeCount = 0;
+  #encodedClocks: Uint8Array | undefined;
   #deleteSet: Uint8Array | undefined;
 
   constructor(key: FingerprintKey) {
@@ -84,22 +85,28 @@ export class Lattice {
     return encodeClocksAndDeletes(this.stateVector, this.deletes);
   }
 
-  /** In Yjs's encoding. */
+  /** In Yjs's encoding. Callers must not modify the result. */
   encodeStateVector(): Uint8Array {
-    return encodeStateVector(this.stateVector);
+    if (this.stateVector.size < CACHED_CLIENTS_MIN) return encodeStateVector(this.stateVector);
+    return (this.#encodedClocks ??= encodeStateVector(this.stateVector));
   }
 
   /** As at the end of a Yjs update; `filter` picks clients. Callers must not modify the result. */
   encodeDeleteSet(filter?: (client: number) => boolean): Uint8Array {
-    if (filter !== undefined || this.deletes.size < CACHED_DELETE_SET_CLIENTS_MIN)
-      return encodeDeleteSet(this.deletes, filter);
+    if (filter !== undefined || this.deletes.size < CACHED_CLIENTS_MIN) return encodeDeleteSet(this.deletes, filter);
     return (this.#deleteSet ??= encodeDeleteSet(this.deletes));
   }
 
   /** Rough size in memory, in bytes. O(1). */
   get byteSize(): number {
     const clients = this.stateVector.size * CLIENT_BYTES + this.deletes.size * DELETED_CLIENT_BYTES;
-    return LATTICE_BYTES + clients + this.#rangeCount * RANGE_BYTES + (this.#deleteSet?.length ?? 0);
+    return (
+      LATTICE_BYTES +
+      clients +
+      this.#rangeCount * RANGE_BYTES +
+      (this.#encodedClocks?.length ?? 0) +
+      (this.#deleteSet?.length ?? 0)
+    );
   }
 
   /** The ids of all clients that have written to the document, in no particular order. */
@@ -141,6 +148,7 @@ export class Lattice {
     this.#moved ??= new Map();
     if (!this.#moved.has(client)) this.#moved.set(client, before);
     this.stateVector.set(client, clock);
+    this.#encodedClocks = undefined;
     return true;
   }
 

@@ -281,3 +281,11 @@ test(
     expect(sweeps).toBeGreaterThan(30);
   },
 );
+
+test("the state vector of many clients is encoded once for each change", () => {
+  const lattice = new Lattice(KEY);
+  lattice.join(contributionOf(Array.from({ length: 600 }, (_, client) => [client, 1])));
+  expect(lattice.encodeStateVector()).toBe(lattice.encodeStateVector());
+  lattice.join(contributionOf([[7, 9]]));
+  expect(Y.decodeStateVector(lattice.encodeStateVector()).get(7)).toBe(9);
+});
