@@ -5,8 +5,8 @@
  * That table has a row for each value or element and each folder above the document's name, so a tenant's records lie
  * together in the order of their values. A missing field has a row too, because such records come first in an order.
  */
+import { jsonPathOf, readingsOf } from "@yarrow/content/where";
 import type Database from "better-sqlite3";
-import { jsonPathOf, readingsOf } from "./field-path.ts";
 import { fieldExpression } from "./projection-schema.ts";
 import { INDEXED_ELEMENTS_MAX, INDEXED_FOLDERS_MAX, PASS_DOCUMENTS_MAX } from "./query-limits.ts";
 import { headOf, sortKeyOf } from "./sort-key.ts";

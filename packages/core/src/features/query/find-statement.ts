@@ -3,9 +3,9 @@
  * the prefix, so that neither its result nor its time depends on another tenant's records. Values are always
  * parameters, and only the paths of indexes become part of the text.
  */
-import type { Condition } from "./conditions.ts";
+import { jsonPathOf, keysOf, readingsOf } from "@yarrow/content/where";
+import type { Condition } from "@yarrow/content/where";
 import { MANY_ELEMENTS, foldersOf, indexKeyOf } from "./field-index.ts";
-import { jsonPathOf, keysOf, readingsOf } from "./field-path.ts";
 import { NO_END, fieldExpression } from "./projection-schema.ts";
 import { FEW_CANDIDATES } from "./query-limits.ts";
 import type { Order } from "./ranking.ts";

@@ -5,7 +5,7 @@
  *
  * A file of another version is not migrated but rebuilt from the stored documents.
  */
-import { keysOf } from "./field-path.ts";
+import { keysOf } from "@yarrow/content/where";
 import { INDEX_BUFFER_BYTES } from "./query-limits.ts";
 
 export const PROJECTION_FILE = "query.db";

@@ -84,18 +84,10 @@ export const QUERY_SHARED_MAX = 256;
 /** A query subprocess is stopped after being idle for this long. */
 export const QUERY_IDLE_MS = 60_000;
 
-/** The most fields in the `where` of a request for records, and the longest value, in UTF-16 code units. */
-export const WHERE_FIELDS_MAX = 32;
-export const WHERE_VALUE_LENGTH_MAX = 64 * KIB;
-/** The most values of one `$in` or `$all`, and the total length of all strings in a `where`. */
-export const WHERE_VALUES_MAX = 1_000;
-export const WHERE_LENGTH_MAX = 2 * MIB;
 /** With fewer candidates for an indexed condition, sorting them is preferred to reading the index of the order. */
 export const FEW_CANDIDATES = 1_000;
 /** How long requests for records share one connection to the projection. */
 export const FIND_CONNECTION_MS = 100;
-/** The longest dotted path of a field, in UTF-16 code units. */
-export const FIELD_PATH_LENGTH_MAX = 256;
 /** The most fields with an index. Each index makes updating the projection slower. */
 export const INDEXES_MAX = 32;
 /** How much of a value an index and a cursor keep. Longer values that begin alike are compared in the records. */

@@ -1,9 +1,8 @@
 /** Finds records by their fields, and sorts them, in the query subprocess. */
+import { fieldOf, isJsonRoot, keysOf, matcherOf } from "@yarrow/content/where";
+import type { Condition } from "@yarrow/content/where";
 import type Database from "better-sqlite3";
-import { isJsonRoot, matcherOf } from "./conditions.ts";
-import type { Condition } from "./conditions.ts";
 import { indexedPaths } from "./field-index.ts";
-import { fieldOf, keysOf } from "./field-path.ts";
 import { rangeOf, statementOf } from "./find-statement.ts";
 import type { Candidates, Sql } from "./find-statement.ts";
 import { Ranking } from "./ranking.ts";

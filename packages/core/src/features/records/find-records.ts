@@ -2,11 +2,10 @@
  * Finds and sorts records in the query projection. The projection has no body for a document that is too large or
  * damaged, so the store answers for those.
  */
+import { fieldOf, keysOf, matcherOf } from "@yarrow/content/where";
+import type { Condition } from "@yarrow/content/where";
 import type { Peer } from "../../api/peer.ts";
 import type { QueryOptions } from "../../api/query.ts";
-import { matcherOf } from "../query/conditions.ts";
-import type { Condition } from "../query/conditions.ts";
-import { fieldOf, keysOf } from "../query/field-path.ts";
 import type { Queries } from "../query/queries.ts";
 import { Ranking } from "../query/ranking.ts";
 import type { Order } from "../query/ranking.ts";

@@ -5,9 +5,9 @@
  * whose keys have the same head. The cursor then names the records on both sides of the gap, with digests of their keys,
  * and the next page reads the whole key from one that has not changed.
  */
+import type { Condition } from "@yarrow/content/where";
 import { hash } from "node:crypto";
 import { NAME_BYTES_MAX, YarrowError } from "@yarrow/protocol";
-import type { Condition } from "../query/conditions.ts";
 import type { Order } from "../query/ranking.ts";
 import { headOf, isLong } from "../query/sort-key.ts";
 import type { Position } from "../query/sort-key.ts";

@@ -1,10 +1,11 @@
 /** Routes that list, find, write and delete many JSON records at once. */
+import { WHERE_VALUES_MAX } from "@yarrow/content/where";
 import { YarrowError } from "@yarrow/protocol";
 import type { YarrowErrorCode } from "@yarrow/protocol";
 import type { UserActor } from "@yarrow/replica";
 import { z } from "zod";
 import { DOCUMENTS_PAGE } from "../../base/limits.ts";
-import { QUERY_TIMEOUT_MAX_MS, WHERE_VALUES_MAX } from "../../features/query/query-limits.ts";
+import { QUERY_TIMEOUT_MAX_MS } from "../../features/query/query-limits.ts";
 import { RECORDS_BYTES_MAX, RECORDS_PAGE_MAX, RECORDS_VALUES_MAX } from "../../features/records/limits.ts";
 import { readPage } from "../../features/records/list-records.ts";
 import type { PageRequest } from "../../features/records/list-records.ts";

@@ -3,7 +3,6 @@
  * down the candidates, so the answer is the same with and without them.
  */
 import { fieldOf, keysOf, readingsOf } from "./field-path.ts";
-import { sortKeyOf } from "./sort-key.ts";
 
 type Scalar = string | number | boolean | null;
 
@@ -46,10 +45,8 @@ function testOf({ operator, operand }: Condition): (field: unknown) => boolean {
     case "$gt":
     case "$gte":
     case "$lt":
-    case "$lte": {
-      const bound = sortKeyOf(operand);
-      return (field) => typeof field === typeof operand && IS_IN_RANGE[operator](sortKeyOf(field).compare(bound));
-    }
+    case "$lte":
+      return (field) => typeof field === typeof operand && IS_IN_RANGE[operator](compare(field, operand));
     case "$in": {
       const values = new Set<unknown>(operand);
       return (field) => (Array.isArray(field) ? field.some((element) => values.has(element)) : values.has(field));
@@ -61,5 +58,14 @@ function testOf({ operator, operand }: Condition): (field: unknown) => boolean {
       };
     case "$exists":
       return (field) => (field !== undefined) === operand;
+  }
+}
+
+/** Both have the same type. Strings compare by code point, as the peer's sort keys do, and not by UTF-16 code unit. */
+function compare(field: unknown, bound: string | number): number {
+  if (typeof bound === "number") return (field as number) - bound;
+  for (let at = 0; ; at++) {
+    const order = ((field as string).codePointAt(at) ?? -1) - (bound.codePointAt(at) ?? -1);
+    if (order !== 0 || at === bound.length) return order;
   }
 }
