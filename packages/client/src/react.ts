@@ -7,7 +7,9 @@ import * as Y from "yjs";
 import type { Client, ClientDocument, ClientError, DocumentState } from "./base/api.ts";
 import { clientClosed, clientError } from "./base/store.ts";
 import { collection } from "./collection.ts";
-import type { Collection, CollectionState } from "./collection.ts";
+import type { Collection, CollectionOptions, CollectionState } from "./collection.ts";
+import { selectionOf } from "./collection/selection.ts";
+import type { Selection } from "./collection/selection.ts";
 import { ROOT, jsonOf } from "./collection/values.ts";
 import type { ClientInternals } from "./document/internals.ts";
 import { fileUrl } from "./files.ts";
@@ -72,12 +74,26 @@ export function useDocument<Value = Record<string, unknown>>(
   return useSyncExternalStore(subscribe, read, read) as UseDocument<Value>;
 }
 
-/** Keeps a collection open while the component is mounted. Its functions keep their identity between renders. */
+/**
+ * Keeps a collection open while the component is mounted. Its functions keep their identity between renders, and the
+ * options need not. With invalid options, it is `refused` and has the `error`.
+ */
 export function useCollection<Value = Record<string, unknown>>(
   client: Client | null | undefined,
   prefix: string,
+  options?: CollectionOptions,
 ): UseCollection<Value> {
-  const { subscribe, read } = useMemo(() => collectionSource(client, prefix), [client, prefix]);
+  let selection: Selection | undefined;
+  let error: ClientError | undefined;
+  try {
+    selection = selectionOf(prefix, options);
+  } catch (failure) {
+    error = failure as ClientError;
+  }
+  const { subscribe, read } = useMemo(
+    () => (error ? refusedSource(error) : collectionSource(client, prefix, selection)),
+    [client, prefix, selection?.id, error?.message],
+  );
   return useSyncExternalStore(subscribe, read, read) as UseCollection<Value>;
 }
 
@@ -123,10 +139,21 @@ function documentSource(client: Client | null | undefined, name: string): Source
   return { subscribe, read: () => snapshot };
 }
 
-function collectionSource(client: Client | null | undefined, prefix: string): Source<UseCollection<unknown>> {
+function refusedSource(error: ClientError): Source<UseCollection<unknown>> {
+  const reject = (): Promise<void> => Promise.reject(error);
+  const actions = { patch: reject, delete: reject, discard: reject };
+  const snapshot: UseCollection<unknown> = { ...OPENING, records: [], connection: "refused", error, ...actions };
+  return { subscribe: () => () => {}, read: () => snapshot };
+}
+
+function collectionSource(
+  client: Client | null | undefined,
+  prefix: string,
+  selection: Selection | undefined,
+): Source<UseCollection<unknown>> {
   /** A child's effect runs before this hook has subscribed, and a handler may run after the component is gone. */
   const use = async (call: (opened: Collection<unknown>) => Promise<void>): Promise<void> => {
-    const [opened, release] = acquire(required(client), prefix);
+    const [opened, release] = acquire(required(client), prefix, selection);
     await call(opened).finally(release);
   };
   const actions: Pick<Collection<unknown>, "patch" | "delete" | "discard"> = {
@@ -137,7 +164,7 @@ function collectionSource(client: Client | null | undefined, prefix: string): So
   let snapshot: UseCollection<unknown> = { ...OPENING, records: [], ...actions };
   const subscribe = (changed: () => void): (() => void) => {
     if (!isOpen(client)) return idle(client, (state) => ((snapshot = { ...snapshot, ...state }), changed()));
-    const [opened, release] = acquire(client, prefix);
+    const [opened, release] = acquire(client, prefix, selection);
     const update = (): void => {
       snapshot = { ...opened.state, ...actions };
       changed();
@@ -231,14 +258,22 @@ function idle(client: unknown, report: (state: { connection: "closed"; error: Cl
 }
 
 /** The components of a page share one copy of the records. */
-function acquire(client: Client, prefix: string): [Collection<unknown>, release: () => void] {
-  const byPrefix = (client as ClientInternals).shared("hooks", () => new Map<string, SharedCollection>());
-  const shared = byPrefix.get(prefix) ?? { collection: collection<unknown>(client, prefix), users: 0 };
-  byPrefix.set(prefix, shared);
+function acquire(
+  client: Client,
+  prefix: string,
+  selection: Selection | undefined,
+): [Collection<unknown>, release: () => void] {
+  const key = JSON.stringify([prefix, selection?.id]);
+  const all = (client as ClientInternals).shared("hooks", () => new Map<string, SharedCollection>());
+  const shared = all.get(key) ?? {
+    collection: collection<unknown>(client, prefix, { where: selection?.where }),
+    users: 0,
+  };
+  all.set(key, shared);
   shared.users++;
   const release = (): void => {
     if (--shared.users) return;
-    byPrefix.delete(prefix);
+    all.delete(key);
     shared.collection.close();
   };
   // Strict mode and a change of route unmount one component just before they mount the next.

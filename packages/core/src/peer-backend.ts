@@ -6,6 +6,7 @@ import { describeDocument } from "./documents/document-detail.ts";
 import { withReadBudget } from "./documents/read-budget.ts";
 import { importUpdate } from "./documents/import-update.ts";
 import { ConflictCounts } from "./features/collections/conflict-counts.ts";
+import { LargeCollections } from "./features/collections/large-collections.ts";
 import { CursorCipher } from "./http/prefix-cursors.ts";
 import type { Sources } from "./http/route.ts";
 import { addressesToDial } from "./members/inviter.ts";
@@ -179,6 +180,7 @@ function createSources(running: PeerContext): Sources {
       conflicts: services.features.conflicts,
       tasks: services.features.tasks,
       counts: new ConflictCounts(services.features.conflicts),
+      large: new LargeCollections(services.problems),
       staleEdits: services.features.staleEdits,
       users: services.authentication?.users,
       assertMayDelete: services.bridge.assertMayDelete,

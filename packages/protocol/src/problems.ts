@@ -55,6 +55,13 @@ export const PROBLEMS = {
     title: "The TLS certificate is invalid or expires soon",
     remedy: "Replace its files. No restart is needed.",
   },
+  /** A collection that devices use has 80 % or more of the records that it can have. */
+  collection: {
+    message: "a collection is close to its limit on records",
+    isWarning: true,
+    title: "A collection is close to its limit",
+    remedy: "Give the collection a narrower `where` or a longer prefix, or delete old records.",
+  },
   /** The control socket that the `yarrow` command uses cannot be opened. */
   commands: {
     message: "cannot open the control socket; commands cannot reach this peer",

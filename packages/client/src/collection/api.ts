@@ -1,6 +1,35 @@
 /** Public types of `@yarrow/client/collection`. */
 import type { ClientError, Connection, DocumentState, Subscribable } from "../base/api.ts";
 
+export interface CollectionOptions {
+  /**
+   * Keeps only the records that match: dotted paths, each with the value that it must equal or with operators, such as
+   * `{ status: "open", total: { $gt: 20 } }`. The conditions are those of `peer.records`.
+   */
+  readonly where?:
+    | Readonly<
+        Record<
+          string,
+          | string
+          | number
+          | boolean
+          | null
+          | {
+              readonly $eq?: string | number | boolean | null;
+              readonly $ne?: string | number | boolean | null;
+              readonly $gt?: string | number;
+              readonly $gte?: string | number;
+              readonly $lt?: string | number;
+              readonly $lte?: string | number;
+              readonly $in?: readonly (string | number | boolean | null)[];
+              readonly $all?: readonly (string | number | boolean | null)[];
+              readonly $exists?: boolean;
+            }
+        >
+      >
+    | undefined;
+}
+
 export interface Collection<Value = Record<string, unknown>> extends Subscribable<CollectionState<Value>> {
   /**
    * Applies a JSON merge patch to the root `data`, and creates the record if needed. Resolves once the change is applied

@@ -33,6 +33,12 @@ export class AsideRows<Row extends Kept> {
     if (this.byName.has(name)) this.byName.set(name, []);
   }
 
+  /** The names of which the compared cluster may take a row, depending on what it has under them. */
+  candidates({ cluster, refill }: Pick<PullLine, "cluster" | "refill">): string[] {
+    const mayReturn = (row: Row): boolean => row.cluster === cluster || !!refill?.includes(row.cluster!);
+    return [...this.byName].flatMap(([name, rows]) => (rows.some(mayReturn) ? name : []));
+  }
+
   /**
    * Passes the rows that the compared cluster takes to `giveBack`, and removes them. `shown` gives the table's row.
    * Returns the names that have changed here.

@@ -28,11 +28,8 @@ export function changeOf(name: string, view: View, doc: Y.Doc, patches: readonly
       const isTooLarge = (cause as { code?: string }).code === "YARROW_UPDATE_TOO_LARGE";
       throw clientError(isTooLarge ? "too-large" : "invalid", `${name}: ${(cause as Error).message}`, cause);
     }
-    if (state || doc.store.clients.has(doc.clientID)) return;
-    // A record needs an item of its creator, even if it has no fields. No other writer uses this key.
-    const key = `~${doc.clientID}`;
-    doc.getMap(ROOT).set(key, null);
-    doc.getMap(ROOT).delete(key);
+    // A record needs an item of its creator, even if it has no fields.
+    if (!state && !doc.store.clients.has(doc.clientID)) sign(doc);
   });
   const { clientID: client } = doc;
   const creator = state ? view.creator : client;
@@ -57,10 +54,19 @@ export function withoutUndone(draft: Edit, patch: object, patched: Y.Doc): [Chan
  * document that has the name now, so the new edit is concurrent with all of that.
  */
 export function recreate(table: RecordTable, edits: readonly Edit[]): Edit | undefined {
-  const { name } = edits[0]!;
+  const { name, creator } = edits[0]!;
   const [{ state }, { incarnation, cluster }] = [table.view(name, edits), table.view(name, [])];
   const unseen = { incarnation: targetOf(incarnation) - 1, cluster, creator: undefined, state: undefined };
-  return state && remake(edits, unseen, [valueOf(state)]);
+  const edit = state && remake(edits, unseen, [valueOf(state)]);
+  if (!edit || creator === undefined) return edit;
+  const heir = load(undefined);
+  heir.clientID = heirOf(creator);
+  return { ...edit, update: Y.mergeUpdates([edit.update!, record(heir, () => sign(heir))!]) };
+}
+
+/** A client id that the record has if it is created again. Files that were added before then find their record by it. */
+export function heirOf(creator: number): number {
+  return ~creator >>> 0;
 }
 
 /** Applies early patches to their record, now that a peer has sent it or has none. Errors: invalid. */
@@ -71,7 +77,7 @@ export function reapply(table: RecordTable, edits: readonly Edit[]): Edit | unde
 
 /** Several tabs may do this at once. The ids are a hash of the input, so that they all make the same edit. */
 function remake(edits: readonly Edit[], view: View, patches: readonly object[]): Edit | undefined {
-  const { name, order, prefix, refused } = edits[0]!;
+  const { name, order, prefix, refused, isFromSelection } = edits[0]!;
   const input = [edits.map(({ id }) => id), view.incarnation, digest(view.state ?? EMPTY_UPDATE)].join();
   const hash = new Uint32Array(digest(encodeUtf8(input)).buffer);
   const doc = load(view.state);
@@ -79,6 +85,23 @@ function remake(edits: readonly Edit[], view: View, patches: readonly object[]):
   doc.clientID = view.state ? Math.max(hash[0]!, hash[1]!) : hash[0]!;
   const change = changeOf(name, view, doc, patches, true);
   if (change.update === EMPTY_UPDATE) return undefined;
-  const hiding = view.state ? hideUnseenValues(doc, valueOf(view.state), Math.min(hash[0]!, hash[1]!)) : [];
-  return { ...change, update: Y.mergeUpdates([change.update!, ...hiding]), id: hash.join(""), order, prefix, refused };
+  // A loaded selection leaves the record out on purpose, so its patch is meant for whatever the peer has.
+  const hiding =
+    view.state && !isFromSelection ? hideUnseenValues(doc, valueOf(view.state), Math.min(hash[0]!, hash[1]!)) : [];
+  return {
+    ...change,
+    update: Y.mergeUpdates([change.update!, ...hiding]),
+    id: hash.join(""),
+    order,
+    prefix,
+    refused,
+    isFromSelection,
+  };
+}
+
+/** Adds an item of the document's client id, and no field. No other writer uses this key. */
+function sign(doc: Y.Doc): void {
+  const key = `~${doc.clientID}`;
+  doc.getMap(ROOT).set(key, null);
+  doc.getMap(ROOT).delete(key);
 }

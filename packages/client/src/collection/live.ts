@@ -18,13 +18,14 @@ import { Token } from "../net/token.ts";
 import { FIRST_RECORDS_MS, RECORDS_MAX } from "../wire/collection-limits.ts";
 import type { Collection, CollectionState } from "./api.ts";
 import { DocumentBridge } from "./documents.ts";
-import { changeOf, withoutUndone } from "./edits.ts";
+import { changeOf, heirOf, withoutUndone } from "./edits.ts";
 import type { Change } from "./edits.ts";
 import { LocalRecords } from "./local.ts";
 import type { Waiting } from "./local.ts";
 import { RecordPuller } from "./pull.ts";
 import { RecordPusher } from "./push.ts";
 import { Requests } from "./requests.ts";
+import type { Selection } from "./selection.ts";
 import { ShownRecords } from "./shown.ts";
 import type { Edit, RecordTable, Row } from "./table.ts";
 import { EMPTY_UPDATE, appendUpdate, mergeEdits, load, writersOf } from "./updates.ts";
@@ -65,7 +66,7 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
   #isReleased = false;
   #hasEnded = false;
 
-  constructor(client: ClientInternals, prefix: string) {
+  constructor(client: ClientInternals, prefix: string, selection: Selection | undefined) {
     const { peers, offline: namespace } = client;
     super({
       records: [],
@@ -80,12 +81,17 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
     this.#client = client;
     this.#prefix = prefix;
     this.#configError = peers.error;
-    const local = (this.#local = new LocalRecords(client, prefix, {
-      changed: (names, added) => this.#changed(names, added),
-      errorOf: (name) => this.#pusher.errorOf(name),
-      waiting: this.#waiting,
-      discard: this.discard,
-    }));
+    const local = (this.#local = new LocalRecords(
+      client,
+      prefix,
+      {
+        changed: (names, added) => this.#changed(names, added),
+        errorOf: (name) => this.#pusher.errorOf(name),
+        waiting: this.#waiting,
+        discard: this.discard,
+      },
+      selection,
+    ));
     const table = (this.#table = local.table);
     const token = new Token(client.token, { prefix });
     this.#shown = new ShownRecords(table);
@@ -118,7 +124,7 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
     await this.#write(name, "deletion", () => {
       const { state, ...view } = this.#table.view(name);
       if (state) return this.#add({ ...view, name, base: state, update: undefined, client: undefined });
-      if (this.#local.isComplete || view.incarnation) return undefined;
+      if (!this.#local.isUnknown(name)) return undefined;
       throw clientError("unavailable", `${name} cannot be deleted before it has been loaded`, this.state.error);
     });
   };
@@ -142,16 +148,19 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
     this.#publish();
   };
 
-  /** Whether the first sync may be about to bring this record. */
+  /** Whether the first sync, or the answer to a question for it, may be about to bring this record. */
   #isOnItsWay(name: string): boolean {
     const table = this.#table;
     if (table.editsOf(name).length) return table.hasEarlyPatches(name);
-    const isSyncing = !this.#local.isComplete && !this.#configError && this.#puller.connection === "connecting";
-    return isSyncing && !table.rows.has(name);
+    const isOnline = !this.#configError && ["connecting", "connected"].includes(this.#puller.connection);
+    return isOnline && this.#local.isUnknown(name);
   }
 
   #isReady({ name, kind }: Waiting): boolean {
-    return !kind || !this.#isOnItsWay(name!) || (kind === "record" && (this.#hasWaited || this.#table.rows.size > 0));
+    if (!kind || !this.#isOnItsWay(name!)) return true;
+    if (kind === "record") return this.#hasWaited || this.#local.isComplete || this.#table.rows.size > 0;
+    if (this.#table.selection) this.#puller.ask(name!);
+    return false;
   }
 
   #checkName(name: string): void {
@@ -163,8 +172,9 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
 
   #writersOf(name: string): RecordWriters | undefined {
     if (!name.startsWith(this.#prefix)) return undefined;
-    const { state, incarnation } = this.#table.view(name);
-    const own = state && !this.#table.hasEarlyPatches(name) ? identifying(writersOf(state)) : undefined;
+    const { state, incarnation, creator } = this.#table.view(name);
+    const heirs = creator === undefined ? [] : [heirOf(creator)];
+    const own = state && !this.#table.hasEarlyPatches(name) ? identifying([...writersOf(state), ...heirs]) : undefined;
     const deleted = this.#table.editsOf(name).findLast(({ update }) => !update)?.base ?? EMPTY_UPDATE;
     return { own, replaced: identifying(writersOf(deleted)), incarnation };
   }
@@ -206,7 +216,8 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
   async #write(name: string, kind: "record" | "deletion", change: () => Promise<boolean> | undefined): Promise<void> {
     if (this.#isReleased) throw closedError();
     const isStored = await this.#whenReady({ name, kind }, () => {
-      this.#bridge.beforeWrite(name);
+      // An open document does not tell the incarnation of a record outside the selection.
+      if (!this.#table.selection || !this.#isOnItsWay(name)) this.#bridge.beforeWrite(name);
       return change() ?? true;
     });
     if (isStored) return;
@@ -265,6 +276,7 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
           id,
           order: Math.max(Date.now(), table.lastOrder + 1),
           prefix: this.#prefix,
+          ...(table.selection && this.#local.isComplete && { isFromSelection: true as const }),
           ...(isDraft && { draft: id }),
         };
     this.#own.set(name, { id, client, clock, row });
@@ -284,9 +296,11 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
       if (own) this.#own.set(added.name, { ...own, id: "" });
       if (this.#client.find(added.name)) this.#local.expose([added]);
       this.#bridge.afterWrite(added);
+      this.#client.emit("record", added.name);
     }
     this.#bridge.changed(names);
     if (!this.#configError) this.#pusher.push();
+    this.#puller.checkSoon();
     this.#publish();
   }
 
@@ -331,7 +345,7 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
     this.#isRunning = true;
     if (this.#hasStarted || this.#hasEnded) this.#runWaiting();
     this.#isRunning = false;
-    for (const outbox of this.#local.partners) outbox.owner.changed();
+    for (const { prefix, owner } of this.#local.partners) if (prefix === undefined) owner.changed();
     if (this.#hasEnded) return;
     const [{ connection, error: readError }, { setback: writeSetback, refusals }] = [this.#puller, this.#pusher];
     const failure = this.#local.store?.failure;

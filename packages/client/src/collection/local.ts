@@ -16,7 +16,8 @@ import { EARLY_PATCH_MS, STORE_LOAD_MS } from "../wire/collection-limits.ts";
 import { targetOf } from "../wire/collection-protocol.ts";
 import { reapply, recreate } from "./edits.ts";
 import { isSameJson } from "./json.ts";
-import { RecordStore } from "./store.ts";
+import type { Selection } from "./selection.ts";
+import { RecordStore, UnstoredEdits } from "./store.ts";
 import type { StoredCollection } from "./store.ts";
 import { RecordTable } from "./table.ts";
 import type { Edit, Refusal, Row } from "./table.ts";
@@ -51,19 +52,21 @@ interface Message {
 }
 
 export class LocalRecords {
-  readonly table = new RecordTable();
+  readonly table: RecordTable;
   /** Undefined for the outbox. */
   readonly prefix: string | undefined;
   readonly owner: LocalOwner;
   readonly store: RecordStore | undefined;
   /** Whether the offline store has been read. */
   hasStore = false;
-  /** Whether the table has every record of the prefix. */
+  /** Whether the table has every record of the prefix, or of its selection. */
   isComplete = false;
   /** The prefixes of which the offline store has every record. */
   completePrefixes: readonly string[] = [];
   /** The `draft` ids of the owner's edits that cannot have left the device. Only those may be taken back. */
   readonly drafts = new Set<string>();
+  /** The names for which a peer has answered just now. */
+  #answered: ReadonlySet<string> | undefined;
   /** All tables of the client. */
   readonly #all: Set<LocalRecords>;
   readonly #tabs: TabChannel<Message> | undefined;
@@ -71,7 +74,8 @@ export class LocalRecords {
   /** Until the offline store has answered: the messages of other tabs, which are newer than its content. */
   #early: Message[] | undefined;
 
-  constructor(client: ClientInternals, prefix: string | undefined, owner: LocalOwner) {
+  constructor(client: ClientInternals, prefix: string | undefined, owner: LocalOwner, selection?: Selection) {
+    this.table = new RecordTable(selection);
     this.prefix = prefix;
     this.owner = owner;
     this.#all = client.shared("records", () => new Set<LocalRecords>()).add(this);
@@ -86,7 +90,8 @@ export class LocalRecords {
     });
     // Storage that hangs must not keep the page offline.
     this.#timer = setTimeout(() => this.#start(), STORE_LOAD_MS);
-    this.store = new RecordStore(namespace, prefix, this.table, {
+    const unstored = client.shared("unstored edits", () => new UnstoredEdits());
+    this.store = new RecordStore(namespace, prefix, this.table, unstored, {
       loaded: (stored) => this.#restore(stored),
       changed: () => this.#start(),
     });
@@ -97,9 +102,20 @@ export class LocalRecords {
     return !this.#early;
   }
 
-  /** A client's collections and outboxes hear of each other's changes at once, and also without a channel. */
+  /** A client's outboxes and selections exchange changes with its other tables at once, and also without a channel. */
   get partners(): LocalRecords[] {
-    return [...this.#all].filter((other) => other !== this && [this.prefix, other.prefix].includes(undefined));
+    return [...this.#all].filter((other) => {
+      const [one, two] = [this.prefix, other.prefix];
+      if (other === this || one === undefined || two === undefined) return other !== this;
+      return (this.table.selection ?? other.table.selection) && (one.startsWith(two) || two.startsWith(one));
+    });
+  }
+
+  /** Whether a peer may have a record of this name, although the table has none. */
+  isUnknown(name: string): boolean {
+    const { table } = this;
+    if (table.holds(name)) return false;
+    return table.selection ? !this.#answered?.has(name) : !this.isComplete && !table.rows.has(name);
   }
 
   /** Adds an edit of the owner. Resolves to whether it is as durable as this client can make it. */
@@ -137,11 +153,26 @@ export class LocalRecords {
 
   /** Peers have changed these rows. Resolves once they are stored. `isComplete`: the table now has every record. */
   async received(names: readonly string[], isComplete: boolean): Promise<void> {
+    const { table } = this;
+    table.dropOutside(names);
     const stored = this.store?.saveRows(names, isComplete);
-    for (const name of isComplete ? [...this.table.editedNames()] : names) this.applyEarlyPatches(name);
+    for (const name of isComplete && !table.selection ? [...table.editedNames()] : names) this.applyEarlyPatches(name);
     this.owner.changed(names);
     await stored;
     this.isComplete ||= isComplete;
+  }
+
+  /** A peer has sent the records of `RecordTable.asked`, or has none. The writes that wait for them can run. */
+  answered(): void {
+    const { asked } = this.table;
+    if (!asked.size) return;
+    const names = [...asked];
+    this.#answered = asked;
+    for (const name of names) this.applyEarlyPatches(name);
+    this.owner.changed();
+    this.#answered = undefined;
+    asked.clear();
+    this.#dropOutside(names);
   }
 
   /** See `recreate`. */
@@ -179,10 +210,13 @@ export class LocalRecords {
     const names = wanted.filter((row) => table.accept(row) !== "same").map(({ name }) => name);
     // This tab may be storing such an edit just now, after the other one has removed it.
     const known = removed.filter((id) => table.edits.has(id));
+    const edited = known.map((id) => table.edits.get(id)!.name);
     for (const id of replaced ? [...removed, replaced] : removed) table.removeEdit(id);
     if (known.length) void store?.saveEdits(known);
     if (names.length) void store?.saveRows(names);
-    this.owner.changed(names, given && this.#isOwn(given) && table.addEdit(given) ? given : undefined);
+    const added = given && this.#isOwn(given) && table.addEdit(given) ? given : undefined;
+    this.#dropOutside([...names, ...edited]);
+    this.owner.changed(names, added);
   }
 
   close(): void {
@@ -195,16 +229,26 @@ export class LocalRecords {
   #replace(edits: readonly Edit[], names: readonly string[], added: Edit | undefined): Promise<boolean> {
     const { table } = this;
     const removed = edits.map(({ id }) => id);
+    const selected = new Set(edits.flatMap(({ name, isFromSelection }) => (isFromSelection ? name : [])));
     for (const id of removed) table.removeEdit(id);
     for (const { draft } of edits) this.drafts.delete(draft!);
     if (added) table.addEdit(added);
     const rows = [...new Set([...names, ...edits.map(({ name }) => name)])].flatMap(
       (name) => table.rows.get(name) ?? [],
     );
-    void this.store?.saveRows(names);
+    // The outbox stores its rows with those of whole collections, which a device with selections may not have.
+    const isSelected = this.prefix === undefined && names.every((name) => selected.has(name));
+    if (!isSelected) void this.store?.saveRows(names);
+    if (edits.length && !added) this.store?.shareRows(rows, isSelected || !!table.selection);
+    this.#dropOutside(rows.map(({ name }) => name));
     const stored = this.#saveEdits(added ? [...removed, added.id] : removed);
     this.#post({ removed, rows, added });
     return stored;
+  }
+
+  #dropOutside(names: readonly string[]): void {
+    const dropped = this.table.dropOutside(names);
+    if (dropped.length) void this.store?.saveRows(dropped);
   }
 
   #isOwn({ name }: Row | Edit): boolean {
@@ -215,15 +259,16 @@ export class LocalRecords {
     return this.store?.saveEdits(ids) ?? Promise.resolve(true);
   }
 
-  #restore({ rows, edits, aside, complete }: StoredCollection): void {
-    const { table, prefix } = this;
+  #restore({ rows, edits, aside, complete, isComplete }: StoredCollection): void {
+    const { table } = this;
     for (const own of aside) if (!table.aside.byName.has(own[0]!.name)) table.aside.byName.set(own[0]!.name, own);
     for (const row of rows) table.restore(row);
     const found = edits.filter((edit) => table.addEdit(edit));
     for (const partner of this.partners) for (const added of found) partner.receive({ added });
     for (const { name, order } of edits) if (order < Date.now() - EARLY_PATCH_MS) this.keepEarlyPatches(name);
     if (this.isComplete) void this.store!.saveRows([], true);
-    this.isComplete ||= complete.some((other) => prefix?.startsWith(other));
+    this.isComplete ||= isComplete;
+    this.#dropOutside(rows.map(({ name }) => name));
     this.completePrefixes = complete;
     this.hasStore = true;
     this.#start([...rows, ...edits].map(({ name }) => name));

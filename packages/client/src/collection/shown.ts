@@ -39,7 +39,11 @@ export class ShownRecords {
   #update(): void {
     const [table, entries] = [this.#table, this.#entries];
     for (const name of table.changed) {
-      const [source, conflicts, position] = [table.jsonOf(name), table.conflicts.get(name), this.#positionOf(name)];
+      const [source, conflicts, position] = [
+        table.selectedJsonOf(name),
+        table.conflicts.get(name),
+        this.#positionOf(name),
+      ];
       const before = entries[position]?.name === name ? entries[position] : undefined;
       const refusal = table.editsOf(name)[0]?.refused;
       const refused = refusal && { ...refusal, value: table.rows.get(name)?.value };

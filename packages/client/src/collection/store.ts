@@ -4,13 +4,14 @@
  * Invariants
  *
  * 1. Edits are written in transactions of their own, so records that do not fit cannot keep an edit out.
- * 2. Every such transaction has all changes to edits that are not known to be stored. An edit is therefore never removed
- *    without the one that replaces it.
+ * 2. Every such transaction has all of the client's changes to edits that are not known to be stored. An edit is therefore
+ *    never removed without the one that replaces it, and patches that start together are stored together.
  * 3. A failure loses nothing in memory. Whatever was not stored is written again until it is.
- * 4. The rows that are set aside for a name have the key `[name]`, which tabs of earlier releases never read.
- * 5. A prefix is marked as complete only together with, or after, all its rows.
+ * 4. A selection has rows of its own, and shares only the edits; see `stored-rows.ts`.
+ * 5. A prefix or selection is marked as complete only together with, or after, all its rows.
  */
-import { STORE_RETRY_MS } from "../wire/collection-limits.ts";
+import { SELECTION_USE_MS, STORE_RETRY_MS } from "../wire/collection-limits.ts";
+import { keyOf, noteUse, readAside, readRows, readSelections, removeUnused, shareRows } from "./stored-rows.ts";
 import type { Edit, RecordTable, Row } from "./table.ts";
 import { inTurn, openDatabase, privateDatabase, resultOf, transact } from "../storage/database.ts";
 
@@ -21,6 +22,8 @@ export interface StoredCollection {
   readonly aside: readonly (readonly Row[])[];
   /** The prefixes whose rows are those of a finished sync, sorted. */
   readonly complete: readonly string[];
+  /** Whether that holds for this collection. */
+  readonly isComplete: boolean;
 }
 
 export interface StoreOwner {
@@ -32,8 +35,30 @@ export interface StoreOwner {
 
 const [ROWS, EDITS, COMPLETE] = ["rows", "edits", "complete"] as const;
 const SCHEMA = { [ROWS]: {}, [EDITS]: {}, [COMPLETE]: {} };
-/** Sorts after the rest of any name. */
-const HIGHEST = "\uffff".repeat(257);
+
+/** What the stores of a client share for invariant 2. */
+export class UnstoredEdits {
+  /** By id: the table that has added or removed the edit, and the transaction that is writing it. */
+  readonly entries = new Map<string, { readonly table: RecordTable; writing?: Promise<void> | undefined }>();
+
+  /** Resolves once all entries are stored. It starts a transaction unless they are all in one already. */
+  async write(database: IDBDatabase): Promise<void> {
+    const entries = [...this.entries];
+    if (entries.every(([, { writing }]) => writing)) return entries[0]?.[1].writing;
+    const writing = transact(database, [EDITS], "strict", ({ edits }, transaction) => {
+      for (const [id, { table }] of entries) putOrDelete(edits, id, table.edits.get(id));
+      // A reload would abort a transaction that is still open.
+      transaction.commit();
+    });
+    for (const [, entry] of entries) entry.writing = writing;
+    try {
+      await writing;
+      for (const [id, entry] of entries) if (this.entries.get(id) === entry) this.entries.delete(id);
+    } finally {
+      for (const [, entry] of entries) if (entry.writing === writing) entry.writing = undefined;
+    }
+  }
+}
 
 export class RecordStore {
   readonly #name: string;
@@ -42,20 +67,27 @@ export class RecordStore {
   readonly #table: RecordTable;
   readonly #owner: StoreOwner;
   #database: IDBDatabase | undefined;
-  /** The ids of the edits that were added or removed, each with the number of the transaction that will write it. */
-  readonly #edits = new Map<string, number>();
-  #editTransactions = 0;
+  readonly #edits: UnstoredEdits;
   #nextEdits: Promise<boolean> | undefined;
   /** The transaction that `close` has started. */
   #lastEdits: Promise<boolean> | undefined;
   readonly #rows = new Set<string>();
   #mustMarkComplete = false;
+  /** When it last noted that its selection is in use. */
+  #usedAt = 0;
   #lastRows: Promise<unknown> = Promise.resolve();
   readonly #failures = new Map<string, unknown>();
   #timer: ReturnType<typeof setTimeout> | undefined;
   #isClosed = false;
 
-  constructor(namespace: string, prefix: string | undefined, table: RecordTable, owner: StoreOwner) {
+  constructor(
+    namespace: string,
+    prefix: string | undefined,
+    table: RecordTable,
+    edits: UnstoredEdits,
+    owner: StoreOwner,
+  ) {
+    this.#edits = edits;
     this.#name = privateDatabase(namespace, "records");
     this.#prefix = prefix;
     this.#table = table;
@@ -75,8 +107,10 @@ export class RecordStore {
 
   /** Stores those of the edits that the table has, and removes the others. Resolves to whether that has worked. */
   saveEdits(ids: readonly string[]): Promise<boolean> {
-    for (const id of ids) this.#edits.set(id, this.#editTransactions + 1);
-    return (this.#nextEdits ??= Promise.resolve().then(() => {
+    for (const id of ids) this.#edits.entries.set(id, { table: this.#table });
+    return (this.#nextEdits ??= Promise.resolve().then(async () => {
+      // A collection that has waiting calls applies its patches one microtask later.
+      await Promise.resolve();
       this.#nextEdits = undefined;
       return this.#writeEdits();
     }));
@@ -88,6 +122,15 @@ export class RecordStore {
     this.#mustMarkComplete ||= isComplete;
     // After a failure, only the timer tries again, because each attempt writes all rows that are still missing.
     return (this.#lastRows = this.#lastRows.then(() => (this.#failures.has(ROWS) ? undefined : this.#writeRows())));
+  }
+
+  /** See `shareRows`. After a failure, the other collections get the rows from a peer. */
+  shareRows(saved: readonly Row[], withWhole: boolean): void {
+    if (!this.#database || !saved.length) return;
+    transact(this.#database, [ROWS, COMPLETE], "relaxed", async ({ rows, complete }) => {
+      const prefixes = withWhole ? await resultOf<string[]>(complete.getAllKeys()) : [];
+      await shareRows(rows, saved, this.#table.selection?.id, prefixes);
+    }).catch(() => {});
   }
 
   /** Another tab may have removed the edit, which must not return. After a failure, the next page asks a peer again. */
@@ -126,7 +169,7 @@ export class RecordStore {
       };
       const database = await inTurn(this.#name, () => openDatabase(this.#name, SCHEMA, lost));
       if (this.#isClosed) return database.close();
-      const stored = await read(database, this.#prefix).catch((error: unknown) => {
+      const stored = await read(database, this.#prefix, this.#table.selection?.id).catch((error: unknown) => {
         database.close();
         throw error;
       });
@@ -134,7 +177,8 @@ export class RecordStore {
       // The user may have cleared the site's data, so whatever is in memory is written again.
       const { rows, edits, aside } = this.#table;
       for (const name of [...rows.keys(), ...aside.byName.keys()]) this.#rows.add(name);
-      for (const id of edits.keys()) this.#edits.set(id, 0);
+      for (const id of edits.keys()) this.#edits.entries.set(id, { table: this.#table });
+      this.#usedAt = 0;
       this.#database = database;
       this.#load(stored);
     });
@@ -143,8 +187,8 @@ export class RecordStore {
 
   #load(stored: StoredCollection): void {
     // An edit that has been removed in memory must not come back.
-    if (!this.#isClosed)
-      this.#owner.loaded({ ...stored, edits: stored.edits.filter(({ id }) => !this.#edits.has(id)) });
+    const edits = stored.edits.filter(({ id }) => this.#edits.entries.get(id)?.table.edits.has(id) ?? true);
+    if (!this.#isClosed) this.#owner.loaded({ ...stored, edits });
   }
 
   async #writeAll(): Promise<void> {
@@ -154,48 +198,36 @@ export class RecordStore {
 
   async #writeEdits(): Promise<boolean> {
     if (!this.#database) return this.#lastEdits ?? false;
-    const number = ++this.#editTransactions;
-    const write = (transaction: IDBTransaction): void =>
-      copy(this.#edits.keys(), (id) => this.#table.edits.get(id), transaction.objectStore(EDITS));
-    if (this.#edits.size && !(await this.#transact([EDITS], "strict", write))) return false;
-    for (const [id, due] of this.#edits) if (due <= number) this.#edits.delete(id);
-    return true;
+    return this.#attempt(EDITS, () => this.#edits.write(this.#database!));
   }
 
   async #writeRows(): Promise<void> {
-    const [names, marks] = [[...this.#rows], this.#mustMarkComplete];
-    if (!this.#database || (!names.length && !marks)) return;
+    const [database, table, names, marks] = [this.#database, this.#table, [...this.#rows], this.#mustMarkComplete];
+    const { selection, aside } = table;
+    const notesUse = selection && (marks || Date.now() > this.#usedAt + SELECTION_USE_MS);
+    if (!database || (!names.length && !marks && !notesUse)) return;
     this.#rows.clear();
     this.#mustMarkComplete = false;
-    const isWritten = await this.#transact([ROWS, COMPLETE], "relaxed", (transaction) => {
-      copy(names, (name) => this.#storedRow(name), transaction.objectStore(ROWS));
-      const { byName } = this.#table.aside;
-      const aside = names.filter((name) => byName.has(name)).map((name): [string] => [name]);
-      copy(aside, ([name]) => (byName.get(name)!.length ? byName.get(name) : undefined), transaction.objectStore(ROWS));
-      if (marks && !this.#isClosed) transaction.objectStore(COMPLETE).put(true, this.#prefix);
-    });
-    if (isWritten) return;
-    for (const name of names) this.#rows.add(name);
-    this.#mustMarkComplete ||= marks;
-  }
-
-  #storedRow(name: string): Row | undefined {
-    const [row, conflicts] = [this.#table.rows.get(name), this.#table.conflicts.get(name)];
-    return row && row.conflicts !== conflicts ? { ...row, conflicts } : row;
-  }
-
-  #transact(
-    stores: string[],
-    durability: IDBTransactionDurability,
-    write: (transaction: IDBTransaction) => void,
-  ): Promise<boolean> {
-    return this.#attempt(stores[0]!, () =>
-      transact(this.#database!, stores, durability, (_, transaction) => {
-        write(transaction);
-        // A reload would abort a transaction that is still open.
+    const isComplete = marks && !this.#isClosed;
+    const isWritten = await this.#attempt(ROWS, () =>
+      transact(database, [ROWS, COMPLETE], "relaxed", async ({ rows, complete }, transaction) => {
+        // Another tab may have removed the selection while this one was suspended.
+        const isNew = notesUse && !(await noteUse(rows, selection, isComplete));
+        for (const name of isNew ? new Set([...names, ...table.rows.keys()]) : names) {
+          putOrDelete(rows, keyOf(selection?.id, name), table.storedRow(name));
+          const kept = aside.byName.get(name);
+          if (kept) putOrDelete(rows, keyOf(selection?.id, [name]), kept.length ? kept : undefined);
+        }
+        if (isComplete && !selection) complete.put(true, this.#prefix);
+        // Only now is it certain that the device has a peer from which to load them again.
+        if (isComplete) await removeUnused(rows);
         transaction.commit();
       }),
     );
+    if (isWritten && notesUse) this.#usedAt = Date.now();
+    if (isWritten) return;
+    for (const name of names) this.#rows.add(name);
+    this.#mustMarkComplete ||= marks;
   }
 
   async #attempt(part: string, work: () => Promise<unknown>): Promise<boolean> {
@@ -220,27 +252,23 @@ export class RecordStore {
   }
 }
 
-function read(database: IDBDatabase, prefix: string | undefined): Promise<StoredCollection> {
+function read(database: IDBDatabase, prefix: string | undefined, id?: string): Promise<StoredCollection> {
   const isOwn = (entry: Row | Edit | undefined): boolean => !!entry?.name?.startsWith(prefix ?? "");
   return transact(database, [ROWS, EDITS, COMPLETE], "readonly", async (stores) => {
     const edits = (await resultOf<Edit[]>(stores.edits.getAll())).filter(isOwn);
     const rows = await (prefix === undefined
       ? Promise.all([...new Set(edits.map(({ name }) => name))].map((name) => resultOf<Row>(stores.rows.get(name))))
-      : resultOf<Row[]>(stores.rows.getAll(globalThis.IDBKeyRange?.bound(prefix, prefix + HIGHEST))));
-    const range = prefix === undefined ? undefined : globalThis.IDBKeyRange?.bound([prefix], [prefix + HIGHEST]);
-    const aside = range ? await resultOf<Row[][]>(stores.rows.getAll(range)) : [];
-    return { rows: rows.filter(isOwn), edits, aside, complete: await resultOf<string[]>(stores.complete.getAllKeys()) };
+      : readRows(stores.rows, id, prefix));
+    const aside = prefix === undefined ? [] : await readAside(stores.rows, id, prefix);
+    const complete = await resultOf<string[]>(stores.complete.getAllKeys());
+    const isComplete = id
+      ? !!(await readSelections(stores.rows)).get(id)?.isComplete
+      : complete.some((other) => prefix?.startsWith(other));
+    return { rows: rows.filter(isOwn), edits, aside, complete, isComplete };
   });
 }
 
-function copy<Key extends IDBValidKey>(
-  keys: Iterable<Key>,
-  get: (key: Key) => object | undefined,
-  to: IDBObjectStore,
-): void {
-  for (const key of keys) {
-    const value = get(key);
-    if (value) to.put(value, key);
-    else to.delete(key);
-  }
+function putOrDelete(store: IDBObjectStore, key: IDBValidKey, value: object | undefined): void {
+  if (value) store.put(value, key);
+  else store.delete(key);
 }

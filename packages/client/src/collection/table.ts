@@ -8,15 +8,23 @@
  * 2. An edit is immutable and has the whole document on which it was made, so it can be saved whatever becomes of the row.
  * 3. A record with unsaved edits shows the document that they belong to. Two incarnations or clusters are never merged.
  * 4. States are merged only as bytes, which adds no deletions; see `updates.ts`.
+ * 5. A row outside the selection is dropped only when it has no edits, and a peer has all its content.
  *
  * Rows and edits are stored and sent to other tabs as they are. Those of 0.4.0 lack the optional fields.
  */
 import * as Y from "yjs";
-import { DELETED_RECORDS_MAX, DELETION_HOLD_MS, REMOVED_EDITS_MAX, ROW_PARTS_MAX } from "../wire/collection-limits.ts";
+import {
+  DELETED_RECORDS_MAX,
+  DELETION_HOLD_MS,
+  DEPARTED_BYTES_MAX,
+  REMOVED_EDITS_MAX,
+  ROW_PARTS_MAX,
+} from "../wire/collection-limits.ts";
 import { DIGEST_LENGTH, targetOf } from "../wire/collection-protocol.ts";
 import type { CountChanges } from "../wire/collection-protocol.ts";
 import type { CollectionRecord } from "./api.ts";
 import { AsideRows } from "./aside.ts";
+import type { Selection } from "./selection.ts";
 import { covers } from "./updates.ts";
 import { valueOf } from "./values.ts";
 
@@ -45,6 +53,8 @@ export interface Row extends Source {
   readonly parts?: readonly Uint8Array[];
   /** Only in the offline store: see `RecordTable.conflicts`. */
   readonly conflicts?: number | undefined;
+  /** Only in the offline store of a selection: see `RecordTable.ahead`. */
+  readonly isAhead?: true | undefined;
 }
 
 /** See `Write` in `collection-protocol.ts`. */
@@ -62,6 +72,8 @@ export interface Edit extends Source {
   readonly prefix?: string | undefined;
   /** The JSON of a patch that was made while its record may have been on the way. It is applied again to that record. */
   readonly earlyPatch?: string | undefined;
+  /** Set if a loaded selection has made it. */
+  readonly isFromSelection?: true | undefined;
   /** Set if it was begun offline: an id that joining keeps. See `LocalRecords.drafts`. */
   readonly draft?: string | undefined;
   /** A peer's last answer to the write that began with this edit. It is the only field that changes. */
@@ -86,6 +98,16 @@ export class RecordTable {
   readonly conflicts = new Map<string, number>();
   /** The names that have changed since the reader of this set last cleared it. */
   readonly changed = new Set<string>();
+  readonly selection: Selection | undefined;
+  /** The names whose rows have content that a peer has lacked, until one has it. */
+  readonly ahead = new Set<string>();
+  /** The names that a peer is being asked for. Their rows stay, even outside the selection. */
+  readonly asked = new Set<string>();
+  /**
+   * The names that the table has gained other than by reading. The change feed may have passed over a later state of
+   * them, because the table did not have them then.
+   */
+  readonly unchecked = new Set<string>();
   /** The cluster that has answered last, or else that of the stored content. */
   cluster: string | undefined;
   /** The large states that have arrived since a read last failed. The peer probably remembers their digests. */
@@ -98,6 +120,13 @@ export class RecordTable {
   #deletedRows = 0;
   /** The highest `order` so far. */
   lastOrder = 0;
+  /** The rows that `dropOutside` has dropped, oldest first, and the size of their states. */
+  readonly #departed = new Map<string, Row>();
+  #departedBytes = 0;
+
+  constructor(selection?: Selection) {
+    this.selection = selection;
+  }
 
   /** The number of documents that exist, as far as peers have told. */
   get livingRows(): number {
@@ -113,6 +142,11 @@ export class RecordTable {
     return this.#editsByName.keys();
   }
 
+  /** Whether the name has a living row or edits. A selection hears of changes to these names. */
+  holds(name: string): boolean {
+    return !!this.rows.get(name)?.state || this.#editsByName.has(name);
+  }
+
   /** An ordinary edit may depend on those before it, so they can be made again only if there is none. */
   hasEarlyPatches(name: string): boolean {
     return !!this.#editsByName.get(name)?.every(({ earlyPatch }) => earlyPatch);
@@ -122,6 +156,7 @@ export class RecordTable {
   addEdit(edit: Edit): boolean {
     if (this.edits.has(edit.id) || this.#removed.has(edit.id)) return false;
     this.cluster ??= edit.cluster;
+    if (this.selection && !this.holds(edit.name)) this.unchecked.add(edit.name);
     this.edits.set(edit.id, edit);
     this.lastOrder = Math.max(this.lastOrder, edit.order);
     const edits = [...this.editsOf(edit.name), edit].sort((left, right) => left.order - right.order);
@@ -145,11 +180,55 @@ export class RecordTable {
   restore(row: Row): void {
     this.cluster ??= row.cluster;
     if (row.conflicts && !this.rows.has(row.name)) this.conflicts.set(row.name, row.conflicts);
-    this.accept(row);
+    if (row.isAhead) this.ahead.add(row.name);
+    this.#merge(row);
   }
 
   /** Takes a row from a peer or another tab. `ahead`: the table has content that the row lacks. */
-  accept(given: Row): "same" | "changed" | "ahead" {
+  accept(row: Row): "same" | "changed" | "ahead" {
+    const { name } = row;
+    const isWanted =
+      this.holds(name) || this.asked.has(name) || (this.selection?.matches(row.value, row.state) ?? true);
+    if (!isWanted) return "same";
+    const departed = this.#takeDeparted(name);
+    const hasReturned = departed && !this.rows.has(name) && isSameCluster(departed, row) && this.#setRow(departed);
+    const outcome = this.#merge(row);
+    if (outcome === "ahead") this.ahead.add(name);
+    const isConfirmed = outcome !== "ahead" && this.rows.get(name)?.digest === row.digest && this.ahead.delete(name);
+    return outcome === "same" && (hasReturned || isConfirmed) ? "changed" : outcome;
+  }
+
+  /** Invariant 5. Returns those of the names whose rows it has dropped. */
+  dropOutside(names: readonly string[]): string[] {
+    return names.filter((name) => {
+      const row = this.rows.get(name);
+      if (!this.selection || !row?.state || this.selection.matches(row.value, row.state)) return false;
+      if (row.digest === NO_DIGEST || [this.#editsByName, this.ahead, this.asked].some((kept) => kept.has(name)))
+        return false;
+      this.forget(name);
+      this.unchecked.delete(name);
+      this.#takeDeparted(name);
+      this.#departed.set(name, row);
+      this.#departedBytes += row.state.length;
+      while (this.#departedBytes > DEPARTED_BYTES_MAX) this.#takeDeparted(this.#departed.keys().next().value!);
+      return true;
+    });
+  }
+
+  /** The row as the offline store keeps it. */
+  storedRow(name: string): Row | undefined {
+    const [row, conflicts] = [this.rows.get(name), this.conflicts.get(name)];
+    const isAhead = (this.selection && this.ahead.has(name)) || undefined;
+    return row && (row.conflicts !== conflicts || row.isAhead !== isAhead) ? { ...row, conflicts, isAhead } : row;
+  }
+
+  #takeDeparted(name: string): Row | undefined {
+    const row = this.#departed.get(name);
+    if (this.#departed.delete(name)) this.#departedBytes -= row!.state!.length;
+    return row;
+  }
+
+  #merge(given: Row): "same" | "changed" | "ahead" {
     // A tab of 0.4.0 keeps the cluster of a row when it merges it in a Y.Doc.
     const row = given.digest === NO_DIGEST && !given.parts ? { ...given, cluster: undefined } : given;
     const known = this.rows.get(row.name);
@@ -212,11 +291,18 @@ export class RecordTable {
     return state && valueOf(state);
   }
 
+  /** The same, but also undefined if the record is outside the selection. */
+  selectedJsonOf(name: string): object | undefined {
+    const value = this.jsonOf(name);
+    return !this.selection || this.selection.matches(value, this.view(name).state) ? value : undefined;
+  }
+
   #setRow(row: Row): "changed" {
     const known = this.rows.get(row.name);
     if (known && !isSameCluster(known, row)) this.aside.add(known, row);
     // The deletion may be an erasure.
     else if (known?.state && !row.state) this.aside.drop(row.name);
+    if (row.state && !known?.state) this.unchecked.add(row.name);
     this.forget(row.name);
     if (row.state || this.#deletedRows < DELETED_RECORDS_MAX || this.#editsByName.has(row.name)) {
       this.rows.set(row.name, row);

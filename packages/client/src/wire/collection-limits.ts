@@ -1,8 +1,30 @@
 /** The limits of collections, on the device and at the peer. */
 
-/** Records in a collection. A prefix with more documents is refused. */
+/** Records in a collection. A prefix or a selection with more is refused. */
 export const RECORDS_MAX = 50_000;
-/** Deleted names that a device remembers per collection. Further ones are sent to it again whenever it compares. */
+/** The records from which a peer reports a collection, and below which an open one asks it to count again. */
+export const RECORDS_WARNING = 40_000;
+export const RECORDS_RECOUNT = 39_000;
+/** The large collections that a peer remembers, and how long it reports one that no device uses. */
+export const LARGE_COLLECTIONS_MAX = 100;
+export const LARGE_COLLECTION_MS = 86_400_000;
+/** A selection that has not been open for this long is removed from the device. */
+export const SELECTION_UNUSED_MS = 30 * 86_400_000;
+/** Time between the notes in the offline store that a selection is in use. */
+export const SELECTION_USE_MS = 3_600_000;
+/** The memory for records that have left a selection, so that a lagging peer does not bring them back. */
+export const DEPARTED_BYTES_MAX = 1024 * 1024;
+/** The filter with which a poll describes the names of a selection. Higher: larger polls, but fewer of them. */
+export const NAME_FILTER_BYTES_MAX = 512;
+/** Time between the empty lines that a peer sends while it searches for a selection. */
+export const SEARCH_HEARTBEAT_MS = 2_000;
+/** How long a peer collects further changes after some that were all outside a selection. */
+export const OUTSIDE_PAUSE_MS = 100;
+/** The latest deleted names that a comparison includes while another peer may have missed their deletion. */
+export const LATEST_DELETIONS_MAX = 50;
+/** Names that a device asks for in one request. */
+export const WANTED_NAMES_MAX = 1_000;
+/** Deleted names that a device remembers per collection. */
 export const DELETED_RECORDS_MAX = 50_000;
 /** Records in one line of a response, which the device stores in one transaction. Higher: a page takes more memory. */
 export const PULL_RECORDS = 50;

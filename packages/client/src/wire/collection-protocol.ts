@@ -5,7 +5,7 @@
  * Yjs updates are in Base64. An odd incarnation is a document that exists, and 0 is a name that was never written.
  *
  * Fields that are marked as extensions are unknown to peers of 0.4.0, which answer a request that has one with 400. A peer
- * that takes them has `cluster` in its responses.
+ * that takes them has `cluster` in its responses. Peers before 0.7.0 answer `where` and `held` with 400 too.
  */
 
 /** The characters of a digest. */
@@ -26,14 +26,23 @@ export interface PullRequest {
   readonly digests?: string | undefined;
   /** Extension: large records are only announced. */
   readonly announce?: boolean | undefined;
-  /** Extension, instead of all other fields: asks for records that were announced. */
+  /** Extension, instead of all other fields: asks for records by name, also deleted ones. */
   readonly wanted?: readonly { readonly name: string; readonly known?: Known | undefined }[] | undefined;
   /** Extension: the tag of the conflict counts that the device has. A change of the counts then ends the wait. */
   readonly conflicts?: string | undefined;
+  /**
+   * Only the records that match are sent. Even if it is empty, a comparison may leave out deleted names, so the device
+   * must ask for its unmatched ones.
+   */
+  readonly where?: unknown;
+  /** With `since` and `where`: the names that the device has, as `name-filter.ts` encodes them. Default: all. */
+  readonly held?: string | undefined;
 }
 
 export interface PullLine {
   readonly records: readonly PeerRecord[];
+  /** The changed names among `held` that do not match `where`, or are deleted. */
+  readonly outside?: readonly string[] | undefined;
   /** An opaque name of the peer's cluster. */
   readonly cluster?: string | undefined;
   /** The peer is a follower, so no conflict may have been recorded yet for the hidden content that its states lack. */

@@ -1,12 +1,15 @@
 /** Test helpers: peers that serve collections, and devices whose network can be cut. */
+import { onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
 import type { Authorize } from "../../../core/src/api/auth.ts";
 import type { Peer } from "../../../core/src/api/peer.ts";
 import { collection } from "../../src/collection.ts";
-import type { Collection } from "../../src/collection.ts";
+import type { Collection, CollectionOptions } from "../../src/collection.ts";
 import type { ClientOptions } from "../../src/index.ts";
 import { Wire, startClient } from "../clients.ts";
 import { until } from "../../../core/test/peers.ts";
+
+type DeviceOptions = Partial<ClientOptions> & CollectionOptions;
 
 const PREFIX = "pumps/";
 /** The token is the user's name. */
@@ -26,9 +29,16 @@ export const post = (peer, path, body, token = "ann") =>
     body: JSON.stringify(body),
   });
 
-export function openPumps(peers: readonly { url?: string }[], options: Partial<ClientOptions> = {}) {
+/** Passes the URL and the body of each request to `handle`, with the function that sends it. */
+export function intercept(handle): void {
+  const send = fetch;
+  vi.stubGlobal("fetch", (url, init) => handle(String(url), init.body, () => send(url, init)));
+  onTestFinished(() => void vi.unstubAllGlobals());
+}
+
+export function openPumps(peers: readonly { url?: string }[], { where, ...options }: DeviceOptions = {}) {
   const client = startClient({ peers: peers.map(({ url }) => url!), token: "ann", ...options });
-  return { client, pumps: collection(client, PREFIX) };
+  return { client, pumps: collection(client, PREFIX, { where }) };
 }
 
 export async function loadPumps(...device: Parameters<typeof openPumps>) {
@@ -38,7 +48,7 @@ export async function loadPumps(...device: Parameters<typeof openPumps>) {
 }
 
 /** A device that has loaded the collection, and has then lost its network. */
-export async function goOffline(peer: Peer, options: Partial<ClientOptions> = {}) {
+export async function goOffline(peer: Peer, options: DeviceOptions = {}) {
   const wire = await Wire.to(peer);
   const opened = await loadPumps([wire], options);
   wire.cut();

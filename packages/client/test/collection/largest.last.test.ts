@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { RECORDS_MAX } from "../../src/wire/collection-limits.ts";
 import { startPeer, until } from "../../../core/test/peers.ts";
-import { authorize, fill, openPumps } from "./collections.ts";
+import { authorize, fill, loadPumps, openPumps, put, shown } from "./collections.ts";
 
 it("[COL4] refuses a prefix with too many records, until it has fewer", LONG, async () => {
   const peer = await startPeer({ authorize, query: false });
@@ -11,6 +11,9 @@ it("[COL4] refuses a prefix with too many records, until it has fewer", LONG, as
   const { pumps } = openPumps([peer]);
   await until(() => pumps.state.connection === "refused");
   expect(pumps.state.error).toMatchObject({ code: "too-large", message: expect.stringContaining("at most 50000") });
+  expect(peer.status().problems).toMatchObject([{ part: "collection", detail: expect.stringContaining("more than") }]);
+  await put(peer, "pumps/0", { a: 2 });
+  expect(shown((await loadPumps([peer], { where: { a: 2 } })).pumps)).toEqual({ 0: { a: 2 } });
   await peer.delete("pumps/0");
   await until(() => pumps.state.loaded);
   expect(pumps.state.records).toHaveLength(RECORDS_MAX);

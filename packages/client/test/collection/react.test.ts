@@ -45,6 +45,29 @@ it("[COL12] the hooks follow their records, share a collection, and close it wit
   await until(() => open() === 0);
 });
 
+function Selected({ client, where }) {
+  const { records, error } = useCollection(client, "pumps/", { where: { ...where } });
+  return `[${error?.code ?? records.map(({ name }) => name).join()}]`;
+}
+
+it("[COL12] the hooks share equal conditions, follow a change of them, and report invalid ones", async () => {
+  const peer = await startPeer({ authorize, query: false });
+  for (const b of [1, 2]) await put(peer, `pumps/${b}`, { a: 1, b });
+  const token = vi.fn(() => "ann");
+  const client = startClient({ peers: [peer.url!], token });
+  emulateDom();
+  const page = document.createElement("div");
+  const root = (await import("react-dom/client")).createRoot(page);
+  const render = (...wheres) =>
+    root.render(createElement(StrictMode, null, ...wheres.map((where) => createElement(Selected, { client, where }))));
+  render({ a: 1, b: 1 }, { b: 1, a: 1 }, { b: {} });
+  await expect.poll(() => page.textContent).toBe("[pumps/1][pumps/1][invalid]");
+  render({ a: 1, b: 1 }, { b: 2 }, { b: 2 });
+  await expect.poll(() => page.textContent).toBe("[pumps/1][pumps/2][pumps/2]");
+  expect(token).toHaveBeenCalledTimes(2);
+  root.unmount();
+});
+
 it("[COL12] the hooks open nothing during server rendering", async () => {
   const wire = await Wire.to(await startPeer({ authorize }));
   const client = startClient({ peers: [wire.url] });

@@ -1,5 +1,5 @@
 /** What travels between a device and a peer: joined edits, short writes, differences, and the first sync. */
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import * as Y from "yjs";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { JSON_VALUES_MAX } from "../../../core/src/base/limits.ts";
@@ -10,6 +10,7 @@ import {
   authorize,
   base64,
   goOffline,
+  intercept,
   loadPumps,
   openPumps,
   post,
@@ -28,13 +29,6 @@ function meter(wire: Wire): () => number {
   let total = 0;
   wire.allow = (bytes) => ((total += bytes), bytes);
   return () => total;
-}
-
-/** Puts `handle` between the devices and the network. */
-function intercept(handle): void {
-  const send = fetch;
-  vi.stubGlobal("fetch", (url, init) => handle(String(url), init.body, () => send(url, init)));
-  onTestFinished(() => void vi.unstubAllGlobals());
 }
 
 describe("values that were replaced on the device", () => {

@@ -43,6 +43,24 @@ export class ConflictCounts {
     return { tag, all: before === undefined, counts: changed.map((name) => ({ name, count: counts.get(name) ?? 0 })) };
   }
 
+  /** The same for a selection: the changes to the names that it `holds`, and the counts of those that it is `sent`. */
+  changesFor(
+    known: string | undefined,
+    prefix: string,
+    viewer: Viewer,
+    { holds, sent }: { readonly holds: (name: string) => boolean; readonly sent: readonly string[] },
+  ): CountChanges | undefined {
+    const changes = this.changesSince(known, prefix, viewer);
+    if (changes === undefined && sent.length === 0) return undefined;
+    const { counts, tag } = this.#count(scopeOf(prefix, viewer), prefix, viewer);
+    const names = new Set([...sent, ...(changes?.counts.map(({ name }) => name).filter(holds) ?? [])]);
+    return {
+      tag,
+      all: changes?.all ?? false,
+      counts: [...names].map((name) => ({ name, count: counts.get(name) ?? 0 })),
+    };
+  }
+
   /** Calls `wake` when the counts differ from those with the tag `known`. Returns the function that stops watching. */
   watch(known: string, prefix: string, viewer: Viewer, wake: () => void): () => void {
     const { counts, tag } = this.#count(scopeOf(prefix, viewer), prefix, viewer);

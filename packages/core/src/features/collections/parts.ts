@@ -8,6 +8,7 @@ import type { WorkerPool } from "../../engine/worker-pool.ts";
 import type { StaleEditsPort } from "../../sessions/hand-over.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import type { ConflictCounts } from "./conflict-counts.ts";
+import type { LargeCollections } from "./large-collections.ts";
 
 export interface CollectionParts {
   readonly store: SqliteStore;
@@ -16,6 +17,7 @@ export interface CollectionParts {
   readonly pool: WorkerPool;
   readonly tasks: TaskRunner;
   readonly counts: ConflictCounts;
+  readonly large: LargeCollections;
   readonly writer: Writer;
   readonly conflicts: PeerConflicts;
   readonly staleEdits: StaleEditsPort;

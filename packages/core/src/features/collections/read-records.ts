@@ -5,7 +5,7 @@ import { RECORD_WHOLE_BYTES_MAX } from "@yarrow/client/wire";
 import type { Known, PeerRecord } from "@yarrow/client/wire";
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import { encodeCopy, isLost, listVisible } from "@yarrow/replica";
-import type { DocumentRow, ReplicaDocument } from "@yarrow/replica";
+import type { DocumentRow, DocumentsQuery, ReplicaDocument } from "@yarrow/replica";
 import { nextTurn } from "../../base/background.ts";
 import { lostError } from "../../companions/read-stored.ts";
 import { covers, differenceFrom, extentOf, extentOfKnown, rememberServed, toBase64 } from "./known-states.ts";
@@ -19,11 +19,15 @@ export function digestOf({ name, incarnation, fingerprint }: DocumentRow): strin
   return hash("sha256", `${incarnation} ${toBase64(fingerprint)} ${name}`, "base64url").slice(0, DIGEST_LENGTH);
 }
 
-/** Lists the names with a prefix, including deleted ones. Edits get a turn between the pages. */
-export async function* listRows({ store, synced }: CollectionParts, prefix: string): AsyncGenerator<DocumentRow[]> {
+/** Lists the names with a prefix. Edits get a turn between the pages. */
+export async function* listRows(
+  { store, synced }: CollectionParts,
+  prefix: string,
+  include: DocumentsQuery["include"],
+): AsyncGenerator<DocumentRow[]> {
   for (let after = ""; ; await nextTurn()) {
     await synced();
-    const rows = listVisible(store, { prefix, after, limit: PULL_RECORDS, include: "all" });
+    const rows = listVisible(store, { prefix, after, limit: PULL_RECORDS, include });
     yield rows;
     if (rows.length < PULL_RECORDS) return;
     after = rows.at(-1)!.name;

@@ -3,6 +3,9 @@ import {
   DELETED_RECORDS_MAX,
   DIGEST_LENGTH,
   JOINED_EDITS_MAX,
+  LATEST_DELETIONS_MAX,
+  NAME_FILTER_BYTES_MAX,
+  OUTSIDE_PAUSE_MS,
   PULL_CHANGES,
   PULL_CURSORS_MAX,
   PULL_RECORDS,
@@ -10,20 +13,29 @@ import {
   PUSH_RESPONSE_BYTES,
   PUSH_WRITES_MAX,
   RECORDS_MAX,
+  SEARCH_HEARTBEAT_MS,
+  WANTED_NAMES_MAX,
   WRITE_OUTCOMES,
+  decodeNameFilter,
 } from "@yarrow/client/wire";
 import type { PeerRecord, PullLine, PullRequest, PushResponse, Write, WriteResult } from "@yarrow/client/wire";
-import { YarrowError, isAlive } from "@yarrow/protocol";
+import type { Condition } from "@yarrow/content/where";
+import { YarrowError } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
+import type { DocumentRow } from "@yarrow/replica";
 import { z } from "zod";
+import { nextTurn, sleep } from "../../base/background.ts";
 import { messageOf } from "../../base/error-message.ts";
 import { ADMIN_WAIT_MAX_MS } from "../../base/limits.ts";
+import { performance } from "../../base/performance.ts";
 import { clusterTag } from "../../store/cluster-tag.ts";
 import { joinWrites } from "../../features/collections/join-writes.ts";
 import { contentLength, digestOf, listRows, readRecords } from "../../features/collections/read-records.ts";
 import type { Shortening } from "../../features/collections/read-records.ts";
 import { admitRefill, refillOffer } from "../../features/collections/refill.ts";
 import { writeRecord } from "../../features/collections/write-record.ts";
+import { checkWhere } from "../../features/query/check-where.ts";
+import { filterNames, selectNames } from "../../features/records/select-records.ts";
 import { OTHER_OPERATIONS } from "../../scopes/operations.ts";
 import { HttpError, errorBody, errorReply, isInternal } from "../error-reply.ts";
 import { actorOf, jsonBody, list, prefixScope, route, text, whole } from "../route.ts";
@@ -101,15 +113,25 @@ export const collectionRoutes = {
         announce: z.boolean().describe("Leave out the state of large records.").optional(),
         wanted: z
           .array(z.strictObject({ name: z.string(), known }))
-          .max(PULL_RECORDS)
+          .max(WANTED_NAMES_MAX)
           .describe("Read only these records.")
           .optional(),
         conflicts: z.string().max(DIGEST_LENGTH).describe("The tag of the device's conflict counts.").optional(),
+        where: z
+          .unknown()
+          .describe("Conditions as for `GET /records`. With them, a comparison omits deleted names.")
+          .optional(),
+        held: z
+          .base64()
+          .max(2 * NAME_FILTER_BYTES_MAX)
+          .describe("A Bloom filter of the device's names.")
+          .optional(),
       }),
       PULL_BYTES_MAX,
     ),
     result: z.object({
       records: list(record),
+      outside: list(z.string()).describe("The changed names in `held` that are deleted or fail `where`.").optional(),
       cluster,
       follower,
       conflicts: z
@@ -147,13 +169,17 @@ async function* pull(context: Context<PullRequest>): AsyncGenerator<PullLine> {
   assertReady(context);
   countSession(context);
   const { collections, body } = context;
-  const { since, wanted, digests = "" } = body;
+  const { since, wanted, digests = "", where = {} } = body;
+  const conditions = checkWhere(where);
   await collections.synced();
   const cluster = clusterTag(collections.store);
   const follower = collections.replica.refusal() && true;
-  const lines = wanted ? readWanted(context, wanted) : since ? follow(context, since) : compare(context, digests);
-  for await (const line of lines)
-    yield { ...line, cluster, follower, conflicts: line.cursor ? countChanges(context) : undefined };
+  const lines = wanted
+    ? readWanted(context, wanted)
+    : since
+      ? follow(context, since, conditions)
+      : compare(context, digests, conditions);
+  for await (const line of lines) yield { ...line, cluster, follower };
 }
 
 function countChanges({ collections, body, query, caller }: Context<PullRequest>): PullLine["conflicts"] {
@@ -170,39 +196,122 @@ async function* readWanted(context: Context, wanted: NonNullable<PullRequest["wa
   yield { records: [], cursor: "" };
 }
 
-async function* compare(context: Context<PullRequest>, digests: string): AsyncGenerator<PullLine> {
-  const { collections, feed, cursors, names, query } = context;
+async function* compare(
+  context: Context<PullRequest>,
+  digests: string,
+  conditions: Condition[],
+): AsyncGenerator<PullLine> {
+  const { collections, feed, cursors, names, query, body, caller, signal } = context;
   const { prefix = "" } = query;
   if (digests.length % DIGEST_LENGTH !== 0)
     throw new HttpError(400, `digests must be a multiple of ${DIGEST_LENGTH} characters, not ${digests.length}`);
   // Take the cursor first, so that the feed repeats every change that happens during the comparison.
   const cursor = cursors.encrypt(feed.cursor());
-  let living = 0;
-  for await (const rows of listRows(collections, prefix)) {
-    living += rows.filter(({ name, incarnation }) => isAlive(incarnation) && names.has(name)).length;
-    if (living > RECORDS_MAX) {
-      const message = `a collection can have at most ${RECORDS_MAX} records, and ${JSON.stringify(prefix)} has more`;
-      throw new HttpError(413, message, {}, "Use a longer prefix.");
-    }
+  const selection = { prefix, conditions, user: caller.user, signal };
+  const selected =
+    conditions.length > 0 ? yield* withHeartbeat(selectNames(context.records, selection, RECORDS_MAX)) : undefined;
+  const living = selected?.length ?? (await countLiving(context));
+  collections.large.note(prefix, conditions, living);
+  if (living > RECORDS_MAX) {
+    const message = `a collection can have at most ${RECORDS_MAX} records, and ${JSON.stringify(prefix)} has more`;
+    const hint = "Use a longer prefix, or select fewer records with where.";
+    // After a heartbeat, only the code can tell the device what has failed.
+    throw selected
+      ? new YarrowError("YARROW_QUERY_TOO_LARGE", `${message} that match`, { hint })
+      : new HttpError(413, message, {}, hint);
   }
   const given = Array.from({ length: digests.length / DIGEST_LENGTH }, (_, index) =>
     digests.slice(index * DIGEST_LENGTH, (index + 1) * DIGEST_LENGTH),
   );
   const unseen = new Set(given);
-  for await (const rows of listRows(collections, prefix)) {
+  const include = body.where === undefined ? "all" : "alive";
+  for await (const rows of selected ? rowsOf(context, selected) : listRows(collections, prefix, include)) {
     const changed = rows.filter((row) => names.has(row.name) && !unseen.delete(digestOf(row))).map(({ name }) => name);
     for await (const records of readChanged(context, changed)) yield { records };
   }
+  // The device may move to a peer that still has these records, and must not write new ones into them there.
+  if (include === "alive" && !selected && collections.replica.mayLag(collections.clock()))
+    for await (const records of readChanged(context, await latestDeletions(context))) yield { records };
   const unmatched = given.flatMap((digest, index) => (unseen.has(digest) ? index : []));
   await collections.synced();
-  yield { records: [], cursor, unmatched, refill: refillOffer(collections.store, prefix) };
+  const members = new Set(selected);
+  const conflicts = selected
+    ? collections.counts.changesFor(undefined, prefix, caller, { holds: (name) => members.has(name), sent: [] })
+    : countChanges(context);
+  yield { records: [], cursor, unmatched, refill: refillOffer(collections.store, prefix), conflicts };
 }
 
-async function* follow(context: Context<PullRequest>, given: readonly string[]): AsyncGenerator<PullLine> {
-  const { feed, cursors, query, signal, body, collections, caller } = context;
+/** It stops beyond the limit. */
+async function countLiving({ collections, names, query: { prefix = "" } }: Context): Promise<number> {
+  let living = 0;
+  for await (const rows of listRows(collections, prefix, "alive")) {
+    living += rows.filter(({ name }) => names.has(name)).length;
+    if (living > RECORDS_MAX) break;
+  }
+  return living;
+}
+
+async function latestDeletions({ collections, names, query: { prefix = "" } }: Context): Promise<string[]> {
+  const latest: DocumentRow[] = [];
+  for await (const rows of listRows(collections, prefix, "deleted")) {
+    latest.push(...rows.filter(({ name }) => names.has(name)));
+    latest.sort((left, right) => right.lastSequence - left.lastSequence).splice(LATEST_DELETIONS_MAX);
+  }
+  return latest.map(({ name }) => name);
+}
+
+async function* rowsOf({ collections }: Context, names: readonly string[]): AsyncGenerator<DocumentRow[]> {
+  for (let at = 0; at < names.length; at += PULL_RECORDS, await nextTurn()) {
+    await collections.synced();
+    yield names.slice(at, at + PULL_RECORDS).flatMap((name) => collections.store.readDocument(name) ?? []);
+  }
+}
+
+/** Yields empty lines until the search has ended, because a device leaves a peer that is silent. */
+async function* withHeartbeat(search: Promise<string[]>): AsyncGenerator<PullLine, string[]> {
+  for (;;) {
+    const names = await Promise.race([search, sleep(SEARCH_HEARTBEAT_MS, undefined, { ref: false })]);
+    if (names !== undefined) return names;
+    yield { records: [] };
+  }
+}
+
+async function* follow(
+  context: Context<PullRequest>,
+  given: readonly string[],
+  conditions: Condition[],
+): AsyncGenerator<PullLine> {
+  const { query, signal, body, collections, caller } = context;
   const { prefix = "", waitMs = 0 } = query;
-  const changed = new Set<string>();
   const replaces = given.findIndex((cursor) => isOwnCursor(context, cursor));
+  const [holds, deadline, selects] = [decodeNameFilter(body.held), performance.now() + waitMs, conditions.length > 0];
+  collections.large.note(prefix, conditions);
+  for (let since = given[replaces] ?? ""; ; await sleep(OUTSIDE_PAUSE_MS)) {
+    const { changed, cursor } = await nextChanges(context, since, Math.max(0, deadline - performance.now()));
+    since = cursor;
+    const sent = selects ? await filterNames(context.records, { conditions, signal }, changed) : [...changed];
+    for (const name of sent) changed.delete(name);
+    const outside = [...changed].filter(holds);
+    const isIrrelevant = changed.size > 0 && sent.length + outside.length === 0;
+    if (isIrrelevant && performance.now() < deadline) continue;
+    for await (const records of readChanged(context, sent)) if (records.length > 0) yield { records };
+    const conflicts = selects
+      ? collections.counts.changesFor(body.conflicts, prefix, caller, { holds, sent })
+      : countChanges(context);
+    yield { records: [], ...(outside.length > 0 && { outside }), cursor, replaces, conflicts };
+    return;
+  }
+}
+
+/** Waits until names or conflict counts change. */
+async function nextChanges(
+  context: Context<PullRequest>,
+  cursor: string,
+  waitMs: number,
+): Promise<{ changed: Set<string>; cursor: string }> {
+  const { feed, cursors, query, signal, body, collections, caller } = context;
+  const { prefix = "" } = query;
+  const changed = new Set<string>();
   let last = "";
   const counted = new AbortController();
   const unwatch =
@@ -211,7 +320,7 @@ async function* follow(context: Context<PullRequest>, given: readonly string[]):
       : collections.counts.watch(body.conflicts, prefix, caller, () => counted.abort());
   const options = { prefix, updates: false, limit: PULL_CHANGES, waitMs, signal };
   try {
-    const since = cursors.decrypt(given[replaces] ?? "");
+    const since = cursors.decrypt(cursor);
     for await (const line of feed.poll({ ...options, since }, counted)) {
       if ("name" in line) changed.add(line.name);
       last = line.cursor;
@@ -225,8 +334,7 @@ async function* follow(context: Context<PullRequest>, given: readonly string[]):
   } finally {
     unwatch?.();
   }
-  for await (const records of readChanged(context, changed)) if (records.length > 0) yield { records };
-  yield { records: [], cursor: cursors.encrypt(last), replaces };
+  return { changed, cursor: cursors.encrypt(last) };
 }
 
 function isOwnCursor({ cursors }: Context, cursor: string): boolean {

@@ -1,0 +1,77 @@
+/** Finds the records of a collection with `where`. */
+import { matcherOf } from "@yarrow/content/where";
+import type { Condition } from "@yarrow/content/where";
+import { YarrowError, isAlive } from "@yarrow/protocol";
+import { listVisible } from "@yarrow/replica";
+import { nextTurn } from "../../base/background.ts";
+import { findPage } from "./find-records.ts";
+import { RECORDS_PAGE_MAX, TURN_RECORDS_MAX, TURN_RECORD_BYTES } from "./limits.ts";
+import type { ListParts } from "./list-records.ts";
+import type { Page } from "./page-text.ts";
+import { readInWorker, readSmall } from "./stored-records.ts";
+
+interface Selection {
+  readonly prefix: string;
+  readonly conditions: readonly Condition[];
+  readonly user: string | undefined;
+  readonly signal: AbortSignal;
+}
+
+/** A device must get its records even then, so the store answers in place of the query projection. */
+const UNAVAILABLE = new Set([
+  "YARROW_QUERY_OFF",
+  "YARROW_QUERY_NOT_READY",
+  "YARROW_QUERY_FAILED",
+  "YARROW_QUERY_TIMEOUT",
+]);
+
+/** Resolves to the names that match. It stops once there are more than `limit`. */
+export async function selectNames(parts: ListParts, selection: Selection, limit: number): Promise<string[]> {
+  const { prefix, conditions, user, signal } = selection;
+  const names: string[] = [];
+  let after: string | null = "";
+  try {
+    while (after !== null && names.length <= limit) {
+      const request = { prefix, conditions, after, limit: RECORDS_PAGE_MAX, options: { signal }, user };
+      const page = JSON.parse(await findPage(parts, request)) as Page<unknown>;
+      names.push(...page.records.map(({ name }) => name));
+      after = page.next;
+    }
+  } catch (error) {
+    if (!(error instanceof YarrowError) || !UNAVAILABLE.has(error.code)) throw error;
+  }
+  while (after !== null && names.length <= limit) {
+    await nextTurn();
+    await parts.synced();
+    const rows = listVisible(parts.store, { prefix, after, limit: TURN_RECORDS_MAX, include: "alive" });
+    const served = rows.map(({ name }) => name).filter((name) => parts.names.has(name));
+    names.push(...(await filterNames(parts, selection, served)));
+    after = rows.at(-1)?.name ?? null;
+  }
+  return names;
+}
+
+/** Resolves to those of the names whose records match. It reads the store, so it never waits for the projection. */
+export async function filterNames(
+  { store, show, synced }: ListParts,
+  { conditions, signal }: Pick<Selection, "conditions" | "signal">,
+  names: Iterable<string>,
+): Promise<string[]> {
+  const matches = matcherOf(conditions);
+  const found: string[] = [];
+  let [records, bytes] = [0, 0];
+  for (const name of names) {
+    if (++records > TURN_RECORDS_MAX || bytes >= TURN_RECORD_BYTES) {
+      [records, bytes] = [0, 0];
+      await nextTurn();
+    }
+    await synced();
+    signal.throwIfAborted();
+    const row = store.readDocument(name);
+    if (row === undefined || !isAlive(row.incarnation)) continue;
+    bytes += row.headBytes + row.tailBytes;
+    const json = readSmall(store, row) ?? (await readInWorker(show, name, []));
+    if (json !== undefined && matches(JSON.parse(json))) found.push(name);
+  }
+  return found;
+}
