@@ -22,11 +22,11 @@ async function startSite(options = {}) {
   return peer;
 }
 
-async function storedNames(offline) {
+async function storedNames(offline, store = "rows") {
   const database = await openDatabase(privateDatabase(namespaceOf(offline), "records"), {});
-  const rows = await resultOf(database.transaction("rows").objectStore("rows").getAll());
+  const rows = await resultOf(database.transaction(store).objectStore(store).getAll());
   database.close();
-  return rows.flatMap(({ name, state }) => (state ? name : []));
+  return rows.flatMap(({ name, state, update }) => (state || update ? name : [])).sort();
 }
 
 /** Opens a page without a network, and closes it. */
@@ -283,14 +283,7 @@ describe("the offline store", () => {
       return original.call(this, value, key);
     });
     onTestFinished(() => full.mockRestore());
-    const unsent = async () => {
-      const page = startClient({ peers: [wire.url], offline });
-      const box = outbox(page);
-      await until(() => box.state.loaded);
-      const names = box.state.items.map(({ name }) => name);
-      page.close();
-      return names.sort();
-    };
+    const unsent = () => storedNames(offline, "edits");
     const results = await Promise.allSettled([pumps.patch("pumps/3", OPEN), stock.patch("stock/seals", { sold: 1 })]);
     expect([results.map(({ reason }) => reason?.code), await unsent()]).toEqual([["storage", "storage"], []]);
     full.mockRestore();
