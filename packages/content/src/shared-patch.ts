@@ -39,10 +39,12 @@ export function applySharedPatch(doc: Y.Doc, patch: unknown, place?: Place, orig
 }
 
 function hasXml({ store }: Y.Doc): boolean {
-  return [...store.clients.values()].flat().some((struct) => {
-    const type = struct instanceof Y.Item ? typeIn(struct) : undefined;
-    return type instanceof Y.XmlFragment || type instanceof Y.XmlText;
-  });
+  return [...store.clients.values()].some((structs) => structs.some(isXml));
+}
+
+function isXml(struct: Y.Item | Y.GC): boolean {
+  const type = struct instanceof Y.Item ? typeIn(struct) : undefined;
+  return type instanceof Y.XmlFragment || type instanceof Y.XmlText;
 }
 
 function copyOf(doc: Y.Doc): Y.Doc {

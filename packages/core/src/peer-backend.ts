@@ -176,7 +176,6 @@ function createSources(running: PeerContext): Sources {
     collections: {
       ...parts,
       writer,
-      pool: services.pool,
       conflicts: services.features.conflicts,
       tasks: services.features.tasks,
       counts: new ConflictCounts(services.features.conflicts),

@@ -99,7 +99,8 @@ export type YarrowErrorCode =
   | "YARROW_VERSION_NOT_FOUND"
   /**
    * The document is too large for a version, or its versions have reached their [limit](limits.md) in number or total
-   * size. Remove versions that you no longer need.
+   * size. Remove versions that you no longer need. If tombstones make the document too large, continue in a copy made
+   * with `yarrow copy`. Offline edits stay behind in the original.
    */
   | "YARROW_VERSION_LIMIT"
   /**
@@ -157,6 +158,7 @@ export type YarrowErrorCode =
    * compaction. Delete some content or split the document. Space freed by small deletions becomes available within a
    * minute. Updates that another peer has already accepted are never rejected for their size. Reading or writing
    * Markdown, JSON or a Delta also fails with this code if the conversion needs more memory than its limit.
+   * Tombstones of earlier changes count too, and only `yarrow copy` sheds them. Offline edits stay behind in the original.
    */
   | "YARROW_DOCUMENT_TOO_LARGE"
   /**

@@ -124,7 +124,7 @@ export const PROBLEMS = {
     isWarning: true,
     title: "A document is close to a limit",
     remedy:
-      "The Activity tab has the figures. Delete content or versions, or continue in a copy made with `yarrow copy`.",
+      "The Activity tab has the figures. Delete content or versions. Only a copy made with `yarrow copy` sheds tombstones; offline edits stay behind in the original.",
   },
   /** Authentication is on, but a setting lets peers link without a credential. */
   links: {

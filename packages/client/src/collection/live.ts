@@ -20,6 +20,7 @@ import type { Collection, CollectionState } from "./api.ts";
 import { DocumentBridge } from "./documents.ts";
 import { changeOf, heirOf, withoutUndone } from "./edits.ts";
 import type { Change } from "./edits.ts";
+import { borrow } from "./loaded.ts";
 import { LocalRecords } from "./local.ts";
 import type { Waiting } from "./local.ts";
 import { RecordPuller } from "./pull.ts";
@@ -28,7 +29,7 @@ import { Requests } from "./requests.ts";
 import type { Selection } from "./selection.ts";
 import { ShownRecords } from "./shown.ts";
 import type { Edit, RecordTable, Row } from "./table.ts";
-import { EMPTY_UPDATE, appendUpdate, mergeEdits, load, writersOf } from "./updates.ts";
+import { EMPTY_UPDATE, appendUpdate, mergeEdits, writersOf } from "./updates.ts";
 
 /** This collection's last edit of a name. */
 interface OwnEdit {
@@ -233,7 +234,7 @@ export class LiveCollection extends Store<CollectionState<unknown>> implements C
     const view = this.#table.view(name);
     if (!view.state && this.#shown.size >= RECORDS_MAX)
       throw clientError("too-large", `${name}: a collection can have at most ${RECORDS_MAX} records`);
-    const doc = load(view.state);
+    const doc = borrow(view.state);
     const own = this.#own.get(name);
     // Invariant 2.
     if (own?.clock && Y.getState(doc.store, own.client!) === own.clock) doc.clientID = own.client!;

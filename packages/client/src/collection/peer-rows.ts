@@ -1,19 +1,17 @@
 /** Converts between the table's rows and what travels to and from a peer. */
 import { fromBase64, toBase64 } from "lib0/buffer";
-import * as Y from "yjs";
 import { EXTENT_BYTES_MAX, EXTENT_SMALL_BYTES, RECORD_WHOLE_BYTES_MAX } from "../wire/collection-limits.ts";
 import type { Known, PullLine } from "../wire/collection-protocol.ts";
 import { NO_DIGEST } from "./table.ts";
 import type { RecordTable, Row } from "./table.ts";
-import { applyDifference } from "./updates.ts";
+import { applyDifference, extentOf } from "./updates.ts";
 import { valueOf } from "./values.ts";
 
 /** Undefined unless the row is large, and is a state that a peer has had. */
 export function knownOf(table: RecordTable, row: Row | undefined): Known | undefined {
   if (!row?.state || row.state.length <= RECORD_WHOLE_BYTES_MAX || row.digest === NO_DIGEST) return undefined;
   const { state, digest } = row;
-  const vector = Y.encodeStateVectorFromUpdate(state);
-  const deletes = Y.diffUpdate(state, vector);
+  const { vector, deletes } = extentOf(state);
   if (vector.length + deletes.length > (table.served.has(state) ? EXTENT_SMALL_BYTES : EXTENT_BYTES_MAX))
     return { digest };
   return { digest, extent: { vector: toBase64(vector), deletes: toBase64(deletes) } };

@@ -3,7 +3,7 @@
  * array or binds a form to a value changes nothing else. Freezing them would make such a page throw.
  */
 import type { CollectionRecord } from "./api.ts";
-import { isObject, isSameJson } from "./json.ts";
+import { isObject, isSameJson, setField } from "./json.ts";
 import type { RecordTable } from "./table.ts";
 
 type Shown = CollectionRecord<unknown>;
@@ -13,6 +13,8 @@ interface Entry {
   /** The value of which the record has a copy. */
   source: object;
 }
+
+const SPREAD_KEYS_MAX = 128;
 
 export class ShownRecords {
   readonly #table: RecordTable;
@@ -75,7 +77,9 @@ export class ShownRecords {
 function copyOf<Value>(json: Value): Value {
   if (!isObject(json)) return json;
   if (Array.isArray(json)) return json.map(copyOf) as Value;
-  const copy: Record<string, unknown> = { ...json };
-  for (const key of Object.keys(copy)) if (isObject(copy[key])) copy[key] = copyOf(copy[key]);
+  const keys = Object.keys(json);
+  // Spreading makes the smallest objects, but is slow for one with many keys.
+  const copy: Record<string, unknown> = keys.length > SPREAD_KEYS_MAX ? {} : { ...json };
+  for (const key of keys) setField(copy, key, copyOf(json[key]));
   return copy as Value;
 }

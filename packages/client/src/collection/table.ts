@@ -1,6 +1,6 @@
 /**
  * A collection in memory: what peers have sent, and the edits that no peer has saved yet. Both hold encoded Yjs updates.
- * A Y.Doc exists only while a record is being changed, or read in a form that `reader.ts` does not take.
+ * Only the large records that were used last also have a Y.Doc (`loaded.ts`).
  *
  * Invariants
  *
@@ -25,7 +25,7 @@ import type { CountChanges } from "../wire/collection-protocol.ts";
 import type { CollectionRecord } from "./api.ts";
 import { AsideRows } from "./aside.ts";
 import type { Selection } from "./selection.ts";
-import { covers } from "./updates.ts";
+import { covers, mergeStates } from "./updates.ts";
 import { valueOf } from "./values.ts";
 
 /** Tells the documents that have had one name apart. */
@@ -279,7 +279,7 @@ export class RecordTable {
       if (edit.update) parts.push(edit.base, edit.update);
       else [parts, incarnation, creator] = [[], targetOf(incarnation) + 1, undefined];
     }
-    const state = parts.length > 1 ? Y.mergeUpdates([...new Set(parts)]) : parts[0];
+    const state = parts.length > 1 ? mergeStates([...new Set(parts)]) : parts[0];
     const follower = row?.follower ?? edits.at(-1)?.follower;
     return (this.#lastView = { row, edits, view: { incarnation, cluster, follower, creator, state } }).view;
   }

@@ -5,14 +5,23 @@
  * deletion and find no conflict. So whatever the device may send is merged as bytes, or is checked with `addsDeletions`.
  */
 import * as Y from "yjs";
+import { borrow, derivedFrom, isWhole, load, outlineOf } from "./loaded.ts";
+import { readOutline } from "./patch.ts";
+
+export { load };
 
 export const EMPTY_UPDATE: Uint8Array = Uint8Array.of(0, 0);
 
-export function load(state: Uint8Array | undefined): Y.Doc {
-  // Without a guid, Yjs would draw a random one.
-  const doc = new Y.Doc({ guid: "" });
-  if (state) Y.applyUpdate(doc, state);
-  return doc;
+/** Merges a whole state, which comes first, with further states and edits of its document. */
+export function mergeStates(parts: Uint8Array[]): Uint8Array {
+  return derivedFrom(parts[0]!, outlineOf(parts[0])?.join(parts.slice(1)) ?? Y.mergeUpdates(parts));
+}
+
+/** A state's vector, and an update with only the deletions that it lists. */
+export function extentOf(state: Uint8Array): { vector: Uint8Array; deletes: Uint8Array } {
+  const outline = outlineOf(state);
+  const vector = outline ? Y.encodeStateVector(outline.clocks) : Y.encodeStateVectorFromUpdate(state);
+  return { vector, deletes: outline?.after(outline.clocks) ?? Y.diffUpdate(state, vector) };
 }
 
 export function writersOf(state: Uint8Array): number[] {
@@ -38,14 +47,15 @@ export function absorb(doc: Y.Doc, update: Uint8Array): Uint8Array | undefined {
 }
 
 export function covers(whole: Uint8Array, part: Uint8Array): boolean {
-  return !absorb(load(whole), part);
+  const outline = outlineOf(part);
+  return (outline && outlineOf(whole)?.includes(outline)) || !absorb(load(whole), part);
 }
 
 /** Like `mergeEdits` and faster, for an edit that was made on exactly the base and the first one. It can hide nothing. */
 export function appendUpdate(base: Uint8Array, first: Uint8Array, second: Uint8Array): Uint8Array {
-  const doc = load(base);
-  const joined = record(doc, () => doc.transact(() => [first, second].forEach((update) => Y.applyUpdate(doc, update))));
-  return joined && isWhole(doc) ? joined : Y.mergeUpdates([first, second]);
+  const [doc, merged] = [borrow(mergeStates([base, first, second])), Y.mergeUpdates([first, second])];
+  if (!isWhole(doc)) return merged;
+  return encodeWith(doc, Y.diffUpdate(merged, Y.encodeStateVector(doc)), extentOf(base).vector);
 }
 
 /** Merges edits of one base, without the values that they replace themselves. */
@@ -62,20 +72,28 @@ export function hidesContent(states: Uint8Array[]): boolean {
 
 /** Rebuilds a peer's state: without deleted or hidden content, and with only the deletions that the peer has listed. */
 export function applyDifference(state: Uint8Array, difference: Uint8Array): Uint8Array {
-  const doc = load(state);
-  Y.applyUpdate(doc, difference);
-  const vector = Y.encodeStateVector(doc);
+  const merged = mergeStates([state, difference]);
+  const doc = borrow(merged);
+  return isCompact(merged, doc) ? merged : derivedFrom(state, encodeWith(doc, extentOf(merged).deletes));
+}
+
+/** Whether a large state's Y.Doc has neither dropped any of its content nor joined any of its items. */
+function isCompact(state: Uint8Array, doc: Y.Doc): boolean {
+  const outline = outlineOf(state);
+  const structs = [...doc.store.clients.values()].reduce((sum, { length }) => sum + length, 0);
+  if (!outline || outline.structs > structs) return false;
+  return outline.omits(readOutline(Y.encodeStateAsUpdate(doc, Y.encodeStateVector(doc)))!);
+}
+
+/** The structs of `doc` that `known` lacks, with the delete set of an update that has no structs. */
+function encodeWith(doc: Y.Doc, deletes: Uint8Array, known?: Uint8Array): Uint8Array {
   // An update without structs is a zero, followed by its delete set.
-  const structs = Y.encodeStateAsUpdate(doc).subarray(0, 1 - Y.encodeStateAsUpdate(doc, vector).length);
-  const listed = Y.mergeUpdates([state, difference].map((update) => Y.diffUpdate(update, vector))).subarray(1);
+  const end = 1 - Y.encodeStateAsUpdate(doc, Y.encodeStateVector(doc)).length;
+  const [structs, listed] = [Y.encodeStateAsUpdate(doc, known).subarray(0, end), deletes.subarray(1)];
   const result = new Uint8Array(structs.length + listed.length);
   result.set(structs);
   result.set(listed, structs.length);
   return result;
-}
-
-function isWhole({ store }: Y.Doc): boolean {
-  return !store.pendingStructs && !store.pendingDs;
 }
 
 /** Whether `result` lists or leaves out any content that none of its sources does. */

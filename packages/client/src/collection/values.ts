@@ -2,21 +2,65 @@
 import { toBase64 } from "lib0/buffer";
 import * as Y from "yjs";
 import { RECORD_DEPTH_MAX } from "../wire/collection-limits.ts";
+import { setField } from "./json.ts";
+import type { JsonObject } from "./json.ts";
+import { ROOT, borrow, outlineOf } from "./loaded.ts";
 import { readRoot } from "./reader.ts";
-import { load } from "./updates.ts";
 
-export const ROOT = "data";
+export { ROOT };
 
-/** The JSON value of the root `data`. */
+/** The keys that a Y.Map has had, sorted, and its value unless it has changed since. */
+type MapValues = WeakMap<object, { readonly keys: readonly string[]; value: JsonObject | undefined }>;
+
+const docValues = new WeakMap<Y.Doc, MapValues>();
+const stateValues = new WeakMap<Uint8Array, object>();
+
+/** The JSON value of the root `data`. It must not be changed, because the values of large states share their parts. */
 export function valueOf(state: Uint8Array): object {
   const root = readRoot(state, ROOT);
-  return JSON.parse(root ? stringify(root) : jsonOf(load(state))) as object;
+  if (root) return JSON.parse(stringify(root)) as object;
+  if (stateValues.has(state)) return stateValues.get(state)!;
+  const doc = borrow(state);
+  if (!outlineOf(state) || doc.share.get(ROOT)?._start) return JSON.parse(jsonOf(doc)) as object;
+  const value = mapValue(doc.getMap(ROOT), 1, docValues.get(doc) ?? watch(doc));
+  stateValues.set(state, value);
+  return value;
 }
 
 export function jsonOf(doc: Y.Doc): string {
   const root = doc.share.get(ROOT);
   // Yjs does not store the type of a root.
   return stringify(root?._start && !root._map.size ? doc.getArray(ROOT) : doc.getMap(ROOT));
+}
+
+function watch(doc: Y.Doc): MapValues {
+  const values: MapValues = new WeakMap();
+  doc.on("afterTransaction", ({ changedParentTypes }) => {
+    for (const type of changedParentTypes.keys()) if (values.has(type)) values.get(type)!.value = undefined;
+  });
+  docValues.set(doc, values);
+  return values;
+}
+
+/** Equals the parsed result of `stringify`, but converts only the maps that have changed. */
+function mapValue(map: Y.Map<unknown>, depth: number, values: MapValues): JsonObject {
+  const { keys: known = [], value: unchanged } = values.get(map) ?? {};
+  if (unchanged) return unchanged;
+  // Yjs only ever appends keys, and sorting a list that is nearly sorted takes linear time.
+  const keys = known.concat([...map._map.keys()].slice(known.length)).sort();
+  const value: JsonObject = {};
+  for (const key of keys) {
+    const field = map.get(key);
+    if (field !== undefined || map.has(key)) setField(value, key, fieldValue(field, depth, values));
+  }
+  values.set(map, { keys, value });
+  return value;
+}
+
+function fieldValue(field: unknown, depth: number, values: MapValues): unknown {
+  if (depth > RECORD_DEPTH_MAX) return null;
+  if (typeof field === "string" || (field && Number.isFinite(field))) return field;
+  return field instanceof Y.Map ? mapValue(field, depth + 1, values) : JSON.parse(stringify(field, depth));
 }
 
 /** Sorts the keys, because their order in a Y.Map depends on the order in which its edits arrived. */

@@ -5,6 +5,7 @@ import { JOINED_EDITS_MAX, RECORD_BATCH_BYTES, RECORD_WHOLE_BYTES_MAX } from "..
 import { targetOf } from "../wire/collection-protocol.ts";
 import type { Write } from "../wire/collection-protocol.ts";
 import { isInRemovedContainer } from "../wire/removed-container.ts";
+import { borrow } from "./loaded.ts";
 import { knownOf } from "./peer-rows.ts";
 import { isSameDocument } from "./table.ts";
 import type { Edit, RecordTable, Row } from "./table.ts";
@@ -117,6 +118,5 @@ function runOf(candidates: readonly Edit[], form: Form, isInvalid = false): Run 
 function standsForBase(row: Row, edit: Edit, update: Uint8Array): boolean {
   if (!isSameDocument(row, edit)) return false;
   if (edit.base === row.state) return true;
-  const doc = load(row.state);
-  return !absorb(doc, edit.base) && !isInRemovedContainer(doc, update);
+  return covers(row.state ?? EMPTY_UPDATE, edit.base) && !isInRemovedContainer(borrow(row.state), update);
 }

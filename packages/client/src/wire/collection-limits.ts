@@ -70,8 +70,16 @@ export const RECORD_DEPTH_MAX = 256;
 /** The size of a record that the device reads without a Y.Doc, and its Yjs items. The time grows with their square. */
 export const RECORD_DIRECT_BYTES_MAX = 16_384;
 export const RECORD_DIRECT_ITEMS_MAX = 256;
+/** A record of at least this size stays loaded on the device between changes, and the peer follows its fields. */
+export const LOADED_BYTES_MIN = 4_096;
+/** The number and total encoded size of the records that a page keeps loaded. They take about ten times as much memory. */
+export const LOADED_RECORDS_MAX = 32;
+export const LOADED_BYTES_MAX = 4 * 1024 * 1024;
 /** Larger records are encoded in a worker thread. */
 export const RECORD_INLINE_BYTES_MAX = 65_536;
+/** The memory in which a process follows the fields of large records that devices write, and the edits for each. */
+export const FOLLOWED_BYTES = 8 * 1024 * 1024;
+export const FOLLOWED_EDITS_MAX = 500;
 /** How long a peer may be silent beyond the time that it may wait. It grows by this whenever all peers have failed. */
 export const SILENCE_MS = 5_000;
 /** The slowest upload that is not mistaken for silence. */

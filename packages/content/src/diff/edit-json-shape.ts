@@ -31,12 +31,13 @@ export function shapedLike(all: readonly unknown[], value: unknown, path: string
   }
   const maps = examples.filter((example) => example instanceof Y.Map) as Y.Map<unknown>[];
   const fields = value as Record<string, unknown>;
+  const forUnknownField = unknownFieldExamples(maps);
   const entries = Object.keys(fields)
     .sort()
     .map((key) => {
       const known = valuesAt(maps, key);
       if (!isShared && "id" in fields) checkKind(known, fields[key], `${path}.${key}`);
-      const similar = known.length > 0 ? known : forUnknownField(maps, fields[key]);
+      const similar = known.length > 0 ? known : forUnknownField(fields[key]);
       return [key, shapedLike(similar, fields[key], `${path}.${key}`, isShared)] as const;
     });
   return new Y.Map(entries);
@@ -67,11 +68,20 @@ export function similarEntries(
     if (!isShared && map.has("id")) checkKind(known, value, `${path}.${key}`);
     if (known.length > 0) return known;
     if (!isObject(value)) return isTexts || isLists ? values : [];
-    const keys = Object.keys(value);
-    return records.filter(
-      (record) => keys.filter((field) => record.has(field)).length * 2 > Math.min(keys.length, record.size),
-    );
+    const stored = map.get(key);
+    let keys: ReadonlySet<string> | undefined;
+    // A merge patch names only the keys that it changes.
+    const allKeys = (): string[] => [...Object.keys(value), ...(stored instanceof Y.Map ? stored.keys() : [])];
+    return records.filter((record) => record === stored || isAlike(record, (keys ??= new Set(allKeys()))));
   };
+}
+
+/** Whether most keys of the smaller one are also in the other. It takes time only for the smaller one. */
+function isAlike(record: Y.Map<unknown>, keys: ReadonlySet<string>): boolean {
+  const own: string[] = [];
+  for (const key of record.keys()) if (own.push(key) > keys.size) break;
+  const fewer = own.length > keys.size ? [...keys] : own;
+  return fewer.filter((key) => record.has(key) && keys.has(key)).length * 2 > fewer.length;
 }
 
 /** Notebook files spell a cell's text as a list of lines, which would break an editor that expects a Y.Text there. */
@@ -87,8 +97,18 @@ function checkKind(known: readonly unknown[], value: unknown, path: string): voi
 
 /** In the order of their keys, which is the same on every peer. */
 function firstValues(map: Y.Map<unknown>): unknown[] {
-  const keys = [...map.keys()].sort().slice(0, EXAMPLES_MAX);
-  return keys.map((key) => map.get(key));
+  let keys: string[] = [];
+  let bound: string | undefined;
+  // Sorting all keys would be most of the cost of a small patch to a large map.
+  map.forEach((_value, key) => {
+    if ((bound !== undefined && key > bound) || keys.push(key) < 2 * EXAMPLES_MAX) return;
+    keys = keys.sort().slice(0, EXAMPLES_MAX);
+    bound = keys.at(-1);
+  });
+  return keys
+    .sort()
+    .slice(0, EXAMPLES_MAX)
+    .map((key) => map.get(key));
 }
 
 function valuesAt(records: readonly unknown[], key: string): unknown[] {
@@ -97,11 +117,17 @@ function valuesAt(records: readonly unknown[], key: string): unknown[] {
 }
 
 /** An object or array in a field that no example has is shared if the examples' other objects and arrays all are. */
-function forUnknownField(maps: readonly Y.Map<unknown>[], value: unknown): unknown[] {
-  if (typeof value !== "object" || value === null) return [];
+function unknownFieldExamples(maps: readonly Y.Map<unknown>[]): (value: unknown) => unknown[] {
+  let areShared: boolean | undefined;
+  return (value) => {
+    if (typeof value !== "object" || value === null) return [];
+    return (areShared ??= sharesContainers(maps)) ? [emptyLike(value)] : [];
+  };
+}
+
+function sharesContainers(maps: readonly Y.Map<unknown>[]): boolean {
   const containers = maps.flatMap(firstValues).filter((other) => ["object", "array"].includes(kindOf(other)));
-  const areShared = containers.length > 0 && containers.every((other) => other instanceof Y.AbstractType);
-  return areShared ? [emptyLike(value)] : [];
+  return containers.length > 0 && containers.every((other) => other instanceof Y.AbstractType);
 }
 
 /** It belongs to a document, because Yjs warns when a detached type is read. */

@@ -44,7 +44,10 @@ interface Change<Stored = unknown, Json = unknown> {
   readonly examples: Examples;
 }
 
-/** `old` is the value of `shared` as a read returns it. Errors: YARROW_CONTENT_INVALID. */
+/**
+ * `old` is the value of `shared` as a read returns it. Keys of a Y.Map that both values leave out stay as they are.
+ * Errors: YARROW_CONTENT_INVALID.
+ */
 export function editJson(shared: unknown, old: unknown, wanted: unknown, path: string, draft: JsonDraft): void {
   editShared({ stored: shared, old, wanted, path, examples: () => [] }, draft);
 }
@@ -74,7 +77,8 @@ function editMap(parent: Change<Y.Map<unknown>, Record<string, unknown>>, draft:
   for (const key of Object.keys(wanted).sort()) {
     const isNew = !Object.hasOwn(old, key);
     if (!isNew && isEqual(old[key], wanted[key])) continue;
-    const examples = (): readonly unknown[] => examplesOf(key, wanted[key]);
+    let found: readonly unknown[] | undefined;
+    const examples = (): readonly unknown[] => (found ??= examplesOf(key, wanted[key]));
     const change = { stored: map.get(key), old: old[key], wanted: wanted[key], path: `${path}.${key}`, examples };
     if (isEditable(change)) editShared(change, draft);
     else replaceEntry(map, key, change, draft);

@@ -1,7 +1,9 @@
 /** Checks a JSON value or a merge patch, and applies it to a root. */
-import { rootValue } from "@yarrow/replica/content";
+import { TYPE_DEPTH_MAX, entryValue, rootValue } from "@yarrow/replica/content";
+import * as Y from "yjs";
 import { ITEMS_MAX } from "../limits.ts";
 import { checkValue } from "../formats/parse-json.ts";
+import { typeIn } from "../model/items.ts";
 import type { SharedType } from "../model/items.ts";
 import { invalidContent, isObject, tooLarge } from "../model/nodes.ts";
 import { markEmpty, wrongKind } from "../model/roots.ts";
@@ -23,13 +25,45 @@ export function editValue({ root, kind }: ChosenRoot, value: unknown, isPatch: b
   if (isObject(value) && Object.keys(value).length > ITEMS_MAX) throw tooLarge(`${ITEMS_MAX} keys in its root`);
   if (kind !== undefined && kind !== wantedKind) throw wrongKind(root, kind);
   const shared = wantedKind === "map" ? doc.getMap(root) : doc.getArray(root);
-  const old = rootValue(shared as SharedType, wantedKind);
+  const old = isPatch
+    ? namedPart(shared as SharedType, value as object, 1)
+    : rootValue(shared as SharedType, wantedKind);
   const wanted = isPatch ? mergePatch(old, value) : value;
-  if (containers !== undefined && valuesIn(wanted) > ITEMS_MAX) throw tooLarge(`${ITEMS_MAX} shared values`);
+  const unnamed = (): number => (isPatch ? valuesInMap(shared as SharedType, 1) - valuesIn(old) : 0);
+  if (containers !== undefined && valuesIn(wanted) + unnamed() > ITEMS_MAX)
+    throw tooLarge(`${ITEMS_MAX} shared values`);
   editJson(shared, old, wanted, root, draft);
   if (kind === undefined) markEmpty(shared);
   // A later write may need the epoch after a rename, or on a device that cannot derive it.
   if (transaction.changed.size > 0) containers?.storeEpoch();
+}
+
+/** The value of a map with only the keys that a merge patch names, and likewise for the maps in it. */
+function namedPart(map: SharedType, patch: object, depth: number): unknown {
+  const fields = Object.create(null) as Record<string, unknown>;
+  for (const [key, value] of Object.entries(patch)) {
+    const entry = map._map.get(key);
+    if (entry === undefined || entry.deleted) continue;
+    const inner = mapIn(entry, depth);
+    fields[key] = inner && isObject(value) ? namedPart(inner, value, depth + 1) : entryValue(entry, depth);
+  }
+  return fields;
+}
+
+/** Like `valuesIn`, without building the map's value. */
+function valuesInMap(map: SharedType, depth: number): number {
+  let count = 0;
+  for (const entry of map._map.values()) {
+    if (entry.deleted) continue;
+    const inner = mapIn(entry, depth);
+    count += 1 + (inner ? valuesInMap(inner, depth + 1) : valuesIn(entryValue(entry, depth)));
+  }
+  return count;
+}
+
+function mapIn(entry: Y.Item, depth: number): SharedType | undefined {
+  const type = typeIn(entry);
+  return type instanceof Y.Map && depth < TYPE_DEPTH_MAX ? type : undefined;
 }
 
 function valuesIn(value: unknown): number {

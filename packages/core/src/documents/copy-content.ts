@@ -1,6 +1,6 @@
 /** Builds the content of a copied or renamed document. Large documents are processed in the worker thread. */
 import { dropUnusedFormats } from "@yarrow/content";
-import { MERGED_LIMITS, encodeCopy, loadDoc, prepareSeed } from "@yarrow/replica/content";
+import { MERGED_LIMITS, encodeCopy, loadDoc, prepareSeed, skipTombstones } from "@yarrow/replica/content";
 import * as Y from "yjs";
 
 export interface CopyWork {
@@ -17,8 +17,9 @@ export const TASKS = { copyContent: (_folder: string, _name: string, work: CopyW
 
 /** Returns undefined if a copy has no content. */
 export function copyContent({ parts, deleteSet, purpose, keepDeleted }: CopyWork): Uint8Array | undefined {
-  if (purpose === "copy") return prepareSeed(withoutUnusedFormats(encodeCopy(parts, deleteSet, false)), MERGED_LIMITS);
-  return encodeCopy(parts, deleteSet, keepDeleted);
+  if (purpose === "rename") return encodeCopy(parts, deleteSet, keepDeleted);
+  const visible = encodeCopy(skipTombstones(parts, deleteSet), deleteSet, false);
+  return prepareSeed(withoutUnusedFormats(visible), MERGED_LIMITS);
 }
 
 /** Concurrent edits and earlier releases can leave the URL of a removed link in a text. */

@@ -1,6 +1,7 @@
 /** Converts the replica's eviction of a subscriber, or its refusal of a write, into the error that the caller sees. */
 import { YarrowError } from "@yarrow/protocol";
 import type { Evict } from "@yarrow/replica";
+import { TOMBSTONE_HINT } from "../base/tombstone-hint.ts";
 
 /** A rule of the `validate` option has refused the write. */
 export class WriteRefusedError extends YarrowError {
@@ -22,5 +23,7 @@ export function evictedError(name: string, failure: Pick<Evict, "code" | "detail
 
 export function failedWrite(name: string, { code, detail }: Pick<Evict, "code" | "detail">): YarrowError {
   const message = `${name}: ${detail}`;
+  if (code === "YARROW_DOCUMENT_TOO_LARGE")
+    return new YarrowError(code, message, { hint: `Delete or split content. ${TOMBSTONE_HINT}` });
   return code === "YARROW_WRITE_REFUSED" ? new WriteRefusedError(message, detail) : new YarrowError(code, message);
 }

@@ -44,7 +44,15 @@ export interface DescribeResult {
   readonly update: Uint8Array;
 }
 
-export type TaskModule = "copy" | "history" | "versions" | "lineage" | "collections" | "conflicts" | "content";
+export type TaskModule =
+  | "copy"
+  | "records"
+  | "history"
+  | "versions"
+  | "lineage"
+  | "collections"
+  | "conflicts"
+  | "content";
 
 /** A call of one of a feature's tasks; see `tasks.ts`. */
 export interface TaskWork {

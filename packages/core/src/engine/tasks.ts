@@ -39,6 +39,7 @@ export class TaskRunner {
     const content = new WorkerPool(pool.runInline, { kind: "content" });
     this.#pools = {
       copy: pool,
+      records: pool,
       history,
       versions: history,
       lineage: history,

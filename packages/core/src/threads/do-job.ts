@@ -9,6 +9,7 @@ import type { Tasks } from "../engine/tasks.ts";
 /** These modules pull in most of the engine or large libraries, so they are loaded on demand. */
 const MODULES: Record<TaskModule, () => Promise<{ readonly TASKS: Tasks }>> = {
   copy: () => import("../documents/copy-content.ts"),
+  records: () => import("../features/collections/record-tasks.ts"),
   history: () => import("../features/history/history-jobs.ts"),
   versions: () => import("../features/versions/version-tasks.ts"),
   lineage: () => import("../features/lineage/plan.ts"),

@@ -15,12 +15,13 @@ import * as Y from "yjs";
 import { toHex } from "@yarrow/protocol";
 import { canonicalTextOfJson, canonicalText } from "./canonical-value.ts";
 import { loadDoc } from "./load-doc.ts";
+import { skipTombstones } from "./skip-tombstones.ts";
 import { typeName, type SharedType } from "./type-name.ts";
 
 /** 64 hex digits; "" when Yjs cannot read the content. The delete set is encoded as in an update. */
 export function contentDigest(parts: readonly Uint8Array[], deleteSet: Uint8Array): string {
   try {
-    return digestDoc(loadDoc(parts, deleteSet, { gc: false }));
+    return digestDoc(loadDoc(skipTombstones(parts, deleteSet), deleteSet, { gc: false }));
   } catch {
     return "";
   }

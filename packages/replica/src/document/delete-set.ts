@@ -38,3 +38,10 @@ export function addRanges(deletes: Map<number, Ranges>, client: number, ranges: 
   if (known === undefined) deletes.set(client, ranges.clone());
   else known.addAll(ranges);
 }
+
+/** The number of deleted clocks. */
+export function countDeleted(deletes: DeleteSet): number {
+  let count = 0;
+  for (const ranges of deletes.values()) ranges.view().forEach((clock, at) => (count += at % 2 === 0 ? -clock : clock));
+  return count;
+}

@@ -96,7 +96,7 @@ function isMapValue(byClient: StructsByClient, struct: StoredStruct, known: Map<
 }
 
 /** FNV-1a, cut to a small integer. */
-function hashHeader({ bytes, start, contentStart }: StoredStruct): number {
+export function hashHeader({ bytes, start, contentStart }: StoredStruct): number {
   let hash = 0x811c9dc5;
   for (let at = start + 1; at < contentStart; at++) hash = Math.imul(hash ^ (bytes[at] as number), 0x01000193);
   return hash >> 2;

@@ -4,6 +4,7 @@ import * as Y from "yjs";
 import { inferKind, nestedKind } from "./infer-kind.ts";
 import type { RootKind } from "./infer-kind.ts";
 import { loadDoc } from "./load-doc.ts";
+import { skipTombstones } from "./skip-tombstones.ts";
 import type { SharedType } from "./type-name.ts";
 import { TYPE_DEPTH_MAX } from "./update-limits.ts";
 import { writeXml } from "./write-xml.ts";
@@ -25,7 +26,7 @@ export function readRoots(
   deleteSet: Uint8Array,
   as?: { readonly root: string; readonly kind: RootKind },
 ): Record<string, RootValue> {
-  const doc = loadDoc(parts, deleteSet, { gc: false });
+  const doc = loadDoc(skipTombstones(parts, deleteSet), deleteSet, { gc: false });
   const kinds = rootKinds(doc);
   if (as !== undefined) kinds.set(as.root, as.kind);
   const roots = nullPrototype<RootValue>();
@@ -49,6 +50,11 @@ export function rootKinds(doc: Y.Doc): Map<string, RootKind> {
 /** Reads a root without casting it to a Yjs type, because the inferred kind of a long-lived document may change. */
 export function rootValue(root: SharedType, kind: RootKind): JsonValue {
   return typeValue(root, kind, 1, true);
+}
+
+/** The value of one live entry of a map at this depth. A root has depth 1. */
+export function entryValue(entry: Y.Item, depth: number): JsonValue {
+  return contentValue(entry.content.getContent().at(-1), depth + 1, true);
 }
 
 /** Without `markup`, XML is reduced to its text. */

@@ -2,6 +2,7 @@
 import { ByteReader } from "./byte-reader.ts";
 import type { DeleteSet } from "./delete-set.ts";
 import type { FlatRanges } from "./ranges.ts";
+import { ascendingClients } from "./state-vector.ts";
 import { CLOCK_MAX } from "./update-limits.ts";
 import { GC, HAS_ORIGIN, HAS_RIGHT_ORIGIN, SKIP, UpdateReader } from "./update-reader.ts";
 
@@ -64,6 +65,33 @@ export function indexStructs(
     }
   }
   return byClient;
+}
+
+/** Like {@link indexStructs}, with one span for each section. */
+export function indexSpans(parts: readonly Uint8Array[]): StructsByClient | undefined {
+  return indexStructs(parts, new Map(), 0);
+}
+
+/**
+ * Visits the structs in the spans by descending client and ascending clock, each with a reader at its info byte. No
+ * struct is kept in memory, because there may be millions.
+ */
+export function forEachStruct(spans: StructsByClient, visit: (struct: StoredStruct, header: ByteReader) => void): void {
+  for (const client of ascendingClients(spans).reverse()) {
+    for (const span of spans.get(client)!) {
+      const { bytes } = span;
+      const reader = new UpdateReader(bytes, "YARROW_UPDATE_INVALID");
+      for (let { start, clock } = span; start < span.end;) {
+        reader.offset = start;
+        const length = reader.skipStruct(client, clock);
+        const { contentStart, offset: end } = reader;
+        reader.offset = start;
+        visit({ bytes, start, contentStart, end, client, clock, length, span: 0, fate: undefined }, reader);
+        start = end;
+        clock += length;
+      }
+    }
+  }
 }
 
 const EVERY_CLOCK: FlatRanges = [0, CLOCK_MAX];

@@ -6,6 +6,7 @@
  * 1. Every clock stays covered, so the state vector does not change.
  * 2. A deleted item keeps its header, because live items may name it as their origin. Only its content is dropped.
  * 3. An item in a deleted container becomes a GC struct, which also drops its map key.
+ * 4. Adjacent GC structs become one. So do deleted items that Yjs would split into the same items again.
  */
 import * as encoding from "lib0/encoding";
 import { decodeUtf8 } from "lib0/string";
@@ -15,12 +16,13 @@ import type { DeleteSet } from "./delete-set.ts";
 import { markImplicitDeletes } from "./implicit-deletes.ts";
 import { joinStructs } from "./join-structs.ts";
 import { joinTyping } from "./join-typing.ts";
+import { Layout, hasManyTombstones, mayHaveManyTombstones } from "./layout.ts";
 import { decodeDeletes, encodeDifference, mergeUpdates } from "./merge.ts";
 import type { FlatRanges } from "./ranges.ts";
 import { scanUpdate, type ScannedUpdate } from "./scan-update.ts";
 import { createSizedEncoder, writtenBytes } from "./sized-encoder.ts";
 import { ascendingClients, decodeStateVector } from "./state-vector.ts";
-import { SPARSE_ABOVE_BYTES, indexStructs, infoOf } from "./stored-structs.ts";
+import { SPARSE_ABOVE_BYTES, anchorOf, forEachStruct, indexSpans, indexStructs, infoOf } from "./stored-structs.ts";
 import type { StoredStruct } from "./stored-structs.ts";
 import { MERGED_LIMITS } from "./update-limits.ts";
 import {
@@ -39,7 +41,29 @@ const EMPTY_STATE_VECTOR = Uint8Array.of(0);
 /** A whole document as one update, for `show` and exports. */
 export function encodeCopy(parts: readonly Uint8Array[], deleteSet: Uint8Array, keepDeleted: boolean): Uint8Array {
   if (keepDeleted) return encodeDifference(parts, EMPTY_STATE_VECTOR, deleteSet);
-  return encodeWithoutDeleted(parts, EMPTY_STATE_VECTOR, deleteSet, Number.POSITIVE_INFINITY);
+  return (
+    encodeAmongTombstones(parts, deleteSet) ??
+    encodeWithoutDeleted(parts, EMPTY_STATE_VECTOR, deleteSet, Number.POSITIVE_INFINITY)
+  );
+}
+
+/** Finds the implicit deletions without an object for each struct. Undefined unless there are many tombstones. */
+function encodeAmongTombstones(parts: readonly Uint8Array[], deleteSet: Uint8Array): Uint8Array | undefined {
+  if (!mayHaveManyTombstones(parts)) return undefined;
+  const [spans, deletes] = [indexSpans(parts), decodeDeletes(deleteSet)];
+  if (spans === undefined) return encodeAmongTombstones([mergeUpdates(parts)], deleteSet);
+  const layout = hasManyTombstones(spans, deletes) ? Layout.of(spans, deletes) : undefined;
+  if (layout === undefined) return undefined;
+  const writer = new UpdateWriter(deletes, bytesOf(parts));
+  forEachStruct(spans, (struct) => {
+    struct.fate = layout.fateOf(layout.pieces.at(struct.client, struct.clock + struct.length - 1));
+    writer.add(struct);
+  });
+  return writer.finish(deleteSet);
+}
+
+function bytesOf(parts: readonly Uint8Array[]): number {
+  return parts.reduce((sum, { length }) => sum + length, 0);
 }
 
 /** Like {@link encodeDifference}, without deleted content. */
@@ -91,8 +115,7 @@ export function joinWithoutDeleted(
   const byClient = indexStructs(parts, deletes, sparseAboveBytes);
   if (byClient === undefined) return undefined;
   markImplicitDeletes(byClient, deletes);
-  const partBytes = parts.reduce((sum, { length }) => sum + length, 0);
-  const writer = new UpdateWriter(deletes, partBytes);
+  const writer = new UpdateWriter(deletes, bytesOf(parts));
   for (const client of ascendingClients(byClient).reverse())
     for (const struct of byClient.get(client)!) writer.add(struct);
   return writer.finish(deleteSet);
@@ -150,6 +173,10 @@ class UpdateWriter {
   #range = 0;
   #spanFirst: StoredStruct | undefined;
   #spanEnd = 0;
+  /** The length so far of the GC struct or deleted item whose header was written last. 0 if it is complete. */
+  #openLength = 0;
+  /** The struct with which that deleted item begins. Undefined for a GC struct. */
+  #openItem: StoredStruct | undefined;
 
   constructor(deletes: DeleteSet, expectedBytes: number) {
     this.#deletes = deletes;
@@ -160,10 +187,9 @@ class UpdateWriter {
     if (struct.client !== this.#client) this.#beginSection(struct);
     const { clock, length, fate } = struct;
     const kind = infoOf(struct) & CONTENT_KIND;
-    if (struct.span > 0 || kind === GC || kind === SKIP) return this.#keep(struct);
-    if (fate === "orphaned") return this.#writeGc(length);
-    if (kind === DELETED) return this.#keep(struct);
-    if (fate === "overwritten") return this.#writeDeleted(struct, 0, length);
+    if (struct.span > 0 || kind === SKIP) return this.#keep(struct);
+    if (kind === GC || fate === "orphaned") return this.#writeGc(length);
+    if (kind === DELETED || fate === "overwritten") return this.#writeDeleted(struct, 0, length);
     if (this.#nextDeleted(clock) >= clock + length) return this.#keep(struct);
     let content: ContentCutter | undefined;
     for (let from = 0, to = 0; from < length; from = to) {
@@ -223,18 +249,26 @@ class UpdateWriter {
   #flush(): void {
     if (this.#spanFirst !== undefined) copy(this.#encoder, this.#spanFirst.bytes, this.#spanFirst.start, this.#spanEnd);
     this.#spanFirst = undefined;
+    if (this.#openLength > 0) encoding.writeVarUint(this.#encoder, this.#openLength);
+    this.#openLength = 0;
+    this.#openItem = undefined;
   }
 
   #writeGc(length: number): void {
-    this.#flush();
-    this.#count++;
-    encoding.writeUint8(this.#encoder, GC);
-    encoding.writeVarUint(this.#encoder, length);
+    if (this.#openLength === 0 || this.#openItem !== undefined) {
+      this.#flush();
+      this.#count++;
+      encoding.writeUint8(this.#encoder, GC);
+    }
+    this.#openLength += length;
   }
 
   #writeDeleted(struct: StoredStruct, from: number, to: number): void {
-    this.#writeHeader(struct, from, DELETED);
-    encoding.writeVarUint(this.#encoder, to - from);
+    if (this.#openItem === undefined || !continues(this.#openItem, struct)) {
+      this.#writeHeader(struct, from, DELETED);
+      this.#openItem = struct;
+    }
+    this.#openLength += to - from;
   }
 
   #writeHeader(struct: StoredStruct, from: number, kind: number): void {
@@ -242,6 +276,28 @@ class UpdateWriter {
     this.#count++;
     writePieceHeader(this.#encoder, struct, from, kind);
   }
+}
+
+/** Whether an item has the preceding clock as its origin, and the same right origin as an earlier one. */
+function continues(earlier: StoredStruct, struct: StoredStruct): boolean {
+  const origin = (infoOf(struct) & HAS_ORIGIN) === 0 ? undefined : anchorOf(struct);
+  if (origin?.client !== struct.client || origin.clock !== struct.clock - 1) return false;
+  const length = rightOriginBytes(struct);
+  if (length !== rightOriginBytes(earlier)) return false;
+  for (let back = 1; back <= length; back++)
+    if (struct.bytes[struct.contentStart - back] !== earlier.bytes[earlier.contentStart - back]) return false;
+  return true;
+}
+
+/** The size of an item's right origin, with which its header ends. */
+function rightOriginBytes({
+  bytes,
+  start,
+  contentStart,
+}: Pick<StoredStruct, "bytes" | "start" | "contentStart">): number {
+  const info = bytes[start] as number;
+  if ((info & HAS_RIGHT_ORIGIN) === 0) return 0;
+  return contentStart - ((info & HAS_ORIGIN) === 0 ? start + 1 : afterNumber(bytes, afterNumber(bytes, start + 1)));
 }
 
 /**
@@ -259,13 +315,11 @@ export function writePieceHeader(
   if (from === 0) return copy(encoder, bytes, start + 1, contentStart);
   encoding.writeVarUint(encoder, client);
   encoding.writeVarUint(encoder, clock + from - 1);
-  if ((info & HAS_RIGHT_ORIGIN) === 0) return;
-  const rightOrigin = (info & HAS_ORIGIN) === 0 ? start + 1 : afterNumber(bytes, afterNumber(bytes, start + 1));
-  copy(encoder, bytes, rightOrigin, contentStart);
+  copy(encoder, bytes, contentStart - rightOriginBytes({ bytes, start, contentStart }), contentStart);
 }
 
 /** Writes the live pieces of a partly deleted string or list of values. Pieces must be requested in order. */
-class ContentCutter {
+export class ContentCutter {
   readonly #kind: number;
   readonly #reader: UpdateReader;
   /** Set for a string with non-ASCII characters, where clocks do not count bytes. */

@@ -95,7 +95,7 @@ function find(
 }
 
 /** Binary search for the last index in [first, end) that passes a test. Returns `first` if none does. */
-function lastWhere(first: number, end: number, passes: (index: number) => boolean): number {
+export function lastWhere(first: number, end: number, passes: (index: number) => boolean): number {
   let low = first;
   let high = end;
   while (high - low > 1) {

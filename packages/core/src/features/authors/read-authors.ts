@@ -1,6 +1,7 @@
 /** Answers `Peer.authors` from one snapshot of the store, in the worker thread. */
 import { YarrowError } from "@yarrow/protocol";
 import { loadDoc } from "@yarrow/replica";
+import { skipTombstones } from "@yarrow/replica/content";
 import type { ArrivalSequence, Store } from "@yarrow/replica";
 import type * as Y from "yjs";
 import type { AuthorsOptions, DocumentAuthors } from "../../api/authors.ts";
@@ -25,10 +26,16 @@ export function readAuthors(
     const authorshipIn = (scope: string): Authorship => resolveAttributions(attributionsIn(attributions, scope, fence));
     if (id !== undefined) {
       const version = readKnownVersion(store, name, id);
-      return { doc: loadDoc([version.update], NO_DELETES, { gc: true }), authorship: authorshipIn(scopeOf(version)) };
+      return {
+        doc: loadDoc(skipTombstones([version.update]), NO_DELETES, { gc: true }),
+        authorship: authorshipIn(scopeOf(version)),
+      };
     }
     const { parts, deleteSet, row } = readExisting(store, name);
-    return { doc: loadDoc(parts(), deleteSet(), { gc: true }), authorship: authorshipIn(String(row.incarnation)) };
+    return {
+      doc: loadDoc(skipTombstones(parts()), deleteSet(), { gc: true }),
+      authorship: authorshipIn(String(row.incarnation)),
+    };
   };
   const newer = load(options.version);
   const older = options.since === undefined ? undefined : load(options.since);

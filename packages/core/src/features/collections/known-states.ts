@@ -8,11 +8,13 @@ import { KNOWN_STATES_BYTES } from "@yarrow/client/wire";
 import type { Known } from "@yarrow/client/wire";
 import { MERGED_LIMITS, Ranges, contributionOf, decodeStateVector, encodeDeleteSet } from "@yarrow/replica";
 import { encodeDifference, encodeStateVector, scanUpdate } from "@yarrow/replica";
-import type { Contribution } from "@yarrow/replica";
 import { Recent } from "./recent.ts";
 
 /** A state's clocks, and the deletions that its delete set lists. */
-export type Extent = Pick<Contribution, "clocks" | "deletes">;
+export interface Extent {
+  readonly clocks: ReadonlyMap<number, number>;
+  readonly deletes: ReadonlyMap<number, Ranges>;
+}
 
 /** The memory of a cache entry besides its text. */
 const ENTRY_BYTES = 256;

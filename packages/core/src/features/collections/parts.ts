@@ -4,7 +4,6 @@ import type { UserLimits } from "../../auth/user-limits.ts";
 import type { PeerConflicts } from "../conflicts/peer-conflicts.ts";
 import type { Writer } from "../../documents/writer.ts";
 import type { TaskRunner } from "../../engine/tasks.ts";
-import type { WorkerPool } from "../../engine/worker-pool.ts";
 import type { StaleEditsPort } from "../../sessions/hand-over.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import type { ConflictCounts } from "./conflict-counts.ts";
@@ -14,7 +13,6 @@ export interface CollectionParts {
   readonly store: SqliteStore;
   readonly replica: Pick<Replica, "read" | "notYet" | "mayLag" | "refusal">;
   readonly clock: () => number;
-  readonly pool: WorkerPool;
   readonly tasks: TaskRunner;
   readonly counts: ConflictCounts;
   readonly large: LargeCollections;

@@ -2,65 +2,83 @@
  * Recognizes the usual edit of a device, which needs no search for conflicts: it sets fields to plain values, each on top
  * of the value that the peer has now. The write's base cannot tell this, because an update may join several edits with
  * changes that the device has received between them.
+ *
+ * The peer follows the fields of a large record from one such edit to the next. Neither the test nor the answer to a
+ * device then reads the whole record.
  */
+import { FOLLOWED_BYTES, FOLLOWED_EDITS_MAX, LOADED_BYTES_MIN, RECORD_INLINE_BYTES_MAX } from "@yarrow/client/wire";
 import { toHex } from "@yarrow/protocol";
-import { loadDoc, scanUpdate } from "@yarrow/replica";
-import * as Y from "yjs";
+import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
+import { PlainFields, readFieldEdit, summarizeFields } from "@yarrow/replica/content";
+import { withReadBudget } from "../../documents/read-budget.ts";
+import type { SqliteStore } from "../../store/sqlite-store.ts";
 import type { CollectionParts } from "./parts.ts";
+import { Recent } from "./recent.ts";
+import type { TASKS } from "./record-tasks.ts";
 
-/** A larger record is not loaded on the main thread, and so is searched. */
-const INLINE_BYTES_MAX = 4 * 1024;
+/** The fields of a record in the state of this row. */
+interface Fields {
+  readonly row: DocumentRow;
+  readonly fields: PlainFields;
+}
+
+const followed = new Recent<{ readonly fields: PlainFields; readonly through: ArrivalSequence }>(FOLLOWED_BYTES);
 
 /** The fingerprint of the present state if the edit hides nothing in it. Undefined if only a search can tell. */
-export function fingerprintIfPlain(
-  { store, replica, clock }: CollectionParts,
+export async function fingerprintIfPlain(
+  parts: CollectionParts,
   name: string,
-  edit: Uint8Array,
-): string | undefined {
-  const row = store.readDocument(name);
-  if (row === undefined || row.headBytes + row.tailBytes + edit.length > INLINE_BYTES_MAX) return undefined;
+  update: Uint8Array,
+): Promise<string | undefined> {
   try {
-    // Yjs may decode only what has been validated.
-    scanUpdate(edit);
-    const { parts, deleteSet } = replica.read(name, clock())!;
-    return setsOnlyFields(loadDoc(parts, deleteSet, { gc: false }), edit) ? toHex(row.fingerprint) : undefined;
+    const edit = readFieldEdit(update);
+    if (edit === undefined) return undefined;
+    await parts.synced();
+    const found =
+      followedFields(parts.store, name) ?? (await withReadBudget(parts.store, name, () => summarize(parts, name)));
+    return found?.fields.isPlain(edit) ? toHex(found.row.fingerprint) : undefined;
   } catch {
     // The write itself reports a malformed edit or a damaged document.
     return undefined;
   }
 }
 
-function setsOnlyFields(doc: Y.Doc, edit: Uint8Array): boolean {
-  const { structs, ds } = Y.decodeUpdate(edit);
-  const fields = new Set<Y.Item | string>();
-  let deleted = [...ds.clients.values()].flat().reduce((sum, { len }) => sum + len, 0);
-  for (const item of structs) {
-    if (!isPlainValue(item) || item.rightOrigin !== null) return false;
-    if (item.origin === null) {
-      if (!isNewField(doc, item)) return false;
-      fields.add(JSON.stringify([item.parent, item.parentSub]));
-    } else {
-      const old = storedAt(doc, item.origin);
-      if (!isPlainValue(old) || old.deleted || old.parentSub === null || !Y.isDeleted(ds, old.id)) return false;
-      fields.add(old);
-      deleted--;
-    }
-  }
-  return fields.size === structs.length && deleted === 0;
+/** The present fields of a record that has had only plain edits since they were summarized. */
+export function followedFields(store: SqliteStore, name: string): Fields | undefined {
+  const row = store.readDocument(name);
+  const known = row && followed.get(keyOf(store, row));
+  if (row === undefined || known === undefined) return undefined;
+  const { fields, through } = known;
+  followed.delete(keyOf(store, row));
+  if (row.quarantined || fields.edits.length >= FOLLOWED_EDITS_MAX) return undefined;
+  const rows = store.readLog(row.id, row.incarnation, through, FOLLOWED_EDITS_MAX - fields.edits.length);
+  const arePlain = rows.every(({ segments }) => segments?.every(({ update }) => fields.follow(update)));
+  return arePlain && fields.hasFingerprint(row.fingerprint) ? follow(store, { row, fields }) : undefined;
 }
 
-function isPlainValue(struct: Y.AbstractStruct | undefined): struct is Y.Item {
-  return struct instanceof Y.Item && struct.content instanceof Y.ContentAny && struct.length === 1;
+async function summarize(
+  { store, replica, clock, synced, tasks }: CollectionParts,
+  name: string,
+): Promise<Fields | undefined> {
+  await synced();
+  const [document, cluster] = [replica.read(name, clock()), store.readClusterId()];
+  if (document === undefined || cluster === undefined) return undefined;
+  const { row, parts, deleteSet } = document;
+  const bytes = row.headBytes + row.tailBytes;
+  const summary =
+    bytes <= RECORD_INLINE_BYTES_MAX
+      ? summarizeFields(parts, deleteSet)
+      : await tasks.of<typeof TASKS>("records")("summarizeFields", name, parts, deleteSet);
+  const found = summary && { row, fields: new PlainFields(summary, cluster) };
+  return found && bytes >= LOADED_BYTES_MIN ? follow(store, found) : found;
 }
 
-/** A decoded item names its parent by a root's name or by an id. */
-function isNewField(doc: Y.Doc, { parent, parentSub }: Y.Item): boolean {
-  if (parentSub === null) return false;
-  if (!(parent instanceof Y.ID)) return !doc.get(parent as unknown as string)._map.has(parentSub);
-  const map = storedAt(doc, parent);
-  return map?.deleted === false && map.content instanceof Y.ContentType && !map.content.type._map.has(parentSub);
+function follow(store: SqliteStore, found: Fields): Fields {
+  const { row, fields } = found;
+  followed.set(keyOf(store, row), { fields, through: row.lastSequence }, fields.byteSize);
+  return found;
 }
 
-function storedAt({ store }: Y.Doc, id: Y.ID): Y.Item | undefined {
-  return id.clock < Y.getState(store, id.client) ? Y.getItem(store, id) : undefined;
+function keyOf({ folder }: SqliteStore, { name, incarnation }: DocumentRow): string {
+  return `${folder}\0${incarnation}\0${name}`;
 }

@@ -3,14 +3,17 @@ import { hash } from "node:crypto";
 import { DIGEST_LENGTH, PULL_RECORDS, RECORD_BATCH_BYTES, RECORD_INLINE_BYTES_MAX } from "@yarrow/client/wire";
 import { RECORD_WHOLE_BYTES_MAX } from "@yarrow/client/wire";
 import type { Known, PeerRecord } from "@yarrow/client/wire";
-import { YarrowError, isAlive } from "@yarrow/protocol";
-import { encodeCopy, isLost, listVisible } from "@yarrow/replica";
+import { isAlive } from "@yarrow/protocol";
+import { encodeCopy, encodeDeleteSet, isLost, listVisible } from "@yarrow/replica";
 import type { DocumentRow, DocumentsQuery, ReplicaDocument } from "@yarrow/replica";
 import { nextTurn } from "../../base/background.ts";
 import { lostError } from "../../companions/read-stored.ts";
 import { covers, differenceFrom, extentOf, extentOfKnown, rememberServed, toBase64 } from "./known-states.ts";
+import type { Extent } from "./known-states.ts";
 import { withReadBudget } from "../../documents/read-budget.ts";
 import type { CollectionParts } from "./parts.ts";
+import { followedFields } from "./plain-edit.ts";
+import type { TASKS } from "./record-tasks.ts";
 
 /** How large records are sent: not at all, or as the difference from what the device has of each name. */
 export type Shortening = "announce" | ReadonlyMap<string, Known | undefined> | undefined;
@@ -75,6 +78,9 @@ async function readRecord(
   name: string,
   shortening: Shortening,
 ): Promise<PeerRecord | undefined> {
+  const known = shortening === "announce" ? undefined : extentOfKnown(name, shortening?.get(name));
+  const short = shortening === "announce" ? announceLarge(parts, name) : known && readPlainEdits(parts, name, known);
+  if (short !== undefined) return short;
   const document = parts.replica.read(name, parts.clock());
   if (document === undefined) return undefined;
   // A device that has the record finds its digest unmatched, and sends it.
@@ -82,23 +88,37 @@ async function readRecord(
   const { incarnation } = document.row;
   const record = { name, incarnation, digest: digestOf(document.row) };
   if (!isAlive(incarnation)) return record;
-  if (shortening === "announce" && storedBytes(document) > RECORD_INLINE_BYTES_MAX) return record;
   const state = await encodeState(parts, document);
   if (state.length <= RECORD_WHOLE_BYTES_MAX) return { ...record, state: toBase64(state) };
   if (shortening === "announce") return record;
-  const [extent, known] = [extentOf(state), extentOfKnown(name, shortening?.get(name))];
+  const extent = extentOf(state);
   rememberServed(name, record.digest, extent);
   if (known === undefined || !covers(extent, known)) return { ...record, state: toBase64(state) };
   return { ...record, difference: toBase64(differenceFrom(known, state, extent.deletes)) };
 }
 
+function announceLarge({ store }: CollectionParts, name: string): PeerRecord | undefined {
+  const row = store.readDocument(name);
+  if (row === undefined || isLost(row) || row.headBytes + row.tailBytes <= RECORD_INLINE_BYTES_MAX) return undefined;
+  return { name, incarnation: row.incarnation, digest: digestOf(row) };
+}
+
+/** The answer for a device that lacks only plain edits, which needs nothing else of the record. */
+function readPlainEdits({ store }: CollectionParts, name: string, known: Extent): PeerRecord | undefined {
+  const { row, fields } = followedFields(store, name) ?? {};
+  if (!row || !fields || !covers(known, fields.base) || !covers(fields.present, known)) return undefined;
+  const [digest, { deletes }] = [digestOf(row), fields.present];
+  const lacking = fields.edits.filter(({ contribution }) => !covers(known, contribution)).map(({ update }) => update);
+  const difference = differenceFrom(known, encodeCopy(lacking, encodeDeleteSet(deletes), false), deletes);
+  rememberServed(name, digest, fields.present);
+  return { name, incarnation: row.incarnation, digest, difference: toBase64(difference) };
+}
+
 /** Deleted content is always left out, so a user needs no right to history. */
-async function encodeState({ pool }: CollectionParts, document: ReplicaDocument): Promise<Uint8Array> {
-  const { parts, deleteSet } = document;
+async function encodeState({ tasks }: CollectionParts, document: ReplicaDocument): Promise<Uint8Array> {
+  const { row, parts, deleteSet } = document;
   if (storedBytes(document) <= RECORD_INLINE_BYTES_MAX) return encodeCopy(parts, deleteSet, false);
-  const result = await pool.run({ kind: "describe", parts, deleteSet, keepDeleted: false, as: undefined });
-  if (result.kind === "describe") return result.update;
-  throw new YarrowError("YARROW_DOCUMENT_QUARANTINED", result.kind === "failed" ? result.detail : "no content");
+  return tasks.of<typeof TASKS>("records")("encodeState", row.name, parts, deleteSet);
 }
 
 function storedBytes({ parts, deleteSet }: ReplicaDocument): number {

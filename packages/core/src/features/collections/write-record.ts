@@ -202,10 +202,10 @@ class RecordWrite {
     const { store, writer, synced } = this.#parts;
     const { name } = this.#write;
     const { user: principal, by, signal } = this.#writer;
+    const madeOn = sender.isSync ? undefined : await fingerprintIfPlain(this.#parts, name, update);
     await synced();
     const incarnation = incarnationOf(store, name);
     if (incarnation > target) return false;
-    const madeOn = sender.isSync ? undefined : fingerprintIfPlain(this.#parts, name, update);
     const wasSynced = sender.isSync && incarnation < target && this.#write.incarnation === target && this.#mayLag();
     const edit = {
       update,

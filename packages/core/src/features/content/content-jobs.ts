@@ -24,7 +24,7 @@ import { YarrowError, isAlive } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import { decodeFence, decodeStateVector, findState, isLost, mergeUpdates, readSince } from "@yarrow/replica";
 import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
-import { loadDoc } from "@yarrow/replica/content";
+import { loadDoc, skipTombstones } from "@yarrow/replica/content";
 import * as Y from "yjs";
 import { readRecorded, resolve } from "../conflicts/open-conflicts.ts";
 import { recordWrite } from "../conflicts/record-write.ts";
@@ -108,7 +108,7 @@ function valuesIn(value: unknown): number {
 
 function read(folder: string, name: string, { root, format, update, isBase }: ContentRead): RenderedContent {
   if (update !== undefined) {
-    const doc = load([update]);
+    const doc = load(isBase === true ? [update] : skipTombstones([update]));
     const later = (): Y.Doc => load(withSnapshot(folder, (store) => readCurrent(store, name)).parts);
     const rendered = isBase === true ? renderEarlier(doc, later, root, format) : renderRoot(doc, root, format);
     return { format, ...rendered, base: "", fingerprint: "" };
@@ -116,7 +116,7 @@ function read(folder: string, name: string, { root, format, update, isBase }: Co
   const current = withSnapshot(folder, (store) => readCurrent(store, name));
   if (!isAlive(current.incarnation)) throw new YarrowError("YARROW_DOCUMENT_NOT_FOUND", `there is no document ${name}`);
   if (current.isLost) throw lostError(name);
-  const rendered = renderRoot(load(current.parts), root, format);
+  const rendered = renderRoot(load(skipTombstones(current.parts)), root, format);
   return {
     format,
     ...rendered,

@@ -9,7 +9,7 @@
  *    rows were pruned before they were seen. It skips documents that are up to date, and resumes after an interruption.
  * 4. A document that cannot be projected is recorded with the reason and does not hold up the others.
  */
-import { ReadableDocument, isReservedName } from "@yarrow/replica/content";
+import { ReadableDocument, isReservedName, skipTombstones } from "@yarrow/replica/content";
 import type { ArrivalSequence, DocumentId, ReadableContent } from "@yarrow/replica";
 import { ServedNames } from "../../scopes/served-names.ts";
 import { formatCursor, parseCursor } from "../../documents/change-feed.ts";
@@ -17,6 +17,7 @@ import { OpenDocuments } from "./open-documents.ts";
 import type { OpenDocument } from "./open-documents.ts";
 import type { ProjectionError, ProjectionPosition, ProjectionTable } from "./projection-table.ts";
 import {
+  OPEN_BYTES_MAX,
   PASS_BYTES_MAX,
   PASS_DOCUMENTS_MAX,
   PASS_ROWS_MAX,
@@ -205,10 +206,12 @@ export class Projector {
     // Drop it first, so that a document left half-updated by an error is not reused.
     this.#open.drop(document.id);
     try {
-      const readable = open?.document ?? new ReadableDocument(parts);
+      // A document that is too large to stay open takes no later updates, and so needs no tombstones.
+      const staysOpen = document.bytes <= OPEN_BYTES_MAX;
+      const readable = open?.document ?? new ReadableDocument(staysOpen ? parts : skipTombstones(parts));
       if (open !== undefined) readable.apply(parts);
       const content = readable.read();
-      this.#open.keep(document, readable);
+      if (staysOpen) this.#open.keep(document, readable);
       const tooLarge =
         content.body.length > PROJECTED_BODY_LENGTH_MAX || content.text.length > PROJECTED_BODY_LENGTH_MAX;
       return tooLarge ? "too large" : content;

@@ -20,6 +20,7 @@ import type { Requests } from "../../engine/requests.ts";
 import type { ServedNames } from "../../scopes/served-names.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import { Gauge } from "./gauge.ts";
+import { TOMBSTONE_HINT } from "../../base/tombstone-hint.ts";
 import type { LimitUsage, Measurement, SizeChange } from "./gauge.ts";
 
 /** A document that uses this share of a limit is a problem in the status. */
@@ -248,6 +249,9 @@ export class LimitWatch {
       .map(([name, { warnings }]) => `${JSON.stringify(name)} (${warnings.map(({ limit }) => limit).join(", ")})`);
     const more = warned.length > NAMED_MAX ? " and others" : "";
     const detail = `at ${100 * WARNING_SHARE} % of a limit or more: ${named.join(", ")}${more}; \`yarrow top\` has the figures`;
-    problems.report("limit", detail);
+    const isLarge = warned.some(([, { warnings }]) =>
+      warnings.some(({ limit }) => limit === "size" || limit === "version-size"),
+    );
+    problems.report("limit", isLarge ? `${detail}. ${TOMBSTONE_HINT}` : detail);
   }
 }

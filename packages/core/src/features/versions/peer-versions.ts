@@ -6,6 +6,7 @@ import { randomBytes } from "node:crypto";
 import { YarrowError } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
 import type { Store } from "@yarrow/replica";
+import { TOMBSTONE_HINT } from "../../base/tombstone-hint.ts";
 import type { AuthorsOptions, DocumentAuthors } from "../../api/authors.ts";
 import type { PastDocument, PastOptions, RevertOptions, RevertResult } from "../../api/history.ts";
 import type { SaveVersionOptions, Version } from "../../api/versions.ts";
@@ -143,6 +144,7 @@ export class PeerVersions {
       throw new YarrowError(
         "YARROW_VERSION_LIMIT",
         `${name} has ${bytes} bytes; a version can have at most ${VERSION_BYTES_MAX}`,
+        { hint: TOMBSTONE_HINT },
       );
     }
     this.#saving.set(id, { name, bytes });

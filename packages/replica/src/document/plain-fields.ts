@@ -1,0 +1,165 @@
+/**
+ * Recognizes plain edits without loading their document. A plain edit sets fields to plain values, each under a new key or
+ * on top of the visible value, and deletes nothing else. It can therefore hide nothing.
+ */
+import { equalBytes } from "@yarrow/protocol";
+import type { ClusterId } from "@yarrow/protocol";
+import { contributionOf } from "./absorb.ts";
+import { decodeContribution, encodeClocksAndDeletes } from "./contribution.ts";
+import type { ClocksAndDeletes, Contribution } from "./contribution.ts";
+import { addRanges, countDeleted } from "./delete-set.ts";
+import { createFingerprintKey, toBytes } from "./fingerprint.ts";
+import { hashHeader } from "./implicit-deletes.ts";
+import { Lattice } from "./lattice.ts";
+import { Layout } from "./layout.ts";
+import { decodeDeletes } from "./merge.ts";
+import { Ranges } from "./ranges.ts";
+import { scanUpdate } from "./scan-update.ts";
+import { anchorOf, forEachStruct, hasOrigins, indexSpans, infoOf } from "./stored-structs.ts";
+import type { StoredStruct, StructId } from "./stored-structs.ts";
+import { ANY, CONTENT_KIND, HAS_ORIGIN, HAS_PARENT_KEY, TYPE } from "./update-reader.ts";
+
+/** Clocks by client, as [start, end, …]. */
+type Ids = Map<number, number[]>;
+
+/** What the test needs to know of a state. It has no content, and can pass between threads. */
+export interface FieldSummary {
+  /** The encoded clocks and deletions. */
+  readonly lattice: Uint8Array;
+  /** A hash of each key that was ever written, with its parent. A collision only makes an edit count as not plain. */
+  readonly keys: Int32Array;
+  /** The visible plain values of keys, and the visible shared types. */
+  readonly values: Ids;
+  readonly types: Ids;
+}
+
+/** An edit that is plain in some state. */
+export interface FieldEdit {
+  readonly update: Uint8Array;
+  readonly items: readonly StoredStruct[];
+  readonly contribution: Contribution;
+}
+
+/** A larger edit never counts as plain, which bounds the time for the test. */
+const EDIT_BYTES_MAX = 4 * 1024;
+
+/** Undefined unless the parts are a whole document. The delete set is encoded as in an update. */
+export function summarizeFields(parts: readonly Uint8Array[], deleteSet: Uint8Array): FieldSummary | undefined {
+  const [spans, deletes] = [indexSpans(parts), decodeDeletes(deleteSet)];
+  const layout = spans && Layout.of(spans, deletes);
+  if (spans === undefined || layout === undefined) return undefined;
+  const [keys, values, types, clocks]: [number[], Ids, Ids, Map<number, number>] = [
+    [],
+    new Map(),
+    new Map(),
+    new Map(),
+  ];
+  forEachStruct(spans, (struct) => {
+    const { client, clock, length } = struct;
+    clocks.set(client, clock + length);
+    if (!hasOrigins(struct)) keys.push(hashHeader(struct));
+    const piece = layout.pieces.at(client, clock);
+    if (length > 1 || !layout.isVisible(piece)) return;
+    const kind = infoOf(struct) & CONTENT_KIND;
+    if (kind === TYPE) append(types, struct);
+    else if (kind === ANY && layout.sequenceAt(piece)!.isKey) append(values, struct);
+  });
+  return { lattice: encodeClocksAndDeletes(clocks, deletes), keys: Int32Array.from(keys), values, types };
+}
+
+/** Undefined if the update is plain in no state. Errors: YARROW_UPDATE_INVALID. */
+export function readFieldEdit(update: Uint8Array): FieldEdit | undefined {
+  if (update.length > EDIT_BYTES_MAX) return undefined;
+  const contribution = contributionOf(scanUpdate(update));
+  const items: StoredStruct[] = [];
+  forEachStruct(indexSpans([update])!, (item) => items.push(item));
+  if (!items.every(isPlainValue) || new Set(items.map(hashHeader)).size < items.length) return undefined;
+  const replaced = items.filter(hasOrigins).map((item) => anchorOf(item)!);
+  const { deletes } = contribution;
+  const deletesOnlyThose = countDeleted(deletes) === replaced.length && replaced.every((id) => has(deletes, id));
+  return deletesOnlyThose ? { update, items, contribution } : undefined;
+}
+
+/** A summarized state, and the plain edits that have followed it. */
+export class PlainFields {
+  readonly base: ClocksAndDeletes;
+  readonly edits: FieldEdit[] = [];
+  readonly #lattice: Lattice;
+  readonly #keys: Int32Array;
+  readonly #newKeys = new Set<number>();
+  /** Those that the lattice lists as deleted have been replaced since. */
+  readonly #values: Map<number, Ranges>;
+  readonly #types: Map<number, Ranges>;
+
+  constructor({ lattice, keys, values, types }: FieldSummary, cluster: ClusterId) {
+    this.base = decodeContribution(lattice);
+    this.#lattice = Lattice.decode(lattice, createFingerprintKey(cluster));
+    [this.#keys, this.#values, this.#types] = [keys, rangesOf(values), rangesOf(types)];
+  }
+
+  get present(): ClocksAndDeletes {
+    return { clocks: this.#lattice.stateVector, deletes: this.#lattice.deletes };
+  }
+
+  /** Rough size in memory, in bytes. */
+  get byteSize(): number {
+    const edits = this.edits.reduce((sum, { update, items }) => sum + update.length + 1_000 + 150 * items.length, 0);
+    const ranges = [...this.#values.values(), ...this.#types.values()].reduce(
+      (sum, { size }) => sum + 100 + 20 * size,
+      0,
+    );
+    return 2 * this.#lattice.byteSize + this.#keys.byteLength + ranges + edits;
+  }
+
+  hasFingerprint(fingerprint: Uint8Array): boolean {
+    return equalBytes(toBytes(this.#lattice.fingerprint), fingerprint);
+  }
+
+  isPlain({ items }: FieldEdit): boolean {
+    return items.every((item) => {
+      const anchor = anchorOf(item);
+      if (hasOrigins(item)) return has(this.#values, anchor!) && !has(this.#lattice.deletes, anchor!);
+      const key = hashHeader(item);
+      return (anchor === undefined || has(this.#types, anchor)) && !this.#newKeys.has(key) && !this.#keys.includes(key);
+    });
+  }
+
+  /** Adds the document's next stored update. Returns false and changes nothing if that is not plain. */
+  follow(update: Uint8Array): boolean {
+    // The update may be a view of a much larger buffer.
+    const edit = update.length > EDIT_BYTES_MAX ? undefined : readFieldEdit(new Uint8Array(update));
+    if (edit === undefined || !this.isPlain(edit)) return false;
+    // After a missing or repeated update, the clocks could still end up right.
+    const { stateVector } = this.#lattice;
+    const firsts = edit.items.filter(({ client }, at) => client !== edit.items[at - 1]?.client);
+    if (firsts.some(({ client, clock }) => clock !== (stateVector.get(client) ?? 0))) return false;
+    for (const item of edit.items) {
+      if (!hasOrigins(item)) this.#newKeys.add(hashHeader(item));
+      addRanges(this.#values, item.client, Ranges.from([item.clock, item.clock + 1]));
+    }
+    this.#lattice.join(edit.contribution);
+    this.edits.push(edit);
+    return true;
+  }
+}
+
+/** `Y.mergeUpdates` drops the flag for a key from items that have an origin. */
+function isPlainValue(item: StoredStruct): boolean {
+  const info = infoOf(item);
+  return item.length === 1 && (info === (ANY | HAS_PARENT_KEY) || (info & ~HAS_PARENT_KEY) === (ANY | HAS_ORIGIN));
+}
+
+function append(ids: Ids, { client, clock }: StructId): void {
+  const own = ids.get(client);
+  if (own === undefined) ids.set(client, [clock, clock + 1]);
+  else if (own.at(-1) === clock) own[own.length - 1] = clock + 1;
+  else own.push(clock, clock + 1);
+}
+
+function rangesOf(ids: Ids): Map<number, Ranges> {
+  return new Map([...ids].map(([client, flat]) => [client, Ranges.from(flat)]));
+}
+
+function has(ids: ReadonlyMap<number, Ranges>, { client, clock }: StructId): boolean {
+  return ids.get(client)?.contains(clock, clock + 1) === true;
+}
