@@ -14,11 +14,13 @@ import fs from "node:fs";
 import path from "node:path";
 import Database from "better-sqlite3";
 import { YarrowError } from "@yarrow/protocol";
+import { messageOf } from "../base/error-message.ts";
 import { removeSync, renameSync } from "../base/held-files.ts";
 import { BACKUP_WAL_BYTES_MAX } from "../base/limits.ts";
 import { performance } from "../base/performance.ts";
 import { FREE_BYTES_MIN, readFreeBytes } from "../store/boot-check.ts";
 import { CHECKPOINT_PAGES } from "../store/connection.ts";
+import { mayBeDamage, translateError } from "../store/sqlite-error.ts";
 import { syncSnapshot } from "../store/sync-file.ts";
 import { LAST_SEQUENCE } from "../store/totals.ts";
 import { readKeysForBackup } from "../members/auth-keys.ts";
@@ -60,7 +62,9 @@ export async function writeBackup(job: WriteBackup, report: Report): Promise<Bac
   const partial = `${file}.${randomBytes(4).toString("hex")}.partial`;
   try {
     createPrivateFile(partial);
-    const { takenMs, pageBytes } = await copyDatabase(job, partial, report);
+    const { takenMs, pageBytes } = await copyDatabase(job, partial, report).catch((error: unknown) => {
+      throw explainSource(error, job.folder);
+    });
     const manifest = seal(
       partial,
       { takenMs, pageBytes, order: job.order, signInKeys: readKeysForBackup(job.folder) },
@@ -221,6 +225,19 @@ function assertWal(file: string): void {
   throw new YarrowError("YARROW_BACKUP_FAILED", `${file} has grown to ${bytes} bytes while the backup was taken`, {
     hint: "Raise the backup's rate limit, or run it when there are fewer writes.",
   });
+}
+
+/** The copy reads only the source, so a failed read is not the destination's fault. */
+function explainSource(error: unknown, folder: string): unknown {
+  if (!mayBeDamage(translateError(error, folder))) return error;
+  return new YarrowError(
+    "YARROW_BACKUP_FAILED",
+    `the backup could not read ${databaseFile(folder)}: ${messageOf(error)}`,
+    {
+      cause: error,
+      hint: "Check the disk of the data folder, and try again. If the error stays, stop the peer and run `yarrow repair`.",
+    },
+  );
 }
 
 function explain(error: unknown, file: string): unknown {

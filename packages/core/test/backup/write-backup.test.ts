@@ -230,3 +230,14 @@ it("[BAK20] a backup to another disk is complete although the peer's disk has no
   expect(verify(file).documents.alive).toBe(40);
   store.close();
 });
+
+it("a backup that cannot read its source names the source", async () => {
+  const [folder, target] = [makeTemporaryFolder(), makeTemporaryFolder()];
+  openFilled(folder).close();
+  flip(join(folder, "yarrow.db"), 0);
+  await expect(backUp(folder, join(target, "a.backup"))).rejects.toMatchObject({
+    code: "YARROW_BACKUP_FAILED",
+    message: expect.stringContaining(`could not read ${join(folder, "yarrow.db")}`),
+  });
+  expect(readdirSync(target)).toEqual([]);
+});
