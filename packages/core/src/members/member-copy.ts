@@ -13,11 +13,11 @@ import { removeSync } from "../base/held-files.ts";
 import type { LogLine } from "../base/log.ts";
 import { createPrivateFolder, replaceFile } from "../base/private-file.ts";
 import { WITHDRAWN_FILE } from "./auth-keys.ts";
-import { MEMBER_FILE, readMemberFile } from "./member-file.ts";
+import { CHECKED_FILE, MEMBER_FILE, readMemberFile } from "./member-file.ts";
 
 const PEER_FILE = "peer-id";
-/** The list comes last, so that it is never there without the keys that it must no longer trust. */
-const FILES = [WITHDRAWN_FILE, MEMBER_FILE];
+/** The list follows the keys that it must no longer trust, so that it is never there without them. */
+const FILES = [WITHDRAWN_FILE, MEMBER_FILE, CHECKED_FILE];
 
 export interface MemberCopy {
   /** The space's folder. The caller holds its lock. */

@@ -5,20 +5,22 @@
  *
  * Damage stops the peer, because a lost line may be an expulsion, a used invitation or a key that requires
  * authentication. The first line has its own checksum, and the second has that of all others except the address. Earlier
- * releases accept no other first line, so a file that is cut exactly after it reads as their list without members.
+ * releases accept no other first line, so a file that is cut exactly after it looks like their list without members. A
+ * second, empty file tells the two apart.
  */
 import fs from "node:fs";
 import path from "node:path";
 import zlib from "node:zlib";
 import { normalPeerAddress, YarrowError } from "@yarrow/protocol";
 import type { ClusterId } from "@yarrow/protocol";
-import { replaceFile } from "../base/private-file.ts";
+import { createDataFile, replaceFile } from "../base/private-file.ts";
 import { checkLines, withChecksum } from "./checked-lines.ts";
 import { MemberList, MEMBERS_MAX } from "./member-list.ts";
 import type { Owned } from "./member-list.ts";
 import { formatKey, parseKey } from "./public-key.ts";
 
 export const MEMBER_FILE = "members";
+export const CHECKED_FILE = "members-checked";
 const FIRST_WORDS = "yarrow members 1";
 /** Far more than the largest valid file. */
 const FILE_BYTES_MAX = MEMBERS_MAX * 1_024;
@@ -73,6 +75,7 @@ export function readMemberFile(folder: string): MemberFile | undefined {
   }
   const isChecked = checked !== undefined;
   if (!isChecked && (damaged > 0 || rest.at(-1) !== "")) throw damagedMembers(folder);
+  if (lines.length === 1 && !isChecked && fs.existsSync(path.join(folder, CHECKED_FILE))) throw damagedMembers(folder);
   return { list, used, application, signInKeys, inviter, isChecked, damaged };
 }
 
@@ -95,6 +98,7 @@ export function writeMemberFile(folder: string, { list, used, application, signI
   const checked = withChecksum([...statements, ...invitations, ...own, ...keys]);
   const text = [firstLine(list.owned), ...checked, ...address, ""].join("\n");
   replaceFile(path.join(folder, MEMBER_FILE), text);
+  createDataFile(path.join(folder, CHECKED_FILE));
 }
 
 function firstLine({ cluster, owner }: Owned): string {

@@ -45,9 +45,7 @@ function unnoticed(folder, name, damage) {
 
 test.each(Object.keys(DAMAGE))("%s in a file that decides about access is harmless or reported", (kind) => {
   const folder = invitedFolder();
-  // The first line alone is a valid file of an earlier release.
-  const valid = kind === "a lost end" ? [fs.readFileSync(join(folder, "members")).indexOf("\n") + 1] : [];
-  expect(unnoticed(folder, "members", DAMAGE[kind])).toEqual(valid);
+  expect(unnoticed(folder, "members", DAMAGE[kind])).toEqual([]);
   expect(unnoticed(invitedFolder(), "sign-in-withdrawn", DAMAGE[kind])).toEqual([]);
 });
 
@@ -56,6 +54,13 @@ test.each(["members", "sign-in-withdrawn"])("%s of an earlier release is valid, 
   removeChecksum(join(folder, name));
   expect(readSignInKeys(folder)).toEqual(["es256:new"]);
   expect(unnoticed(folder, name, zeroEnd)).toEqual([]);
+});
+
+test("an earlier release's list without members is valid", () => {
+  const folder = temporaryFolder();
+  const [first] = fs.readFileSync(join(invitedFolder(), "members"), "utf8").split("\n");
+  fs.writeFileSync(join(folder, "members"), `${first}\n`);
+  expect(readMemberFile(folder)).toMatchObject({ isChecked: false, signInKeys: [] });
 });
 
 test("a start adds the checksums to the files of an earlier release", async () => {
