@@ -63,7 +63,7 @@ export { wholeDocument } from "./catalog/whole-document.ts";
 export { decodeFence, encodeFence } from "./document/fence.ts";
 export type { Ending } from "./document/fence-marks.ts";
 export type { Origin } from "./document/origins.ts";
-export { beganWith, isOriginMark, originMark, originsAt, originsOf } from "./document/origins.ts";
+export { beganWith, erasedCreators, isOriginMark, originMark, originsAt, originsOf } from "./document/origins.ts";
 export { withoutContainers } from "./document/container-ids.ts";
 export { showCommonHistory } from "./document/seed.ts";
 export {

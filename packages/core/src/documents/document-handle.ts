@@ -92,6 +92,8 @@ export class LiveDocument implements DocumentHandle {
   readonly #listeners = new Set<(reason: Error) => void>();
   readonly #yjs: YjsModule;
   #doc: Y.Doc;
+  /** The client id that the handle has chosen. An application may set another to write a template. */
+  #client = 0;
   #incarnation: Incarnation = 0;
   #state: HandleState = "opening";
   #subscriber: SubscriberId;
@@ -285,7 +287,7 @@ export class LiveDocument implements DocumentHandle {
   #createDoc(): Y.Doc {
     const yjs = this.#yjs;
     const doc = new yjs.Doc();
-    doc.clientID = randomClientId();
+    doc.clientID = this.#client = randomClientId();
     doc.on("beforeTransaction", (transaction) => refuseForeign(yjs, doc, transaction));
     doc.on("update", (update: Uint8Array, origin: unknown) => {
       if (origin !== this && !this.#isCleanup(update)) this.#edit(update);
@@ -310,7 +312,16 @@ export class LiveDocument implements DocumentHandle {
   }
 
   #submit(update: Uint8Array): void {
-    this.#host.submit({ type: "edit", subscriber: this.#subscriber, update, by: this.#by, principal: this.#principal });
+    const { clients } = this.#doc.store;
+    const ownClient = clients.size === 1 && clients.has(this.#client) ? this.#client : undefined;
+    this.#host.submit({
+      type: "edit",
+      ownClient,
+      subscriber: this.#subscriber,
+      update,
+      by: this.#by,
+      principal: this.#principal,
+    });
   }
 
   #attach(): SubscriberId {

@@ -88,3 +88,19 @@ it("[LIN12] renames, erasures and removals of versions are right in any order of
   );
   expect(await deliverInOrders(scenes, SEED)).toEqual([]);
 });
+
+it("[LIN14] an erasure follows or reports the rename of a copy that a stock provider has brought", LONG, async () => {
+  const random = new Random(SEED);
+  const bring = "B: bring the stock tab of a";
+  const typedSeed = ["A: seed a", "A: open a", "A: bring the stock tab of a"];
+  const scenes = [SHARED, typedSeed]
+    .flatMap((creation) => [
+      { operation: [...creation, bring, "A: rename a b"], between: ["B: erase a"] },
+      { operation: [...creation, bring, "B: rename a b", "A: erase a"], between: [] },
+      { operation: [...creation, bring, "B: rename a b", "A: delete a", "A: erase a"], between: [] },
+    ])
+    .flatMap((scene) =>
+      Array.from({ length: SAMPLE }, () => ({ ...scene, before: [], order: Math.floor(random.next() * 2 ** 32) })),
+    );
+  expect(await deliverInOrders(scenes, SEED)).toEqual([]);
+});

@@ -4,6 +4,7 @@
  */
 import { MESSAGE_SYNCED_BEFORE } from "@yarrow/client/wire";
 import { RESERVED_PREFIX, documentKey } from "@yarrow/replica";
+import { Awareness, encodeAwarenessUpdate } from "y-protocols/awareness";
 import * as Y from "yjs";
 import { LINEAGE_PREFIX, ownerKeyOf } from "../../src/companions/records.ts";
 import { RawClient, syncFrame } from "../raw-clients.ts";
@@ -19,6 +20,13 @@ const LETTERS = ["a", "b", "c", "d"];
 const RANDOM_DELIVERIES = 8;
 const EXPECTED = /^YARROW_(DOCUMENT_(NOT_FOUND|EXISTS|DELETED)|VERSION_NOT_FOUND)$/;
 
+function awarenessFrameOf(doc) {
+  const awareness = new Awareness(doc);
+  const state = encodeAwarenessUpdate(awareness, [doc.clientID]);
+  awareness.destroy();
+  return Uint8Array.of(1, state.length, ...state);
+}
+
 class Lane {
   trace = [];
   violations = [];
@@ -28,6 +36,8 @@ class Lane {
   tabs = new Map();
   /** Whether their document has been erased. */
   hasEnded = false;
+  /** A stock tab has made a second document. Its edits stay under the old name, and it gets no new one (LIN10). */
+  isSplit = false;
 
   constructor(scene, index, sites, ledger, random) {
     Object.assign(this, { scene, index, sites, ledger, random });
@@ -43,6 +53,7 @@ class Lane {
     this.trace.push(step);
     if (action === "open") return this.#open(peer, name);
     if (action === "bring the tab of") return this.#bring(peer, name);
+    if (action === "bring the stock tab of") return this.#bring(peer, name, { isStock: true });
     if (action === "seed") return peer.write(name, "Title ", { format: "text", root: "text" });
     if (action === "erase") return this.#erase(peer, name);
     if (action === "type" && !(await textAt(peer, name))) return;
@@ -57,7 +68,7 @@ class Lane {
 
   /** No peer may tell the tab of a document that was only renamed that it is deleted, or let it wait for ever. */
   async lookUp({ isFinal = false } = {}) {
-    for (const [name, doc] of this.hasEnded ? [] : this.tabs) {
+    for (const [name, doc] of this.hasEnded || this.isSplit ? [] : this.tabs) {
       for (const { peer, label } of this.sites.all) {
         const { to, pending } = await peer.renamedTo(name, { clients: [...doc.store.clients.keys()] });
         // A document that is back under its name has not ended, so that answer stays pending.
@@ -93,15 +104,16 @@ class Lane {
     Y.applyUpdate(this.tabs.get(name), Y.encodeStateAsUpdate(handle.doc));
   }
 
-  /** The tab fails over with a new word, and says what Yarrow's client says. */
-  async #bring(peer, name) {
+  /** The tab fails over with a new word, and says what Yarrow's client says, or only its id like a stock provider. */
+  async #bring(peer, name, { isStock = false } = {}) {
+    this.isSplit ||= isStock && peer.documents({ prefix: name }).length === 0;
     const [doc, word] = [this.tabs.get(name), this.ledger.newWord(undefined, this.index)];
     doc.getText("text").insert(0, `${word} `);
-    const tab = await RawClient.atPath(peer.url, `${encodeURIComponent(name)}?client=yarrow`);
+    const tab = await RawClient.atPath(peer.url, encodeURIComponent(name) + (isStock ? "" : "?client=yarrow"));
     let close;
     void tab.closed.then((closed) => (close = closed));
     tab.send(syncFrame(0, Y.encodeStateVector(doc)));
-    tab.send(Uint8Array.of(MESSAGE_SYNCED_BEFORE));
+    tab.send(isStock ? awarenessFrameOf(doc) : Uint8Array.of(MESSAGE_SYNCED_BEFORE));
     const isEchoed = () => tab.received.some((frame) => frame.includes(word));
     let answered = 0;
     await waitUntil("the tab has an answer", () => {
@@ -127,7 +139,8 @@ class Lane {
       for (const word of words) word.isErased = true;
     }
     // Edits that could not be forwarded yet are erased with their name.
-    if (wasAlive || report === undefined) for (const word of words) word.isRemoved ||= !word.authors.has("A");
+    if (wasAlive || this.isSplit || report === undefined)
+      for (const word of words) word.isRemoved ||= !word.authors.has("A");
   }
 }
 

@@ -28,6 +28,7 @@ const SUBJECTS = {
   loaded: 9,
   brought: 10,
   lost: 11,
+  erased: 12,
 } as const;
 /** A summary mark is one of these many ids, from the same number upwards. Nearly all client ids are larger. */
 const SUMMARIES = 2 ** 26;
@@ -90,6 +91,11 @@ export function nextLossMark(fence: ReadonlySet<number>, incarnation: Incarnatio
 
 export function isMarkedLost(fence: ReadonlySet<number>, incarnation: Incarnation): boolean {
   return nextLossMark(fence, incarnation) % 2 === 1;
+}
+
+/** Says that an erased state of this incarnation had edits of this client. */
+export function erasedMark(incarnation: Incarnation, client: number): number {
+  return markOf(SUBJECTS.erased, incarnation, client);
 }
 
 /** Says that this origin is a load from the application. The value is a hash of the writers that were loaded. */

@@ -11,7 +11,7 @@
 import { isAlive, lastErasure } from "@yarrow/protocol";
 import type { Incarnation, PeerId, ProcessId } from "@yarrow/protocol";
 import { withoutContainers } from "./container-ids.ts";
-import { foreignMark, hashOf, loadedMark } from "./fence-marks.ts";
+import { erasedMark, foreignMark, hashOf, loadedMark } from "./fence-marks.ts";
 import { isReservedName } from "./reserved-names.ts";
 import type { ScannedUpdate } from "./scan-update.ts";
 
@@ -37,8 +37,7 @@ export function creationMarks(
   if (isReservedName(name)) return [];
   const creation = hashOf(incarnation, hashOfText(`${processId} ${name}`)) % CREATIONS;
   const clients = first.sections.map(({ client }) => client);
-  if (own && clients.includes(own))
-    return [originMark(incarnation, (own % TAGS) * CREATIONS + (hashOf(own) % CREATIONS))];
+  if (own && clients.includes(own)) return [originMark(incarnation, ownOrigin(own))];
   const writers = withoutContainers(clients);
   const origin = ((writers[0] ?? clients[0] ?? 0) % TAGS) * CREATIONS + creation;
   return [originMark(incarnation, origin), ...(isLoaded ? [loadedMark(origin, writers)] : [])];
@@ -100,6 +99,22 @@ export function lateForeignMarks(
 export function originsAt(peerId: PeerId, fence: ReadonlySet<number>, incarnation: Incarnation): Origin[] {
   const peer = hashOfText(peerId);
   return originsOf(fence, incarnation).filter((origin) => !fence.has(foreignMark(incarnation, peer, origin)));
+}
+
+/**
+ * The writers of an erased state that have created one of these origins with an edit of their own. Their ids are
+ * therefore not those of a template.
+ */
+export function erasedCreators(
+  fence: ReadonlySet<number>,
+  incarnation: Incarnation,
+  origins: readonly Origin[],
+): number[] {
+  return [...fence].filter((id) => origins.includes(ownOrigin(id)) && fence.has(erasedMark(incarnation, id)));
+}
+
+function ownOrigin(client: number): Origin {
+  return (client % TAGS) * CREATIONS + (hashOf(client) % CREATIONS);
 }
 
 function hashOfText(text: string): number {

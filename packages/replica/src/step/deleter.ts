@@ -1,7 +1,9 @@
 /** Stages the deletions and erasures that are requested on this replica. */
 import { ERASURE_STEP, lastErasure } from "@yarrow/protocol";
 import type { Catalog } from "../catalog/catalog.ts";
-import { endingMarks, isFenceFull, summaryMark } from "../document/fence-marks.ts";
+import type { Entry } from "../catalog/entry.ts";
+import { endingMarks, endingOf, erasedMark, isFenceFull, readSeen, summaryMark } from "../document/fence-marks.ts";
+import { isReservedName } from "../document/reserved-names.ts";
 import type { Deleted } from "../effect.ts";
 import type { DeleteDocument } from "../event.ts";
 import type { WriteChecker } from "../rules/write-checker.ts";
@@ -31,6 +33,7 @@ export function stageDeletion(
   const staged = catalog.staged(entry);
   const next = forGood === true ? lastErasure(incarnation) + ERASURE_STEP : incarnation + 1;
   const clocks = entry.lattice.stateVector;
+  if (forGood === true) catalog.joinFence(staged, erasedMarks(entry));
   catalog.move(staged, next, ending === undefined ? [] : endingMarks(incarnation, ending, clocks));
   if (ending !== undefined && isFenceFull(entry.fence)) catalog.joinFence(staged, [summaryMark(incarnation, clocks)]);
   staged.announce = true;
@@ -46,4 +49,13 @@ export function stageRecords(catalog: Catalog, names: readonly string[], marks: 
     else catalog.joinFence(staged, marks);
     if (staged.dirty) staged.imported = staged.announce = true;
   }
+}
+
+/** The writers of the last state, by which an erasure recognizes a copy that another site has renamed. */
+function erasedMarks({ name, alive, incarnation, lattice, fence }: Entry): number[] {
+  if (isReservedName(name)) return [];
+  if (alive) return [...lattice.stateVector.keys()].map((client) => erasedMark(incarnation, client));
+  if (endingOf(fence, incarnation - 1) !== "deleted") return [];
+  const seenClock = readSeen(fence, incarnation - 1);
+  return [...fence].filter((id) => seenClock(id) > 0).map((client) => erasedMark(incarnation - 1, client));
 }

@@ -1,7 +1,7 @@
 /** Follows the renames of an incarnation to the places where its content belongs now. */
 import { ERASURE_STEP, lastErasure } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
-import { broughtMark, endingOf, originsOf, readSeen, withoutContainers } from "@yarrow/replica";
+import { broughtMark, endingOf, erasedCreators, originsOf, readSeen, withoutContainers } from "@yarrow/replica";
 import type { Origin } from "@yarrow/replica";
 import {
   NO_LINEAGE,
@@ -104,6 +104,19 @@ export class LineageReader {
     const { fence, origins } = this.#read(name);
     if (!origins.has(incarnation)) origins.set(incarnation, originsOf(fence, incarnation));
     return origins.get(incarnation)!;
+  }
+
+  /**
+   * Whether a rename took along an erased document with these origins. Undefined while the evidence has not reached this
+   * peer. A stock provider that fails over gives its document a second origin, but both states keep a creator's edits.
+   */
+  carriesErased(source: NamedIncarnation, target: NamedIncarnation, origins: readonly Origin[]): boolean | undefined {
+    const renamed = this.originsOf(target);
+    if (overlap(origins, renamed)) return true;
+    const creators = erasedCreators(this.#read(source.name).fence, source.incarnation, [...origins, ...renamed]);
+    if (creators.length === 0) return false;
+    const begun = this.#store.readDocument(begunRecord(source, target));
+    return begun && creators.map(readSeen(fenceOf(begun), target.incarnation)).some((clock) => clock > 0);
   }
 
   /** An incarnation that was not renamed is its own destination. Ask for later incarnations first. */

@@ -6,7 +6,6 @@ import { NO_LINEAGE, erasedRecords, fenceOf, sparedRecord } from "../../companio
 import type { NamedIncarnation, RecordStore } from "../../companions/records.ts";
 import type { Reach } from "../../documents/erasures.ts";
 import { LineageReader, idOf } from "./destinations.ts";
-import { overlap } from "./identity.ts";
 
 /** The latest incarnations of a name whose concurrent renames an erasure undoes. Each needs one record. */
 const INCARNATIONS_MAX = 100;
@@ -43,10 +42,13 @@ export function reachOf(store: RecordStore, name: string): Reach {
   const earlier = renamed.filter((place) => place.name !== name).flatMap((place) => carriedBy(store, reader, place));
   const erased = [...renamed, ...earlier];
   const ids = new Set(erased.map(idOf));
+  let lacksEvidence = false;
   const spared = (place: NamedIncarnation): NamedIncarnation[] => {
     const { begun, to, erased: reach } = reader.lineageOf(place);
     const targets = reach === "all" ? [] : [...begun, ...to].filter((target) => !ids.has(idOf(target)));
-    return targets.filter((target) => overlap(originsOf(place), reader.originsOf(target)));
+    const carries = targets.map((target) => reader.carriesErased(place, target, originsOf(place)));
+    lacksEvidence ||= carries.includes(undefined);
+    return targets.filter((_target, index) => carries[index]);
   };
   const destinations = [...own, ...erased]
     .sort((left, right) => right.incarnation - left.incarnation)
@@ -68,7 +70,9 @@ export function reachOf(store: RecordStore, name: string): Reach {
     former: erased.filter((place) => place.name !== name),
     renamedTo: [...new Set(living.filter((place) => !ids.has(idOf(place))).map((place) => place.name))].sort(),
     isIncomplete:
-      unnamed.length > 0 || destinations.some(({ isIncomplete, cycle }) => isIncomplete || cycle !== undefined),
+      lacksEvidence ||
+      unnamed.length > 0 ||
+      destinations.some(({ isIncomplete, cycle }) => isIncomplete || cycle !== undefined),
   };
 }
 

@@ -14,15 +14,15 @@ export function planErasures(planning: Planning, versions: readonly HeldVersion[
   const { store, reader, row, lineages, plan } = planning;
   for (const [incarnation, { erasures, begun, to, from }] of lineages) {
     if (erasures.length === 0) continue;
+    const place = { name: row.name, incarnation };
     for (const { reach, origins } of erasures) {
       for (const source of from) spread(planning, source, { reach: "only", origins });
       for (const target of reach === "all" ? [...begun, ...to] : []) {
-        const renamed = reader.originsOf(target);
-        if (incarnationOf(store, target.name) < target.incarnation) plan.waits = true;
-        else if (overlap(origins, renamed)) spread(planning, target, { reach, origins: renamed });
+        const carries = reader.carriesErased(place, target, origins);
+        if (carries === undefined || incarnationOf(store, target.name) < target.incarnation) plan.waits = true;
+        else if (carries) spread(planning, target, { reach, origins: reader.originsOf(target) });
       }
     }
-    const place = { name: row.name, incarnation };
     if (row.incarnation < incarnation) plan.waits = true;
     else if (reader.following(ownIdentity(store, place)).lineageOf(place).erased === undefined) continue;
     else if (row.incarnation === incarnation) plan.writes.push({ name: row.name, incarnation: incarnation + 1 });

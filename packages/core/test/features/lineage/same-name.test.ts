@@ -285,3 +285,17 @@ it("[LIN10] an export has no origins", async () => {
   await append(await startPeer({ data }), "a", "text");
   expect([...exportStates(data)].map(({ state }) => state.fence)).toEqual([[]]);
 });
+
+it("[LIN14] an erasure spares a document that shares a template with it, but not its creator", LONG, async () => {
+  const { sites, heal } = await startSites(2);
+  const [here, there] = sites;
+  await cut(there);
+  for (const peer of sites) {
+    await append(peer, "untitled", "Title.");
+    await peer.importUpdate("untitled", TEMPLATE);
+  }
+  await there.rename("untitled", "board");
+  await here.erase("untitled");
+  await heal();
+  expect(await textOf(here, "board")).toBe("Title.Title.");
+});
