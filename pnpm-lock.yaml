@@ -185,6 +185,9 @@ importers:
       yjs:
         specifier: 'catalog:'
         version: 13.6.33
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
     devDependencies:
       '@hocuspocus/server':
         specifier: 4.8.0

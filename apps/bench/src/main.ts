@@ -37,6 +37,7 @@ import { SPACES_ROWS, type SpacesOptions, runSpaces } from "./spaces/spaces.ts";
 import { runStart } from "./start.ts";
 import { watchStolenTime } from "./stolen-time.ts";
 import { stormResult } from "./storm/judge.ts";
+import { type RulesOptions, runRules } from "./rules.ts";
 import { runStorm } from "./storm/storm.ts";
 import { type StreamOptions, runStream } from "./stream.ts";
 import { readTrace } from "./trace-format.ts";
@@ -242,6 +243,14 @@ program
   .option("--runs <n>", "number of rounds", count, 4)
   .action(async (chosen: StrangersOptions) => {
     await conclude("strangers", (progress) => runStrangers({ ...chosen, progress }));
+  });
+
+program
+  .command("rules")
+  .description("measure the processor time that validation rules add to patches and to drags on a whiteboard")
+  .option("--writes <n>", "writes in each round", positive, 500)
+  .action(async (options: Omit<RulesOptions, "progress">) => {
+    await conclude("rules", (progress) => runRules({ ...options, progress }));
   });
 
 program

@@ -24,6 +24,14 @@ export function preciseProcessorMs(pid: number): number {
   return readdirSync(`/proc/${pid}/task`).reduce((sum, thread) => sum + Number.parseInt(read(thread), 10) / 1e6, 0);
 }
 
+/** Counts all threads of this process. */
+export async function processorMs(work: () => Promise<unknown>): Promise<number> {
+  const before = process.cpuUsage();
+  await work();
+  const { user, system } = process.cpuUsage(before);
+  return (user + system) / 1_000;
+}
+
 function secondsOf(folder: string): number {
   const stat = readFileSync(`${folder}/stat`, "utf8");
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");

@@ -6,7 +6,7 @@ import { createPeer } from "@yarrow/core";
 import type { Peer } from "@yarrow/core";
 import * as Y from "yjs";
 import { PeerSet } from "./peer-set.ts";
-import { preciseProcessorMs } from "./processor-time.ts";
+import { preciseProcessorMs, processorMs } from "./processor-time.ts";
 import type { Progress } from "./progress.ts";
 import { atRest } from "./rest.ts";
 import type { Result } from "./results.ts";
@@ -100,14 +100,6 @@ async function* paced(text: string): AsyncGenerator<string> {
     await pause(TOKEN_MS);
     yield text.slice(at, at + TOKEN_CHARACTERS);
   }
-}
-
-/** Counts all threads of this process. */
-async function processorMs(work: () => Promise<unknown>): Promise<number> {
-  const before = process.cpuUsage();
-  await work();
-  const { user, system } = process.cpuUsage(before);
-  return (user + system) / 1_000;
 }
 
 /** The processor time of the paced tokens, including their commits and the timers of the source. */
