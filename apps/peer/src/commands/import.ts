@@ -165,7 +165,7 @@ async function mergeAll(merge: Merge, place: string, options: ImportOptions): Pr
         if (!(error instanceof YarrowError)) throw error;
         const skips = isStore ? OF_ONE_DOCUMENT : state === undefined ? [] : OF_ONE_STATE;
         if (error.code === "YARROW_DOCUMENT_DELETED") leaveOut(name, DELETED);
-        else if (skips.includes(error.code)) leaveOut(name, error.message);
+        else if (skips.includes(error.code) || error.code === "YARROW_WRITE_REFUSED") leaveOut(name, error.message);
         else throw error;
       }
     };

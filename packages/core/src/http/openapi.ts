@@ -38,6 +38,7 @@ const SCHEMAS = {
       error: STRING,
       code: STRING,
       hint: STRING,
+      reason: { ...STRING, description: "Why a validation rule has refused the write." },
       erased: { const: true, description: "A file was refused because its document has been erased." },
       unknown: { const: true, description: "This peer has never heard of the requested file." },
     },

@@ -5,6 +5,7 @@ import { wrongConflicts } from "./conflicts.ts";
 import { wrongRichText } from "./content.ts";
 import { erasedFiles, wrongFiles } from "./files.ts";
 import { textAt, textOfVersion, wordsIn } from "./ledger.ts";
+import { storedRefusals } from "./rules.ts";
 import { mixed } from "./same-name.ts";
 import { checkSharedFields } from "./shared-fields.ts";
 import { waitUntil } from "./sites.ts";
@@ -23,6 +24,7 @@ export async function check(sites, ledger, names) {
     ...(await wrongRichText(sites, ledger)),
     ...(await wrongConflicts(sites, ledger)),
     ...(await wrongLists(sites, ledger)),
+    ...(await storedRefusals(sites)),
     ...(await wrongFiles(sites, ledger, names)),
     ...(await notErased(view, ledger, sites)),
   ];

@@ -15,6 +15,7 @@ import { editRecords } from "./device.ts";
 import { addFile, removeFile, uploadFile } from "./files.ts";
 import { textAt, textOfVersion, wordsIn } from "./ledger.ts";
 import { restoreLateEdits } from "./recreated-records.ts";
+import { writeUnderRule } from "./rules.ts";
 import { createAtTwoSites } from "./same-name.ts";
 import { createSameObject } from "./shared-fields.ts";
 import { streamRichText, streamWords } from "./streams.ts";
@@ -81,6 +82,7 @@ export const OPERATIONS = [
   { name: "delete records in bulk", weight: 1, group: "plain", canRetry: true, prepare: deleteInBulk },
   { name: "stream words", weight: 2, prepare: streamWords },
   { name: "stream rich text while a user types", weight: 1, group: "plain", prepare: streamRichText },
+  { name: "write under a rule", weight: 2, group: "plain", canRetry: true, prepare: writeUnderRule },
 ];
 
 export function type({ name, user, group, random, ledger }) {

@@ -9,6 +9,7 @@ import * as Y from "yjs";
 import { createPeer } from "../../src/create-peer.ts";
 import { Features } from "../../src/features.ts";
 import { SqliteStore } from "../../src/store/sqlite-store.ts";
+import { rulesOf } from "./rules.ts";
 
 const SPACE = "shop";
 export const WAIT_MS = 120_000;
@@ -199,6 +200,7 @@ export class Sites {
       catchUp: false,
       limits: LIMITS,
       yjs: Y,
+      validate: rulesOf(site, this.prefix),
       ...(this.archive && { archive: { url: pathToFileURL(this.archive).href, restoreIfEmpty: true } }),
       ...this.#options,
       ...options,

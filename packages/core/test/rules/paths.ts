@@ -35,10 +35,13 @@ export async function edit(peer, name, change) {
 }
 
 export const base64 = (bytes) => Buffer.from(bytes).toString("base64");
-export const setItem = (item) => (doc) => doc.getMap("data").set("item", item);
+export const setItem =
+  (item, key = "item") =>
+  (doc) =>
+    doc.getMap("data").set(key, item);
 
-const put = ({ peer, name, item }) => peer.write(name, { item }, PATCH);
-const edited = ({ peer, name, item }) => edit(peer, name, setItem(item));
+const put = ({ peer, name, key, item }) => peer.write(name, { [key]: item }, PATCH);
+const edited = ({ peer, name, key, item }) => edit(peer, name, setItem(item, key));
 const draft = async (step) => (await put({ ...step, name: `drafts/${step.item}` })) && `drafts/${step.item}`;
 const stateOf = ({ incarnation, whole }) => ({ incarnation: incarnation | 1, fence: [], update: whole });
 
@@ -76,9 +79,9 @@ async function push({ call, name }, { incarnation, base }, rest) {
   if (outcome !== "saved") throw Object.assign(new Error(message), { code, reason: message });
 }
 
-async function withHandle({ peer, name, item }) {
+async function withHandle({ peer, name, key, item }) {
   await using handle = await peer.open(name, ANN);
-  setItem(item)(handle.doc);
+  setItem(item, key)(handle.doc);
   await handle.saved();
 }
 
@@ -95,9 +98,9 @@ const NAMELESS = { isNameless: true };
  */
 export const PATHS = [
   path("open", "edit", {}, withHandle),
-  path("write", "patch", {}, ({ peer, name, item }) => peer.write(name, { item }, { ...PATCH, ...ANN })),
-  path("write", "dry run", { isTrial: true }, ({ peer, name, item }) =>
-    peer.write(name, { item }, { ...PATCH, ...ANN, dryRun: true }),
+  path("write", "patch", {}, ({ peer, name, key, item }) => peer.write(name, { [key]: item }, { ...PATCH, ...ANN })),
+  path("write", "dry run", { isTrial: true }, ({ peer, name, key, item }) =>
+    peer.write(name, { [key]: item }, { ...PATCH, ...ANN, dryRun: true }),
   ),
   path("write", "stream", {}, ({ peer, name, item }) =>
     peer.write(name, item, { ...ANN, format: "text", root: "note", append: true }),
@@ -120,15 +123,15 @@ export const PATHS = [
   path("restoreConflict", "value", { restores: true, prepare: conflict }, ({ peer, name }, id) =>
     peer.restoreConflict(name, id, ANN),
   ),
-  path("writeRecords", "patch", {}, ({ peer, name, item }) =>
-    peer.writeRecords([{ name, value: { item } }], ANN).catch(firstResult),
+  path("writeRecords", "patch", {}, ({ peer, name, key, item }) =>
+    peer.writeRecords([{ name, value: { [key]: item } }], ANN).catch(firstResult),
   ),
   path("writeRecords", "deletion", DELETES, ({ peer, name }) =>
     peer.writeRecords([{ name, delete: true }], ANN).catch(firstResult),
   ),
 
-  path("PUT /documents/{name}", "JSON", {}, ({ call, name, item }) =>
-    call(`PUT /documents/${name}?root=data`, { item }),
+  path("PUT /documents/{name}", "JSON", {}, ({ call, name, key, item }) =>
+    call(`PUT /documents/${name}?root=data`, { [key]: item }),
   ),
   path("PUT /documents/{name}", "text", {}, ({ call, name, item }) =>
     call(`PUT /documents/${name}?root=title`, item, "text/plain"),
@@ -136,11 +139,11 @@ export const PATHS = [
   path("PUT /documents/{name}", "Markdown", {}, ({ call, name, item }) =>
     call(`PUT /documents/${name}?root=default`, item, "text/markdown"),
   ),
-  path("PATCH /documents/{name}", "patch", {}, ({ call, name, item }) =>
-    call(`PATCH /documents/${name}?root=data`, { item }),
+  path("PATCH /documents/{name}", "patch", {}, ({ call, name, key, item }) =>
+    call(`PATCH /documents/${name}?root=data`, { [key]: item }),
   ),
-  path("PATCH /documents/{name}", "dry run", { isTrial: true }, ({ call, name, item }) =>
-    call(`PATCH /documents/${name}?root=data&dryRun=true`, { item }),
+  path("PATCH /documents/{name}", "dry run", { isTrial: true }, ({ call, name, key, item }) =>
+    call(`PATCH /documents/${name}?root=data&dryRun=true`, { [key]: item }),
   ),
   path("POST /stream/{name}", "text", {}, ({ call, name, item }) =>
     call(`POST /stream/${name}?root=note&append=true`, item, "text/plain"),
@@ -174,7 +177,7 @@ export const PATHS = [
   path("POST /conflicts/{name}", "value", { restores: true, prepare: conflict }, ({ call, name }, id) =>
     call(`POST /conflicts/${name}?conflict=${id}`),
   ),
-  path("POST /records", "patch", {}, (step) => bulk(step, { name: step.name, value: { item: step.item } })),
+  path("POST /records", "patch", {}, (step) => bulk(step, { name: step.name, value: { [step.key]: step.item } })),
   path("POST /records", "deletion", DELETES, (step) => bulk(step, { name: step.name, delete: true })),
   path("POST /documents", "edit", { prepare: edited }, (step, made) =>
     push(step, made, { update: base64(made.update), client: made.doc.clientID }),
@@ -186,8 +189,8 @@ export const PATHS = [
 ];
 
 /** Prepares a path, and returns the function that makes its write. */
-export async function preparePath({ peer, http }, { prepare, run, access = "write" }, name, item) {
-  const step = { peer, name, item, call: (...request) => http(`ann:${access}`, ...request) };
+export async function preparePath({ peer, http }, { prepare, run, access = "write" }, name, item, key = "item") {
+  const step = { peer, name, key, item, call: (...request) => http(`ann:${access}`, ...request) };
   const prepared = await prepare?.(step);
   return () => run(step, prepared);
 }

@@ -6,11 +6,14 @@
  */
 export const CHECKED_BYTES_MAX = 4 * 1024 * 1024;
 
-/** Processor time for applying one update under a rule, or for loading its document, besides the time per MiB. */
+/** Processor time for applying one update under a rule, besides the time per MiB. */
 export const CHECK_MS = 200;
 
-/** Further processor time for each MiB of that update or document. */
+/** Further processor time for each MiB of that update. */
 export const CHECK_PER_MIB_MS = 500;
+
+/** Loading a document may take this many times as long as an update of its size, so that accepted content stays writable. */
+export const CHECK_LOAD_FACTOR = 3;
 
 /** Estimated memory of the documents that stay loaded for rules. The one that was written last always stays. */
 export const CHECKED_CACHE_BYTES_MAX = 48 * 1024 * 1024;

@@ -14,7 +14,7 @@ import type { Actor, SubscriberId, UserActor } from "../event.ts";
 import type { Isolation } from "../quarantine/isolation.ts";
 import type { Store } from "../store.ts";
 import type { Proposed, Roots } from "./json-view.ts";
-import { CHECKED_BYTES_MAX, CHECK_MS, CHECK_PER_MIB_MS } from "./limits.ts";
+import { CHECKED_BYTES_MAX, CHECK_LOAD_FACTOR, CHECK_MS, CHECK_PER_MIB_MS } from "./limits.ts";
 import { ViewCache, emptyView } from "./view-cache.ts";
 import type { Loaded } from "./view-cache.ts";
 import { WasteLimiter } from "./waste-limiter.ts";
@@ -94,8 +94,12 @@ const UNCHECKED: Verdict = {};
 const NO_CLOCKS: ReadonlyMap<number, number> = new Map();
 /** Yjs may compare each new struct with every other. Up to this many pairs, that is too quick to need a timeout. */
 const UNTIMED_PAIRS_MAX = 100_000;
+const UNTIMED_BYTES_MAX = 64 * 1024;
+/** Checking a document up to this size costs about as much as its request, so it has no rate limit. */
+const SMALL_BYTES_MAX = 4_096;
 /** Timeouts count elapsed time, so a check that has had too little of the processor is repeated with longer ones. */
-const STRETCHES = [1, 4, 16];
+const ATTEMPTS_MAX = 4;
+const STRETCH_STEP_MAX = 4;
 
 export class WriteChecker {
   readonly #parts: WriteCheckerParts;
@@ -141,9 +145,11 @@ export class WriteChecker {
       update = cutFromClocks(write.update, clocks, encodeDeleteSet(contribution.deletes));
     }
     const account = by.user || (write.subscriber ?? "");
-    if (by.isOperator !== true && this.#waste.isExceeded(account, now)) return { refusal: BUSY };
+    const bytes = (exists ? storedBytes(staged.entry, staged).all : 0) + (update?.length ?? 0);
+    if (by.isOperator !== true && bytes > SMALL_BYTES_MAX && this.#waste.isExceeded(account, now))
+      return { refusal: BUSY };
     const check: Check = { staged, by, exists, update, stretch: 1, spentMs: 0, updateMs: 0 };
-    const verdict = fits(check) ? this.#judgeInTime(check) : { refusal: TOO_LARGE };
+    const verdict = fits(bytes, update) ? this.#judgeInTime(check) : { refusal: TOO_LARGE };
     const { refusal } = verdict;
     if (by.isOperator === true) {
       const isUncheckable = refusal === TOO_LARGE || refusal === TOO_COMPLEX || refusal === UNREADABLE;
@@ -156,8 +162,7 @@ export class WriteChecker {
   }
 
   #judgeInTime(check: Check): Verdict {
-    for (const stretch of STRETCHES) {
-      check.stretch = stretch;
+    for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       const verdict = this.#judge(check);
       if (verdict.refusal !== STARVED) return verdict;
     }
@@ -173,7 +178,8 @@ export class WriteChecker {
     // If the update is not staged, the next writer has to load the document again.
     if (update !== undefined) check.spentMs += loaded.loadMs;
     const behind = loaded.behind.splice(0);
-    const unloaded = behind.length > 0 ? this.#run(check, loaded, behind, () => view.follow(behind)) : undefined;
+    const unloaded =
+      behind.length > 0 ? this.#run(check, loaded, behind, () => view.follow(behind), CHECK_LOAD_FACTOR) : undefined;
     if (unloaded !== undefined) return { refusal: unloaded };
     const before = exists ? view.roots : undefined;
     const keep = (): void => this.#views.keep(staged, loaded);
@@ -193,8 +199,14 @@ export class WriteChecker {
     return update === undefined ? UNCHECKED : { onStaged: keep };
   }
 
-  /** Runs `work`, which applies these updates to the view, within their time limit. */
-  #run(check: Check, loaded: Loaded, updates: readonly Uint8Array[], work: () => void): Refusal | undefined {
+  /** Runs `work`, which applies these updates to the view, within `factor` times their time limit. */
+  #run(
+    check: Check,
+    loaded: Loaded,
+    updates: readonly Uint8Array[],
+    work: () => void,
+    factor = 1,
+  ): Refusal | undefined {
     let [bytes, added] = [0, 0];
     for (const update of updates) {
       const { structs, splits, types, values } = countObjects(update);
@@ -213,15 +225,17 @@ export class WriteChecker {
       }
     };
     const { timed } = this.#parts.rules!;
-    if (timed === undefined || added * loaded.objects <= UNTIMED_PAIRS_MAX) {
+    if (timed === undefined || (bytes <= UNTIMED_BYTES_MAX && added * loaded.objects <= UNTIMED_PAIRS_MAX)) {
       attempt();
       return outcome;
     }
-    const limitMs = Math.ceil(CHECK_MS + msForBytes(bytes));
-    const ms = timed(attempt, limitMs * check.stretch);
+    const limitMs = (CHECK_MS + msForBytes(bytes)) * factor;
+    const ms = timed(attempt, Math.ceil(limitMs * check.stretch));
     check.spentMs += ms;
     loaded.loadMs = Math.max(loaded.loadMs, ms);
-    return outcome === TOO_COMPLEX && ms < limitMs * 0.75 ? STARVED : outcome;
+    if (outcome !== TOO_COMPLEX || ms >= limitMs * 0.75) return outcome;
+    check.stretch *= Math.min(STRETCH_STEP_MAX, limitMs / ms);
+    return STARVED;
   }
 
   /** Reading the document after the commit starts its repair. */
@@ -232,8 +246,7 @@ export class WriteChecker {
   }
 }
 
-function fits({ staged, exists, update }: Check): boolean {
-  const bytes = (exists ? storedBytes(staged.entry, staged).all : 0) + (update?.length ?? 0);
+function fits(bytes: number, update: Uint8Array | undefined): boolean {
   const hasStructs = update !== undefined && update[0] !== 0;
   return bytes <= (hasStructs ? 1 : 2) * CHECKED_BYTES_MAX;
 }

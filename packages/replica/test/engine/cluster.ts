@@ -109,6 +109,7 @@ export class Cluster {
       readonly clusterId?: ClusterId | undefined;
       readonly config?: ConstructorParameters<typeof Replica>[0]["config"];
       readonly copies?: ConstructorParameters<typeof Replica>[0]["copies"];
+      readonly rules?: ConstructorParameters<typeof Replica>[0]["rules"];
       readonly url?: string;
       /** False: it announces no address, and nobody can dial it. */
       readonly reachable?: boolean;
@@ -134,6 +135,7 @@ export class Cluster {
       peerName: options.peerName,
       inviter: options.inviter,
       neighbours: options.neighbours,
+      rules: options.rules,
       config: options.config ?? {},
       copies: options.copies ?? {},
       role: options.role ?? "writer",

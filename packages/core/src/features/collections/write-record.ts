@@ -177,7 +177,9 @@ class RecordWrite {
     const lacksHidden = follower && !covers(this.#content, contributionOf(scanUpdate(lacking, MERGED_LIMITS)));
     if (!isNeeded && lacksHidden && this.#mayLag()) return true;
     return this.#submit(lacking, UNKNOWN_SENDER, target).catch((error: unknown) => {
-      if (!(error instanceof WriteRefusedError) || this.#edit === undefined) throw error;
+      if (!(error instanceof WriteRefusedError)) throw error;
+      // A deletion can do without it. What other peers have of the base then becomes a conflict.
+      if (this.#edit === undefined) return this.#write.delete && living ? true : Promise.reject(error);
       // The edit may correct its base.
       const { client, clients } = this.#write;
       return this.#submit(this.#withEdit(lacking), { client, clients, isSync: true }, target);

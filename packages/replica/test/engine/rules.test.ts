@@ -1,0 +1,242 @@
+/** The check of writes against rules, within the steps of a replica. */
+import { create, int32, oneOf } from "lib0/prng";
+import { describe, expect, it, vi } from "vitest";
+import * as Y from "yjs";
+import { seeds } from "../../../../scripts/test/rounds.ts";
+import { readRoots } from "../../src/document/read-roots.ts";
+import { CHECKED_BYTES_MAX } from "../../src/rules/limits.ts";
+import { Cluster } from "./cluster.ts";
+
+const ANN = { user: "ann", access: "write" };
+const set = (key, value) => (doc) => doc.getMap("data").set(key, value);
+
+function updateOf(doc, change) {
+  let update = Uint8Array.of(0, 0);
+  doc.once("update", (made) => (update = made));
+  doc.transact(() => change(doc));
+  return update;
+}
+
+/** An update with exactly these structs of one client, and no delete set. */
+function crafted(...structs) {
+  const encoder = new Y.UpdateEncoderV1();
+  for (const number of [1, structs.length, structs[0].id.client, structs[0].id.clock]) encoder.writeLen(number);
+  for (const struct of structs) struct.write(encoder, 0);
+  encoder.writeLen(0);
+  return encoder.toUint8Array();
+}
+
+/** A replica whose rule refuses the word "wrong" in the document `a`. */
+function start(more = {}) {
+  const [cluster, asked] = [new Cluster(), []];
+  const judge = (write) =>
+    asked.push(write) && JSON.stringify(write.after ?? {}).includes("wrong") ? "no" : undefined;
+  const peer = cluster.add({ rules: { covers: (name) => name === "a", judge, ...more } });
+  let subscriber = 0;
+  const eventsOf = (update, by = ANN) => [
+    {
+      type: "attach",
+      subscriber: ++subscriber,
+      name: "a",
+      stateVector: Uint8Array.of(0),
+      countsCopies: true,
+      writesOnly: true,
+    },
+    { type: "edit", subscriber, update, by, principal: "" },
+  ];
+  /** Returns the refusal's text, if there is one. */
+  const send = (update, by, to = peer) =>
+    cluster.step(to, ...eventsOf(update, by)).find(({ type }) => type === "evict")?.detail;
+  const copy = () => {
+    const doc = new Y.Doc();
+    for (const part of peer.replica.read("a", cluster.now)?.parts ?? []) Y.applyUpdate(doc, part);
+    return doc;
+  };
+  const stored = () => {
+    const { parts, deleteSet } = peer.replica.read("a", cluster.now);
+    const roots = Object.entries(readRoots(parts, deleteSet)).filter(([, { value }]) => value !== "");
+    return Object.fromEntries(roots.map(([name, { value }]) => [name, value]));
+  };
+  const write = (change, by) => send(updateOf(copy(), change), by);
+  const remove = (by) =>
+    cluster.step(peer, { type: "delete", request: 1, name: "a", by }).find(({ type }) => type === "deleted").failure;
+  return { cluster, peer, asked, eventsOf, send, copy, stored, write, remove };
+}
+
+describe("a write under a rule", () => {
+  it("[RULE4] applies whole or not at all, and never becomes pending", () => {
+    const { cluster, peer, write, copy, send, stored } = start();
+    write(set("title", "old"));
+    const doc = copy();
+    expect(send(updateOf(doc, set("other", "wrong")))).toBe("no");
+    expect(send(updateOf(doc, set("title", "new")))).toContain("does not have");
+    expect([stored(), peer.replica.read("a", cluster.now).pendingBytes]).toEqual([{ data: { title: "old" } }, 0]);
+    set("other", "right")(doc);
+    expect(send(Y.encodeStateAsUpdate(doc))).toBeUndefined();
+    expect(stored()).toEqual({ data: { title: "new", other: "right" } });
+    expect(peer.facts("write-refused")).toHaveLength(2);
+  });
+
+  it("[RULE4] is checked against the accepted writes of its own batch, and not against a trial", () => {
+    const { cluster, peer, asked, eventsOf } = start();
+    const [one, two, three, four, five] = [1, "wrong", 3, 4, 5].map((value) =>
+      eventsOf(updateOf(new Y.Doc(), set(`k${value}`, value))),
+    );
+    three[1].isTrial = true;
+    cluster.step(peer, ...one, ...two, ...three, ...four, { type: "delete", request: 1, name: "a", by: ANN }, ...five);
+    expect(asked.map(({ before }) => before?.data)).toEqual([
+      undefined,
+      { k1: 1 },
+      { k1: 1 },
+      { k1: 1 },
+      { k1: 1, k4: 4 },
+      undefined,
+    ]);
+  });
+
+  it("[RULE3] gives the rule frozen values, which share what has not changed", () => {
+    const { write, asked } = start();
+    write(set("__proto__", { list: [1] }));
+    write(set("b", 2));
+    const { before, after } = asked[1];
+    const [[key, kept]] = Object.entries(after.data);
+    expect([key, Object.getPrototypeOf(after.data)]).toEqual(["__proto__", Object.prototype]);
+    expect(kept).toBe(Object.values(before.data)[0]);
+    for (const value of [after, after.data, kept, kept.list]) expect(Object.isFrozen(value)).toBe(true);
+  });
+
+  it("[RULE6] is not checked if it only repeats content, or names what a merge has removed", () => {
+    const { send, copy, asked } = start();
+    for (const value of [1, 2]) send(updateOf(new Y.Doc(), set("key", value)));
+    for (const _again of [1, 2]) expect(send(Y.encodeStateAsUpdate(copy()))).toBeUndefined();
+    expect(asked).toHaveLength(2);
+  });
+
+  it("[RULE6] can correct what another peer has let in, without loading the document again", () => {
+    const { cluster, peer, write, send, copy, stored, asked } = start();
+    const other = cluster.add({ peers: [peer.url] });
+    write(set("kept", {}));
+    cluster.until(() => cluster.equal, 5_000);
+    send(updateOf(copy(), set("key", "wrong")), ANN, other);
+    cluster.until(() => cluster.equal, 5_000);
+    expect(stored().data.key).toBe("wrong");
+    expect(write(set("key", "right"))).toBeUndefined();
+    expect(asked[1].before).toEqual({ data: { kept: {}, key: "wrong" } });
+    expect(asked[1].before.data.kept).toBe(asked[0].after.data.kept);
+  });
+
+  it.each(seeds(20))("[RULE5] shows the rule what readers get, seed %i", (seed) => {
+    const random = create(seed);
+    const { cluster, send, copy, stored, asked, write } = start();
+    write(set("first", 1));
+    const values = [
+      () => 1,
+      () => 1,
+      () => "wrong",
+      () => ({ a: [null] }),
+      () => new Y.Map(),
+      () => new Y.Array(),
+      () => new Y.Text("t"),
+    ];
+    const change = (type) => {
+      const [key, value, removes] = [oneOf(random, ["x", "y"]), oneOf(random, values)(), int32(random, 0, 3) === 0];
+      if (type instanceof Y.Text) return removes ? type.delete(0, 1) : type.insert(0, key, { bold: key === "x" });
+      const inner = type.get(type instanceof Y.Map ? key : 0);
+      if (inner instanceof Y.AbstractType && int32(random, 0, 3) > 0) return change(inner);
+      if (type instanceof Y.Map) return removes ? type.delete(key) : type.set(key, value);
+      return removes && type.length > 0 ? type.delete(0) : type.insert(0, [value]);
+    };
+    const docs = [];
+    for (let step = 1; step <= 80; step++) {
+      const at = int32(random, 0, 2);
+      if (!docs[at] || int32(random, 0, 4) === 0) docs[at] = Object.assign(copy(), { clientID: step });
+      const [before, count, by] = [stored(), asked.length, at === 0 ? "peer" : ANN];
+      const update = updateOf(docs[at], (doc) => change(oneOf(random, [doc.getMap("data"), doc.getArray("list")])));
+      const refusal = send(update, Buffer.from(update).includes("wrong") ? ANN : by);
+      expect(refusal).toBeOneOf([undefined, "no"]);
+      if (refusal) docs[at] = undefined;
+      if (asked.length > count) expect(asked[count].before).toEqual(before);
+      if (by === ANN) expect(stored()).toEqual(refusal ? before : (asked[count]?.after ?? before));
+      if (step % 30 === 0) cluster.run(60_000);
+    }
+  });
+});
+
+describe("a writer who hides content", () => {
+  const text = (doc) => doc.getText("data");
+  it.each([
+    ["a deleted character in a map", set("a", 1), (doc) => [text(doc).insert(0, "x"), text(doc).delete(0, 1)]],
+    ["an element in a map", set("a", 1), (doc) => doc.getXmlFragment("data").push([new Y.XmlElement("p")])],
+    ["a key in a text", (doc) => text(doc).insert(0, "x"), set("a", "wrong")],
+    ["an embed in an array", (doc) => doc.getArray("data").push([1]), (doc) => text(doc).insertEmbed(0, {})],
+    ["a character among maps", (doc) => doc.getArray("data").push([new Y.Map()]), (doc) => text(doc).insert(0, "x")],
+  ])("[RULE5] is refused: %s", (_title, first, second) => {
+    const { write, send } = start();
+    expect(write(first)).toBeUndefined();
+    expect(send(updateOf(new Y.Doc(), second))).toContain("only one of");
+  });
+
+  it("[RULE5] is not mistaken for an editor's formats, embeds and root attributes", () => {
+    const refusal = start().write((doc) => {
+      text(doc).applyDelta([
+        { insert: "a", attributes: { bold: true } },
+        { insert: { image: "b" } },
+        { insert: new Y.Map() },
+      ]);
+      doc.get("root", Y.XmlText).insertEmbed(0, new Y.XmlText("c"));
+      doc.get("root", Y.XmlText).setAttribute("__dir", "ltr");
+    });
+    expect(refusal).toBeUndefined();
+  });
+
+  it("[RULE5] cannot delete a value by sending it again as a deleted struct", () => {
+    const { write, send, asked } = start();
+    write((doc) => set("status", "paid")(Object.assign(doc, { clientID: 1 })));
+    send(crafted(new Y.GC(Y.createID(1, 0), 1)));
+    expect(asked[1].after).toEqual({ data: {} });
+  });
+
+  it("[RULE5] cannot anchor an item in deleted content that only some readers still have", () => {
+    const { write, send } = start();
+    write((doc) =>
+      Object.assign(doc, { clientID: 1 })
+        .getArray("list")
+        .push([1, Y.Array.from([2])]),
+    );
+    write((doc) => doc.getArray("list").delete(1));
+    const [id, left, right] = [Y.createID(2, 0), Y.createID(1, 0), Y.createID(1, 2)];
+    const item = new Y.Item(id, null, left, null, right, null, null, new Y.ContentAny(["wrong"]));
+    expect(send(crafted(item))).toContain("not well-formed");
+  });
+});
+
+describe("the cost of a check", () => {
+  const fill = (doc) => Array.from({ length: 1_000 }, (_, index) => set(`k${index}`, index)(doc));
+
+  it("[RULE9] limits the document's size, and lets the operator delete one beyond it", () => {
+    const { write, remove } = start();
+    expect(write(set("a", new Uint8Array(CHECKED_BYTES_MAX)))).toContain("at most");
+    write(set("a", new Uint8Array(2 * CHECKED_BYTES_MAX)), "peer");
+    expect(remove({ ...ANN, access: "manage" })).toMatchObject({ code: "YARROW_WRITE_REFUSED" });
+    expect(remove({ user: "", access: "manage", isOperator: true })).toBeUndefined();
+  });
+
+  it("[RULE9] refuses an update that uses up its time, and repeats one that has only waited for the processor", () => {
+    const timed = vi.fn((work) => work() ?? 1);
+    const { write } = start({ timed });
+    timed.mockImplementationOnce((_work, timeoutMs) => timeoutMs);
+    expect(write(fill)).toContain("too long");
+    timed.mockImplementationOnce(() => 1);
+    expect(write(fill)).toBeUndefined();
+  });
+
+  it("[RULE9] makes only the user wait whose refusals keep reloading a document", () => {
+    const { cluster, write } = start({ timed: (work) => work() ?? 200 });
+    write(fill, "peer");
+    const refusals = [1, 2, 3, 4].map(() => write(set("a", "wrong")));
+    expect(refusals).toEqual(["no", "no", "no", expect.stringContaining("try again later")]);
+    expect(write(set("a", 1), { ...ANN, user: "bob" })).toBeUndefined();
+    cluster.run(2_000);
+    expect(write(set("a", 2))).toBeUndefined();
+  });
+});
