@@ -106,3 +106,12 @@ test("[MOV5] a damaged line stops the import, and a dry run finds it", async () 
   }
   expect(await target.show("n")).toBeUndefined();
 });
+
+test("[RULE2] an import lists a document that a rule refuses, and merges the others", async () => {
+  await using target = await createPeer({ data: place("ruled"), validate: { "s/again": () => "not again" } });
+  expect(await importInto("ruled", "full.jsonl")).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("not again"),
+  });
+  expect(target.documents().map(({ name }) => name)).toEqual(["s/kept"]);
+});

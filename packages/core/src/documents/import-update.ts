@@ -8,7 +8,6 @@ import { checkName } from "@yarrow/replica";
 import type { Sender } from "@yarrow/replica";
 import * as Y from "yjs";
 import type { Writer } from "./writer.ts";
-import type { ImportOptions } from "../api/documents.ts";
 import type { WorkerPool } from "../engine/worker-pool.ts";
 import { asEncodingV1 } from "./convert-update.ts";
 import type { Acting } from "./actor.ts";
@@ -28,7 +27,7 @@ export async function importUpdate(
   { writer, pool }: ImportHost,
   name: string,
   update: Uint8Array,
-  options: Acting<ImportOptions>,
+  options: Acting,
   sender?: Sender,
 ): Promise<string> {
   checkName(name);

@@ -7,7 +7,7 @@ import { YarrowError, isAlive } from "@yarrow/protocol";
 import { checkName, doWork, seedUpdate } from "@yarrow/replica";
 import type { Incarnation } from "@yarrow/protocol";
 import type { HandleHost } from "./document-handle.ts";
-import type { DocumentInfo, ListOptions, SeedOptions } from "../api/documents.ts";
+import type { DocumentInfo, ListOptions } from "../api/documents.ts";
 import { EMPTY_STATE } from "./writer.ts";
 import type { Writer } from "./writer.ts";
 import type { WorkerPool } from "../engine/worker-pool.ts";
@@ -35,7 +35,7 @@ export class Seeds {
   }
 
   /** See {@link Peer.seed}. */
-  async seed(name: string, content: unknown, options: Acting<SeedOptions>): Promise<boolean> {
+  async seed(name: string, content: unknown, options: Acting): Promise<boolean> {
     checkName(name);
     const { writer, pool, hasOlderPeers } = this.#host;
     writer.check(name, options);

@@ -162,13 +162,8 @@ async function prepare(
     if (!route.isRead) guard.received?.(actor.user, bytes);
     activity?.received(actor, 0, bytes);
   };
-  const sender = {
-    user,
-    isOperator: caller.user === undefined,
-    handled,
-    confirm: () => access.confirm(),
-    progressed: request.progressed,
-  };
+  const confirm = (): Promise<void> => access.confirm();
+  const sender = { user, isOperator: caller.user === undefined, handled, confirm, progressed: request.progressed };
   const body = await (early ?? bodyOf(request, route, signal, countBytes, sender));
   // Status, health and metrics read nothing that is unsynced, and must answer while the disk hangs.
   if (route.right !== "observe") await sources.synced();

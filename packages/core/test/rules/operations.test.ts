@@ -1,5 +1,6 @@
 /** The table of operations, row by row: each is checked by the rules, or is listed as exempt. */
 import { describe, expect, it } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { ROUTES } from "../../src/http/route-list.ts";
 import { OPERATIONS, OTHER_OPERATIONS } from "../../src/scopes/operations.ts";
 import { settle } from "../peers.ts";
@@ -29,11 +30,11 @@ describe("rules and the table of operations", () => {
       .flat()
       .flatMap((key) => [key, ...(rows[key]?.routes ?? [])]);
     const checked = [...Object.keys(OPERATIONS), ...Object.keys(ROUTES)].filter((key) => !exempt.includes(key));
-    expect([...new Set(PATHS.map(({ operation }) => operation))].sort()).toEqual(checked.sort());
+    expect(new Set(PATHS.map(({ operation }) => operation))).toEqual(new Set(checked));
   });
 
-  it("[RULE1] [RULE2] tells the rule the user of each, and stores nothing until the rule agrees", async () => {
-    let [forbidden, asked] = [undefined, []];
+  it("[RULE1] [RULE2] tells the rule the user of each, and stores nothing until the rule agrees", LONG, async () => {
+    let [forbidden, asked] = ["", []];
     const shop = await startShop(({ name, user, access, before, after }) => {
       if (!forbidden || !JSON.stringify(after ?? before).includes(forbidden)) return undefined;
       asked.push({ name, user, access, deletes: after === undefined });
@@ -57,7 +58,7 @@ describe("rules and the table of operations", () => {
       await settle(peer);
       expect(peer.status().root, title).toBe(root);
 
-      forbidden = undefined;
+      forbidden = "";
       await write();
       const isShown = JSON.stringify((await peer.show(name))?.roots ?? {}).includes(item);
       expect(isShown, title).toBe(!path.deletes && !path.isTrial);

@@ -70,7 +70,9 @@ async function bulk({ call }, record) {
   if ("error" in result) throw Object.assign(new Error(result.error), result);
 }
 
-const firstResult = (error) => Promise.reject(Object.assign(new Error(error.message), error.results[0]));
+function firstResult({ message, results }) {
+  throw Object.assign(new Error(message), results[0]);
+}
 
 async function push({ call, name }, { incarnation, base }, rest) {
   const writes = [{ name, incarnation, base: base64(base), ...rest }];

@@ -222,7 +222,7 @@ describe("the cost of a check", () => {
   });
 
   it("[RULE9] refuses an update that uses up its time, and repeats one that has only waited for the processor", () => {
-    const timed = vi.fn((work) => work() ?? 1);
+    const timed = vi.fn<(work, timeoutMs) => number>((work) => work() ?? 1);
     const { write } = start({ timed });
     timed.mockImplementationOnce((_work, timeoutMs) => timeoutMs);
     expect(write(fill)).toContain("too long");

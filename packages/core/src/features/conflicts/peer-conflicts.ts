@@ -157,7 +157,7 @@ export class PeerConflicts {
   }
 
   /** See `Peer.restoreVersion`. */
-  restoreVersion(name: string, id: string, options: Acting<RevertOptions>): Promise<RevertResult> {
+  restoreVersion(name: string, id: string, options: Acting): Promise<RevertResult> {
     const { store, versions } = this.#parts;
     const isKept = isVersionId(id) && store.syncs.peek(() => incarnationOf(store, keptRecord(name, id))) > 0;
     if (!isKept) return versions.restore(name, id, options);
@@ -220,7 +220,7 @@ export class PeerConflicts {
     task: "prepareRestore" | "prepareKeptRestore",
     name: string,
     id: string,
-    options: Acting<RevertOptions>,
+    options: Acting,
     viewer: Viewer = OPERATOR,
     waitedMs = 0,
   ): Promise<RevertResult> {
@@ -284,12 +284,7 @@ export class PeerConflicts {
   }
 
   /** Without `history`, a user gets back only their own copy and files. If those fail, the conflict stays open. */
-  async #restoreWhole(
-    name: string,
-    prepared: PreparedRestore,
-    options: Acting<RevertOptions>,
-    viewer: Viewer,
-  ): Promise<RevertResult> {
+  async #restoreWhole(name: string, prepared: PreparedRestore, options: Acting, viewer: Viewer): Promise<RevertResult> {
     const { version, state: content, resolution, source = 0 } = prepared;
     const withFiles = viewer.history !== false;
     const copy =

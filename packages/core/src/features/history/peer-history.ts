@@ -26,7 +26,6 @@ import type {
   PastDocumentInfo,
   PastOptions,
   PeerPast,
-  RevertOptions,
   RevertResult,
 } from "../../api/history.ts";
 import type { Acting } from "../../documents/actor.ts";
@@ -74,7 +73,7 @@ export class PeerHistory {
     return { entries: entries.map(describeChange), next, since: oldestMs === 0 ? undefined : new Date(oldestMs) };
   }
 
-  async revert(name: string, instant: Instant, options: Acting<RevertOptions>): Promise<RevertResult> {
+  async revert(name: string, instant: Instant, options: Acting): Promise<RevertResult> {
     this.#parts.assertOpen();
     checkName(name);
     const place = this.#locate(instant);
@@ -91,7 +90,7 @@ export class PeerHistory {
    */
   async applyRevert(
     name: string,
-    options: Acting<RevertOptions>,
+    options: Acting,
     prepare: () => Promise<((RevertEdit | { readonly state: "same" }) & { readonly source: number }) | undefined>,
   ): Promise<RevertResult> {
     const { writer, store, assertOpen } = this.#parts;
@@ -129,7 +128,7 @@ export class PeerHistory {
   }
 
   /** A revert that changes nothing must still fail on a stale `expects`. An empty edit makes the replica check it. */
-  async #checkExpectation(name: string, { by, expects, timeoutMs, signal }: Acting<RevertOptions>): Promise<void> {
+  async #checkExpectation(name: string, { by, expects, timeoutMs, signal }: Acting): Promise<void> {
     if (expects === undefined) return;
     const edit = { update: EMPTY_UPDATE, incarnation: undefined, stateVector: EMPTY_STATE };
     await this.#parts.writer.submit(name, edit, { by, expects, timeoutMs, signal });

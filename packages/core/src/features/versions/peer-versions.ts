@@ -98,7 +98,7 @@ export class PeerVersions {
   async restore(
     name: string,
     id: string,
-    options: Acting<RevertOptions>,
+    options: Acting,
     { content, withFiles = true }: { readonly content?: Uint8Array | undefined; readonly withFiles?: boolean } = {},
   ): Promise<RevertResult> {
     this.#check(name);
