@@ -8,6 +8,12 @@ export type IdSet = Y.Snapshot["ds"];
 /** Sorts and joins the ranges. Yjs has such a function, but its oldest supported version does not export it. */
 export function idSetOf(ranges: Iterable<IdRange>): IdSet {
   const set = Y.createDeleteSet();
+  // A replay keeps a set for each update, and most have one range.
+  if (Array.isArray(ranges) && ranges.length === 1) {
+    const { id, length } = ranges[0] as IdRange;
+    set.clients.set(id.client, [{ clock: id.clock, len: length }]);
+    return set;
+  }
   for (const [client, own] of Map.groupBy(ranges, ({ id }) => id.client)) {
     const joined: { clock: number; len: number }[] = [];
     for (const { id, length } of own.sort((one, other) => one.id.clock - other.id.clock)) {
@@ -21,9 +27,10 @@ export function idSetOf(ranges: Iterable<IdRange>): IdSet {
 }
 
 export function rangesOf({ clients }: IdSet): IdRange[] {
-  return [...clients].flatMap(([client, ranges]) =>
-    ranges.map(({ clock, len }) => ({ id: Y.createID(client, clock), length: len })),
-  );
+  const all: IdRange[] = [];
+  for (const [client, ranges] of clients)
+    for (const { clock, len } of ranges) all.push({ id: Y.createID(client, clock), length: len });
+  return all;
 }
 
 export function union(...sets: readonly IdSet[]): IdSet {

@@ -6,16 +6,15 @@ import * as Y from "yjs";
 import { rangesOf } from "../../model/id-sets.ts";
 import { findItem, itemsIn, itemsOf, offsetId } from "../../model/items.ts";
 import type { IdRange, SharedType } from "../../model/items.ts";
-import { isKeyValue } from "../model/identity.ts";
 import { hasSeen } from "./ancestry.ts";
 import type { SeenClocks } from "./ancestry.ts";
 import { areSimultaneous } from "./arrivals.ts";
 import type { Arrival, Arrivals } from "./arrivals.ts";
+import { keyAt } from "./lazy-values.ts";
 
 interface Entry {
   readonly id: Y.ID;
   readonly key: string;
-  readonly val: unknown;
   readonly array: SharedType;
 }
 
@@ -52,10 +51,11 @@ export class DroppedEntries {
   }
 
   /** The dropped entries of an item, each with the winning value, and with the one that both had replaced if it is known. */
-  within(item: Y.Item): (Entry & { readonly winner: unknown; readonly base: unknown })[] {
+  within(item: Y.Item): (Entry & Readonly<Record<"val" | "winner" | "base", unknown>>)[] {
     return this.#entriesIn([item]).flatMap((entry) => {
       const winner = this.#winners.get(JSON.stringify(entry.id));
-      return winner === undefined ? [] : { ...entry, winner: winner.val, base: this.#baseOf(entry, winner) };
+      if (winner === undefined) return [];
+      return { ...entry, val: this.#valueOf(entry), winner: this.#valueOf(winner), base: this.#baseOf(entry, winner) };
     });
   }
 
@@ -85,9 +85,14 @@ export class DroppedEntries {
     for (let item = findItem(this.#doc, lost.id) ?? null; item !== null; item = item.left) {
       const isCommon = (one: Entry): boolean => one.key === lost.key && this.#saw(lost, one) === this.#saw(winner, one);
       const base = this.#entriesIn([item]).findLast(isCommon);
-      if (base !== undefined) return this.#saw(lost, base) ? base.val : undefined;
+      if (base !== undefined) return this.#saw(lost, base) ? this.#valueOf(base) : undefined;
     }
     return undefined;
+  }
+
+  #valueOf({ id }: Entry): unknown {
+    const item = findItem(this.#doc, id)!;
+    return (item.content.getContent()[id.clock - item.id.clock] as { readonly val: unknown }).val;
   }
 
   #saw(later: Entry, earlier: Entry): boolean {
@@ -97,12 +102,12 @@ export class DroppedEntries {
   #entriesIn(ranges: readonly IdRange[]): Entry[] {
     const entries: Entry[] = [];
     for (const range of ranges.filter(({ id }) => id.clock < Y.getState(this.#doc.store, id.client)))
-      for (const { id, content, parent, parentSub } of itemsIn(this.#doc, range)) {
+      for (const { id, length, content, parent, parentSub } of itemsIn(this.#doc, range)) {
         if (parentSub !== null || !(content instanceof Y.ContentAny)) continue;
         const start = range.id.clock - id.clock;
-        for (let at = Math.max(0, start); at < Math.min(content.arr.length, start + range.length); at++) {
-          const value: unknown = content.arr[at];
-          if (isKeyValue(value)) entries.push({ ...value, id: offsetId(id, at), array: parent as SharedType });
+        for (let at = Math.max(0, start); at < Math.min(length, start + range.length); at++) {
+          const key = keyAt(content, at);
+          if (key !== undefined) entries.push({ key, id: offsetId(id, at), array: parent as SharedType });
         }
       }
     return entries;

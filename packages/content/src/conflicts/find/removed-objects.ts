@@ -12,7 +12,7 @@ import { revertFragments } from "./split-reverts.ts";
 /** An object is as the edit that removed it saw it. Only a text or array with the given insertions is as their author had it. */
 export function removedObjectsIn(rows: readonly Row[], schema: string | undefined): RemovedObjects {
   const replay = new Replay([], schema);
-  const hidden = idSetOf(rows.flatMap((row) => replay.apply(row)));
+  const hidden = idSetOf(replay.applyAll(rows));
   const { doc, removed, arrivals } = replay;
   const isHidden = ({ id }: Y.Item): boolean => Y.isDeleted(hidden, id);
   const isFragment = revertFragments(doc, isHidden);

@@ -6,7 +6,7 @@
  * concurrent edit. Updates are examined one by one, because a client that has seen both edits later names it too.
  */
 import type { LogSegment } from "@yarrow/replica";
-import { loadDoc } from "@yarrow/replica/content";
+import { readAppendedValues } from "@yarrow/replica/content";
 import * as Y from "yjs";
 import { difference, idSetOf, rangesOf, union } from "../../model/id-sets.ts";
 import type { IdSet } from "../../model/id-sets.ts";
@@ -17,6 +17,8 @@ import type { Arrival, Row } from "./arrivals.ts";
 import { DroppedEntries } from "./dropped-entries.ts";
 import { RivalFinder } from "./find-rivals.ts";
 import { graft, isLost } from "./graft.ts";
+import { LazyValues } from "./lazy-values.ts";
+import { applyReplacement } from "./plain-replacements.ts";
 import { Repairs } from "./repairs.ts";
 
 export interface Hidden extends IdRange {
@@ -25,19 +27,30 @@ export interface Hidden extends IdRange {
 }
 
 const NO_IDS: IdSet = idSetOf([]);
+/** The updates that may share a transaction. At its end, Yjs joins the values of a key in quadratic time. */
+const TRANSACTION_UPDATES = 256;
 
 export class Replay {
-  readonly doc: Y.Doc;
+  readonly doc: Y.Doc = new Y.Doc({ guid: "", gc: false });
   readonly arrivals: Arrivals = new Arrivals();
   readonly rivals: RivalFinder;
   readonly dropped: DroppedEntries;
+  readonly #values = new LazyValues();
   readonly #repairs: Repairs;
   readonly #removals = new Map<SharedType, Arrival>();
   readonly #removed: IdRange[] = [];
+  /** The results of `waitingDeletions` for the latest row that needed them. */
+  #waiting: { readonly row: Row; local?: IdSet; remote?: IdSet } | undefined;
 
   /** `earlier` is the state before the first row, and `schema` the configured editor schema. */
   constructor(earlier: readonly Uint8Array[], schema?: string) {
-    this.doc = loadDoc(earlier, new Uint8Array(), { gc: false });
+    for (let at = 0; at < earlier.length; at += TRANSACTION_UPDATES)
+      this.doc.transact((transaction) => {
+        for (const update of earlier.slice(at, at + TRANSACTION_UPDATES))
+          if (applyReplacement(transaction, update) === undefined)
+            Y.applyUpdate(this.doc, this.#values.extract(update));
+        this.#finish(transaction);
+      });
     this.rivals = new RivalFinder(this.doc, this.arrivals);
     this.dropped = new DroppedEntries(this.doc, this.arrivals);
     this.#repairs = new Repairs(this.doc, schema);
@@ -54,25 +67,27 @@ export class Replay {
   }
 
   apply(row: Row): Hidden[] {
-    const named = new Map<boolean, IdSet>();
-    return row.segments.flatMap((segment) => {
-      const { arrival, repaired, before } = this.#integrate(row, segment);
-      const { deleted, listed, isFirst } = arrival;
-      if (deleted.clients.size === 0) return [];
-      this.#noteRemovals(deleted, arrival);
-      const unnamed = difference(deleted, listed);
-      if (isFirst || unnamed.clients.size === 0) return repaired;
-      const isLocal = segment.source === "local";
-      if (!named.has(isLocal)) named.set(isLocal, waitingDeletions(row, isLocal));
-      const hidden = this.#clip(difference(unnamed, named.get(isLocal)!)).map(([range, item]) => {
-        const isNew = range.id.clock >= (before.get(range.id.client) ?? 0);
-        return {
-          ...range,
-          wasOnline: areSimultaneous(arrival, isNew ? this.#hiderOf(item) : this.arrivals.of(range.id)),
-        };
+    return row.segments.flatMap((segment) => this.#examine(row, segment));
+  }
+
+  /** Gives the same result as applying each row, and is faster for a long log. */
+  applyAll(rows: readonly Row[]): Hidden[] {
+    const updates = rows.flatMap((row) => row.segments.map((segment) => ({ row, segment })));
+    const hidden: Hidden[] = [];
+    for (let at = 0; at < updates.length;) {
+      const { row, segment } = updates[at++]!;
+      for (const one of this.#examine(row, segment)) hidden.push(one);
+      // Even an empty transaction takes time for each client of the document.
+      if (at === updates.length || readAppendedValues(updates[at]!.segment.update) === undefined) continue;
+      this.doc.transact((transaction) => {
+        for (const end = Math.min(updates.length, at + TRANSACTION_UPDATES); at < end; at++) {
+          const dropped = this.#replace(transaction, updates[at]!);
+          if (dropped === undefined) return;
+          for (const one of dropped) hidden.push(one);
+        }
       });
-      return [...repaired, ...hidden];
-    });
+    }
+    return hidden;
   }
 
   /** The arrival that removed the outermost deleted container of an item. */
@@ -90,19 +105,53 @@ export class Replay {
     return idSetOf(found);
   }
 
+  #examine(row: Row, segment: LogSegment): Hidden[] {
+    const { arrival, repaired, before } = this.#integrate(row, segment);
+    const { deleted, listed, isFirst } = arrival;
+    if (deleted.clients.size === 0) return [];
+    this.#noteRemovals(deleted, arrival);
+    const unnamed = difference(deleted, listed);
+    if (isFirst || unnamed.clients.size === 0) return repaired;
+    const isLocal = segment.source === "local";
+    if (this.#waiting?.row !== row) this.#waiting = { row };
+    const named = (this.#waiting[isLocal ? "local" : "remote"] ??= waitingDeletions(row, isLocal));
+    const hidden = this.#clip(difference(unnamed, named)).map(([range, item]) => {
+      const isNew = range.id.clock >= (before.get(range.id.client) ?? 0);
+      return {
+        ...range,
+        wasOnline: areSimultaneous(arrival, isNew ? this.#hiderOf(item) : this.arrivals.of(range.id)),
+      };
+    });
+    return [...repaired, ...hidden];
+  }
+
+  /** Undefined unless the update is a plain replacement. Such an update can hide only entries of YKeyValue. */
+  #replace(transaction: Y.Transaction, { row, segment }: Pick<Arrival, "row" | "segment">): Hidden[] | undefined {
+    const replacement = applyReplacement(transaction, segment.update);
+    if (replacement === undefined) return undefined;
+    const { items, deleted, changesArray } = replacement;
+    const index = this.arrivals.all.length;
+    const arrival = { row, segment, index, isFirst: false, inserts: true, listed: deleted, deleted };
+    const { client, clock } = items[0]!.id;
+    this.arrivals.all.push(arrival);
+    this.arrivals.noteClocks(arrival, client, clock, clock + items.length);
+    if (!changesArray) return [];
+    for (const item of items) this.rivals.note(item, arrival);
+    return this.dropped.note(arrival, items);
+  }
+
   #integrate(
     row: Row,
     segment: LogSegment,
   ): { arrival: Arrival; repaired: Hidden[]; before: ReadonlyMap<number, number> } {
-    const { update } = segment;
+    const update = this.#values.extract(segment.update);
     const { structs, ds } = Y.decodeUpdate(update);
     const isFirst = this.doc.store.clients.size === 0;
     const listed = ds.clients.size === 0 ? NO_IDS : union(ds);
     const unseen = listed === NO_IDS || isFirst ? NO_IDS : this.#repairs.unseenIn(listed);
     const { deleteSet, beforeState: before } = this.doc.transact((transaction) => {
       Y.applyUpdate(this.doc, graft(this.doc, structs, ds) ?? update);
-      // After a remote transaction, Yjs would make changes of its own.
-      transaction.local = true;
+      this.#finish(transaction);
       for (const type of [...transaction.changed.keys()].filter(isLost))
         for (const item of [...itemsOf(type), ...type._map.values()]) item.delete(transaction);
       return transaction;
@@ -125,6 +174,12 @@ export class Replay {
     // A repair takes old text too, so it counts even between connected editors.
     const repaired = rangesOf(unseen).map((range) => ({ ...range, wasOnline: false }));
     return { arrival, repaired: [...repaired, ...this.dropped.note(arrival, structs)], before };
+  }
+
+  #finish(transaction: Y.Transaction): void {
+    this.#values.resolve(transaction);
+    // After a remote transaction, Yjs would make changes of its own.
+    transaction.local = true;
   }
 
   #noteRemovals(deleted: IdSet, arrival: Arrival): void {

@@ -122,7 +122,7 @@ export function describe(
   schema: string | undefined,
 ): Described & { readonly replay: Replay; readonly all: IdSet } {
   const replay = new Replay([], schema);
-  const all = union(wanted, idSetOf(rows.flatMap((row) => replay.apply(row))));
+  const all = union(wanted, idSetOf(replay.applyAll(rows)));
   const { doc, removed, named } = replay;
   return { ...describeHidden({ doc, wanted, hidden: all, removed, named, replay, atMs }), replay, all };
 }
@@ -164,11 +164,9 @@ function findHidden(
   const { snapshot, rows } = readLog(store, place, start, liveAfter);
   const earlier = rows.filter(({ sequence }) => sequence <= start).flatMap(({ segments }) => segments);
   const replay = new Replay([...snapshot, ...earlier.map(({ update }) => update)], schema);
-  const hidden = rows.flatMap((row) => {
-    const found = row.sequence > start ? replay.apply(row) : [];
-    return row.sequence > after ? found : [];
-  });
   const isNew = (row: Row): boolean => (row as StoredRow).sequence > after;
+  replay.applyAll(rows.filter((row) => row.sequence > start && !isNew(row)));
+  const hidden = replay.applyAll(rows.filter(isNew));
   const hasRivals =
     replay.rivals.find(isNew).some(({ wasOnline }) => !wasOnline) || replay.rivals.twins(isNew).length > 0;
   return { doc: replay.doc, hidden, hasRivals };
