@@ -154,7 +154,8 @@ export class PeerServices {
     const counters = (this.counters = hosting?.counters ?? createCounters());
     this.#watchdog = new Watchdog({ counters, commitMs: () => store.commitMs, log: options.log });
     this.loop = this.#createLoop();
-    this.pool = new WorkerPool(doJob, { early: options.earlyWorker, log: options.log });
+    this.problems = new Problems(options.log);
+    this.pool = new WorkerPool(doJob, { early: options.earlyWorker, log: options.log, problems: this.problems });
     const submit = (event: Parameters<Loop["submit"]>[0]): void => this.loop.submit(event);
     const receive = (event: Parameters<Loop["submit"]>[0], bytes: number): void => this.loop.receive(event, bytes);
     this.sessions = this.#createSessions({ ...this.#holdWhileLoading({ submit, receive }), counters });
@@ -162,7 +163,6 @@ export class PeerServices {
     this.authentication =
       hosting?.authentication ??
       createAuthentication(options, { sessions: this.sessions, counters, isKnown: this.isKnown });
-    this.problems = new Problems(options.log);
     this.guard = new LinkGuard(options, parts.credentials, this.problems);
     this.links = this.#createLinks({ submit, receive, counters });
     this.requests = new Requests(submit);

@@ -61,7 +61,7 @@ export function perform(effect: Output, targets: Targets): void {
     case "dial":
       return targets.links.dial(effect.url);
     case "work":
-      void targets.pool.run(effect.job).then((result) => {
+      void targets.pool.run(effect.job, effect.document).then((result) => {
         if (result.kind !== "task" && result.kind !== "describe")
           targets.submit({ type: "work-done", work: effect.work, result });
       });

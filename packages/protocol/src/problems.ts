@@ -144,6 +144,13 @@ export const PROBLEMS = {
     title: "Log lines are being dropped",
     remedy: "Restart the log collector, or free space on its disk.",
   },
+  /** A job was recently stopped at the memory limit of its worker thread. */
+  memory: {
+    message: "a job was stopped because it needs too much memory",
+    title: "A document needs too much memory",
+    remedy:
+      "Give the peer more memory, or continue in a copy made with `yarrow copy`. Offline edits stay with the original.",
+  },
   /** The HTTP listener that serves only metrics cannot be opened. */
   metrics: {
     message: "cannot listen on the metrics address; retrying",

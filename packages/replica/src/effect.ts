@@ -289,6 +289,8 @@ export interface StartWork {
   readonly type: "work";
   readonly work: WorkId;
   readonly job: Work;
+  /** The document that the job works on, unless there are several. */
+  readonly document?: string | undefined;
 }
 
 /** An engine event (a *fact*) for metrics and logs. It never affects behaviour. */

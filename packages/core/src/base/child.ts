@@ -10,6 +10,7 @@
 import { withoutContext } from "./background.ts";
 import { READY, isEnvelope } from "./child-channel.ts";
 import type { Envelope, Send } from "./child-channel.ts";
+import type { ThreadMemory } from "./thread-memory.ts";
 
 export interface ChildEnd {
   /** The exit code, or the signal's name. */
@@ -22,7 +23,7 @@ export interface Launched {
   readonly post: Send<Envelope>;
   readonly keepAlive: (isNeeded: boolean) => void;
   readonly kill: () => void;
-  readonly heapBytes?: () => Promise<number | undefined>;
+  readonly memory?: () => Promise<ThreadMemory | undefined>;
 }
 
 /** One way to start a child. It calls `onEnd` once and in a later turn, unless it throws. */
@@ -74,9 +75,9 @@ export class Child<Request = unknown, Answer = unknown> {
     return this;
   }
 
-  /** The used heap of a thread, or 0 if it is unknown. */
-  async heapBytes(): Promise<number> {
-    return (await this.#launched.heapBytes?.()) ?? 0;
+  /** What a thread uses, or zeros if that is unknown. */
+  async memory(): Promise<ThreadMemory> {
+    return (await this.#launched.memory?.()) ?? { heap: 0, buffers: 0 };
   }
 
   /** No answer is passed on after this call. */

@@ -12,6 +12,7 @@ import { Child } from "./child.ts";
 import type { Launcher } from "./child.ts";
 import { THREAD_FLAGS, threadFile } from "./thread-files.ts";
 import type { ThreadName } from "./thread-files.ts";
+import { threadHeapMib } from "./thread-memory.ts";
 
 // Not imported, because Turbopack would take `new Worker(path)` as a reference to every file in this folder.
 const threads = process.getBuiltinModule("node:worker_threads");
@@ -25,8 +26,8 @@ export function startThread<Request, Answer>(
   name: Exclude<ThreadName, "queries">,
   options: { readonly data?: unknown; readonly resourceLimits?: ResourceLimits } = {},
 ): Child<Request, Answer> {
-  const { data, resourceLimits } = options;
-  const common = { workerData: data, resourceLimits, execArgv: [...THREAD_FLAGS], name: `yarrow-${name}` };
+  const resourceLimits = { maxOldGenerationSizeMb: threadHeapMib(), ...options.resourceLimits };
+  const common = { workerData: options.data, resourceLimits, execArgv: [...THREAD_FLAGS], name: `yarrow-${name}` };
   const loaders = loaderFlags();
   // Node refuses some NODE_OPTIONS in an explicit `env` that it accepts in an inherited one.
   const attempts: WorkerOptions[] = [common];
@@ -86,7 +87,10 @@ function threadLauncher(file: string, options: WorkerOptions): Launcher {
       keepAlive: (isNeeded) => (isNeeded ? worker.ref() : worker.unref()),
       kill: () => void worker.terminate().catch(() => undefined),
       // Node.js has this method from 22.16 on. It rejects if the thread has ended.
-      heapBytes: async () => (await worker.getHeapStatistics?.().catch(() => undefined))?.used_heap_size,
+      memory: async () => {
+        const used = await worker.getHeapStatistics?.().catch(() => undefined);
+        return used && { heap: used.used_heap_size, buffers: used.external_memory };
+      },
     };
   };
 }

@@ -5,6 +5,7 @@ import type { DocumentRow, Replica, Store } from "@yarrow/replica";
 import { DOCUMENTS_PAGE, DOCUMENTS_PAGE_MAX } from "../base/limits.ts";
 import type { DocumentDetail, DocumentInfo, ListOptions, ShowOptions } from "../api/documents.ts";
 import { lostError } from "../companions/read-stored.ts";
+import { stopped } from "../engine/tasks.ts";
 import type { WorkerPool } from "../engine/worker-pool.ts";
 import type { JobResult, DescribeWork } from "../engine/jobs.ts";
 
@@ -27,7 +28,8 @@ export async function describeDocument(
   if (isLost(row)) throw lostError(name);
   const { incarnation, fingerprint } = row;
   const keepDeleted = replica.config.keepDeleted > 0;
-  const content = await read(pool, { kind: "describe", parts, deleteSet, keepDeleted, as });
+  const content = await read(pool, name, { kind: "describe", parts, deleteSet, keepDeleted, as });
+  if ("exceeded" in content) throw stopped(name, content);
   if (content.kind !== "describe") {
     const detail = content.kind === "failed" ? content.detail : "no content";
     throw new YarrowError("YARROW_DOCUMENT_QUARANTINED", `${name} cannot be read: ${detail}`);
@@ -45,10 +47,10 @@ export async function describeDocument(
   };
 }
 
-async function read(pool: WorkerPool, job: DescribeWork): Promise<JobResult> {
+async function read(pool: WorkerPool, name: string, job: DescribeWork): Promise<JobResult> {
   const bytes = job.parts.reduce((sum, part) => sum + part.length, job.deleteSet.length);
   // Clone the inline result too, so that callers get the same plain objects as from the worker thread.
-  return bytes > INLINE_BYTES_MAX ? pool.run(job) : structuredClone(await pool.runInline(job));
+  return bytes > INLINE_BYTES_MAX ? pool.run(job, name) : structuredClone(await pool.runInline(job));
 }
 
 /** Throws YARROW_CONFIG_INVALID. */

@@ -11,6 +11,8 @@ export type JobResult = WorkResult | DescribeResult | TaskResult | LimitExceeded
 export interface Batch {
   readonly kind: "batch";
   readonly jobs: readonly Job[];
+  /** Replaces `WORK_BATCH_MS`. */
+  readonly batchMs?: number | undefined;
 }
 
 export interface BatchResult {

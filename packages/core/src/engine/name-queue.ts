@@ -7,7 +7,8 @@
  * 2. The history of a name is not pruned while work on it is due, because it may hold the only copy of some edits.
  * 3. Work that fails or waits is tried again, with growing pauses. If edits are at risk meanwhile, the problem `unsaved`
  *    lasts until no handler has such work left.
- * 4. Each handler works on one name at a time, besides those that callers wait for, and never waits for another handler.
+ * 4. Each handler works on one name or batch at a time, besides those that callers wait for, and never waits for
+ *    another handler.
  */
 import { YarrowError } from "@yarrow/protocol";
 import { isReservedName } from "@yarrow/replica";
@@ -37,6 +38,8 @@ export interface Handler {
   readonly skipsPast?: boolean;
   /** The pause between a change and its work, in which further changes gather. */
   readonly delayMs?: number;
+  /** Small documents may be handled at the same time, so that they share their snapshots and commits. */
+  readonly takesBatches?: boolean;
   /** The names that a change makes due. It runs for every commit, so it must be quick. */
   dueAfter(change: Change): Iterable<string>;
   /** The names that are due after a start or a promotion, whatever the log says. */
@@ -75,6 +78,10 @@ const TICK_MS = 100;
 const AT_RISK_MS = 5_000;
 /** A handler that needs no worker thread lets waiting edits pass after this time. */
 const TURN_MS = 1;
+/** The documents in one batch of background work. */
+const BATCH_NAMES_MAX = 64;
+/** The stored size of those documents. Higher: requests wait longer for the worker thread. */
+const BATCH_DOCUMENT_BYTES_MAX = 256 * 1024;
 const MARK_INTERVAL_MS = 10_000;
 const ROWS_PER_READ = 1_000;
 
@@ -264,8 +271,9 @@ export class NameQueue {
     // The caller must have set `running` before a handler can wake the lane.
     await Promise.resolve();
     let turnAtMs = this.#scheduler.now();
-    for (const [name, due] of [...lane.due]) {
-      if (due.atMs <= this.#scheduler.now()) await this.#attempt(lane, name, due.isHurried === true);
+    const isDue = (due: Due): boolean => due.atMs <= this.#scheduler.now();
+    for (const batch of this.#batches(lane, [...lane.due.keys()], isDue)) {
+      await Promise.all(batch.map((name) => this.#attempt(lane, name, lane.due.get(name)!.isHurried === true)));
       if (this.#scheduler.now() - turnAtMs < TURN_MS) continue;
       await nextTurn();
       turnAtMs = this.#scheduler.now();
@@ -281,13 +289,40 @@ export class NameQueue {
 
   async #finish(lane: Lane, wanted: Parameters<DueNames["finish"]>[0]): Promise<void> {
     await this.#replayed;
-    for (const name of typeof wanted === "function" ? [...lane.due.keys()].filter(wanted) : wanted) {
-      const due = lane.due.get(name);
-      if (due === undefined || (due.atRisk !== undefined && this.#scheduler.now() < (due.notBeforeMs ?? 0))) continue;
+    const names = typeof wanted === "function" ? [...lane.due.keys()].filter(wanted) : wanted;
+    const mayTry = (due: Due): boolean => due.atRisk === undefined || this.#scheduler.now() >= (due.notBeforeMs ?? 0);
+    const finish = async (name: string): Promise<void> => {
       // An attempt that is under way may have begun before the caller's change.
-      await due.attempt;
+      await lane.due.get(name)!.attempt;
       await this.#attempt(lane, name, true);
       this.#wake(lane, lane.due.get(name)?.atMs ?? 0);
+    };
+    for (const batch of this.#batches(lane, names, mayTry)) await Promise.all(batch.map(finish));
+  }
+
+  /** Each batch is chosen when its turn comes. */
+  *#batches({ handler, due }: Lane, names: readonly string[], isReady: (due: Due) => boolean): Generator<string[]> {
+    const namesMax = handler.takesBatches === true && names.length > 1 ? BATCH_NAMES_MAX : 1;
+    for (let at = 0; at < names.length && !this.#isClosed;) {
+      const batch: string[] = [];
+      for (let bytes = 0; at < names.length && batch.length < namesMax; at++) {
+        const name = names[at]!;
+        if (!due.has(name) || !isReady(due.get(name)!)) continue;
+        if (namesMax > 1) bytes += this.#bytesOf(name);
+        if (batch.length > 0 && bytes > BATCH_DOCUMENT_BYTES_MAX) break;
+        batch.push(name);
+      }
+      if (batch.length > 0) yield batch;
+    }
+  }
+
+  #bytesOf(name: string): number {
+    try {
+      const row = this.#store.syncs.peek(() => this.#store.readDocument(name));
+      return row === undefined ? 0 : row.headBytes + row.tailBytes;
+    } catch {
+      // The handler meets the same error, and its work stays due.
+      return Infinity;
     }
   }
 

@@ -5,7 +5,7 @@
  * heap grows with the largest documents it handled and would dominate an idle peer's memory.
  *
  * Invariants
- * 1. Peers take turns, and each has at most one job running. A single peer therefore uses a single thread.
+ * 1. The pools of the peers take turns, and each has at most one job running.
  * 2. Another thread starts only while every running job is long, so one peer's huge job does not hold up the others.
  * 3. A thread that dies, hangs or is cancelled fails only the job that it was running.
  * 4. If no thread can be started (the system's thread limit is reached, an upgrade removed its file, or the machine is
@@ -20,6 +20,8 @@ import type { Child } from "../base/child.ts";
 import { messageOf } from "../base/error-message.ts";
 import { WORK_IDLE_MS, WORK_LONG_MS, WORK_THREADS_MAX, WORK_TIMEOUT_MS, WORK_YOUNG_HEAP_MIB } from "../base/limits.ts";
 import { startThread } from "../base/start-thread.ts";
+import { memoryTest, threadHeapMib } from "../base/thread-memory.ts";
+import type { ThreadMemory } from "../base/thread-memory.ts";
 import type { Batch, BatchResult, Job, JobResult, LimitExceeded } from "./jobs.ts";
 
 export interface WorkAnswer {
@@ -42,6 +44,7 @@ export interface Task {
 
 interface Thread {
   readonly worker: Child<Job | Batch, WorkAnswer>;
+  readonly isTooMuch: (used: ThreadMemory) => boolean;
   task: Task | undefined;
   /** That of the latest task. */
   folder?: string | undefined;
@@ -58,13 +61,13 @@ const BACKSTOP_FACTOR = 1.3;
 
 export class SharedWorkers {
   readonly #threads = new Set<Thread>();
-  /** At most one task per peer, oldest first. */
+  /** At most one task per pool, oldest first. */
   readonly #waiting = new Set<Task>();
   #peers = 0;
   #growing: NodeJS.Timeout | undefined;
   readonly #heapMib: number | undefined;
 
-  /** A job that needs a larger heap than `heapMib` fails. The default is Node's, which depends on the machine. */
+  /** A job that needs a larger heap than `heapMib` fails. See `thread-memory.ts` for the default. */
   constructor(heapMib?: number) {
     this.#heapMib = heapMib;
   }
@@ -147,13 +150,14 @@ export class SharedWorkers {
   }
 
   #start(): Thread {
+    const heapMib = threadHeapMib(this.#heapMib);
     const worker: Thread["worker"] = startThread("work", {
       resourceLimits: {
         maxYoungGenerationSizeMb: WORK_YOUNG_HEAP_MIB,
-        maxOldGenerationSizeMb: this.#heapMib && BACKSTOP_FACTOR * this.#heapMib,
+        maxOldGenerationSizeMb: BACKSTOP_FACTOR * heapMib,
       },
     });
-    const thread: Thread = { worker, task: undefined, sinceMs: 0, timer: undefined };
+    const thread: Thread = { worker, isTooMuch: memoryTest(heapMib), task: undefined, sinceMs: 0, timer: undefined };
     this.#threads.add(thread);
     void worker.ready.then(() => {
       if (this.#threads.has(thread) && thread.task !== undefined) this.#watch(thread, thread.task);
@@ -168,7 +172,7 @@ export class SharedWorkers {
 
   #watch(thread: Thread, { timeoutMs }: Task): void {
     clearTimeout(thread.timer);
-    if (this.#heapMib !== undefined && thread.worker.isReady) this.#watchHeap(thread, this.#heapMib);
+    if (thread.worker.isReady) this.#watchHeap(thread);
     thread.sinceMs = performance.now();
     thread.timer = setTimeout(() => {
       const what = thread.worker.isReady ? "no result" : "the worker was not ready";
@@ -198,11 +202,11 @@ export class SharedWorkers {
    * Stops a job at the heap limit. V8's own limit is only a backstop, because it aborts the whole process if one large
    * allocation crosses it. It lies close enough that V8 collects garbage before the heap reaches this limit.
    */
-  #watchHeap(thread: Thread, heapMib: number): void {
-    const { task } = thread;
+  #watchHeap(thread: Thread): void {
+    const { task, isTooMuch } = thread;
     const check = async (): Promise<void> => {
-      const bytes = await thread.worker.heapBytes();
-      if (thread.task === task && bytes > heapMib * 2 ** 20) this.#fail(thread, "out of memory", false, "memory");
+      const used = await thread.worker.memory();
+      if (thread.task === task && isTooMuch(used)) this.#fail(thread, "out of memory", false, "memory");
     };
     clearInterval(thread.heapTimer);
     thread.heapTimer = setInterval(() => void check(), HEAP_CHECK_MS).unref();

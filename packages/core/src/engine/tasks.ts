@@ -7,7 +7,7 @@
 import { YarrowError } from "@yarrow/protocol";
 import type { Replica } from "@yarrow/replica";
 import type { LimitExceeded, TaskModule } from "./jobs.ts";
-import { WorkerPool } from "./worker-pool.ts";
+import type { WorkerPool } from "./worker-pool.ts";
 
 export type Tasks = Readonly<Record<string, (folder: string, name: string, ...args: never[]) => unknown>>;
 
@@ -28,6 +28,9 @@ export interface TaskRunnerParts {
   readonly clock: () => number;
 }
 
+/** Like `WORK_BATCH_MS`, for the thousands of searches after an outage. Each batch costs a snapshot and a commit. */
+const CONFLICTS_BATCH_MS = 100;
+
 export class TaskRunner {
   readonly #parts: TaskRunnerParts;
   readonly #pools: Readonly<Record<TaskModule, WorkerPool>>;
@@ -35,8 +38,7 @@ export class TaskRunner {
   constructor(parts: TaskRunnerParts) {
     this.#parts = parts;
     const { pool } = parts;
-    const history = new WorkerPool(pool.runInline, { kind: "history" });
-    const content = new WorkerPool(pool.runInline, { kind: "content" });
+    const history = pool.sibling("history");
     this.#pools = {
       copy: pool,
       records: pool,
@@ -44,8 +46,9 @@ export class TaskRunner {
       versions: history,
       lineage: history,
       collections: history,
-      conflicts: history,
-      content,
+      // With a queue of its own, a long replay makes the tasks above start another thread instead of waiting.
+      conflicts: pool.sibling("history", CONFLICTS_BATCH_MS),
+      content: pool.sibling("content"),
     };
   }
 
@@ -58,7 +61,7 @@ export class TaskRunner {
       await settled();
       // A large write is compacted at once. Converting the document at the same time would double the memory in use.
       if (module === "content") await this.#parts.pool.largeCompactionsEnded();
-      const result = await this.#pools[module].run({ kind: "task", module, task, folder, name, args });
+      const result = await this.#pools[module].run({ kind: "task", module, task, folder, name, args }, name);
       assertOpen();
       if ("exceeded" in result) throw stopped(name, result);
       if (result.kind !== "task")
@@ -71,7 +74,7 @@ export class TaskRunner {
   }
 
   async close(): Promise<void> {
-    await Promise.all([this.#pools.history.close(), this.#pools.content.close()]);
+    await Promise.all([this.#pools.history.close(), this.#pools.conflicts.close(), this.#pools.content.close()]);
   }
 
   /** Has the replica read a document that a task found damaged, because only the replica can start its repair. */
@@ -84,7 +87,8 @@ export class TaskRunner {
   }
 }
 
-function stopped(name: string, { exceeded, detail }: LimitExceeded): YarrowError {
+/** The error for a job that has exceeded a limit. */
+export function stopped(name: string, { exceeded, detail }: LimitExceeded): YarrowError {
   if (exceeded === "time") {
     const hint = "Try again when the peer is less busy, or split the content across several documents.";
     return new YarrowError("YARROW_TIMEOUT", `processing ${name} took too long (${detail}); nothing was written`, {

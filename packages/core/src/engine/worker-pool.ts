@@ -8,6 +8,7 @@
  * Buffers are copied to the worker, because the replica still reads the originals, and several may share one
  * ArrayBuffer.
  */
+import { isReservedName } from "@yarrow/replica";
 import { messageOf } from "../base/error-message.ts";
 import {
   CONTENT_HEAP_MIB,
@@ -18,6 +19,7 @@ import {
   WORK_TIMEOUT_MS,
 } from "../base/limits.ts";
 import type { LogLine } from "../base/log.ts";
+import type { Problems } from "../base/problems.ts";
 import type { Batch, BatchResult, Job, JobResult } from "./jobs.ts";
 import { SharedWorkers } from "./shared-workers.ts";
 import type { Task } from "./shared-workers.ts";
@@ -34,10 +36,13 @@ export interface PoolOptions {
   readonly kind?: keyof typeof WORKERS;
   readonly timeoutMs?: number;
   readonly idleMs?: number;
+  readonly batchMs?: number | undefined;
   /** The thread starts after `earlyMs` even if there is nothing to do yet. */
   readonly early?: boolean;
   readonly earlyMs?: number;
   readonly log?: ((line: LogLine) => void) | undefined;
+  /** Told of each job that is stopped at the memory limit. */
+  readonly problems?: Pick<Problems, "report"> | undefined;
 }
 
 /** Runs one job in the calling thread and never rejects. */
@@ -51,6 +56,8 @@ interface Waiting {
 
 /** A document of this size can take 100 MB as a Y.Doc. */
 const LARGE_BYTES = 2 * 1024 * 1024;
+/** How long the problem `memory` lasts after a job was stopped. Background work is retried sooner. */
+const MEMORY_PROBLEM_MS = 900_000;
 const CLOSED: JobResult = { kind: "failed", detail: "the peer is closed" };
 
 export class WorkerPool {
@@ -83,16 +90,26 @@ export class WorkerPool {
 
   /**
    * Runs a job and never rejects. A job that throws, times out or is interrupted by `close` gives a `failed` result.
+   * `name` is the document that it works on.
    */
-  run(job: Job): Promise<JobResult> {
+  run(job: Job, name?: string): Promise<JobResult> {
     if (this.#closing !== undefined) return Promise.resolve(CLOSED);
-    const result = new Promise<JobResult>((done) => {
+    const result = new Promise<JobResult>((resolve) => {
+      const done = (ended: JobResult): void => {
+        if ("exceeded" in ended && ended.exceeded === "memory") this.#reportMemory(name);
+        resolve(ended);
+      };
       this.#queue.push({ job, done, mayShare: job.kind === "task" && bytesOf(job.args) <= WORK_BATCH_JOB_BYTES_MAX });
       if (this.#task === undefined) this.#next();
     });
     if (job.kind === "compact" && piecesOf(job).reduce((bytes, { length }) => bytes + length, 0) > LARGE_BYTES)
       this.#largeCompaction = result.then(() => undefined);
     return result;
+  }
+
+  /** Another queue of the same peer, which has to be closed too. */
+  sibling(kind: keyof typeof WORKERS, batchMs?: number): WorkerPool {
+    return new WorkerPool(this.runInline, { kind, batchMs, problems: this.#options.problems });
   }
 
   /** Resolves when the compactions of large documents that are now queued have ended and released their memory. */
@@ -110,7 +127,7 @@ export class WorkerPool {
     this.#task = undefined;
     const job = this.#queue[0]?.job;
     if (job === undefined) return;
-    const { timeoutMs = WORK_TIMEOUT_MS, idleMs = WORK_IDLE_MS } = this.#options;
+    const { timeoutMs = WORK_TIMEOUT_MS, idleMs = WORK_IDLE_MS, batchMs } = this.#options;
     const finish = (result: JobResult | BatchResult): void => {
       for (const one of result.kind === "batch" ? result.results : [result]) this.#queue.shift()?.done(one);
       this.#next();
@@ -129,7 +146,7 @@ export class WorkerPool {
       post: (send) => {
         batch = this.#nextBatch();
         const { packed, buffers } = packJobs(batch.map((waiting) => waiting.job));
-        send(packed.length === 1 ? packed[0]! : ({ kind: "batch", jobs: packed } satisfies Batch), buffers);
+        send(packed.length === 1 ? packed[0]! : ({ kind: "batch", jobs: packed, batchMs } satisfies Batch), buffers);
       },
       runInline: (cause) => {
         this.#warn(cause);
@@ -143,6 +160,16 @@ export class WorkerPool {
     const first = this.#queue.slice(0, WORK_BATCH_JOBS_MAX);
     const end = first.findIndex(({ mayShare }) => !mayShare);
     return end === -1 ? first : first.slice(0, Math.max(1, end));
+  }
+
+  #reportMemory(name: string | undefined): void {
+    const job =
+      name === undefined ? "a job" : `a job on ${isReservedName(name) ? "an internal record" : JSON.stringify(name)}`;
+    this.#options.problems?.report(
+      "memory",
+      `${job} needs more memory than a worker thread may use`,
+      MEMORY_PROBLEM_MS,
+    );
   }
 
   #warn(detail: string): void {

@@ -43,9 +43,11 @@ export class LogTable {
   readonly #dueDocuments: Query<[document: number]>;
   readonly #dueIncarnations: Query<[incarnation: number, endedMs: number]>;
   readonly #lastSnapshot: Query<[incarnation: number | null]>;
+  readonly #onRemoved: (document: DocumentId) => void;
   #lastArrivalMs: number;
 
-  constructor(connection: Connection, damaged: DamagedTable) {
+  constructor(connection: Connection, damaged: DamagedTable, onRemoved: (document: DocumentId) => void) {
+    this.#onRemoved = onRemoved;
     this.#connection = connection;
     this.#damaged = damaged;
     this.#index = new LogIndex(connection);
@@ -159,6 +161,7 @@ export class LogTable {
     const { rows, last, lastMs } = this.#index.removeThrough(document, incarnation, through);
     this.#connection.totals.add("logRows", -rows);
     this.#pruned.moveTo(last, lastMs);
+    this.#onRemoved(document);
   }
 
   readBefore(document: DocumentId, before: ArrivalSequence, limit: number): LogRow[] {
@@ -195,6 +198,7 @@ export class LogTable {
     const { rows } = this.#index.removeThrough(document, incarnation, Number.MAX_SAFE_INTEGER);
     this.#connection.totals.add("logRows", -rows);
     this.#deleteSnapshots.run(document, incarnation);
+    this.#onRemoved(document);
   }
 
   /** A deletion is a row of an even incarnation. Only odd incarnations are recorded as ended, so deletions are kept. */
@@ -224,6 +228,7 @@ export class LogTable {
     const [, document, incarnation, , , content] = stored;
     this.#damaged.keep({ kind: "log", document, incarnation, sequence, content });
     this.#connection.totals.add("logRows", -this.#index.removeOne(document, incarnation, sequence));
+    this.#onRemoved(document);
   }
 }
 

@@ -100,6 +100,8 @@ export class SqliteStore implements Store {
   readonly #sweptMark: LogMark;
   /** The history that background work still needs: ended incarnations by name, and log rows by position. */
   heldHistory: HeldHistory = { names: () => [], after: () => Number.POSITIVE_INFINITY };
+  /** Called inside a transaction that prunes, erases or quarantines log rows of a document. */
+  onHistoryRemoved: ((document: DocumentId) => void) | undefined;
   readonly #scrub: ScrubSchedule;
   /** Whether the write-ahead log is missing after an unclean shutdown, so that the latest writes may be lost. */
   readonly lacksLog: boolean;
@@ -125,7 +127,7 @@ export class SqliteStore implements Store {
     this.#counts = this.syncs.view(() => this.#countRows());
     this.#documents = new DocumentTable(connection);
     this.lost = new LostRows(connection, this.#documents);
-    this.#log = new LogTable(connection, damaged);
+    this.#log = new LogTable(connection, damaged, (document) => this.onHistoryRemoved?.(document));
     this.#snapshots = new SnapshotTable(connection, damaged);
     this.#pending = new PendingTable(connection);
     this.#buckets = new BucketTable(connection);

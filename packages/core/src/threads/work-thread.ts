@@ -34,8 +34,8 @@ function serve(doJob: DoJob): void {
   });
 }
 
-async function doBatch({ jobs }: Batch, doJob: DoJob): Promise<BatchResult> {
-  const endsAtMs = performance.now() + WORK_BATCH_MS;
+async function doBatch({ jobs, batchMs = WORK_BATCH_MS }: Batch, doJob: DoJob): Promise<BatchResult> {
+  const endsAtMs = performance.now() + batchMs;
   const results: JobResult[] = [];
   for (const job of jobs) {
     results.push(await doJob(job));

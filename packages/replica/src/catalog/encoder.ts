@@ -144,7 +144,7 @@ export class Encoder {
     if (sizeOf(parts) <= this.#config.inlineWorkBytes) return finish(doWork({ ...job, parts }));
     // A queued job holds no bytes. It reads them again when it starts.
     const held = this.#workQueue.hasCapacity ? parts : undefined;
-    this.#workQueue.run(() => ({ ...job, parts: held ?? this.parts(entry, { beyond }) ?? [] }), finish);
+    this.#workQueue.run(() => ({ ...job, parts: held ?? this.parts(entry, { beyond }) ?? [] }), finish, entry.name);
   }
 
   /**

@@ -231,6 +231,7 @@ export class Compactor {
     workQueue.run(
       () => ({ kind: "compact", parts, deleteSet, keepDeleted }),
       (result, then) => finish(result.kind === "compact" ? result.snapshot : undefined, then),
+      entry.name,
     );
   }
 

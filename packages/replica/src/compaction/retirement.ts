@@ -100,6 +100,7 @@ export class Retirement {
           this.#underway.delete(name);
           this.#install(task, through, result, this.#parts.catalog.entry(name, now));
         },
+        name,
       );
     }
     return through < due;

@@ -10,7 +10,8 @@ export class WorkQueue {
   readonly #config: ReplicaConfig;
   readonly #emit: (effect: Effect) => void;
   readonly #away = new Map<WorkId, Done>();
-  readonly #line: { readonly id: WorkId; readonly prepare: () => Work; readonly done: Done }[] = [];
+  readonly #line: { readonly id: WorkId; readonly prepare: () => Work; readonly done: Done; readonly name?: string }[] =
+    [];
   #nextId = 1;
 
   constructor(config: ReplicaConfig, emit: (effect: Effect) => void) {
@@ -29,8 +30,8 @@ export class WorkQueue {
   }
 
   /** `prepare` reads the job's input only when the job starts, so queued jobs hold no document bytes. */
-  run(prepare: () => Work, done: Done): void {
-    this.#line.push({ id: this.#nextId++, prepare, done });
+  run(prepare: () => Work, done: Done, name?: string): void {
+    this.#line.push({ id: this.#nextId++, prepare, done, name });
     this.#startNext();
   }
 
@@ -46,7 +47,7 @@ export class WorkQueue {
       const next = this.#line.shift();
       if (next === undefined) return;
       this.#away.set(next.id, next.done);
-      this.#emit({ type: "work", work: next.id, job: next.prepare() });
+      this.#emit({ type: "work", work: next.id, job: next.prepare(), document: next.name });
     }
   }
 }

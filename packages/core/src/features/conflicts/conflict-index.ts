@@ -30,6 +30,7 @@ const WAIT_MAX_MS = 600_000;
 const REREAD_MS = 2_000;
 
 export class ConflictIndex implements Handler {
+  readonly takesBatches: boolean = true;
   readonly due: DueNames;
   readonly #parts: IndexParts;
   readonly #list: (name: string) => Promise<Listed>;

@@ -29,6 +29,7 @@ import type { PreparedRestore, TASKS } from "./conflict-tasks.ts";
 import { isLateFile } from "./late-files.ts";
 import { DELETED_STATE_POLL_MS, DISMISSALS_AT_ONCE } from "./limits.ts";
 import type { Listed } from "./list-conflicts.ts";
+import { ListingCache } from "./listing-cache.ts";
 import { Searcher } from "./searcher.ts";
 import type { SearcherParts } from "./searcher.ts";
 import { TrailingFiles } from "./trailing-files.ts";
@@ -59,6 +60,7 @@ export class PeerConflicts {
   readonly #parts: PeerConflictsParts;
   readonly #run: RunTask<typeof TASKS>;
   readonly #index: ConflictIndex;
+  readonly #listings: ListingCache;
   readonly #searcher: Searcher;
   readonly #trailing: TrailingFiles;
   readonly #closed = new ClosedRivals();
@@ -70,6 +72,9 @@ export class PeerConflicts {
       task === "search" || task.endsWith("Restore")
         ? parts.inTurn(name, () => run(task, name, ...args))
         : run(task, name, ...args);
+    this.#listings = new ListingCache(parts.store, (name) =>
+      run("list", name, parts.recorder.through, parts.editorSchema),
+    );
     this.#index = new ConflictIndex(parts, (name) => this.#readAndComplete(name));
     this.#trailing = new TrailingFiles(parts, this.#run);
     // Until its authors are recorded, other peers list a conflict without `by`, and may hide it from its own user.
@@ -83,6 +88,7 @@ export class PeerConflicts {
   }
 
   observe(fact: Fact): void {
+    this.#listings.observe(fact);
     this.#searcher.observe(fact);
   }
 
@@ -125,14 +131,14 @@ export class PeerConflicts {
       checkName(name);
       // The index is due as long as it could not read the document, and then reading it here reports why.
       const isEmpty = (await this.count(names.check(name))) === 0 && this.#index.due.after(name) === undefined;
-      return isEmpty ? [] : (await this.#read(name)).conflicts;
+      return isEmpty ? [] : this.#listings.get(name);
     }
     const isWanted = (one: string): boolean =>
       one.startsWith(prefix) && (after === undefined || compareNames(one, after) > 0) && names.has(one);
     await this.#settle(isWanted);
     const page: Conflict[][] = [];
     for (const one of [...this.#index.names].filter(isWanted).sort(compareNames)) {
-      const { conflicts } = await this.#read(one);
+      const conflicts = await this.#listings.get(one);
       if (conflicts.length > 0 && page.push(conflicts) === limit) break;
     }
     return page.flat();
@@ -321,13 +327,9 @@ export class PeerConflicts {
     return links.length === 0 ? (lag.verifiedMs ?? -Infinity) : Math.max(...ages);
   }
 
-  #read(name: string): Promise<Listed> {
-    return this.#run("list", name, this.#parts.recorder.through, this.#parts.editorSchema);
-  }
-
   /** Also adds the deleted state to new kept edits. If that fails, it is tried again at the next reading. */
   async #readAndComplete(name: string): Promise<Listed> {
-    const listed = await this.#read(name);
+    const listed = await this.#listings.read(name);
     if (this.#parts.isFollower() || listed.conflicts.every(({ version }) => version === undefined)) return listed;
     await this.#write(name, await this.#run("prepareDeletedStates", name)).catch(() => undefined);
     return listed;

@@ -70,6 +70,7 @@ interface Examined {
 export class Searcher implements Handler {
   readonly mark: LogMark;
   readonly skipsPast: boolean = true;
+  readonly takesBatches: boolean = true;
   readonly due: DueNames;
   readonly bases: WriteBases = new WriteBases((name) => this.due.after(name) !== undefined);
   readonly #parts: SearcherParts;

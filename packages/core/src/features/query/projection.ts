@@ -18,6 +18,7 @@ import type { Child } from "../../base/child.ts";
 import { joinThread } from "../../base/shared-thread.ts";
 import type { Tenancy, TenantEnd } from "../../base/shared-thread.ts";
 import { startThread } from "../../base/start-thread.ts";
+import { threadHeapMib } from "../../base/thread-memory.ts";
 import type { Deadline, Scheduler } from "../../base/scheduler.ts";
 import { CommitMarks } from "./commit-marks.ts";
 import type { ProjectionCommand, ProjectionReport, ProjectionSetup } from "./projection-message.ts";
@@ -367,6 +368,9 @@ export class Projection {
 
 function startProjectionThread(): Child {
   return startThread("projection", {
-    resourceLimits: { maxYoungGenerationSizeMb: WORK_YOUNG_HEAP_MIB, maxOldGenerationSizeMb: PROJECTION_HEAP_MIB },
+    resourceLimits: {
+      maxYoungGenerationSizeMb: WORK_YOUNG_HEAP_MIB,
+      maxOldGenerationSizeMb: threadHeapMib(PROJECTION_HEAP_MIB),
+    },
   }).keepAlive(false);
 }

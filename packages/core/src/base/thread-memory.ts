@@ -1,0 +1,48 @@
+/**
+ * The memory limits of worker threads, which follow that of the process. They are as high as that allows, because a job
+ * should fail only where the alternative is that the system kills the peer.
+ */
+import { getHeapStatistics } from "node:v8";
+
+/** The part of the container's memory limit that the heap of one worker thread may take. */
+const THREAD_HEAP_PERCENT = 75;
+/** When the process has this part of the container's memory limit, large jobs are stopped. */
+const PROCESS_FULL_PERCENT = 95;
+/** A job is large if its thread holds this part of that limit, including buffers. */
+const LARGE_JOB_PERCENT = 20;
+
+/** A thread's limit also counts garbage, unlike Node's. */
+const GARBAGE_FACTOR = 1.3;
+const MIB = 2 ** 20;
+
+/** In bytes. */
+export interface ThreadMemory {
+  readonly heap: number;
+  readonly buffers: number;
+}
+
+/** Lowers a heap limit to what the container allows. The default follows the heap limit of the calling thread. */
+export function threadHeapMib(
+  wantedMib: number = (GARBAGE_FACTOR * getHeapStatistics().heap_size_limit) / MIB,
+): number {
+  return Math.floor(Math.min(wantedMib, partOfLimit(THREAD_HEAP_PERCENT) / MIB));
+}
+
+/** Returns a test of whether the job of a thread with this heap limit must be stopped. */
+export function memoryTest(heapMib: number): (used: ThreadMemory) => boolean {
+  const [largeBytes, fullBytes] = [partOfLimit(LARGE_JOB_PERCENT), partOfLimit(PROCESS_FULL_PERCENT)];
+  return ({ heap, buffers }) => heap > heapMib * MIB || (heap + buffers > largeBytes && residentBytes() > fullBytes);
+}
+
+function partOfLimit(percent: number): number {
+  return ((process.constrainedMemory() || Infinity) * percent) / 100;
+}
+
+function residentBytes(): number {
+  try {
+    return process.memoryUsage.rss();
+  } catch {
+    // On Linux this opens a file, which fails at the limit for open files.
+    return 0;
+  }
+}

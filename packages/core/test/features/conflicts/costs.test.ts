@@ -1,0 +1,121 @@
+/** The work that searching and listing avoid, and what happens when a search does not fit in memory. */
+import { afterEach, describe, expect, it, vi } from "vitest";
+import * as Y from "yjs";
+import { Child } from "../../../src/base/child.ts";
+import { memoryTest, threadHeapMib } from "../../../src/base/thread-memory.ts";
+import { SharedWorkers } from "../../../src/engine/shared-workers.ts";
+import { WorkerPool } from "../../../src/engine/worker-pool.ts";
+import { lookUp } from "../../../src/settling/replicas.ts";
+import { caller } from "../../integration/application.ts";
+import { settle, startPeer, until } from "../../peers.ts";
+import { edit, offlineUser } from "./outage.ts";
+
+afterEach(() => vi.restoreAllMocks());
+
+const MIB = 2 ** 20;
+const authorize = ({ token }) => ({ user: token, access: "write", history: token !== "guest" });
+const listingOf = async (peer, name = "a") => JSON.stringify(await peer.conflicts({ name }));
+
+/** Removes a card. The returned function delivers a guest's concurrent change of it. */
+async function removeCard(peer, name = "a") {
+  const card = new Y.Map(Object.entries({ x: 0, note: "secret" }));
+  await edit(peer, (doc) => doc.getMap("data").set("card", card), { name });
+  const user = await offlineUser(peer, name);
+  await edit(peer, (doc) => doc.getMap("data").delete("card"), { name });
+  return () => user.send((doc) => doc.getMap("data").get("card").set("x", 1), { principal: "guest" });
+}
+
+async function startWithConflict(options?) {
+  const peer = await startPeer({ authorize, ...options });
+  await (
+    await removeCard(peer)
+  )();
+  await settle(peer);
+  expect(await listingOf(peer)).toContain("secret");
+  return peer;
+}
+
+describe("a repeated listing", () => {
+  it("[CNF31] runs no task, is the caller's own, and follows each caller's rights", async () => {
+    const peer = await startWithConflict();
+    const run = vi.spyOn(WorkerPool.prototype, "run");
+    await edit(peer, (doc) => doc.getText("text").insert(0, "other"), { name: "b" });
+    (await peer.conflicts({ name: "a" }))[0].changes.length = 0;
+    const as = async (user) => (await caller(peer, user)("GET", "/conflicts/a")).text();
+    expect(await as("guest")).not.toContain("secret");
+    expect(await as("guest")).toContain('"by":"guest"');
+    expect(await as("boss")).toContain("secret");
+    expect(run.mock.calls.filter(([job]) => job.task === "list")).toEqual([]);
+  });
+
+  it("[CNF31] ends with an edit, also one during the reading, and with an erasure", async () => {
+    const peer = await startWithConflict();
+    const setCard = (x) => edit(peer, (doc) => doc.getMap("data").set("card", new Y.Map([["x", x]])));
+    await setCard("first");
+    await settle(peer);
+    const { run } = WorkerPool.prototype;
+    vi.spyOn(WorkerPool.prototype, "run").mockImplementationOnce(function (job) {
+      return run.call(this, job).finally(() => setCard("second"));
+    });
+    expect(await listingOf(peer)).toContain("first");
+    expect(await listingOf(peer)).toContain("second");
+    await peer.erase("a");
+    expect(await listingOf(peer)).toBe("[]");
+  });
+
+  it.each(["a", "renamed"])("[CNF31] of %s ends with the history window", async (name) => {
+    const peer = await startWithConflict({ limits: { sweepIntervalMs: 5 } });
+    if (name !== "a") await peer.rename("a", name);
+    await settle(peer);
+    expect(await listingOf(peer, name)).toContain("secret");
+    lookUp(peer).replicas()[0].running.replica.config.historyMs = 1;
+    await until(async () => !(await listingOf(peer, name)).includes("secret"));
+    expect(await peer.conflicts({ name })).toHaveLength(1);
+  });
+});
+
+it("[CNF30] small documents are searched together, and a version does not wait for them", async () => {
+  const peer = await startPeer();
+  const deliveries = await Promise.all(["a", "b", "c"].map((name) => removeCard(peer, name)));
+  await edit(peer, (doc) => doc.getText("text").insert(0, "other"), { name: "other" });
+  await settle(peer);
+  const run = vi.spyOn(WorkerPool.prototype, "run");
+  const submit = vi.spyOn(SharedWorkers.prototype, "submit").mockReturnValueOnce();
+  await Promise.all(deliveries.map((deliver) => deliver()));
+  const listed = peer.conflicts();
+  await until(() => run.mock.calls.filter(([job]) => job.task === "search").length === 3);
+  await peer.saveVersion("other", { label: "meanwhile" });
+  submit.mock.contexts[0].submit(submit.mock.calls[0][0]);
+  expect((await listed).map(({ name }) => name)).toEqual(["a", "b", "c"]);
+});
+
+describe("the memory limit of a thread", () => {
+  it.each([
+    [512, { heap: 380, buffers: 0, resident: 480 }, false],
+    [512, { heap: 390, buffers: 0, resident: 480 }, true],
+    [512, { heap: 30, buffers: 300, resident: 480 }, false],
+    [512, { heap: 30, buffers: 300, resident: 490 }, true],
+    [512, { heap: 30, buffers: 0, resident: 510 }, false],
+    [0, { heap: 590, buffers: 9_000, resident: 10_000 }, false],
+    [0, { heap: 610, buffers: 0, resident: 700 }, true],
+  ])("[CNF32] in a container of %i MiB, %o stops the job: %s", (limit, { heap, buffers, resident }, stops) => {
+    vi.spyOn(process, "constrainedMemory").mockReturnValue(limit * MIB);
+    vi.spyOn(process.memoryUsage, "rss").mockReturnValue(resident * MIB);
+    expect(memoryTest(threadHeapMib(600))({ heap: heap * MIB, buffers: buffers * MIB })).toBe(stops);
+  });
+
+  it("[CNF32] stops a search with a problem that names the document, and drops no conflict", async () => {
+    const peer = await startPeer();
+    const deliver = await removeCard(peer);
+    await settle(peer);
+    // The job stays under way, and its thread reports a full heap.
+    vi.spyOn(Child.prototype, "open").mockReturnValue({ send() {}, close() {} });
+    vi.spyOn(Child.prototype, "memory").mockResolvedValue({ heap: 2 ** 50, buffers: 0 });
+    await deliver();
+    await peer.conflicts();
+    expect(peer.status().problems.find(({ part }) => part === "memory").detail).toContain('"a"');
+    vi.restoreAllMocks();
+    await settle(peer);
+    expect(await listingOf(peer)).toContain("secret");
+  });
+});
