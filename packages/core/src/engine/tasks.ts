@@ -6,6 +6,7 @@
  */
 import { YarrowError } from "@yarrow/protocol";
 import type { Replica } from "@yarrow/replica";
+import { TOMBSTONE_HINT } from "../base/tombstone-hint.ts";
 import type { LimitExceeded, TaskModule } from "./jobs.ts";
 import type { WorkerPool } from "./worker-pool.ts";
 
@@ -96,7 +97,8 @@ export function stopped(name: string, { exceeded, detail }: LimitExceeded): Yarr
     });
   }
   const message = `processing ${name} needs more memory than a worker thread may use; nothing was written`;
-  return new YarrowError("YARROW_DOCUMENT_TOO_LARGE", message, { hint: "Split the content across several documents." });
+  const hint = `Split the content across several documents. ${TOMBSTONE_HINT}`;
+  return new YarrowError("YARROW_DOCUMENT_TOO_LARGE", message, { hint });
 }
 
 function unreadable(name: string, detail: string): YarrowError {

@@ -20,6 +20,7 @@ import {
 } from "../base/limits.ts";
 import type { LogLine } from "../base/log.ts";
 import type { Problems } from "../base/problems.ts";
+import { TOMBSTONE_HINT } from "../base/tombstone-hint.ts";
 import type { Batch, BatchResult, Job, JobResult } from "./jobs.ts";
 import { SharedWorkers } from "./shared-workers.ts";
 import type { Task } from "./shared-workers.ts";
@@ -167,7 +168,7 @@ export class WorkerPool {
       name === undefined ? "a job" : `a job on ${isReservedName(name) ? "an internal record" : JSON.stringify(name)}`;
     this.#options.problems?.report(
       "memory",
-      `${job} needs more memory than a worker thread may use`,
+      `${job} needs more memory than a worker thread may use. ${TOMBSTONE_HINT}`,
       MEMORY_PROBLEM_MS,
     );
   }
