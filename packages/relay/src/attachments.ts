@@ -181,10 +181,11 @@ export class Attachments {
     session.echoBytes = 0;
   }
 
-  /** Tells a session that wants acknowledgements whether its edits were stored. Invariant 5. */
+  /** Tells a session that wants acknowledgements whether its edits were stored. Invariants 5 and 6. */
   reportResult(session: Session, edits: number, areSaved: boolean): void {
     if (!session.acknowledges || edits === 0) return;
     if (session.heldResults !== undefined) session.heldResults[areSaved ? "saved" : "refused"] += edits;
+    else if (areSaved && session.refusal !== undefined) session.refusal.saved += edits;
     else this.#outbox.pass({ type: "session-saved", session: session.id, edits, areSaved });
   }
 

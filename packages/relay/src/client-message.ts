@@ -21,6 +21,7 @@ export const MESSAGE_AUTH = 2;
 export const MESSAGE_QUERY_AWARENESS = 3;
 /** Sent alone by Yarrow's client; see `wire/codes.ts` there. */
 const MESSAGE_SYNCED_BEFORE = 119;
+export const MESSAGE_REFUSAL = 118;
 
 /** The Yjs encodings of an empty state vector and an empty update. */
 const NO_CLOCKS = Uint8Array.of(0);
@@ -32,7 +33,8 @@ export type ClientMessage =
   | { readonly type: "update"; readonly update: Uint8Array; readonly answer: boolean }
   | { readonly type: "awareness"; readonly states: readonly DecodedState[] }
   | { readonly type: "query-awareness" }
-  | { readonly type: "synced-before" };
+  | { readonly type: "synced-before" }
+  | { readonly type: "reads-refusals" };
 
 /** Returns the known messages of one frame, in order. Errors: YARROW_FRAME_INVALID. */
 export function decodeClientFrame(
@@ -77,6 +79,8 @@ function decodeMessage(
       return { type: "query-awareness" };
     case MESSAGE_SYNCED_BEFORE:
       return reader.remaining === 0 ? { type: "synced-before" } : undefined;
+    case MESSAGE_REFUSAL:
+      return reader.remaining === 0 ? { type: "reads-refusals" } : undefined;
     default:
       return undefined;
   }

@@ -26,6 +26,13 @@ export interface RelayConfig {
   /** The longest of those intervals. */
   readonly editsIntervalMsMax: number;
 
+  /** Minimum interval, per document, between requests for the whole state of sessions that a rule has refused. */
+  readonly refusedTurnMs: number;
+  /** After this many such requests without an edit of its own, a refused session counts as idle. */
+  readonly refusedTriesMax: number;
+  /** Time after a change of its document at which an idle refused session is asked again. */
+  readonly refusedIdleMs: number;
+
   /** Time for a slow reader to catch up before it is closed with 1013. */
   readonly congestedMs: number;
   /**
@@ -114,6 +121,10 @@ export const RELAY_DEFAULTS: RelayConfig = {
 
   editsCrowd: 200,
   editsIntervalMsMax: 40,
+
+  refusedTurnMs: 100,
+  refusedTriesMax: 5,
+  refusedIdleMs: 10_000,
 
   congestedMs: 30_000,
   drainBytesPerSecond: 256 * 1024,

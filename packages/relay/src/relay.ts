@@ -36,6 +36,7 @@ import { fromMessage, toMessages } from "./presence-between-peers.ts";
 import { faultOfState } from "./presence-decode.ts";
 import type { DecodedState } from "./presence-decode.ts";
 import { PresenceTable } from "./presence-table.ts";
+import { Refusals } from "./refusals.ts";
 import { createRelayConfig } from "./relay-limits.ts";
 import type { RelayConfig } from "./relay-limits.ts";
 import type { ReplicaPort } from "./replica-port.ts";
@@ -100,6 +101,7 @@ export class Relay {
   readonly #presence: PresenceTable;
   readonly #sessions: SessionTable;
   readonly #attachments: Attachments;
+  readonly #refusals: Refusals;
   readonly #early: EarlyMessages;
   readonly #refresh: AwarenessRefresh;
   /** Rate limit for awareness queries: sessions that were answered recently. */
@@ -137,6 +139,13 @@ export class Relay {
     this.#awaited = new AwaitedDocuments(replica);
     this.#admission = new AdmissionQueue(this.#config, replica, this.#sessions, this.#awaited);
     this.#attachments = new Attachments(this.#config, replica, this.#outbox, this.#presence, this.#sessions);
+    this.#refusals = new Refusals({
+      config: this.#config,
+      replica,
+      outbox: this.#outbox,
+      sessions: this.#sessions,
+      attachments: this.#attachments,
+    });
   }
 
   /** Handles a batch. `now` is in ms and never goes backwards. With `settles`, no received edit is left waiting. */
@@ -147,6 +156,7 @@ export class Relay {
     this.#presence.expire(now);
     this.#sessions.keepTime(now);
     this.#attachments.keepTime(now);
+    this.#refusals.keepTime(now);
     this.#queriedLately.takeDue(now);
     this.#cutLately.takeDue(now);
     for (const session of this.#admission.takeAdmitted(now)) this.#hearKept(session);
@@ -189,6 +199,7 @@ export class Relay {
       this.#presence.nextDeadline(),
       this.#sessions.nextDeadline(),
       this.#attachments.nextDeadline(),
+      this.#refusals.nextDeadline(),
       this.#early.nextDeadline(),
       this.#refresh.nextDeadline(),
       this.#queriedLately.nextDeadline(),
@@ -276,10 +287,11 @@ export class Relay {
 
   /** Changes a session's rights. A reader that becomes a writer is asked for the edits it made while read-only. */
   #allow(session: Session, rights: SessionRights): void {
-    const mayWriteNow = rights.access === "write" && session.rights.access === "read";
+    const mayWriteNow = rights.access !== "read" && session.rights.access === "read";
     session.rights = rights;
     session.toldReader = false;
     if (isAttached(session)) this.#announceRights(session);
+    this.#refusals.retry(session);
     if (mayWriteNow && isAttached(session)) {
       this.#attachments.gap(session, this.#replica.stateVector(session.name, this.#now));
     }
@@ -346,8 +358,10 @@ export class Relay {
       session.answers = true;
       return this.#attach(session, message.stateVector);
     }
-    // Other clients may use this type for messages of their own.
+    // Other clients may use these types for messages of their own.
     if (message.type === "synced-before") return void (session.wasSynced = session.backsOff);
+    if (message.type === "reads-refusals")
+      return void (session.readsRefusals = session.backsOff && !session.acknowledges);
     if (session.state.kind === "silent") return this.#hearEarly(session, message);
     if (!isAttached(session)) return;
     switch (message.type) {
@@ -372,8 +386,10 @@ export class Relay {
     // Results are reported by count, so one that needs no commit must not overtake an edit that is held back.
     if (answer || rights.access === "read") this.#outbox.releaseEditsOf(id);
     // Every client answers our SyncStep1, usually with an empty update. That needs no log row, echo or write access.
-    if (answer && isEmptyUpdate(update)) return this.#attachments.reportResult(session, 1, true);
+    if (answer && isEmptyUpdate(update) && session.refusal === undefined)
+      return this.#attachments.reportResult(session, 1, true);
     if (rights.access === "read") return this.#refuseEdit(session, update);
+    if (this.#refusals.drops(session, answer)) return;
     const edit = {
       type: "edit",
       subscriber: id,
@@ -458,6 +474,7 @@ export class Relay {
       }
       case "deliver":
         this.#attachments.deliver(effect);
+        this.#refusals.advanced(effect.name);
         break;
       case "presence":
         this.#receivePresence(effect);
@@ -489,6 +506,7 @@ export class Relay {
       case "refused":
         return;
       case "saved":
+        this.#refusals.saved(session);
         if (effect.waits !== true) this.#attachments.reportResult(session, effect.edits, true);
         return;
       case "confirmed":

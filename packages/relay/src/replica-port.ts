@@ -16,4 +16,6 @@ export interface ReplicaPort {
   nextDeadline(): number;
   /** The encoded state vector of a document's committed content. Empty if the document is deleted or does not exist. */
   stateVector(name: string, now: number): Uint8Array;
+  /** The same without the edits that still wait for copies. A client takes a state vector as an acknowledgement. */
+  acknowledgedStateVector(name: string, now: number): Uint8Array;
 }

@@ -4,7 +4,13 @@ import * as encoding from "lib0/encoding";
 import { encodeUtf8 } from "lib0/string";
 import { writePermissionDenied } from "y-protocols/auth";
 import { messageYjsSyncStep1, messageYjsSyncStep2, messageYjsUpdate } from "y-protocols/sync";
-import { MESSAGE_AUTH, MESSAGE_AWARENESS, MESSAGE_QUERY_AWARENESS, MESSAGE_SYNC } from "./client-message.ts";
+import {
+  MESSAGE_AUTH,
+  MESSAGE_AWARENESS,
+  MESSAGE_QUERY_AWARENESS,
+  MESSAGE_REFUSAL,
+  MESSAGE_SYNC,
+} from "./client-message.ts";
 import { buildBinaryFrame } from "./websocket-frame.ts";
 
 export const MESSAGE_STATELESS = 5;
@@ -46,6 +52,11 @@ export function deniedFrame(reason: string): Uint8Array {
   return buildBinaryFrame(new Uint8Array([MESSAGE_AUTH]), encoding.toUint8Array(encoder));
 }
 
+/** Tells Yarrow's client why its whole state is refused or, without a reason, that it is accepted. */
+export function refusalFrame(reason = ""): Uint8Array {
+  return textFrame(MESSAGE_REFUSAL, reason);
+}
+
 /** An auth message of subtype 1, which says that the client may write. y-websocket ignores it. */
 export const WRITER_FRAME: Uint8Array = buildBinaryFrame(Uint8Array.of(MESSAGE_AUTH, 1), new Uint8Array());
 
@@ -57,8 +68,12 @@ export const PADDING_FRAME: Uint8Array = paddingFrame(8 * 1024);
 
 /** A Hocuspocus stateless message, still without the document name that the connection puts in front. */
 export function statelessFrame(payload: string): Uint8Array {
-  const text = encoding.encode((encoder) => encoding.writeVarString(encoder, payload));
-  return buildBinaryFrame(Uint8Array.of(MESSAGE_STATELESS), text);
+  return textFrame(MESSAGE_STATELESS, payload);
+}
+
+function textFrame(type: number, text: string): Uint8Array {
+  const body = encodeUtf8(text);
+  return buildBinaryFrame(varUints(type, body.length), body);
 }
 
 function paddingFrame(bytes: number): Uint8Array {

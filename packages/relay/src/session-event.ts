@@ -20,8 +20,8 @@ export type SessionEvent =
 export interface SessionRights {
   /** The user, or "" if unknown. */
   readonly principal: string;
-  /** A reader receives everything and may publish awareness. */
-  readonly access: "read" | "write";
+  /** A reader receives everything and may publish awareness. Only validation rules tell `manage` from `write`. */
+  readonly access: "read" | "write" | "manage";
 }
 
 /** A client has connected. Its content is unknown until its SyncStep1 arrives. */

@@ -19,6 +19,8 @@
  *    is not live gets it after the answer.
  * 5. No edit is acknowledged between a client's SyncStep1 and the answer. A Hocuspocus provider reports `synced` as
  *    soon as its last edit is acknowledged, even if it has no content yet.
+ * 6. A refused session gets no positive result. Results are only counted, so that of an earlier edit which has waited
+ *    for copies could be taken for that of its whole state.
  */
 import type { SubscriberId } from "@yarrow/replica";
 import type { LongAnswer } from "./long-answer.ts";
@@ -54,6 +56,19 @@ interface Congested {
   readonly again: boolean;
 }
 
+/** The state of a session between a refused edit and the acceptance of its whole state. See `refusals.ts`. */
+export interface Refusal {
+  phase: "refused" | "asked" | "checking";
+  /** Whether another check could have another result. */
+  mayDiffer: boolean;
+  /** Questions since its last edit. */
+  tries: number;
+  /** The last reason. */
+  told: string | undefined;
+  /** Earlier edits whose acknowledgement is held back (invariant 6). */
+  saved: number;
+}
+
 export interface Session {
   readonly id: SubscriberId;
   readonly name: string;
@@ -68,6 +83,9 @@ export interface Session {
   heldResults: { saved: number; refused: number } | undefined;
   /** The session is read-only and has been warned that its edits are not stored. */
   toldReader: boolean;
+  refusal: Refusal | undefined;
+  /** The client has asked for Yarrow's own message about refusals. */
+  readsRefusals: boolean;
   state: SessionState;
   /** The replica has not answered the session's last attach yet. */
   answerDue: boolean;
@@ -108,20 +126,24 @@ export interface Session {
 }
 
 const UNKNOWN: SessionRights = { principal: "", access: "write" };
+/** The operator runs a bridge, and it carries the edits of all users of the other server. */
+const BRIDGE: SessionRights = { principal: "", access: "manage" };
 
 export function createSession(opened: SessionOpened, now: number): Session {
-  const { session: id, name, address, rights = UNKNOWN, acknowledges = false, isBridge = false } = opened;
+  const { session: id, name, address, acknowledges = false, isBridge = false } = opened;
   return {
     id,
     name,
     address,
     isBridge,
     takesParts: opened.takesParts ?? false,
-    rights,
+    rights: opened.rights ?? (isBridge ? BRIDGE : UNKNOWN),
     acknowledges,
     backsOff: opened.backsOff ?? false,
     heldResults: { saved: 0, refused: 0 },
     toldReader: false,
+    refusal: undefined,
+    readsRefusals: false,
     state: { kind: "silent" },
     answerDue: false,
     returns: false,
@@ -155,6 +177,8 @@ export class Audience {
   #receivers: readonly SubscriberId[] | undefined;
   /** When a frame was last broadcast to all live sessions. */
   sentAt = -Infinity;
+  /** The sessions that have a refusal. Undefined until there is one. */
+  refused: Set<Session> | undefined;
 
   get size(): number {
     return this.#sessions.size;
@@ -167,6 +191,7 @@ export class Audience {
 
   delete(session: Session): void {
     this.#sessions.delete(session);
+    this.refused?.delete(session);
     this.#receivers = undefined;
   }
 

@@ -137,6 +137,10 @@ export class FakeReplica implements ReplicaPort {
     return Y.encodeStateVector(this.document(name));
   }
 
+  acknowledgedStateVector(name: string): Uint8Array {
+    return this.stateVector(name);
+  }
+
   holds(name: string, update: Uint8Array): boolean {
     const before = Y.snapshot(this.document(name));
     const copy = new Y.Doc();

@@ -2,7 +2,7 @@
 import type { PeerId, ProcessId } from "@yarrow/protocol";
 import { Replica, clusterIdOf, doWork } from "@yarrow/replica";
 import { MemoryStore } from "@yarrow/replica/memory";
-import type { Effect, Event } from "@yarrow/replica";
+import type { Effect, Event, ReplicaOptions } from "@yarrow/replica";
 import { Relay } from "../src/index.ts";
 import type { SessionEffect, SessionEvent, SessionRights } from "../src/index.ts";
 import type { StockClient } from "./stock-client.ts";
@@ -18,7 +18,7 @@ export class Site {
   #wire: { readonly to: Site; readonly link: number } | undefined;
   #nextSession = 1;
 
-  constructor(number: number, now: number) {
+  constructor(number: number, now: number, rules?: ReplicaOptions["rules"]) {
     const digit = number.toString(16);
     let seed = number;
     const random = (): number => (seed = (seed * 48271) % 2147483647) / 2147483647;
@@ -31,6 +31,7 @@ export class Site {
       peers: [],
       discovery: false,
       now,
+      rules,
     });
     this.relay = new Relay({ replica: this.replica, random });
   }

@@ -112,7 +112,7 @@ export interface DocumentState {
   readonly conflicts: number;
   /** The offline copy. `failed` means that storage is full or forbidden, so unsaved edits are only in memory. */
   readonly storage: "off" | "loading" | "ready" | "failed";
-  /** Why the document is not connected. */
+  /** Why the document is not connected or, with the code `invalid` while it is, why a rule refuses its edits. */
   readonly error: ClientError | undefined;
 }
 

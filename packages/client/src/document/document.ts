@@ -153,6 +153,11 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
     return this.exchange.isStored;
   }
 
+  /** Whether a validation rule has refused the document as it is now. A later edit may be the correction. */
+  get isRefused(): boolean {
+    return !this.acknowledgements.isSaved && this.exchange.refused === this.acknowledgements.queued;
+  }
+
   get hasEdits(): boolean {
     return !this.isDiscarded && this.exchange.handOver !== "erased" && !this.isStored;
   }
@@ -317,7 +322,8 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
   /** An editor disconnects when it is unmounted, which must not strand the last keystrokes. */
   #pauseIfDue(): void {
     if (this.#pauseAfter === undefined) return;
-    if (this.acknowledgements.settled >= this.#pauseAfter || this.state.readOnly) this.driver.handle({ type: "pause" });
+    if (this.acknowledgements.settled >= this.#pauseAfter || this.state.readOnly || this.isRefused)
+      this.driver.handle({ type: "pause" });
   }
 
   get #isWaiting(): boolean {
@@ -333,7 +339,7 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
   }
 
   #tick(): void {
-    const isWaiting = this.#isWaiting;
+    const isWaiting = this.#isWaiting && !this.isRefused;
     if (!this.users && !this.#sendLastEdits() && this.hasStarted && !(this.isHeld && this.hasEdits)) return this.end();
     if (++this.#ticks === STORAGE_TICKS && !this.isDisplaced) this.start();
     this.exchange.tick(isWaiting);

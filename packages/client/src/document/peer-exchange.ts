@@ -9,11 +9,13 @@ import * as decoding from "lib0/decoding";
 import type { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
 import type { DocumentState } from "../base/api.ts";
+import { clientError } from "../base/store.ts";
 import {
   AUTH_DENIED,
   CLOSE_DELETED,
   MESSAGE_AUTH,
   MESSAGE_CONFLICTS,
+  MESSAGE_REFUSAL,
   MESSAGE_SYNC,
   MESSAGE_SYNCED_BEFORE,
   REASON_ERASED,
@@ -43,6 +45,10 @@ export class PeerExchange {
   handOver: HandOver;
   /** Whether content has come from a peer or another tab. */
   hasReceived = false;
+  /** The number of transactions that a validation rule of the connected peer has seen and refused, or 0. */
+  refused = 0;
+  /** The number of transactions when the peer last asked for the whole state. */
+  #answered = 0;
   readonly #document: Owner;
   /** A deletion or rename has seen an edit of this Y.Doc. */
   #wasSeen = false;
@@ -81,6 +87,7 @@ export class PeerExchange {
 
   connectionChanged(): void {
     this.#offered = undefined;
+    this.refused = 0;
   }
 
   /** A peer has closed the document as deleted or renamed, with this reason. */
@@ -116,13 +123,23 @@ export class PeerExchange {
       else passOn();
     });
     provider.messageHandlers[MESSAGE_CONFLICTS] = (_, decoder) => this.#receiveConflicts(decoder);
+    provider.messageHandlers[MESSAGE_REFUSAL] = (_, decoder) => this.#receiveRefusal(decoding.readVarString(decoder));
   }
 
   #receiveRights(decoder: decoding.Decoder): void {
     // Only the first release rejects unknown messages, and it announces no rights.
     this.#document.provider.ws?.send(Uint8Array.of(MESSAGE_CONFLICTS));
+    this.#document.provider.ws?.send(Uint8Array.of(MESSAGE_REFUSAL));
     if (this.isKnownToPeers) this.#document.provider.ws?.send(Uint8Array.of(MESSAGE_SYNCED_BEFORE));
     this.#document.publish({ readOnly: decoding.readVarUint(decoder) === AUTH_DENIED });
+  }
+
+  #receiveRefusal(reason: string): void {
+    const { error } = this.#document.state;
+    this.refused = reason ? this.#answered : 0;
+    this.#document.publish(
+      error?.message === reason ? {} : { error: reason ? clientError("invalid", reason) : undefined },
+    );
   }
 
   #receiveConflicts(decoder: decoding.Decoder): void {
@@ -147,8 +164,10 @@ export class PeerExchange {
       this.#offered ??= Y.snapshot(doc);
       return passOn();
     }
-    if (isStep1) acknowledgements.addStateVector((this.#peerState = body));
-    else acknowledgements.addUpdate(body);
+    if (isStep1) {
+      acknowledgements.addStateVector((this.#peerState = body));
+      this.#answered = acknowledgements.queued;
+    } else acknowledgements.addUpdate(body);
     // Send unsaved edits as an update. A follower rejects that at once, whereas it holds a SyncStep2 for seconds.
     if (isStep1 && !provider.synced && !acknowledgements.isSaved) this.keepOriginal(this.#forward());
     else {
@@ -159,6 +178,8 @@ export class PeerExchange {
       this.#isApplying = false;
     }
     if (acknowledgements.isSaved) this.#originals.length = 0;
+    // Another peer may have accepted the refused edits.
+    if (acknowledgements.isSaved && this.refused) this.#receiveRefusal("");
     const hasWorked = acknowledgements.isSaved || acknowledgements.settled > settled || this.#document.state.readOnly;
     if (provider.synced && hasWorked) driver.handle({ type: "worked" });
     this.#document.heardFromPeer();

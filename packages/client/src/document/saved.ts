@@ -13,6 +13,7 @@ interface Owner extends Store<DocumentState> {
   readonly acknowledgements: Acknowledgements;
   readonly driver: ProviderDriver;
   readonly subdocuments: { readonly open: readonly Owner[]; assertSynced(): void };
+  readonly exchange: { readonly refused: number };
   readonly hasStarted: boolean;
   readonly hasEnded: boolean;
 }
@@ -71,11 +72,14 @@ async function requestCopies(
 
 /** Waits for a condition. Rejects if the document stops, or cannot save its edits, before the condition holds. */
 function until(document: Owner, condition: () => boolean, signal: AbortSignal | undefined): Promise<void> {
+  const { queued } = document.acknowledgements;
   return new Promise((resolve, reject) => {
     const check = (): void => {
       const { connection, readOnly, error } = document.state;
+      // An earlier refusal does not count, because the edits since then may be the correction.
+      const isRefused = connection === "refused" || (queued && document.exchange.refused >= queued);
       if (connection !== "deleted" && condition()) resolve();
-      else if (document.hasEnded || connection === "refused") reject(error!);
+      else if (document.hasEnded || isRefused) reject(error!);
       else if (readOnly && connection === "connected") reject(stateError("read-only"));
       else if (signal?.aborted) reject(clientError("timeout", "the document is not saved", error));
       else return;

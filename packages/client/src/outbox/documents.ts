@@ -127,8 +127,8 @@ export class UnsentDocuments implements UnsentSource {
     this.#changed();
   }
 
-  #refusalOf({ hasEnded, state: { connection, readOnly, error } }: OpenDocument): ClientError | undefined {
-    if (hasEnded || connection === "refused") return error;
+  #refusalOf({ hasEnded, isRefused, state: { connection, readOnly, error } }: OpenDocument): ClientError | undefined {
+    if (hasEnded || isRefused || connection === "refused") return error;
     return readOnly && connection === "connected" ? this.#readOnly : undefined;
   }
 

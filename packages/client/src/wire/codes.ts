@@ -11,6 +11,11 @@ export const MESSAGE_QUERY_AWARENESS = 3;
 export const MESSAGE_CONFLICTS = 121;
 /** Yarrow's own. Says that the content has come from a peer, and so is no new document for a peer that lacks it. */
 export const MESSAGE_SYNCED_BEFORE = 119;
+/**
+ * Yarrow's own. Alone, it asks for news of refusals. The peer's has the reason why a validation rule has refused the last
+ * SyncStep2, or an empty one if that is accepted.
+ */
+export const MESSAGE_REFUSAL = 118;
 
 // WebSocket close codes and HTTP statuses
 

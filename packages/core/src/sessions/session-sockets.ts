@@ -600,5 +600,5 @@ function bytesReadOf({ socket }: Session): number {
 }
 
 function rightsOf({ user, access }: Grant): SessionRights {
-  return { principal: user, access: access === "read" ? "read" : "write" };
+  return { principal: user, access };
 }

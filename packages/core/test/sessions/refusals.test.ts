@@ -1,0 +1,83 @@
+/** Unmodified providers under a validation rule. */
+import { HocuspocusProvider as Provider4 } from "@hocuspocus/provider";
+import { HocuspocusProvider as Provider2 } from "hocuspocus-provider-2";
+import { HocuspocusProvider as Provider3 } from "hocuspocus-provider-3";
+import { expect, it, onTestFinished, vi } from "vitest";
+import * as Y from "yjs";
+import { sweep } from "../../../../scripts/test/rounds.ts";
+import { startPeer, until } from "../peers.ts";
+import { ProviderSocket } from "../provider-socket.ts";
+import { RELEASES, connectSynced } from "../stock-client.ts";
+
+const PROVIDERS = { 2: Provider2, 3: Provider3, 4: Provider4 };
+const REASON = 'The <b>"total"</b> is négative';
+const validate = { order: ({ after }) => (after?.data?.total < 0 ? REASON : undefined) };
+const stored = async (peer) => (await peer.show("order"))?.roots.data?.value;
+
+async function correct(peer, data) {
+  data.set("note", "meanwhile");
+  await peer.write("order", { by: "backend" }, { format: "merge-patch" });
+  await until(() => data.has("by"));
+  expect(await stored(peer)).toEqual({ total: 1, by: "backend" });
+  data.set("total", 2);
+}
+
+it.each(sweep(Object.keys(RELEASES)))(
+  "[RULE11] y-websocket %s gets one denial, and is saved after a correction",
+  async (release) => {
+    const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
+    onTestFinished(() => warn.mockRestore());
+    const peer = await startPeer({ validate });
+    const { doc, closes } = await connectSynced(peer.url, "order", release);
+    const data = doc.getMap("data");
+    for (const total of [1, -1]) data.set("total", total);
+    await until(() => warn.mock.calls.length > 0);
+    await correct(peer, data);
+    await expect.poll(() => stored(peer)).toEqual({ total: 2, by: "backend", note: "meanwhile" });
+    expect([warn.mock.calls, closes]).toEqual([[[expect.stringContaining(REASON)]], []]);
+  },
+);
+
+it.each(sweep([4, 3, 2]))(
+  "[RULE11] Hocuspocus provider %i gets the reason, and is unsynced until a correction",
+  async (release) => {
+    const peer = await startPeer({ validate });
+    const told = [];
+    const provider = new PROVIDERS[release]({
+      WebSocketPolyfill: ProviderSocket,
+      broadcast: false,
+      url: peer.url,
+      name: "order",
+      document: new Y.Doc(),
+      onStateless: ({ payload }) => told.push(JSON.parse(payload)),
+      onAuthenticationFailed: ({ reason }) => told.push(reason),
+      onClose: ({ event }) => told.push(event.code),
+    });
+    onTestFinished(() => {
+      provider.destroy();
+      provider.configuration.websocketProvider.destroy();
+    });
+    await until(() => provider.synced);
+    const data = provider.document.getMap("data");
+    for (const total of [1, -1]) data.set("total", total);
+    await until(() => told.length > 0);
+    expect(provider.hasUnsyncedChanges).toBe(true);
+    await correct(peer, data);
+    await until(() => !provider.hasUnsyncedChanges);
+    expect(await stored(peer)).toEqual({ total: 2, by: "backend", note: "meanwhile" });
+    expect(told).toEqual([{ code: "YARROW_WRITE_REFUSED", reason: REASON }]);
+  },
+);
+
+it("[RULE11] a client=yarrow page that has not asked for refusals gets neither a denial nor a new message", async () => {
+  const rule = vi.fn(validate.order);
+  const peer = await startPeer({ validate: { order: rule } });
+  const { doc, provider, closes } = await connectSynced(peer.url, "order?client=yarrow");
+  const types = new Set();
+  provider.ws.on("message", (bytes) => types.add(new Uint8Array(bytes)[0]));
+  for (const total of [1, -1]) doc.getMap("data").set("total", total);
+  await until(() => rule.mock.results.filter(({ value }) => value).length >= 2);
+  await correct(peer, doc.getMap("data"));
+  await expect.poll(() => stored(peer)).toMatchObject({ total: 2, note: "meanwhile" });
+  expect([[...types].filter((type) => type > 1), closes]).toEqual([[], []]);
+});
