@@ -8,7 +8,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { createPeer } from "@yarrow/core";
-import type { AuthorizeAnswer, Peer } from "@yarrow/core";
+import type { AuthorizeAnswer, Peer, WriteRules } from "@yarrow/core";
 
 const { values: options } = parseArgs({
   options: {
@@ -40,8 +40,17 @@ function authorize({ token = "" }: { token?: string | undefined }): AuthorizeAns
   return user && claims.get("code") === code ? { user, access: "manage" } : undefined;
 }
 
+/** Both sites need the rule, because each checks only the writes that it receives from its own users. */
+const validate: WriteRules = {
+  "equipment/": ({ after }) => {
+    const { title } = (after?.["data"] ?? {}) as { title?: unknown };
+    const isValid = title === undefined || (typeof title === "string" && title.trim() !== "");
+    return isValid ? undefined : "The title must not be blank.";
+  },
+};
+
 function startPeer(name: string, peers: string[]): Promise<Peer> {
-  const shared = { cluster: "inspection", listen: "127.0.0.1:0", discovery: false, authors: true, authorize };
+  const shared = { cluster: "inspection", listen: "127.0.0.1:0", discovery: false, authors: true, authorize, validate };
   return createPeer({ ...shared, name, data: join(options.data, name), peers });
 }
 

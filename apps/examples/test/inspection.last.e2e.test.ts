@@ -238,6 +238,17 @@ it("[REC5] two offline inspectors at two cut-off sites lose no change and no pho
   await bob.page.getByLabel("Note").fill("leaks");
   await expect.poll(() => ann.page.getByLabel("Note").inputValue()).toBe("leaks");
 
+  // The server's rule refuses a blank title. The note waits behind it, and is saved with the correction.
+  const title = await bob.page.getByLabel("Title").inputValue();
+  await ann.page.getByLabel("Title").fill("");
+  await ann.page.getByLabel("Note").fill("replaced");
+  await ann.page.getByRole("alert").getByText("The title must not be blank.").waitFor();
+  expect(await (await ship.request("/documents/equipment/P-1")).text()).toContain(title);
+  await ann.page.getByLabel("Title").fill("New pump");
+  await expect.poll(() => bob.page.getByLabel("Title").inputValue()).toBe("New pump");
+  expect(await bob.page.getByLabel("Note").inputValue()).toBe("replaced");
+  await ann.page.getByRole("alert").waitFor({ state: "detached" });
+
   await ann.go("");
   const marked = ann.page.getByRole("link").filter({ hasText: TAGS[1] }).getByText("1 conflict");
   await marked.waitFor();

@@ -38,6 +38,9 @@ archive:
   existingSecret: ""
   restoreIfEmpty: true
 
+# The text of a JavaScript module with rules for writes: --set-file validate=rules.mjs. Bundle the libraries that it imports.
+validate: ""
+
 # Further settings of `yarrow serve`, under their configuration file keys: history, copies, allow-origin and so on.
 settings:
   # The addresses from which the Ingress controller or Gateway connects.

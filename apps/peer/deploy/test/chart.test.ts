@@ -43,6 +43,8 @@ describe("wrong values", () => {
     [{ auth: { keys: ["secret"] } }, /keys.*es256/],
     [{ auth: { issuers: [{ isuer: "https://id.example" }] } }, /isuer/],
     [{ auth: { keys: [createApplicationKey().publicKey], existingSecret: "mine" } }, /Set only one kind/],
+    [{ validate: "rules.mjs" }, /--set-file validate=/],
+    [{ validate: "export default {}", settings: { validate: "/rules.mjs" } }, /Set only one/],
     [{ settings: { histroy: "7d" } }, /histroy.* not allowed/],
     [{ settings: { history: 7 } }, /history/],
     [{ settings: { insecure: true } }, /insecure.* not allowed/],
@@ -163,6 +165,20 @@ describe("values", () => {
       YARROW_RESTORE_IF_EMPTY: "true",
     });
     expect(pod().containers[0].envFrom).toEqual([{ secretRef: { name: "s3" } }]);
+  });
+
+  test("[RULE15] the rules reach the pods of every group unchanged, and new ones replace the pods", async () => {
+    const validate = '\uFEFF  export default {\r\n\t"": () => `{{ .Values }} é`,\r\n};';
+    const { one, env, pod } = await render({ ...TWO_GROUPS, validate });
+    for (const group of ["yarrow", "yarrow-b"]) {
+      const { name, mountPath } = pod(group).containers[0].volumeMounts.find(({ name }) => name === "validate");
+      const { configMap } = pod(group).volumes.find((volume) => volume.name === name);
+      const [[file, content]] = Object.entries(one("ConfigMap", configMap.name).binaryData);
+      expect(env(group).YARROW_VALIDATE).toBe(`${mountPath}/${file}`);
+      expect(Buffer.from(content, "base64").toString()).toBe(validate);
+    }
+    const changed = await render({ ...TWO_GROUPS, validate: `${validate};` });
+    expect(changed.one("StatefulSet").spec.template).not.toEqual(one("StatefulSet").spec.template);
   });
 
   test("durations at their limits and folders on volumes are accepted", async () => {

@@ -177,6 +177,12 @@ const THIS_PEER = {
     help: "Check rich text written over HTTP against the ProseMirror schema in this JSON file",
     more: "Default: the schema of Tiptap's StarterKit. See [content](../guides/content.md).",
   },
+  validate: {
+    value: parsedBy(parsePath),
+    argument: "<file>",
+    help: "Check each write against the rules that this JavaScript module exports",
+    more: "The module is loaded once, at startup. Give every writer the same rules. See [validate writes](../guides/validation.md).",
+  },
   admin: {
     value: parsedBy(parseAdmin),
     argument: "<host:port>",

@@ -16,6 +16,7 @@ export function remarkOn(key: ConfigKey, settings: Settings): string | undefined
     case "trust":
     case "key":
     case "editor-schema":
+    case "validate":
     case "tls-cert":
     case "tls-key":
     case "tls-passphrase-file":

@@ -17,6 +17,7 @@ import { VERSION } from "../version.ts";
 import { collectDuringBulk } from "./bulk-collection.ts";
 import { withCachedSessions } from "./cached-sessions.ts";
 import { invitedKeys } from "./invited-keys-of-spaces.ts";
+import { loadRules } from "./load-rules.ts";
 import { createAuthorize } from "./read-auth.ts";
 import { readEditorSchema } from "./read-editor-schema.ts";
 import { SettingsReloader } from "./reload-settings.ts";
@@ -69,7 +70,8 @@ interface Around {
 async function serve(config: ServeConfig, around: Around, reasons: readonly Promise<string>[]): Promise<void> {
   const { log } = around;
   const metrics = await metricsFor(config);
-  const peer = await createPeer(optionsFor(config, around, metrics)).catch((error: unknown) => {
+  const validate = config.validate === undefined ? undefined : await loadRules(config.validate);
+  const peer = await createPeer({ ...optionsFor(config, around, metrics), validate }).catch((error: unknown) => {
     throw explainFolder(error, config.data);
   });
   metrics?.follow(peer);

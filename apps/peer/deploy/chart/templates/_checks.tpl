@@ -35,6 +35,12 @@
 {{- if and (hasKey $values.settings "authorize-url") (or $values.auth.keys $values.auth.issuers $values.auth.existingSecret) }}
 - settings.authorize-url replaces the values under auth. Set only one kind.
 {{- end }}
+{{- if and $values.validate $values.settings.validate }}
+- validate is the text of a module, and settings.validate the path of one that you mount yourself. Set only one.
+{{- end }}
+{{- if and $values.validate (not (contains "export" $values.validate)) }}
+- validate must be the text of an ES module, and not a file name. Pass it with --set-file validate=rules.mjs.
+{{- end }}
 {{- if and $values.spaces $values.settings.peer (not $values.keepUnlisted) }}
 - settings.peer has no effect on spaces. Use spaces.NAME.peer.
 {{- end }}

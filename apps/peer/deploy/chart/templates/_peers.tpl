@@ -78,6 +78,7 @@ the pods one by one, and a pod that restarts during an upgrade keeps the setting
 {{- if or (not $values.spaces) $keepsUnlisted -}}
   {{- $_ := set $settings "peer" (concat (include "yarrow.podUrls" . | fromJsonArray) ($values.settings.peer | default list)) -}}
 {{- end -}}
+{{- if $values.validate }}{{ $_ := set $settings "validate" "/etc/yarrow/validate/rules.mjs" }}{{ end -}}
 {{- with $values.owner }}{{ $_ := set $settings "owner" . }}{{ end -}}
 {{- with $values.archive.url -}}
   {{- $_ := set $settings "archive" . -}}

@@ -6,6 +6,17 @@ apiVersion: v1
 kind: ServiceAccount
 {{ include "yarrow.metadata" (dict "root" . "name" $release "annotations" $values.serviceAccount.annotations) }}
 automountServiceAccountToken: false
+{{- $annotations := dict "kubectl.kubernetes.io/default-container" "yarrow" }}
+{{- with $values.validate }}
+{{- /* A peer loads its rules once, so changed rules must replace the pods. */}}
+{{- $_ := set $annotations "checksum/validate" (sha256sum .) }}
+---
+apiVersion: v1
+kind: ConfigMap
+{{ include "yarrow.metadata" (dict "root" $ "name" (print $release "-write-rules")) }}
+binaryData:
+  rules.mjs: {{ b64enc . }}
+{{- end }}
 
 {{- range $group, $_ := $values.groups }}
 {{- $context := dict "root" $ "group" $group }}
@@ -64,7 +75,7 @@ spec:
       labels:
         {{- include "yarrow.selector" $context | nindent 8 }}
         {{- with $values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
-      annotations: {{- merge (deepCopy $values.podAnnotations) (dict "kubectl.kubernetes.io/default-container" "yarrow") | toYaml | nindent 8 }}
+      annotations: {{- merge (deepCopy $values.podAnnotations) $annotations | toYaml | nindent 8 }}
     spec:
       serviceAccountName: {{ $release }}
       # A Service named yarrow would otherwise add variables such as YARROW_PORT, which look like settings.
@@ -154,6 +165,9 @@ spec:
             {{- if $values.spaces }}
             - { name: spaces, mountPath: /etc/yarrow/spaces, readOnly: true }
             {{- end }}
+            {{- if $values.validate }}
+            - { name: validate, mountPath: /etc/yarrow/validate, readOnly: true }
+            {{- end }}
             {{- with $values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
         - name: tmp
@@ -172,6 +186,11 @@ spec:
         - name: spaces
           configMap:
             name: {{ $name }}
+        {{- end }}
+        {{- if $values.validate }}
+        - name: validate
+          configMap:
+            name: {{ $release }}-write-rules
         {{- end }}
         {{- with $values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
 {{- end }}
