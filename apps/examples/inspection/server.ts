@@ -43,7 +43,7 @@ function authorize({ token = "" }: { token?: string | undefined }): AuthorizeAns
 /** Both sites need the rule, because each checks only the writes that it receives from its own users. */
 const validate: WriteRules = {
   "equipment/": ({ after }) => {
-    const { title } = (after?.["data"] ?? {}) as { title?: unknown };
+    const title: unknown = after?.["data"]?.title;
     const isValid = title === undefined || (typeof title === "string" && title.trim() !== "");
     return isValid ? undefined : "The title must not be blank.";
   },

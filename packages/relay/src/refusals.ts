@@ -80,7 +80,7 @@ export class Refusals {
     return true;
   }
 
-  /** The replica has refused an edit, and those behind it. Without a reason, the edit only had missing dependencies. */
+  /** The replica has refused an edit, and those behind it. Without a reason, no rule has run, as after a gap. */
   refused(session: Session, edits: number, reason: string | undefined): void {
     // A bridge would pass a message on to the other server. It shows the reason of a close, and reconnects later.
     if (session.isBridge && reason !== undefined)
@@ -90,7 +90,7 @@ export class Refusals {
     this.#parts.attachments.reportResult(session, edits, false);
     if (reason !== undefined) this.#tell(session, refusal, reason);
     if (refusal.phase === "checking") refusal.phase = "refused";
-    refusal.mayDiffer ||= edits > 1;
+    refusal.mayDiffer ||= edits > 1 || reason === undefined;
     this.#queue(session);
   }
 

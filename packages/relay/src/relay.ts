@@ -466,6 +466,7 @@ export class Relay {
       case "confirmed":
       case "echo":
       case "gap":
+      case "refused":
       case "evict": {
         const session = this.#sessions.get(effect.subscriber);
         if (session !== undefined) return this.#translateSessionEffect(session, effect);
@@ -504,7 +505,7 @@ export class Relay {
       case "evict":
         return this.#sessions.evicted(session, closeCodeOf(effect.reason), effect.detail, effect.reason === "deleted");
       case "refused":
-        return;
+        return this.#refusals.refused(session, effect.edits, effect.reason);
       case "saved":
         this.#refusals.saved(session);
         if (effect.waits !== true) this.#attachments.reportResult(session, effect.edits, true);

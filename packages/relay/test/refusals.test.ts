@@ -164,11 +164,14 @@ function openAtDesk(options) {
 
 it("[RULE11] the late acknowledgement of an earlier edit waits until the session is accepted again", () => {
   const desk = openAtDesk({ acknowledges: true });
+  const doc = new Y.Doc();
+  doc.getMap("data").set("total", 1);
+  const correction = Y.encodeStateAsUpdate(doc);
   const results = ({ all }) => all.flatMap((one) => (one.type === "session-saved" ? [[one.edits, one.areSaved]] : []));
   desk.replica.script({ type: "confirmed", subscriber: 1, edits: 3 });
   expect(results(desk.step())).toEqual([[1, false]]);
-  expect(results(desk.frame(1, update(Uint8Array.of(0, 0))))).toEqual([[1, false]]);
-  expect(results(desk.frame(1, step2(Uint8Array.of(0, 0))))).toEqual([
+  expect(results(desk.frame(1, update(correction)))).toEqual([[1, false]]);
+  expect(results(desk.frame(1, step2(correction)))).toEqual([
     [3, true],
     [1, true],
   ]);

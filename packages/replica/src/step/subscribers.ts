@@ -231,9 +231,6 @@ export class Subscribers {
     const continues = !entry.alive && isTrial !== true && !catalog.canBegin(scanned);
     // The update depends on deleted content, as far as this peer knows. Accepting it would recreate an empty document.
     if (continues && edit.answersGaps !== true && entry.incarnation > 0) return this.#evictStale(id, entry.name);
-    // SESSIONS_READ_ONLY: the relay does not report refusals yet.
-    if (subscriber.wrote === undefined && checker.covers(entry.name))
-      return this.#refuseRest(subscriber, edit, INCOMPLETE);
     const { refusal, onStaged } = checker.check(staged, { by, update: scanned, isTrial, subscriber: id }, now);
     if (refusal !== undefined) return this.#refuseRest(subscriber, edit, refusal);
     if (isTrial === true) {
