@@ -88,7 +88,8 @@ export class Quarantine {
     if (wasLost) this.#parts.repairs.acceptLoss(name, now);
     return (then) => {
       let result = this.#release(name, then);
-      if (wasLost && result.outcome !== "kept") result = this.#isLost(name) ? LOSS_KEPT : LOSS_ACCEPTED;
+      if (result.outcome !== "kept" && this.#isLost(name)) result = LOSS_KEPT;
+      else if (wasLost && result.outcome === "none") result = LOSS_ACCEPTED;
       this.#parts.emit({ type: "released", request, ...result });
     };
   }
