@@ -214,7 +214,8 @@ export class RecordPuller {
     const announced: PeerRecord[] = [];
     let stored: Promise<unknown> | undefined;
     for await (const line of this.#requests.post<PullLine>("changes", { waitMs }, body, waitMs, signal)) {
-      const { outside = [] } = line;
+      const { outside = [], tooLarge } = line;
+      if (tooLarge) throw clientError("too-large", tooLarge);
       if (body.since) this.#pusher.retry([...outside, ...line.records.map(({ name }) => name)]);
       for (const name of outside) if (table.holds(name)) table.asked.add(name);
       announced.push(...line.records.filter(isAnnounced));

@@ -1,5 +1,4 @@
 /** The requests of one direction of a collection, and the delays between them. */
-import { clientError } from "../base/store.ts";
 import type { Peers } from "../net/peers.ts";
 import { Requester } from "../net/requester.ts";
 import type { RequestError } from "../net/requester.ts";
@@ -71,7 +70,7 @@ export class Requests extends Requester {
   ): AsyncGenerator<Line> {
     const body = JSON.stringify(content);
     try {
-      const lines = this.lines<Line & Partial<RequestError["reply"]>>(route, {
+      const lines = this.lines<Line>(route, {
         method: "POST",
         query: { ...query, prefix: this.#prefix },
         headers: { "content-type": "application/json" },
@@ -80,9 +79,6 @@ export class Requests extends Requester {
         waitMs: waitMs + body.length / UPLOAD_BYTES_PER_MS,
       });
       for await (const line of lines) {
-        // The response has failed after it began.
-        if (line.error)
-          throw clientError(line.code === "YARROW_QUERY_TOO_LARGE" ? "too-large" : "unavailable", line.error);
         this.#oldPeer = line.cluster ? undefined : this.peer;
         yield line;
       }

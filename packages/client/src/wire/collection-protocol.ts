@@ -43,6 +43,8 @@ export interface PullLine {
   readonly records: readonly PeerRecord[];
   /** The changed names among `held` that do not match `where`, or are deleted. */
   readonly outside?: readonly string[] | undefined;
+  /** Why a selection is refused. It is no status, because the response may begin before the search ends. */
+  readonly tooLarge?: string | undefined;
   /** An opaque name of the peer's cluster. */
   readonly cluster?: string | undefined;
   /** The peer is a follower, so no conflict may have been recorded yet for the hidden content that its states lack. */

@@ -12,6 +12,10 @@ it("[COL4] refuses a prefix with too many records, until it has fewer", LONG, as
   await until(() => pumps.state.connection === "refused");
   expect(pumps.state.error).toMatchObject({ code: "too-large", message: expect.stringContaining("at most 50000") });
   expect(peer.status().problems).toMatchObject([{ part: "collection", detail: expect.stringContaining("more than") }]);
+  const all = openPumps([peer], { where: { a: 1 } }).pumps;
+  await until(() => all.state.connection === "refused");
+  expect(all.state.error).toMatchObject({ code: "too-large", message: expect.stringContaining("that match") });
+  all.close();
   await put(peer, "pumps/0", { a: 2 });
   expect(shown((await loadPumps([peer], { where: { a: 2 } })).pumps)).toEqual({ 0: { a: 2 } });
   await peer.delete("pumps/0");

@@ -131,6 +131,7 @@ export const collectionRoutes = {
     ),
     result: z.object({
       records: list(record),
+      tooLarge: z.string().describe("Ends the response if too many records match `where`.").optional(),
       outside: list(z.string()).describe("The changed names in `held` that are deleted or fail `where`.").optional(),
       cluster,
       follower,
@@ -215,10 +216,9 @@ async function* compare(
   if (living > RECORDS_MAX) {
     const message = `a collection can have at most ${RECORDS_MAX} records, and ${JSON.stringify(prefix)} has more`;
     const hint = "Use a longer prefix, or select fewer records with where.";
-    // After a heartbeat, only the code can tell the device what has failed.
-    throw selected
-      ? new YarrowError("YARROW_QUERY_TOO_LARGE", `${message} that match`, { hint })
-      : new HttpError(413, message, {}, hint);
+    if (!selected) throw new HttpError(413, message, {}, hint);
+    yield { records: [], tooLarge: `${message} that match. ${hint}` };
+    return;
   }
   const given = Array.from({ length: digests.length / DIGEST_LENGTH }, (_, index) =>
     digests.slice(index * DIGEST_LENGTH, (index + 1) * DIGEST_LENGTH),
