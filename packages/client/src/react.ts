@@ -139,10 +139,16 @@ function documentSource(client: Client | null | undefined, name: string): Source
   return { subscribe, read: () => snapshot };
 }
 
-function refusedSource(error: ClientError): Source<UseCollection<unknown>> {
-  const reject = (): Promise<void> => Promise.reject(error);
+function refusedSource(reason: ClientError): Source<UseCollection<unknown>> {
+  const reject = (): Promise<void> => Promise.reject(reason);
   const actions = { patch: reject, delete: reject, discard: reject };
-  const snapshot: UseCollection<unknown> = { ...OPENING, records: [], connection: "refused", error, ...actions };
+  const snapshot: UseCollection<unknown> = {
+    ...OPENING,
+    records: [],
+    connection: "refused",
+    error: reason,
+    ...actions,
+  };
   return { subscribe: () => () => {}, read: () => snapshot };
 }
 

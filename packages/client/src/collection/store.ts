@@ -44,7 +44,7 @@ export class UnstoredEdits {
   /** Resolves once all entries are stored. It starts a transaction unless they are all in one already. */
   async write(database: IDBDatabase): Promise<void> {
     const entries = [...this.entries];
-    if (entries.every(([, { writing }]) => writing)) return entries[0]?.[1].writing;
+    if (entries.every(([, { writing }]) => writing !== undefined)) return entries[0]?.[1].writing;
     const writing = transact(database, [EDITS], "strict", ({ edits }, transaction) => {
       for (const [id, { table }] of entries) putOrDelete(edits, id, table.edits.get(id));
       // A reload would abort a transaction that is still open.

@@ -53,7 +53,7 @@ function Selected({ client, where }) {
 it("[COL12] the hooks share equal conditions, follow a change of them, and report invalid ones", async () => {
   const peer = await startPeer({ authorize, query: false });
   for (const b of [1, 2]) await put(peer, `pumps/${b}`, { a: 1, b });
-  const token = vi.fn(() => "ann");
+  const token = vi.fn<() => string>(() => "ann");
   const client = startClient({ peers: [peer.url!], token });
   emulateDom();
   const page = document.createElement("div");

@@ -99,7 +99,7 @@ describe("reading", () => {
     await put(peer, "pumps/old", { note: "changed" });
     await put(peer, "pumps/3", OPEN);
     await until(() => 3 in shown(pumps));
-    expect([texts.length, texts.join().includes("pumps/old")]).toEqual([2, false]);
+    expect(["pumps/3", "pumps/old"].filter((name) => texts.join().includes(name))).toEqual(["pumps/3"]);
     await loadPumps([peer]);
     expect(texts.join()).not.toContain("pumps/2");
     expect(await (await post(peer, "/changes?prefix=pumps/", {})).text()).toContain("pumps/2");
@@ -160,7 +160,8 @@ describe("reading", () => {
     const lists = [];
     pumps.subscribe(() => lists.push(Object.keys(shown(pumps)).join()));
     await Promise.all([tab.pumps.patch("pumps/1", { a: 1 }), tab.pumps.discard("pumps/1")]);
-    await until(() => lists.includes("1,2") && lists.at(-1) === "2");
+    await until(() => lists.includes("1,2"));
+    await expect.poll(() => lists.at(-1)).toBe("2");
   });
 
   it("[COL25] refills a peer that has lost its disk", async () => {
