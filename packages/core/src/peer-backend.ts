@@ -188,7 +188,7 @@ function createSources(running: PeerContext): Sources {
     records: recordParts(running),
     handOvers: new HandOvers(folder),
     probeLinks: () => services.loop.submit({ type: "probe-links" }),
-    consoleUrl: () => running.frontend.consoleUrl(),
+    consoleUrl: (author) => running.frontend.consoleUrl(author),
     stop: parts.hosting ? undefined : () => void running.close("control"),
   };
 }

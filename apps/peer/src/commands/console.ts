@@ -9,11 +9,13 @@ import { printJson, printLine } from "../stdout.ts";
 import { note } from "../terminal/note.ts";
 import { peerOptions } from "./options.ts";
 import type { ControlOptions } from "./options.ts";
+import { userName } from "./revert.ts";
 import { examples, addHelp } from "./help.ts";
 import type { Block } from "./help.ts";
 
 interface ConsoleOptions extends ControlOptions {
   readonly open: boolean;
+  readonly write?: true;
 }
 
 /** A launcher that is still running after this time is assumed to be the browser itself. */
@@ -21,7 +23,8 @@ const LAUNCH_WAIT_MS = 2_000;
 
 export function defineConsole(command: Command, end: (code: ExitCode) => void): void {
   command
-    .description("Open a running peer's read-only web console: health, links, documents, history and SQL.")
+    .description("Open a running peer's web console: health, links, documents, records, conflicts, history and SQL.")
+    .option("--write", "allow changing and deleting records, restoring versions and resolving conflicts")
     .option("--no-open", "print the URL without opening a browser")
     .action(async (options: ConsoleOptions) => end(await openConsole(options)));
   peerOptions(command);
@@ -30,8 +33,9 @@ export function defineConsole(command: Command, end: (code: ExitCode) => void): 
 
 const helpText: readonly Block[] = [
   "The peer must have an --admin address. If authentication is on, the URL contains a one-time code that is valid for five minutes and grants read access. It never contains the admin token.",
+  "Without --write, the console is read-only. With it, the URL always contains a code, and changes are recorded under your user name on this machine. The console can never erase documents or operate the peer.",
   "The BROWSER environment variable selects the browser program. With --json, the command prints { url } and opens no browser.",
-  examples("yarrow console --data ./a", "yarrow console --data ./a --no-open"),
+  examples("yarrow console --data ./a", "yarrow console --data ./a --write", "yarrow console --data ./a --no-open"),
 ];
 
 async function openConsole(options: ConsoleOptions): Promise<ExitCode> {
@@ -54,7 +58,13 @@ async function openConsole(options: ConsoleOptions): Promise<ExitCode> {
 async function findUrl(options: ConsoleOptions): Promise<URL> {
   // The console belongs to the process, and also shows a space that is not running.
   return withPeer({ ...options, space: undefined }, async (peer) => {
-    if (options.url === undefined) return new URL((await peer.ask("POST /console-url")).url);
+    const create = async (): Promise<URL> => {
+      const { url } = await (options.write
+        ? peer.ask("POST /console-url/write", { query: { principal: userName() || "console" } })
+        : peer.ask("POST /console-url"));
+      return new URL(url);
+    };
+    if (options.url === undefined) return create();
     await peer.ask("GET /alive");
     const url = URL.parse(`${options.url.replace(/\/+$/, "")}/console/`);
     if (url === null || !url.protocol.startsWith("http"))
@@ -62,7 +72,7 @@ async function findUrl(options: ConsoleOptions): Promise<URL> {
         `${options.url} is not an admin address`,
         "Give the peer's --admin address as http://HOST:PORT.",
       );
-    if (options.adminToken !== undefined) url.hash = new URL((await peer.ask("POST /console-url")).url).hash;
+    if (options.adminToken !== undefined || options.write) url.hash = (await create()).hash;
     return url;
   });
 }

@@ -87,8 +87,8 @@ export class AdminAddress extends RetriedAddress<AdminServer> {
     super({ part: "admin", start: () => startAdminServer(address, keys(), sources), problems, serveRegardless });
   }
 
-  consoleUrl(): string | undefined {
-    return this.server?.consoleUrl();
+  consoleUrl(author?: string): string | undefined {
+    return this.server?.consoleUrl(author);
   }
 }
 

@@ -17,7 +17,7 @@ import { HttpError, errorReply } from "./error-reply.ts";
 import { unlessProgressing } from "./request-timeout.ts";
 import { respond } from "./api.ts";
 import type { Api } from "./respond.ts";
-import type { Guard, HttpRequest } from "./guard.ts";
+import type { Demand, Guard, HttpRequest } from "./guard.ts";
 import type { Right } from "./rights.ts";
 import type { Caller } from "./route.ts";
 
@@ -30,8 +30,8 @@ export interface AdminKeys {
 export interface AdminServer {
   /** `http://host:port`. */
   readonly url: string;
-  /** Returns the console's URL. If reading documents needs a token, the URL contains a new one-time code. */
-  consoleUrl(): string;
+  /** Returns the console's URL. It has a new one-time code if reading needs a token, or to write as `author`. */
+  consoleUrl(author?: string): string;
   close(): Promise<void>;
 }
 
@@ -65,7 +65,9 @@ export async function startAdminServer(
     await stopped;
   };
   const url = `http://${formatHostPort(binding.address)}`;
-  return { url, consoleUrl: () => `${url}${CONSOLE_PATH}${isOpen ? "" : `#code=${access.createCode()}`}`, close };
+  const consoleUrl = (author?: string): string =>
+    `${url}${CONSOLE_PATH}${isOpen && author === undefined ? "" : `#code=${access.createCode(author)}`}`;
+  return { url, consoleUrl, close };
 }
 
 class AdminGuard implements Guard {
@@ -80,11 +82,11 @@ class AdminGuard implements Guard {
     this.#anonymous = anonymous;
   }
 
-  admit(request: HttpRequest): Caller {
+  admit(request: HttpRequest, { route }: Demand): Caller {
     const given = bearerOf(request);
     // A different token is not an error, because proxies and monitors send credentials of their own.
     if (isEqual(given, this.#token)) return { right: "operate", user: undefined };
-    return { right: this.#console.accepts(given) ? "read" : this.#anonymous, user: undefined };
+    return this.#console.callerOf(given, route) ?? { right: this.#anonymous, user: undefined };
   }
 
   refuse(): HttpError {

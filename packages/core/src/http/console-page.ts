@@ -6,7 +6,7 @@ import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { bearerOf } from "./console-access.ts";
+import { authorOf, bearerOf } from "./console-access.ts";
 import type { ConsoleAccess } from "./console-access.ts";
 import { HttpError } from "./error-reply.ts";
 import type { HttpRequest } from "./guard.ts";
@@ -81,7 +81,7 @@ function exchangeToken(request: HttpRequest, access: ConsoleAccess): Reply {
     );
   }
   const headers = { "content-type": "application/json", "cache-control": "no-store" };
-  return new Reply(200, headers, `${JSON.stringify({ token })}\n`);
+  return new Reply(200, headers, `${JSON.stringify({ token, author: authorOf(token) })}\n`);
 }
 
 /** Locates the built page from the command's bundle, from the installed library, or from the library in a checkout. */

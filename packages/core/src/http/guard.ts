@@ -35,6 +35,8 @@ export interface HttpRequest {
 export interface Demand {
   readonly right: Right;
   readonly scope: Scope;
+  /** The key of the route that needs the right. Undefined for the further rights that a handler asks for. */
+  readonly route?: string | undefined;
   /** Whether the request can reveal deleted text. */
   readonly history?: boolean | undefined;
   /** An admitted caller needs the right only now, for one item of its request. A refusal is no failed authentication. */
@@ -99,7 +101,7 @@ export class RequestAccess {
     request: HttpRequest,
     right: Right,
     scope: Scope,
-    traits: Pick<Demand, "history" | "isSession" | "isRead">,
+    traits: Pick<Demand, "route" | "history" | "isSession" | "isRead">,
   ): Promise<Caller> {
     const revoke = (reason: HttpError): void => this.#ended.abort((this.#revocation ??= reason));
     const admitted = await this.#guard.admit(request, { right, scope, ...traits, done: this.#done, revoke });

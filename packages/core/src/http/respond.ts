@@ -69,6 +69,8 @@ const OPERATION_OF = new Map<unknown, Operation>(
   Object.entries(ROUTES).map(([key, route]) => [route, operationOfRoute(key)]),
 );
 
+const KEY_OF = new Map<unknown, string>(Object.entries(ROUTES).map(([key, route]) => [route, key]));
+
 const PATHS = [...new Set(Object.keys(ROUTES).map((key) => key.slice(key.indexOf(" ") + 1)))].join(", ");
 
 /** The routes for which an ignored parameter has been logged. */
@@ -202,7 +204,8 @@ function admit(
   scope: Scope,
 ): ReturnType<RequestAccess["demand"]> {
   const [history, isSession] = [route.history?.(request.search), route.body?.streaming?.isSession];
-  return access.demand(request, route.right, scope, { history, isSession, isRead: route.isRead });
+  const traits = { route: KEY_OF.get(route), history, isSession, isRead: route.isRead };
+  return access.demand(request, route.right, scope, traits);
 }
 
 function isWrite({ isRead }: Route, { method }: HttpRequest): boolean {
@@ -309,7 +312,7 @@ function checkIgnored(route: Route, search: URLSearchParams, log: Api["log"]): v
     if (name === "token" || warned.has(route)) continue;
     warned.add(route);
     const fields = {
-      route: Object.entries<unknown>(ROUTES).find(([, one]) => one === route)![0],
+      route: KEY_OF.get(route)!,
       parameter: name.slice(0, 80),
     };
     log({ level: "warn", message: "ignored an unknown parameter of an HTTP request", fields });

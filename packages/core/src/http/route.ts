@@ -82,7 +82,7 @@ export interface HostSources {
   /** Pings every open link. */
   readonly probeLinks: () => void;
   /** Returns a URL that opens the console, or undefined if the peer is not listening on an admin address. */
-  readonly consoleUrl: () => string | undefined;
+  readonly consoleUrl: (author?: string) => string | undefined;
   /** Shuts the peer down. Undefined for a space, which stops with its process. */
   readonly stop: (() => void) | undefined;
 }

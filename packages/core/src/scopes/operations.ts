@@ -137,7 +137,15 @@ export const OTHER_OPERATIONS = {
   members: { scope: "replica", routes: ["POST /members"] },
   monitor: {
     scope: "process",
-    routes: ["GET /alive", "GET /metrics", "GET /top", "GET /openapi.json", "POST /links/probe", "POST /console-url"],
+    routes: [
+      "GET /alive",
+      "GET /metrics",
+      "GET /top",
+      "GET /openapi.json",
+      "POST /links/probe",
+      "POST /console-url",
+      "POST /console-url/write",
+    ],
   },
 } as const satisfies Record<string, Operation>;
 

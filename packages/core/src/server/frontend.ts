@@ -18,7 +18,7 @@ import type { EndpointParts } from "./endpoints.ts";
 export interface Frontend {
   readonly adminUrl: string | undefined;
   readonly metricsUrl: string | undefined;
-  consoleUrl(): string | undefined;
+  consoleUrl(author?: string): string | undefined;
   /** Opens the endpoints for operators. Errors: YARROW_LISTEN_FAILED. */
   openToOperators(): Promise<void>;
   /** Starts accepting clients and links. */
@@ -67,8 +67,8 @@ export class ProcessFrontend implements Frontend {
     return this.#metrics.url;
   }
 
-  consoleUrl(): string | undefined {
-    return this.#admin?.consoleUrl();
+  consoleUrl(author?: string): string | undefined {
+    return this.#admin?.consoleUrl(author);
   }
 
   async openToOperators(): Promise<void> {

@@ -321,7 +321,7 @@ export class Host {
       metrics,
       log,
       probeLinks: () => this.directory.running().forEach(({ sources }) => sources.probeLinks()),
-      consoleUrl: () => this.frontend.consoleUrl(),
+      consoleUrl: (author?: string) => this.frontend.consoleUrl(author),
       stop: () => void this.close("control"),
     };
     const started = (): Promise<void> => new Promise((resolve) => this.#early.hold(resolve));

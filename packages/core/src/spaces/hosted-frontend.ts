@@ -28,7 +28,7 @@ export function createHostedFrontend(parts: HostedFrontendParts): Frontend {
     get metricsUrl() {
       return host.metricsUrl;
     },
-    consoleUrl: () => host.consoleUrl(),
+    consoleUrl: (author) => host.consoleUrl(author),
     openToOperators: async () => {
       if (space === undefined) return;
       const { folder, operatorApi: api, bridge } = space;
