@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { once } from "node:events";
 import { createPeer } from "@yarrow/core";
 import { afterAll, describe, expect, test } from "vitest";
+import { withPeer } from "../src/control.ts";
 import { LONG } from "../../../scripts/test/rounds.ts";
 import { eventually, run, Workbench } from "./command.ts";
 import type { Running } from "./command.ts";
@@ -48,6 +49,11 @@ describe("the demo", () => {
       expect((await fetch(`${url.replace("ws:", "http:")}/readyz`)).status).toBe(200);
       expect((await fetch(`${admin}/metrics`)).status).toBe(200);
     }
+
+    const { admin } = ready.peers[0];
+    expect((await getJson(`${admin}/documents/welcome`)).body.roots.body.value).toContain("Welcome");
+    const { records } = (await getJson(`${admin}/records?prefix=orders/`)).body;
+    expect(records.map(({ value }) => value.receipt)).toContain(1042);
 
     const api = `${ready.playground}/api`;
     expect((await getJson(`${api}/peers`)).body).toEqual({
@@ -112,9 +118,11 @@ describe("the demo", () => {
       expect(overview).toMatch(/Playground {2}http:\/\/127\.0\.0\.1:\d+/);
       expect(overview).toMatch(/A +ws:\/\/127\.0\.0\.1:\d+ +http:\/\/127\.0\.0\.1:\d+ +\d+/);
       expect(overview).toContain(`yarrow status --watch --data ${join(data, "a")}`);
+      await withPeer({ data: join(data, "a") }, (peer) => peer.ask("DELETE /documents/{name}", { name: "welcome" }));
       expect(await demo.end("SIGTERM")).toBe(0);
       expect(existsSync(join(data, "a"))).toBe(true);
       const again = await startDemo("--peers", "1", "--data", data);
+      expect((await getJson(`${again.ready.peers[0].admin}/documents/welcome`)).body.state).toBe("deleted");
       expect(await again.demo.end("SIGINT")).toBe(0);
     },
   );

@@ -11,6 +11,7 @@ import { PLAYGROUND_PORT } from "./demo-options.ts";
 import type { DemoOptions } from "./demo-options.ts";
 import type { PeerProcess } from "./peer-process.ts";
 import { PlaygroundServer } from "./playground-server.ts";
+import { addSampleContent } from "./sample-content.ts";
 import { formatWelcome } from "./welcome.ts";
 
 /**
@@ -27,7 +28,10 @@ export async function runDemo(options: DemoOptions): Promise<ExitCode> {
   const stop = onStopSignal(() => cluster.kill());
   let playground: PlaygroundServer | undefined;
   try {
-    const started = withSpinner(`starting ${options.peers} peers`, cluster.start());
+    const started = withSpinner(
+      `starting ${options.peers} peers`,
+      cluster.start().then(() => addSampleContent(cluster)),
+    );
     started.catch(() => {}); // If a signal wins the race, a later start-up failure no longer matters.
     const early = await Promise.race([started, stop.requested]);
     if (early !== undefined) return EXIT_CODES.good;

@@ -37,6 +37,8 @@ ${indent(peers)}
   4. Watch a peer's status while you type, in a browser or in a terminal:
      ${first?.adminUrl ?? ""}/console/
      ${commandName()} status --watch --data ${shellQuote(first?.data ?? cluster.data)}
+  5. Find receipt 1042 among the console's documents, and correct a price:
+     ${commandName()} console --write --data ${shellQuote(first?.data ?? cluster.data)}
 
   Data folder ${cluster.data} (${kept ? "kept" : "removed at the end"}). ${ink("Ctrl-C stops everything.", "bold")}
 `;
