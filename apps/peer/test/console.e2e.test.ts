@@ -2,6 +2,7 @@
 import { once } from "node:events";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { connect, createServer } from "node:net";
+import { userInfo } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
@@ -59,8 +60,8 @@ function write(peer, name, text, root = "text") {
   return send(peer, "PUT", { name, root }, text);
 }
 
-/** Opens a page. The test fails if the page throws, breaks its security policy or sends a request that could write. */
-async function open(url, options = {}) {
+/** Opens a page. The test fails if the page throws, breaks its security policy or sends a write without `writes`. */
+async function open(url, { writes, ...options } = {}) {
   const context = await browser.newContext({ viewport: { width: 1280, height: 900 }, ...options });
   context.setDefaultTimeout(0);
   const page = await context.newPage();
@@ -68,7 +69,8 @@ async function open(url, options = {}) {
   page.on("pageerror", (error) => faults.push(error.message));
   page.on("console", (line) => /Content.Security.Policy|Trusted/.test(line.text()) && faults.push(line.text()));
   page.on("request", (sent) => {
-    if (sent.method() !== "GET" && !/\/(query|links\/probe|console\/token)$/.test(sent.url())) faults.push(sent.url());
+    if (sent.method() !== "GET" && !/\/(query|links\/probe|console\/token)(\?|$)/.test(sent.url()))
+      (writes ?? faults).push([sent.method(), sent.postDataJSON()]);
   });
   onTestFinished(async () => {
     await context.close();
@@ -83,6 +85,15 @@ function openDocument(peer, name, options) {
 }
 
 const expectText = (page, selector, text) => soon(() => page.locator(selector).first().innerText()).toContain(text);
+
+const tabsOf =
+  (page) =>
+  async (selector, key = "Tab") => {
+    for (let presses = 0; (await page.locator(`${selector}:focus`).count()) === 0; presses++) {
+      expect(presses, selector).toBeLessThan(20);
+      await page.keyboard.press(key);
+    }
+  };
 
 /** A TCP proxy that can stop forwarding without closing anything, as a failed network does. */
 async function startProxy(url) {
@@ -178,6 +189,7 @@ describe("documents", () => {
   test("[CON5] are listed a page at a time, and found by name or content", async () => {
     const page = await open(`${shared.admin}/console/#view=documents`);
     const names = () => page.locator("#results bdi").allInnerTexts();
+    await page.selectOption("#search-mode", "Names");
     await page.fill("#search-text", "list/");
     await expectText(page, "#results", "list/049");
     for (const range of ["51–100", "101–120"]) {
@@ -187,7 +199,7 @@ describe("documents", () => {
     expect(await names()).toHaveLength(20);
     await page.click("#page-previous");
     await expectText(page, "#results bdi", "list/050");
-    await page.check("#search-content");
+    await page.selectOption("#search-mode", "Full text");
     await page.fill("#search-text", 'Needle "');
     await expectText(page, "#results mark", "needle");
     expect(await page.innerText("#results small")).toContain(MARKUP);
@@ -298,29 +310,227 @@ test("[CNF9] the console counts and lists conflicts, and hidden text stays text"
     doc.getMap("data").set("status", status);
     await send(peer, "POST", { name: "pump" }, Y.encodeStateAsUpdate(doc), "application/octet-stream");
   }
-  await expectText(page, "#conflicts tbody tr", `pump\toverwritten\tdata › status\t${MARKUP}\tfine`);
+  await expectText(page, "#conflicts h3", "pump overwritten");
+  await expectText(page, "#conflicts tbody tr", `status\tfine\t${MARKUP}`);
+  expect(await page.locator("#conflicts button").count()).toBe(0);
   await expectText(page, '[data-view="conflicts"]', "Conflicts (1)");
   expect(await page.locator("#conflicts :is(img, b)").count()).toBe(0);
   await page.setViewportSize({ width: 360, height: 740 });
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(360);
 });
 
+describe("records", () => {
+  let shop;
+  const api = async (method, path, body, peer = shop) => {
+    const headers = { authorization: `Bearer ${peer.token}`, "content-type": "application/json" };
+    const response = await fetch(`${peer.admin}/${path}`, { method, headers, body: JSON.stringify(body) });
+    expect(response.status).toBe(200);
+    return response.json();
+  };
+  const put = (name, value, peer) => api("POST", "records", { records: [{ name, value }] }, peer);
+  const stored = async (name, peer) => (await api("GET", `documents/${name}`, undefined, peer)).roots.data?.value;
+  const field = (name) => `#record [aria-label="${name}"]`;
+  const expectNames = (page, names) => soon(() => page.locator("#results bdi").allInnerTexts()).toEqual(names);
+
+  async function edit(name, options, peer = shop) {
+    const { url } = await api("POST", "console-url/write?principal=ann", undefined, peer);
+    const page = await openDocument(peer, name, { writes: [], ...options });
+    await page.goto(url);
+    await expectText(page, "#access", "Editing as ann");
+    return page;
+  }
+
+  /** The second value wins. */
+  async function collide(name, ...values) {
+    for (const [index, fields] of values.entries()) {
+      const doc = Object.assign(new Y.Doc(), { clientID: index + 1 });
+      for (const [key, value] of Object.entries(fields)) doc.getMap("data").set(key, value);
+      await send(shop, "POST", { name }, Y.encodeStateAsUpdate(doc), "application/octet-stream");
+    }
+  }
+
+  beforeAll(async () => {
+    shop = await serve("shop");
+    const records = Array.from({ length: 120 }, (_, index) => ({
+      name: `orders/n${100 + index}`,
+      value: {
+        receipt: 1_000 + index,
+        total: index / 2,
+        cashier: index === 7 ? "Özlem" : "Bo",
+        phone: index === 1 ? "5510427" : "",
+      },
+    }));
+    await api("POST", "records", { records });
+    await put("stock/north/lamp", { price: 1, [MARKUP]: MARKUP, valueOf: { [MARKUP]: [MARKUP] } });
+  });
+
+  test("[CON10] are browsed by folder, sorted and paged, and the URL keeps the view", async () => {
+    const page = await open(`${shop.admin}/console/#view=documents`);
+    await page.click("#folders >> text=orders");
+    await soon(() => page.locator("#results thead th").allInnerTexts()).toEqual([
+      "Name",
+      "cashier",
+      "phone",
+      "receipt",
+      "total",
+    ]);
+    await page.click("#results thead >> text=total");
+    await page.click('#results [aria-sort="ascending"] a');
+    await expectText(page, "#results bdi", "n219");
+    await page.fill("#search-text", "receipt < 1052 and cashier = Bo");
+    await expectText(page, "#results bdi", "n151");
+    await page.click("#page-next");
+    await expectNames(page, ["n100"]);
+    await page.reload();
+    await expectNames(page, ["n100"]);
+    expect(await page.inputValue("#search-text")).toBe("receipt < 1052 and cashier = Bo");
+    await page.goBack();
+    await expectText(page, "#results-note", "1–50");
+    await page.click("#folders >> text=stock");
+    await page.click("#folders >> text=north");
+    await expectNames(page, ["lamp"]);
+    for (const part of ["thead", "tbody"]) await expectText(page, `#results ${part}`, MARKUP);
+    await page.click("#results td");
+    await expectText(page, "#record", MARKUP);
+    await expectText(page, "#record", "yarrow console --write");
+    expect(await page.locator("img, b, #record-fields input, #reader-delete:visible").count()).toBe(0);
+  });
+
+  test("[CON10] are found by any value, and an invalid filter is an error with its reason", async () => {
+    const page = await open(`${shop.admin}/console/#view=documents&folder=orders/`);
+    for (const [search, expected] of [
+      ["Receipt 1042", ["n142", "n101"]],
+      ["öZL", ["n107"]],
+      ["59.50", ["n219"]],
+      ["phone = 5510427", ["n101"]],
+      ["[*'", "No document matches"],
+      ["total >", "not a complete condition"],
+      ["totl > 5", "No record here has the field “totl”"],
+      ["total > 4,5", "cannot be compared"],
+      ["a..b = 1", "a path must be"],
+    ]) {
+      await page.fill("#search-text", search);
+      await page.keyboard.press("Enter");
+      await (Array.isArray(expected) ? expectNames(page, expected) : expectText(page, "#results-message", expected));
+    }
+  });
+
+  test("[CON7, CON11] with --write and the keyboard, an edit patches the changed fields and keeps their types", async () => {
+    const value = { price: 4, code: "007", note: "a\r\nb", none: null, size: { depth: 2, width: 3 } };
+    await collide("items/desk", value);
+    const writes = [];
+    const page = await open(JSON.parse((await run(["console", "--write", "--json", "--data", shop.data])).stdout).url, {
+      writes,
+    });
+    await page.goto(`${shop.admin}/console/#view=documents&folder=items/&search=desk`);
+    await expectText(page, "#access", "Editing");
+    await expectNames(page, ["desk"]);
+    const tabTo = tabsOf(page);
+    await tabTo("#results tbody a");
+    await page.keyboard.press("Enter");
+    await page.waitForSelector(field("price"));
+    for (const [name, text] of [
+      ["code", "008"],
+      ["price", "4,5"],
+      ["size › width", "5\n"],
+    ]) {
+      await tabTo(field(name));
+      await page.keyboard.type(text);
+    }
+    await expectText(page, "#record-error", "price must be a number");
+    await page.keyboard.press("Control+a");
+    await page.keyboard.type("4.5\n");
+    await expectText(page, "#history-step", `by ${userInfo().username}`);
+    await expectText(page, "#results", "4.5");
+    expect(writes).toEqual([["PATCH", { price: 4.5, code: "008", size: { width: 5 } }]]);
+    const doc = new Y.Doc();
+    Y.applyUpdate(doc, Buffer.from((await api("GET", "documents/items/desk?update=true")).update, "base64"));
+    expect(Object.fromEntries(doc.getMap("data"))).toEqual({
+      ...value,
+      price: 4.5,
+      code: "008",
+      size: { depth: 2, width: 5 },
+    });
+    await page.keyboard.press("Escape");
+    await page.waitForSelector("#results tbody a:focus");
+  });
+
+  test("[CON11] an edit survives other writes, and neither replaces them nor revives a deleted record", async () => {
+    await put("items/mug", { price: 1, stock: 1 });
+    const page = await edit("items/mug");
+    await page.fill(field("price"), "2");
+    await page.keyboard.press("Escape");
+    await page.click("dialog >> text=Cancel");
+    await put("items/mug", { stock: 7 });
+    await expectText(page, "#history-step", "Edited");
+    await page.click("#record-save");
+    await soon(() => page.inputValue(field("stock"))).toBe("7");
+    await page.fill(field("price"), "3");
+    expect(await stored("items/mug")).toEqual({ price: 2, stock: 7 });
+    await put("items/mug", { price: 9 });
+    await page.click("#record-save");
+    await expectText(page, "#record-error", "price was changed to “9”");
+    await page.check("#record-json");
+    expect(JSON.parse(await page.inputValue("#record textarea"))).toEqual({ price: 3, stock: 7 });
+    await api("DELETE", "documents/items/mug");
+    await page.click("#record-save");
+    await expectText(page, "#record-error", "was deleted");
+    expect(await stored("items/mug")).toBeUndefined();
+  });
+
+  test("[CON12] a version is restored after its changes are shown, and so is a deleted record", async () => {
+    await put("items/pen", { price: 1 });
+    await api("POST", "versions/items/pen", { label: MARKUP });
+    await put("items/pen", { price: 2 });
+    const page = await edit("items/pen");
+    await expectText(page, "#reader-versions", MARKUP);
+    await page.click("#reader-versions button");
+    await expectText(page, "dialog tbody", "price\t2\t1");
+    await put("items/pen", { price: 3 });
+    await page.click("dialog .primary");
+    await expectText(page, "dialog", "has changed meanwhile");
+    await page.keyboard.press("Escape");
+    await page.click("#reader-versions button");
+    await page.click("dialog[open] .primary");
+    await soon(() => page.inputValue(field("price"))).toBe("1");
+    for (const [button, value] of [
+      ["#reader-delete", undefined],
+      ["#reader-restore", { price: 1 }],
+    ]) {
+      await page.click(button);
+      await page.click("dialog[open] .primary");
+      await soon(() => stored("items/pen")).toEqual(value);
+    }
+  });
+
+  test.each([
+    ["restore", "light", 5],
+    ["dismiss", "dark", 6],
+  ])("[CON7, CON12] a phone can %s a conflict on the document's page, in %s", async (action, colorScheme, price) => {
+    const name = `items/${action}`;
+    await collide(name, { price: 5 }, { price: 6 });
+    const page = await edit(name, { colorScheme, viewport: { width: 360, height: 740 } });
+    await expectText(page, "#reader-conflicts tbody", "price\t6\t5");
+    await page.click(`#reader [data-action="${action}"]`);
+    expect(await page.evaluate(lowContrast)).toEqual([]);
+    expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(360);
+    await page.click("dialog .primary");
+    await soon(() => page.innerText("#reader-conflicts")).toBe("");
+    expect([await stored(name), await api("GET", `conflicts/${name}`)]).toEqual([{ price }, { conflicts: [] }]);
+  });
+});
+
 describe("accessibility", () => {
   test("[CON7] a document can be found, opened and queried with the keyboard alone", async () => {
     await write(shared, "list/007", "entry list/007, edited");
     const page = await open(`${shared.admin}/console/`);
-    const tabTo = async (selector, key = "Tab") => {
-      for (let presses = 0; (await page.locator(`${selector}:focus`).count()) === 0; presses++) {
-        expect(presses, selector).toBeLessThan(20);
-        await page.keyboard.press(key);
-      }
-    };
+    const tabTo = tabsOf(page);
     await tabTo('[data-view="documents"]');
     await page.keyboard.press("Enter");
-    await expectText(page, "#results", "list/000");
+    await expectText(page, "#results", "list/");
     await tabTo("#search-text");
     await page.keyboard.type("list/007");
-    await expectText(page, "#results-note", "1 document");
+    await soon(() => page.innerText("#results-note")).toBe("1 document");
     await tabTo("#results a");
     await page.keyboard.press("Enter");
     await expectText(page, "#content", "entry list/007");
@@ -342,8 +552,9 @@ describe("accessibility", () => {
     };
     await check("#content", "needle");
     expect((await page.evaluate(pageBrightness)) > 0.5).toBe(colorScheme === "light");
-    await page.click(".back");
-    await check("#results", "list/000");
+    await page.click("#reader-close");
+    await page.click('#results a:has-text("list/")');
+    await check("#results", "000");
     await page.click("text=Overview");
     await check("#report", "This peer");
     await page.click('[data-view="activity"]');

@@ -1,13 +1,15 @@
 /** The client for the peer's HTTP API. The token exists only in this module's memory. */
 import { readSpace } from "./location.ts";
+import { InputError } from "./values.ts";
 
 type Query = Readonly<Record<string, string | number | boolean | null | undefined>>;
 
 interface Request {
   readonly query?: Query;
-  readonly method?: "POST";
-  readonly body?: object;
-  readonly signal?: AbortSignal;
+  readonly method?: "POST" | "PATCH" | "DELETE";
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: unknown;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** An error response from the peer. Its message includes the peer's hint. */
@@ -27,8 +29,9 @@ export const INDEX_TIMEOUT_MS = 60_000;
 const INDEX_RETRY_MS = 1_000;
 
 let token: string | undefined;
+let author: string | undefined;
 
-/** Dispatches `unauthorized` when the peer asks for a token. */
+/** Dispatches `unauthorized` when the peer asks for a token, and `changed` after each write. */
 export const session = new EventTarget();
 
 /**
@@ -37,6 +40,24 @@ export const session = new EventTarget();
  */
 export async function ask<Result>(path: string, request: Request = {}): Promise<Result> {
   return (await (await fetchInSpace(path, request)).json()) as Result;
+}
+
+/** The name under which this tab writes, or undefined if it is read-only. */
+export function readAuthor(): string | undefined {
+  return author;
+}
+
+/** Like {@link ask}, for a write. */
+export async function change<Result>(path: string, request: Request): Promise<Result> {
+  try {
+    const response = await send(`../${path}`, { ...request, query: { space: readSpace(), ...request.query } }, token);
+    return (await response.json()) as Result;
+  } catch (error) {
+    if (!(error instanceof ApiError && error.status === 401)) throw error;
+    throw new InputError("Your sign-in has expired. Run “yarrow console --write”, and paste its link into this tab.");
+  } finally {
+    session.dispatchEvent(new Event("changed"));
+  }
 }
 
 /** Like {@link ask}, for a response that is not JSON. */
@@ -67,11 +88,14 @@ export async function askIndex<Result>(path: string, request: Request): Promise<
   }
 }
 
-/** Exchanges a one-time code or the admin token for a read-only token. */
+/** Exchanges a one-time code or the admin token for the console's token. */
 export async function signIn(secret: string): Promise<void> {
   // Other characters are never valid, and `fetch` would refuse to put them in a header.
   if (!/^[!-~]+$/.test(secret)) throw new ApiError(401, "invalid token");
-  ({ token } = (await (await send("token", { method: "POST" }, secret)).json()) as { token: string });
+  ({ token, author } = (await (await send("token", { method: "POST" }, secret)).json()) as {
+    token: string;
+    author?: string;
+  });
 }
 
 async function send(path: string, request: Request, bearer: string | undefined): Promise<Response> {
@@ -79,7 +103,8 @@ async function send(path: string, request: Request, bearer: string | undefined):
   const url = new URL(path, location.href);
   for (const [name, value] of Object.entries(query))
     if (value !== undefined && value !== null) url.searchParams.set(name, String(value));
-  const headers = new Headers(body === undefined ? {} : { "content-type": "application/json" });
+  const headers = new Headers(request.headers);
+  if (body !== undefined) headers.set("content-type", "application/json");
   if (bearer !== undefined) headers.set("authorization", `Bearer ${bearer}`);
   const response = await fetch(url, {
     method,
@@ -93,6 +118,9 @@ async function send(path: string, request: Request, bearer: string | undefined):
 }
 
 export function describeError(error: unknown): string {
+  if (error instanceof InputError) return error.message;
+  if (error instanceof ApiError && error.status === 412)
+    return "The document has changed meanwhile, so nothing was written. Look at it again first.";
   if (error instanceof ApiError && error.code === "YARROW_SPACE_REQUIRED")
     return "This works in one space at a time. Choose a space at the top of the page.";
   if (error instanceof ApiError) return error.message.charAt(0).toUpperCase() + error.message.slice(1);

@@ -1,170 +1,145 @@
-/** Lists documents by name prefix or by full-text search. It holds one page at a time, however large the set is. */
+/** The table of a folder, with its search field and pages. The controls change the URL, and the table follows it. */
 import { byId, element } from "../element.ts";
-import { ask, askIndex, INDEX_TIMEOUT_MS, LatestTask } from "./api.ts";
-import { count, formatBytes, formatNumber, formatTime, printable } from "./format.ts";
-import { documentHref } from "./location.ts";
+import { LatestTask } from "./api.ts";
+import { isFilter, pathOf } from "./filter.ts";
+import { count, formatNumber } from "./format.ts";
+import { readPage } from "./listing.ts";
+import type { Page } from "./listing.ts";
+import { columnsOf, drawTable } from "./listing-table.ts";
+import { changedHref, readListing } from "./location.ts";
+import type { Listing } from "./location.ts";
 import { inputById, render } from "./render.ts";
-import type { Child } from "./render.ts";
 
-export interface Listed {
-  readonly name: string;
-  readonly state: "alive" | "deleted";
-  readonly incarnation: number;
-  readonly fingerprint: string;
-  readonly bytes: number;
-  readonly changedAt: string;
-}
-
-export interface ListPage {
-  readonly documents: readonly Listed[];
-}
-
-interface Match {
-  readonly name: string;
-  readonly snippet: string;
-  readonly highlights: readonly { readonly start: number; readonly end: number }[];
-}
-
-interface Page {
-  readonly rows: readonly { readonly name: string; readonly detail: readonly Child[] }[];
-  readonly hasMore: boolean;
-  readonly total?: number;
-}
-
-const PAGE = 50;
-const TYPING_DEBOUNCE_MS = 150;
+const TYPING_DEBOUNCE_MS = 250;
+/** A page is read again after this multiple of the time that it took, so that a slow search cannot keep the peer busy. */
+const PAUSE_FACTOR = 30;
+const PAUSE_MAX_MS = 60_000;
+const PAGES_REMEMBERED_MAX = 1_000;
+const FIRST_PAGE = { after: "", skipped: "" };
 
 export class DocumentFinder {
   readonly #text = inputById("search-text");
-  readonly #inContent = inputById("search-content");
+  readonly #mode = inputById("search-mode");
   readonly #deleted = inputById("search-deleted");
-  readonly #task = new LatestTask((message) => this.#showError(message));
-  /** The last name of each page before the current one. */
-  #earlier: readonly string[] = [];
+  readonly #task = new LatestTask((message) => this.#draw(message));
+  /** The page before each visited one, because cursors only lead forwards. */
+  readonly #previous = new Map<string, typeof FIRST_PAGE>();
+  /** The JSON of the listing that is shown or being loaded. */
+  #listing: string | undefined;
   #page: Page | undefined;
-  #selected: string | undefined;
+  #dueMs = 0;
 
   constructor() {
-    byId("search").addEventListener("input", () => this.#search(TYPING_DEBOUNCE_MS));
+    byId("search").addEventListener("input", ({ target }) => {
+      // Deleted documents have no content, so they are found only by name.
+      if (target === this.#deleted) this.#mode.value = this.#deleted.checked ? "names" : "";
+      const [search, mode] = [this.#text.value, this.#mode.value];
+      const deleted = this.#deleted.checked && mode === "names" ? "true" : "";
+      history.replaceState(null, "", changedHref({ search, mode, deleted, ...FIRST_PAGE }));
+      this.show(TYPING_DEBOUNCE_MS);
+    });
     byId("search").addEventListener("submit", (event) => {
       event.preventDefault();
-      this.#search(0);
+      this.reload();
+    });
+    byId("results").addEventListener("click", ({ target }) => {
+      if (!(target instanceof Element) || target.closest("a") !== null || getSelection()?.type === "Range") return;
+      target.closest("tbody tr")?.querySelector("a")?.click();
     });
     byId("page-previous").addEventListener("click", () => {
-      if (this.#earlier.length > 0) this.#load(this.#earlier.slice(0, -1));
+      location.hash = changedHref(this.#previous.get(JSON.stringify(readListing())) ?? FIRST_PAGE);
     });
     byId("page-next").addEventListener("click", () => {
-      const last = this.#page?.hasMore === true ? this.#page.rows.at(-1) : undefined;
-      if (last !== undefined) this.#load([...this.#earlier, last.name]);
+      if (this.#page?.next === undefined) return;
+      const { after, skipped } = readListing();
+      location.hash = changedHref({
+        after: this.#page.next,
+        skipped: String(Number(skipped) + this.#page.rows.length),
+      });
+      if (this.#previous.size === PAGES_REMEMBERED_MAX) this.#previous.clear();
+      this.#previous.set(JSON.stringify(readListing()), { after, skipped });
+      this.show();
     });
   }
 
-  select(name: string | undefined): void {
-    this.#selected = name;
-    this.#draw();
+  /** Shows the listing that the URL describes. */
+  show(delayMs = 0): void {
+    const listing = readListing();
+    if (JSON.stringify(listing) === this.#listing && this.#page !== undefined) return this.#draw(this.#page);
+    this.#listing = JSON.stringify(listing);
+    this.#page = undefined;
+    if (this.#text.value !== listing.search) this.#text.value = listing.search;
+    this.#mode.value = listing.mode;
+    this.#deleted.checked = listing.deleted !== "";
+    byId("results").ariaBusy = "true";
+    render(byId("results-note"), listing.search === "" ? "Loading…" : "Searching…");
+    this.reload(delayMs);
   }
 
   /** Discards the results, which came from another space. They are loaded again when the view is shown. */
-  restart(): void {
+  clear(): void {
     this.#task.cancel();
     this.#page = undefined;
-    this.#earlier = [];
-    this.#text.value = "";
-    render(byId("results"));
-    render(byId("results-note"));
+    render(byId("results-table"));
   }
 
-  /** Reloads a list of names. A full-text search costs the peer more, so it runs only on request. */
   refresh(): void {
-    if (!this.#task.isRunning && !this.#isFullText) this.#load(this.#earlier);
+    if (!this.#task.isRunning && performance.now() > this.#dueMs) this.reload();
   }
 
-  get #isFullText(): boolean {
-    return this.#inContent.checked && this.#text.value.trim() !== "";
-  }
-
-  #search(delayMs: number): void {
-    this.#text.placeholder = this.#inContent.checked ? "Words in the content" : "Name starts with…";
-    this.#deleted.disabled = this.#isFullText;
-    if (this.#isFullText) render(byId("results-note"), "Searching…");
-    this.#page = undefined;
-    this.#earlier = [];
-    this.#load([], delayMs);
-  }
-
-  #load(earlier: readonly string[], delayMs = 0): void {
+  reload(delayMs = 0): void {
+    const listing = readListing();
     this.#task.start(async (signal) => {
-      const page = await (this.#isFullText ? this.#findWords(earlier, signal) : this.#listNames(earlier, signal));
-      if (earlier !== this.#earlier) byId("results").scrollTop = 0;
-      this.#earlier = earlier;
-      this.#page = page;
-      this.#draw();
+      const startMs = performance.now();
+      const page = await readPage(listing, signal).finally(() => {
+        this.#dueMs = performance.now() + Math.min(PAUSE_MAX_MS, PAUSE_FACTOR * (performance.now() - startMs));
+      });
+      if (this.#page === undefined) byId("results").scrollTop = 0;
+      this.#draw(page);
     }, delayMs);
   }
 
-  async #listNames(earlier: readonly string[], signal: AbortSignal): Promise<Page> {
-    const prefix = this.#inContent.checked ? "" : this.#text.value;
-    // One extra row shows whether another page follows.
-    const query = { prefix, after: earlier.at(-1), limit: PAGE + 1, deleted: this.#deleted.checked };
-    const { documents } = await ask<ListPage>("documents", { query, signal });
-    const rows = documents.slice(0, PAGE).map(({ name, state, bytes, changedAt }) => ({
-      name,
-      detail: [`${state === "deleted" ? "Deleted" : formatBytes(bytes)} · ${formatTime(changedAt)}`],
-    }));
-    return { rows, hasMore: documents.length > PAGE };
-  }
-
-  async #findWords(earlier: readonly string[], signal: AbortSignal): Promise<Page> {
-    const offset = earlier.length * PAGE;
-    const query = { q: this.#text.value, limit: PAGE, offset, timeoutMs: INDEX_TIMEOUT_MS };
-    const { results, total } = await askIndex<{ results: readonly Match[]; total: number }>("search", {
-      query,
-      signal,
-    });
-    const rows = results.map((match) => ({ name: match.name, detail: highlight(match) }));
-    return { rows, hasMore: offset + PAGE < total, total };
-  }
-
-  #draw(): void {
-    if (this.#page === undefined) return;
-    const { rows, hasMore, total } = this.#page;
-    const items = rows.map(({ name, detail }) => {
-      const link = element(
-        "a",
-        { href: documentHref(name) },
-        element("bdi", {}, printable(name)),
-        element("small", {}, ...detail),
-      );
-      if (name === this.#selected) link.ariaCurrent = "true";
-      return element("li", {}, link);
-    });
-    const nothing = this.#text.value === "" ? "There are no documents here yet." : "No document matches.";
-    render(
-      byId("results"),
-      ...(items.length > 0 ? items : [element("li", {}, element("p", { class: "hint" }, nothing))]),
-    );
-    const first = this.#earlier.length * PAGE;
-    const range = `${formatNumber(first + 1)}–${formatNumber(first + rows.length)}${total === undefined ? "" : ` of ${formatNumber(total)}`}`;
-    render(
-      byId("results-note"),
-      rows.length === 0 || (first === 0 && !hasMore) ? count(rows.length, "document") : range,
-    );
+  /** A string is an error message. */
+  #draw(result: Page | string): void {
+    const listing = readListing();
+    const page = (this.#page = typeof result === "string" ? undefined : result);
+    byId("results").ariaBusy = "false";
+    byId("results-table").dataset["kind"] = page?.kind ?? "";
+    render(byId("results-table"), ...(page === undefined ? [] : drawTable(page)));
+    render(byId("results-message"), ...drawMessage(result, listing));
+    render(byId("results-note"), page === undefined ? "" : describe(page, Number(listing.skipped) || 0));
+    this.#text.placeholder = placeholderOf(listing, page);
+    const isFirst = listing.after === "";
+    render(byId("page-previous"), isFirst || this.#previous.has(JSON.stringify(listing)) ? "Previous" : "First page");
     // A button with `disabled` would lose the keyboard focus on the last page.
-    byId("page-previous").ariaDisabled = String(first === 0);
-    byId("page-next").ariaDisabled = String(!hasMore);
-  }
-
-  #showError(message: string): void {
-    this.#page = undefined;
-    render(byId("results"), element("li", {}, element("p", { class: "error", role: "alert" }, message)));
-    render(byId("results-note"));
+    byId("page-previous").ariaDisabled = String(isFirst);
+    byId("page-next").ariaDisabled = String(page?.next === undefined);
   }
 }
 
-function highlight({ snippet, highlights }: Match): Child[] {
-  const parts = highlights.flatMap(({ start, end }, index) => [
-    snippet.slice(highlights[index - 1]?.end ?? 0, start),
-    element("mark", {}, snippet.slice(start, end)),
-  ]);
-  return [...parts, snippet.slice(highlights.at(-1)?.end ?? 0)];
+function describe({ kind, rows, next, total }: Page, skipped: number): string {
+  if (rows.length > 0 && (skipped > 0 || next !== undefined))
+    return `${formatNumber(skipped + 1)}–${formatNumber(skipped + rows.length)}${total === undefined ? "" : ` of ${formatNumber(total)}`}`;
+  const folders = rows.filter((row) => typeof row === "string").length;
+  const noun = kind === "records" && columnsOf(rows).length > 0 ? "record" : "document";
+  if (folders === 0) return count(rows.length, noun);
+  return count(folders, "folder") + (rows.length > folders ? `, ${count(rows.length - folders, noun)}` : "");
+}
+
+function drawMessage(result: Page | string, { folder, search, mode, after }: Listing): HTMLElement[] {
+  if (typeof result === "string") return [element("p", { class: "error", role: "alert" }, result)];
+  if (result.rows.length > 0) return [];
+  if (after !== "") return [element("p", {}, "There are no more documents.")];
+  if (search === "") return [element("p", {}, "There are no documents here yet.")];
+  const exact = mode === "" && isFilter(search) ? " A filter compares whole values, and their case counts." : "";
+  const everywhere = element("a", { href: changedHref({ folder: "", sort: "" }) }, "Search all folders");
+  return [element("p", {}, `No document matches.${exact}`), ...(folder === "" ? [] : [everywhere])];
+}
+
+/** The example of a filter comes from the records on the page. */
+function placeholderOf({ mode }: Listing, page: Page | undefined): string {
+  if (mode !== "") return mode === "names" ? "Name starts with…" : "Whole words in the text";
+  const columns = page?.kind === "records" ? columnsOf(page.rows) : [];
+  const [key, value] = columns.findLast(([, sample]) => typeof sample === "number") ?? ["price", 10];
+  return `Search, or filter like ${pathOf(key)} >= ${String(value)}`;
 }

@@ -1,11 +1,16 @@
 /** Shows one document with a history slider. At the slider's right end it follows new changes. */
 import { byId, element } from "../element.ts";
-import { ask, LatestTask } from "./api.ts";
+import { ask, LatestTask, readAuthor } from "./api.ts";
+import { toast } from "./dialog.ts";
+import { offerDeletion, offerRestore } from "./document-actions.ts";
+import { drawContent, readContent } from "./document-content.ts";
+import type { Content } from "./document-content.ts";
 import { DocumentFiles } from "./document-files.ts";
-import type { Listed, ListPage } from "./document-finder.ts";
-import { count, formatBytes, formatNumber, formatTime, printable } from "./format.ts";
-import { badge, inputById, render, withCode } from "./render.ts";
-import { readableText } from "./rich-text.ts";
+import { DocumentVersions } from "./document-versions.ts";
+import type { Listed, ListPage } from "./folders.ts";
+import { count, formatBytes, formatTime, printable } from "./format.ts";
+import { RecordForm } from "./record-form.ts";
+import { badge, inputById, render } from "./render.ts";
 
 interface Change {
   readonly at: string;
@@ -20,24 +25,9 @@ interface HistoryPage {
   readonly next: number | null;
 }
 
-interface Content {
-  readonly state: "alive" | "deleted" | "absent";
-  readonly roots: Readonly<Record<string, { readonly kind: string; readonly value: unknown }>>;
-  readonly whole?: boolean;
-}
-
 const HISTORY_PAGE = 200;
 const SLIDER_DEBOUNCE_MS = 40;
-/** Laying out more text than this would make the slider stutter. */
-const CHARACTERS_MAX = 100_000;
-const ROOTS_MAX = 100;
 const AUTHORS_MAX = 3;
-const TYPES: Readonly<Record<string, string>> = {
-  text: "Y.Text",
-  map: "Y.Map",
-  array: "Y.Array",
-  xml: "Y.XmlFragment",
-};
 const VERBS = {
   created: "Created",
   recreated: "Recreated",
@@ -52,33 +42,60 @@ export class DocumentReader {
   readonly #loading = new LatestTask((message) => this.#showError(message));
   readonly #reading = new LatestTask((message) => this.#showError(message));
   readonly #files = new DocumentFiles();
+  readonly #versions = new DocumentVersions();
+  readonly #form = new RecordForm();
+  readonly #restoring = new LatestTask(toast);
   #name: string | undefined;
+  /** The shown state, if it can be deleted. */
+  #deletable: Content | undefined;
+  /** The time that the Restore button goes back to: that of the slider, or the last one before a deletion. */
+  #restorable: string | undefined;
   /** Identifies the loaded state, so that an unchanged document is not fetched again. */
   #loaded: string | undefined;
   #history: HistoryPage = { entries: [], next: null };
 
   constructor() {
     this.#slider.addEventListener("input", () => this.#read(SLIDER_DEBOUNCE_MS));
-    this.#grouping.addEventListener("change", () => this.#reload());
+    this.#grouping.addEventListener("change", () => this.reload());
     byId("history-older").addEventListener("click", () => this.#loading.start((signal) => this.#loadOlder(signal)));
+    byId("reader-delete").addEventListener("click", () => this.#deletable && void offerDeletion(this.#deletable));
+    byId("reader-restore").addEventListener("click", () => {
+      const [name, at] = [this.#name, this.#restorable];
+      if (name === undefined || at === undefined) return;
+      this.#restoring.start((signal) =>
+        offerRestore(name, { at: Date.parse(at) }, `the state of ${formatTime(at)}`, signal),
+      );
+    });
+  }
+
+  get name(): string | undefined {
+    return this.#name;
+  }
+
+  get isEdited(): boolean {
+    return this.#form.isEdited;
   }
 
   open(name: string | undefined): void {
     if (name === this.#name) return;
     this.#name = name;
     byId("reader").hidden = name === undefined;
-    byId("no-document").hidden = name !== undefined;
     byId("history").hidden = true;
     render(byId("reader-name"), printable(name ?? ""));
     render(byId("reader-facts"));
     render(byId("content"), element("p", { class: "hint" }, "Loading…"));
+    this.#restoring.cancel();
+    this.#form.clear();
+    this.#showActions(undefined);
+    this.#versions.open(name);
     this.#files.open(name);
-    this.#reload();
+    this.reload();
   }
 
   /** Loads new changes, unless the user is looking at the past. */
   refresh(): void {
     this.#files.refresh();
+    this.#versions.refresh();
     const isBusy = this.#loading.isRunning || this.#reading.isRunning;
     if (!isBusy && this.#stepsBack === 0) this.#loading.start((signal) => this.#load(signal));
   }
@@ -87,10 +104,12 @@ export class DocumentReader {
     return Number(this.#slider.max) - Number(this.#slider.value);
   }
 
-  #reload(): void {
+  /** Goes to the current state. */
+  reload(): void {
+    this.#versions.reload();
     this.#loaded = undefined;
     this.#reading.cancel();
-    this.#showHistory({ entries: [], next: null }, 0);
+    this.#slider.value = this.#slider.max;
     this.#loading.start((signal) => this.#load(signal));
   }
 
@@ -154,52 +173,36 @@ export class DocumentReader {
     this.#slider.setAttribute("aria-valuetext", `${position.textContent}: ${text}`);
   }
 
-  /** The name goes in the query, because a browser would rewrite a path such as `a/../b`. */
   #read(delayMs: number): void {
     this.#showStep();
     const name = this.#name;
+    if (name === undefined) return;
     const past = this.#stepsBack === 0 ? undefined : this.#history.entries[this.#stepsBack];
     this.#reading.start(async (signal) => {
-      const query = past === undefined ? { name } : { name, at: Date.parse(past.at) };
-      const content = await ask<Content>(past === undefined ? "documents/" : "past/", { query, signal });
+      const content = await readContent(name, past && { at: Date.parse(past.at) }, signal);
       render(byId("content"), ...drawContent(content));
+      this.#form.show(content, past === undefined);
+      this.#showActions(content, past);
     }, delayMs);
+  }
+
+  #showActions(content: Content | undefined, past?: Change): void {
+    const state = readAuthor() === undefined ? undefined : content?.state;
+    const beforeDeletion = state === "deleted" && past === undefined ? this.#history.entries[1] : undefined;
+    this.#deletable = state === "alive" && past === undefined ? content : undefined;
+    this.#restorable = (state === "alive" ? past : beforeDeletion)?.at;
+    byId("reader-delete").hidden = this.#deletable === undefined;
+    byId("reader-restore").hidden = this.#restorable === undefined;
   }
 
   #showError(message: string): void {
     this.#loaded = undefined;
+    if (!this.isEdited) this.#form.clear();
+    this.#showActions(undefined);
     render(byId("content"), element("p", { class: "error", role: "alert" }, message));
   }
 }
 
 function describe({ state, bytes, fingerprint }: Listed): string {
   return state === "deleted" ? "Deleted" : `${formatBytes(bytes)} stored · fingerprint ${fingerprint.slice(0, 8)}`;
-}
-
-function drawContent({ state, roots, whole }: Content): HTMLElement[] {
-  if (state === "deleted") return [note("The document is deleted at this point in its history.")];
-  if (state === "absent") return [note("The document did not exist yet.")];
-  const all = Object.entries(roots);
-  if (all.length === 0) return [note("The document is empty.")];
-  const shown = all.slice(0, ROOTS_MAX);
-  const share = Math.floor(CHARACTERS_MAX / shown.length);
-  const parts = shown.map(([name, { kind, value }]) => {
-    const source = typeof value === "string" ? value : JSON.stringify(value, undefined, 2);
-    const text = kind === "xml" ? readableText(source) : source;
-    const cut = `Showing ${formatNumber(share)} of ${count(text.length, "character")}. \`yarrow show\` prints them all.`;
-    return element(
-      "section",
-      {},
-      element("h3", {}, element("bdi", {}, printable(name)), badge("neutral", TYPES[kind] ?? kind)),
-      element("pre", { "data-kind": kind }, text.slice(0, share)),
-      ...(text.length > share ? [note(cut)] : []),
-    );
-  });
-  if (all.length > shown.length) parts.push(note(`Showing ${ROOTS_MAX} of ${count(all.length, "root")}.`));
-  if (whole === false) parts.unshift(note("Some content is missing, because part of the history is damaged."));
-  return parts;
-}
-
-function note(text: string): HTMLElement {
-  return element("p", { class: "hint" }, ...withCode(text));
 }

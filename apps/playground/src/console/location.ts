@@ -8,6 +8,16 @@ export interface PageLocation {
   readonly name: string | undefined;
 }
 
+const LISTING_KEYS = ["folder", "search", "mode", "deleted", "sort", "after", "skipped"] as const;
+
+/** What the table shows. `after` is the cursor of its page, and `skipped` counts the rows before. "" is the default. */
+export type Listing = Readonly<Record<(typeof LISTING_KEYS)[number], string>>;
+
+export function readListing(): Listing {
+  const fields = new URLSearchParams(location.hash.slice(1));
+  return Object.fromEntries(LISTING_KEYS.map((key) => [key, fields.get(key) ?? ""])) as Listing;
+}
+
 export function readLocation(): PageLocation {
   const fields = new URLSearchParams(location.hash.slice(1));
   return {
@@ -27,13 +37,28 @@ export function spaceHref(space: string | undefined): string {
   return `${location.pathname}${query}#view=${readLocation().view}`;
 }
 
+/** A document beside the table of its folder. */
 export function documentHref(name: string): string {
-  return `#${new URLSearchParams({ view: "documents", name }).toString()}`;
+  return hrefOf({ folder: name.slice(0, name.lastIndexOf("/") + 1), name });
 }
 
-/** Returns the one-time code from `yarrow console`, if there is one, and removes it from the address bar. */
-export function takeCode(): string | undefined {
+export function folderHref(folder: string): string {
+  return hrefOf({ folder });
+}
+
+/** The current table and document, with some changes. */
+export function changedHref(changes: Partial<Listing> & { readonly name?: string }): string {
+  return hrefOf({ ...readListing(), name: readLocation().name ?? "", ...changes });
+}
+
+/** Returns the one-time code from `yarrow console`, if there is one, and replaces it with the earlier fragment. */
+export function takeCode(earlier: string): string | undefined {
   const code = new URLSearchParams(location.hash.slice(1)).get("code");
-  if (code !== null) history.replaceState(null, "", location.pathname + location.search);
+  if (code !== null) history.replaceState(null, "", location.pathname + location.search + earlier);
   return code ?? undefined;
+}
+
+function hrefOf(fields: Readonly<Record<string, string>>): string {
+  const given = Object.entries(fields).filter(([, value]) => value !== "");
+  return `#${new URLSearchParams([["view", "documents"], ...given]).toString()}`;
 }

@@ -7,17 +7,20 @@ import "./styles/console.css";
 import "./styles/overview.css";
 import "./styles/activity.css";
 import "./styles/documents.css";
+import "./styles/record.css";
 import { byId, element } from "../element.ts";
 import { startTheme } from "../theme.ts";
 import { ActivityView } from "./activity-view.ts";
-import { ApiError, describeError, session, signIn } from "./api.ts";
+import { ApiError, describeError, readAuthor, session, signIn } from "./api.ts";
 import { ConflictsView } from "./conflicts-view.ts";
+import { confirmAction, toast } from "./dialog.ts";
 import { DocumentFinder } from "./document-finder.ts";
 import { DocumentReader } from "./document-reader.ts";
-import { formatNumber, formatTime, peerLabel } from "./format.ts";
-import { readLocation, readSpace, takeCode, VIEWS } from "./location.ts";
+import { FolderTree } from "./folder-tree.ts";
+import { formatNumber, formatTime, peerLabel, printable } from "./format.ts";
+import { changedHref, readListing, readLocation, readSpace, takeCode, VIEWS } from "./location.ts";
 import { Overview } from "./overview.ts";
-import { inputById, render } from "./render.ts";
+import { badge, inputById, render } from "./render.ts";
 import { showSpaceChoice, startSpaceChoice } from "./spaces.ts";
 import { startSqlView } from "./sql-view.ts";
 import { pollStatus } from "./status-poller.ts";
@@ -29,6 +32,7 @@ const REFRESH_MS = 1_000;
 const overview = new Overview();
 const activity = new ActivityView();
 const conflicts = new ConflictsView();
+const folders = new FolderTree();
 const finder = new DocumentFinder();
 const reader = new DocumentReader();
 let needsToken = false;
@@ -41,13 +45,27 @@ startSpaceChoice(() => {
   overview.clear();
   activity.clear();
   conflicts.clear();
-  finder.restart();
+  folders.clear();
+  finder.clear();
+  reader.open(undefined);
   clearSqlResult();
   showView();
 });
 session.addEventListener("unauthorized", () => {
   needsToken = true;
   showView();
+});
+session.addEventListener("changed", () => {
+  conflicts.reload();
+  reader.reload();
+  if (!byId("documents").hidden) finder.reload();
+});
+byId("reader-close").addEventListener("click", closeDocument);
+byId("reader").addEventListener("keydown", (event) => {
+  if (event.key !== "Escape") return;
+  // The same key would otherwise cancel the question about unsaved changes.
+  event.preventDefault();
+  closeDocument();
 });
 byId("skip").addEventListener("click", (event) => {
   // The fragment holds the page's location, so the link must not change it.
@@ -60,13 +78,27 @@ byId("sign-in").addEventListener("submit", (event) => {
   void authenticate(field.value.trim(), "That is not this peer's admin token.").then(showView);
   field.value = "";
 });
-addEventListener("hashchange", () => void navigate());
+addEventListener("hashchange", ({ oldURL }) => void navigate(new URL(oldURL).hash));
 void pollStatus({ onStatus, onUnreachable });
-await navigate();
+await navigate("");
 
-async function navigate(): Promise<void> {
-  const code = takeCode();
+function closeDocument(): void {
+  location.hash = changedHref({ name: "" });
+}
+
+async function navigate(earlier: string): Promise<void> {
+  // A question belongs to the page on which it was asked.
+  document.querySelector("dialog")?.close();
+  const code = takeCode(earlier);
   if (code !== undefined) await authenticate(code, "The link has expired or was already used.");
+  if (reader.isEdited && readLocation().name !== reader.name) {
+    const wanted = location.href;
+    history.replaceState(null, "", earlier);
+    const body = [element("p", {}, "Your changes to this record have not been saved.")];
+    if (!(await confirmAction({ title: "Discard your changes?", body, action: "Discard", isDestructive: true })))
+      return;
+    history.replaceState(null, "", wanted);
+  }
   showView();
 }
 
@@ -75,8 +107,16 @@ async function authenticate(secret: string, refusal: string): Promise<void> {
     await signIn(secret);
     needsToken = false;
     render(byId("sign-in-error"));
+    const author = readAuthor();
+    render(
+      byId("access"),
+      author === undefined ? badge("neutral", "Read-only") : badge("warning", `Editing as ${printable(author)}`),
+    );
+    reader.reload();
   } catch (error) {
-    render(byId("sign-in-error"), error instanceof ApiError && error.status === 401 ? refusal : describeError(error));
+    const reason = error instanceof ApiError && error.status === 401 ? refusal : describeError(error);
+    render(byId("sign-in-error"), reason);
+    if (byId("sign-in").hidden) toast(reason);
   }
 }
 
@@ -88,19 +128,22 @@ function showView(): void {
   for (const each of VIEWS) byId(each).hidden = isLocked || each !== view;
   for (const tab of byId("tabs").querySelectorAll("a")) tab.ariaCurrent = tab.dataset["view"] === view ? "page" : null;
   void activity.refresh();
-  conflicts.refresh();
+  conflicts.reload();
+  const before = reader.name;
+  const row = byId("results").querySelector<HTMLElement>("a[aria-current]");
+  if (!isLocked) reader.open(view === "documents" ? name : undefined);
   if (view === "documents" && !isLocked) {
-    reader.open(name);
-    finder.select(name);
-    refreshDocuments();
+    finder.show();
+    folders.open(readListing().folder);
   }
+  if (reader.name !== before && reader.name !== undefined) byId("reader-name").focus();
   // If the focused element has just been hidden, keyboard users continue in the content that replaced it.
-  if (focused?.getClientRects().length === 0)
-    byId(view === "documents" && name !== undefined && !isLocked ? "reader-name" : "main").focus();
+  else if (focused?.getClientRects().length === 0) (row?.getClientRects().length ? row : byId("main")).focus();
 }
 
 function refreshDocuments(): void {
   refreshedMs = performance.now();
+  folders.refresh();
   finder.refresh();
   reader.refresh();
 }

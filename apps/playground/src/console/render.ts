@@ -1,5 +1,5 @@
 /** DOM helpers for content that is redrawn several times a second. */
-import { byId, element } from "../element.ts";
+import { byId, element, svgElement } from "../element.ts";
 import type { Tone } from "./status.ts";
 
 export type Child = Node | string;
@@ -34,6 +34,11 @@ export function inputById(id: string): HTMLInputElement {
 
 export function badge(tone: Tone | "neutral", text: string): HTMLElement {
   return element("span", { class: "badge", "data-tone": tone }, text);
+}
+
+export function folderIcon(): SVGElement {
+  const d = "M2 5.5a2 2 0 0 1 2-2h3.5l2 2.5H16a2 2 0 0 1 2 2v6.5a2 2 0 0 1-2 2H4a2 2 0 0 1-2-2z";
+  return svgElement("svg", { class: "icon", viewBox: "0 0 20 20", "aria-hidden": "true" }, svgElement("path", { d }));
 }
 
 /** Sets the parts between backticks as code. */

@@ -40,6 +40,13 @@ export function startSpaceChoice(onChange: () => void): void {
   });
 }
 
+/** The space that holds a folder, for a request that has no prefix from which the peer could tell. */
+export function spaceOfFolder(folder: string): string | undefined {
+  const hosted = Array.from(selector().options, ({ value }) => value).filter(Boolean);
+  const candidates = folder === "" ? [] : [folder.split("/")[0] ?? "", UNLISTED];
+  return readSpace() ?? candidates.find((name) => hosted.includes(name));
+}
+
 /** Updates the selector, which is hidden on a peer without spaces. */
 export function showSpaceChoice({ spaces, clusterId, filling }: Status): void {
   const select = selector();
