@@ -5,6 +5,7 @@ import { connect, createServer } from "node:net";
 import { userInfo } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { createPeer } from "@yarrow/core";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import * as Y from "yjs";
 import { launchBrowser } from "../../../scripts/browser.ts";
@@ -327,7 +328,7 @@ describe("records", () => {
     expect(response.status).toBe(200);
     return response.json();
   };
-  const put = (name, value, peer) => api("POST", "records", { records: [{ name, value }] }, peer);
+  const put = (name, value, peer) => api("POST", `records?prefix=${name}`, { records: [{ name, value }] }, peer);
   const stored = async (name, peer) => (await api("GET", `documents/${name}`, undefined, peer)).roots.data?.value;
   const field = (name) => `#record [aria-label="${name}"]`;
   const expectNames = (page, names) => soon(() => page.locator("#results bdi").allInnerTexts()).toEqual(names);
@@ -426,6 +427,7 @@ describe("records", () => {
     await expectText(page, "#access", "Editing");
     await expectNames(page, ["desk"]);
     const tabTo = tabsOf(page);
+    await tabTo("#search-text");
     await tabTo("#results tbody a");
     await page.keyboard.press("Enter");
     await page.waitForSelector(field("price"));
@@ -476,6 +478,31 @@ describe("records", () => {
     await page.click("#record-save");
     await expectText(page, "#record-error", "was deleted");
     expect(await stored("items/mug")).toBeUndefined();
+  });
+
+  test("[CON11] a rule's refusal is shown as text and can be corrected, also in a space", async () => {
+    const data = join(bench.folder, "ruled");
+    const validate = { "shop/": ({ after, user }) => (after?.data.price > 0 ? undefined : `${user}: ${MARKUP}`) };
+    await using host = await createPeer({ data, admin: "127.0.0.1:0", spaces: { shop: {} }, validate });
+    const peer = { admin: host.adminUrl, token: readFileSync(join(data, "admin.token"), "utf8").trim() };
+    await put("shop/lamp", { price: 1 }, peer);
+    const page = await edit("shop/lamp", {}, peer);
+    await page.fill(field("price"), "-1");
+    await page.click("#record-save");
+    await expectText(page, "#record-error", `A rule refused this change: ann: ${MARKUP}`);
+    expect(await page.inputValue(field("price"))).toBe("-1");
+    await page.fill(field("price"), "25");
+    await page.click("#record-save");
+    await expectText(page, "#toast", "saved");
+    await page.click("#results >> text=shop/");
+    await expectNames(page, ["lamp"]);
+    await page.fill("#search-text", "25");
+    await expectText(page, "#results-note", "1 record");
+    await page.click("#results td");
+    await page.click("#reader-delete");
+    await page.click("dialog .primary");
+    await expectText(page, "dialog", `ann: ${MARKUP}`);
+    expect(await stored("shop/lamp", peer)).toEqual({ price: 25 });
   });
 
   test("[CON12] a version is restored after its changes are shown, and so is a deleted record", async () => {

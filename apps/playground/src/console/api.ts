@@ -113,7 +113,8 @@ async function send(path: string, request: Request, bearer: string | undefined):
     body: body === undefined ? null : JSON.stringify(body),
   });
   if (response.ok) return response;
-  const { error, hint, code } = (await response.json().catch(() => ({}))) as Record<string, string | undefined>;
+  const { error, hint, code, reason } = (await response.json().catch(() => ({}))) as Record<string, string | undefined>;
+  if (code === "YARROW_WRITE_REFUSED") throw new InputError(`A rule refused this change: ${reason ?? error}`);
   throw new ApiError(response.status, [error ?? `HTTP ${response.status}`, hint].filter(Boolean).join(". "), code);
 }
 
