@@ -4,10 +4,10 @@
  */
 import { isUint8Array } from "node:util/types";
 import { YarrowError } from "@yarrow/protocol";
-import { checkName } from "@yarrow/replica";
+import { MERGED_LIMITS, checkName, encodeStateVector, scanUpdate } from "@yarrow/replica";
 import type { Sender } from "@yarrow/replica";
-import * as Y from "yjs";
 import type { Writer } from "./writer.ts";
+import { messageOf } from "../base/error-message.ts";
 import type { WorkerPool } from "../engine/worker-pool.ts";
 import { asEncodingV1 } from "./convert-update.ts";
 import type { Acting } from "./actor.ts";
@@ -38,9 +38,11 @@ export async function importUpdate(
   options.signal?.throwIfAborted();
   let stateVector: Uint8Array;
   try {
-    stateVector = Y.encodeStateVectorFromUpdate(kept);
+    // Yjs would decode every value for this, which can take sixty times the update's size in memory.
+    const whole = scanUpdate(kept, MERGED_LIMITS).sections.filter(({ start }) => start === 0);
+    stateVector = encodeStateVector(new Map(whole.map(({ client, end }) => [client, end])));
   } catch (cause) {
-    throw invalid(name, "the data is not a Yjs update", cause);
+    throw invalid(name, `the data is not a Yjs update: ${messageOf(cause)}`, cause);
   }
   const outcome = await writer.submit(name, { update: kept, incarnation: undefined, stateVector, sender }, options);
   if (outcome.state === "saved") return outcome.token;
