@@ -137,8 +137,10 @@ it.each(seeds(30))("[RULE10] no reader sees an invalid state, and corrected tabs
     const [tab, key, action] = [tabs[below(3)], `k${below(4)}`, below(10)];
     if (action < 6) tab.data.set(key, below(4) - 1);
     else if (action < 8) tab.data.delete(key);
-    else if (action < 9) site[(tab.isStuck = !tab.isStuck) ? "stick" : "unstick"](tab.session);
-    else {
+    else if (action < 9) {
+      site[tab.isStuck ? "unstick" : "stick"](tab.session);
+      tab.isStuck = !tab.isStuck;
+    } else {
       site.disconnect(tab.session);
       Object.assign(tab, { session: site.connect(tab, "order"), isStuck: false });
     }

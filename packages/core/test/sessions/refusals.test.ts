@@ -70,7 +70,7 @@ it.each(sweep([4, 3, 2]))(
 );
 
 it("[RULE11] a client=yarrow page that has not asked for refusals gets neither a denial nor a new message", async () => {
-  const rule = vi.fn(validate.order);
+  const rule = vi.fn<typeof validate.order>(validate.order);
   const peer = await startPeer({ validate: { order: rule } });
   const { doc, provider, closes } = await connectSynced(peer.url, "order?client=yarrow");
   const types = new Set();
