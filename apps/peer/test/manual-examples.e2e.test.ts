@@ -77,8 +77,8 @@ async function typeCheck(examples: ReturnType<typeof findExamples>, strict = fal
 }
 
 const examples = globSync(["*.md", "docs/*.md", "docs/guides/*.md", "{apps,packages}/*/README.md"], { cwd: root })
-  // Other tests run these two pages from top to bottom.
-  .filter((page) => !["docs/EMBEDDING.md", "docs/guides/tiptap.md"].includes(page))
+  // Other tests run these pages from top to bottom.
+  .filter((page) => !["docs/EMBEDDING.md", "docs/guides/tiptap.md", "docs/guides/shop.md"].includes(page))
   .flatMap((page) => findExamples(page, readFileSync(join(root, page), "utf8")));
 
 test("[OPS20] the JavaScript examples of the manual have no type errors", async () => {

@@ -6,7 +6,7 @@ export const PATCH = { format: "merge-patch", root: "data" };
 const UPDATE = "application/octet-stream";
 
 /** A token is `user:access`. */
-export const authorize = ({ token = "" }) => ({ user: token.split(":")[0], access: token.split(":")[1] });
+const authorize = ({ token = "" }) => ({ user: token.split(":")[0], access: token.split(":")[1] });
 
 export async function startShop(rule, options = {}) {
   const peer = await startPeer({ cluster: "shop", authorize, validate: { "orders/": rule }, ...options });

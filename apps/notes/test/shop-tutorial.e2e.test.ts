@@ -1,0 +1,67 @@
+/** Follows docs/guides/shop.md in bash and Chromium. Only the ports differ, and the packages are already installed. */
+import { mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { launchBrowser } from "../../../scripts/browser.ts";
+import { visit } from "./visitor.ts";
+import { blocks, read, soon, startShell, withFreePorts } from "./walkthrough.ts";
+
+test("the tutorial's till lists open orders, shows a refusal, and sells during an outage", async () => {
+  const steps = blocks(await withFreePorts(read("docs/guides/shop.md"), ["3000", "4321", "4322", "9464"])).slice(1);
+  const [cut, reconnect] = steps.splice(-2);
+  const folder = mkdtempSync(join(tmpdir(), "yarrow-tutorial-"));
+  symlinkSync(join(import.meta.dirname, "../node_modules"), join(folder, "node_modules"));
+  const shell = startShell(folder);
+  for (const { file, code } of steps) {
+    if (file) writeFileSync(join(folder, file), code);
+    else await shell.run(code);
+  }
+  const browser = await launchBrowser();
+  onTestFinished(() => browser.close());
+  const open = async (printed) => {
+    const [url] = printed.exec(shell.output());
+    await soon(async () => (await fetch(url)).status).toBe(200);
+    const visitor = await visit(browser, url);
+    onTestFinished(() => visitor.close());
+    return visitor;
+  };
+
+  const { page: till, errors } = await open(/(?<=Open )http\S+/);
+  const row = (article) => till.locator("li", { hasText: article });
+  const priceOf = (article) => row(article).locator("input");
+  const enter = (input, text) => input.fill(text).then(() => input.press("Enter"));
+  const order = async (article, price) => {
+    await till.getByPlaceholder("Article").fill(article);
+    await enter(till.getByPlaceholder("Price"), price);
+    await row(article).waitFor();
+  };
+  const saved = () => soon(() => till.innerText("#status")).toBe("Saved (connected)");
+  await row("Cake").waitFor();
+  await order("Tea", "0");
+  await soon(() => row("Tea").innerText()).toContain("The price must be above zero");
+  await enter(priceOf("Tea"), "3");
+  await saved();
+  await row("Tea").getByText("Pay").click();
+  await soon(() => row("Tea").count()).toBe(0);
+
+  await shell.run(cut.code);
+  await enter(priceOf("Cake"), "18");
+  await order("Coffee", "4");
+  await saved();
+
+  await shell.run(`export BROWSER=true\n${reconnect.code}`);
+  const { page: office } = await open(/http\S+\/console\/#\S+/);
+  await soon(() => office.innerText('[data-view="conflicts"]')).toContain("(1)");
+  await office.click('[data-view="documents"]');
+  await office.locator("#results a", { hasText: "orders" }).click();
+  await soon(() => office.innerText("#results-note")).toBe("3 records");
+  await office.locator("#results").getByText("Cake").click();
+  const [, shown, hidden] = (await office.innerText("#reader-conflicts tbody")).trim().split("\t");
+  expect([shown, hidden].toSorted()).toEqual(["18", "25"]);
+  await soon(() => priceOf("Cake").inputValue()).toBe(shown);
+  await office.click('#reader [data-action="restore"]');
+  await office.click("dialog .primary");
+  await soon(() => priceOf("Cake").inputValue()).toBe(hidden);
+  expect(errors).toEqual([]);
+});
