@@ -6,7 +6,7 @@ import { PeerSet } from "./peer-set.ts";
 import { rootsEqual } from "./processes.ts";
 import type { Progress } from "./progress.ts";
 import { peakResidentMB, residentMB } from "./resident-memory.ts";
-import type { Check, Result } from "./results.ts";
+import { type Check, type Point, type Result, tableOfSizes } from "./results.ts";
 import { CLUSTER, fillFolder } from "./size/filled-folder.ts";
 import { formatCell } from "./table.ts";
 import { pause } from "./waiting.ts";
@@ -17,9 +17,6 @@ export interface GrowthOptions {
   readonly cache?: string | undefined;
   readonly progress: Progress;
 }
-
-/** Figures by their label. */
-type Point = Readonly<Record<string, number>>;
 
 /** Time for a peer to become idle after starting. */
 const SETTLE_MS = 5_000;
@@ -36,13 +33,7 @@ export async function runGrowth(options: GrowthOptions): Promise<Result> {
     workload: "growth",
     summary: "resource use by number of one-line documents",
     options: { documents: options.documents },
-    tables: [
-      {
-        title: "One run each",
-        head: ["documents", ...options.documents.map(formatCell)],
-        rows: Object.keys(points[0]!).map((what) => [what, ...points.map((point) => point[what])]),
-      },
-    ],
+    tables: [tableOfSizes("documents", options.documents, points)],
     checks: [judge("idle memory MB", SIZE_LIMITS.residentMB), judge("start, seconds", SIZE_LIMITS.startMs / 1_000)],
   };
 }

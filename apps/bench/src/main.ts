@@ -43,6 +43,8 @@ import { type StreamOptions, runStream } from "./stream.ts";
 import { readTrace } from "./trace-format.ts";
 import { type StrangersOptions, runStrangers } from "./strangers.ts";
 import { runTrace, traceResult } from "./trace.ts";
+import { runTill } from "./till.ts";
+import { runWhiteboard } from "./whiteboard.ts";
 
 const EXAMPLES = `
 Examples:
@@ -424,6 +426,23 @@ program
   .option("--conflicts <n>", "records with a conflict", count, 10_000)
   .action(async (chosen: Omit<ConflictsOptions, "progress">) => {
     await conclude("conflicts", (progress) => runConflicts({ ...chosen, progress }));
+  });
+
+program
+  .command("whiteboard")
+  .description("read and copy a board that has stored every frame of its drags")
+  .option("--minutes <list>", "minutes of dragging; 45 reach the size limit", counts, [4, 40])
+  .action(async ({ minutes }: { minutes: number[] }) => {
+    await conclude("whiteboard", (progress) => runWhiteboard({ minutes, progress }));
+  });
+
+program
+  .command("till")
+  .description("record sales in a collection, after few and many stock movements")
+  .option("--movements <list>", "numbers of earlier movements", counts, [10, 500, 5_000])
+  .option("--sales <n>", "sales at each size", count, 50)
+  .action(async (chosen: { movements: number[]; sales: number }) => {
+    await conclude("till", (progress) => runTill({ ...chosen, progress }));
   });
 
 program

@@ -2,7 +2,7 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { type Machine, formatMachine } from "./machine.ts";
-import { type Cell, formatTable } from "./table.ts";
+import { type Cell, formatCell, formatTable } from "./table.ts";
 
 /** A pass-or-fail condition of a run. */
 export interface Check {
@@ -52,6 +52,15 @@ export interface Result {
 
 export interface SavedResult extends Result {
   readonly machine: Machine;
+}
+
+/** The figures at one size, by their label. */
+export type Point = Readonly<Record<string, number>>;
+
+/** A table with a column for each size. */
+export function tableOfSizes(label: string, sizes: readonly number[], points: readonly Point[]): Table {
+  const rows = Object.keys(points[0]!).map((what) => [what, ...points.map((point) => point[what])]);
+  return { title: "One run each", head: [label, ...sizes.map(formatCell)], rows };
 }
 
 export function isGood(result: Result): boolean {

@@ -34,11 +34,12 @@ const agent = new Agent({ keepAlive: true, maxSockets: CONNECTIONS, timeout: 2_0
 
 export function askAt(port: number, authorization?: string): Ask {
   return async <Answer>(method: string, path: string, body?: object) => {
-    const headers = { "content-type": "application/json", ...(authorization && { authorization }) };
+    const type = body instanceof Uint8Array ? "application/octet-stream" : "application/json";
+    const headers = { "content-type": type, ...(authorization && { authorization }) };
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       request({ host: "127.0.0.1", port, method, path, headers, agent }, resolve)
         .on("error", reject)
-        .end(JSON.stringify(body));
+        .end(body instanceof Uint8Array ? body : JSON.stringify(body));
     });
     const answer = await text(response);
     if (response.statusCode === 200 || response.statusCode === 201) return JSON.parse(answer) as Answer;

@@ -1,9 +1,9 @@
 /** Two linked Yarrow peers with access tokens, for a page with a collection. */
-import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { createPeer } from "@yarrow/core";
 import * as Y from "yjs";
-import { PeerProcess, YARROW, freePort, rootsEqual } from "../processes.ts";
+import { newCredentials } from "../credentials.ts";
+import { PeerProcess, freePort, rootsEqual } from "../processes.ts";
 import { copyFolder } from "../size/filled-folder.ts";
 import { batchesOf } from "./dataset.ts";
 import type { Pump, RecordServers } from "./dataset.ts";
@@ -15,10 +15,7 @@ export async function startYarrow(folder: string, pumps: readonly Pump[]): Promi
   const folders = [join(folder, "first"), join(folder, "second")] as const;
   await fill(folders[0], pumps);
   await copyFolder(...folders);
-  const run = (...words: string[]): string =>
-    execFileSync(process.execPath, [YARROW, ...words], { cwd: folder, encoding: "utf8", stdio: "pipe" }).trim();
-  const { publicKey } = JSON.parse(run("auth", "new", "--json")) as { publicKey: string };
-  const token = run("token", "pumps/*", "--write");
+  const { publicKey, token } = newCredentials(folder, "pumps/*");
   const start = async (data: string, peers: string[]): Promise<PeerProcess> =>
     PeerProcess.start({ data, port: await freePort(), peers, words: ["--auth", publicKey] });
   const first = await start(folders[0], []);

@@ -3,6 +3,7 @@ import { RETURN_SECONDS_MAX, RUNS_TABLE, SLOW_SYNC_MS } from "../compare/day-row
 import { CRASH_RATE, WRITERS } from "../compare/rows.ts";
 import { STEP_TIMEOUT_MS } from "../compare/working-day.ts";
 import { formatCell } from "../table.ts";
+import { BOARD } from "../whiteboard.ts";
 import type { Figures } from "./figures.ts";
 import type { ResultName } from "./plan.ts";
 
@@ -130,6 +131,26 @@ export const SECTIONS: readonly Section[] = [
     ) => `Two sites have changed the same timestamp in each of ${conflicts.option("conflicts")} records.
       An embedded peer that has one site's changes imports those of the other, and finds one
       [conflict](guides/conflicts.md) in each record. One call of \`dismissConflicts\` then dismisses them all.`,
+  },
+  {
+    name: "whiteboard",
+    title: "A whiteboard",
+    question: "What does a document cost that is mostly tombstones?",
+    method:
+      () => `A user drags ${BOARD.shapes} shapes of a \`Y.Map\` together, and the page stores ${BOARD.framesPerSecond}
+      frames per second. Each frame leaves a tombstone for each shape. That history is generated and uploaded, and the
+      daemon restarts. A backend then reads the board over HTTP, and makes a [copy](guides/copy-and-rename.md), which has
+      no tombstones. The read includes the start of a worker thread.`,
+  },
+  {
+    name: "till",
+    title: "A till",
+    question: "Does a patch cost more in a large record?",
+    method: (
+      till,
+    ) => `A stock record has a key for each movement, and the earlier ones are imported in one request. After
+      a warm-up on another record, a [collection](guides/collections.md) adds ${till.option("sales")} movements, and waits
+      until a daemon has saved each. The till runs in Node.js, without an offline store.`,
   },
   {
     name: "stream",
