@@ -61,6 +61,7 @@ it.each(seeds(20))(
 it.each([
   ["a field", { price: 2 }, { price: 3 }],
   ["a new key", { sales: { same: 2 } }, { sales: { same: 3 } }],
+  ["a new object", { sales: { same: { count: 2 } } }, { sales: { same: { count: 3 } } }],
   ["a removed object", { sales: null }, { sales: { late: 3 } }],
 ])("among the sales of a large record, concurrent changes of %s are a conflict", async (_, first, second) => {
   const peer = await startPeer({ authorize });

@@ -1,10 +1,12 @@
 /**
  * Recognizes plain edits without loading their document. A plain edit sets fields to plain values, each under a new key or
- * on top of the visible value, and deletes nothing else. It can therefore hide nothing.
+ * on top of the visible value, and deletes nothing else. A new key may also get a new map with such fields. The edit can
+ * therefore hide nothing.
  */
 import { equalBytes } from "@yarrow/protocol";
 import type { ClusterId } from "@yarrow/protocol";
 import { contributionOf } from "./absorb.ts";
+import { containerMarker } from "./container-ids.ts";
 import { decodeContribution, encodeClocksAndDeletes } from "./contribution.ts";
 import type { ClocksAndDeletes, Contribution } from "./contribution.ts";
 import { addRanges, countDeleted } from "./delete-set.ts";
@@ -17,7 +19,7 @@ import { Ranges } from "./ranges.ts";
 import { scanUpdate } from "./scan-update.ts";
 import { anchorOf, forEachStruct, hasOrigins, indexSpans, infoOf } from "./stored-structs.ts";
 import type { StoredStruct, StructId } from "./stored-structs.ts";
-import { ANY, CONTENT_KIND, HAS_ORIGIN, HAS_PARENT_KEY, TYPE } from "./update-reader.ts";
+import { ANY, CONTENT_KIND, GC, HAS_ORIGIN, HAS_PARENT_KEY, TYPE } from "./update-reader.ts";
 
 /** Clocks by client, as [start, end, …]. */
 type Ids = Map<number, number[]>;
@@ -37,11 +39,15 @@ export interface FieldSummary {
 export interface FieldEdit {
   readonly update: Uint8Array;
   readonly items: readonly StoredStruct[];
+  /** The id of each client's first struct. */
+  readonly firsts: readonly StructId[];
   readonly contribution: Contribution;
 }
 
 /** A larger edit never counts as plain, which bounds the time for the test. */
 const EDIT_BYTES_MAX = 4 * 1024;
+/** The number of Y.Map in TYPE content. */
+const MAP_TYPE = 1;
 
 /** Undefined unless the parts are a whole document. The delete set is encoded as in an update. */
 export function summarizeFields(parts: readonly Uint8Array[], deleteSet: Uint8Array): FieldSummary | undefined {
@@ -71,13 +77,18 @@ export function summarizeFields(parts: readonly Uint8Array[], deleteSet: Uint8Ar
 export function readFieldEdit(update: Uint8Array): FieldEdit | undefined {
   if (update.length > EDIT_BYTES_MAX) return undefined;
   const contribution = contributionOf(scanUpdate(update));
-  const items: StoredStruct[] = [];
-  forEachStruct(indexSpans([update])!, (item) => items.push(item));
-  if (!items.every(isPlainValue) || new Set(items.map(hashHeader)).size < items.length) return undefined;
+  const structs: StoredStruct[] = [];
+  forEachStruct(indexSpans([update])!, (struct) => structs.push(struct));
+  const items = structs.filter((struct) => isPlainValue(struct) || isNewMap(struct));
+  const marked = new Set(items.filter(isNewMap).map(({ client }) => containerMarker(client)));
+  const markers = structs.filter((one) => infoOf(one) === GC && one.clock === 0 && marked.has(one.client));
+  if (new Set(items.map(hashHeader)).size + markers.length < structs.length) return undefined;
+  const firsts = structs.filter(({ client }, at) => client !== structs[at - 1]?.client);
   const replaced = items.filter(hasOrigins).map((item) => anchorOf(item)!);
   const { deletes } = contribution;
-  const deletesOnlyThose = countDeleted(deletes) === replaced.length && replaced.every((id) => has(deletes, id));
-  return deletesOnlyThose ? { update, items, contribution } : undefined;
+  const deletesOnlyThose =
+    countDeleted(deletes) === replaced.length + markers.length && replaced.every((id) => has(deletes, id));
+  return deletesOnlyThose ? { update, items, firsts, contribution } : undefined;
 }
 
 /** A summarized state, and the plain edits that have followed it. */
@@ -115,12 +126,16 @@ export class PlainFields {
     return equalBytes(toBytes(this.#lattice.fingerprint), fingerprint);
   }
 
-  isPlain({ items }: FieldEdit): boolean {
+  isPlain({ items, firsts }: FieldEdit): boolean {
+    if (firsts.some(({ client, clock }) => clock !== (this.#lattice.stateVector.get(client) ?? 0))) return false;
+    const maps = items.filter(isNewMap);
+    const isParent = (id: StructId): boolean =>
+      has(this.#types, id) || maps.some(({ client, clock }) => client === id.client && clock === id.clock);
     return items.every((item) => {
       const anchor = anchorOf(item);
       if (hasOrigins(item)) return has(this.#values, anchor!) && !has(this.#lattice.deletes, anchor!);
       const key = hashHeader(item);
-      return (anchor === undefined || has(this.#types, anchor)) && !this.#newKeys.has(key) && !this.#keys.includes(key);
+      return (anchor === undefined || isParent(anchor)) && !this.#newKeys.has(key) && !this.#keys.includes(key);
     });
   }
 
@@ -129,13 +144,9 @@ export class PlainFields {
     // The update may be a view of a much larger buffer.
     const edit = update.length > EDIT_BYTES_MAX ? undefined : readFieldEdit(new Uint8Array(update));
     if (edit === undefined || !this.isPlain(edit)) return false;
-    // After a missing or repeated update, the clocks could still end up right.
-    const { stateVector } = this.#lattice;
-    const firsts = edit.items.filter(({ client }, at) => client !== edit.items[at - 1]?.client);
-    if (firsts.some(({ client, clock }) => clock !== (stateVector.get(client) ?? 0))) return false;
     for (const item of edit.items) {
       if (!hasOrigins(item)) this.#newKeys.add(hashHeader(item));
-      addRanges(this.#values, item.client, Ranges.from([item.clock, item.clock + 1]));
+      addRanges(isNewMap(item) ? this.#types : this.#values, item.client, Ranges.from([item.clock, item.clock + 1]));
     }
     this.#lattice.join(edit.contribution);
     this.edits.push(edit);
@@ -147,6 +158,10 @@ export class PlainFields {
 function isPlainValue(item: StoredStruct): boolean {
   const info = infoOf(item);
   return item.length === 1 && (info === (ANY | HAS_PARENT_KEY) || (info & ~HAS_PARENT_KEY) === (ANY | HAS_ORIGIN));
+}
+
+function isNewMap(item: StoredStruct): boolean {
+  return infoOf(item) === (TYPE | HAS_PARENT_KEY) && item.bytes[item.contentStart] === MAP_TYPE;
 }
 
 function append(ids: Ids, { client, clock }: StructId): void {

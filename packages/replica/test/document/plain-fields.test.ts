@@ -24,8 +24,11 @@ const base = edit(1, [], (data) => {
 const fieldsOf = (parts) => new PlainFields(summarizeFields(parts, pastRecord({ parts }, CLUSTER).deleteSet), CLUSTER);
 const setPrice = (data) => data.set("price", 1);
 const sell = (data) => data.get("sales").set("b", 1);
+const sellObject = (data) => data.get("sales").set("b", new Y.Map([["count", 1]]));
 
 test.each([
+  ["a new object beside another change", sellObject, setPrice, true],
+  ["an object under a key that was written meanwhile", sellObject, sellObject, false],
   ["a new key beside another change", sell, setPrice, true],
   ["a replaced value beside another change", setPrice, sell, true],
   ["a key that was written meanwhile", sell, sell, false],
@@ -43,7 +46,8 @@ test.each([
 
 test("followed fields reach the document's fingerprint, and take no update out of order", () => {
   const parts = [base];
-  for (const change of [setPrice, sell, sell]) parts.push(edit(2, parts, change));
+  for (const change of [setPrice, sellObject, (data) => data.get("sales").get("b").set("at", 1)])
+    parts.push(edit(2, parts, change));
   const [fields, { fingerprint }] = [fieldsOf([base]), pastRecord({ parts }, CLUSTER)];
   expect([fields.follow(parts[2]), fields.hasFingerprint(fingerprint)]).toEqual([false, false]);
   expect(parts.slice(1).map((part) => fields.follow(part))).toEqual([true, true, true]);

@@ -23,7 +23,10 @@ describe("a dry run", () => {
     }
     const write = (length, dryRun) => peer.write("a", "x".repeat(length), { format: "text", root: "text", dryRun });
     const hint = expect.stringMatching(/yarrow copy.*offline stay behind/);
-    await expect(peer.saveVersion("a")).rejects.toMatchObject({ code: "YARROW_VERSION_LIMIT", hint });
+    await expect(peer.saveVersion("a", { label: "full" })).rejects.toMatchObject({
+      code: "YARROW_VERSION_LIMIT",
+      hint,
+    });
     for (const dryRun of [true, false])
       await expect(write(20_000, dryRun)).rejects.toMatchObject({ code: "YARROW_DOCUMENT_TOO_LARGE", hint });
     expect(await write(1, true)).toMatchObject({ content: "x" });
