@@ -1,8 +1,10 @@
 /** Records that stay loaded on the device, and whose fields the peer follows. */
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import * as Y from "yjs";
 import { seeds } from "../../../../scripts/test/rounds.ts";
 import { settle, startPeer, until } from "../../../core/test/peers.ts";
+import { Layout } from "../../../replica/src/document/layout.ts";
+import { PlainFields } from "../../../replica/src/document/plain-fields.ts";
 import { createRandom } from "../../../replica/test/document/random-edits.ts";
 import { borrow } from "../../src/collection/loaded.ts";
 import { applyPatch } from "../../src/collection/patch.ts";
@@ -78,4 +80,15 @@ it.each([
   await bob.pumps.patch("pumps/1", { note: 3 });
   await until(() => shown(ann.pumps)[1].note === 3);
   for (const { pumps } of [ann, bob]) expect(shown(pumps)[1]).toEqual(await stored(peer, "pumps/1"));
+});
+
+it("a peer reads a large record once for a series of sales, and finds each of them plain", async () => {
+  const peer = await startPeer({ authorize, authors: true });
+  await put(peer, "pumps/1", { manual: manual.slice(0, 5_000), at: 0, sales: { a: -1 } });
+  const { pumps } = await loadPumps([peer]);
+  using layouts = vi.spyOn(Layout, "of");
+  using tests = vi.spyOn(PlainFields.prototype, "isPlain");
+  for (const at of [1, 2, 3]) await pumps.patch("pumps/1", { at, sales: { [at]: { count: -1 } } }).then(pumps.saved);
+  expect(layouts).toHaveBeenCalledOnce();
+  expect(new Set(tests.mock.results.map(({ value }) => value))).toEqual(new Set([true]));
 });

@@ -121,7 +121,8 @@ function unknownFieldExamples(maps: readonly Y.Map<unknown>[]): (value: unknown)
   let areShared: boolean | undefined;
   return (value) => {
     if (typeof value !== "object" || value === null) return [];
-    return (areShared ??= sharesContainers(maps)) ? [emptyLike(value)] : [];
+    areShared ??= sharesContainers(maps);
+    return areShared ? [emptyLike(value)] : [];
   };
 }
 

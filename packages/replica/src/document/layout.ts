@@ -123,7 +123,7 @@ export class Layout {
     const parent = header.readByte() === 0 ? this.#readPiece(header) : readText(header);
     const key = isKey ? readText(header) : undefined;
     let siblings = this.#children.get(parent);
-    if (siblings === undefined) this.#children.set(parent, (siblings = new Map()));
+    if (siblings === undefined) this.#children.set(parent, (siblings = new Map<string | undefined, number>()));
     const known = siblings.get(key);
     if (known !== undefined) return known;
     siblings.set(key, this.sequences.length);

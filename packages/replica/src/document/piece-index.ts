@@ -4,8 +4,8 @@
  */
 import type { DeleteSet } from "./delete-set.ts";
 import { ascendingClients } from "./state-vector.ts";
-import { forEachStruct } from "./stored-structs.ts";
-import type { StoredStruct, StructsByClient } from "./stored-structs.ts";
+import { endOf, forEachStruct } from "./stored-structs.ts";
+import type { StructsByClient } from "./stored-structs.ts";
 import { HAS_ORIGIN, HAS_RIGHT_ORIGIN, SKIP } from "./update-reader.ts";
 
 export const NO_PIECE = -1;
@@ -93,11 +93,6 @@ export class PieceIndex {
     this.#starts[position >> 5]! |= 1 << position;
     return true;
   }
-}
-
-function endOf(spans: readonly StoredStruct[]): number {
-  const { clock, length } = spans.at(-1)!;
-  return clock + length;
 }
 
 function countBits(word: number): number {

@@ -14,7 +14,7 @@ import { createFingerprintKey, toBytes } from "./fingerprint.ts";
 import { hashHeader } from "./implicit-deletes.ts";
 import { Lattice } from "./lattice.ts";
 import { Layout } from "./layout.ts";
-import { decodeDeletes } from "./merge.ts";
+import { decodeDeletes, mergeUpdates } from "./merge.ts";
 import { Ranges } from "./ranges.ts";
 import { scanUpdate } from "./scan-update.ts";
 import { anchorOf, forEachStruct, hasOrigins, indexSpans, infoOf } from "./stored-structs.ts";
@@ -51,15 +51,13 @@ const MAP_TYPE = 1;
 
 /** Undefined unless the parts are a whole document. The delete set is encoded as in an update. */
 export function summarizeFields(parts: readonly Uint8Array[], deleteSet: Uint8Array): FieldSummary | undefined {
-  const [spans, deletes] = [indexSpans(parts), decodeDeletes(deleteSet)];
+  const [spans, deletes] = [indexSpans(parts) ?? indexSpans([mergeUpdates(parts)]), decodeDeletes(deleteSet)];
   const layout = spans && Layout.of(spans, deletes);
   if (spans === undefined || layout === undefined) return undefined;
-  const [keys, values, types, clocks]: [number[], Ids, Ids, Map<number, number>] = [
-    [],
-    new Map(),
-    new Map(),
-    new Map(),
-  ];
+  const keys: number[] = [];
+  const values: Ids = new Map();
+  const types: Ids = new Map();
+  const clocks = new Map<number, number>();
   forEachStruct(spans, (struct) => {
     const { client, clock, length } = struct;
     clocks.set(client, clock + length);
@@ -141,8 +139,11 @@ export class PlainFields {
 
   /** Adds the document's next stored update. Returns false and changes nothing if that is not plain. */
   follow(update: Uint8Array): boolean {
+    if (update.length > EDIT_BYTES_MAX) return false;
+    // The log repeats a part of some updates, to name its author.
+    if (this.#lattice.covers(contributionOf(scanUpdate(update)))) return true;
     // The update may be a view of a much larger buffer.
-    const edit = update.length > EDIT_BYTES_MAX ? undefined : readFieldEdit(new Uint8Array(update));
+    const edit = readFieldEdit(new Uint8Array(update));
     if (edit === undefined || !this.isPlain(edit)) return false;
     for (const item of edit.items) {
       if (!hasOrigins(item)) this.#newKeys.add(hashHeader(item));

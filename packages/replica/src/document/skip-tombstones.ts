@@ -7,7 +7,6 @@
  */
 import * as encoding from "lib0/encoding";
 import { addRanges } from "./delete-set.ts";
-import type { DeleteSet } from "./delete-set.ts";
 import { Layout, hasManyTombstones, mayHaveManyTombstones } from "./layout.ts";
 import type { Sequence } from "./layout.ts";
 import { decodeDeletes, mergeWaiting } from "./merge.ts";
@@ -34,9 +33,11 @@ const DELETED_KEYS_KEPT = 2;
 /** Returns the parts themselves if they have few tombstones. The delete set is encoded as in an update, or is empty. */
 export function skipTombstones(parts: readonly Uint8Array[], deleteSet?: Uint8Array): readonly Uint8Array[] {
   if (!mayHaveManyTombstones(parts)) return parts;
-  const spans = indexSpans(parts);
+  const deletes = deleteSet?.length ? decodeDeletes(deleteSet) : new Map<number, Ranges>();
+  const spans = indexSpans(parts, (listed) => {
+    for (const [client, ranges] of decodeDeletes(listed)) addRanges(deletes, client, ranges);
+  });
   if (spans === undefined) return skipTombstones([mergeWaiting(parts)], deleteSet);
-  const deletes = listedDeletes(parts, spans, deleteSet);
   const layout = hasManyTombstones(spans, deletes) ? Layout.of(spans, deletes) : undefined;
   return layout === undefined ? parts : [encodeVisible(spans, layout)];
 }
@@ -64,16 +65,6 @@ export function encodeVisible(spans: StructsByClient, layout: Layout): Uint8Arra
     // The structs themselves show every deletion.
     encoding.writeVarUint(encoder, 0);
   });
-}
-
-/** The union of the parts' own delete sets, which follow their last spans, and the given one. */
-function listedDeletes(parts: readonly Uint8Array[], spans: StructsByClient, given: Uint8Array | undefined): DeleteSet {
-  const offsets = new Map(parts.map((part) => [part, 1]));
-  for (const { bytes, end } of [...spans.values()].flat()) offsets.set(bytes, Math.max(end, offsets.get(bytes)!));
-  const deletes = given?.length ? decodeDeletes(given) : new Map<number, Ranges>();
-  for (const [part, offset] of offsets)
-    for (const [client, ranges] of decodeDeletes(part.subarray(offset))) addRanges(deletes, client, ranges);
-  return deletes;
 }
 
 function choosePieces(layout: Layout): Map<number, Kept> {

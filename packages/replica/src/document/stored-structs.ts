@@ -67,9 +67,32 @@ export function indexStructs(
   return byClient;
 }
 
-/** Like {@link indexStructs}, with one span for each section. */
-export function indexSpans(parts: readonly Uint8Array[]): StructsByClient | undefined {
-  return indexStructs(parts, new Map(), 0);
+/**
+ * Like {@link indexStructs}, with one span for each section. A section that only repeats earlier structs is left out, as
+ * Yjs would. The log has such sections to name their author. `onDeleteSet` gets the encoded delete set of each part.
+ */
+export function indexSpans(
+  parts: readonly Uint8Array[],
+  onDeleteSet?: (deleteSet: Uint8Array) => void,
+): StructsByClient | undefined {
+  const byClient = new Map<number, StoredStruct[]>();
+  for (const part of parts) {
+    const spans = [...indexStructs([part], new Map(), 0)!.values()].flat();
+    for (const span of spans) {
+      const earlier = byClient.get(span.client);
+      if (earlier === undefined) byClient.set(span.client, [span]);
+      else if (span.clock === endOf(earlier)) earlier.push(span);
+      else if (span.clock < earlier[0]!.clock || span.clock + span.length > endOf(earlier)) return undefined;
+    }
+    onDeleteSet?.(part.subarray(spans.at(-1)?.end ?? 1));
+  }
+  return byClient;
+}
+
+/** The clock after the structs of one client. */
+export function endOf(structs: readonly StoredStruct[]): number {
+  const { clock, length } = structs.at(-1)!;
+  return clock + length;
 }
 
 /**

@@ -56,7 +56,7 @@ test("[DOC92] a read skips many tombstones, and a served state keeps them for an
     write(1, 5, 1, 0, FRAMES);
   });
   const parts = [...start, drag, ...edits(1, start, (data) => data.set("x", "loser"))];
-  for (const stored of [parts, [...parts, start[0]]]) {
+  for (const stored of [parts, [...parts, start[0]], [start[0], mergeUpdates(parts)]]) {
     const [visible, ...others] = skipTombstones(stored);
     expect([countObjects(visible).structs, others]).toEqual([6, []]);
     expect(JSON.stringify(readRoots([visible], NONE).data.value)).toBe('{"y":59998,"x":59999}');
