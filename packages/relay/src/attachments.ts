@@ -142,7 +142,8 @@ export class Attachments {
   /** A repeated SyncStep1 needs no second answer while a long one is on its way, but the client expects ours again. */
   #askAgain(session: Session): void {
     session.repeatedStateVector = undefined;
-    if (session.gapStateVector === undefined) this.gap(session, this.#replica.stateVector(session.name, this.#now));
+    if (session.gapStateVector === undefined)
+      this.gap(session, this.#replica.acknowledgedStateVector(session.name, this.#now));
   }
 
   #queueRound(session: Session, round: Round): void {

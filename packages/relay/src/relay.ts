@@ -293,7 +293,7 @@ export class Relay {
     if (isAttached(session)) this.#announceRights(session);
     this.#refusals.retry(session);
     if (mayWriteNow && isAttached(session)) {
-      this.#attachments.gap(session, this.#replica.stateVector(session.name, this.#now));
+      this.#attachments.gap(session, this.#replica.acknowledgedStateVector(session.name, this.#now));
     }
   }
 

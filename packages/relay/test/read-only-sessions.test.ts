@@ -131,3 +131,12 @@ it("[REL54] has its edits ignored before its SyncStep1 too", () => {
   expect(effects.to(1).map(({ says }) => says)).toEqual(["denied", "step1", "step2"]);
   expect(desk.replica.batches.flat().map(({ type }) => type)).toEqual(["attach"]);
 });
+
+it("[REL55] a session that gains write access is not told of edits that still wait for copies", () => {
+  const desk = new Desk();
+  desk.join(1, "note", undefined, READER);
+  const stateVector = Uint8Array.of(1, 7, 3);
+  desk.replica.acknowledgedStateVector = () => stateVector;
+  const heard = desk.step({ type: "session-access", session: 1, rights: WRITER }).to(1);
+  expect(heard).toEqual([{ says: "step1", bytes: stateVector }]);
+});
