@@ -61,6 +61,7 @@ export const PLAN = [
   },
   { name: "whiteboard", command: "whiteboard", small: "--minutes 1", minutesMax: 3 },
   { name: "till", command: "till", small: "--movements 10,200 --sales 3", minutesMax: 2 },
+  { name: "rules", command: "rules", small: "--writes 10", minutesMax: 3 },
   { name: "files", command: "files", small: "--mebibytes 1", minutesMax: 2 },
   { name: "repair", command: "repair --megabytes 250", small: "--megabytes 10", minutesMax: 4 },
   { name: "stream", command: "stream --seconds 4", small: "--seconds 0.5 --streams 2", minutesMax: 3 },

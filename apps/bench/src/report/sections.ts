@@ -153,6 +153,14 @@ export const SECTIONS: readonly Section[] = [
       until a daemon has saved each. The till runs in Node.js, without an offline store.`,
   },
   {
+    name: "rules",
+    title: "Validation rules",
+    question: "What does a rule add to a write?",
+    method: (rules) => `An embedded peer takes turns at ${rules.option("writes")} writes with and without a
+      [rule](guides/validation.md). The figures are medians of the CPU time per write. Records are checked with Zod.
+      The rule for the board is trivial, so that only the peer's own work counts.`,
+  },
+  {
     name: "stream",
     title: "Streamed writes",
     question: "What does it cost to stream a language model's answer into a document?",

@@ -32,7 +32,7 @@ const UNMEASURED = [
     costs more with each earlier rename of the document.`,
   `**Markdown and search.** The time to read or write Markdown grows with the whole document, even for a small change.
     Indexing costs more for scripts other than Latin, and most for those without spaces, such as Chinese. Under a write
-    load, query results lag behind the documents, and some queries take far longer than the median.`,
+    load, queries wait for the index, and some take far longer than the median.`,
   `**Followers.** Each hop of a chain adds delay, and the lag that a follower reports can be imprecise (\`lag\`). An
     idle follower without \`--metered\` also keeps its writer's CPU at work.`,
   `**Large clusters.** Without \`--metered\`, the messages that announce open documents grow with the square of the number of
