@@ -29,7 +29,7 @@ await Promise.all(Array.from({ length: count }, (_, at) => peer.write(`card-${at
 let connections = 0;
 const line = createServer({ noDelay: true }, (near) => {
   connections++;
-  const far = connect({ port: Number(new URL(peer.url!).port), host: "127.0.0.1", noDelay: true });
+  const far = connect({ port: Number(new URL(peer.url).port), host: "127.0.0.1", noDelay: true });
   for (const [from, to] of [
     [near, far],
     [far, near],
