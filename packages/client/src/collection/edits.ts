@@ -50,11 +50,11 @@ export function withoutUndone(draft: Edit, patch: object, patched: Y.Doc): [Chan
 }
 
 /**
- * Creates a record again, because the incarnation for which `edits` created it has ended. The user has not seen a
- * document that has the name now, so the new edit is concurrent with all of that.
+ * Creates a record again, because the incarnation for which `edits` created it has ended or cannot begin. The user has
+ * not seen a document that has the name now, so the new edit is concurrent with all of that.
  */
 export function recreate(table: RecordTable, edits: readonly Edit[]): Edit | undefined {
-  const { name, creator } = edits[0]!;
+  const { name, creator } = edits[edits.findLastIndex(({ update }) => !update) + 1] ?? edits[0]!;
   const [{ state }, { incarnation, cluster }] = [table.view(name, edits), table.view(name, [])];
   const unseen = { incarnation: targetOf(incarnation) - 1, cluster, creator: undefined, state: undefined };
   const edit = state && remake(edits, unseen, [valueOf(state)]);

@@ -182,6 +182,12 @@ export class LocalRecords {
     void this.remove(outdated, [], recreate(this.table, outdated));
   }
 
+  /** The incarnation of this edit has never begun, so the edits of later ones would wait for its end forever. */
+  recreateAfter({ name, incarnation }: Edit): void {
+    const later = this.table.editsOf(name).filter((edit) => edit.incarnation > targetOf(incarnation));
+    if (later.length) void this.remove(later, [], recreate(this.table, later));
+  }
+
   /** A peer has sent the record of this name, or has none. The caller tells the owner, once for all names. */
   applyEarlyPatches(name: string): void {
     if (!this.table.hasEarlyPatches(name)) return;

@@ -153,7 +153,7 @@ export class RecordPusher {
     const results = [...response.results];
     const [saved, later]: [Edit[], (() => void)[]] = [[], []];
     let delay: ClientError | undefined;
-    for (const { name, writes, edits, isProbe, through } of batch) {
+    for (const { name, writes, edits, isProbe, skipsCreation, through } of batch) {
       const own = results.splice(0, writes.length);
       const { outcome, message } = own.find((result) => result.outcome !== "saved") ?? own[0]!;
       if (outcome === "skipped") continue;
@@ -169,6 +169,7 @@ export class RecordPusher {
       if (outcome === "saved") {
         if (isProbe) later.push(() => local.applyEarlyPatches(name));
         else saved.push(...edits);
+        if (skipsCreation && !hasEnded) later.push(() => local.recreateAfter(edits[0]!));
         if (wasRefused) this.refusals.clear();
       } else if (outcome === "outdated" && hasEnded) later.push(() => local.recreate(edits[0]!));
       else if (outcome === "later" || outcome === "outdated") {

@@ -18,6 +18,8 @@ export interface Step {
   readonly edits: readonly Edit[];
   /** The write only asks for the record, which its early patches are waiting for. */
   readonly isProbe?: boolean;
+  /** The write deletes a record without the refused edit that has created it, so the peer may have nothing to delete. */
+  readonly skipsCreation?: boolean;
   /** The last edit that the step has considered. A later one may correct what a peer refuses. */
   readonly through?: Edit | undefined;
 }
@@ -70,7 +72,10 @@ export function* editSteps(table: RecordTable, name: string, form: Form): Genera
       ...(form !== "plain" && { cluster, follower, known, clients: clients.length > 1 ? clients : undefined }),
     };
     const writes = !at && row?.parts ? [...stateWrites(row, form), write] : [write];
-    yield { name, edits, writes, through: (isInvalid ? all : edits).at(-1) };
+    const skipsCreation = !update && edits.length > 1 && creator !== undefined;
+    yield { name, edits, writes, skipsCreation, through: (isInvalid ? all : edits).at(-1) };
+    // The answer decides which incarnation the later edits belong to.
+    if (skipsCreation) return;
     at += edits.length;
   }
 }

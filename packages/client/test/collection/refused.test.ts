@@ -3,6 +3,7 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { useIndexedDb } from "../../../core/test/indexed-db.ts";
 import { startPeer, until } from "../../../core/test/peers.ts";
+import { addFile, uploads } from "../../src/files.ts";
 import { authorize, goOffline, loadPumps, openPumps, put, shown, stored } from "./collections.ts";
 
 useIndexedDb();
@@ -80,6 +81,19 @@ it("[COL27] a record can be deleted after an invalid edit", async () => {
   await pumps.delete("pumps/1");
   await pumps.saved();
   expect(peer.documents()).toEqual([]);
+});
+
+it("[COL27] a record whose creation is invalid can be deleted and created again", async () => {
+  const peer = await startPeer({ authorize, validate, query: false });
+  const { client, pumps } = await loadPumps([peer]);
+  await pumps.patch("pumps/1", { price: 1, note: "dropped" });
+  await expect(pumps.saved()).rejects.toMatchObject({ code: "invalid" });
+  await Promise.all([pumps.delete("pumps/1"), pumps.patch("pumps/1", { price: 20 })]);
+  const id = addFile(client, "pumps/1", new Blob(["photo"]));
+  await pumps.saved();
+  await uploads(client).saved();
+  expect(await peer.files("pumps/1")).toMatchObject([{ id }]);
+  expect([shown(pumps), await stored(peer, "pumps/1")]).toEqual([{ 1: { price: 20 } }, { price: 20 }]);
 });
 
 it.each([{}, { price: { $gt: 0 } }])("[COL27] a device keeps what a refill refuses (%j)", LONG, async (where) => {

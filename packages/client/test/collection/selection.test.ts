@@ -1,7 +1,8 @@
 /** Collections with `where`, and what a device does without the names that it has not been sent. */
 import { describe, expect, it, onTestFinished, vi } from "vitest";
+import * as Y from "yjs";
 import { LONG } from "../../../../scripts/test/rounds.ts";
-import { heal } from "../../../core/test/features/conflicts/outage.ts";
+import { cut, heal } from "../../../core/test/features/conflicts/outage.ts";
 import { useIndexedDb } from "../../../core/test/indexed-db.ts";
 import { settle, startLine, startPeer, until } from "../../../core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
@@ -220,6 +221,53 @@ describe("writing", () => {
     expect(JSON.stringify([await peer.files("pumps/old"), await peer.history("pumps/old")])).toMatch(
       new RegExp(`${id}.*"ann"`),
     );
+  });
+
+  it("[COL29] saves the file of a record that was created twice offline under a deleted name", LONG, async () => {
+    const peer = await startSite();
+    await peer.delete("pumps/old");
+    const { client, pumps, reconnect } = await goOffline(peer);
+    await Promise.all([pumps.patch("pumps/old", DONE), pumps.delete("pumps/old"), pumps.patch("pumps/old", OPEN)]);
+    const id = addFile(client, "pumps/old", new Blob(["photo"]));
+    await reconnect();
+    await uploads(client).saved();
+    expect([await stored(peer, "pumps/old"), await peer.files("pumps/old")]).toMatchObject([OPEN, [{ id }]]);
+  });
+
+  // The client id of the old record decides whose values win the merge at the lagging peer.
+  it.each([
+    { isOnline: true, oldClient: 1, isTaken: false },
+    { isOnline: false, oldClient: 1, isTaken: true },
+    { isOnline: false, oldClient: 2 ** 32 - 1, isTaken: false },
+  ])("[COL29] can restore a record that reused a deleted name at a lagging peer (%j)", LONG, async (scenario) => {
+    const { isOnline, oldClient, isTaken } = scenario;
+    const [first, second] = await startLine(2, { authorize, query: false });
+    const old = Object.assign(new Y.Doc(), { clientID: oldClient });
+    old.getMap("data").set("status", "done");
+    await first.importUpdate("pumps/old", Y.encodeStateAsUpdate(old));
+    await put(first, "pumps/old", { lines: { first: 1 } });
+    await settle(first, second);
+    await cut([first, second]);
+    await first.delete("pumps/old");
+    if (isTaken) await put(first, "pumps/old", { other: true });
+    const { client, pumps, reconnect } = isOnline
+      ? await loadPumps([second], { where: OPEN })
+      : await goOffline(second, { where: OPEN });
+    if (reconnect) await until(() => pumps.state.connection === "offline");
+    const value = { ...OPEN, note: "new", lines: { second: 1 } };
+    await pumps.patch("pumps/old", value);
+    const id = addFile(client, "pumps/old", new Blob(["photo"]));
+    await (reconnect ?? pumps.saved)();
+    await uploads(client).saved();
+    await heal([first, second]);
+    await expect.poll(() => shown(pumps)).toEqual({});
+
+    const conflicts = (await first.conflicts()).sort((one, other) => Number(!one.version) - Number(!other.version));
+    for (const conflict of conflicts.filter(({ value: hidden }) => hidden !== "done"))
+      await first.restoreConflict("pumps/old", conflict.id);
+    expect(await stored(first, "pumps/old")).toMatchObject(value);
+    expect(await first.files("pumps/old")).toMatchObject([{ id, bytes: 5 }]);
+    await expect.poll(() => shown(pumps).old).toMatchObject(value);
   });
 
   it("[COL32] moves a record between the selections of a page at once", async () => {

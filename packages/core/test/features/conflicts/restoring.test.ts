@@ -96,6 +96,26 @@ describe("kept edits in a living record", () => {
     }
   });
 
+  it("[CNF19] with two values of an array restore one of them whole, and list the other", LONG, async () => {
+    const peers = await split(2, { authorize });
+    const [office, ship] = peers;
+    await patch(office, "r", { v: [0, 0] }, SHARED);
+    await heal(peers);
+    await cut(peers);
+    const values = [1, 2].map((one) => [one, -one]);
+    for (const send of await Promise.all(values.map((one) => prepareWrite(ship, "r", v(one))))) await send();
+    await office.delete("r");
+    await patch(office, "r", { v: [9, 9] }, SHARED);
+    await heal(peers);
+    const [kept] = await office.conflicts();
+    expect(new Set(kept.value.map(({ value }) => value))).toEqual(new Set(values));
+    await restoreAsListed(office, kept);
+    const [other] = await office.conflicts();
+    expect(new Set([(await dataOf(office, "r")).v, other.value])).toEqual(new Set(values));
+    await restoreAsListed(office, other);
+    expect([await dataOf(office, "r"), await office.conflicts()]).toEqual([{ v: other.value }, []]);
+  });
+
   it("[ATT7] take along only their author's files that they name or that came too late", async () => {
     const peer = await startPeer({ authorize });
     const add = (id, principal, deleted?) => peer.addFile("a", Buffer.from(id), { id, principal, deleted });
