@@ -29,24 +29,29 @@ test("the tutorial's till lists open orders, shows a refusal, and sells during a
 
   const { page: till, errors } = await open(/(?<=Open )http\S+/);
   const row = (article) => till.locator("li", { hasText: article });
-  const priceOf = (article) => row(article).locator("input");
-  const enter = (input, text) => input.fill(text).then(() => input.press("Enter"));
+  const expectPrice = (article, price) => soon(() => row(article).innerText()).toContain(`: ${price} `);
+  const changePrice = async (article, price) => {
+    till.once("dialog", (dialog) => void dialog.accept(price));
+    await row(article).getByText("Change price").click();
+    await expectPrice(article, price);
+  };
   const order = async (article, price) => {
     await till.getByPlaceholder("Article").fill(article);
-    await enter(till.getByPlaceholder("Price"), price);
+    await till.getByPlaceholder("Price").fill(price);
+    await till.keyboard.press("Enter");
     await row(article).waitFor();
   };
   const saved = () => soon(() => till.innerText("#status")).toBe("Saved (connected)");
   await row("Cake").waitFor();
   await order("Tea", "0");
   await soon(() => row("Tea").innerText()).toContain("The price must be above zero");
-  await enter(priceOf("Tea"), "3");
+  await changePrice("Tea", "3");
   await saved();
   await row("Tea").getByText("Pay").click();
   await soon(() => row("Tea").count()).toBe(0);
 
   await shell.run(cut.code);
-  await enter(priceOf("Cake"), "18");
+  await changePrice("Cake", "18");
   await order("Coffee", "4");
   await saved();
 
@@ -59,9 +64,9 @@ test("the tutorial's till lists open orders, shows a refusal, and sells during a
   await office.locator("#results").getByText("Cake").click();
   const [, shown, hidden] = (await office.innerText("#reader-conflicts tbody")).trim().split("\t");
   expect([shown, hidden].toSorted()).toEqual(["18", "25"]);
-  await soon(() => priceOf("Cake").inputValue()).toBe(shown);
+  await expectPrice("Cake", shown);
   await office.click('#reader [data-action="restore"]');
   await office.click("dialog .primary");
-  await soon(() => priceOf("Cake").inputValue()).toBe(hidden);
+  await expectPrice("Cake", hidden);
   expect(errors).toEqual([]);
 });
