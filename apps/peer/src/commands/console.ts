@@ -60,7 +60,7 @@ async function findUrl(options: ConsoleOptions): Promise<URL> {
   return withPeer({ ...options, space: undefined }, async (peer) => {
     const create = async (): Promise<URL> => {
       const { url } = await (options.write
-        ? peer.ask("POST /console-url/write", { query: { principal: userName() || "console" } })
+        ? peer.ask("POST /console-url/write", { query: { principal: userName() || undefined } })
         : peer.ask("POST /console-url"));
       return new URL(url);
     };

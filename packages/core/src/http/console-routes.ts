@@ -32,10 +32,11 @@ export const consoleRoutes = {
           (name) => name !== "" && Buffer.byteLength(name) <= PRINCIPAL_BYTES_MAX,
           `must have 1 to ${PRINCIPAL_BYTES_MAX} bytes`,
         )
-        .describe("The author of the changes."),
+        .describe("The author of the changes. Default `console`.")
+        .optional(),
     },
     result: z.object({ url: z.string().describe("It contains a one-time code that is valid for five minutes.") }),
-    handle: ({ consoleUrl, principal }) => ({ url: consoleUrl(principal) ?? noConsole() }),
+    handle: ({ consoleUrl, principal }) => ({ url: consoleUrl(principal || "console") ?? noConsole() }),
   }),
 };
 
