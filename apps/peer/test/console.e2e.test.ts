@@ -491,6 +491,7 @@ describe("records", () => {
     await page.click("#record-save");
     await expectText(page, "#record-error", `A rule refused this change: ann: ${MARKUP}`);
     expect(await page.inputValue(field("price"))).toBe("-1");
+    expect(await page.isDisabled("#space")).toBe(true);
     await page.fill(field("price"), "25");
     await page.click("#record-save");
     await expectText(page, "#toast", "saved");

@@ -116,7 +116,7 @@ export const PROBLEMS = {
     message: "a deleted document had edits that the deletion had not seen; they were kept as a version",
     isWarning: true,
     title: "Edits to a deleted document were kept",
-    remedy: "Run `yarrow versions kept`, and restore or remove each version.",
+    remedy: "Resolve them under Conflicts, or run `yarrow versions kept`, and restore or remove each version.",
   },
   /** A document uses 80 % or more of a limit, such as that on its size or its versions. */
   limit: {

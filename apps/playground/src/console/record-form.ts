@@ -92,7 +92,8 @@ export class RecordForm {
     byId("record-error").textContent = failure;
     render(byId("record-state"), this.#isSaving ? "Saving…" : isEdited ? "Unsaved changes" : "");
     for (const id of ["record-save", "record-discard"]) byId(id).ariaDisabled = String(!isEdited || this.#isSaving);
-    inputById("history-slider").disabled = isEdited;
+    // Both would replace the form.
+    for (const id of ["history-slider", "space"]) inputById(id).disabled = isEdited;
   }
 
   async #save(): Promise<void> {
