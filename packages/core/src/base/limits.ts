@@ -179,7 +179,7 @@ export const WORK_BATCH_JOBS_MAX = 32;
 export const WORK_BATCH_JOB_BYTES_MAX = 16 * 1024;
 /** After this time, the thread returns the results of a batch that it has. The other tasks are sent again. */
 export const WORK_BATCH_MS = 10;
-/** Worker threads of a process for each kind of job. One space uses only one of them. Higher: more memory at once. */
+/** Worker threads of a process for each kind of job. One space uses at most two of them. Higher: more memory at once. */
 export const WORK_THREADS_MAX = 3;
 /** Young-generation heap of a worker thread. Higher: more memory is held until the worker exits. */
 export const WORK_YOUNG_HEAP_MIB = 16;

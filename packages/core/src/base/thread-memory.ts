@@ -6,7 +6,7 @@ import { getHeapStatistics } from "node:v8";
 
 /** The part of the container's memory limit that the heap of one worker thread may take. */
 const THREAD_HEAP_PERCENT = 75;
-/** When the process has this part of the container's memory limit, large jobs are stopped. */
+/** When the process grows beyond this part of the container's memory limit, large jobs are stopped. */
 const PROCESS_FULL_PERCENT = 95;
 /** A job is large if its thread holds this part of that limit, including buffers. */
 const LARGE_JOB_PERCENT = 20;
@@ -28,10 +28,18 @@ export function threadHeapMib(
   return Math.floor(Math.min(wantedMib, partOfLimit(THREAD_HEAP_PERCENT) / MIB));
 }
 
-/** Returns a test of whether the job of a thread with this heap limit must be stopped. */
+/** Returns a periodic test of whether the job of a thread with this heap limit must be stopped. */
 export function memoryTest(heapMib: number): (used: ThreadMemory) => boolean {
   const [largeBytes, fullBytes] = [partOfLimit(LARGE_JOB_PERCENT), partOfLimit(PROCESS_FULL_PERCENT)];
-  return ({ heap, buffers }) => heap > heapMib * MIB || (heap + buffers > largeBytes && residentBytes() > fullBytes);
+  const limitBytes = partOfLimit(100);
+  let previous = Infinity;
+  return ({ heap, buffers }) => {
+    const resident = heap + buffers > largeBytes ? residentBytes() : 0;
+    // The memory of a stopped job stays resident for a while, and the next job can use it.
+    const isGrowing = resident > previous + MIB;
+    previous = resident || Infinity;
+    return heap > heapMib * MIB || resident > (isGrowing ? fullBytes : limitBytes);
+  };
 }
 
 function partOfLimit(percent: number): number {

@@ -8,6 +8,7 @@ import { KEPT_PREFIX, keptRecord, listAll, ownerKeyOf } from "../../companions/r
 import { isReservedName } from "@yarrow/replica";
 import type { Change, DueNames, Handler, NameQueue, Work } from "../../engine/name-queue.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
+import { SEARCH_RETRY_MAX_MS } from "./limits.ts";
 import type { Listed } from "./list-conflicts.ts";
 
 export interface IndexParts {
@@ -104,7 +105,12 @@ export class ConflictIndex implements Handler {
     // Set beforehand, so that an edit during the reading makes the name due again.
     this.#withRivals.set(name, performance.now());
     const isOld = this.#old.delete(name);
-    const { conflicts, hasRivals, rejoined } = await this.#list(name);
+    const { conflicts, hasRivals, rejoined } = await this.#list(name).catch((error: unknown) => {
+      // Each such attempt fills the peer's memory.
+      if ((error as { code?: unknown }).code === "YARROW_DOCUMENT_TOO_LARGE")
+        work.retryMs = Math.min(SEARCH_RETRY_MAX_MS, work.ageMs);
+      throw error;
+    });
     if (!hasRivals) this.#withRivals.delete(name);
     const [before, after] = [this.of(name), conflicts.map(summaryOf)];
     this.#total += after.length - before.length;

@@ -95,14 +95,23 @@ describe("the memory limit of a thread", () => {
     [512, { heap: 390, buffers: 0, resident: 480 }, true],
     [512, { heap: 30, buffers: 300, resident: 480 }, false],
     [512, { heap: 30, buffers: 300, resident: 490 }, true],
+    [512, { heap: 30, buffers: 300, resident: 490, before: 490 }, false],
+    [512, { heap: 30, buffers: 300, resident: 513, before: 513 }, true],
     [512, { heap: 30, buffers: 0, resident: 510 }, false],
     [0, { heap: 590, buffers: 9_000, resident: 10_000 }, false],
     [0, { heap: 610, buffers: 0, resident: 700 }, true],
-  ])("[CNF32] in a container of %i MiB, %o stops the job: %s", (limit, { heap, buffers, resident }, stops) => {
-    vi.spyOn(process, "constrainedMemory").mockReturnValue(limit * MIB);
-    vi.spyOn(process.memoryUsage, "rss").mockReturnValue(resident * MIB);
-    expect(memoryTest(threadHeapMib(600))({ heap: heap * MIB, buffers: buffers * MIB })).toBe(stops);
-  });
+  ])(
+    "[CNF32] in a container of %i MiB, %o stops the job: %s",
+    (limit, { heap, buffers, resident, before = 400 }, stops) => {
+      vi.spyOn(process, "constrainedMemory").mockReturnValue(limit * MIB);
+      vi.spyOn(process.memoryUsage, "rss")
+        .mockReturnValueOnce(before * MIB)
+        .mockReturnValue(resident * MIB);
+      const [isTooMuch, used] = [memoryTest(threadHeapMib(600)), { heap: heap * MIB, buffers: buffers * MIB }];
+      isTooMuch(used);
+      expect(isTooMuch(used)).toBe(stops);
+    },
+  );
 
   it("[CNF32] stops a search with a problem that names the document, and drops no conflict", async () => {
     const peer = await startPeer();
