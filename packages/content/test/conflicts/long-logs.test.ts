@@ -78,7 +78,7 @@ it("[CNF30] the frames of a drag share transactions, and only those that a confl
   const log = edited([], (doc) => Array.from({ length: 600 }, (_, x) => doc.getMap("nodes").set("a", frame(x))), 2);
   log.push(...edited(log.slice(0, 300), (doc) => doc.getMap("nodes").set("a", frame(299, 7)), 1));
   using decode = vi.spyOn(TextDecoder.prototype, "decode");
-  const [replay, transactions] = [new Replay([]), vi.fn()];
+  const [replay, transactions] = [new Replay([]), vi.fn<() => void>()];
   replay.doc.on("afterTransaction", transactions);
   const hidden = idSetOf(replay.applyAll([rowOf(...log.slice(0, -1)), rowOf(log.at(-1))]));
   const { doc, removed, named } = replay;

@@ -4,13 +4,11 @@
  * of all ledgers of a name. A finding is removed once its ids are resolved, and the ids stay, so it cannot return.
  */
 import { Buffer } from "node:buffer";
-import { isAlive } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
-import { loadDoc } from "@yarrow/replica";
 import type { DocumentRow, Origin, Store } from "@yarrow/replica";
 import * as Y from "yjs";
 import { companionName } from "./names.ts";
-import { incarnationOf, loadAlive, readShortLog } from "./read-stored.ts";
+import { incarnationOf, loadRow } from "./read-stored.ts";
 import { keptRecord, listAll } from "./records.ts";
 import type { NamedIncarnation } from "./records.ts";
 
@@ -59,7 +57,7 @@ export function ledgerRecord(name: string): string {
 export function readLedgers(store: Store, name: string): Ledger[] {
   const prefix = companionName(name, incarnationOf(store, name), `${PART}/`);
   return listAll(store, prefix).flatMap((row) => {
-    const doc = isAlive(row.incarnation) ? loadLedger(store, row) : undefined;
+    const doc = loadRow(store, row);
     if (doc === undefined) return [];
     const [findings = [], resolved = []] = LISTS.map((list) => doc.getArray<Uint8Array>(list).toArray());
     const [holder, ...origins] = row.name
@@ -109,11 +107,6 @@ export function missingEntries(entries: Entries, known: Entries | undefined): En
 
 export function isEmpty({ findings, resolved }: Entries): boolean {
   return findings.length + resolved.length === 0;
-}
-
-function loadLedger(store: Store, row: DocumentRow): Y.Doc | undefined {
-  const parts = readShortLog(store, row);
-  return parts === undefined ? loadAlive(store, row.name) : loadDoc(parts, new Uint8Array(), { gc: true });
 }
 
 function keysOf(entries: readonly Uint8Array[]): Set<string> {

@@ -41,6 +41,13 @@ export function loadAlive(store: Store, name: string): Y.Doc | undefined {
   return document && loadDoc(document.parts(), document.deleteSet(), { gc: true });
 }
 
+/** Like {@link loadAlive}, and faster for a document with a short log. */
+export function loadRow(store: Store, row: DocumentRow | undefined): Y.Doc | undefined {
+  if (row === undefined || !isAlive(row.incarnation)) return undefined;
+  const parts = readShortLog(store, row);
+  return parts === undefined ? loadAlive(store, row.name) : loadDoc(parts, new Uint8Array(), { gc: true });
+}
+
 /**
  * The updates of an existing document that has a few log rows and no snapshot, as most records do. Their size proves that
  * no row is missing or damaged. Undefined for any other document.

@@ -81,7 +81,7 @@ class EncodedValue {
   }
 
   get decoded(): unknown {
-    return (this.#decoded ??= decoding.readAny(this.#decoder()));
+    return (this.#decoded ??= decoding.readAny(this.#decoder()) as unknown);
   }
 
   get key(): string | undefined {
@@ -125,7 +125,7 @@ class LazyContent extends Y.ContentAny {
   }
 
   override copy(): Y.ContentAny {
-    return new Y.ContentAny([...this.arr]);
+    return new Y.ContentAny(this.arr.slice());
   }
 
   override splice(offset: number): LazyContent {

@@ -8,7 +8,7 @@ import type * as Y from "yjs";
 import type { Conflict } from "../../api/conflicts.ts";
 import { addEntries, readLedgers, removeEntries } from "../../companions/conflict-ledger.ts";
 import type { Entries, Ledger } from "../../companions/conflict-ledger.ts";
-import { incarnationOf, loadAlive } from "../../companions/read-stored.ts";
+import { incarnationOf, loadRow } from "../../companions/read-stored.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";
 import { holderOf } from "../../companions/stored-version.ts";
 import type { StateWrite } from "../../documents/writer.ts";
@@ -158,7 +158,7 @@ export function presentOf(store: Store, name: string): () => Y.Doc | undefined {
 /** The conflicts of a damaged document can still be listed. */
 function loadPresent(store: Store, name: string): Y.Doc | undefined {
   try {
-    return loadAlive(store, name);
+    return loadRow(store, store.readDocument(name));
   } catch (error) {
     if (error instanceof YarrowError && error.code === "YARROW_DOCUMENT_QUARANTINED") return undefined;
     throw error;

@@ -106,14 +106,16 @@ export function encodeWithin(
   const rivalries = new Set(all.flatMap(({ rivals, place: { id } }) => (rivals === undefined ? [] : id)));
   if (assemble(all, known.resolved).length + 2 * rivalries.size > CONFLICTS_MAX) return undefined;
   const sizeOf = (entries: readonly Uint8Array[]): number => entries.reduce((sum, { length }) => sum + length, 0);
-  const documentBytes = sizeOf(readEnded(store, store.readDocument(place.name)!, place.incarnation));
-  let free = Math.min(CONFLICT_BYTES_MAX, CONFLICT_BYTES_FREE + CONFLICT_BYTES_PER_BYTE * documentBytes);
-  free -= sizeOf(known.ledgers.flatMap((ledger) => ledger.findings));
+  let documentBytes: number | undefined;
+  let bytes = sizeOf(known.ledgers.flatMap((ledger) => ledger.findings));
   const entries: Uint8Array[] = [];
   for (const finding of findings) {
     entries.push(encodeFinding(finding));
-    free -= entries.at(-1)!.length;
-    if (free < 0) return undefined;
+    bytes += entries.at(-1)!.length;
+    if (bytes <= CONFLICT_BYTES_FREE) continue;
+    documentBytes ??= sizeOf(readEnded(store, store.readDocument(place.name)!, place.incarnation));
+    if (bytes > Math.min(CONFLICT_BYTES_MAX, CONFLICT_BYTES_FREE + CONFLICT_BYTES_PER_BYTE * documentBytes))
+      return undefined;
   }
   return entries;
 }
