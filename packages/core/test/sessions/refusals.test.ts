@@ -5,7 +5,7 @@ import { HocuspocusProvider as Provider3 } from "hocuspocus-provider-3";
 import { expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
 import { sweep } from "../../../../scripts/test/rounds.ts";
-import { startPeer, until } from "../peers.ts";
+import { settle, startPeer, until } from "../peers.ts";
 import { ProviderSocket } from "../provider-socket.ts";
 import { RELEASES, connectSynced } from "../stock-client.ts";
 
@@ -80,4 +80,35 @@ it("[RULE11] a client=yarrow page that has not asked for refusals gets neither a
   await correct(peer, doc.getMap("data"));
   await expect.poll(() => stored(peer)).toMatchObject({ total: 2, note: "meanwhile" });
   expect([[...types].filter((type) => type > 1), closes]).toEqual([[], []]);
+});
+
+it.each([
+  ["a value that loses", (data) => data.set("note", "ann"), { note: "bob" }, 1],
+  ["an object that loses", (data) => data.set("note", "ann"), { note: { text: "bob" } }, 1],
+  ["a field of a removed object", (data) => data.delete("line"), { line: { note: "bob" } }, 1],
+  ["nothing for another field", (data) => data.delete("line"), { note: "bob" }, 0],
+])("[RULE16] after a refused tab has merged another user's edit, the peer lists %s", async (_, edit, patch, count) => {
+  const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  const peer = await startPeer({ validate });
+  const other = await startPeer({ peers: [peer.url] });
+  await peer.writeRecords([{ name: "order", value: { total: 1, note: "", line: { count: 1 } } }]);
+  const { doc } = await connectSynced(peer.url, "order");
+  const { clientID } = doc;
+  onTestFinished(() => void (doc.clientID = clientID));
+  // The highest id wins.
+  doc.clientID = Number.MAX_SAFE_INTEGER;
+  const data = doc.getMap("data");
+  data.set("total", -1);
+  await until(() => warn.mock.calls.length > 0);
+  edit(data);
+  await peer.writeRecords([{ name: "order", value: { ...patch, seen: "bob" } }]);
+  await until(() => data.has("seen"));
+  data.set("seen", "replaced on purpose");
+  data.set("total", 2);
+  await expect.poll(() => stored(other)).toEqual(data.toJSON());
+  await settle(peer, other);
+  const listed = (await other.conflicts()).map((conflict) => JSON.stringify(conflict));
+  expect(listed).toEqual(Array(count).fill(expect.stringContaining("bob")));
+  expect(listed.join()).not.toContain('"seen"');
 });

@@ -33,11 +33,11 @@ export class JsonView {
     this.#read();
   }
 
-  /** Applies a user's update, which must not repeat stored structs. */
-  propose(update: Uint8Array): Proposed {
+  /** Applies a user's update, which must not repeat stored structs. `inspect` runs before Yjs drops deleted content. */
+  propose(update: Uint8Array, inspect?: (transaction: Y.Transaction) => void): Proposed {
     const { share, store } = this.#doc;
     const wereMixed = new Set([...share.values()].filter(isMapAndSequence));
-    const changed = this.#apply([update]);
+    const changed = this.#apply([update], inspect);
     if (store.pendingStructs !== null || hasMisplacedItem(this.#doc, update)) return "misplaced";
     for (const [name, root] of share) {
       if (!changed.has(root)) continue;
@@ -50,10 +50,11 @@ export class JsonView {
   }
 
   /** Returns the changed types with their ancestors. */
-  #apply(updates: readonly Uint8Array[]): Set<SharedType> {
+  #apply(updates: readonly Uint8Array[], inspect?: (transaction: Y.Transaction) => void): Set<SharedType> {
     const changed = new Set<SharedType>();
     this.#doc.transact((transaction) => {
       for (const update of updates) Y.applyUpdate(this.#doc, update);
+      inspect?.(transaction);
       for (const type of transaction.changed.keys()) changed.add(type);
       // The loop also visits the parents that it adds.
       for (const type of changed) {

@@ -6,6 +6,7 @@ import type { StagedChange } from "../catalog/staged-change.ts";
 import { appliesTo, contributionOf } from "../document/absorb.ts";
 import { cutFromClocks } from "../document/cut-from-clocks.ts";
 import { encodeDeleteSet } from "../document/delete-set.ts";
+import type { DeleteSet } from "../document/delete-set.ts";
 import { isReservedName } from "../document/reserved-names.ts";
 import { countObjects } from "../document/scan-update.ts";
 import type { ScannedUpdate } from "../document/scan-update.ts";
@@ -15,6 +16,8 @@ import type { Isolation } from "../quarantine/isolation.ts";
 import type { Store } from "../store.ts";
 import type { Proposed, Roots } from "./json-view.ts";
 import { CHECKED_BYTES_MAX, CHECK_LOAD_FACTOR, CHECK_MS, CHECK_PER_MIB_MS } from "./limits.ts";
+import { mergedDeletions } from "./merged-deletions.ts";
+import type { Clocks } from "./merged-deletions.ts";
 import { ViewCache, emptyView } from "./view-cache.ts";
 import type { Loaded } from "./view-cache.ts";
 import { WasteLimiter } from "./waste-limiter.ts";
@@ -46,12 +49,16 @@ export interface CheckedWrite {
   readonly isNew?: boolean;
   readonly isTrial?: boolean | undefined;
   readonly subscriber?: SubscriberId;
+  /** For a session's whole state: the document's clocks when its edits stopped being stored. */
+  readonly seen?: Clocks | undefined;
 }
 
 export interface Verdict {
   readonly refusal?: Refusal;
   /** Call it once the update is staged, so that its document stays loaded. */
   readonly onStaged?: () => void;
+  /** With `seen`: see `merged-deletions.ts`. */
+  readonly merged?: DeleteSet | undefined;
 }
 
 export interface WriteCheckerParts {
@@ -71,6 +78,7 @@ interface Check {
   readonly exists: boolean;
   /** The new part of the update. Undefined for a deletion. */
   readonly update: Uint8Array | undefined;
+  readonly seen: Clocks | undefined;
   /** By how much the timeouts are extended. */
   stretch: number;
   /** Processor time so far, and that of the update alone. */
@@ -148,7 +156,7 @@ export class WriteChecker {
     const bytes = (exists ? storedBytes(staged.entry, staged).all : 0) + (update?.length ?? 0);
     if (by.isOperator !== true && bytes > SMALL_BYTES_MAX && this.#waste.isExceeded(account, now))
       return { refusal: BUSY };
-    const check: Check = { staged, by, exists, update, stretch: 1, spentMs: 0, updateMs: 0 };
+    const check: Check = { staged, by, exists, update, seen: write.seen, stretch: 1, spentMs: 0, updateMs: 0 };
     const verdict = fits(bytes, update) ? this.#judgeInTime(check) : { refusal: TOO_LARGE };
     const { refusal } = verdict;
     if (by.isOperator === true) {
@@ -170,7 +178,7 @@ export class WriteChecker {
   }
 
   #judge(check: Check): Verdict {
-    const { staged, by, exists, update } = check;
+    const { staged, by, exists, update, seen } = check;
     const { name } = staged.entry;
     const loaded = exists ? this.#views.take(staged) : emptyView();
     if (loaded === undefined) return this.#damaged(name);
@@ -183,11 +191,14 @@ export class WriteChecker {
     if (unloaded !== undefined) return { refusal: unloaded };
     const before = exists ? view.roots : undefined;
     const keep = (): void => this.#views.keep(staged, loaded);
+    let merged: DeleteSet | undefined;
     if (update === undefined) keep();
     else {
       let proposed = "changed" as Proposed;
       const { spentMs } = check;
-      const refusal = this.#run(check, loaded, [update], () => (proposed = view.propose(update)));
+      const refusal = this.#run(check, loaded, [update], () => {
+        proposed = view.propose(update, seen && ((transaction) => (merged = mergedDeletions(transaction, seen))));
+      });
       check.updateMs = check.spentMs - spentMs;
       if (refusal !== undefined) return { refusal };
       if (proposed === "mixed" || proposed === "misplaced")
@@ -196,7 +207,7 @@ export class WriteChecker {
     }
     const reason = this.#parts.rules!.judge({ name, by, before, after: update && view.roots });
     if (reason !== undefined) return { refusal: refused(reason) };
-    return update === undefined ? UNCHECKED : { onStaged: keep };
+    return update === undefined ? UNCHECKED : { onStaged: keep, merged };
   }
 
   /** Runs `work`, which applies these updates to the view, within `factor` times their time limit. */

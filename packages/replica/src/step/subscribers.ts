@@ -39,6 +39,9 @@ import type { DocumentState, Effect, EvictReason, Fact } from "../effect.ts";
 import type { Attach, Detach, Edit, SubscriberId } from "../event.ts";
 import { HeldEdits } from "./held-edits.ts";
 import type { Confirmations } from "../copies/confirmations.ts";
+import type { DeleteSet } from "../document/delete-set.ts";
+import { splitMerged } from "../rules/merged-deletions.ts";
+import type { Clocks } from "../rules/merged-deletions.ts";
 import { INCOMPLETE } from "../rules/write-checker.ts";
 import type { Refusal, WriteChecker } from "../rules/write-checker.ts";
 
@@ -56,6 +59,8 @@ interface Subscriber {
   edits: number;
   /** How many of its edits in this batch are refused. */
   refused: number;
+  /** The document's clocks at the first refusal since its last accepted edit. */
+  refusedAt: Clocks | undefined;
 }
 
 /** A subscriber's attach request. */
@@ -231,8 +236,18 @@ export class Subscribers {
     const continues = !entry.alive && isTrial !== true && !catalog.canBegin(scanned);
     // The update depends on deleted content, as far as this peer knows. Accepting it would recreate an empty document.
     if (continues && edit.answersGaps !== true && entry.incarnation > 0) return this.#evictStale(id, entry.name);
-    const { refusal, onStaged } = checker.check(staged, { by, update: scanned, isTrial, subscriber: id }, now);
-    if (refusal !== undefined) return this.#refuseRest(subscriber, edit, refusal);
+    const isWholeState = edit.perhapsRead === true && edit.isLive === false;
+    const seen = isWholeState ? (subscriber.refusedAt ?? entry.lattice.stateVector) : undefined;
+    const { refusal, onStaged, merged } = checker.check(
+      staged,
+      { by, update: scanned, isTrial, subscriber: id, seen },
+      now,
+    );
+    if (refusal !== undefined) {
+      subscriber.refusedAt ??= new Map(entry.lattice.stateVector);
+      return this.#refuseRest(subscriber, edit, refusal);
+    }
+    subscriber.refusedAt = undefined;
     if (isTrial === true) {
       if (entry.alive) catalog.checkSize(staged, scanned);
       return void staged.edits.push({ subscriber: id, outcome: "echo", update });
@@ -248,8 +263,24 @@ export class Subscribers {
       catalog.move(staged, incarnation + 1, edit.wasSynced === true ? [broughtMark(incarnation + 1)] : marks);
       this.#rebind(name, incarnation, entry.incarnation);
     }
-    this.#apply(edit, scanned, staged, subscriber);
+    if (merged === undefined || merged.size === 0) this.#apply(edit, scanned, staged, subscriber);
+    else this.#applyMerged(edit, scanned, staged, subscriber, merged);
     onStaged?.();
+  }
+
+  /** The first part implies the second, so only the first is acknowledged and waits for copies. */
+  #applyMerged(
+    edit: Edit,
+    scanned: ScannedUpdate,
+    staged: StagedChange,
+    subscriber: Subscriber,
+    merged: DeleteSet,
+  ): void {
+    const { catalog } = this.#parts;
+    const [update, implied] = splitMerged(scanned, staged.entry.lattice.stateVector, merged);
+    this.#apply({ ...edit, update }, catalog.scan(update, "document"), staged, subscriber);
+    const { own } = catalog.offer(staged, catalog.scan(implied, "document"), "", "local", "drop", { isStored: true });
+    if (own !== undefined) staged.publish.push({ principal: "", update: own.update });
   }
 
   /** Invariant 5. */
@@ -408,6 +439,7 @@ export class Subscribers {
       wrote: account(),
       edits: 0,
       refused: 0,
+      refusedAt: undefined,
     };
     this.#byId.set(id, subscriber);
     this.#countSession(subscriber, 1);
