@@ -52,7 +52,9 @@ export async function settled<Doc>(
   try {
     await settling.run(signal === undefined ? late.signal : AbortSignal.any([signal, late.signal]));
   } catch (error) {
-    throw late.signal.aborted && error === late.signal.reason ? timedOut(timeoutMs, settling.describe()) : error;
+    throw late.signal.aborted && error === late.signal.reason
+      ? timedOut(timeoutMs, [...new Set(settling.describe())])
+      : error;
   } finally {
     clearTimeout(timer);
   }
