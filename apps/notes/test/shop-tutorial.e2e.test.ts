@@ -63,7 +63,7 @@ test("the tutorial's till lists open orders, shows a refusal, and sells during a
   await soon(() => office.innerText("#results-note")).toBe("3 records");
   await office.locator("#results").getByText("Cake").click();
   const [, shown, hidden] = (await office.innerText("#reader-conflicts tbody")).trim().split("\t");
-  expect([shown, hidden].toSorted()).toEqual(["18", "25"]);
+  expect(new Set([shown, hidden])).toEqual(new Set(["18", "25"]));
   await expectPrice("Cake", shown);
   await office.click('#reader [data-action="restore"]');
   await office.click("dialog .primary");
