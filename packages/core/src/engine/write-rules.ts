@@ -33,8 +33,12 @@ export function checkRules(validate: unknown): RuleList {
   if (!isObject || Object.getPrototypeOf(Object.getPrototypeOf(validate) ?? Object.prototype) !== null)
     throw invalid("validate must be a plain object with a function for each prefix");
   const rules = Object.entries(validate as Record<string, WriteRule>);
-  for (const [prefix, rule] of rules)
+  for (const [prefix, rule] of rules) {
     if (typeof rule !== "function") throw invalid(`validate[${JSON.stringify(prefix)}] must be a function`);
+    // Tokens have such patterns, but here one would silently match nothing.
+    if (prefix.endsWith("*"))
+      throw invalid(`the keys of validate are prefixes; remove the * from ${JSON.stringify(prefix)}`);
+  }
   return rules;
 }
 

@@ -63,7 +63,7 @@ describe("the result of a rule", () => {
     expect(judgeTwice(["notes/", () => "a"], ["", () => {}], ["ord", () => "c"]).reason).toBe("c");
   });
 
-  it.each([[noWine], [new Map([["a", noWine]])], [[noWine]], [{ a: undefined }], [null]])(
+  it.each([[noWine], [new Map([["a", noWine]])], [[noWine]], [{ a: undefined }], [null], [{ "orders/*": noWine }]])(
     "[RULE1] an option that would check nothing is an error: %#",
     (validate) => expect(startPeer({ validate })).rejects.toMatchObject({ code: "YARROW_CONFIG_INVALID" }),
   );
