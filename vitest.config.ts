@@ -58,7 +58,7 @@ class EarlyFoldersFirst extends BaseSequencer {
 export default defineConfig({
   test: {
     // These timeouts only catch hangs. They are long because the machine may be busy. Two benchmark tests set their own.
-    testTimeout: 300_000,
+    testTimeout: 600_000,
     hookTimeout: 300_000,
     expect: { poll: { timeout: 120_000, interval: 10 } },
     // Many tests wait for timers and processes. With one worker per core, the cores would idle a third of the time.

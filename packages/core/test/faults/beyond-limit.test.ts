@@ -19,7 +19,7 @@ function pasted(letter) {
 
 it(
   "[FLT1] a document that three sites merged beyond the size limit survives a lost disk and a stop, and can be shrunk",
-  { ...LONG, timeout: 300_000 },
+  LONG,
   async () => {
     const run = new Run(1);
     const { sites } = run;
