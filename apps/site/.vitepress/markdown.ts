@@ -11,6 +11,8 @@ export function repositoryMarkdown(markdown: MarkdownRenderer, linkedFiles: Set<
   const { fence, link_open: link } = rules;
   const { escapeHtml } = markdown.utils;
 
+  // Vue drops a line break between two elements, such as a link and code.
+  rules.softbreak = () => " ";
   // Vue would evaluate double braces, and take a placeholder such as <name> for a component.
   rules.code_inline = (tokens, at) => `<code v-pre>${escapeHtml(tokens[at].content)}</code>`;
   markdown.disable("html_inline");

@@ -30,9 +30,10 @@ export const AUTHORIZE_WAITING_MAX = 10_000;
  */
 export const SIGN_IN_FAILURES_MAX = 600;
 
-/** Default per-user limits: concurrent sessions, documents created per hour, and bytes sent per hour. */
+/** Default per-user limits: concurrent sessions, and documents created per hour. */
 export const USER_SESSIONS_MAX = 1_000;
 export const USER_DOCUMENTS_MAX = 10_000;
+/** Default per-user limit on the bytes sent per hour. */
 export const USER_BYTES_MAX = 4_096 * MIB;
 
 /** Documents on one `@hocuspocus/provider` connection. Each counts as a session. */
