@@ -281,7 +281,7 @@ describe("several peers", () => {
       const names = (await Promise.all([a, b, c].map((peer, index) => writeMany(peer, `p${index}/`, 200)))).flat();
       await settle(a, b, c);
       await c.pauseLinks(true);
-      await until(() => statusOf(c).peers === 1 && statusOf(a).peers === 2);
+      await until(() => statusOf(c).peers === 1 && statusOf(a).peers === 2 && statusOf(b).peers === 2);
       names.push(...(await writeMany(a, "left", 50)), ...(await writeMany(c, "right", 50)));
       await Promise.all([settle(a, b), settle(c)]);
       await c.pauseLinks(false);
