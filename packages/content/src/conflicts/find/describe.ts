@@ -101,7 +101,9 @@ class Describer {
       for (const piece of this.#piecesOf(item)) groups.get(key)!.pieces.push(piece);
     }
     const editOf = ({ id, parent }: Y.Item): string => JSON.stringify([id.client, (parent as SharedType)._item?.id]);
-    const changing = new Set([...new Set(tops.values())].filter((top) => this.#isChange(top)).map(editOf));
+    const changed = [...new Set(tops.values())].filter((top) => this.#isChange(top));
+    const changing = new Set(changed.map(editOf));
+    const surelyChanging = new Set(changed.filter((top) => !this.#mayRepeatDeletion(top)).map(editOf));
     const isFragment = revertFragments(this.#subject.doc, (item) => this.#isHidden(item));
     const findings = [...groups.values()].flatMap(({ top, pieces }) => {
       if (isStructural(top) || isBlockId(top) || this.#isConvertedCopy(top)) return [];
@@ -117,7 +119,9 @@ class Describer {
       const whole = replay?.rivals.isFirstValue(top) === true && { isWhole: true as const };
       // The parts of a kept version, which has no replay, are restored together.
       const fragment = replay && isFragment(top) && { isFragment: true as const };
-      const isChange = changing.has(editOf(top));
+      // A finding in doubt says less, and so yields to that of the author's peer. A fragment must not yield.
+      const isInDoubt = changing.has(editOf(top)) && !surelyChanging.has(editOf(top)) && !fragment;
+      const isChange = isInDoubt ? undefined : changing.has(editOf(top));
       return { ...finding, place: { ...finding.place, isChange, changes, ...whole, ...fragment } };
     });
     return { findings: [...findings, ...entries], replaced: idSetOf(replaced) };
@@ -183,6 +187,14 @@ class Describer {
       Y.isDeleted(arrival.listed, origin) &&
       replay.arrivals.of(origin) !== arrival
     );
+  }
+
+  /** A repair also names old deletions, so it does not show whether an element has replaced one that was already gone. */
+  #mayRepeatDeletion({ id, origin, parentSub }: Y.Item): boolean {
+    const { replay, removed, hidden } = this.#subject;
+    const arrival = parentSub === null ? replay?.arrivals.of(id) : undefined;
+    if (arrival?.segment.source !== "repair" || origin === null) return false;
+    return ![arrival.deleted, removed, hidden].some((ids) => Y.isDeleted(ids, origin));
   }
 
   /**

@@ -45,7 +45,10 @@ export interface Place {
   /** The shared types from the root down to the container. Null if they were garbage-collected. */
   readonly route: readonly Step[] | null;
   readonly field?: Field;
-  /** The edit has changed what its container had, so it makes no sense in a new one. Release 0.4.0 does not say. */
+  /**
+   * The edit has changed what its container had, so it makes no sense in a new one. Release 0.4.0 does not say, and
+   * neither does a peer whose log does not show it.
+   */
   readonly isChange?: boolean;
   /** The elements are the first value of an array, and no addition to it. Release 0.5.0 does not say. */
   readonly isWhole?: true;

@@ -1,6 +1,8 @@
 /** One site reverts a value word by word, while another removes or moves the object or block that has it. */
 import { expect, it } from "vitest";
 import * as Y from "yjs";
+import { schedulerOf } from "../../delays.ts";
+import { rootsEqual, settle, until } from "../../peers.ts";
 import { MARKDOWN, PLAN, cut, edit, heal, roofAsHeading, split } from "./outage.ts";
 
 const DATA = { format: "json", root: "cards" };
@@ -22,7 +24,7 @@ const card = (name, old, value, hide) => ({
 });
 
 /** Resolves to the peers and the cases, each with its version and the content of that. */
-async function hideReverts(cases) {
+async function hideReverts(cases, reconnect = heal) {
   const peers = await split();
   const [peer, other] = peers;
   const saved = [];
@@ -38,9 +40,20 @@ async function hideReverts(cases) {
     await peer.restoreVersion(name, version.id);
     await edit(other, hide, { name });
   }
-  await heal(peers);
+  await reconnect(peers);
   return { peers, saved };
 }
+
+/** One site has the findings of the other before it searches. */
+const searchingFirst = (at) => async (peers) => {
+  const release = schedulerOf(peers[1 - at]).hold("conflicts");
+  for (const peer of peers) await peer.pauseLinks(false);
+  await until(() => rootsEqual(peers));
+  await peers[at].conflicts();
+  await until(() => rootsEqual(peers));
+  release();
+  await settle(...peers);
+};
 
 it("[CNF26] the parts of a hidden revert are refused at both sites, and repeating it brings all back", async () => {
   const { peers, saved } = await hideReverts([
@@ -70,4 +83,20 @@ it("[CNF26] a revert's only word, and its elements with ids, are restored", asyn
   const valueOf = async (name) => (await peers[0].read(name, DATA)).content[0].value;
   for (const { name, id } of await peers[0].conflicts()) await peers[0].restoreConflict(name, id);
   expect([await valueOf("word"), new Set(await valueOf("ids"))]).toEqual(["pump:on", new Set([{ id: 2 }, { id: 3 }])]);
+});
+
+it.each([
+  ["reverting", 0],
+  ["removing", 1],
+])("[CNF26] elements with ids are restored in any order if the %s site has searched first", async (_site, at) => {
+  const elements = [{ id: 2 }, { id: 3 }];
+  const orders = { forwards: elements, backwards: elements.toReversed() };
+  const cards = Object.keys(orders).map((name) => card(name, elements, [], remove));
+  const { peers } = await hideReverts(cards, searchingFirst(at));
+  for (const [name, order] of Object.entries(orders)) {
+    const conflicts = await peers[0].conflicts({ name });
+    for (const element of order)
+      await peers[0].restoreConflict(name, conflicts.find(({ value }) => value[0].id === element.id).id);
+    expect((await peers[0].read(name, DATA)).content).toEqual([{ id: 1, value: order }]);
+  }
 });
