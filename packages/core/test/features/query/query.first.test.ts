@@ -253,8 +253,9 @@ describe("the query guard", () => {
     for (const options of [{ maxRows: 0 }, { maxRows: 100_001 }, { timeoutMs: 60_001 }]) {
       await expect(peer.query("SELECT 1", [], options)).rejects.toMatchObject({ code: "YARROW_CONFIG_INVALID" });
     }
+    // No other test sends these, because a query that shares a recent result takes no place in the queue.
     const asked = Array.from({ length: 70 }, (_, index) =>
-      peer.query(`SELECT ${index}`, [], PATIENT).then(
+      peer.query(`SELECT ${index} AS place`, [], PATIENT).then(
         () => "good",
         (error) => error.code,
       ),
