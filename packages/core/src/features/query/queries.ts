@@ -222,6 +222,7 @@ export class Queries {
       }
       const last = this.#options.store.lastSequence();
       const required = options.after !== undefined || "find" in work ? last : 0;
+      const isDelayed = !this.#isWhole(last) && this.#queue.hasSpace;
       let mayReplace = true;
       for (;;) {
         while (!this.#isWhole(required)) {
@@ -244,7 +245,7 @@ export class Queries {
         const key = JSON.stringify([projection.version, job, user]);
         const grace = { timeoutMs: QUERY_TIMEOUT_MAX_MS + GRACE_MS };
         const { reply, shared } = await this.#shared.reply(key, ended.signal, (nobodyWaits) =>
-          this.#queue.run({ ...job, ...grace }, nobodyWaits, user),
+          this.#queue.run({ ...job, ...grace }, nobodyWaits, user, isDelayed),
         );
         const { outcome } = reply;
         if (outcome.kind === "damaged" && mayReplace) {

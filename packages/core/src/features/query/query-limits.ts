@@ -53,6 +53,8 @@ export const QUERY_SQL_BYTES_MAX = 64 * KIB;
 export const QUERY_PARAMS_BYTES_MAX = 1 * MIB;
 /** The most queries that may wait in the queue. Beyond that, the user with the most loses their newest. */
 export const QUERIES_WAITING_MAX = 64;
+/** The most further queries in the queue that found space when they were sent, and then waited for the projection. */
+export const QUERIES_DELAYED_MAX = 1_024;
 /**
  * The most query subprocesses of one space. All spaces of a process together use one more.
  * Higher: each takes another 70 MiB of memory and leaves less for the peer.

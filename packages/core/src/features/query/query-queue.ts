@@ -5,11 +5,19 @@
  * 1. Lanes take turns.
  * 2. A user never occupies every process that the peer may use.
  * 3. When the queue is full, the longest lane loses its newest query.
+ *
+ * Queries that have waited for the projection arrive all at once, however evenly they were sent. If the queue had space
+ * when they were sent, they count towards a larger limit of their own.
  */
 import { YarrowError } from "@yarrow/protocol";
 import { performance } from "../../base/performance.ts";
 import type { QueryChild, QueryReply } from "./query-child.ts";
-import { QUERIES_WAITING_MAX, QUERY_PROCESSES_MAX, QUERY_PROCESS_AFTER_MS } from "./query-limits.ts";
+import {
+  QUERIES_DELAYED_MAX,
+  QUERIES_WAITING_MAX,
+  QUERY_PROCESSES_MAX,
+  QUERY_PROCESS_AFTER_MS,
+} from "./query-limits.ts";
 import { dispatchQueries, joinPool, leavePool } from "./query-pool.ts";
 import type { PoolUser } from "./query-pool.ts";
 import type { QueryJob } from "./run-query.ts";
@@ -17,6 +25,7 @@ import type { QueryJob } from "./run-query.ts";
 interface Waiting {
   readonly job: QueryJob;
   readonly user: string | undefined;
+  readonly isDelayed: boolean;
   readonly queuedMs: number;
   readonly signal: AbortSignal;
   readonly onAbort: () => void;
@@ -31,24 +40,29 @@ export class QueryQueue {
   readonly #running = new Map<Waiting, QueryChild>();
   #closedBy: Error | undefined;
 
+  get hasSpace(): boolean {
+    return [...this.#lanes.values()].reduce((sum, { length }) => sum + length, 0) < QUERIES_WAITING_MAX;
+  }
+
   /**
    * Aborting the signal rejects with its reason and kills the query if it is running. Errors: YARROW_QUERY_BUSY, and
    * those of `QueryChild.run`.
    */
-  run(job: QueryJob, signal: AbortSignal, user?: string): Promise<QueryReply> {
+  run(job: QueryJob, signal: AbortSignal, user?: string, isDelayed = false): Promise<QueryReply> {
     if (this.#closedBy !== undefined) return Promise.reject(this.#closedBy);
     if (signal.aborted) return Promise.reject(signal.reason);
     return new Promise((resolve, reject) => {
       const onAbort = (): void => this.#cancel(waiting, signal.reason);
-      const waiting: Waiting = { job, user, queuedMs: performance.now(), signal, onAbort, resolve, reject };
+      const waiting: Waiting = { job, user, isDelayed, queuedMs: performance.now(), signal, onAbort, resolve, reject };
       signal.addEventListener("abort", onAbort, { once: true });
       const own = [...(this.#lanes.get(user) ?? []), waiting];
       this.#lanes.set(user, own);
       joinPool(this.#poolUser);
       dispatchQueries();
-      const lanes = [...this.#lanes.values()];
-      if (lanes.flat().length <= QUERIES_WAITING_MAX) return;
-      const longest = lanes.reduce((found, lane) => (lane.length > found.length ? lane : found), own);
+      const alike = (lane: readonly Waiting[]): Waiting[] => lane.filter((each) => each.isDelayed === isDelayed);
+      const lanes = [...this.#lanes.values()].map(alike);
+      if (lanes.flat().length <= (isDelayed ? QUERIES_DELAYED_MAX : QUERIES_WAITING_MAX)) return;
+      const longest = lanes.reduce((found, lane) => (lane.length > found.length ? lane : found), alike(own));
       this.#cancel(longest.at(-1)!, busy());
     });
   }

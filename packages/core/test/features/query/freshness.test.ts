@@ -1,5 +1,6 @@
 /** Queries right after a write, with a projection that keeps up and with one that lags. */
 import { expect, it, onTestFinished, vi } from "vitest";
+import { QUERIES_WAITING_MAX } from "../../../src/features/query/query-limits.ts";
 import { schedulerOf } from "../../delays.ts";
 import { settle, startPeer } from "../../peers.ts";
 
@@ -15,6 +16,17 @@ it("[QRY30] SQL and search see each write and deletion that the peer has acknowl
   }
   await peer.delete("sale/1");
   expect(await peer.search("coffee", PATIENT)).toMatchObject({ total: 2 });
+});
+
+it("[QRY30] queries that pile up while the projection lags are all answered", async () => {
+  const peer = await startPeer();
+  await peer.query(COUNT, [], PATIENT);
+  const release = schedulerOf(peer).hold("projection");
+  await sell(peer, "sale");
+  const numbers = Array.from({ length: 2 * QUERIES_WAITING_MAX }, (_, index) => index);
+  const asked = numbers.map((number) => peer.query("SELECT count(*), ? FROM documents", [number], PATIENT));
+  release();
+  expect((await Promise.all(asked)).map(({ rows }) => rows)).toEqual(numbers.map((number) => [[1, number]]));
 });
 
 it("[QRY3] the projection follows a write that no query waits for", async () => {

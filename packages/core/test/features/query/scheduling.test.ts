@@ -11,7 +11,9 @@ import { PROJECTION_FILE } from "../../../src/features/query/projection-schema.t
 import { ProjectionTable } from "../../../src/features/query/projection-table.ts";
 import { Queries } from "../../../src/features/query/queries.ts";
 import {
+  QUERIES_DELAYED_MAX,
   QUERIES_WAITING_MAX,
+  QUERY_PROCESSES_MAX,
   QUERY_TIMEOUT_MAX_MS,
   QUERY_TIMEOUT_MS,
 } from "../../../src/features/query/query-limits.ts";
@@ -22,7 +24,7 @@ import { startPeer, temporaryFolder, until } from "../../peers.ts";
 
 const ENDLESS = "WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n";
 
-it("[TEN6] a user who floods the queue delays and displaces only their own queries", async () => {
+function startQueue() {
   const folder = temporaryFolder();
   new ProjectionTable(folder).close();
   const queue = new QueryQueue();
@@ -35,7 +37,12 @@ it("[TEN6] a user who floods the queue delays and displaces only their own queri
     bytesMax: 100,
     timeoutMs: 60_000,
   };
-  const run = (sql, user) => queue.run({ ...job, sql }, new AbortController().signal, user);
+  const run = (sql, user, isDelayed?) => queue.run({ ...job, sql }, new AbortController().signal, user, isDelayed);
+  return { queue, run };
+}
+
+it("[TEN6] a user who floods the queue delays and displaces only their own queries", async () => {
+  const { run } = startQueue();
   const refused = [];
   for (let index = 0; index < 1 + QUERIES_WAITING_MAX; index++)
     run(ENDLESS, "ann").catch(({ code }) => refused.push(code));
@@ -48,6 +55,18 @@ it("[TEN6] a user who floods the queue delays and displaces only their own queri
   );
   expect(finished).toEqual(["bob", "bob", "eve", undefined, "bob"]);
   expect(refused).toEqual(Array(4).fill("YARROW_QUERY_BUSY"));
+});
+
+it("[QRY10] queries that have waited for the projection have a limit of their own", async () => {
+  const { queue, run } = startQueue();
+  const send = (length, isDelayed) =>
+    Array.from({ length }, () => run(ENDLESS, undefined, isDelayed).catch(({ code }) => code));
+  const delayed = send(QUERY_PROCESSES_MAX + QUERIES_DELAYED_MAX + 3, true);
+  expect(queue.hasSpace).toBe(false);
+  const others = send(QUERIES_WAITING_MAX + 2, false);
+  queue.close(new Error("closed"));
+  const refused = async (sent) => (await Promise.all(sent)).filter((code) => code === "YARROW_QUERY_BUSY").length;
+  expect({ delayed: await refused(delayed), others: await refused(others) }).toEqual({ delayed: 3, others: 2 });
 });
 
 it("[QRY9] a query behind an endless one of its lane gets a second process", LONG, async () => {
