@@ -104,7 +104,6 @@ export class Sender {
     const queue = this.#queue;
     const { blob, etag } = (await queue.contentOf(entry)) ?? {};
     if (etag) return queue.finish(entry);
-    queue.checkReplaced(entry);
     let wasCostly = false;
     const { sent } = entry;
     const result = await this.#uploader.upload({

@@ -1,4 +1,6 @@
 /** Sends one file to the first peer that can take it. A file has an id, so repeating an upload is safe. */
+import { fromBase64 } from "lib0/buffer";
+import * as Y from "yjs";
 import { clientError } from "../base/store.ts";
 import { notFromPeer } from "../net/requester.ts";
 import type { Answer, RequestError, Requester } from "../net/requester.ts";
@@ -70,8 +72,8 @@ export class Uploader {
    */
   async #uploadTo(attempt: Attempt): Promise<UploadResult> {
     const { requester, file, blob, isFresh } = attempt;
-    const { id, name, filename, writers, isCertain, replaced, isResent } = file;
-    if (replaced?.length && (await locate(requester, name, replaced)).pending !== false) return waiting(NOT_DELETED);
+    const { id, name, filename, writers, isCertain, isResent } = file;
+    if (await awaitsDeletion(requester, file)) return waiting(NOT_DELETED);
     const isKnown = writers.length > 0;
     const { to, pending, incarnation = Infinity } = await locate(requester, name, writers);
     if (to && isKnown) return { state: "renamed", to };
@@ -149,6 +151,23 @@ async function locate(
   clients: readonly number[],
 ): Promise<{ to?: string | null; pending?: boolean; incarnation?: number }> {
   return requester.json(await requester.send(pathOf("rename", name), { query: clients.length ? { clients } : {} }));
+}
+
+/** A replaced record that has never reached a peer does not end there, so the arrival of the file's own also counts. */
+async function awaitsDeletion(requester: Requester, { name, writers, replaced }: UnsentFile): Promise<boolean> {
+  const hasEnded = async (clients: readonly number[]): Promise<boolean> =>
+    (await locate(requester, name, clients)).pending === false;
+  if (!replaced?.length || (await hasEnded(replaced))) return false;
+  const own = writers.filter((writer) => !replaced.includes(writer));
+  if (!own.length) return true;
+  const { update } = await requester
+    .send(pathOf("documents", name), { query: { update: true }, cache: "no-store" })
+    .then(
+      (answer) => requester.json<{ update?: string }>(answer),
+      (error: RequestError) => (error.reply && error.status === 404 ? { update: undefined } : Promise.reject(error)),
+    );
+  const clocks = update ? Y.parseUpdateMeta(fromBase64(update)).to : undefined;
+  return !own.some((writer) => clocks?.has(writer)) && !(await hasEnded(own));
 }
 
 async function confirm(requester: Requester, { name, id, bytes, filename }: UnsentFile): Promise<UploadResult> {

@@ -169,14 +169,6 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
     return unbound.length > 0;
   }
 
-  /** If a replaced record has never reached a peer, only the collection can tell that its deletion is done. */
-  checkReplaced(entry: Entry): void {
-    const { name, writers, replaced } = entry.file;
-    const shown = replaced?.length ? recordWriters(this.#client, name) : undefined;
-    if (shown?.own?.some((writer) => writers.includes(writer)) && !shown.replaced.length)
-      this.update(entry, { replaced: [] });
-  }
-
   progressed(entry: Entry, bytes: number): void {
     if (bytes > entry.sent) Object.assign(entry, { error: undefined, isRefused: false });
     entry.sent = bytes;

@@ -50,6 +50,31 @@ it("[ATT91] a file waits for the record that replaces one which was deleted offl
   expect(await idsOf(peer, "pumps/1")).toEqual([id]);
 });
 
+it.each(["lives", "is deleted"])(
+  "[ATT91] the file of a record that was created twice offline needs no open collection, if the record %s",
+  async (fate) => {
+    const [peer, offline] = [await startPeer({ authorize }), crypto.randomUUID()];
+    await put(peer, "pumps/1", { old: true });
+    await peer.delete("pumps/1");
+    const { client, pumps, wire } = await goOffline(peer, { offline });
+    await pumps.patch("pumps/1", { attempt: 1 });
+    await pumps.delete("pumps/1");
+    await pumps.patch("pumps/1", { attempt: 2 });
+    const id = addFile(client, "pumps/1", photo);
+    await tried(client);
+    await until(() => uploads(client).state.pending[0].stored);
+    client.close();
+    wire.mode = "up";
+    const saving = await loadPumps([wire], { offline });
+    await saving.pumps.saved();
+    saving.client.close();
+    if (fate === "is deleted") await peer.delete("pumps/1");
+
+    await uploads(startClient({ peers: [wire.url], token: "ann", offline })).saved();
+    expect(await idsOf(peer, "pumps/1")).toEqual([id]);
+  },
+);
+
 it("[ATT91] a file waits at a peer that still has an earlier record of the name", async () => {
   const [peers, offline] = [await split(2, { authorize }), crypto.randomUUID()];
   const names = ["pumps/by-office", "pumps/by-device"];
