@@ -112,7 +112,7 @@ test("the results of writeRecords have a token, unless an entry is typed as a de
 
 test("records and the URL of a listening peer are typed, and variables still hold any peer", async () => {
   const code = `import { createPeer } from "@yarrow/core";
-    import type { JsonRecord, Peer, RecordDeletion } from "@yarrow/core";
+    import type { JsonRecord, Peer, RecordDeletion, RecordPatch } from "@yarrow/core";
     interface Order { total: number; status: "open" | "paid"; buyer?: { name: string; town: string }; tags: string[] }
     let office = await createPeer({ data: "a", listen: "127.0.0.1:0" });
     const url: string = office.url;
@@ -124,20 +124,40 @@ test("records and the URL of a listening peer are typed, and variables still hol
     office = shop;
     const wrapper: typeof createPeer = (options) => createPeer(options);
     const total: number | undefined = (await shop.record<Order>("a"))?.value.total;
-    await shop.writeRecords<Order>([
+    await shop.writeRecords<RecordPatch<Order> | RecordDeletion>([
       { name: "a", value: { status: "paid", buyer: { town: null }, tags: ["x"] }, exists: true },
       { name: "b", delete: true },
     ]);
     const patches = ["a"].map((name) => ({ name, value: { total: 1 }, exists: true }));
     (await shop.writeRecords(patches))[0].token;
     // @ts-expect-error
-    await shop.writeRecords<Order>([{ name: "a", value: { total: "1" } }]);
+    await shop.writeRecords<RecordPatch<Order>>([{ name: "a", value: { total: "1" } }]);
     // @ts-expect-error
-    await shop.writeRecords<Order>([{ name: "a", value: { totl: 1 } }]);
+    await shop.writeRecords<RecordPatch<Order>>([{ name: "a", value: { totl: 1 } }]);
     await shop.writeRecords<JsonRecord | RecordDeletion>([{ name: "a", value: { n: 1 } }, { name: "b", delete: true }]);
-    (await shop.writeRecords<JsonRecord<Order>>([{ name: "a", value: { total: 1 } }]))[0].token;
+    (await shop.writeRecords<JsonRecord<Partial<Order>>>([{ name: "a", value: { total: 1 } }]))[0].token;
     const generic = <T extends JsonRecord>(rows: T[]) => shop.writeRecords(rows);`;
   expect(await typeCheck([{ where: "types", language: "ts", code }], true)).toEqual([]);
+});
+
+test("calls, wrappers and mocks of writeRecords that were written for 0.6.0 compile", async () => {
+  const code = `import type { DeletedRecord, JsonRecord, Peer, RecordDeletion, WrittenRecord } from "@yarrow/core";
+    type Write = Peer["writeRecords"];
+    type Entry = JsonRecord<object> | RecordDeletion;
+    type Results<E> = Promise<readonly (E extends JsonRecord<object> ? WrittenRecord : DeletedRecord)[]>;
+    const records = async <E extends JsonRecord>(rows: E[]) => (await peer.writeRecords<E>(rows))[0].token;
+    const entries = <E extends Entry>(rows: readonly E[]): Results<E> => peer.writeRecords<E>(rows);
+    const values = <T extends object>(value: T) => peer.writeRecords<JsonRecord<T>>([{ name: "a", value }]);
+    await peer.writeRecords([{ name: "a", value: {}, line: 1 }]);
+    await peer.writeRecords<JsonRecord & { line: number }>([{ name: "a", value: {}, line: 1 }]);
+    const wrappers: Write[] = [entries, (rows, options) => peer.writeRecords(rows, options)];
+    const forward = (...all: Parameters<Write>): ReturnType<Write> => peer.writeRecords(...all);
+    const mocked: Awaited<ReturnType<Write>> = [{ name: "a", changed: true }];
+    // @ts-expect-error
+    await peer.writeRecords<JsonRecord<{ total: number }>>([{ name: "a", value: { total: "1" } }]);
+    // @ts-expect-error
+    (await peer.writeRecords([{ name: "a", value: {} }]))[0].tokn;`;
+  expect(await typeCheck([{ where: "0.6.0", language: "ts", code }], true)).toEqual([]);
 });
 
 const programs = examples.filter(({ code }) => code.startsWith("const peer = await createPeer({ data:"));

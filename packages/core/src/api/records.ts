@@ -57,7 +57,7 @@ type FieldPatch<Value> = Value extends readonly unknown[]
     ? MergePatch<Value>
     : Value;
 
-/** A JSON merge patch for a record of the type `Value`. */
+/** A JSON merge patch for a record of the type `Value`. `writeRecords<RecordPatch<Order>>` checks the values. */
 export interface RecordPatch<Value = object> extends JsonRecord<object & MergePatch<Value>> {
   /** If true, the patch fails instead of creating a record that this peer does not have. False is refused. */
   readonly exists?: boolean | undefined;
@@ -83,19 +83,10 @@ export interface FailedRecord {
   readonly reason?: string | undefined;
 }
 
-/** Only an entry that is typed as a deletion may lack a `token`. One of the type `any` or `unknown` counts as a record. */
-type ResultOf<Entry> = Entry extends { readonly value: unknown }
-  ? WrittenRecord
-  : unknown extends Entry
-    ? WrittenRecord
-    : DeletedRecord;
-
-/** The type argument of `writeRecords` describes the values, or else whole entries, whose values are not checked. */
-type ValueOf<Type> = unknown extends Type
-  ? object
-  : Type extends JsonRecord<object> | RecordDeletion
-    ? object
-    : NoInfer<Type>;
+/** Only an entry that is typed as a deletion may lack a `token`. The second half decides for generic values and `any`. */
+type ResultOf<Entry> = (Entry extends JsonRecord<object> ? WrittenRecord : DeletedRecord) &
+  (unknown extends Entry ? Entry : unknown) &
+  (Entry extends { readonly value: unknown } ? WrittenRecord : unknown);
 
 export interface RecordMethods {
   /** Reads one record, or resolves to undefined if it does not exist. Errors: YARROW_DOCUMENT_QUARANTINED. */
@@ -110,11 +101,14 @@ export interface RecordMethods {
    * succeeds or fails by itself, and the results are in the same order. Errors: a `RecordsFailedError` with all results
    * if any has failed; YARROW_FOLLOWER.
    */
-  writeRecords<
-    Type = unknown,
-    Entry = Type extends JsonRecord<object> ? Type : unknown extends Type ? Type : RecordDeletion,
-  >(
-    records: readonly (RecordPatch<ValueOf<Type>> | (Entry & RecordDeletion))[],
+  writeRecords<Entry extends JsonRecord<object> | RecordDeletion = JsonRecord<object>>(
+    records: readonly Entry[],
     options?: Omit<WriteOptions, "expects">,
-  ): Promise<readonly (WrittenRecord | ResultOf<Entry>)[]>;
+  ): Promise<readonly ResultOf<Entry>[]>;
+  /** No call uses this signature. It lets wrappers and mocks type their results with or without deletions. */
+  writeRecords<Entry extends JsonRecord<object> | RecordDeletion = JsonRecord<object>>(
+    records: readonly Entry[],
+    options?: Omit<WriteOptions, "expects">,
+    // oxlint-disable-next-line typescript/no-explicit-any
+  ): Promise<readonly any[]>;
 }
