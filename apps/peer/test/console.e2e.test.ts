@@ -402,6 +402,7 @@ describe("records", () => {
     for (const [search, expected] of [
       ["Receipt 1042", ["n142", "n101"]],
       ["öZL", ["n107"]],
+      ["receipt: 1043", ["n143"]],
       ["59.50", ["n219"]],
       ["phone = 5510427", ["n101"]],
       ["[*'", "No document matches"],
@@ -414,6 +415,16 @@ describe("records", () => {
       await page.keyboard.press("Enter");
       await (Array.isArray(expected) ? expectNames(page, expected) : expectText(page, "#results-message", expected));
     }
+  });
+
+  test("[CON10] say what a slow sort is waiting for", async () => {
+    const page = await open(`${shop.admin}/console/#view=documents&folder=orders/`);
+    const released = Promise.withResolvers();
+    await page.route(/sort=total/, (route) => released.promise.then(() => route.continue()));
+    await page.click("#results thead >> text=total");
+    await expectText(page, "#results-note", "Waiting for the peer's index");
+    released.resolve();
+    await expectText(page, "#results-note", "1–50");
   });
 
   test("[CON7, CON11] with --write and the keyboard, an edit patches the changed fields and keeps their types", async () => {
@@ -544,6 +555,7 @@ describe("records", () => {
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(360);
     await page.click("dialog .primary");
     await soon(() => page.innerText("#reader-conflicts")).toBe("");
+    await soon(() => page.evaluate(() => document.activeElement.id)).toBe("reader");
     expect([await stored(name), await api("GET", `conflicts/${name}`)]).toEqual([{ price }, { conflicts: [] }]);
   });
 });

@@ -41,7 +41,12 @@ export class ConflictList {
     parent.addEventListener("click", ({ target }) => {
       const { index, action } = (target as Element).closest("button")?.dataset ?? {};
       const conflict = this.#conflicts[Number(index)];
-      if (conflict !== undefined) void (action === "restore" ? restore(conflict) : dismiss(conflict));
+      if (conflict === undefined) return;
+      const isLast = conflict === this.#conflicts.at(-1);
+      void (action === "restore" ? restore(conflict) : dismiss(conflict)).then((isResolved) => {
+        // Any other card passes its buttons, and the keyboard focus, on to the next one.
+        if (isResolved && isLast) parent.closest<HTMLElement>("[tabindex]")?.focus({ preventScroll: true });
+      });
     });
   }
 

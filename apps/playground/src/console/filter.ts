@@ -42,9 +42,9 @@ export function parseFilter(text: string): Where {
   return Object.fromEntries(where);
 }
 
-/** The words of a search. Quotes keep a phrase together. */
+/** The words of a search. Quotes keep a phrase together. The table shows `town: Ulm`, but no value has that colon. */
 export function wordsOf(text: string): string[] {
-  return (text.match(/"[^"]+"|\S+/g) ?? []).map(unquote);
+  return (text.match(/"[^"]+"|\S+/g) ?? []).map((word) => unquote(word.replace(/(?<=.):$/, "")));
 }
 
 /** The keys of a dotted path, in which `\.` is a dot within a key. */
