@@ -106,6 +106,7 @@ export interface RecordMethods {
     options?: Omit<WriteOptions, "expects">,
   ): Promise<readonly ResultOf<Entry>[]>;
   /** No call uses this signature. It lets wrappers and mocks type their results with or without deletions. */
+  // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- a wrapper infers its parameters only if both match
   writeRecords<Entry extends JsonRecord<object> | RecordDeletion = JsonRecord<object>>(
     records: readonly Entry[],
     options?: Omit<WriteOptions, "expects">,
