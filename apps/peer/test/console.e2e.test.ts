@@ -417,16 +417,6 @@ describe("records", () => {
     }
   });
 
-  test("[CON10] say what a slow sort is waiting for", async () => {
-    const page = await open(`${shop.admin}/console/#view=documents&folder=orders/`);
-    const released = Promise.withResolvers();
-    await page.route(/sort=total/, (route) => released.promise.then(() => route.continue()));
-    await page.click("#results thead >> text=total");
-    await expectText(page, "#results-note", "Waiting for the peer's index");
-    released.resolve();
-    await expectText(page, "#results-note", "1–50");
-  });
-
   test("[CON7, CON11] with --write and the keyboard, an edit patches the changed fields and keeps their types", async () => {
     const value = { price: 4, code: "007", note: "a\r\nb", none: null, size: { depth: 2, width: 3 } };
     await collide("items/desk", value);

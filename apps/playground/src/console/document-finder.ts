@@ -3,7 +3,7 @@ import { byId, element } from "../element.ts";
 import { LatestTask } from "./api.ts";
 import { isFilter, pathOf } from "./filter.ts";
 import { count, formatNumber } from "./format.ts";
-import { needsIndex, readPage } from "./listing.ts";
+import { readPage } from "./listing.ts";
 import type { Page } from "./listing.ts";
 import { columnsOf, drawTable } from "./listing-table.ts";
 import { changedHref, readListing } from "./location.ts";
@@ -14,9 +14,6 @@ const TYPING_DEBOUNCE_MS = 250;
 /** A page is read again after this multiple of the time that it took, so that a slow search cannot keep the peer busy. */
 const PAUSE_FACTOR = 30;
 const PAUSE_MAX_MS = 60_000;
-/** A longer wait for the query index is explained. */
-const SLOW_MS = 1_500;
-const SLOW_NOTE = "Waiting for the peer's index. The first search, filter or sort builds it, which can take a minute.";
 const PAGES_REMEMBERED_MAX = 1_000;
 const FIRST_PAGE = { after: "", skipped: "" };
 
@@ -31,7 +28,6 @@ export class DocumentFinder {
   #listing: string | undefined;
   #page: Page | undefined;
   #dueMs = 0;
-  #slowTimer: ReturnType<typeof setTimeout> | undefined;
 
   constructor() {
     byId("search").addEventListener("input", ({ target }) => {
@@ -77,8 +73,6 @@ export class DocumentFinder {
     this.#deleted.checked = listing.deleted !== "";
     byId("results").ariaBusy = "true";
     render(byId("results-note"), listing.search === "" ? "Loading…" : "Searching…");
-    clearTimeout(this.#slowTimer);
-    if (needsIndex(listing)) this.#slowTimer = setTimeout(() => render(byId("results-note"), SLOW_NOTE), SLOW_MS);
     this.reload(delayMs);
   }
 
@@ -109,7 +103,6 @@ export class DocumentFinder {
   #draw(result: Page | string): void {
     const listing = readListing();
     const page = (this.#page = typeof result === "string" ? undefined : result);
-    clearTimeout(this.#slowTimer);
     byId("results").ariaBusy = "false";
     byId("results-table").dataset["kind"] = page?.kind ?? "";
     render(byId("results-table"), ...(page === undefined ? [] : drawTable(page)));

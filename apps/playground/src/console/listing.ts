@@ -37,11 +37,6 @@ const WORDS_MAX = 10;
 /** A search lists a larger record without its fields, because the result of a query is limited. */
 const FOUND_CHARACTERS_MAX = 500_000;
 
-export function needsIndex({ search, mode, deleted, sort }: Listing): boolean {
-  if (deleted !== "" || (mode === "names" && search !== "")) return false;
-  return search.trim() !== "" || sort !== "";
-}
-
 export async function readPage(listing: Listing, signal: AbortSignal): Promise<Page> {
   const { folder, search, mode, deleted, sort, after } = listing;
   if (deleted !== "" || (mode === "names" && search !== "")) return listNames(listing, folder + search, signal);
