@@ -18,7 +18,8 @@ export const search: DefaultTheme.LocalSearchOptions = {
           : term.toLowerCase().replace(/(?<=\w\w[^s])s$/, ""),
     },
     searchOptions: {
-      fuzzy: (term) => (term.length > 5 ? 0.2 : false),
+      // One typing error. With two, "electron" would find "selection", and "undelete" would find "delete".
+      fuzzy: (term) => (term.length > 5 ? 1 : false),
       boostDocument: (id) =>
         /\/(?:apps\/|ARCHITECTURE|BENCHMARKS|CHANGELOG|CONTRIBUTING|PROTOCOL|UPGRADING)/.test(id) ? 0.4 : 1,
     },
