@@ -76,3 +76,20 @@ it("[RULE10] the request for the whole state does not acknowledge an edit that w
   await until(() => note.state.error !== undefined);
   expect(note.acknowledgements.settled).toBe(0);
 });
+
+it("[RULE17] a refused document that is corrected while offline leaves a conflict for what it has hidden", async () => {
+  const { peer, note, data } = await start();
+  await peer.writeRecords([{ name: "note", value: { line: { count: 1 } } }]);
+  await until(() => data.has("line"));
+  data.set("total", -1);
+  await expect(note.saved()).rejects.toMatchObject(REFUSAL);
+  data.delete("line");
+  await peer.writeRecords([{ name: "note", value: { line: { note: "bob" }, seen: true } }]);
+  await until(() => data.has("seen"));
+  note.provider.disconnect();
+  data.set("total", 1);
+  note.provider.connect();
+  await note.saved();
+  expect(await stored(peer)).toEqual({ total: 1, seen: true });
+  expect(await peer.conflicts()).toMatchObject([{ path: ["line", "note"], value: "bob" }]);
+});

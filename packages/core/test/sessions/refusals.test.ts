@@ -2,7 +2,7 @@
 import { HocuspocusProvider as Provider4 } from "@hocuspocus/provider";
 import { HocuspocusProvider as Provider2 } from "hocuspocus-provider-2";
 import { HocuspocusProvider as Provider3 } from "hocuspocus-provider-3";
-import { expect, it, onTestFinished, vi } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
 import { sweep } from "../../../../scripts/test/rounds.ts";
 import { settle, startPeer, until } from "../peers.ts";
@@ -111,4 +111,108 @@ it.each([
   const listed = (await other.conflicts()).map((conflict) => JSON.stringify(conflict));
   expect(listed).toEqual(Array(count).fill(expect.stringContaining("bob")));
   expect(listed.join()).not.toContain('"seen"');
+});
+
+describe("a refused tab that has removed an object", () => {
+  const ORDER = { total: 1, line: { count: 1 }, unchanged: { count: 1 } };
+  const addNote = (peer) => peer.writeRecords([{ name: "order", value: { line: { note: "bob" }, seen: "bob" } }]);
+  const paths = async (peer) => (await peer.conflicts()).map(({ path }) => path.join("/")).sort();
+
+  async function start(rule = validate.order) {
+    const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
+    onTestFinished(() => warn.mockRestore());
+    const peer = await startPeer({ validate: { order: rule } });
+    await peer.writeRecords([{ name: "order", value: ORDER }]);
+    const tab = await connectSynced(peer.url, "order");
+    const refusals = (count) => until(() => warn.mock.calls.length >= count);
+    return { peer, ...tab, data: tab.doc.getMap("data"), refusals };
+  }
+
+  it.each(["before", "after"])(
+    "[RULE17] leaves a conflict for an addition to it, if it is corrected %s it reconnects",
+    async (when) => {
+      const { peer, doc, provider, data, refusals } = await start();
+      data.set("total", -1);
+      await refusals(1);
+      for (const key of ["line", "unchanged"]) data.delete(key);
+      await addNote(peer);
+      await until(() => data.has("seen"));
+      provider.destroy();
+      if (when === "before") data.set("total", 2);
+      await connectSynced(peer.url, "order", undefined, doc);
+      if (when === "after") await refusals(2).then(() => data.set("total", 2));
+      await expect.poll(() => stored(peer)).toEqual({ total: 2, seen: "bob" });
+      expect(await paths(peer)).toEqual(["line/note"]);
+      await peer.restoreConflict("order", (await peer.conflicts())[0].id);
+      expect((await stored(peer)).line).toEqual({ count: 1, note: "bob" });
+    },
+  );
+
+  it("[RULE17] is recognized by a refused edit that only deletes", async () => {
+    let isOpen = false;
+    const { peer, doc, provider, data, refusals } = await start(({ after }) =>
+      isOpen || after.data.line ? undefined : REASON,
+    );
+    data.delete("line");
+    await refusals(1);
+    await addNote(peer);
+    await until(() => data.has("seen"));
+    provider.destroy();
+    isOpen = true;
+    await connectSynced(peer.url, "order", undefined, doc);
+    await expect.poll(() => stored(peer)).not.toHaveProperty("line");
+    expect(await paths(peer)).toEqual(["line/note"]);
+  });
+
+  it("[RULE17] leaves a conflict at another peer that refuses it too", async () => {
+    const { peer, doc, provider, data, refusals } = await start();
+    const other = await startPeer({ validate, peers: [peer.url] });
+    data.set("total", -1);
+    await refusals(1);
+    data.delete("line");
+    await addNote(peer);
+    await until(() => data.has("seen"));
+    provider.destroy();
+    await settle(peer, other);
+    await connectSynced(other.url, "order", undefined, doc);
+    await refusals(2);
+    data.set("total", 2);
+    await expect.poll(() => stored(peer)).not.toHaveProperty("line");
+    await settle(peer, other);
+    expect(await paths(peer)).toEqual(["line/count", "line/note"]);
+  });
+
+  it("[RULE16] leaves a conflict for an addition that was on its way to it", async () => {
+    const { peer, doc, provider, data, refusals } = await start();
+    provider.ws.pause();
+    await addNote(peer);
+    doc.transact(() => [data.delete("line"), data.set("total", -1)]);
+    provider.ws.resume();
+    await refusals(1);
+    await until(() => data.has("seen"));
+    data.set("total", 2);
+    await expect.poll(() => stored(peer)).not.toHaveProperty("line");
+    expect(await paths(peer)).toEqual(["line/note"]);
+  });
+
+  it("[RULE17] does not make a conflict of a valid removal, by itself later or by another tab", async () => {
+    const { peer, doc, provider, data, refusals } = await start();
+    data.set("total", -1);
+    await refusals(1);
+    await addNote(peer);
+    const second = await connectSynced(peer.url, "order");
+    second.provider.destroy();
+    second.doc.getMap("data").delete("line");
+    await connectSynced(peer.url, "order", undefined, second.doc);
+    await until(() => !data.has("line"));
+    data.set("total", 2);
+    await peer.writeRecords([{ name: "order", value: { unchanged: { note: "bob" } } }]);
+    await expect.poll(() => stored(peer)).toHaveProperty("total", 2);
+    await until(() => data.get("unchanged").has("note"));
+    provider.destroy();
+    data.delete("unchanged");
+    await connectSynced(peer.url, "order", undefined, doc);
+    await expect.poll(() => stored(peer)).toEqual({ total: 2, seen: "bob" });
+    expect(await paths(peer)).toEqual([]);
+  });
 });

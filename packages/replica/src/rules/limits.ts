@@ -26,3 +26,9 @@ export const WASTED_PER_SECOND_MS = 50;
 
 /** Users for whom that time is tracked. */
 export const WASTING_USERS_MAX = 10_000;
+
+/** Refused edits per document by which a tab is recognized when it reconnects. The oldest go first. */
+export const REFUSED_EDITS_MAX = 256;
+
+/** Entries of the state vectors that are kept with those edits, in all documents, at about 40 bytes each. */
+export const REFUSED_CLOCKS_MAX = 250_000;

@@ -14,6 +14,8 @@ import type { ScannedUpdate } from "../document/scan-update.ts";
 import type { SharedType } from "../document/type-name.ts";
 
 export type Clocks = ReadonlyMap<number, number>;
+/** What a transaction that has ended has deleted. */
+export type Deleted = Y.Transaction["deleteSet"]["clients"];
 
 /**
  * The stored content that a running transaction has deleted, and that its user may never have seen: values that lost
@@ -33,6 +35,17 @@ export function mergedDeletions({ doc, deleteSet, beforeState }: Y.Transaction, 
     }
   }
   return merged;
+}
+
+/** The `stored` clocks, up to the first content that an update has `deleted` without naming it, and so had not seen. */
+export function clocksSeenBy(update: ScannedUpdate, stored: Clocks, deleted: Deleted | undefined): Clocks {
+  const [seen, named] = [new Map(stored), contributionOf(update).deletes];
+  for (const [client, items] of deleted ?? []) {
+    const ranges = Ranges.from(items.flatMap(({ clock, len }) => [clock, clock + len]));
+    const [unseen = Infinity] = ranges.minus(named.get(client) ?? Ranges.empty());
+    if (unseen < (seen.get(client) ?? 0)) seen.set(client, unseen);
+  }
+  return seen;
 }
 
 /** The update without the structs below `stored` and without the `merged` deletions, and one with all its deletions. */

@@ -17,7 +17,7 @@ import type { Store } from "../store.ts";
 import type { Proposed, Roots } from "./json-view.ts";
 import { CHECKED_BYTES_MAX, CHECK_LOAD_FACTOR, CHECK_MS, CHECK_PER_MIB_MS } from "./limits.ts";
 import { mergedDeletions } from "./merged-deletions.ts";
-import type { Clocks } from "./merged-deletions.ts";
+import type { Clocks, Deleted } from "./merged-deletions.ts";
 import { ViewCache, emptyView } from "./view-cache.ts";
 import type { Loaded } from "./view-cache.ts";
 import { WasteLimiter } from "./waste-limiter.ts";
@@ -49,7 +49,7 @@ export interface CheckedWrite {
   readonly isNew?: boolean;
   readonly isTrial?: boolean | undefined;
   readonly subscriber?: SubscriberId;
-  /** For a session's whole state: the document's clocks when its edits stopped being stored. */
+  /** For a session's whole state: the clocks that it had seen when its edits stopped being stored. */
   readonly seen?: Clocks | undefined;
 }
 
@@ -59,6 +59,8 @@ export interface Verdict {
   readonly onStaged?: () => void;
   /** With `seen`: see `merged-deletions.ts`. */
   readonly merged?: DeleteSet | undefined;
+  /** If a rule has refused the update: what it would have deleted. */
+  readonly deleted?: Deleted | undefined;
 }
 
 export interface WriteCheckerParts {
@@ -192,12 +194,16 @@ export class WriteChecker {
     const before = exists ? view.roots : undefined;
     const keep = (): void => this.#views.keep(staged, loaded);
     let merged: DeleteSet | undefined;
+    let deleted: Deleted | undefined;
     if (update === undefined) keep();
     else {
       let proposed = "changed" as Proposed;
       const { spentMs } = check;
       const refusal = this.#run(check, loaded, [update], () => {
-        proposed = view.propose(update, seen && ((transaction) => (merged = mergedDeletions(transaction, seen))));
+        proposed = view.propose(update, (transaction) => {
+          deleted = transaction.deleteSet.clients;
+          merged = seen && mergedDeletions(transaction, seen);
+        });
       });
       check.updateMs = check.spentMs - spentMs;
       if (refusal !== undefined) return { refusal };
@@ -206,7 +212,7 @@ export class WriteChecker {
       if (proposed === "same" && exists) return { onStaged: keep };
     }
     const reason = this.#parts.rules!.judge({ name, by, before, after: update && view.roots });
-    if (reason !== undefined) return { refusal: refused(reason) };
+    if (reason !== undefined) return { refusal: refused(reason), deleted };
     return update === undefined ? UNCHECKED : { onStaged: keep, merged };
   }
 

@@ -40,8 +40,9 @@ import type { Attach, Detach, Edit, SubscriberId } from "../event.ts";
 import { HeldEdits } from "./held-edits.ts";
 import type { Confirmations } from "../copies/confirmations.ts";
 import type { DeleteSet } from "../document/delete-set.ts";
-import { splitMerged } from "../rules/merged-deletions.ts";
-import type { Clocks } from "../rules/merged-deletions.ts";
+import { clocksSeenBy, splitMerged } from "../rules/merged-deletions.ts";
+import type { Clocks, Deleted } from "../rules/merged-deletions.ts";
+import { RefusedEdits } from "../rules/refused-edits.ts";
 import { INCOMPLETE } from "../rules/write-checker.ts";
 import type { Refusal, WriteChecker } from "../rules/write-checker.ts";
 
@@ -59,8 +60,10 @@ interface Subscriber {
   edits: number;
   /** How many of its edits in this batch are refused. */
   refused: number;
-  /** The document's clocks at the first refusal since its last accepted edit. */
+  /** The clocks that it had seen at the first refusal since its last accepted edit. */
   refusedAt: Clocks | undefined;
+  /** Whether a rule has accepted one of its edits. */
+  hasPassed: boolean;
 }
 
 /** A subscriber's attach request. */
@@ -105,6 +108,7 @@ export class Subscribers {
   readonly #sessionsByName = new Map<string, number>();
   readonly #ahead: ReadersAhead;
   readonly #held: HeldEdits;
+  readonly #refusedEdits = new RefusedEdits();
   readonly #acknowledgements: Acknowledgements;
 
   constructor(parts: SubscribersParts) {
@@ -236,18 +240,24 @@ export class Subscribers {
     const continues = !entry.alive && isTrial !== true && !catalog.canBegin(scanned);
     // The update depends on deleted content, as far as this peer knows. Accepting it would recreate an empty document.
     if (continues && edit.answersGaps !== true && entry.incarnation > 0) return this.#evictStale(id, entry.name);
-    const isWholeState = edit.perhapsRead === true && edit.isLive === false;
-    const seen = isWholeState ? (subscriber.refusedAt ?? entry.lattice.stateVector) : undefined;
-    const { refusal, onStaged, merged } = checker.check(
+    const isSession = subscriber.wrote === undefined && by !== "peer";
+    const earlier = isSession ? this.#refusedEdits.seenWith(entry, by.user, scanned) : undefined;
+    const isWhole = isSession && mayBeWholeState(edit, subscriber);
+    const seen = subscriber.refusedAt ?? earlier ?? (isWhole ? entry.lattice.stateVector : undefined);
+    const { refusal, onStaged, merged, deleted } = checker.check(
       staged,
       { by, update: scanned, isTrial, subscriber: id, seen },
       now,
     );
     if (refusal !== undefined) {
-      subscriber.refusedAt ??= new Map(entry.lattice.stateVector);
+      if (isSession) {
+        subscriber.refusedAt ??= earlier ?? seenAtRefusal(edit, scanned, entry, isWhole, deleted);
+        if (earlier === undefined) this.#refusedEdits.add(entry, by.user, scanned, subscriber.refusedAt);
+      }
       return this.#refuseRest(subscriber, edit, refusal);
     }
     subscriber.refusedAt = undefined;
+    subscriber.hasPassed ||= onStaged !== undefined;
     if (isTrial === true) {
       if (entry.alive) catalog.checkSize(staged, scanned);
       return void staged.edits.push({ subscriber: id, outcome: "echo", update });
@@ -440,6 +450,7 @@ export class Subscribers {
       edits: 0,
       refused: 0,
       refusedAt: undefined,
+      hasPassed: false,
     };
     this.#byId.set(id, subscriber);
     this.#countSession(subscriber, 1);
@@ -598,4 +609,24 @@ function writtenBy({ sections }: ScannedUpdate, { absorbed, own, whole }: Offere
 
 function quote(name: string): string {
   return JSON.stringify(name);
+}
+
+/** Yarrow's client sends its state as a plain update when it connects. */
+function mayBeWholeState({ isLive, perhapsRead }: Edit, { hasPassed }: Subscriber): boolean {
+  return isLive === false && (perhapsRead === true || !hasPassed);
+}
+
+/**
+ * A tab that arrives with a refused state may have been refused by another peer, or before a restart. Nothing says since
+ * when, so only its own content is certain to have been seen.
+ */
+function seenAtRefusal(
+  { ownClient }: Edit,
+  scanned: ScannedUpdate,
+  { lattice }: Entry,
+  isWholeState: boolean,
+  deleted: Deleted | undefined,
+): Clocks {
+  if (!isWholeState) return clocksSeenBy(scanned, lattice.stateVector, deleted);
+  return new Map(ownClient === undefined ? [] : [[ownClient, Infinity]]);
 }
