@@ -1,5 +1,5 @@
 /** `yarrow conflicts`: lists, restores and dismisses conflicts. */
-import { YarrowError } from "@yarrow/core/command";
+import { YarrowError, listNames } from "@yarrow/core/command";
 import type { ResultOf } from "@yarrow/core/command";
 import { Option } from "commander";
 import type { Command } from "commander";
@@ -7,6 +7,7 @@ import { withPeer } from "../control.ts";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { printJson, printLine } from "../stdout.ts";
+import { note } from "../terminal/note.ts";
 import { printable } from "../terminal/paint.ts";
 import { formatTable } from "../terminal/table.ts";
 import type { Column } from "../terminal/table.ts";
@@ -82,7 +83,7 @@ export function defineConflicts(command: Command, end: (code: ExitCode) => void)
 }
 
 const helpText: readonly Block[] = [
-  "With --json: list prints {conflicts[]}, each with id, name, kind, root, path, value, current, changes, text, by and at; restore prints {name, id, restored}; dismiss {name, id, dismissed}, or with --field {dismissed}. Exit code 1: there is no such conflict, or it cannot be restored.",
+  "With --json: list prints {conflicts[]}, each with id, name, kind, root, path, value, current, changes, text, by and at; restore prints {name, id, restored}; dismiss {name, id, dismissed}, or with --field {dismissed}. A list or a dismissal by field adds {unreadable[]} if the peer cannot read the conflicts of some documents. Exit code 1: there is no such conflict, it cannot be restored, or documents are unreadable.",
   examples(
     "yarrow conflicts --data ./a",
     "yarrow conflicts notes/today --data ./a",
@@ -95,19 +96,26 @@ async function list(name: string | undefined, options: ListOptions): Promise<Exi
   if (name !== undefined && options.prefix !== undefined)
     throw new YarrowError("YARROW_CONFIG_INVALID", "give either a name or --prefix, not both");
   return withPeer(options, async (peer) => {
-    const pages: Conflicts[] =
-      name === undefined ? [] : [(await peer.ask("GET /conflicts/{name}", { name })).conflicts];
+    const pages = name === undefined ? [] : [await peer.ask("GET /conflicts/{name}", { name })];
     for (let after = name === undefined ? "" : null; after !== null;) {
       const query = { prefix: options.prefix, after: after || undefined };
       const page: ResultOf<"GET /conflicts"> = await peer.ask("GET /conflicts", { query });
-      pages.push(page.conflicts);
+      pages.push(page);
       after = page.next;
     }
-    const conflicts = pages.flat();
-    if (options.json) await printJson({ conflicts });
-    else await printLine(conflicts.length === 0 ? "no open conflicts" : formatTable(COLUMNS, conflicts.map(rowOf)));
-    return EXIT_CODES.good;
+    const conflicts = pages.flatMap((page) => page.conflicts);
+    const unreadable = pages.flatMap((page) => page.unreadable ?? []);
+    if (options.json) await printJson({ conflicts, ...(unreadable.length > 0 && { unreadable }) });
+    else if (conflicts.length > 0) await printLine(formatTable(COLUMNS, conflicts.map(rowOf)));
+    else if (unreadable.length === 0) await printLine("no open conflicts");
+    return reportUnreadable(unreadable);
   });
+}
+
+function reportUnreadable(names: readonly string[] = []): ExitCode {
+  if (names.length === 0) return EXIT_CODES.good;
+  note(`cannot read all conflicts of ${printable(listNames(names))}; \`yarrow status\` shows the cause`);
+  return EXIT_CODES.failed;
 }
 
 function rowOf({ name, id, kind, by, at, root, path, text, changes }: Conflicts[number]): string[] {
@@ -155,9 +163,9 @@ async function dismiss(name: string, id: string, options: ControlOptions): Promi
 
 async function dismissField(field: string, options: DismissOptions): Promise<ExitCode> {
   return withPeer(options, async (peer) => {
-    const { dismissed } = await peer.ask("DELETE /conflicts", { query: { prefix: options.prefix, field } });
-    if (options.json) await printJson({ dismissed });
+    const { dismissed, unreadable } = await peer.ask("DELETE /conflicts", { query: { prefix: options.prefix, field } });
+    if (options.json) await printJson({ dismissed, unreadable });
     else await printLine(`dismissed ${dismissed} ${dismissed === 1 ? "conflict" : "conflicts"}`);
-    return EXIT_CODES.good;
+    return reportUnreadable(unreadable);
   });
 }

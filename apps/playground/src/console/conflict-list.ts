@@ -50,11 +50,13 @@ export class ConflictList {
     });
   }
 
-  show(conflicts: readonly Conflict[], hasMore = false): void {
+  show(conflicts: readonly Conflict[], hasMore = false, unreadable: readonly string[] = []): void {
     this.#conflicts = conflicts;
     const cards = conflicts.slice(0, CARDS_MAX).map((conflict, index) => this.#draw(conflict, index));
     if (hasMore || conflicts.length > CARDS_MAX)
       cards.push(element("p", { class: "hint" }, "More conflicts appear here as these are resolved."));
+    for (const name of unreadable.slice(0, CARDS_MAX))
+      cards.push(element("p", { class: "error" }, `The peer cannot read all conflicts of ${printable(name)}.`));
     render(this.#parent, ...cards);
   }
 

@@ -5,6 +5,12 @@ import { ConflictList } from "./conflict-list.ts";
 import type { Conflict } from "./conflict-list.ts";
 import { render } from "./render.ts";
 
+interface Page {
+  readonly conflicts: Conflict[];
+  readonly next: string | null;
+  readonly unreadable?: string[];
+}
+
 const REFRESH_MS = 2_000;
 const DOCUMENTS_MAX = 50;
 
@@ -23,9 +29,9 @@ export class ConflictsView {
     if (byId("conflicts").hidden) return;
     this.#task.start(async (signal) => {
       const request = { query: { limit: DOCUMENTS_MAX }, signal };
-      const { conflicts, next } = await ask<{ conflicts: Conflict[]; next: string | null }>("conflicts", request);
+      const { conflicts, next, unreadable } = await ask<Page>("conflicts", request);
       this.#dueMs = performance.now() + REFRESH_MS;
-      if (conflicts.length > 0) this.#list.show(conflicts, next !== null);
+      if (conflicts.length > 0 || unreadable) this.#list.show(conflicts, next !== null, unreadable);
       else render(this.#parent, element("p", { class: "empty" }, "No open conflicts."));
     });
   }

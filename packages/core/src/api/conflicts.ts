@@ -3,8 +3,11 @@ import type { WriteOptions } from "./documents.ts";
 
 /** The conflict methods of a peer. Conflicts replicate, and stay until they are resolved or their document is erased. */
 export interface ConflictMethods {
-  /** Lists the open conflicts of one document, or of all under a prefix, by name and then oldest first. */
-  conflicts(options?: ConflictsOptions): Promise<Conflict[]>;
+  /**
+   * Lists the open conflicts of one document, or of all under a prefix, by name and then oldest first. The list has the
+   * property `unreadable` if it may lack the conflicts of some documents, because those are damaged or need too much memory.
+   */
+  conflicts(options?: ConflictsOptions): Promise<Conflict[] & { readonly unreadable?: readonly string[] }>;
   /**
    * Puts the hidden content back as a new edit, and closes the conflict on all peers. It replaces only what `current`
    * or `changes` shows. Restoring both sides of a joined text or array, one after the other, joins them again.
@@ -17,7 +20,10 @@ export interface ConflictMethods {
    * YARROW_FOLLOWER.
    */
   dismissConflict(name: string, id: string): Promise<boolean>;
-  /** Dismisses all `overwritten` conflicts about one field, and resolves to their number. Errors: YARROW_FOLLOWER. */
+  /**
+   * Dismisses all `overwritten` conflicts about one field, and resolves to their number. Errors: YARROW_FOLLOWER, and
+   * YARROW_DOCUMENT_QUARANTINED after all other documents are done, if some are `unreadable`.
+   */
   dismissConflicts(options: DismissConflictsOptions): Promise<number>;
 }
 

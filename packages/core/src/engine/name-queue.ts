@@ -290,7 +290,8 @@ export class NameQueue {
   async #finish(lane: Lane, wanted: Parameters<DueNames["finish"]>[0]): Promise<void> {
     await this.#replayed;
     const names = typeof wanted === "function" ? [...lane.due.keys()].filter(wanted) : wanted;
-    const mayTry = (due: Due): boolean => due.atRisk === undefined || this.#scheduler.now() >= (due.notBeforeMs ?? 0);
+    const mayTry = ({ atRisk, failure, notBeforeMs = 0 }: Due): boolean =>
+      (atRisk ?? failure) === undefined || this.#scheduler.now() >= notBeforeMs;
     const finish = async (name: string): Promise<void> => {
       // An attempt that is under way may have begun before the caller's change.
       await lane.due.get(name)!.attempt;

@@ -38,6 +38,8 @@ export class ConflictIndex implements Handler {
   readonly #open = new Map<string, readonly Summary[]>();
   /** For each document with rivals, when it was last read. */
   readonly #withRivals = new Map<string, number>();
+  readonly #failed = new Set<string>();
+  readonly #partial = new Set<string>();
   readonly #withLedger = new Set<string>();
   /** Documents whose conflicts were there before this process started, and are not reported again. */
   readonly #old = new Set<string>();
@@ -56,6 +58,16 @@ export class ConflictIndex implements Handler {
 
   get names(): Iterable<string> {
     return this.#open.keys();
+  }
+
+  /** The documents whose latest reading has failed. */
+  get failed(): ReadonlySet<string> {
+    return this.#failed;
+  }
+
+  /** The documents whose latest reading may lack conflicts, because they are damaged. */
+  get partial(): ReadonlySet<string> {
+    return this.#partial;
   }
 
   of(name: string): readonly Summary[] {
@@ -105,12 +117,16 @@ export class ConflictIndex implements Handler {
     // Set beforehand, so that an edit during the reading makes the name due again.
     this.#withRivals.set(name, performance.now());
     const isOld = this.#old.delete(name);
-    const { conflicts, hasRivals, rejoined } = await this.#list(name).catch((error: unknown) => {
+    const { conflicts, hasRivals, isPartial, rejoined } = await this.#list(name).catch((error: unknown) => {
+      this.#failed.add(name);
       // Each such attempt fills the peer's memory.
       if ((error as { code?: unknown }).code === "YARROW_DOCUMENT_TOO_LARGE")
         work.retryMs = Math.min(SEARCH_RETRY_MAX_MS, work.ageMs);
       throw error;
     });
+    this.#failed.delete(name);
+    if (isPartial) this.#partial.add(name);
+    else this.#partial.delete(name);
     if (!hasRivals) this.#withRivals.delete(name);
     const [before, after] = [this.of(name), conflicts.map(summaryOf)];
     this.#total += after.length - before.length;

@@ -2,6 +2,8 @@
 import { currentIn, decodeFinding, isOutdated, pathOf, rangesOf } from "@yarrow/content/conflicts";
 import { showRival, textOf, valueOf } from "@yarrow/content/conflicts";
 import type { RivalConflict } from "@yarrow/content/conflicts";
+import { isAlive } from "@yarrow/protocol";
+import { isLost } from "@yarrow/replica";
 import type { ArrivalSequence, Store } from "@yarrow/replica";
 import type { Conflict } from "../../api/conflicts.ts";
 import { incarnationOf } from "../../companions/read-stored.ts";
@@ -15,6 +17,8 @@ export interface Listed {
   readonly conflicts: Conflict[];
   /** Whether an edit of the document can open or close some. */
   readonly hasRivals: boolean;
+  /** Some may be missing, because a ledger is damaged, or the document from which rivals are read. */
+  readonly isPartial: boolean;
   /** The ids of those that a user has caused by restoring. A listener that restores them again would never end. */
   readonly rejoined: readonly string[];
 }
@@ -64,10 +68,14 @@ export function listOpen(
   const own = ledgers.filter(({ holder }) => holder >= incarnationOf(store, name));
   const rivals = own.flatMap(({ findings }) => findings.map(decodeFinding)).filter((one) => one.rivals !== undefined);
   const rejoined = open.flatMap(({ id, rival }) => (rival?.isRejoined ? id : []));
+  const row = rivals.length === 0 ? undefined : store.readDocument(name);
+  const lacksRivals =
+    row !== undefined && isAlive(row.incarnation) && (row.quarantined || isLost(row) || present() === undefined);
   return {
     conflicts,
     rejoined,
-    hasRivals: rivals.some((one) => present() === undefined || !isOutdated(present()!, one)),
+    isPartial: lacksRivals || ledgers.some((ledger) => ledger.row.quarantined),
+    hasRivals: lacksRivals || rivals.some((one) => present() === undefined || !isOutdated(present()!, one)),
   };
 }
 

@@ -6,23 +6,26 @@
  * 2. history of its document is removed, because the listing may quote it;
  * 3. any history or lineage changes, if the document has been renamed and so also depends on other names;
  * 4. any document is erased.
+ *
+ * A partial listing of a damaged document is not kept.
  */
 import { deserialize, serialize } from "node:v8";
 import { documentKey, isReservedName } from "@yarrow/replica";
 import type { DocumentId, Fact } from "@yarrow/replica";
-import type { Conflict } from "../../api/conflicts.ts";
 import { budgetOf } from "../../base/memory-budget.ts";
 import { LINEAGE_PREFIX, ownerKeyOf, readLineage } from "../../companions/records.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import { LISTINGS_BYTES_MAX, LISTINGS_MAX } from "./limits.ts";
 import type { Listed } from "./list-conflicts.ts";
 
+type Kept = Pick<Listed, "conflicts" | "isPartial">;
+
 interface Listing {
   readonly name: string;
   /** The document's key and id. */
   readonly aliases: readonly (string | DocumentId)[];
   /** Serialized, so that a caller cannot change what the next one gets. */
-  readonly conflicts: Promise<Buffer>;
+  readonly kept: Promise<Buffer>;
   bytes: number;
 }
 
@@ -53,12 +56,12 @@ export class ListingCache {
       }
   }
 
-  async get(name: string): Promise<Conflict[]> {
+  async get(name: string): Promise<Kept> {
     const listing = this.#byName.get(name);
-    if (listing === undefined) return (await this.read(name)).conflicts;
+    if (listing === undefined) return this.read(name);
     this.#byName.delete(name);
     this.#byName.set(name, listing);
-    return deserialize(await listing.conflicts) as Conflict[];
+    return deserialize(await listing.kept) as Kept;
   }
 
   /** Makes a new listing, and keeps it. */
@@ -67,14 +70,14 @@ export class ListingCache {
     const id = store.syncs.peek(() => store.readDocument(name)?.id ?? 0);
     const isRenamed = store.syncs.peek(() => readLineage(store, name).size > 0);
     const listed = this.#list(name);
-    const conflicts = listed.then((result) => serialize(result.conflicts));
-    const listing: Listing = { name, aliases: [documentKey(name), id], conflicts, bytes: 0 };
+    const kept = listed.then(({ conflicts, isPartial }) => serialize({ conflicts, isPartial } satisfies Kept));
+    const listing: Listing = { name, aliases: [documentKey(name), id], kept, bytes: 0 };
     this.#drop(...listing.aliases.map((alias) => this.#byAlias.get(alias)));
     this.#byName.set(name, listing);
     for (const alias of listing.aliases) this.#byAlias.set(alias, listing);
     if (isRenamed) this.#renamed.add(listing);
-    const bytes = (await conflicts.catch(() => undefined))?.length;
-    if (bytes === undefined || bytes > this.#bytesMax) this.#drop(listing);
+    const bytes = (await kept.catch(() => undefined))?.length;
+    if (bytes === undefined || bytes > this.#bytesMax || (await listed).isPartial) this.#drop(listing);
     else if (this.#byName.get(name) === listing) this.#bytes += listing.bytes = bytes;
     for (const oldest of this.#byName.values()) {
       if (this.#bytes <= this.#bytesMax && this.#byName.size <= LISTINGS_MAX) break;

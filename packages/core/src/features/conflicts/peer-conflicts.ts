@@ -6,6 +6,7 @@ import { sleep } from "../../base/background.ts";
 import { unlessAborted } from "../../base/unless-aborted.ts";
 import type {
   Conflict,
+  ConflictMethods,
   ConflictsOptions,
   DismissConflictsOptions,
   RestoreConflictOptions,
@@ -20,6 +21,7 @@ import { checkPageLimit } from "../../documents/document-detail.ts";
 import { EMPTY_STATE, EMPTY_UPDATE } from "../../documents/writer.ts";
 import type { Edit, StateWrite } from "../../documents/writer.ts";
 import type { RunTask, TaskRunner } from "../../engine/tasks.ts";
+import { listNames } from "../../scopes/combine.ts";
 import type { ServedNames } from "../../scopes/served-names.ts";
 import type { PeerVersions } from "../versions/peer-versions.ts";
 import { ClosedRivals } from "./closed-rivals.ts";
@@ -51,6 +53,7 @@ export interface PeerConflictsParts extends SearcherParts, IndexParts, TrailingF
   readonly inTurn: <T>(name: string, work: () => Promise<T>) => Promise<T>;
 }
 
+type Listing = Awaited<ReturnType<ConflictMethods["conflicts"]>>;
 type Chosen = readonly [name: string, ids: readonly string[]];
 
 const OPERATOR: Viewer = { user: undefined };
@@ -124,24 +127,36 @@ export class PeerConflicts {
   }
 
   /** See `Peer.conflicts`. */
-  async list(options: ConflictsOptions = {}): Promise<Conflict[]> {
-    const { names } = this.#parts;
+  async list(options: ConflictsOptions = {}): Promise<Listing> {
+    const { names, store } = this.#parts;
     const { name, prefix = "", after, limit } = checkOptions(options);
     if (name !== undefined) {
       checkName(name);
       // The index is due as long as it could not read the document, and then reading it here reports why.
       const isEmpty = (await this.count(names.check(name))) === 0 && this.#index.due.after(name) === undefined;
-      return isEmpty ? [] : this.#listings.get(name);
+      const listed = isEmpty && !this.#index.partial.has(name) ? undefined : await this.#listings.get(name);
+      return listingOf(listed?.conflicts ?? [], listed?.isPartial || this.#searcher.failed.has(name) ? [name] : []);
     }
     const isWanted = (one: string): boolean =>
       one.startsWith(prefix) && (after === undefined || compareNames(one, after) > 0) && names.has(one);
-    await this.#settle(isWanted);
+    const unreadable = await this.#settleAll(isWanted);
     const page: Conflict[][] = [];
     for (const one of [...this.#index.names].filter(isWanted).sort(compareNames)) {
-      const conflicts = await this.#listings.get(one);
-      if (conflicts.length > 0 && page.push(conflicts) === limit) break;
+      if (this.#index.failed.has(one)) {
+        unreadable.add(one);
+        continue;
+      }
+      const listed = await this.#listings.get(one).catch((error: unknown) => {
+        if (!isUnreadable(error)) throw error;
+        // The index repeats the reading with growing pauses, so that the next listing need not.
+        this.#index.due.add(one, store.lastSequence());
+      });
+      if (listed === undefined || listed.isPartial) unreadable.add(one);
+      if (listed !== undefined && listed.conflicts.length > 0 && page.push(listed.conflicts) === limit) break;
     }
-    return page.flat();
+    const last = page.length === limit ? page.at(-1)![0]!.name : undefined;
+    const onPage = [...unreadable].filter((one) => last === undefined || compareNames(one, last) <= 0);
+    return listingOf(page.flat(), onPage);
   }
 
   /** See `Peer.restoreConflict`. */
@@ -178,19 +193,29 @@ export class PeerConflicts {
     return (await this.#dismiss([[name, [checkId(id)]]])) > 0;
   }
 
-  /** See `Peer.dismissConflicts`. `authorize` gives the caller's rights to a document, or undefined to skip it. */
-  async dismissAll(
+  /** See `Peer.dismissConflicts`. */
+  async dismissAll(options: DismissConflictsOptions): Promise<number> {
+    const { dismissed, unreadable } = await this.dismissReadable(options);
+    if (unreadable.length === 0) return dismissed;
+    const message = `cannot read all conflicts of ${listNames(unreadable)}; the number of dismissed ones is ${dismissed}`;
+    throw new YarrowError("YARROW_DOCUMENT_QUARANTINED", message, {
+      hint: "The problems in the peer's status have the cause. Repeat the call when that is fixed.",
+    });
+  }
+
+  /** `authorize` gives the caller's rights to a document, or undefined to skip it. */
+  async dismissReadable(
     options: DismissConflictsOptions,
     viewer: Viewer = OPERATOR,
     authorize?: (name: string) => Promise<Viewer | undefined>,
-  ): Promise<number> {
+  ): Promise<{ readonly dismissed: number; readonly unreadable: string[] }> {
     const { writer, names } = this.#parts;
     const { prefix = "", field } = options ?? {};
     if (typeof field !== "string" || field === "" || typeof prefix !== "string")
       throw new YarrowError("YARROW_CONFIG_INVALID", "pass { field } or { prefix, field }, with the name of a field");
     writer.check(prefix);
     const isWanted = (name: string): boolean => name.startsWith(prefix) && names.has(name);
-    await this.#settle(isWanted);
+    const unreadable = await this.#settleAll(isWanted);
     const choose = async (name: string): Promise<Chosen[]> => {
       const listed = visibleTo(viewer, this.#index.of(name)).filter((one) => one.field === field);
       const writing = listed.length === 0 ? undefined : await (authorize?.(name) ?? viewer);
@@ -203,19 +228,30 @@ export class PeerConflicts {
       for (const rest = [...this.#index.names].filter(isWanted); rest.length > 0;) {
         const chosen = (await Promise.all(rest.splice(-DISMISSALS_AT_ONCE).map(choose))).flat();
         const earlier = previous;
-        previous = this.#dismiss(chosen);
+        previous = this.#dismiss(chosen, unreadable);
         void previous.catch(() => undefined);
         dismissed += await earlier;
       }
-      return dismissed + (await previous);
+      return { dismissed: dismissed + (await previous), unreadable: [...unreadable].sort(compareNames) };
     } finally {
       await previous.catch(() => undefined);
     }
   }
 
-  /** All documents are read before any is written, so that they share one snapshot and one commit. */
-  async #dismiss(chosen: readonly Chosen[]): Promise<number> {
-    const prepared = await Promise.all(chosen.map(([name, ids]) => this.#run("prepareDismissal", name, new Set(ids))));
+  /**
+   * All documents are read before any is written, so that they share one snapshot and one commit. With `unreadable`, one
+   * that cannot be read is added to that instead of failing the others.
+   */
+  async #dismiss(chosen: readonly Chosen[], unreadable?: Set<string>): Promise<number> {
+    const prepared = await Promise.all(
+      chosen.map(([name, ids]) =>
+        this.#run("prepareDismissal", name, new Set(ids)).catch((error: unknown) => {
+          if (unreadable === undefined || !isUnreadable(error)) throw error;
+          unreadable.add(name);
+          return { writes: [], count: 0 };
+        }),
+      ),
+    );
     await Promise.all(chosen.map(([name], at) => this.#write(name, prepared[at]!.writes)));
     await Promise.all(chosen.map(([name]) => this.#index.due.finish([name])));
     return prepared.reduce((sum, { count }) => sum + count, 0);
@@ -344,6 +380,25 @@ export class PeerConflicts {
     await this.#searcher.due.finish(names);
     await this.#index.due.finish(names);
   }
+
+  /** Resolves to the wanted documents of which the index may lack conflicts. */
+  async #settleAll(isWanted: (name: string) => boolean): Promise<Set<string>> {
+    const index = this.#index;
+    // A quarantine can end without a commit.
+    for (const name of index.partial) if (isWanted(name)) index.due.add(name, this.#parts.store.lastSequence());
+    await this.#settle(isWanted);
+    return new Set([...this.#searcher.failed, ...index.failed, ...index.partial].filter(isWanted));
+  }
+}
+
+function listingOf(conflicts: Conflict[], unreadable: string[]): Listing {
+  return unreadable.length === 0 ? conflicts : Object.assign(conflicts, { unreadable: unreadable.sort(compareNames) });
+}
+
+/** Whether a task has failed because of its document. */
+function isUnreadable(error: unknown): boolean {
+  const codes = ["YARROW_DOCUMENT_QUARANTINED", "YARROW_DOCUMENT_TOO_LARGE", "YARROW_TIMEOUT"];
+  return error instanceof YarrowError && codes.includes(error.code);
 }
 
 /** JavaScript callers may pass anything. */

@@ -79,6 +79,7 @@ export class Searcher implements Handler {
   /** Least recently used first. */
   readonly #examined = new Map<string, Examined>();
   #ranges = 0;
+  readonly #failed = new Set<string>();
   /** The log does not say how an edit came. Local rows after both positions are from connected editors. */
   readonly #offlineThrough = new Map<string, ArrivalSequence>();
   #unknownThrough: ArrivalSequence;
@@ -96,6 +97,11 @@ export class Searcher implements Handler {
   /** The edits of an outage arrive in one piece, and users see doubled elements until they have been searched. */
   get delayMs(): number {
     return performance.now() - this.#linkedAtMs < SEARCH_AT_ONCE_MS ? 0 : SEARCH_DELAY_MS;
+  }
+
+  /** The documents whose latest search has failed or could not be stored, and which may therefore have conflicts that are not recorded yet. */
+  get failed(): ReadonlySet<string> {
+    return this.#failed;
   }
 
   observe(fact: Fact): void {
@@ -116,7 +122,14 @@ export class Searcher implements Handler {
     return isDue && !this.#parts.isFollower() ? [name] : [];
   }
 
-  async handle(name: string, work: Work): Promise<boolean> {
+  handle(name: string, work: Work): Promise<boolean> {
+    return this.#examine(name, work).catch((error: unknown) => {
+      if ((error as { code?: unknown }).code !== "YARROW_FOLLOWER") this.#failed.add(name);
+      throw error;
+    });
+  }
+
+  async #examine(name: string, work: Work): Promise<boolean> {
     const { store, writer, carry } = this.#parts;
     await store.syncs.synced();
     const last = this.#examined.get(name);
@@ -160,6 +173,7 @@ export class Searcher implements Handler {
         bases: this.bases.of(name),
       });
       this.#remember(name, searched, liveAfter, searched.open === undefined ? misses + 1 : 0);
+      this.#failed.delete(name);
       return searched;
     } catch (error) {
       const waitsForUser = (error as { code?: unknown }).code === "YARROW_VERSION_LIMIT";

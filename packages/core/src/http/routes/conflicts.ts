@@ -36,14 +36,21 @@ const conflict = z.object({
   version: z.string().describe("The version that holds it, if the whole document was kept.").optional(),
 });
 
+const unreadable = list(z.string())
+  .describe("Documents that may have further conflicts, which this peer cannot read. Absent if there are none.")
+  .optional();
+
 const chosen = text().describe("The id of the conflict.");
 
 export const conflictRoutes = {
   "GET /conflicts/{name}": route({
     summary: "List the content of a document that concurrent edits have hidden",
     right: "read",
-    result: z.object({ conflicts: list(conflict) }),
-    handle: async ({ peer, name, caller }) => ({ conflicts: shownTo(caller, await peer.conflicts({ name })) }),
+    result: z.object({ conflicts: list(conflict), unreadable }),
+    handle: async ({ peer, name, caller }) => {
+      const found = await peer.conflicts({ name });
+      return { conflicts: shownTo(caller, found), ...ifAny(found.unreadable) };
+    },
   }),
 
   "GET /conflicts": route({
@@ -55,11 +62,19 @@ export const conflictRoutes = {
       after: text().describe("The `next` of the previous page.").optional(),
       limit: whole(1, DOCUMENTS_PAGE_MAX).describe(`The most documents on a page. Default ${PAGE}.`).optional(),
     },
-    result: z.object({ conflicts: list(conflict), next: z.string().nullable().describe("Null on the last page.") }),
+    result: z.object({
+      conflicts: list(conflict),
+      next: z.string().nullable().describe("Null on the last page."),
+      unreadable,
+    }),
     handle: async ({ peer, caller, query: { limit = PAGE, prefix = "", after } }) => {
       const found = await peer.conflicts({ prefix, after, limit });
       const isFull = new Set(found.map(({ name }) => name)).size === limit;
-      return { conflicts: shownTo(caller, found), next: isFull ? found.at(-1)!.name : null };
+      return {
+        conflicts: shownTo(caller, found),
+        next: isFull ? found.at(-1)!.name : null,
+        ...ifAny(found.unreadable),
+      };
     },
   }),
 
@@ -101,11 +116,12 @@ export const conflictRoutes = {
       denied: z
         .number()
         .describe("The number of documents that keep theirs, because the caller may not write to them."),
+      unreadable,
     }),
     kind: "long",
     handle: async ({ conflicts, caller, demand, query, signal }) => {
       const refusals: unknown[] = [];
-      const dismissed = await conflicts.dismissAll(query, caller, (name) => {
+      const { dismissed, unreadable: skipped } = await conflicts.dismissReadable(query, caller, (name) => {
         signal.throwIfAborted();
         return demand("write", { name }).catch((error: unknown) => {
           if (errorReply(error).status !== 403) throw error;
@@ -113,7 +129,7 @@ export const conflictRoutes = {
         });
       });
       if (dismissed === 0 && refusals.length > 0) throw refusals[0];
-      return { dismissed, denied: refusals.length };
+      return { dismissed, denied: refusals.length, ...ifAny(skipped) };
     },
   }),
 
@@ -129,6 +145,10 @@ export const conflictRoutes = {
     },
   }),
 };
+
+function ifAny(names: readonly string[] = []): { unreadable?: readonly string[] } {
+  return names.length === 0 ? {} : { unreadable: names };
+}
 
 function shownTo(caller: Caller, conflicts: readonly Conflict[]): z.output<typeof conflict>[] {
   return visibleTo(caller, conflicts).map((one) => ({ ...withoutRemoved(caller, one), at: one.at.toISOString() }));

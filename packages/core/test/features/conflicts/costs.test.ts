@@ -128,3 +128,72 @@ describe("the memory limit of a thread", () => {
     expect(await listingOf(peer)).toContain("secret");
   });
 });
+
+describe("a document whose job exceeds the memory limit", () => {
+  const namesIn = (conflicts) => conflicts.map(({ name }) => name);
+  const ask = async (peer, method, path) => (await caller(peer, "boss")(method, path)).json();
+
+  function stop(task, name) {
+    const { run } = WorkerPool.prototype;
+    return vi.spyOn(WorkerPool.prototype, "run").mockImplementation(function (job, ...rest) {
+      if (job.task !== task || job.name !== name) return run.call(this, job, ...rest);
+      return Promise.resolve({ kind: "failed", detail: "out of memory", exceeded: "memory" });
+    });
+  }
+
+  /** Gives `a`, `b` and `c` a conflict about the field `x`. */
+  async function startWithThree(beforeConflicts = () => {}) {
+    const peer = await startPeer({ authorize });
+    const users = [];
+    for (const name of ["a", "b", "c"]) {
+      await edit(peer, (doc) => doc.getMap("data").set("x", 0), { name });
+      users.push(await offlineUser(peer, name));
+      await edit(peer, (doc) => doc.getMap("data").set("x", 1), { name });
+    }
+    await settle(peer);
+    beforeConflicts();
+    for (const user of users) await user.send((doc) => doc.getMap("data").set("x", 2));
+    return peer;
+  }
+
+  it.each(["search", "list"])("[CNF91] is named by the listings if its %s fails, and hides no other", async (task) => {
+    const peer = await startWithThree(() => stop(task, "b"));
+    const listed = await peer.conflicts();
+    expect([namesIn(listed), listed.unreadable]).toEqual([["a", "c"], ["b"]]);
+    expect(await peer.conflicts({ prefix: "c" })).not.toHaveProperty("unreadable");
+    expect(await ask(peer, "GET", "/conflicts?limit=1")).not.toHaveProperty("unreadable");
+    expect(await ask(peer, "GET", "/conflicts?limit=1&after=a")).toMatchObject({ next: "c", unreadable: ["b"] });
+    expect(await ask(peer, "GET", "/conflicts/b")).toMatchObject(
+      task === "search" ? { conflicts: [], unreadable: ["b"] } : { code: "YARROW_DOCUMENT_TOO_LARGE" },
+    );
+    vi.restoreAllMocks();
+    await settle(peer);
+    const again = await peer.conflicts();
+    expect([namesIn(again), again.unreadable]).toEqual([["a", "b", "c"], undefined]);
+  });
+
+  it("[CNF91] is named if a listing that has worked before fails", async () => {
+    const peer = await startWithThree();
+    await settle(peer);
+    stop("list", "b");
+    await edit(peer, (doc) => doc.getMap("data").set("other", 1), { name: "b" });
+    const listed = await peer.conflicts();
+    expect([namesIn(listed), listed.unreadable]).toEqual([["a", "c"], ["b"]]);
+  });
+
+  it.each(["search", "list", "prepareDismissal"])(
+    "[CNF91] is named by a dismissal if its %s fails, and the others are dismissed",
+    async (task) => {
+      const peer = await startWithThree(() => stop(task, "b"));
+      const answer = await ask(peer, "DELETE", "/conflicts?prefix=b&field=x");
+      expect(answer).toEqual({ dismissed: 0, denied: 0, unreadable: ["b"] });
+      await expect(peer.dismissConflicts({ field: "x" })).rejects.toMatchObject({
+        code: "YARROW_DOCUMENT_QUARANTINED",
+        message: expect.stringMatching(/ of b; .* 2$/),
+      });
+      vi.restoreAllMocks();
+      await settle(peer);
+      expect(namesIn(await peer.conflicts())).toEqual(["b"]);
+    },
+  );
+});
