@@ -87,6 +87,7 @@ it("[RULE17] a refused document that is corrected while offline leaves a conflic
   await peer.writeRecords([{ name: "note", value: { line: { note: "bob" }, seen: true } }]);
   await until(() => data.has("seen"));
   note.provider.disconnect();
+  await until(() => note.state.connection === "offline");
   data.set("total", 1);
   note.provider.connect();
   await note.saved();
