@@ -29,11 +29,18 @@ export const EDIT_DISTANCE_MAX = 200;
 export const ROUNDS_MAX = 8;
 /** How many stored values in one place decide whether a new value is a shared type. */
 export const EXAMPLES_MAX = 64;
+/** A stored record is such an example for a new one if they have more than this share of the smaller one's keys in common. */
+export const COMMON_KEYS_SHARE = 0.5;
 
 // Words of rich text
 
+/** A longer run of letters counts as several words. */
+export const WORD_LETTERS_MAX = 256;
 /** Equal words that show a move by themselves, wherever they are. */
 export const PASSAGE_WORDS = 4;
+/** A block was split off or joined on if another block has at least this many of its words, and this share of them. */
+export const SPLIT_WORDS = 2;
+export const SPLIT_SHARE = 0.5;
 /** Runs belong to one passage if at most this many tokens between them have changed. */
 export const CHANGED_TOKENS_MAX = 3;
 /** A block that keeps a smaller share of its characters is rewritten, and keeps none. */
@@ -66,6 +73,8 @@ export const COMPARED_LINES_MAX = 1_000_000;
 export const CONTEXT_CHARACTERS = 200;
 /** Runs belong to one passage if at most this many characters between them have changed. */
 export const CHANGED_CHARACTERS_MAX = 30;
+/** A passage that a user has typed again can have moved only if more than this share of its characters is equal. */
+export const RETYPED_SHARE = 0.5;
 /** Plain text that a write may replace in one piece around a user's typing, which ends up at its edge. */
 export const REPLACED_CHARACTERS_MAX = 200;
 /** Characters between two pieces of one change, and characters that one piece of it may delete. */

@@ -148,6 +148,19 @@ export const BOUNDARIES = {
       wanted: times(n + 2, (at) => ({ at })),
     }),
   ],
+  COMMON_KEYS_SHARE: [
+    2,
+    3,
+    (n) => {
+      const record = (common) => Object.fromEntries(times(4, (at) => [`${at < common ? "a" : "b"}${at}`, at]));
+      return {
+        format: "json",
+        old: (doc) => doc.getMap("data").set("first", new Y.Map(Object.entries(record(4)))),
+        wanted: { first: record(4), second: record(n) },
+      };
+    },
+  ],
+  WORD_LETTERS_MAX: [255, 256, (n) => ({ old: `${"a".repeat(n)}x`, wanted: `${"a".repeat(n)}y` })],
   CORRECTION_TOKENS_MAX: [
     3,
     4,
@@ -176,6 +189,16 @@ export const BOUNDARIES = {
       const [first, last] = ["a".repeat(40), "b".repeat(40)];
       return plain(`x ${first} ${last} x\nOne\n`, `x ${first}! ${last} x\nOne\n`, {
         meanwhile: typing({ delete: 86 }, { retain: 4 }, { insert: `y ${first} ${"c".repeat(n)} ${last} y` }),
+      });
+    },
+  ],
+  RETYPED_SHARE: [
+    28,
+    16,
+    (n) => {
+      const [first, last] = ["a".repeat(10), "b".repeat(10)];
+      return plain(`x ${first} ${last} x\nOne\n`, `x ${first}! ${last} x\nOne\n`, {
+        meanwhile: typing({ delete: 26 }, { retain: 4 }, { insert: `y ${first} ${"c".repeat(n)} ${last} y` }),
       });
     },
   ],

@@ -7,7 +7,16 @@ import { Matching, longestAscending, matchEqual } from "./align-keys.ts";
 import type { Pair } from "./align-keys.ts";
 import { isText } from "../model/nodes.ts";
 import type { View } from "../formats/views.ts";
-import { CHANGED_TOKENS_MAX, KEPT_SHARE, PASSAGE_WORDS, REWRITTEN_WORDS, SHORT_WORD_MAX } from "../thresholds.ts";
+import {
+  CHANGED_TOKENS_MAX,
+  KEPT_SHARE,
+  PASSAGE_WORDS,
+  REWRITTEN_WORDS,
+  SHORT_WORD_MAX,
+  SPLIT_SHARE,
+  SPLIT_WORDS,
+  WORD_LETTERS_MAX,
+} from "../thresholds.ts";
 
 /** The inline content of a block. Spaces are not tokens, because matching them would tie unrelated text together. */
 export interface Tokens {
@@ -50,9 +59,9 @@ export const MOVED_IN = " in";
 const UNSPACED = String.raw`\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}`;
 const LETTER = String.raw`(?![${UNSPACED}])[\p{L}\p{N}\p{M}_]`;
 /** A word, or any other visible character. In scripts without spaces, each character is a word. */
-const WORD = new RegExp(String.raw`(?:${LETTER}){1,256}|\S`, "gu");
+const WORD = new RegExp(String.raw`(?:${LETTER}){1,${WORD_LETTERS_MAX}}|\S`, "gu");
 /** The same for ASCII text, and several times faster. */
-const ASCII_WORD = /\w{1,256}|\S/g;
+const ASCII_WORD = new RegExp(String.raw`\w{1,${WORD_LETTERS_MAX}}|\S`, "g");
 const SPACED_LETTER = new RegExp(`^${LETTER}`, "u");
 
 /** The pattern that finds the tokens of a text. */
@@ -200,13 +209,13 @@ function selectMoves(
       boundsOf(source.tokens, first.from, last.from + last.count) +
       boundsOf(target.tokens, first.to, last.to + last.count);
     if (words >= PASSAGE_WORDS || bounds === 4) return true;
-    // A removed or added block: it was split off or joined on if its edges fit, or if half of its words do.
+    // A removed or added block: it was split off or joined on if its edges fit, or if enough of its words do.
     const whole = Math.min(
       first.source < edited ? Infinity : oldWords![first.source]!,
       first.target < edited ? Infinity : wantedWords![first.target]!,
     );
     const total = totals.get(routeOf(first)) ?? 0;
-    return (words === whole && bounds === 3) || (total >= 2 && total * 2 >= whole);
+    return (words === whole && bounds === 3) || (total >= SPLIT_WORDS && total >= SPLIT_SHARE * whole);
   });
 }
 

@@ -5,7 +5,7 @@
 import * as Y from "yjs";
 import { isContainer } from "../model/containers.ts";
 import { invalidContent, isObject } from "../model/nodes.ts";
-import { EXAMPLES_MAX } from "../thresholds.ts";
+import { COMMON_KEYS_SHARE, EXAMPLES_MAX } from "../thresholds.ts";
 
 /** Computed on demand, because most edits add no value. */
 export type Examples = () => readonly unknown[];
@@ -81,7 +81,7 @@ function isAlike(record: Y.Map<unknown>, keys: ReadonlySet<string>): boolean {
   const own: string[] = [];
   for (const key of record.keys()) if (own.push(key) > keys.size) break;
   const fewer = own.length > keys.size ? [...keys] : own;
-  return fewer.filter((key) => record.has(key) && keys.has(key)).length * 2 > fewer.length;
+  return fewer.filter((key) => record.has(key) && keys.has(key)).length > COMMON_KEYS_SHARE * fewer.length;
 }
 
 /** Notebook files spell a cell's text as a list of lines, which would break an editor that expects a Y.Text there. */

@@ -14,7 +14,7 @@ import type { SharedType } from "../model/items.ts";
 import { canonicalJson } from "../model/nodes.ts";
 import { offsetsBetween } from "./flat-text.ts";
 import type { FlatText } from "./flat-text.ts";
-import { CHANGED_CHARACTERS_MAX, CONTEXT_CHARACTERS, PASSAGE_WORDS } from "../thresholds.ts";
+import { CHANGED_CHARACTERS_MAX, CONTEXT_CHARACTERS, PASSAGE_WORDS, RETYPED_SHARE } from "../thresholds.ts";
 
 /** In place of an offset: the character has been deleted or typed. */
 export const NOWHERE = -1;
@@ -177,7 +177,7 @@ export class Moves {
     const { old, now, targets, sources } = this;
     const text = offsets.map((offset, at) => (offsets[at - 1] === offset - 1 ? "" : " ") + old.text[offset]).join("");
     const words = (text.match(wordPattern(text)) ?? []).filter((token) => isWord(token) || token === NODE).length;
-    const isMostlyEqual = 2 * offsets.length > Math.max(fromEnd - from, toEnd - to);
+    const isMostlyEqual = offsets.length > RETYPED_SHARE * Math.max(fromEnd - from, toEnd - to);
     const isInWord = (offset: number, target: number): boolean =>
       [0, 1].every((at) => isLetter(old.text[offset + at]) && targets[offset + at] === target + at);
     const isPartOfWord = words === 1 && (isInWord(from - 1, to - 1) || isInWord(fromEnd - 1, toEnd - 1));

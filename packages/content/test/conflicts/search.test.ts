@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import { seeds } from "../../../../scripts/test/rounds.ts";
 import { Replay, assemble, encodeFinding, outlineOf, pathOf, textOf, valueOf } from "../../src/conflicts.ts";
+import { cluesFor, findPosition } from "../../src/conflicts/model/clues.ts";
 import { Outline } from "../../src/index.ts";
 import { conflictsOf, docOf, edited, rowOf, search } from "./sites.ts";
 
@@ -125,6 +126,23 @@ describe("typing in a text that another site has removed", () => {
   it("[CNF1] is found although its author lists it as deleted in the same commit", () => {
     const replay = new Replay([...base, ...removal]);
     expect(replay.apply(rowOf(typing[0], Y.encodeStateAsUpdate(docOf(log.slice(0, 3)))))).toHaveLength(1);
+  });
+});
+
+// Two releases that found different places for one conflict would restore its text twice.
+describe("the words by which hidden text finds its place", () => {
+  it("[CNT5] have the lengths of release 0.6.0", () => {
+    const clues = cluesFor("a".repeat(200), "b".repeat(200), "");
+    expect(clues.flatMap(([before, , after]) => [before, after])).toEqual([64, 64, 20, 20]);
+  });
+
+  it("[CNT5] need twelve characters if only one side fits, including the start of the text", () => {
+    const fits = (before) => {
+      const text = new Y.Doc().getText();
+      text.insert(0, `${before} is new`);
+      return findPosition(text, cluesFor(before, " was old", "")) !== undefined;
+    };
+    expect([fits("a".repeat(10)), fits("a".repeat(11))]).toEqual([false, true]);
   });
 });
 
