@@ -62,6 +62,14 @@ describe("[VER4] two sites that restore the same state get the text once", () =>
     expect(textOf(restored(past, again), restored(past, again))).toBe(original);
   });
 
+  it("[VER90] except for a correction of text that one has deleted, which another revert removes", () => {
+    const line = written("n = 1\n");
+    const retyped = edited(line, (t) => t.applyDelta([{ delete: 6 }, { insert: "n = 2\n" }]));
+    const emptied = edited(retyped, (t) => t.delete(0, 6));
+    const joined = Y.mergeUpdates([restored(line, retyped), restored(line, emptied)]);
+    expect([textOf(joined), textOf(restored(line, joined))]).toEqual(["n = 1\n1", "n = 1\n"]);
+  });
+
   it("but different words never share a client id", () => {
     const longer = edited(past, (t) => t.insert(5, "-"));
     const empty = edited(longer, (t) => t.delete(0, t.length));
