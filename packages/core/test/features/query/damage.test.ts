@@ -26,7 +26,7 @@ test("[QRY6] queries that meet a damaged page rebuild the projection once, and a
   const peer = await startPeer({ data, log: ({ message }) => lines.push(message) });
   const [total, records] = await Promise.all([
     peer.query(TOTAL, [], PATIENT),
-    Array.fromAsync(peer.records({ prefix: "sales/", where: { price: 2 } })),
+    Array.fromAsync(peer.records({ prefix: "sales/", where: { price: 2 }, ...PATIENT })),
   ]);
   expect(total.rows).toEqual([[400]]);
   expect(records).toHaveLength(200);
