@@ -99,7 +99,7 @@ export class Searcher implements Handler {
     return performance.now() - this.#linkedAtMs < SEARCH_AT_ONCE_MS ? 0 : SEARCH_DELAY_MS;
   }
 
-  /** The documents whose latest search has failed or could not be stored, and which may therefore have conflicts that are not recorded yet. */
+  /** The documents that may have unrecorded conflicts, because their latest search has failed or was not stored. */
   get failed(): ReadonlySet<string> {
     return this.#failed;
   }
