@@ -21,7 +21,8 @@ const UNMEASURED = [
   `**Large documents.** Users of other documents wait while several very large updates arrive at once, while many tabs open
     one large document, and while large documents cross a slow link (\`compare --only uploads,rush,slow-link\`). Several of
     the largest writes at once can exhaust a small container, especially with search. A peer keeps part of the memory that a
-    document of often overwritten values, such as a whiteboard, has needed.`,
+    document of often overwritten values, such as a whiteboard, has needed. Reading and copying skip its tombstones, but a
+    write through the APIs and a search for conflicts load them all.`,
   `**Old stores.** Deletion markers and author records stay after compaction, so an old store is larger and starts more
     slowly than a new one with the same content (\`ageing\`). With \`load\` and a consumer, a deletion can leave one more
     permanent record.`,
