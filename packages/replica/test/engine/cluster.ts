@@ -12,6 +12,8 @@ import { Replica } from "../../src/replica.ts";
 import { asVersion3 } from "./version-3.ts";
 
 export const CLUSTER: ClusterId = clusterIdOf("test");
+/** The user who makes the edits. */
+export const USER = { user: "", access: "manage" } as const;
 
 interface Wire {
   readonly from: Peer;
@@ -357,7 +359,7 @@ export class Editor {
     this.doc.on("update", (update: Uint8Array, origin: unknown) => {
       if (origin === "remote") return;
       this.sent++;
-      peer.inbox.push({ type: "edit", subscriber: this.subscriber, update, principal: "" });
+      peer.inbox.push({ type: "edit", subscriber: this.subscriber, update, by: USER, principal: "" });
     });
     this.attach();
   }
@@ -416,14 +418,21 @@ export class Editor {
   /** Sends everything it holds, as a browser does that came back. */
   send(): this {
     const update = this.everything();
-    this.peer.inbox.push({ type: "edit", subscriber: this.subscriber, update, principal: "" });
+    this.peer.inbox.push({ type: "edit", subscriber: this.subscriber, update, by: USER, principal: "" });
     return this;
   }
 
   /** Answers a question for what the peer lacks, as a browser answers SyncStep1. */
   answer(stateVector?: Uint8Array): this {
     const update = Y.encodeStateAsUpdate(this.doc, stateVector);
-    const edit = { type: "edit", subscriber: this.subscriber, update, principal: "", perhapsRead: true } as const;
+    const edit = {
+      type: "edit",
+      subscriber: this.subscriber,
+      update,
+      by: USER,
+      principal: "",
+      perhapsRead: true,
+    } as const;
     this.peer.inbox.push(edit);
     return this;
   }

@@ -6,7 +6,7 @@ import { doWork } from "../../src/work/do-work.ts";
 import { decodeStateVector } from "../../src/document/state-vector.ts";
 import type { Peer } from "./cluster.ts";
 import { Inspector } from "../../src/verification/inspect.ts";
-import { CLUSTER, Cluster, Editor, textOf } from "./cluster.ts";
+import { CLUSTER, Cluster, Editor, USER, textOf } from "./cluster.ts";
 
 const HISTORY_MS = 600_000;
 
@@ -139,7 +139,13 @@ describe("compaction", () => {
     const doc = new Y.Doc({ gc });
     doc.getText("t").insert(0, `secret${"f".repeat(1024 * 1024)}`);
     doc.getText("t").delete(0, 6);
-    peer.inbox.push({ type: "edit", subscriber: writer.subscriber, update: Y.encodeStateAsUpdate(doc), principal: "" });
+    peer.inbox.push({
+      type: "edit",
+      subscriber: writer.subscriber,
+      update: Y.encodeStateAsUpdate(doc),
+      by: USER,
+      principal: "",
+    });
     cluster.run(10);
     expect(peer.of("work").filter(({ job }) => job.kind === "compact")).toHaveLength(jobs);
     expect(Buffer.from(peer.store.readSnapshot(rowOf(peer).id, 1, "head")!.update!).includes("secret")).toBe(false);
@@ -448,7 +454,7 @@ describe("clients that open a large document", () => {
     const attach = (subscriber) => ({ type: "attach", subscriber, name: "n", stateVector: Uint8Array.of(0) });
     const typist = new Y.Doc();
     step(attach(9_000));
-    typist.on("update", (update) => step({ type: "edit", subscriber: 9_000, update, principal: "" }));
+    typist.on("update", (update) => step({ type: "edit", subscriber: 9_000, update, by: USER, principal: "" }));
     for (let tab = 9_001; tab <= 9_010; tab++) {
       typist.getText("other").insert(0, "x");
       step(attach(tab));

@@ -1,7 +1,7 @@
 /** What a tab holds before its peer does, when somebody else brings it together with something new: found by simulation. */
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { Cluster, Editor } from "./cluster.ts";
+import { Cluster, Editor, USER } from "./cluster.ts";
 
 it("a tab's own edit is withheld from it, even if another tab sends it in one update with new edits", () => {
   const cluster = new Cluster();
@@ -17,7 +17,7 @@ it("a tab's own edit is withheld from it, even if another tab sends it in one up
     ({ type: "attach", subscriber: editor.subscriber, name: "n", stateVector: Y.encodeStateVector(doc) }) as const;
   cluster.step(a, attach(of, writer), attach(other, reader));
   const update = Y.encodeStateAsUpdate(reader);
-  cluster.step(a, { type: "edit", subscriber: other.subscriber, update, principal: "", perhapsRead: true });
+  cluster.step(a, { type: "edit", subscriber: other.subscriber, update, by: USER, principal: "", perhapsRead: true });
   expect(of.take().text).toBe("");
   expect(a.of("deliver").flatMap(({ deferred }) => deferred?.map(({ subscriber }) => subscriber))).toContain(
     of.subscriber,

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import type { CopiesPolicy } from "../../src/copies/copies-policy.ts";
 import type { Peer } from "./cluster.ts";
-import { Cluster, Editor, peerIdOf, textOf } from "./cluster.ts";
+import { Cluster, Editor, USER, peerIdOf, textOf } from "./cluster.ts";
 
 type Config = NonNullable<Parameters<Cluster["add"]>[0]>["config"];
 
@@ -217,7 +217,7 @@ describe("no other message can be mistaken for an acknowledgement", () => {
     cluster.run(0);
     expect(clockOf(again.take().asked, again)).toBe(1);
     const answer = Y.encodeStateAsUpdate(again.doc, again.asked);
-    cluster.step(a, { type: "edit", subscriber: again.subscriber, update: answer, principal: "" });
+    cluster.step(a, { type: "edit", subscriber: again.subscriber, update: answer, by: USER, principal: "" });
     expect(again.take().echoed).toBe(0);
     cluster.loses = () => false;
     cluster.run(2_000);
@@ -255,7 +255,7 @@ describe("no other message can be mistaken for an acknowledgement", () => {
     // Everything in one batch, as after a pause: the edit, the end of its connection, and the tab on a new one.
     cluster.step(
       a,
-      { type: "edit", subscriber: before.subscriber, update, principal: "" },
+      { type: "edit", subscriber: before.subscriber, update, by: USER, principal: "" },
       { type: "detach", subscriber: before.subscriber },
       { type: "attach", subscriber: next.subscriber, name: "n", stateVector },
     );
@@ -277,7 +277,7 @@ describe("no other message can be mistaken for an acknowledgement", () => {
     source.getText("t").insert(0, "x");
     source.getText("t").insert(1, "y");
     const edit = (editor: Editor, update: Uint8Array) =>
-      cluster.step(a, { type: "edit", subscriber: editor.subscriber, update, principal: "" });
+      cluster.step(a, { type: "edit", subscriber: editor.subscriber, update, by: USER, principal: "" });
     edit(writer, updates[1]!);
     edit(other, updates[0]!);
     cluster.run(0);

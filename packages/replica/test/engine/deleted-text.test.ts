@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import type { Event } from "../../src/event.ts";
-import { Cluster, Editor } from "./cluster.ts";
+import { Cluster, Editor, USER } from "./cluster.ts";
 import type { Peer } from "./cluster.ts";
 
 const SECRET = "lowest price";
@@ -43,7 +43,10 @@ it.each<[string, Uint8Array[][]]>([
   const readers = [here, there].map((peer) => new Editor(cluster, peer, "n"));
   for (const step of steps) {
     cluster.run(10);
-    cluster.step(here, ...step.map((update) => ({ type: "edit", subscriber, update, principal: "ann" }) as const));
+    cluster.step(
+      here,
+      ...step.map((update) => ({ type: "edit", subscriber, update, by: USER, principal: "ann" }) as const),
+    );
   }
   cluster.run(10);
   for (const reader of readers) {
@@ -61,7 +64,7 @@ it("[DOC70] a session that claims to have written an upload does not get its del
   const stateVector = Y.encodeStateVectorFromUpdate(upload);
   cluster.step(here, { type: "attach", subscriber: -1, name: "n", stateVector });
   const { subscriber } = new Editor(cluster, here, "n");
-  here.inbox.push({ type: "edit", subscriber, update: upload, principal: "ann" });
+  here.inbox.push({ type: "edit", subscriber, update: upload, by: USER, principal: "ann" });
   cluster.run(1_000);
   expect(here.of("echo").map((echo) => echo.subscriber)).toContain(-1);
   expect(sentBy(here).some(holdsSecret)).toBe(false);
@@ -71,7 +74,7 @@ describe("[DOC70] a document's only subscriber", () => {
   const attach = (subscriber: number, name = "n") =>
     ({ type: "attach", subscriber, name, stateVector: Uint8Array.of(0) }) as const;
   const edit = (subscriber: number, update: Uint8Array) =>
-    ({ type: "edit", subscriber, update, principal: "ann" }) as const;
+    ({ type: "edit", subscriber, update, by: USER, principal: "ann" }) as const;
   const detach = (subscriber: number) => ({ type: "detach", subscriber }) as const;
 
   function deliveredBy(...steps: Event[][]): Uint8Array[] {

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { StoreFullError } from "../../src/store.ts";
 import type { Peer } from "./cluster.ts";
-import { Cluster, Editor, textOf } from "./cluster.ts";
+import { Cluster, Editor, USER, textOf } from "./cluster.ts";
 
 let request = 0;
 
@@ -43,7 +43,7 @@ describe("writes at a follower", () => {
     const reader = new Editor(cluster, follower, "n");
     cluster.step(follower, ...follower.inbox.splice(0));
     const update = author.everything();
-    cluster.step(follower, { type: "edit", subscriber: reader.subscriber, update, principal: "" });
+    cluster.step(follower, { type: "edit", subscriber: reader.subscriber, update, by: USER, principal: "" });
     expect(other.take().evicted).toBe("read-only");
     expect(reader.take().evicted).toBeUndefined();
     expect(reader.saved).toBe(1);
@@ -92,6 +92,7 @@ describe("readers of a follower", () => {
       type: "edit",
       subscriber: reader.subscriber,
       update: bytes,
+      by: USER,
       principal: "",
       perhapsRead: true,
     } as const;

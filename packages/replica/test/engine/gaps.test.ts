@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import type { Peer } from "./cluster.ts";
-import { Cluster, Editor, textOf } from "./cluster.ts";
+import { Cluster, Editor, USER, textOf } from "./cluster.ts";
 
 /** A tab that typed two letters while it was away, and one just now. */
 function away() {
@@ -26,7 +26,7 @@ function away() {
 }
 
 function edit(peer: Peer, tab: Editor, update: Uint8Array, answersGaps: boolean): void {
-  peer.inbox.push({ type: "edit", subscriber: tab.subscriber, update, principal: "", answersGaps });
+  peer.inbox.push({ type: "edit", subscriber: tab.subscriber, update, by: USER, principal: "", answersGaps });
 }
 
 describe("an edit that leaves a gap", () => {

@@ -2,7 +2,7 @@
 import { encodeFrame, encodeMessage } from "@yarrow/protocol";
 import { describe, expect, it } from "vitest";
 import type { Peer } from "./cluster.ts";
-import { Cluster, Editor, textOf } from "./cluster.ts";
+import { Cluster, Editor, USER, textOf } from "./cluster.ts";
 
 function pair() {
   const cluster = new Cluster();
@@ -130,7 +130,7 @@ describe("on one peer", () => {
     remove(cluster, peer);
     const tab = new Editor(cluster, peer, "n");
     cluster.run(0);
-    peer.inbox.push({ type: "edit", subscriber: tab.subscriber, update: stale.everything(), principal: "" });
+    peer.inbox.push({ type: "edit", subscriber: tab.subscriber, update: stale.everything(), by: USER, principal: "" });
     cluster.run(0);
     expect(tab.take().evicted).toBe("stale");
     expect(incarnation(cluster, peer)).toBe(2);

@@ -7,7 +7,7 @@ import { boundsOf, isSparse, Slices, slicesOf } from "../../src/anti-entropy/sli
 import { documentKey } from "../../src/document/keys.ts";
 import type { Event } from "../../src/event.ts";
 import type { Peer, Sent } from "./cluster.ts";
-import { Cluster, Editor } from "./cluster.ts";
+import { Cluster, Editor, USER } from "./cluster.ts";
 
 const NOTHING = Uint8Array.of(0);
 const LIMITS = { sliceDocumentsMin: 256, sliceDocumentsMax: 4_096 };
@@ -24,7 +24,7 @@ function fill(cluster: Cluster, peer: Peer, names: readonly string[]): void {
     const subscriber = 1_000_000 + i;
     return [
       { type: "attach", subscriber, name, stateVector: NOTHING },
-      { type: "edit", subscriber, update, principal: "" },
+      { type: "edit", subscriber, update, by: USER, principal: "" },
       { type: "detach", subscriber },
     ];
   });
@@ -211,7 +211,7 @@ describe("a replica in initial sync", () => {
     const update = Y.encodeStateAsUpdate(doc);
     for (const [i, name] of both.entries()) {
       cluster.step(b, { type: "attach", subscriber: i + 1, name, stateVector: NOTHING });
-      cluster.step(b, { type: "edit", subscriber: i + 1, update, principal: "" });
+      cluster.step(b, { type: "edit", subscriber: i + 1, update, by: USER, principal: "" });
       cluster.step(b, { type: "detach", subscriber: i + 1 });
     }
     cluster.records = true;

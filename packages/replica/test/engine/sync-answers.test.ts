@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import type { Effect } from "../../src/effect.ts";
 import type { Peer } from "./cluster.ts";
-import { Cluster, Editor, textOf } from "./cluster.ts";
+import { Cluster, Editor, USER, textOf } from "./cluster.ts";
 
 const TAB = 9_000;
 
@@ -28,7 +28,7 @@ function attach(cluster: Cluster, peer: Peer, doc: Y.Doc, name = "n"): void {
 /** As a provider does that is asked. */
 function tell(cluster: Cluster, peer: Peer, doc: Y.Doc): void {
   const update = Y.encodeStateAsUpdate(doc);
-  cluster.step(peer, { type: "edit", subscriber: TAB, update, principal: "", perhapsRead: true });
+  cluster.step(peer, { type: "edit", subscriber: TAB, update, by: USER, principal: "", perhapsRead: true });
 }
 
 /** What the tab was told, in order. */
@@ -79,7 +79,7 @@ describe("a tab with content that its follower lacks", () => {
     expect(heard(follower)).toEqual(["admitted", "answer"]);
     for (const { stateVector } of follower.of("gap")) {
       const update = Y.encodeStateAsUpdate(tab, stateVector);
-      cluster.step(follower, { type: "edit", subscriber: TAB, update, principal: "" });
+      cluster.step(follower, { type: "edit", subscriber: TAB, update, by: USER, principal: "" });
     }
     cluster.until(() => textOf(writer, "n", cluster.now) === "xy", 2_000);
   });
