@@ -6,6 +6,7 @@ import { performance } from "../../../src/base/performance.ts";
 import { Searcher } from "../../../src/features/conflicts/searcher.ts";
 import { SmallWrites } from "../../../src/features/content/small-writes.ts";
 import { WorkerPool } from "../../../src/engine/worker-pool.ts";
+import { SqliteStore } from "../../../src/store/sqlite-store.ts";
 import { settle, startPeer, until } from "../../peers.ts";
 import { connectSynced } from "../../stock-client.ts";
 import { authorize, base64, post, put } from "../../../../client/test/collection/collections.ts";
@@ -20,6 +21,15 @@ const firstText = (doc) => doc.getXmlFragment("default").get(0).get(0);
 function countSearches() {
   const run = vi.spyOn(WorkerPool.prototype, "run");
   return () => run.mock.calls.filter(([job]) => job.module === "conflicts" && job.task === "search").length;
+}
+
+/** Stores all further edits with one arrival time, however slow the machine is. A peer's clock cannot be stopped. */
+function holdArrivalTime() {
+  const { appendLog } = SqliteStore.prototype;
+  let heldMs;
+  vi.spyOn(SqliteStore.prototype, "appendLog").mockImplementation(function (row) {
+    return appendLog.call(this, { ...row, arrivedMs: (heldMs ??= row.arrivedMs) });
+  });
 }
 
 /** Makes an edit in a connected editor, and waits until the peer has it. */
@@ -43,6 +53,7 @@ describe("typing in a paragraph at the moment when it is deleted", () => {
   it("[CNF2] is no conflict between two connected editors", async () => {
     const { peer, editors } = await startEditors(2);
     const [typist, remover] = editors;
+    holdArrivalTime();
     removeRoof(remover.doc);
     typing("Soon")(typist.doc);
     await hasEnded(peer);
@@ -61,14 +72,13 @@ describe("typing in a paragraph at the moment when it is deleted", () => {
     await settle(peer, site);
     await cut(site);
     await edit(site, (doc) => doc.getXmlFragment("default").push([new Y.XmlElement("paragraph")]));
-    const now = vi.spyOn(Date, "now").mockReturnValue(Date.now());
+    holdArrivalTime();
     await site.pauseLinks(false);
     await settle(peer, site);
     await site.close();
     removeRoof(remover.doc);
     typing("Soon")(typist.doc);
     await expect.poll(() => textsOf(peer)).toEqual(["Soon"]);
-    now.mockRestore();
   });
 
   it("[CNF2] is a conflict if a program deletes it", async () => {
