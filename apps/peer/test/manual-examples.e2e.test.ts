@@ -83,6 +83,48 @@ test("records and the URL of a listening peer are typed, and variables still hol
   expect(await typeCheck([{ where: "types", language: "ts", code }], true)).toEqual([]);
 });
 
+test("[BLK20] the types of a record catch a wrong field or value in where, sort and a rule", async () => {
+  const wrong = (lines) => lines.map((line) => `// @ts-expect-error\n${line};`).join("\n");
+  const code = `import { createPeer } from "@yarrow/core";
+    import type { ProposedWrite, RecordSort, RecordWhere, WriteRules } from "@yarrow/core";
+    import type { RecordWhere as DeviceWhere } from "@yarrow/core/client/collection";
+    interface Part { id: string; parent?: Part }
+    interface Order {
+      total: number; status: "open" | "paid"; buyer?: { town: string | null }; tags: string[]; lines: { sku: string }[];
+      "example.com": boolean; stock: Record<string, { count: number }>; part: Part; extra: unknown;
+    }
+    const where = (conditions: RecordWhere<Order>) => peer.records({ where: conditions });
+    const select = (conditions: DeviceWhere<Order>) => collection<Order>(client, "orders/", { where: conditions });
+    const sort = (field: RecordSort<Order>) => peer.records({ sort: field });
+    where({ total: { $gte: 1, $lt: 9 }, status: { $in: ["open"], $gt: "o" }, "buyer.town": null, buyer: { $exists: true } });
+    where({ tags: { $all: ["a"], $in: ["b"] }, "example\\\\.com": true, "stock.rome.count": 1, "extra.any.key": "x" });
+    where({ "part.parent.parent.parent.parent.parent.id": "deep", extra: 1 });
+    select({ status: "open" });
+    peer.records({ where: { any: 1, "other.key": { $all: [1] } } satisfies RecordWhere<Record<string, unknown>> });
+    peer.records({ where: { side: 1 } satisfies RecordWhere<{ kind: "circle" } | { kind: "square"; side: number }> });
+    sort("total"), sort("-buyer.town");
+    const rule = ({ before, after }: ProposedWrite<Order>) => (before?.data?.total === after?.data?.total ? undefined : "No");
+    await createPeer({ data: "a", validate: { "orders/": rule, "": ({ after }) => after?.data.any ?? after?.other.any } });
+    const rules: WriteRules = { "orders/": rule };
+    const made: ProposedWrite = { name: "a", user: "u", access: "write", before: {} as Record<string, unknown>, after: {} as Part };
+    const roots: Readonly<Record<string, any>> | undefined = made.after;
+    ${wrong([
+      "where({ totl: 1 })",
+      'where({ "buyer.twon": "Rome" })',
+      'where({ total: "1" })',
+      'where({ status: "opne" })',
+      "where({ total: { $gtt: 1 } })",
+      'where({ tags: "a" })',
+      'where({ "lines.sku": "a" })',
+      'where({ "example.com": true })',
+      'where({ "part.parent.di": "a" })',
+      'select({ staus: "open" })',
+      'sort("-totl")',
+      "({ after }: ProposedWrite<Order>) => after?.data?.totl",
+    ])}`;
+  expect(await typeCheck([{ where: "fields", language: "ts", code }], true)).toEqual([]);
+});
+
 test("calls, wrappers and mocks of writeRecords that were written for 0.6.0 compile", async () => {
   const code = `import type { DeletedRecord, JsonRecord, Peer, RecordDeletion, WrittenRecord } from "@yarrow/core";
     type Write = Peer["writeRecords"];

@@ -6,6 +6,7 @@ import { selectionOf } from "./collection/selection.ts";
 import type { ClientInternals } from "./document/internals.ts";
 
 export type * from "./collection/api.ts";
+export type { RecordWhere } from "./wire/record-types.ts";
 
 /**
  * Follows the documents whose names start with `prefix`, or with `where` those that match. Each call needs its own

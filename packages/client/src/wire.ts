@@ -6,4 +6,5 @@ export * from "./wire/collection-protocol.ts";
 export * from "./wire/ended-copies.ts";
 export * from "./wire/multiplexer.ts";
 export { decodeNameFilter } from "./wire/name-filter.ts";
+export type * from "./wire/record-types.ts";
 export * from "./wire/removed-container.ts";

@@ -13,6 +13,7 @@ export type * from "./api/sessions.ts";
 export type * from "./api/query.ts";
 export type * from "./api/search.ts";
 export type * from "./api/records.ts";
+export type { RecordSort, RecordWhere } from "@yarrow/client/wire";
 export { RecordsFailedError } from "./features/records/write-records.ts";
 export type * from "./api/copy.ts";
 export type * from "./api/transfer.ts";

@@ -1,7 +1,13 @@
 /** Public types: rules that accept or refuse writes. */
 
-/** A write that this peer is about to commit. It is deeply frozen. */
-export interface ProposedWrite {
+// oxlint-disable-next-line typescript/no-explicit-any -- Like the result of `JSON.parse`.
+type UncheckedJson = any;
+
+/**
+ * A write that this peer is about to commit. It is deeply frozen. `Value` is the type of the root `data`, for the
+ * compiler only: a writer can send anything, so a rule must still check `after`.
+ */
+export interface ProposedWrite<Value = UncheckedJson> {
   /** The document's full name, including its space. */
   readonly name: string;
   /** The authenticated user. For the operator and the embedding program, the `principal` if there is one. */
@@ -9,10 +15,9 @@ export interface ProposedWrite {
   /** The user's access to this document. The operator and the embedding program have `manage`. */
   readonly access: "write" | "manage";
   /** The JSON of each root, such as `data` for a record. Undefined for a new document. Empty sequences are left out. */
-  // oxlint-disable-next-line typescript/no-explicit-any -- Unchecked JSON, like the result of `JSON.parse`.
-  readonly before: Readonly<Record<string, any>> | undefined;
+  readonly before: { readonly data?: Value; readonly [root: string]: UncheckedJson } | undefined;
   /** The same with the write applied. Undefined for a deletion. */
-  readonly after: ProposedWrite["before"];
+  readonly after: ProposedWrite<Value>["before"];
 }
 
 /**
