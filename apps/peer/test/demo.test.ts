@@ -62,7 +62,7 @@ describe("the demo", () => {
     const linked = ({ body }: { body: { links: { state: string }[] } }) =>
       body.links.filter((link) => link.state === "open").length === 2;
     const status = await eventually(() => getJson(`${api}/peers/A/status`), linked);
-    expect(status.body).toMatchObject({ state: "ready", url: ready.peers[0]?.url });
+    expect(status.body).toMatchObject({ state: "ready", name: "A", url: ready.peers[0]?.url });
 
     const events = await EventStream.open(`${api}/events?document=demo`);
     await events.until(({ peer, status }) => peer === "C" && status !== null);

@@ -87,6 +87,24 @@ describe("[CLI55] the owner of a cluster", () => {
     expect((await say(["invite", ...there])).stderr).toContain("this peer was expelled");
   });
 
+  test("[NAME3] is told the id of a member that it names, also if that name begins another member's id", async () => {
+    const [, other] = peers;
+    const name = other.peerId.slice(0, 4);
+    const named = await start("d", { name, join: (await command("invite")).stdout.trim() });
+    await expect.poll(() => host.status().members.known.map((member) => member.name)).toContain(name);
+    await named.close();
+    await expect.poll(() => isLinked(host, named)).toBe(false);
+    expect(await command("expel", name)).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining(`yarrow expel ${named.peerId}`),
+    });
+    expect(host.status().members.known.filter(({ standing }) => standing === "expelled")).toHaveLength(1);
+
+    await host.write("note", "text", { format: "text" });
+    expect((await say(["erase", "note", "--data", data])).stdout).toContain(`pending: ${name} (`);
+    expect(await command("expel", named.peerId)).toMatchObject({ code: 0 });
+  });
+
   test.each([
     [["invite", "--for", "40d"], "between 1 second and 30 days"],
     [["invite", "--address", "site-a"], "--address: "],

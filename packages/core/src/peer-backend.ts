@@ -191,7 +191,7 @@ function createSources(running: PeerContext): Sources {
 }
 
 /** How an erasure affects the peer at the other end of a link. */
-function describeReach({ peerId, url, state, protocol = 0 }: LinkStatus): EraseReport["peers"][number] {
+function describeReach({ peerId, name, url, state, protocol = 0 }: LinkStatus): EraseReport["peers"][number] {
   const isOlder = protocol < ERASING_PROTOCOL;
-  return { peerId, url, state: state !== "open" ? "away" : isOlder ? "older" : "told" };
+  return { peerId, name, url, state: state !== "open" ? "away" : isOlder ? "older" : "told" };
 }

@@ -35,7 +35,7 @@ export function defineErase(command: Command, end: (code: ExitCode) => void): vo
 
 const helpText: readonly Block[] = [
   "Erasure cannot be undone. It also removes anything that other peers write to the document before they learn of it. The command is safe to repeat.",
-  "With --json: {name, was, archive{url, objects}, peers[{peerId, url, state}], backups[], removedFile, formerNames[], renamedTo[]}. Exit code 1: the document never existed, or a backup or another program kept the database busy for two minutes. In that case the erasure completes when the reader finishes.",
+  "With --json: {name, was, archive{url, objects}, peers[{peerId, name, url, state}], backups[], removedFile, formerNames[], renamedTo[]}. Exit code 1: the document never existed, or a backup or another program kept the database busy for two minutes. In that case the erasure completes when the reader finishes.",
   examples("yarrow erase notes/private --data ./a"),
 ];
 
@@ -57,7 +57,7 @@ function describe(
   { was, archive, peers, backups, removedFile, formerNames, renamedTo }: Report,
 ): string[] {
   const having = (state: OtherPeer["state"]): string[] =>
-    peers.filter((peer) => peer.state === state).map(({ peerId, url }) => printable(url ?? peerId ?? ""));
+    peers.filter((peer) => peer.state === state).map(describePeer);
   const [told, older, away] = [having("told"), having("older"), having("away")];
   const except = backups.some((file) => /\.damaged-[^/\\]*$/.test(file)) ? ", except those named below" : "";
   const again = was === "erased" ? "; it was already erased" : "";
@@ -78,6 +78,11 @@ function describe(
     ...backups.map((file) => `not erased: backup ${printable(file)} may contain it`),
     ...(backups.length > 0 ? ["other backups and exports that this peer does not know about may also contain it"] : []),
   ];
+}
+
+function describePeer({ peerId, name, url }: OtherPeer): string {
+  const place = printable(url ?? peerId ?? "");
+  return name ? `${printable(name)} (${place})` : place;
 }
 
 function describeArchive({ url, objects }: NonNullable<Report["archive"]>): string {

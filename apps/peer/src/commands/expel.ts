@@ -40,6 +40,7 @@ export function defineExpel(command: Command, end: (code: ExitCode) => void): vo
 async function expel(given: string, options: ExpelOptions): Promise<ExitCode> {
   return withPeer(options, async (peer) => {
     const status = await replicaStatus(peer, options.space);
+    assertNotName(status, given.trim());
     assertNotShared(status, given.trim());
     const member = findMember(status, given);
     if (member.publicKey === status.publicKey) {
@@ -60,6 +61,23 @@ async function expel(given: string, options: ExpelOptions): Promise<ExitCode> {
     if (options.json) await printJson({ expelled: member.peerId });
     else await printLine(`expelled peer ${member.peerId}; other members learn of this as soon as they are linked`);
     return EXIT_CODES.good;
+  });
+}
+
+/**
+ * A peer chooses its own name, and a thief can change it, so a name never selects a member. It must not select another
+ * member either, whose id happens to begin with it.
+ */
+function assertNotName(status: StatusReport, given: string): void {
+  const { known } = status.members;
+  if (known.some(({ peerId, publicKey }) => given === peerId || given === publicKey)) return;
+  // A peer of an earlier release reports no indirect peers.
+  const named = [status, ...known, ...(status.indirect ?? [])].filter(({ name }) => name === given);
+  const ids = known.map(({ peerId }) => peerId).filter((id) => named.some(({ peerId }) => peerId === id));
+  if (ids.length === 0) return;
+  const message = `"${printable(given)}" is the name of ${ids.length === 1 ? "member" : "members"} ${ids.join(" and ")}`;
+  throw new YarrowError("YARROW_LINK_NOT_FOUND", `${message}; no peer was expelled`, {
+    hint: `A peer chooses its own name, so give its id: \`yarrow expel ${ids.length === 1 ? ids[0] : "ID"}\`.`,
   });
 }
 

@@ -143,10 +143,12 @@ export class PeerProcess {
 }
 
 function serveArguments(options: PeerProcessOptions): string[] {
-  const { data, port, adminPort, peerUrl, auth } = options;
+  const { name, data, port, adminPort, peerUrl, auth } = options;
   const own = ["serve", "--data", data, "--listen", `127.0.0.1:${port}`, "--admin", `127.0.0.1:${adminPort}`];
   return [
     ...own,
+    "--name",
+    name,
     ...(peerUrl === undefined ? [] : ["--peer", peerUrl]),
     ...(auth === undefined ? [] : ["--auth", auth]),
   ];

@@ -138,6 +138,8 @@ export interface EraseReport {
    */
   readonly peers: readonly {
     readonly peerId: PeerId | undefined;
+    /** The name that it last told, if any. */
+    readonly name?: string | undefined;
     readonly url: string | undefined;
     readonly state: "told" | "older" | "away";
   }[];

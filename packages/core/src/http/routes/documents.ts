@@ -180,6 +180,7 @@ export const documentRoutes = {
       peers: list(
         z.object({
           peerId: z.string().nullable(),
+          name: z.string().optional(),
           url: z.string().nullable(),
           state: z
             .enum(["told", "older", "away"])
@@ -209,7 +210,12 @@ export const documentRoutes = {
         formerNames: await readableNames(context, report.formerNames),
         renamedTo: await readableNames(context, report.renamedTo),
         archive: archive === undefined ? null : { url: archive.url, objects: archive.objects ?? null },
-        peers: peers.map(({ peerId = null, url = null, state }) => ({ peerId, url, state })),
+        peers: peers.map(({ peerId = null, name, url = null, state }) => ({
+          peerId,
+          ...(name && { name }),
+          url,
+          state,
+        })),
       };
     },
   }),
