@@ -56,7 +56,7 @@ type FieldAt<All, Path> = All extends [infer Other, infer Field]
   : never;
 
 /** A path with a free key becomes an index signature. If that were optional, it would allow `undefined`. */
-type HasFreeKey<Path extends string> = Record<never, never> extends Record<Path, unknown> ? true : false;
+type HasFreeKey<Path extends string> = Partial<Record<Path, unknown>> extends Record<Path, unknown> ? true : false;
 
 type Conditions<All extends [string, unknown]> = {
   readonly [Path in All[0] as HasFreeKey<Path> extends true ? never : Path]?: Condition<FieldAt<All, Path>>;
