@@ -90,6 +90,34 @@ const textKind = (format, separator, inDoc) => ({
   },
 });
 
+function editedRecord(content, change) {
+  const root = new Y.Doc().getMap("copy").set("data", toShared(content));
+  change(recordView(root));
+  return root.toJSON();
+}
+
+/** A record whose objects and arrays are plain values. An editor can only replace a whole field of it. */
+export const PLAIN_RECORD = {
+  title: "plain record",
+  options: { format: "json" },
+  initial: RECORD,
+  inDoc(doc) {
+    const data = doc.getMap("data");
+    const viewOf =
+      (method) =>
+      (path, ...rest) => {
+        const field = path[0] ?? rest[0];
+        let result;
+        const { [field]: value } = editedRecord(data.toJSON(), (view) => (result = view[method](path, ...rest)));
+        if (value === undefined) data.delete(field);
+        else data.set(field, value);
+        return result;
+      };
+    return { set: viewOf("set"), insert: viewOf("insert"), remove: viewOf("remove") };
+  },
+  edited: editedRecord,
+};
+
 /** `edited` returns changed content, and `inDoc` returns a view of a Y.Doc. */
 export const KINDS = {
   record: {
@@ -97,12 +125,7 @@ export const KINDS = {
     options: { format: "json", shared: true },
     initial: RECORD,
     inDoc: (doc) => recordView(doc.getMap("data")),
-    edited(content, change) {
-      const doc = new Y.Doc();
-      const root = doc.getMap("copy").set("data", toShared(content));
-      change(recordView(root));
-      return root.toJSON();
-    },
+    edited: editedRecord,
   },
   text: textKind("text", "\n", (doc) => plainTextView(doc.getText("text"))),
   markdown: textKind("markdown", "\n\n", (doc) => richTextView(doc.getXmlFragment("default"))),

@@ -5,7 +5,17 @@
  */
 import { connect } from "@yarrow/core/client";
 import { collection } from "@yarrow/core/client/collection";
-import { FIELD_EDITS, KINDS, RECORD_EDITS, TEXT_EDITS, WRITERS, chooser, pairsOf, patchFor } from "./edits.mjs";
+import {
+  FIELD_EDITS,
+  KINDS,
+  PLAIN_RECORD,
+  RECORD_EDITS,
+  TEXT_EDITS,
+  WRITERS,
+  chooser,
+  pairsOf,
+  patchFor,
+} from "./edits.mjs";
 import { attempt, exact, inOrder, pick, sample, until } from "./observe.mjs";
 import { duringOutage, lineTo, settle, site } from "./sites.mjs";
 
@@ -28,6 +38,7 @@ export function allSites(select) {
   const textPairs = [...pairsOf(TEXT_EDITS), ...ENDINGS.map((ending) => [ending, TEXT_EDITS[0]])];
   const cases = [
     ...RECORD_EDITS.flatMap((edits) => casesOf(KINDS.record, pairsOf(edits))),
+    ...casesOf(PLAIN_RECORD, pairsOf(FIELD_EDITS)),
     ...[KINDS.text, KINDS.markdown].flatMap((kind) => casesOf(kind, textPairs)),
     ...endingsAt(["office", "shop", "tablet"], ""),
     ...equalAdditions(),
@@ -67,7 +78,7 @@ function endingsAt(places, situation) {
 }
 
 function casesOf(kind, pairs, places, among = Object.keys(WRITERS)) {
-  const isRecord = kind === KINDS.record;
+  const isRecord = kind.options.format === "json";
   const writers = among.filter((writer) => isRecord || writer !== "patch");
   return pairs.map((edits, index) => {
     const choose = chooser(index + edits[0].title.length * 1000);

@@ -1,5 +1,5 @@
 /** Seeded sequences of calls on one peer. */
-import { KINDS, RECORD_EDITS, TEXT_EDITS, WRITERS, chooser } from "./edits.mjs";
+import { KINDS, PLAIN_RECORD, RECORD_EDITS, TEXT_EDITS, WRITERS, chooser } from "./edits.mjs";
 import { attempt, observe, pick, sample } from "./observe.mjs";
 import { settle, site } from "./sites.mjs";
 
@@ -9,7 +9,7 @@ const STEPS = 14;
 /** A job reads a document, a user edits it, and the job writes its own edit with the base, and then once more. */
 export async function basedWrites(select) {
   const groups = [
-    ...RECORD_EDITS.map((edits) => [KINDS.record, edits]),
+    ...[KINDS.record, PLAIN_RECORD].flatMap((kind) => RECORD_EDITS.map((edits) => [kind, edits])),
     [KINDS.text, TEXT_EDITS],
     [KINDS.markdown, TEXT_EDITS],
   ];
