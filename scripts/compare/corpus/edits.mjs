@@ -27,6 +27,7 @@ const ELEMENTS = {
   lines: ["tea", "cake", "milk", "jam"].map((item) => ({ item, count: 1 })),
   parts: ["bolt", "bolt", "nut", "seal"].map((item, id) => ({ id: `p${id}`, item, count: 1 })),
   jobs: ["oil", "test", "paint", "wash"].map((item, id) => ({ item, count: 1, owner: { id: `u${id}` } })),
+  labels: ["new", "small", "heavy", "urgent"],
 };
 const RECORD = {
   title: "pump",
@@ -48,9 +49,10 @@ function editsOfArray(key) {
     remove: (view, at) => view.remove([key], at),
     move: (view, at) => view.insert([key], Infinity, view.remove([key], at)),
   };
-  if (key === "tags") edits.replace = (view, at) => (view.remove([key], at), view.insert([key], at, added));
+  const hasObjects = typeof added === "object";
+  if (!hasObjects) edits.replace = (view, at) => (view.remove([key], at), view.insert([key], at, added));
   else edits.change = (view, at, user) => view.set([key, at], "count", user.length);
-  if (key !== "tags") edits.annotate = (view, at) => view.set([key, at], "note", "urgent");
+  if (hasObjects) edits.annotate = (view, at) => view.set([key, at], "note", "urgent");
   if (key === "jobs") edits.reassign = (view, at) => view.set([key, at, "owner"], "id", "u9");
   return Object.entries(edits).map(([title, apply]) => ({ title: `${title} in ${key}`, apply }));
 }
