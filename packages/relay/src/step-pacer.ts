@@ -24,10 +24,13 @@ import { isAwarenessMessage } from "./sync-hold.ts";
  * cluster, a keystroke can wait this long on the typist's peer and again on the reader's.
  */
 const STEP_INTERVAL_MS_MAX = 6;
-/** The interval between steps grows while the main thread works for more than this share of the time. */
-const UTILIZATION_HIGH = 0.85;
+/**
+ * The interval between steps grows while the main thread works for more than this share of the time. Higher: a peer on
+ * a full, shared processor may never reach it, because a woken thread counts as idle until it gets a core.
+ */
+const UTILIZATION_HIGH = 0.75;
 /** The interval between steps shrinks while the main thread works for less than this share of the time. */
-const UTILIZATION_LOW = 0.65;
+const UTILIZATION_LOW = 0.6;
 /** How often the interval between steps changes. Lower: a single garbage collection makes the peer look busy. */
 const SAMPLE_MS = 250;
 /** Users rarely type faster than this. It also exceeds a paced step and a round trip within a region. */

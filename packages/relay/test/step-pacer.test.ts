@@ -40,8 +40,8 @@ function pacerAt(utilization: number): StepPacer {
 describe("StepPacer", () => {
   it.each([
     { utilization: 0, now: 101, delayMs: 0 },
-    { utilization: 0.84, now: 101, delayMs: 0 },
-    { utilization: 0.86, now: 101, delayMs: 5 },
+    { utilization: 0.74, now: 101, delayMs: 0 },
+    { utilization: 0.76, now: 101, delayMs: 5 },
     { utilization: 1, now: 100, delayMs: 6 },
     { utilization: 1, now: 106, delayMs: 0 },
     { utilization: 1, now: 150, delayMs: 0 },
@@ -50,7 +50,7 @@ describe("StepPacer", () => {
   });
 
   it("[FAIR9] finds a steady interval although pacing makes the peer less busy", () => {
-    const { intervals } = simulate(8, (intervalMs) => 0.98 - 0.1 * intervalMs);
+    const { intervals } = simulate(8, (intervalMs) => 0.88 - 0.1 * intervalMs);
     expect(intervals).toEqual([0, 1, 2, 2, 2, 2, 2, 2, 2]);
   });
 
