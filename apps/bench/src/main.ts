@@ -31,6 +31,7 @@ import { type GoalsOptions, runGoals } from "./report/run-goals.ts";
 import { type RunOptions, runAll } from "./report/run.ts";
 import { type Result, isGood, publish } from "./results.ts";
 import { runGrowth } from "./growth.ts";
+import { runSite } from "./site.ts";
 import { type SizeOptions, runSize } from "./size/size.ts";
 import { slowDiskEnvironment } from "./slow-disk.ts";
 import { SPACES_ROWS, type SpacesOptions, runSpaces } from "./spaces/spaces.ts";
@@ -400,6 +401,14 @@ program
   .option("--large <n>", "records of the import and the large table", count, 100_000)
   .action(async (chosen: Omit<BackendOptions, "progress">) => {
     await conclude("backend", (progress) => runBackend({ ...chosen, progress }));
+  });
+
+program
+  .command("site")
+  .description("start, write, find, select, back up, verify and replicate a site with many records")
+  .option("--records <list>", "numbers of records", counts, [100_000, 1_000_000])
+  .action(async ({ records }: { records: number[] }) => {
+    await conclude("site", (progress) => runSite({ records, progress }));
   });
 
 program

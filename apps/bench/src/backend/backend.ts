@@ -39,7 +39,10 @@ const WORK = [
   { key: "find", title: "find by a field", goal: 1 },
   { key: "findLarge", title: "find by a field, large table", goal: 1 },
   { key: "list", title: "list with values", goal: 1 },
-  { key: "bulk", title: "create in bulk", goal: 4 },
+  { key: "bulk", title: "create in bulk", goal: 2.5 },
+  { key: "bulkChange", title: "change one field in bulk", goal: 2.5 },
+  { key: "index", title: "build an index, large table", goal: 1.3 },
+  { key: "bulkIndexed", title: "create in bulk with an index", goal: 4 },
   { key: "fill", title: "fill a second server", goal: 0.6 },
 ] as const;
 const GOALS = { plainMB: 250, indexedMB: 350, keystrokeMs: 100 };
@@ -124,34 +127,50 @@ async function measure<Server extends RecordServer>(
   const fill = await fillSecond();
   const bulk = await perRecord("create in bulk", () => createInBulk(server, all.slice(records)));
   const plainMB = peakMB(server.pid());
+  const bulkChange = await perRecord("change in bulk", async () => {
+    for (const batch of batchesOf(all.slice(records), BATCH)) await server.changeAll(batch, "worn");
+    assert.equal((await server.read(all.at(-1)!.name))["status"], "worn");
+  });
   progress.say(`${server.name}: find`);
+  await server.index();
   const find = await measureFind(server, all);
   // Yarrow restarts to add an index, and its memory must include that of writing.
   await changeAll("repaired");
   const indexedMB = peakMB(server.pid());
+  await expectFound(server, all[0]!);
   await untilIdle([server.pid()]);
+  const bulkIndexed = await perRecord("create in bulk with an index", async () => {
+    const more = makePumps(records, all.length);
+    await createInBulk(server, more);
+    await expectFound(server, more.at(-1)!);
+  });
 
   progress.say(`${server.name}: load ${large} records`);
   await using largeServer = await start(scratch.inside("large"));
   const many = makePumps(large);
   await load(largeServer, many);
   progress.say(`${server.name}: find among ${large} records`);
+  await untilIdle([largeServer.pid()]);
+  const index = (await largeServer.index()) / large;
   const findLarge = await measureFind(largeServer, many);
-  return { name: server.name, ms: { create, change, read, list, fill, bulk, find, findLarge }, plainMB, indexedMB };
+  const ms = { create, change, read, list, fill, bulk, bulkChange, index, bulkIndexed, find, findLarge };
+  return { name: server.name, ms, plainMB, indexedMB };
 }
 
 async function createInBulk(server: RecordServer, pumps: readonly Pump[]): Promise<void> {
   for (const batch of batchesOf(pumps, BATCH)) await server.createAll(batch);
 }
 
-/** Processor time per query, without that of building the index. */
+/** Processor time per query. */
 async function measureFind(server: RecordServer, pumps: readonly Pump[]): Promise<number> {
-  await server.index();
-  await untilIdle([server.pid()]);
   const wanted = pumps.filter((_, index) => index % Math.ceil(pumps.length / QUERIES_MAX) === 0);
-  const find = async ({ name, value }: Pump): Promise<void> =>
-    assert.deepEqual(await server.find(value["serial"] as string), [name]);
+  const find = (pump: Pump): Promise<void> => expectFound(server, pump);
   return (await processorMsOf([server.pid()], () => onAllConnections(wanted, find))) / wanted.length;
+}
+
+/** Both servers bring their index up to date before they answer. */
+async function expectFound(server: RecordServer, { name, value }: Pump): Promise<void> {
+  assert.deepEqual(await server.find(value["serial"] as string), [name]);
 }
 
 export function atMost(what: string, found: number, goal: number, unit: string): Check {

@@ -1,9 +1,11 @@
 /** A CouchDB server with one public database, so that no measured request pays for checking a password. */
 import { kill } from "../processes.ts";
 import { launchCouchDb } from "../records/couchdb.ts";
+import type { Pump } from "../records/dataset.ts";
 import { waitUntil } from "../waiting.ts";
 import { BATCH, WAIT_MS, askAt } from "./server.ts";
 import type { Ask, RecordServer } from "./server.ts";
+import { processorMsOf } from "./usage.ts";
 
 export async function startCouchDb(folder: string): Promise<RecordServer> {
   const { ask, askAsAdmin, url, ...running } = await launchPublicDatabase(folder);
@@ -13,15 +15,20 @@ export async function startCouchDb(folder: string): Promise<RecordServer> {
     const { rev } = await ask<{ rev: string }>("PUT", pathOf(name), { ...value, _rev: revisions.get(name) });
     revisions.set(name, rev);
   };
+  const putAll = async (pumps: readonly Pump[], fields = {}): Promise<void> => {
+    const docs = pumps.map(({ name, value }) => ({ _id: name, _rev: revisions.get(name), ...value, ...fields }));
+    for (const { id, rev } of await ask<{ id: string; rev: string }[]>("POST", "/db/_bulk_docs", { docs }))
+      revisions.set(id, rev);
+  };
   const find = async (serial: string): Promise<string[]> =>
     (await ask<{ docs: { _id: string }[] }>("POST", "/db/_find", { selector: { serial } })).docs.map(({ _id }) => _id);
   return {
     ...running,
     name: `CouchDB ${(await ask<{ version: string }>("GET", "/")).version}`,
     create: ({ name, value }) => put(name, value),
-    createAll: (pumps) =>
-      ask("POST", "/db/_bulk_docs", { docs: pumps.map(({ name, value }) => ({ _id: name, ...value })) }),
+    createAll: putAll,
     change: ({ name, value }, status) => put(name, { ...value, status }),
+    changeAll: (pumps, status) => putAll(pumps, { status }),
     read: (name) => ask("GET", pathOf(name)),
     list: async () => {
       for (let count = 0, after = {}; ;) {
@@ -32,10 +39,11 @@ export async function startCouchDb(folder: string): Promise<RecordServer> {
         after = { start_key: rows.at(-1)!.id, skip: 1 };
       }
     },
-    index: async () => {
-      await askAsAdmin("POST", "/db/_index", { index: { fields: ["serial"] } });
-      await waitUntil(() => find("").then(() => true), { timeoutMs: WAIT_MS, describe: () => "the index" });
-    },
+    index: () =>
+      processorMsOf([running.pid()], async () => {
+        await askAsAdmin("POST", "/db/_index", { index: { fields: ["serial"] } });
+        await waitUntil(() => find("").then(() => true), { timeoutMs: WAIT_MS, describe: () => "the index" });
+      }),
     find,
     startSecond: async (other) => {
       const second = await launchPublicDatabase(other);

@@ -10,11 +10,12 @@ export interface RecordServer extends AsyncDisposable {
   create(pump: Pump): Promise<unknown>;
   createAll(pumps: readonly Pump[]): Promise<unknown>;
   change(pump: Pump, status: string): Promise<unknown>;
+  changeAll(pumps: readonly Pump[], status: string): Promise<unknown>;
   read(name: string): Promise<Pump["value"]>;
   /** Reads all records with their values, and counts them. */
   list(): Promise<number>;
-  /** Resolves when an index on `serial` is complete. */
-  index(): Promise<void>;
+  /** Builds an index on `serial`, and resolves to the processor time that this took in ms. */
+  index(): Promise<number>;
   /** The names of the records that have this `serial`. */
   find(serial: string): Promise<string[]>;
   /** Starts an empty server. `fill` resolves when it has all records of this one. */

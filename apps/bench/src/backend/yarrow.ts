@@ -6,6 +6,7 @@ import type { Pump } from "../records/dataset.ts";
 import { waitUntil } from "../waiting.ts";
 import { BATCH, WAIT_MS, askAt } from "./server.ts";
 import type { RecordServer } from "./server.ts";
+import { untilIdle } from "./usage.ts";
 
 export interface YarrowServer extends RecordServer {
   readonly url: string;
@@ -36,6 +37,8 @@ export async function startYarrow(data: string): Promise<YarrowServer> {
     create: ({ name, value }) => patch(name, value),
     createAll: (records) => ask("POST", "/records", { records }),
     change: ({ name }, status) => patch(name, { status }),
+    changeAll: (pumps, status) =>
+      ask("POST", "/records", { records: pumps.map(({ name }) => ({ name, value: { status } })) }),
     read: async (name) => (await ask<{ roots: { data: Pump } }>("GET", `/documents/${name}`)).roots.data.value,
     list: async () => {
       for (let count = 0, after = {}; ;) {
@@ -46,9 +49,14 @@ export async function startYarrow(data: string): Promise<YarrowServer> {
       }
     },
     index: async () => {
+      // An index takes a restart, whose own cost is measured first and then subtracted.
+      await peer.stop();
+      peer = await start();
+      const startMs = await untilIdle([peer.pid]);
       await peer.stop();
       peer = await start("--index", "serial");
       await waitUntil(() => find("").then(() => true), { timeoutMs: WAIT_MS, describe: () => "the index" });
+      return Math.max(0, (await untilIdle([peer.pid])) - startMs);
     },
     find,
     startSecond: async (folder) => {

@@ -20,8 +20,9 @@ export interface RecordServers extends AsyncDisposable {
 export const RECORD_BYTES = 300;
 
 /** Each value has `RECORD_BYTES` of JSON, in ten fields of which three are nested. */
-export function makePumps(count: number): Pump[] {
-  return Array.from({ length: count }, (_, index) => {
+export function makePumps(count: number, first = 0): Pump[] {
+  return Array.from({ length: count }, (_, offset) => {
+    const index = first + offset;
     const fields = {
       site: `Deck ${index % 40}`,
       model: `CP-${index % 900}`,
