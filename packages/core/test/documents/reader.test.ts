@@ -206,6 +206,26 @@ for (const [reader, read] of Object.entries(COPIERS)) {
   });
 }
 
+test.each([
+  { row: 1, isDeleted: true },
+  { row: 2, isDeleted: false },
+])("[INC103] a revert is refused if row $row of the history is damaged", async ({ row, isDeleted }) => {
+  const [data, name] = [temporaryFolder(), "order"];
+  const first = await startPeer({ ...OPTIONS, data });
+  for (const value of PATCHES.slice(0, 2)) await first.writeRecords([{ name, value }]);
+  const [{ at }] = (await first.history(name)).entries;
+  await until(() => Date.now() > at.getTime() + 5);
+  await first.writeRecords([{ name, value: PATCHES[2] }]);
+  await (isDeleted ? first.delete(name) : first.compact());
+  await first.close();
+  const database = new Database(join(data, "yarrow.db"));
+  database.prepare(`UPDATE update_log SET checksum = checksum + 1 WHERE ${nthRow(row)}`).run({ name });
+  database.close();
+  const peer = await startPeer({ ...OPTIONS, data });
+  await expect(peer.revert(name, at)).rejects.toThrow("the history of order is damaged");
+  expect((await peer.record(name))?.value).toEqual(isDeleted ? undefined : ORDER);
+});
+
 test.each(Object.keys(EXPORTS))("[INC90] an export of %s never shows a part as the whole", async (kind) => {
   const exported = EXPORTS[kind](damagedFolder());
   for (const damage of Object.keys(DAMAGES)) {

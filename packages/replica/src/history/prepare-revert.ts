@@ -1,8 +1,9 @@
 /** Reads a document's history from a store and computes the edit that reverts it to a given time. */
 import type { Incarnation } from "@yarrow/protocol";
+import { readUpdates } from "../catalog/stored-updates.ts";
 import { decodeFence } from "../document/fence.ts";
 import type { DocumentRow } from "../store.ts";
-import { readLater, readPast } from "./past.ts";
+import { readPast } from "./past.ts";
 import type { PastDocument, PastStore } from "./past.ts";
 import { revertUpdate } from "./revert.ts";
 import type { Revert } from "./revert.ts";
@@ -11,6 +12,8 @@ export type PreparedRevert =
   | Exclude<PastDocument, { readonly row: unknown }>
   /** The document was deleted at that time. */
   | { readonly state: "deleted" }
+  /** Rows that the edit depends on are unreadable or missing. */
+  | { readonly state: "damaged" }
   /** The content is already the same as at that time. */
   | ({ readonly state: "same" } & RevertSource)
   | (RevertEdit & RevertSource);
@@ -42,10 +45,13 @@ export function prepareRevert(store: PastStore, name: string, timeMs: number, ig
   if (past.state === "deleted") return { state: "deleted" };
   const { row, incarnation, parts } = past;
   const same = row.incarnation === incarnation;
+  const later = same ? readUpdates(store, row, past.through) : undefined;
+  // In quarantine, the loss is reported, and the edit only undoes later changes to what remains.
+  if ((past.damaged || later?.damage !== undefined) && !(same && row.quarantined)) return { state: "damaged" };
   const present = same ? undefined : readPast(store, name, Number.MAX_SAFE_INTEGER);
   const edit = revertEdit({ ...row, ignoresIdentity, fence: decodeFence(row.fence ?? new Uint8Array()) }, parts, {
     incarnation: same ? "same" : "other",
-    parts: same ? readLater(store, past) : present !== undefined && "parts" in present ? present.parts : [],
+    parts: later?.parts ?? (present !== undefined && "parts" in present ? present.parts : []),
   });
   return { ...edit, source: incarnation };
 }

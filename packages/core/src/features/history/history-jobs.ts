@@ -72,8 +72,11 @@ function answer(store: SqliteStore, question: HistoryRequest): HistoryAnswer {
       const writers = writersBy(readAttributions(store, question.name), fenceOf(store.readDocument(question.name)));
       return { state: "told", history: readHistory(store, question.name, question.query, writers) };
     }
-    case "revert":
-      return prepareRevert(store, question.name, question.timeMs, question.ignoresIdentity);
+    case "revert": {
+      const prepared = prepareRevert(store, question.name, question.timeMs, question.ignoresIdentity);
+      if (prepared.state === "damaged") requestQuarantine(store, question.name);
+      return prepared;
+    }
   }
 }
 

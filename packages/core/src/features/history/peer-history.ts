@@ -248,6 +248,11 @@ function refusal(name: string, timeMs: number, answer: HistoryAnswer): YarrowErr
       hint: "`yarrow history NAME` shows when. Older backups may still contain the document.",
     });
   }
+  if (answer.state === "damaged") {
+    return new YarrowError("YARROW_HISTORY_GONE", `the history of ${name} is damaged on this peer`, {
+      hint: "Revert it on another peer. `yarrow show NAME --at TIME` shows what remains here.",
+    });
+  }
   const hint = "To remove the current content, delete the document: yarrow delete NAME.";
   if (answer.state === "deleted") {
     return new YarrowError("YARROW_DOCUMENT_DELETED", `${name} was deleted at ${formatInstant(timeMs)}`, { hint });
