@@ -104,6 +104,8 @@ export interface LogRow {
    * damaged.
    */
   readonly segments: readonly LogSegment[] | undefined;
+  /** The user who made a tombstone on this replica. `sweepDead` removes it with the incarnation that they ended. */
+  readonly deletedBy?: string | undefined;
 }
 
 /** Where a segment came from: this peer's own subscribers, gossip, or anti-entropy. */
@@ -254,6 +256,7 @@ export interface Store {
     readonly incarnation: Incarnation;
     readonly arrivedMs: number;
     readonly segments: readonly LogSegment[];
+    readonly deletedBy?: string | undefined;
   }): ArrivalSequence;
   /** Rows of one incarnation after a sequence, oldest first, at most `limit`. */
   readLog(document: DocumentId, incarnation: Incarnation, after: ArrivalSequence, limit: number): LogRow[];
