@@ -37,8 +37,11 @@ const [ARRAY_TYPE, MAP_TYPE] = [0, 1];
 const STRING = 119;
 const NONE: readonly unknown[] = [];
 
-/** Returns the root with a `Map` for each Y.Map, or undefined if it takes a Y.Doc. `state` must be a whole document. */
-export function readRoot(state: Uint8Array, name: string): unknown {
+/**
+ * Returns the root with a `Map` for each Y.Map, or undefined if it takes a Y.Doc. `state` must be a whole document. With
+ * `mustBeAlone`, a document that has other roots gives undefined too.
+ */
+export function readRoot(state: Uint8Array, name: string, mustBeAlone?: boolean): unknown {
   if (state.length > RECORD_DIRECT_BYTES_MAX) return undefined;
   const decoder = new StringDecoder(state);
   const items = readItems(decoder);
@@ -55,7 +58,7 @@ export function readRoot(state: Uint8Array, name: string): unknown {
       if (!(container instanceof Container)) continue;
       if (container.has(key)) return undefined;
       container.set(key, item);
-    }
+    } else if (mustBeAlone && parent !== undefined) return undefined;
   }
   return root.has(undefined) ? undefined : resolve(root);
 }

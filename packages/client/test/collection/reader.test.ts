@@ -1,5 +1,5 @@
 /** Reading a record without a Y.Doc gives the same value as Yjs. */
-import { encodeCopy } from "@yarrow/replica";
+import { ReadableDocument, encodeCopy } from "@yarrow/replica";
 import { create, oneOf, uint32 } from "lib0/prng";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
@@ -31,7 +31,7 @@ function edit(random, doc) {
   else type.push([value, oneOf(random, PLAIN)]);
 }
 
-it("[COL1] a record has the value that Yjs gives it, also after concurrent edits", () => {
+it("[COL1, QRY2] a record has the value and the projection that Yjs gives it, also after concurrent edits", () => {
   const paths = new Set();
   for (let seed = 1; seed <= rounds(1_000); seed++) {
     const random = create(seed);
@@ -48,7 +48,29 @@ it("[COL1] a record has the value that Yjs gives it, also after concurrent edits
     for (const state of [merged, encodeCopy([merged], deleteSet, false), Y.encodeStateAsUpdate(docs[0])]) {
       expect(valueOf(state), `seed ${seed}`).toEqual(load(state).getMap("data").toJSON());
       paths.add(readRoot(state, "data") === undefined ? "Yjs" : "direct");
+      const alone = readRoot(state, "data", true);
+      if (!alone?.size) continue;
+      expect(ReadableDocument.readMap("data", alone), `seed ${seed}`).toEqual(new ReadableDocument([state]).read());
+      paths.add("projected");
     }
   }
-  expect(paths).toEqual(new Set(["Yjs", "direct"]));
+  expect(paths).toEqual(new Set(["Yjs", "direct", "projected"]));
+});
+
+it("[QRY2] values that JSON lacks are projected as through a Y.Doc", () => {
+  const doc = new Y.Doc();
+  const values = [
+    undefined,
+    NaN,
+    -0,
+    1e21,
+    2n ** 60n,
+    [Uint8Array.of(1)],
+    { 10: "a", 9: "b", c: undefined },
+    "\uFEFFx",
+  ];
+  for (const [at, value] of values.entries()) doc.getMap("data").set(`${at + 5}`, value);
+  doc.getMap("data").set("__proto__", Y.Array.from([values]));
+  const state = Y.encodeStateAsUpdate(doc);
+  expect(ReadableDocument.readMap("data", readRoot(state, "data", true))).toEqual(new ReadableDocument([state]).read());
 });

@@ -9,7 +9,7 @@ import { canonicalText } from "./canonical-value.ts";
 import { nestedKind } from "./infer-kind.ts";
 import { isLexicalLeaf, startsLexicalText } from "./lexical.ts";
 import { applyParts, loadDoc } from "./load-doc.ts";
-import { rootKinds, rootValue } from "./read-roots.ts";
+import { jsonValue, rootKinds, rootValue } from "./read-roots.ts";
 import type { SharedType } from "./type-name.ts";
 import { TYPE_DEPTH_MAX } from "./update-limits.ts";
 
@@ -22,6 +22,12 @@ export interface ReadableContent {
   readonly text: string;
 }
 
+/** The strings of a decoded value, and its greatest depth. */
+interface Found {
+  readonly lines: string[];
+  depth: number;
+}
+
 const NO_DELETES = new Uint8Array(0);
 
 /** A read-only document. If Yjs throws on unreadable content, the instance must not be used again. */
@@ -31,6 +37,17 @@ export class ReadableDocument {
   /** The parts are all stored updates of the document, encoding V1, oldest first. */
   constructor(parts: readonly Uint8Array[]) {
     this.#doc = loadDoc(parts, NO_DELETES, { gc: true });
+  }
+
+  /**
+   * Gives the result of {@link read} for a document whose only root is a map, and is already decoded with a `Map` for
+   * each Y.Map and an array for each Y.Array. Returns undefined if they nest too deeply.
+   */
+  static readMap(name: string, root: ReadonlyMap<string, unknown>): ReadableContent | undefined {
+    const key = JSON.stringify(name);
+    const found: Found = { lines: [], depth: 0 };
+    const body = `{${key}:${writeDecoded(root, found, 1)}}`;
+    return found.depth > TYPE_DEPTH_MAX ? undefined : { body, kinds: `{${key}:"map"}`, text: found.lines.join("\n") };
   }
 
   /** Applies later updates. Duplicates are harmless. */
@@ -58,6 +75,19 @@ export class ReadableDocument {
   destroy(): void {
     this.#doc.destroy();
   }
+}
+
+/** Returns the canonical JSON of a value, and collects its strings. */
+function writeDecoded(value: unknown, found: Found, depth: number): string {
+  found.depth = Math.max(found.depth, depth);
+  if (Array.isArray(value)) return `[${value.map((element) => writeDecoded(element, found, depth + 1)).join(",")}]`;
+  if (value instanceof Map) {
+    const keys: string[] = [...value.keys()];
+    const fields = keys.sort().map((key) => `${JSON.stringify(key)}:${writeDecoded(value.get(key), found, depth + 1)}`);
+    return `{${fields.join(",")}}`;
+  }
+  collectValue(value, found.lines);
+  return canonicalText(jsonValue(value));
 }
 
 function collectType(type: SharedType, lines: string[], depth: number): void {
