@@ -10,6 +10,8 @@ import type { ReplicaConfig } from "@yarrow/replica";
 const FULL_BYTES = 2 * 1024 ** 3;
 /** Budgets shrink no further than this, because the process needs about 128 MiB in any case. */
 const SHARE_MIN = 1 / 16;
+/** Under a memory limit up to this, threads have small young generations and start only when they have work. */
+const SMALL_LIMIT_BYTES = 320 * 1024 ** 2;
 
 /** This many peers in one process each get a whole budget. More divide that total equally. */
 const WHOLE_SHARES = 4;
@@ -50,6 +52,10 @@ const replicas = new SharedBudget();
 export function budgetOf(full: number, limitBytes: number = process.constrainedMemory()): number {
   const share = limitBytes > 0 ? Math.min(1, Math.max(SHARE_MIN, limitBytes / FULL_BYTES)) : 1;
   return Math.ceil(full * share);
+}
+
+export function isMemorySmall(limitBytes: number = process.constrainedMemory()): boolean {
+  return limitBytes > 0 && limitBytes <= SMALL_LIMIT_BYTES;
 }
 
 /** The replica's defaults for the limits that trade only speed for memory. Explicit `limits` override them. */

@@ -10,6 +10,7 @@ import { ANSWERS_DESCRIPTOR, JOBS_DESCRIPTOR, pipeChannel, portChannel } from ".
 import type { ThreadData } from "./child-channel.ts";
 import { Child } from "./child.ts";
 import type { Launcher } from "./child.ts";
+import { isMemorySmall } from "./memory-budget.ts";
 import { privateBytesOf } from "./memory-limit.ts";
 import { THREAD_FLAGS, threadFile } from "./thread-files.ts";
 import type { ThreadName } from "./thread-files.ts";
@@ -50,7 +51,7 @@ export function startQueryProcess<Request, Answer>(): Child<Request, Answer> {
   // In a single executable and in Electron, `execPath` is the application. Only Electron can act as Node.js.
   if (process.getBuiltinModule("node:sea")?.isSea()) throw new Error("a single executable cannot start Node.js");
   const env = { ...process.env, ELECTRON_RUN_AS_NODE: "1" };
-  const words = [...THREAD_FLAGS, threadFile("queries")];
+  const words = [...THREAD_FLAGS, ...(isMemorySmall() ? ["--max-semi-space-size=1"] : []), threadFile("queries")];
   return new Child([
     processLauncher(words, { ...env, NODE_OPTIONS: "" }),
     processLauncher([...loaderFlags(), ...words], env),

@@ -3,6 +3,8 @@
  * should fail only where the alternative is that the system kills the peer.
  */
 import { getHeapStatistics } from "node:v8";
+import { WORK_YOUNG_HEAP_MIB } from "./limits.ts";
+import { isMemorySmall } from "./memory-budget.ts";
 import { hardMemoryLimit, privateBytesOf } from "./memory-limit.ts";
 
 /** The part of the container's memory limit that the heap of one worker thread may take. */
@@ -11,6 +13,8 @@ const THREAD_HEAP_PERCENT = 75;
 const PROCESS_FULL_PERCENT = 95;
 /** A job is large if its thread holds this part of that limit, including buffers. */
 const LARGE_JOB_PERCENT = 20;
+/** The young generation of a worker thread under a small memory limit. */
+const SMALL_YOUNG_HEAP_MIB = 3;
 
 /** A thread's limit also counts garbage, unlike Node's. */
 const GARBAGE_FACTOR = 1.3;
@@ -30,6 +34,10 @@ export function threadHeapMib(
   wantedMib: number = (GARBAGE_FACTOR * getHeapStatistics().heap_size_limit) / MIB,
 ): number {
   return Math.floor(Math.min(wantedMib, partOfLimit(THREAD_HEAP_PERCENT) / MIB));
+}
+
+export function youngHeapMib(): number {
+  return isMemorySmall() ? SMALL_YOUNG_HEAP_MIB : WORK_YOUNG_HEAP_MIB;
 }
 
 /** Returns a periodic test of whether the job of a thread with this heap limit must be stopped. */

@@ -18,9 +18,9 @@
 import type { Send } from "../base/child-channel.ts";
 import type { Child } from "../base/child.ts";
 import { messageOf } from "../base/error-message.ts";
-import { WORK_IDLE_MS, WORK_LONG_MS, WORK_THREADS_MAX, WORK_TIMEOUT_MS, WORK_YOUNG_HEAP_MIB } from "../base/limits.ts";
+import { WORK_IDLE_MS, WORK_LONG_MS, WORK_THREADS_MAX, WORK_TIMEOUT_MS } from "../base/limits.ts";
 import { startThread } from "../base/start-thread.ts";
-import { memoryTest, threadHeapMib } from "../base/thread-memory.ts";
+import { memoryTest, threadHeapMib, youngHeapMib } from "../base/thread-memory.ts";
 import type { ThreadMemory } from "../base/thread-memory.ts";
 import type { Batch, BatchResult, Job, JobResult, LimitExceeded } from "./jobs.ts";
 
@@ -153,7 +153,7 @@ export class SharedWorkers {
     const heapMib = threadHeapMib(this.#heapMib);
     const worker: Thread["worker"] = startThread("work", {
       resourceLimits: {
-        maxYoungGenerationSizeMb: WORK_YOUNG_HEAP_MIB,
+        maxYoungGenerationSizeMb: youngHeapMib(),
         maxOldGenerationSizeMb: BACKSTOP_FACTOR * heapMib,
       },
     });

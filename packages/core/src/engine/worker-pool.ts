@@ -19,6 +19,7 @@ import {
   WORK_TIMEOUT_MS,
 } from "../base/limits.ts";
 import type { LogLine } from "../base/log.ts";
+import { isMemorySmall } from "../base/memory-budget.ts";
 import type { Problems } from "../base/problems.ts";
 import { TOMBSTONE_HINT } from "../base/tombstone-hint.ts";
 import type { Batch, BatchResult, Job, JobResult } from "./jobs.ts";
@@ -38,7 +39,7 @@ export interface PoolOptions {
   readonly timeoutMs?: number;
   readonly idleMs?: number;
   readonly batchMs?: number | undefined;
-  /** The thread starts after `earlyMs` even if there is nothing to do yet. */
+  /** The thread starts after `earlyMs` even if there is nothing to do yet, except under a small memory limit. */
   readonly early?: boolean;
   readonly earlyMs?: number;
   readonly log?: ((line: LogLine) => void) | undefined;
@@ -79,7 +80,7 @@ export class WorkerPool {
     this.#options = options;
     this.#workers = WORKERS[options.kind ?? "replica"];
     this.#workers.join();
-    if (options.early !== true) return;
+    if (options.early !== true || isMemorySmall()) return;
     this.#starting = setTimeout(() => {
       try {
         this.#workers.warmUp();

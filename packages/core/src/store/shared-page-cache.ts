@@ -1,8 +1,8 @@
 /** Divides SQLite's page cache among the long-lived connections of a thread. The system's file cache backs it. */
 import type Database from "better-sqlite3";
-import { SharedBudget } from "../base/memory-budget.ts";
+import { SharedBudget, budgetOf } from "../base/memory-budget.ts";
 
-/** The driver's default, which a connection keeps while its thread has only a few. */
+/** The driver's default, which a connection keeps while its thread has only a few and memory is not limited. */
 const CACHE_KIB = 16_000;
 
 const caches = new SharedBudget();
@@ -12,7 +12,7 @@ export function sharePageCache(database: Database.Database): () => void {
   return caches.join((share) => {
     // This may run while another peer opens or closes, which a damaged database must not affect.
     try {
-      database.pragma(`cache_size = -${Math.ceil(CACHE_KIB * share)}`);
+      database.pragma(`cache_size = -${budgetOf(CACHE_KIB * share)}`);
     } catch {}
   });
 }
