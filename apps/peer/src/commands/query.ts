@@ -124,7 +124,8 @@ async function queryOne(sql: string, space: string | undefined, options: QueryOp
           // One request waits for a minute at most. The command waits for as long as the build advances.
           const { state, progress } = (await peer.ask("GET /status")).query;
           const reached = state === "ready" ? 1 : (progress ?? 0);
-          if (reached <= built) throw error;
+          // The progress starts again when a full-text index is filled.
+          if (reached === 0 || reached === built) throw error;
           built = reached;
         }
       }

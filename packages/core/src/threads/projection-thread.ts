@@ -16,6 +16,7 @@ import type { ProjectionCommand, ProjectionReport, ProjectionSetup } from "../fe
 import { ProjectionTable, removeProjection, wipeProjection } from "../features/query/projection-table.ts";
 import { Projector } from "../features/query/projector.ts";
 import { PROJECTION_PAUSED_HEAP_BYTES_MAX } from "../features/query/query-limits.ts";
+import type { TextIndex } from "../features/query/text-indexes.ts";
 import { takeDamaged } from "../store/found-damage.ts";
 import { ReplicaSource } from "../store/snapshots.ts";
 
@@ -29,6 +30,7 @@ class PassRunner {
   readonly #tenant: ProjectionTenant;
   readonly #source: ReplicaSource;
   readonly #cache = new OpenDocuments();
+  readonly #textIndexes: TextIndex[];
   #table: ProjectionTable | undefined;
   #projector: Projector | undefined;
   #build: number;
@@ -46,6 +48,7 @@ class PassRunner {
   constructor(tenant: ProjectionTenant) {
     this.#tenant = tenant;
     this.#source = new ReplicaSource(tenant.setup.folder);
+    this.#textIndexes = [...tenant.setup.textIndexes];
     this.#build = tenant.setup.build;
     this.#names = new ServedNames(tenant.setup.scope);
   }
@@ -87,6 +90,7 @@ class PassRunner {
       this.#opened().clear();
     } else if (command.kind === "wipe") this.#wiping = "words";
     else if (command.kind === "shrink") this.#isShrinkDue = true;
+    else if (command.kind === "fill") this.#textIndexes.push(command.index);
     else for (const name of command.touched) this.#opened().touch(name);
     this.#schedule();
   }
@@ -116,6 +120,7 @@ class PassRunner {
   #pass(): void {
     const started = performance.now();
     const { position, more, documents, lastDocument } = this.#opened().pass();
+    const isFilling = this.#opened().fill(this.#textIndexes);
     const { sequence, sweptThrough } = position;
     this.#tenant.report({
       kind: "progress",
@@ -124,11 +129,13 @@ class PassRunner {
       documents,
       damaged: takeDamaged(),
       ms: performance.now() - started,
-      building: sweptThrough === undefined ? undefined : { through: sweptThrough, last: lastDocument },
+      sweptThrough,
+      unfilled: this.#table!.textIndexes.unfilled,
+      lastDocument,
       done: !more,
     });
-    if (more) this.#schedule();
-    else this.#wipe();
+    if (more || isFilling) this.#schedule();
+    if (!more) this.#wipe();
     if (!more || this.#shrinking !== undefined) this.#shrink();
   }
 

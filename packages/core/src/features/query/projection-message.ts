@@ -1,6 +1,7 @@
 /** Messages between the main thread and the projection thread. */
 import type { ArrivalSequence, DocumentId } from "@yarrow/replica";
 import type { NameScope } from "../../scopes/served-names.ts";
+import type { TextIndex, Unfilled } from "./text-indexes.ts";
 
 export interface ProjectionSetup {
   readonly folder: string;
@@ -8,6 +9,8 @@ export interface ProjectionSetup {
   readonly scope: NameScope | undefined;
   /** The fields of records that have an index. */
   readonly indexes: readonly string[];
+  /** The full-text indexes to fill. */
+  readonly textIndexes: readonly TextIndex[];
   /**
    * Shared memory holding the id of the document being processed, or 0. It is still readable after the thread has died.
    */
@@ -20,6 +23,8 @@ export interface ProjectionSetup {
 export type ProjectionCommand =
   /** Catch up with new commits. */
   | { readonly kind: "follow"; readonly touched: readonly string[] }
+  /** Fill this full-text index too. */
+  | { readonly kind: "fill"; readonly index: TextIndex }
   /** Rebuild the projection from the stored documents. */
   | { readonly kind: "rebuild"; readonly build: number; readonly scope: NameScope | undefined }
   /** Delete the damaged file. A `rebuild` follows. */
@@ -33,7 +38,7 @@ export type ProjectionCommand =
   | { readonly kind: "resume" };
 
 export type ProjectionReport =
-  /** Sent after each pass. `done` means that no work was left. */
+  /** Sent after each pass. `done` means that no document was left to project. */
   | {
       readonly kind: "progress";
       /** The number of the last rebuild that the thread had begun before this pass. */
@@ -43,8 +48,10 @@ export type ProjectionReport =
       readonly ms: number;
       /** The documents in which the pass found damage. */
       readonly damaged: readonly string[];
-      /** Progress of the initial build, in document ids. Undefined once the projection is complete. */
-      readonly building: { readonly through: DocumentId; readonly last: DocumentId } | undefined;
+      /** The document id that the initial build has reached. Undefined once the projection is complete. */
+      readonly sweptThrough: DocumentId | undefined;
+      readonly unfilled: Unfilled;
+      readonly lastDocument: DocumentId;
       readonly done: boolean;
     }
   | { readonly kind: "wiped" }

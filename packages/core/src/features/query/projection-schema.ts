@@ -1,7 +1,7 @@
 /**
  * The schema of `query.db`. Queries read `documents` and `documents_fts`, which docs/guides/sql.md describes. Searches read
  * `search_index`, which has the terms of `words.ts`. `field_values` is described in `field-index.ts`.
- * `projection` records how far the file has caught up.
+ * `projection` records how far the file has caught up. `text-indexes.ts` decides when the full-text indexes are filled.
  *
  * A file of another version is not migrated but rebuilt from the stored documents.
  */

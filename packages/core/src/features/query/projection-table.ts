@@ -10,7 +10,9 @@ import { convertToIncremental, countFreePages, createIncremental, isIncremental 
 import { createDataFile } from "../../base/private-file.ts";
 import { FieldValues, indexedPaths, replaceIndexes } from "./field-index.ts";
 import { PROJECTION_FILE, PROJECTION_SCHEMA, PROJECTION_VERSION } from "./projection-schema.ts";
-import { hasDictionaries, indexedText } from "./words.ts";
+import { TEXT_INDEXES, TextIndexes, markUnfilled, readVersion } from "./text-indexes.ts";
+import type { DocumentText } from "./text-indexes.ts";
+import { hasDictionaries } from "./words.ts";
 
 /**
  * It is negative without the dictionaries of ICU, so that installing them rebuilds the index. It is no constant, because
@@ -43,18 +45,13 @@ const SHRINK_STEP_PAGES = 256;
 
 const TOO_FULL = "the disk is too full. Stop the peer and delete the file, which the next query rebuilds.";
 
-const INDEXES = ["documents_fts", "search_index"] as const;
-
 export class ProjectionTable {
+  readonly textIndexes: TextIndexes;
   readonly #database: Database.Database;
-  readonly #find: Database.Statement<[number], { readonly text: string; readonly name: string }>;
+  readonly #find: Database.Statement<[number], DocumentText>;
   readonly #sequenceOf: Database.Statement<[number], number>;
   readonly #write: Database.Statement;
   readonly #remove: Database.Statement;
-  readonly #index: Database.Statement;
-  readonly #unindex: Database.Statement;
-  readonly #addTerms: Database.Statement;
-  readonly #removeTerms: Database.Statement;
   readonly #moveTo: Database.Statement;
   readonly #releaseCache: () => void;
   #fields: FieldValues;
@@ -64,14 +61,15 @@ export class ProjectionTable {
   constructor(folder: string) {
     const file = path.join(folder, PROJECTION_FILE);
     let database = open(file);
-    if (database.pragma("user_version", { simple: true }) !== storedVersion()) {
+    const { version, hasUnfilled } = readVersion(database);
+    if (version !== storedVersion()) {
       database.close();
       removeProjection(folder);
       database = open(file);
-      createSchema(database);
+      createSchema(database, version !== 0 && !hasUnfilled);
     }
     this.#database = database;
-    this.#find = database.prepare("SELECT text, name FROM documents WHERE id = ?");
+    this.#find = database.prepare("SELECT id, name, text FROM documents WHERE id = ?");
     this.#sequenceOf = database.prepare<[number], number>("SELECT sequence FROM documents WHERE id = ?").pluck();
     this.#write = database.prepare(
       `INSERT INTO documents (id, name, incarnation, fingerprint, bytes, changed_at, sequence, error, kinds, body, text)
@@ -81,12 +79,7 @@ export class ProjectionTable {
          kinds = excluded.kinds, body = excluded.body, text = excluded.text`,
     );
     this.#remove = database.prepare("DELETE FROM documents WHERE id = ?");
-    this.#index = database.prepare("INSERT INTO documents_fts (rowid, name, text) VALUES (?, ?, ?)");
-    this.#unindex = database.prepare(
-      "INSERT INTO documents_fts (documents_fts, rowid, name, text) VALUES ('delete', ?, ?, ?)",
-    );
-    this.#addTerms = database.prepare("INSERT INTO search_index (rowid, terms) VALUES (?, ?)");
-    this.#removeTerms = database.prepare("DELETE FROM search_index WHERE rowid = ?");
+    this.textIndexes = new TextIndexes(database);
     this.#moveTo = database.prepare(
       "INSERT OR REPLACE INTO projection (id, cursor, sequence, swept_through) VALUES (1, ?, ?, ?)",
     );
@@ -114,6 +107,10 @@ export class ProjectionTable {
     return this.#sequenceOf.get(id);
   }
 
+  nameOf(id: DocumentId): string | undefined {
+    return this.#find.get(id)?.name;
+  }
+
   /**
    * Throws SQLITE_CONSTRAINT_CHECK, and writes nothing, if SQLite cannot parse the body as JSON. An incomplete document has
    * both a body and an error, which leaves finds to the store.
@@ -125,24 +122,17 @@ export class ProjectionTable {
     const error = typeof content === "string" ? content : row.quarantined ? "incomplete" : null;
     const text = readable?.text ?? "";
     const before = this.#find.get(id);
-    const sameWords = before?.text === text;
     const { kinds = null, body = null } = readable ?? {};
     const fields = before && this.#fields.read(id);
     this.#write.run(id, name, incarnation, fingerprint, bytes, lastArrivalMs, lastSequence, error, kinds, body, text);
     this.#fields.update(id, fields, this.#fields.read(id));
-    if (sameWords) return;
-    // An external-content FTS5 index must be given exactly the text that was indexed in order to remove it.
-    if (before !== undefined) this.#unindex.run(id, before.name, before.text);
-    this.#index.run(id, name, text);
-    if (before !== undefined) this.#removeTerms.run(id);
-    this.#addTerms.run(id, indexedText(text));
+    this.textIndexes.update(id, before, { id, name, text });
   }
 
   remove(id: DocumentId): void {
     const before = this.#find.get(id);
     if (before === undefined) return;
-    this.#unindex.run(id, before.name, before.text);
-    this.#removeTerms.run(id);
+    this.textIndexes.update(id, before, undefined);
     this.#fields.update(id, this.#fields.read(id), undefined);
     this.#remove.run(id);
   }
@@ -187,7 +177,7 @@ export class ProjectionTable {
     const database = this.#database;
     const changes = database.prepare<[], number>("SELECT total_changes()").pluck();
     try {
-      for (const index of INDEXES) {
+      for (const index of TEXT_INDEXES) {
         // A negative count starts a merge of all segments. A step with fewer than two changes found nothing to do.
         for (let pages = -SHRINK_STEP_PAGES; ; pages = SHRINK_STEP_PAGES) {
           const before = changes.get()!;
@@ -224,7 +214,7 @@ export class ProjectionTable {
   }
 
   #commandIndexes(command: "delete-all" | "optimize"): void {
-    for (const index of INDEXES) this.#database.exec(`INSERT INTO ${index} (${index}) VALUES ('${command}')`);
+    for (const index of TEXT_INDEXES) this.#database.exec(`INSERT INTO ${index} (${index}) VALUES ('${command}')`);
   }
 
   #readPosition(): ProjectionPosition | undefined {
@@ -270,9 +260,11 @@ function wipeFile(name: string): boolean {
 }
 
 /** Closes the database if this fails, as it does on a full disk. The thread lives on for other peers. */
-function createSchema(database: Database.Database): void {
+function createSchema(database: Database.Database, keepsTextIndexes: boolean): void {
   try {
-    database.exec(`BEGIN; ${PROJECTION_SCHEMA} PRAGMA user_version = ${storedVersion()}; COMMIT;`);
+    database.exec(`BEGIN; ${PROJECTION_SCHEMA} PRAGMA user_version = ${storedVersion()}`);
+    if (!keepsTextIndexes) markUnfilled(database);
+    database.exec("COMMIT");
   } catch (error) {
     database.close();
     throw error;

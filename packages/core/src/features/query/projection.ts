@@ -10,7 +10,6 @@
  */
 import type { ArrivalSequence, DocumentId } from "@yarrow/replica";
 import { messageOf } from "../../base/error-message.ts";
-import { WORK_YOUNG_HEAP_MIB } from "../../base/limits.ts";
 import type { LogLine } from "../../base/log.ts";
 import { performance } from "../../base/performance.ts";
 import type { ServedNames } from "../../scopes/served-names.ts";
@@ -18,7 +17,7 @@ import type { Child } from "../../base/child.ts";
 import { joinThread } from "../../base/shared-thread.ts";
 import type { Tenancy, TenantEnd } from "../../base/shared-thread.ts";
 import { startThread } from "../../base/start-thread.ts";
-import { threadHeapMib } from "../../base/thread-memory.ts";
+import { threadHeapMib, youngHeapMib } from "../../base/thread-memory.ts";
 import type { Deadline, Scheduler } from "../../base/scheduler.ts";
 import { CommitMarks } from "./commit-marks.ts";
 import type { ProjectionCommand, ProjectionReport, ProjectionSetup } from "./projection-message.ts";
@@ -30,6 +29,7 @@ import {
   PROJECTION_RETRY_MIN_MS,
   PROJECTION_STUCK_MS,
 } from "./query-limits.ts";
+import type { TextIndex, Unfilled } from "./text-indexes.ts";
 
 export interface ProjectionOptions {
   readonly scheduler: Scheduler;
@@ -55,6 +55,10 @@ export class Projection {
   readonly #working = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   readonly #unreadable = new Set<DocumentId>();
   readonly #touched = new Set<string>();
+  /** The full-text indexes that have been asked for. */
+  readonly #textIndexes = new Set<TextIndex>();
+  #unfilled: Unfilled = new Map();
+  #lastDocument: DocumentId = 0;
   #tenancy: Tenancy<ProjectionCommand> | undefined;
   /** Resolves when no earlier tenancy uses the folder any more. */
   #left: Promise<unknown> = Promise.resolve();
@@ -106,7 +110,7 @@ export class Projection {
 
   /** Identifies the projection's content: the same query on the same version gives the same rows. */
   get version(): string {
-    return `${this.#builds}.${this.#revisions}.${Math.max(this.#sequence, this.#seen)}`;
+    return `${this.#builds}.${this.#revisions}.${this.#unfilled.size}.${Math.max(this.#sequence, this.#seen)}`;
   }
 
   /** Records that a query saw everything up to `sequence`, possibly before the thread has reported it. */
@@ -115,7 +119,22 @@ export class Projection {
   }
 
   get state(): ProjectionState {
-    return this.#state;
+    return this.stateFor([...this.#textIndexes]);
+  }
+
+  /** The state for a query that reads these full-text indexes. Filling one counts as building. */
+  stateFor(textIndexes: readonly TextIndex[]): ProjectionState {
+    const reached = textIndexes.flatMap((index) => this.#unfilled.get(index) ?? []);
+    if (this.#state.state !== "ready" || reached.length === 0) return this.#state;
+    return { state: "building", through: Math.min(...reached), last: this.#lastDocument };
+  }
+
+  /** Starts to fill these full-text indexes, unless they are filled. A thread that joins later gets them in its setup. */
+  fill(textIndexes: readonly TextIndex[]): void {
+    for (const index of textIndexes) {
+      if (!this.#textIndexes.has(index)) this.#tenancy?.send({ kind: "fill", index });
+      this.#textIndexes.add(index);
+    }
   }
 
   /** The lag at `nowMs` (performance clock) of a projection that contains everything up to `sequence`. */
@@ -259,6 +278,7 @@ export class Projection {
     const setup: ProjectionSetup = {
       folder,
       indexes,
+      textIndexes: [...this.#textIndexes],
       scope: this.#options.names?.scope,
       working: this.#working,
       unreadable: [...this.#unreadable],
@@ -302,7 +322,7 @@ export class Projection {
     if (report.kind === "wiped") return this.#wiped();
     if (report.kind === "shrunk") return this.#shrunk(report.failure);
     if (report.kind === "paused") return this.#paused();
-    const { build, sequence, building, documents, ms, damaged, done } = report;
+    const { build, sequence, sweptThrough, unfilled, lastDocument, documents, ms, damaged, done } = report;
     // This report was already on its way when the rebuild was requested.
     if (build < this.#builds) return this.#options.onProgress(documents, ms, damaged);
     this.#reportedBuild = build;
@@ -310,10 +330,12 @@ export class Projection {
     if (documents > 0 && sequence === this.#sequence) this.#revisions++;
     this.#sequence = sequence;
     this.#marks.projected(sequence, performance.now());
+    this.#unfilled = unfilled;
+    this.#lastDocument = lastDocument;
     this.#state =
-      building === undefined
+      sweptThrough === undefined
         ? { state: "ready" }
-        : { state: "building", through: building.through, last: building.last };
+        : { state: "building", through: sweptThrough, last: lastDocument };
     this.#options.onProgress(documents, ms, damaged);
     this.#following = !done;
     if (done && this.#dirty) this.#arm();
@@ -372,7 +394,7 @@ export class Projection {
 function startProjectionThread(): Child {
   return startThread("projection", {
     resourceLimits: {
-      maxYoungGenerationSizeMb: WORK_YOUNG_HEAP_MIB,
+      maxYoungGenerationSizeMb: youngHeapMib(),
       maxOldGenerationSizeMb: threadHeapMib(PROJECTION_HEAP_MIB),
     },
   }).keepAlive(false);

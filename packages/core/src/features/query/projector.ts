@@ -9,6 +9,8 @@
  *    rows were pruned before they were seen. It skips documents that are up to date, and resumes after an interruption.
  * 4. A document that cannot be projected is recorded with the reason and does not hold up the others.
  */
+import { RECORD_DIRECT_BYTES_MAX, readRoot } from "@yarrow/client/wire";
+import { mergeUpdates } from "@yarrow/replica";
 import { ReadableDocument, isReservedName, skipTombstones } from "@yarrow/replica/content";
 import type { DocumentId, DocumentRow, ReadableContent } from "@yarrow/replica";
 import { readDocument, storedBytes, unlessDamaged } from "../../documents/reader.ts";
@@ -18,6 +20,7 @@ import { OpenDocuments } from "./open-documents.ts";
 import type { OpenDocument } from "./open-documents.ts";
 import type { ProjectionError, ProjectionPosition, ProjectionTable } from "./projection-table.ts";
 import {
+  DIRECT_UPDATES_MAX,
   OPEN_BYTES_MAX,
   PASS_BYTES_MAX,
   PASS_DOCUMENTS_MAX,
@@ -27,6 +30,7 @@ import {
 } from "./query-limits.ts";
 import type { ReplicaSource } from "../../store/snapshots.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
+import type { TextIndex } from "./text-indexes.ts";
 
 export interface Pass {
   readonly position: ProjectionPosition;
@@ -81,6 +85,11 @@ export class Projector {
     this.#table = table;
     this.#unreadable = new Set(unreadable);
     this.#announce = announce;
+    // A document that ended the filling of a full-text index already has a row, which must lose its text.
+    for (const id of this.#unreadable) {
+      const name = table.nameOf(id);
+      if (name !== undefined) this.touch(name);
+    }
   }
 
   /** Schedules a document whose rows changed without a new log entry, as they do in a repair. */
@@ -105,6 +114,14 @@ export class Projector {
     }
     this.#touched.clear();
     return { position, more, documents: loaded.size, lastDocument };
+  }
+
+  /** Takes one step in filling each of these full-text indexes. Returns true if more steps are needed. */
+  fill(wanted: readonly TextIndex[]): boolean {
+    const { textIndexes } = this.#table;
+    const isUnfilled = (index: TextIndex): boolean => textIndexes.unfilled.has(index);
+    for (const index of wanted) if (isUnfilled(index)) textIndexes.fill(index, this.#announce);
+    return wanted.some(isUnfilled);
   }
 
   /** The position to continue from. A position that the replica does not recognize forces a rebuild. */
@@ -157,7 +174,7 @@ export class Projector {
     const { sweptThrough } =
       before.sweptThrough === undefined ? before : this.#sweep(store, before.sweptThrough, full, add);
     const position = { cursor: formatCursor(store.listBoots(), sequence), sequence, sweptThrough };
-    const lastDocument = sweptThrough === undefined ? 0 : source.lastDocumentId();
+    const lastDocument = source.lastDocumentId();
     return { before, loaded, position, more: !followed || sweptThrough !== undefined, lastDocument };
   }
 
@@ -219,6 +236,8 @@ export class Projector {
     // Drop it first, so that a document left half-updated by an error is not reused.
     this.#open.drop(row.id);
     try {
+      const record = open === undefined ? readRecord(row, parts) : undefined;
+      if (record !== undefined) return record;
       // A document that is too large to stay open takes no later updates, and so needs no tombstones.
       const bytes = storedBytes(row);
       const staysOpen = bytes <= OPEN_BYTES_MAX;
@@ -242,6 +261,15 @@ export class Projector {
       this.#table.write(row, "unreadable");
     }
   }
+}
+
+/** Reads a small record as lists do. Returns undefined if the document needs a Y.Doc. */
+function readRecord(row: DocumentRow, parts: readonly Uint8Array[]): ReadableContent | undefined {
+  if (row.quarantined || parts.length > DIRECT_UPDATES_MAX || storedBytes(row) > RECORD_DIRECT_BYTES_MAX)
+    return undefined;
+  const root = readRoot(mergeUpdates(parts), "data", true);
+  // An empty result does not tell whether the root was ever written.
+  return root instanceof Map && root.size > 0 ? ReadableDocument.readMap("data", root) : undefined;
 }
 
 function isConstraint(error: unknown): boolean {

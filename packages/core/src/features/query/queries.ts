@@ -27,6 +27,7 @@ import { checkSearch, within } from "./check-search.ts";
 import { checkQuery, invalid } from "./check-sql.ts";
 import type { QueryParams } from "../../api/query.ts";
 import { Projection } from "./projection.ts";
+import type { ProjectionState } from "./projection.ts";
 import { PROJECTION_FILE } from "./projection-schema.ts";
 import { hasProjection, removeProjection } from "./projection-table.ts";
 import { tooLarge } from "./query-child.ts";
@@ -42,6 +43,8 @@ import {
   QUERY_TIMEOUT_MAX_MS,
   QUERY_TIMEOUT_MS,
 } from "./query-limits.ts";
+import { TEXT_INDEXES, textIndexesOf } from "./text-indexes.ts";
+import type { TextIndex } from "./text-indexes.ts";
 
 export interface QueriesOptions {
   readonly scheduler: Scheduler;
@@ -84,7 +87,8 @@ export class Queries {
   start(): void {
     const { folder, enabled } = this.#options;
     if (enabled === false) removeProjection(folder);
-    else if (enabled === true || hasProjection(folder)) this.#open();
+    else if (enabled === true) this.#open().fill(TEXT_INDEXES);
+    else if (hasProjection(folder)) this.#open();
   }
 
   get status(): QueryStatus {
@@ -223,12 +227,13 @@ export class Queries {
       }
       const last = this.#options.store.lastSequence();
       const required = options.after !== undefined || "find" in work ? last : 0;
-      const isDelayed = !this.#isWhole(last) && this.#queue.hasSpace;
+      const textIndexes = textIndexesOf(work);
+      const isDelayed = !this.#isWhole(last, textIndexes) && this.#queue.hasSpace;
       let mayReplace = true;
       for (;;) {
-        while (!this.#isWhole(required)) {
+        while (!this.#isWhole(required, textIndexes)) {
           isWaiting = true;
-          await this.#advance(ended.signal);
+          await this.#advance(textIndexes, ended.signal);
           extend();
           isWaiting = false;
         }
@@ -263,9 +268,9 @@ export class Queries {
     }
   }
 
-  /** Whether the projection is complete and contains all changes up to `sequence`. */
-  #isWhole(sequence: ArrivalSequence): boolean {
-    return this.#projection?.state.state === "ready" && this.#projection.sequence >= sequence;
+  /** Whether the projection is complete, with these full-text indexes, and contains all changes up to `sequence`. */
+  #isWhole(sequence: ArrivalSequence, textIndexes: readonly TextIndex[] = []): boolean {
+    return this.#projection?.stateFor(textIndexes).state === "ready" && this.#projection.sequence >= sequence;
   }
 
   /** Waits until the projection has reached `sequence`, but gives up after `waitMs` or when it fails. */
@@ -287,13 +292,15 @@ export class Queries {
   }
 
   /** Waits for the next pass of the projection. */
-  async #advance(ended: AbortSignal): Promise<void> {
+  async #advance(textIndexes: readonly TextIndex[], ended: AbortSignal): Promise<void> {
     this.#assertOn();
     const projection = this.#projection ?? this.#open();
+    projection.fill(textIndexes);
     projection.hurry();
     await projection.changed(ended);
     if (this.#closedBy !== undefined) throw this.#closedBy;
-    if (ended.aborted) throw ended.reason instanceof YarrowError ? notReady(projection) : ended.reason;
+    if (ended.aborted)
+      throw ended.reason instanceof YarrowError ? notReady(projection.stateFor(textIndexes)) : ended.reason;
   }
 
   #open(): Projection {
@@ -350,7 +357,7 @@ function timedOut(timeoutMs: number): YarrowError {
   });
 }
 
-function notReady({ state }: Projection): YarrowError {
+function notReady(state: ProjectionState): YarrowError {
   const detail =
     state.state === "building"
       ? `the projection is being built: document ${state.through} of ${state.last || "all"}`

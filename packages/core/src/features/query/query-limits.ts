@@ -14,6 +14,8 @@ export const PROJECTION_INTERVAL_MS = 500;
  */
 export const PASS_DOCUMENTS_MAX = 512;
 export const PASS_BYTES_MAX = 8 * MIB;
+/** The most documents that one transaction adds while a full-text index is filled. Higher: other queries wait longer. */
+export const FILL_DOCUMENTS_MAX = 1_024;
 /** The memory in which each full-text index gathers the terms of a pass. Lower: more index segments to merge. */
 export const INDEX_BUFFER_BYTES = 8 * MIB;
 /** The most log rows that one pass examines. */
@@ -30,6 +32,8 @@ export const OPEN_BYTES_MAX = 8 * MIB;
 export const OPEN_DOCUMENTS_MAX = 1_024;
 /** Documents smaller than this are not cached but decoded again on every change. */
 export const OPEN_BYTES_MIN = 1 * KIB;
+/** A record with more stored updates is projected through a Y.Doc, which can be cached. */
+export const DIRECT_UPDATES_MAX = 16;
 /** The heap limit of the projection thread. A document that needs more is recorded as unreadable. */
 export const PROJECTION_HEAP_MIB = 512;
 /** A projection thread with a larger heap drops its cache when it pauses for a large content write. */

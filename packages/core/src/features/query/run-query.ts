@@ -15,6 +15,7 @@ import { runFind } from "./run-find.ts";
 import type { Find } from "./run-find.ts";
 import { runSearch } from "./run-search.ts";
 import type { Search } from "./run-search.ts";
+import { readUnfilled, textIndexesOf } from "./text-indexes.ts";
 
 interface Statement {
   readonly sql: string;
@@ -41,7 +42,7 @@ export type QueryOutcome =
       readonly truncated: boolean;
       /** The snapshot that was read contains all changes up to this sequence, unless `building` is set. */
       readonly sequence: number;
-      /** The projection was still being built, so documents may be missing from the result. */
+      /** The projection or a full-text index was still being built, so documents may be missing from the result. */
       readonly building: boolean;
       /** Time since the snapshot was taken. */
       readonly ms: number;
@@ -71,6 +72,7 @@ function readSnapshot(database: Database.Database, job: QueryJob): ReturnType<ty
     | undefined;
   const started = performance.now();
   const [sequence, sweptThrough] = place ?? [0, 0];
+  const building = sweptThrough !== null || textIndexesOf(job).some((index) => readUnfilled(database).has(index));
   const found =
     "sql" in job
       ? readRows(database, job)
@@ -82,7 +84,7 @@ function readSnapshot(database: Database.Database, job: QueryJob): ReturnType<ty
   if ("outcome" in found) return found;
   const { rows, ...about } = found;
   const ms = performance.now() - started;
-  return { outcome: { kind: "rows", ...about, sequence, building: sweptThrough !== null, ms }, rows };
+  return { outcome: { kind: "rows", ...about, sequence, building, ms }, rows };
 }
 
 function readRows(

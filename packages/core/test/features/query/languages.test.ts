@@ -7,6 +7,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { LONG } from "../../../../../scripts/test/rounds.ts";
 import { ProjectionTable, wipeProjection } from "../../../src/features/query/projection-table.ts";
 import { runSearch } from "../../../src/features/query/run-search.ts";
+import { TEXT_INDEXES } from "../../../src/features/query/text-indexes.ts";
 import { indexedText, wordsOf } from "../../../src/features/query/words.ts";
 import { write } from "../../http/prefix-tenants.ts";
 import { startPeer, temporaryFolder } from "../../peers.ts";
@@ -15,6 +16,7 @@ function openIndex(...texts) {
   const folder = temporaryFolder();
   const table = new ProjectionTable(folder);
   onTestFinished(() => table.close());
+  for (const index of TEXT_INDEXES) table.textIndexes.fill(index);
   const put = (id, text) => {
     const place = {
       id,

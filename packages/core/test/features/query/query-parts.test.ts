@@ -18,6 +18,7 @@ import {
 } from "../../../src/features/query/query-limits.ts";
 import { ReplicaSource } from "../../../src/store/snapshots.ts";
 import { SharedReplies } from "../../../src/features/query/shared-replies.ts";
+import { TEXT_INDEXES } from "../../../src/features/query/text-indexes.ts";
 import { startPeer, temporaryFolder } from "../../peers.ts";
 
 interface Row {
@@ -53,6 +54,7 @@ function passes(projector: Projector): number {
 it("[ERA1] data removed from the projection is scrubbed in place, without space for a second copy", () => {
   const folder = temporaryFolder();
   const table = new ProjectionTable(folder);
+  for (const index of TEXT_INDEXES) table.textIndexes.fill(index);
   const file = join(folder, "query.db");
   const write = (id: number, word: string): void => {
     const place = {

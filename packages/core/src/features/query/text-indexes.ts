@@ -1,0 +1,132 @@
+/**
+ * The two full-text indexes of `query.db`. A new file fills each only when a query needs it, because many applications
+ * find records by their fields and never search.
+ *
+ * 1. An index with a row in `unfilled_indexes` contains exactly the documents up to the id in that row. Any other index
+ *    contains all documents.
+ * 2. That table exists only while it has rows, and the file's version is then raised by UNFILLED_VERSION_OFFSET.
+ *    Releases that do not know the table therefore rebuild the file instead of searching a part of it.
+ * 3. A query checks the table in its own snapshot, so an unfilled index never answers.
+ */
+import type { DocumentId } from "@yarrow/replica";
+import type Database from "better-sqlite3";
+import { FILL_DOCUMENTS_MAX, PASS_BYTES_MAX } from "./query-limits.ts";
+import { indexedText } from "./words.ts";
+
+export const TEXT_INDEXES = ["documents_fts", "search_index"] as const;
+export type TextIndex = (typeof TEXT_INDEXES)[number];
+
+/** The unfilled indexes, each with the last document id that it covers. */
+export type Unfilled = ReadonlyMap<TextIndex, DocumentId>;
+
+export interface DocumentText {
+  readonly id: DocumentId;
+  readonly name: string;
+  readonly text: string;
+}
+
+type Writer = Record<"add" | "remove", (document: DocumentText) => void>;
+
+const UNFILLED_VERSION_OFFSET = 1_000;
+
+/** A statement cannot read an index or its shadow tables without containing its name, however that is quoted. */
+export function textIndexesOf(work: { sql: string } | { search: unknown } | { find: unknown }): TextIndex[] {
+  if ("sql" in work) return TEXT_INDEXES.filter((index) => work.sql.toLowerCase().includes(index));
+  return "search" in work ? ["search_index"] : [];
+}
+
+/** The version of the file's schema, which is 0 for a new file and can be negative, and the mark of invariant 2. */
+export function readVersion(database: Database.Database): { readonly version: number; readonly hasUnfilled: boolean } {
+  const stored = database.pragma("user_version", { simple: true }) as number;
+  const hasUnfilled = stored > UNFILLED_VERSION_OFFSET / 2;
+  return { version: hasUnfilled ? stored - UNFILLED_VERSION_OFFSET : stored, hasUnfilled };
+}
+
+export function readUnfilled(database: Database.Database): Unfilled {
+  if (!readVersion(database).hasUnfilled) return new Map();
+  const rows = database.prepare<[], [TextIndex, DocumentId]>("SELECT name, filled_through FROM unfilled_indexes");
+  return new Map(rows.raw(true).all());
+}
+
+/** Call it in the transaction that creates the schema. */
+export function markUnfilled(database: Database.Database): void {
+  database.exec("CREATE TABLE unfilled_indexes (name TEXT NOT NULL, filled_through INTEGER NOT NULL) STRICT");
+  for (const index of TEXT_INDEXES) database.prepare("INSERT INTO unfilled_indexes VALUES (?, 0)").run(index);
+  database.pragma(`user_version = ${readVersion(database).version + UNFILLED_VERSION_OFFSET}`);
+}
+
+export class TextIndexes {
+  readonly #database: Database.Database;
+  readonly #writers: Record<TextIndex, Writer>;
+  readonly #next: Database.Statement<[DocumentId], DocumentText>;
+  #unfilled: Unfilled;
+
+  constructor(database: Database.Database) {
+    const addText = database.prepare("INSERT INTO documents_fts (rowid, name, text) VALUES (?, ?, ?)");
+    const removeText = database.prepare(
+      "INSERT INTO documents_fts (documents_fts, rowid, name, text) VALUES ('delete', ?, ?, ?)",
+    );
+    const addTerms = database.prepare("INSERT INTO search_index (rowid, terms) VALUES (?, ?)");
+    const removeTerms = database.prepare("DELETE FROM search_index WHERE rowid = ?");
+    this.#writers = {
+      documents_fts: {
+        add: ({ id, name, text }) => addText.run(id, name, text),
+        // An external-content FTS5 index must be given exactly the text that was indexed in order to remove it.
+        remove: ({ id, name, text }) => removeText.run(id, name, text),
+      },
+      search_index: {
+        add: ({ id, text }) => addTerms.run(id, indexedText(text)),
+        remove: ({ id }) => removeTerms.run(id),
+      },
+    };
+    this.#database = database;
+    this.#next = database.prepare("SELECT id, name, text FROM documents WHERE id > ? ORDER BY id LIMIT 1");
+    this.#unfilled = readUnfilled(database);
+  }
+
+  get unfilled(): Unfilled {
+    return this.#unfilled;
+  }
+
+  /** Follows a change of a row in `documents`, in the same transaction. */
+  update(id: DocumentId, before: DocumentText | undefined, after: DocumentText | undefined): void {
+    if (before?.text === after?.text) return;
+    for (const index of TEXT_INDEXES) {
+      if (id > (this.#unfilled.get(index) ?? Infinity)) continue;
+      if (before !== undefined) this.#writers[index].remove(before);
+      if (after !== undefined) this.#writers[index].add(after);
+    }
+  }
+
+  /**
+   * Adds the next documents to an unfilled index, in a transaction of its own. `announce` is given the id of each
+   * document before it is indexed, and 0 afterwards.
+   */
+  fill(index: TextIndex, announce?: (id: DocumentId) => void): void {
+    const database = this.#database;
+    const addAfter = (through: DocumentId): void => {
+      for (let count = 0, length = 0; count < FILL_DOCUMENTS_MAX && length < PASS_BYTES_MAX; count++) {
+        const document = this.#next.get(through);
+        if (document === undefined) return this.#markFilled(index);
+        announce?.(document.id);
+        try {
+          this.#writers[index].add(document);
+        } finally {
+          // A full disk is not the document's fault.
+          announce?.(0);
+        }
+        through = document.id;
+        length += document.text.length;
+      }
+      database.prepare("UPDATE unfilled_indexes SET filled_through = ? WHERE name = ?").run(through, index);
+    };
+    database.transaction(addAfter).immediate(this.#unfilled.get(index)!);
+    this.#unfilled = readUnfilled(database);
+  }
+
+  #markFilled(index: TextIndex): void {
+    const database = this.#database;
+    if (this.#unfilled.size > 1) database.prepare("DELETE FROM unfilled_indexes WHERE name = ?").run(index);
+    else database.exec(`DROP TABLE unfilled_indexes; PRAGMA user_version = ${readVersion(database).version}`);
+  }
+}
