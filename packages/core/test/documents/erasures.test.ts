@@ -2,10 +2,12 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import Database from "better-sqlite3";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { ERASURE_STEP } from "@yarrow/protocol";
+import { IS_FULL_RUN } from "../../../../scripts/test/rounds.ts";
 import { mayHold } from "../../src/backup/may-hold.ts";
 import type { Peer } from "../../src/api/peer.ts";
+import { FreeSpaceScrubber } from "../../src/store/free-space-scrub.ts";
 import { openSqliteStore } from "../../src/store/open-store.ts";
 import { rootsEqual, startPeer, temporaryFolder, until } from "../peers.ts";
 
@@ -114,4 +116,17 @@ it.each([
   expect(filesWith(data, SECRET)).not.toEqual([]);
   await startPeer({ data });
   await until(() => filesWith(data, SECRET).length === 0);
+});
+
+it("[ERA1] erasures that run at the same time share their passes over the file", async () => {
+  const data = temporaryFolder();
+  const peer = await startPeer({ data });
+  const names = Array.from({ length: IS_FULL_RUN ? 1_000 : 100 }, (_, index) => `private/${index}`);
+  await peer.writeRecords(names.map((name) => ({ name, value: { text: SECRET } })));
+  using scrub = vi.spyOn(FreeSpaceScrubber.prototype, "wipe");
+  await Promise.all(names.map((name) => peer.erase(name)));
+  const passes = scrub.mock.calls.filter(([, firstPage]) => firstPage === 1).length;
+  expect(passes).toBeGreaterThan(0);
+  expect(passes).toBeLessThan(names.length / 10);
+  expect(filesWith(data, SECRET)).toEqual([]);
 });
