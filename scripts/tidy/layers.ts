@@ -53,7 +53,7 @@ const CORE_FOLDERS = [
   ..."client base api scopes store documents/reader.ts companions auth members links engine sessions documents".split(
     " ",
   ),
-  ..."revocations authors history versions usage lineage files conflicts collections content loading query records consumers"
+  ..."revocations authors history versions usage lineage files conflicts moves collections content loading query records consumers"
     .split(" ")
     .map((feature) => `features/${feature}`),
   ..."backup repair archive http server spaces settling threads".split(" "),

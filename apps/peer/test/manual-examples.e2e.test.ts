@@ -145,6 +145,15 @@ test("calls, wrappers and mocks of writeRecords that were written for 0.6.0 comp
   expect(await typeCheck([{ where: "0.6.0", language: "ts", code }], true)).toEqual([]);
 });
 
+test("the examples of the guide to related records are one strict module, and delete still fits callbacks", async () => {
+  const guide = examples.filter(({ where }) => where.includes("related-records")).map(({ code }) => code);
+  const code = `${guide.join("\n")}
+    await Promise.all(namesUnder("north/").map(peer.delete));
+    const wrapper: typeof peer.delete = (one) => peer.delete(one);`;
+  expect(guide).not.toEqual([]);
+  expect(await typeCheck([{ where: "related", language: "ts", code }], true)).toEqual([]);
+});
+
 const programs = examples.filter(({ code }) => code.startsWith("const peer = await createPeer({ data:"));
 
 test.for(programs)("[OPS20] the example at $where runs", async ({ code }) => {

@@ -2,6 +2,7 @@
 import { YarrowError } from "@yarrow/protocol";
 import { checkStoredName } from "@yarrow/replica";
 import type { Released, Verified } from "@yarrow/replica";
+import type { WriteOptions } from "./api/documents.ts";
 import type { Peer } from "./api/peer.ts";
 import { VERIFY_TIMEOUT_MS } from "./base/limits.ts";
 import { compactPeer } from "./compact-peer.ts";
@@ -12,6 +13,7 @@ import { importUpdate } from "./documents/import-update.ts";
 import { checkPrincipal } from "./documents/writer.ts";
 import { LinkAdmin } from "./engine/link-admin.ts";
 import { renamedTo } from "./features/lineage/renamed-to.ts";
+import { importMove } from "./features/moves/import-move.ts";
 import { listRecords } from "./features/records/list-records.ts";
 import { recordOf } from "./features/records/stored-records.ts";
 import { writeRecords } from "./features/records/write-records.ts";
@@ -99,8 +101,17 @@ function documentMethods(running: PeerContext) {
     seed: (name, value, options) => features.seeds.seed(name, value, asOperator(options)),
     importUpdate: (name, update, options) =>
       importUpdate({ writer, pool }, name, update, asOperator(options)) as Promise<never>,
-    importState: (name, state, options) => importDocument(running, name, state, asOperator(options)),
-    delete: (name) => features.delete(name, operator()),
+    importState: (name, state, options) =>
+      state.move === undefined
+        ? importDocument(running, name, state, asOperator(options))
+        : importMove(
+            { writer, store, synced: () => running.synced(), loader: features.loader },
+            name,
+            state,
+            asOperator(options),
+          ),
+    delete: (name: string, options?: WriteOptions) =>
+      features.delete(name, operator(checkPrincipal(options?.principal)), options?.expects),
     erase: async (name, options = {}) => {
       if (features.loader !== undefined) await features.loader.deleteUnloaded(name, options.expects);
       const both = hosting && (await hosting.eraseWithOldCopy(name, options));

@@ -117,6 +117,9 @@ export interface Peer<Doc = Y.Doc, Listen = any>
   write(name: string, content: unknown, options: ContentWriteOptions): Promise<WriteResult>;
   /** Deletes a document on all peers. Resolves to true if it existed. Errors: YARROW_FOLLOWER, YARROW_STORE_FULL. */
   delete(name: string): Promise<boolean>;
+  /** With `expects`, it fails with YARROW_DOCUMENT_CHANGED unless the document has that fingerprint on this peer. */
+  // oxlint-disable-next-line typescript/unified-signatures -- only the first signature fits `names.map(peer.delete)`
+  delete(name: string, options?: Pick<WriteOptions, "expects" | "principal">): Promise<boolean>;
   /**
    * Permanently erases a document and its history on all peers, even if it was already deleted. Only its name remains.
    * Resolves once this peer has scrubbed the content from its files. The signal cancels only the wait.

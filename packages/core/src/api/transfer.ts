@@ -12,6 +12,8 @@ export interface DocumentState {
   readonly update: Uint8Array;
   /** If set, this is the state of a hidden companion, which holds the document's authors or a part of a version or file. */
   readonly companion?: string | undefined;
+  /** Set by the option `move` of `exportStates`. It identifies the source, and is the same when a move is repeated. */
+  readonly move?: string | undefined;
 }
 
 export interface ExportedState {
@@ -39,6 +41,10 @@ export interface TransferMethods {
    * Merges a state from `exportStates` as replication would: a later incarnation replaces an earlier one, and equal
    * ones are merged. It can therefore delete or erase the document on all peers. Repeating it changes nothing.
    * Errors: YARROW_DOCUMENT_EXISTS (see `force`), YARROW_DOCUMENT_BRIDGED, and those of `importUpdate`.
+   *
+   * The states of a `move` instead create the document anew, also under a deleted name. They are merged or fail, and
+   * `force` has no effect. Errors: YARROW_DOCUMENT_EXISTS (the target is alive, and this move has not created it),
+   * YARROW_DOCUMENT_DELETED (it is erased, or was deleted meanwhile), YARROW_DOCUMENT_CHANGED (repeat the move).
    */
   importState(name: string, state: DocumentState, options?: ImportStateOptions): Promise<ImportStateResult>;
 }

@@ -14,6 +14,7 @@ import type { DocumentRow } from "@yarrow/replica";
 import type { ExportedState } from "../api/transfer.ts";
 import { companionName, familyOf } from "../companions/names.ts";
 import { exportedFilesOf } from "../features/lineage/export-files.ts";
+import { exportMove } from "../features/moves/export-move.ts";
 import { spaceOf, UNLISTED } from "../scopes/space-name.ts";
 import { isDatabase } from "./manifest.ts";
 import { storedReplicas } from "./stored-spaces.ts";
@@ -84,13 +85,18 @@ export function* exportDocuments(
  * Yields everything that `Peer.importState` needs to move documents to another cluster: the live and the deleted
  * documents by name, each followed by the companions that hold its versions, authors and files. Errors: those of
  * {@link exportDocuments}.
+ *
+ * With `move`, `prefix` is the whole name of one living document, and the states can be imported under another name.
+ * Every state is whole. Further errors: YARROW_DOCUMENT_NOT_FOUND, YARROW_DOCUMENT_DELETED,
+ * YARROW_DOCUMENT_QUARANTINED, YARROW_FILE_INCOMPLETE.
  */
 export function* exportStates(
   source: string,
   prefix = "",
-  options: ExportOptions = {},
+  options: ExportOptions & { readonly move?: boolean | undefined } = {},
 ): Generator<ExportedState, void> {
-  yield* readRanges(rangesOf(source, prefix, options), true);
+  if (!options.move) return yield* readRanges(rangesOf(source, prefix, options), true);
+  for (const state of exportMove(readerOf(replicaOf(source, prefix, options)), prefix)) yield { name: prefix, state };
 }
 
 /** Whether a data folder or a backup has a document whose name starts with the prefix. */
@@ -122,6 +128,12 @@ function rangesOf(source: string, prefix: string, { spaces }: ExportOptions): Ra
     .map(([space, replica]) => rangeOf(replica, prefix.includes("/") ? prefix : `${space}/`))
     .toSorted((a, b) => compareNames(a.prefix, b.prefix));
   return old === undefined ? inside : [{ ...old, except: new Set(chosen.map(([space]) => space)) }, ...inside];
+}
+
+/** The replica that serves a name. A move must not read the copy that a split has left among the unlisted documents. */
+function replicaOf(source: string, name: string, { spaces }: ExportOptions): string {
+  const [stored, space = UNLISTED] = [storedReplicas(source), spaceOf(name)];
+  return stored.get(spaces?.includes(space) === false ? UNLISTED : space) ?? stored.get(UNLISTED) ?? source;
 }
 
 function rangeOf(source: string, prefix: string): Range {

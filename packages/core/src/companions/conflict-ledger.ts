@@ -59,12 +59,11 @@ export function readLedgers(store: Store, name: string): Ledger[] {
   return listAll(store, prefix).flatMap((row) => {
     const doc = loadAlive(store, row);
     if (doc === undefined) return [];
-    const [findings = [], resolved = []] = LISTS.map((list) => doc.getArray<Uint8Array>(list).toArray());
     const [holder, ...origins] = row.name
       .slice(prefix.length)
       .split("-")
       .map((part) => Number.parseInt(part, 36));
-    return { row, holder: holder!, origins, doc, findings, resolved };
+    return { row, holder: holder!, origins, doc, ...entriesIn(doc) };
   });
 }
 
@@ -73,11 +72,21 @@ export function ledgerName({ name, incarnation, origins }: LedgerPlace): string 
   return companionName(name, incarnation, `${PART}/${numbers.join("-")}`);
 }
 
-export function addEntries(place: LedgerPlace, entries: Partial<Entries>): LedgerWrite {
+export function entriesIn(doc: Y.Doc): Entries {
+  const [findings = [], resolved = []] = LISTS.map((list) => doc.getArray<Uint8Array>(list).toArray());
+  return { findings, resolved };
+}
+
+/** An update that adds these entries to any ledger. */
+export function encodeEntries(entries: Partial<Entries>): Uint8Array {
   // A random guid would cost more than the rest of this function.
   const doc = new Y.Doc({ guid: "" });
   for (const list of LISTS) doc.getArray(list).push((entries[list] ?? []).map((entry) => new Uint8Array(entry)));
-  const update = Y.encodeStateAsUpdate(doc);
+  return Y.encodeStateAsUpdate(doc);
+}
+
+export function addEntries(place: LedgerPlace, entries: Partial<Entries>): LedgerWrite {
+  const update = encodeEntries(entries);
   return { name: ledgerName(place), incarnation: 1, update, records: [ledgerRecord(place.name)] };
 }
 

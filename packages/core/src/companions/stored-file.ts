@@ -108,6 +108,11 @@ export function newUploadName(resent: boolean): string {
   return resent ? RESENT + randomBytes(6).toString("hex") : randomBytes(12).toString("hex");
 }
 
+/** The name of an upload's copy in another home. It is the same on every attempt, and keeps the mark of a resent one. */
+export function copiedUploadName(upload: string, home: Home): string {
+  return upload.slice(0, RESENT.length) + hashId(uploadPath(home, upload)).slice(RESENT.length);
+}
+
 /**
  * Whether a device sent this copy again because a peer lacked the file. That peer may also have lacked the file's
  * removal, so the copy counts only while no other one has been removed.

@@ -36,7 +36,7 @@ const SIGNATURES: Readonly<Record<CheckedMethod, Signature>> = {
   seed: writes(2, ...WRITE),
   importUpdate: writes(2, ...WRITE),
   importState: writes(2, ...WAIT, "copies", "force"),
-  delete: writes(1),
+  delete: writes(1, "expects", "principal"),
   erase: writes(1, ...WAIT, "expects"),
   copy: writes(2, ...WRITE),
   rename: writes(2, ...WAIT, "copies", "expects"),

@@ -64,7 +64,7 @@ export class ServedNames {
     if (typeof name !== "string" || this.has(name)) return name;
     const { code, message } = this.refusal(name);
     throw new YarrowError(code, `a copy or rename cannot cross spaces; ${message}`, {
-      hint: "Use `yarrow export --prefix` and `yarrow import --into`, or read the content and write it under the new name.",
+      hint: 'In a program whose peer writes both spaces, pass each state of `exportStates(folder, from, { move: true })` to `peer.importState(to, state)`, and then delete the source; see the guide "Related records". To copy only the content, read it and write it under the new name.',
     });
   }
 

@@ -14,6 +14,7 @@ import { createBlocks, moveTyping, typeLate, typeLateAndRename, writeOften } fro
 import { editRecords } from "./device.ts";
 import { addFile, removeFile, uploadFile } from "./files.ts";
 import { textAt, textOfVersion, wordsIn } from "./ledger.ts";
+import { moveAndReturn } from "./moves.ts";
 import { restoreLateEdits } from "./recreated-records.ts";
 import { writeUnderRule } from "./rules.ts";
 import { createAtTwoSites } from "./same-name.ts";
@@ -83,6 +84,7 @@ export const OPERATIONS = [
   { name: "stream words", weight: 2, prepare: streamWords },
   { name: "stream rich text while a user types", weight: 1, group: "plain", prepare: streamRichText },
   { name: "write under a rule", weight: 2, group: "plain", canRetry: true, prepare: writeUnderRule },
+  { name: "move there and back", weight: 1, group: "plain", canRetry: true, prepare: moveAndReturn(type, saveVersion) },
 ];
 
 export function type({ name, user, group, random, ledger }) {

@@ -3,7 +3,7 @@ import { assemble, decodeFinding, decodeIdSet, difference, encodeIdSet, openRiva
 import { idSetOf, idsOf, intersection, rangesOf, union } from "@yarrow/content/conflicts";
 import type { Finding, HiddenContent, IdSet, RivalConflict } from "@yarrow/content/conflicts";
 import { isAlive } from "@yarrow/protocol";
-import type { Origin, Store } from "@yarrow/replica";
+import type { Store } from "@yarrow/replica";
 import type * as Y from "yjs";
 import type { Conflict } from "../../api/conflicts.ts";
 import { addEntries, readLedgers, removeEntries } from "../../companions/conflict-ledger.ts";
@@ -12,8 +12,7 @@ import { incarnationOf, loadAlive, unlessDamaged } from "../../documents/reader.
 import type { NamedIncarnation } from "../../companions/records.ts";
 import { holderOf } from "../../companions/stored-version.ts";
 import type { StateWrite } from "../../documents/writer.ts";
-import { LineageReader } from "../lineage/destinations.ts";
-import { ownershipOf } from "../lineage/file-owners.ts";
+import { isOfFormer } from "../lineage/file-owners.ts";
 import { ownIdentity } from "../lineage/identity.ts";
 import { removalOf } from "../versions/removal.ts";
 import { docOf, partsOf, readKept, unseenIn, visibleIn } from "./kept-versions.ts";
@@ -140,13 +139,6 @@ export function addTo(store: Store, place: NamedIncarnation, entries: Partial<En
 
 export function encodeResolved(ids: IdSet): Uint8Array {
   return Buffer.from(encodeIdSet(ids), "base64");
-}
-
-function isOfFormer(store: Store, name: string, incarnation: number, origins: readonly Origin[] = []): boolean {
-  const current = incarnationOf(store, name);
-  if (incarnation >= current - 1) return false;
-  const { owners } = ownershipOf(new LineageReader(store), { name, incarnation, origins });
-  return !owners.some((owner) => owner.name === name && owner.incarnation >= current - 1);
 }
 
 /** Loads the document when it is first needed. The conflicts of a damaged one can still be listed. */

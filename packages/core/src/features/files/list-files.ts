@@ -128,7 +128,7 @@ function byPrecedence(a: Described, b: Described): number {
   return b.upload.owner - a.upload.owner || a.description.atMs - b.description.atMs || (key(a) < key(b) ? -1 : 1);
 }
 
-function isComplete(store: Store, { path, bytes }: Upload): boolean {
+export function isComplete(store: Store, { path, bytes }: Upload): boolean {
   const present = listPieces(store, path).filter((row) => isAlive(row.incarnation) && !row.quarantined);
   return present.length >= Math.ceil(bytes / PIECE_BYTES);
 }

@@ -8,10 +8,11 @@
  */
 import { lastErasure } from "@yarrow/protocol";
 import { endingOf, restoredIn } from "@yarrow/replica";
-import type { DocumentRow } from "@yarrow/replica";
+import type { DocumentRow, Origin } from "@yarrow/replica";
 import type { NamedIncarnation, RecordStore } from "../../companions/records.ts";
 import { hasFiles, listHomeRows, listHomes } from "../../companions/stored-file.ts";
 import type { Home } from "../../companions/stored-file.ts";
+import { incarnationOf } from "../../documents/reader.ts";
 import { LineageReader, idOf } from "./destinations.ts";
 
 export interface Ownership {
@@ -63,6 +64,19 @@ export function ownershipOf(reader: LineageReader, start: Home): Ownership {
   // Concurrent renames in a circle lead nowhere until a peer has given the document a name again.
   result.isIncomplete ||= result.owners.length === 0 && !isErased;
   return result;
+}
+
+/** Whether the incarnation is an earlier document of the name, and the latest one does not continue it. */
+export function isOfFormer(
+  store: RecordStore,
+  name: string,
+  incarnation: number,
+  origins: readonly Origin[] = [],
+): boolean {
+  const current = incarnationOf(store, name);
+  if (incarnation >= current - 1) return false;
+  const { owners } = ownershipOf(new LineageReader(store), { name, incarnation, origins });
+  return !owners.some((owner) => owner.name === name && owner.incarnation >= current - 1);
 }
 
 /** The homes whose files belong to a document under this name, alive or deleted. */

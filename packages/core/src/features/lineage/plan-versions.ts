@@ -13,6 +13,7 @@ import { fenceOf, keptRecord, readLineage, wasEverRemoved } from "../../companio
 import type { NamedIncarnation } from "../../companions/records.ts";
 import { REMOVED_MARK, encodeValue, holderOf, movedMark, readDescription } from "../../companions/stored-version.ts";
 import { scopeOf, versionNames } from "../../companions/stored-version.ts";
+import type { Description } from "../../companions/stored-version.ts";
 import type { StateWrite } from "../../documents/writer.ts";
 import { removalOf } from "../versions/removal.ts";
 import { idOf } from "./destinations.ts";
@@ -70,6 +71,14 @@ type Carried = Pick<HeldVersion, "id" | "description" | "carrier">;
 export function carriedScope(name: string, { description, carrier }: Carried, target: NamedIncarnation): string {
   if (description.incarnation === carrier) return String(target.incarnation);
   return description.scope ?? `${documentKey(name)}.${scopeOf(description)}`;
+}
+
+export function carriedDescription(name: string, version: Carried, target: NamedIncarnation): Description {
+  const { description, carrier } = version;
+  // A version from before a deletion shares no items with the document, so it gets an incarnation before all others.
+  return description.incarnation === carrier
+    ? { ...description, incarnation: target.incarnation, holder: undefined }
+    : { ...description, incarnation: 0, holder: target.incarnation, scope: carriedScope(name, version, target) };
 }
 
 type IsRemoved = (place: NamedIncarnation, id: string) => boolean;
@@ -149,14 +158,10 @@ function isStored(store: Store, { name, incarnation }: NamedIncarnation, id: str
 }
 
 function copyOf(name: string, version: Carried, update: Uint8Array, target: NamedIncarnation): StateWrite[] {
-  const { id, description, carrier } = version;
+  const { id, description } = version;
   const names = versionNames(target.name, target.incarnation, id);
   const incarnation = target.incarnation % ERASURE_STEP;
-  // A version from before a deletion shares no items with the document, so it gets an incarnation before all others.
-  const carried =
-    description.incarnation === carrier
-      ? { ...description, incarnation: target.incarnation, holder: undefined }
-      : { ...description, incarnation: 0, holder: target.incarnation, scope: carriedScope(name, version, target) };
+  const carried = carriedDescription(name, version, target);
   const records = description.kept ? [keptRecord(target.name, id)] : [];
   return [
     { name: names.state, incarnation, update },

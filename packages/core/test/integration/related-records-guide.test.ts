@@ -1,0 +1,141 @@
+/** Runs the code of docs/guides/related-records.md at a hospital, while a clinic is cut off. */
+import { readFileSync } from "node:fs";
+import { stripTypeScriptTypes } from "node:module";
+import { join } from "node:path";
+import { runInThisContext } from "node:vm";
+import { expect, test } from "vitest";
+import * as Y from "yjs";
+import { lastErasure } from "@yarrow/protocol";
+import { LONG } from "../../../../scripts/test/rounds.ts";
+import { exportStates } from "../../src/backup/export-documents.ts";
+import { patch, startClinics, valueOf } from "../features/moves/clinics.ts";
+import { startPeer, temporaryFolder, until } from "../peers.ts";
+import { ask } from "../spaces/hosts.ts";
+import { flipBit } from "../store/flip-bits.ts";
+
+const guide = readFileSync(new URL("../../../../docs/guides/related-records.md", import.meta.url), "utf8");
+const blocks = Array.from(guide.matchAll(/^```ts\n(.*?)^```$/gms), ([, code]) => code);
+const program = stripTypeScriptTypes(blocks.join("\n").replaceAll(/^import .*\n/gm, ""));
+const runGuide = runInThisContext(`(exportStates) => async (peer) => {
+  ${program}
+  return { showPatient, erasePatient, movePatient, reconcile, validate, forwarded: () => forwarding };
+}`)(exportStates);
+
+const DATE = { date: "2027-01-05" };
+const card = (id, site = "north") => `${site}/patients/${id}/card`;
+const visit = (id, key = "a", site = "north") => `${site}/patients/${id}/visits/${key}`;
+const notErased = (peer, prefix) =>
+  peer.documents({ prefix, deleted: true }).filter(({ incarnation }) => incarnation !== lastErasure(incarnation));
+
+async function start() {
+  const clinics = await startClinics();
+  return { ...clinics, ...(await runGuide(clinics.hospital)) };
+}
+
+test("late records are migrated, and shown with their parent", LONG, async () => {
+  const { hospital, clinic, duringOutage, showPatient } = await start();
+  await patch(clinic, card(1), { name: "Ada", phone: "1" });
+  await duringOutage(async () => {
+    for (const id of [1, 10]) await patch(clinic, card(id), { phone: "2" });
+    for (const id of [1, 10]) await patch(clinic, visit(id), DATE);
+    await patch(hospital, visit(1, "b"), { date: "2027-02-01" });
+  });
+  expect(await showPatient("north", 1)).toEqual({
+    card: { name: "Ada", contact: { phone: "2" } },
+    visits: [{ date: "2027-02-01" }, DATE],
+  });
+  expect(await valueOf(clinic, card(10))).toEqual({ contact: { phone: "2" } });
+});
+
+test("the visit of a deleted, renamed, moved or late parent is at most flagged", LONG, async () => {
+  const { folder, hospital, clinic, sync, duringOutage, movePatient } = await start();
+  const gone = ["deleted", "renamed", "moved"];
+  for (const id of gone) await patch(clinic, card(id), { name: "Ada" });
+  await duringOutage(async () => {
+    for (const id of [...gone, "late"]) await patch(clinic, visit(id), DATE);
+    await hospital.delete(card("deleted"));
+    await hospital.rename(card("renamed"), card("other"));
+    await movePatient(folder, "moved", "north", "south");
+  });
+  for (const id of gone) expect(await valueOf(clinic, visit(id))).toEqual({ ...DATE, orphan: true });
+  expect(await valueOf(clinic, visit("late"))).toEqual(DATE);
+
+  for (const id of ["deleted", "late"]) await patch(clinic, card(id), { name: "Ada" });
+  await movePatient(folder, "moved", "north", "south");
+  await sync();
+  for (const name of [visit("deleted"), visit("late"), visit("moved", "a", "south")])
+    expect(await valueOf(hospital, name)).toEqual(DATE);
+});
+
+test("[MOV14] a lost parent keeps its visit, and cannot be moved", LONG, async () => {
+  const options = { data: temporaryFolder(), spaces: { north: {}, south: {} } };
+  const before = await startPeer(options);
+  await patch(before, card(1), { name: "Ada" });
+  await before.close();
+  flipBit(join(options.data, "spaces/north"), "update_log", "segments", "true");
+  const peer = await startPeer(options);
+  await expect(peer.record(card(1))).rejects.toMatchObject({ code: "YARROW_DOCUMENT_QUARANTINED" });
+  await patch(peer, visit(1), DATE);
+  const { reconcile } = await runGuide(peer);
+  await reconcile({ name: visit(1), type: "document.updated" });
+  await expect(reconcile({ name: card(1), type: "document.updated" })).rejects.toThrow("lost");
+  expect(await valueOf(peer, visit(1))).toEqual(DATE);
+  expect(() => exportStates(options.data, card(1), { move: true }).next()).toThrow("lost");
+});
+
+test("a request erases a patient under every name, with late visits and edits, and no other", async () => {
+  const { folder, hospital, clinic, duringOutage, erasePatient, movePatient } = await start();
+  for (const name of [card(1), visit(1), card(10)]) await patch(clinic, name, DATE);
+  await duringOutage(async () => {
+    await patch(clinic, visit(1, "late"), DATE);
+    await patch(clinic, card(1), { allergy: "latex" });
+    await hospital.rename(visit(1), visit(1, "renamed"));
+    await movePatient(folder, 1, "north", "south");
+    await erasePatient(1);
+    await until(() => notErased(hospital, "north/patients/1/").length === 0);
+  });
+  expect(notErased(hospital, "south/patients/")).toEqual([]);
+  for (const peer of [hospital, clinic]) {
+    expect(notErased(peer, "north/patients/")).toMatchObject([{ name: card(10), state: "alive" }]);
+    expect(await peer.conflicts({ prefix: "north/" })).toEqual([]);
+  }
+});
+
+test("only a manager can request an erasure", LONG, async () => {
+  const { validate } = await runGuide(await startPeer());
+  const peer = await startPeer({ validate, authorize: ({ token }) => ({ user: "ann", access: token }) });
+  const path = "/documents/north/admin/erasures/1?format=json";
+  const request = (token) => ask(peer.url, "PUT", path, { token, body: { requested: true } });
+  expect((await request("write")).text).toContain("Only a manager");
+  expect((await request("manage")).status).toBe(200);
+});
+
+test.for(["south", "north"])("late edits follow a patient who is now in the %s", LONG, async (site) => {
+  const { folder, hospital, clinic, sync, duringOutage, movePatient, forwarded } = await start();
+  // The higher client id wins, so the late dose loses for one patient and wins for the other.
+  const [ids, between] = [[100, 300], 200];
+  const edit = async (peer, name, client, fields) => {
+    const doc = new Y.Doc();
+    Y.applyUpdate(doc, (await peer.show(name)).update);
+    doc.clientID = client;
+    for (const [key, value] of Object.entries(fields)) doc.getMap("data").set(key, value);
+    await peer.importUpdate(name, Y.encodeStateAsUpdate(doc));
+  };
+  for (const id of ids) await patch(clinic, card(id), { allergy: "none", dose: 1, ward: 1 });
+  await duringOutage(async () => {
+    for (const id of ids) {
+      await edit(clinic, card(id), id, { allergy: "latex", dose: 2 });
+      await movePatient(folder, id, "north", "south");
+      await edit(hospital, card(id, "south"), between, { dose: 3, ward: 2 });
+      if (site === "north") await movePatient(folder, id, "south", "north");
+    }
+  });
+  await forwarded();
+  await sync();
+  for (const id of ids) {
+    const [name, dose, value] = [card(id, site), ...(id > between ? [2, 3] : [3, 2])];
+    expect(await valueOf(hospital, name)).toEqual({ allergy: "latex", dose, ward: 2 });
+    expect(await hospital.conflicts({ name })).toMatchObject([{ kind: "overwritten", path: ["dose"], value }]);
+  }
+  expect(await clinic.keptEdits({ prefix: "north/" })).toEqual([]);
+});
