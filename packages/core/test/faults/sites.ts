@@ -205,6 +205,11 @@ export class Sites {
       ...this.#options,
       ...options,
     });
+    // A host does not wait for a space whose start is slow, as after a repair on a busy machine.
+    await waitUntil(
+      "the space has started",
+      () => !site.host.status().spaces?.some(({ state }) => state === "starting"),
+    );
     site.peer = this.prefix === "" ? site.host : site.host.space(SPACE);
     if (site.isCut) await this.cut(site);
     await this.#onStart(site.peer, this.prefix);
