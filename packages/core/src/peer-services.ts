@@ -16,6 +16,7 @@ import { ChangeFeed } from "./documents/change-feed.ts";
 import type { HandleHost } from "./documents/document-handle.ts";
 import { encodeTokenText } from "./documents/fresh-reads.ts";
 import { Handles } from "./documents/handles.ts";
+import { incarnationOf } from "./documents/reader.ts";
 import { Activity } from "./base/activity.ts";
 import { countBatch, createCounters } from "./base/counters.ts";
 import type { Counters } from "./base/counters.ts";
@@ -140,7 +141,11 @@ export class PeerServices {
   readonly #losses: LossWatch;
   readonly #factLog: FactLog;
   readonly #targets: Targets;
-  readonly #conflictWatch = new ConflictWatch({ list: (name) => this.features.conflicts.list({ name }), visibleTo });
+  readonly #conflictWatch = new ConflictWatch({
+    list: (name) => this.features.conflicts.list({ name }),
+    incarnation: (name) => incarnationOf(this.#parts.store, name),
+    visibleTo,
+  });
   #lastSubscriber: SubscriberId = 0;
   #storeFull = false;
 

@@ -31,6 +31,7 @@ interface Owner {
   readonly hasStarted: boolean;
   readonly hasEnded: boolean;
   start(): void;
+  noteIncarnation(): void;
   end(): void;
   publish(changes: Partial<DocumentState>): void;
   emit(event: string, detail: unknown): void;
@@ -59,6 +60,10 @@ export class DeviceStorage {
   /** The next tick stores the acknowledgements. */
   acknowledged(): void {
     this.#mustRemember = true;
+  }
+
+  noteIncarnation(): void {
+    this.#copy?.noteIncarnation(this.#document.exchange.incarnation);
   }
 
   tick(ticks: number): void {
@@ -102,6 +107,7 @@ export class DeviceStorage {
       identify: (current) => this.#identify(current),
       ready: (others) => {
         this.#copy!.save();
+        document.noteIncarnation();
         // Rows that only a former name has are stored here when they are applied, unless this copy is closed by then.
         const mayRemove = (): boolean => (!!this.#copy && !document.hasEnded) || !document.hasEdits;
         for (const former of this.#formerNames) void this.#release(former, mayRemove);

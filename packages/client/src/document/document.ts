@@ -264,8 +264,14 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
   /** A peer has sent a sync message. */
   heardFromPeer(): void {
     this.#storage?.acknowledged();
+    this.noteIncarnation();
     this.#pauseIfDue();
     this.publish();
+  }
+
+  /** Before the sync, the peer may still reject the copy as one of an earlier incarnation. */
+  noteIncarnation(): void {
+    if (this.provider.synced) this.#storage?.noteIncarnation();
   }
 
   publish(changes: Partial<DocumentState> = {}): void {
@@ -305,7 +311,7 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
   /** Goes on under a new name. A rename keeps the ids of the content, so the same Y.Doc syncs there. */
   #rename(to: string): void {
     const from = this.name;
-    this.exchange.handOver = undefined;
+    this.exchange.handOver = this.exchange.incarnation = undefined;
     // Several renames may have led back to the same name.
     if (to === from) return;
     this.name = to;

@@ -42,7 +42,7 @@ interface CopyOwner extends CopyContent {
 
 interface Stores {
   readonly updates: ObjectStore;
-  /** Holds `CURRENT`, and the acknowledgements of each copy under its id. */
+  /** Holds `CURRENT`, `INCARNATION`, and the acknowledgements of each copy under its id. */
   readonly custom: ObjectStore;
 }
 
@@ -55,6 +55,7 @@ interface Row {
 const SCHEMA = { updates: { autoIncrement: true }, custom: {} };
 const STORES = ["updates", "custom"] as const;
 const CURRENT = "current";
+const INCARNATION = "incarnation";
 /** Where earlier releases store their acknowledgements. */
 const UNTAGGED_ACKNOWLEDGEMENTS = "saved";
 const ID = /^copy:[0-9a-f]{16}$/;
@@ -75,6 +76,7 @@ export class OfflineCopy {
   #rowCount = 0;
   #isClosed = false;
   #hasAcknowledgements = false;
+  #incarnation = -1;
 
   constructor(storage: UserStorage, name: string, owner: CopyOwner) {
     this.#name = storage.namespace + name;
@@ -86,6 +88,15 @@ export class OfflineCopy {
   /** Stores what peers have acknowledged, so that a page that loads offline knows whether it has unsaved edits. */
   save(): void {
     if (this.#id) this.#write((stores) => this.#remember(stores));
+  }
+
+  /** Stores the latest incarnation in which the name has synced. A peer that is not past it cannot know of its end. */
+  noteIncarnation(incarnation = -1): void {
+    if (!this.#id || incarnation <= this.#incarnation) return;
+    this.#incarnation = incarnation;
+    this.#write(async ({ custom }) => {
+      if (incarnation > ((await custom.get<number>(INCARNATION)) ?? -1)) custom.put(incarnation, INCARNATION);
+    });
   }
 
   close(): void {
@@ -203,6 +214,8 @@ export interface Inspection {
   readonly unsaved: readonly string[];
   /** The Yjs client ids of each copy that has been read. */
   readonly writers: readonly number[][];
+  /** The latest incarnation in which the name has synced. Earlier releases neither report nor store it. */
+  readonly incarnation: number | undefined;
   /** It changes whenever a row is added or removed. */
   readonly stamp: string;
 }
@@ -230,7 +243,7 @@ export function inspectCopies(storage: UserStorage, name: string, savedStamp: st
       if (!acknowledgements.isSaved) unsaved.push(id);
       writers.push([...doc.store.clients.keys()]);
     }
-    return { unsaved, writers, stamp };
+    return { unsaved, writers, incarnation: await stores.custom.get<number>(INCARNATION), stamp };
   };
   // If the copy has been removed since it was listed, opening it has created an empty database.
   return storage.visit(storage.namespace + name, SCHEMA, inspect, () => isEmpty);

@@ -34,6 +34,7 @@ interface Owner {
   readonly acknowledgements: Acknowledgements;
   readonly driver: ProviderDriver;
   heardFromPeer(): void;
+  noteIncarnation(): void;
   publish(changes: Partial<DocumentState>): void;
   emit(event: string): void;
 }
@@ -47,6 +48,8 @@ export class PeerExchange {
   hasReceived = false;
   /** The number of transactions that a validation rule of the connected peer has seen and refused, or 0. */
   refused = 0;
+  /** The incarnation of the present name that a peer has last reported. */
+  incarnation: number | undefined;
   /** The number of transactions when the peer last asked for the whole state. */
   #answered = 0;
   readonly #document: Owner;
@@ -145,6 +148,8 @@ export class PeerExchange {
   #receiveConflicts(decoder: decoding.Decoder): void {
     const conflicts = decoding.readVarUint(decoder);
     const checksum = decoding.readVarUint(decoder);
+    this.incarnation = decoding.hasContent(decoder) ? decoding.readVarUint(decoder) : undefined;
+    this.#document.noteIncarnation();
     if (checksum === this.#conflictsChecksum) return;
     this.#conflictsChecksum = checksum;
     this.#document.publish({ conflicts });

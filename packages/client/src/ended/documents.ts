@@ -31,9 +31,10 @@ export class StoredDocuments implements CopySource {
       const open = async (): Promise<void> => {
         if (refusals < CHECK_REFUSALS_MAX && (await this.#open(name)) === "refused") refusals++;
       };
+      const stamp = inspection?.incarnation?.toString();
       // Opening a name sends all its copies.
       for (const clients of inspection?.writers.map(identifying) ?? [])
-        if (clients.length) copies.push({ name, about: { clients }, remove: () => (opening ??= open()) });
+        if (clients.length) copies.push({ name, about: { clients, stamp }, remove: () => (opening ??= open()) });
     }
     return copies;
   }

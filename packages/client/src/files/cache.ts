@@ -134,7 +134,7 @@ export class FileCache {
     const content = former === undefined ? undefined : await this.#find(former);
     if (!content) return undefined;
     // A stamp is valid under one name.
-    const moved = { ...content, download: undefined };
+    const moved = { ...content, receipt: undefined };
     await this.keep(key, name, moved);
     // A copied document has the same writers, and its original is still there.
     if (!this.#owner.writersOf(former!.slice(id.length + 1))) await this.forget(former!);

@@ -6,7 +6,7 @@ import { notFromPeer } from "../net/requester.ts";
 import type { RequestError, Requester } from "../net/requester.ts";
 import { dataOf } from "./bytes.ts";
 import { PARTIAL_DOWNLOADS_MAX, RESUME_MS, RESUME_TRIES } from "./limits.ts";
-import { isRefusal, needsLogin, pathOf } from "./requests.ts";
+import { isRefusal, needsLogin, pathOf, receiptOf } from "./requests.ts";
 import type { FileRequests } from "./requests.ts";
 import type { Content } from "./store.ts";
 
@@ -96,9 +96,8 @@ async function readRest(
       if (error.status === 416) received.bytes = 0;
       throw error;
     });
-  const stamp = headers.get("yarrow-stamp");
-  const download = stamp ? { stamp, cluster: headers.get("yarrow-cluster") ?? undefined } : undefined;
-  if (status === 304 && known) return { ...known, download };
+  const receipt = receiptOf(headers);
+  if (status === 304 && known) return { ...known, receipt };
   const etag = headers.get("etag") ?? "";
   // The hash tells a file from the login page of a captive portal.
   if (!/[0-9a-f]{64}/.test(etag)) throw notFromPeer(requester.url);
@@ -107,5 +106,5 @@ async function readRest(
     received.parts.push(chunk);
     received.bytes += chunk.length;
   }
-  return { blob: dataOf(received.parts, headers.get("content-type") ?? ""), etag, download };
+  return { blob: dataOf(received.parts, headers.get("content-type") ?? ""), etag, receipt };
 }

@@ -3,10 +3,11 @@ import { anySignal } from "../base/signals.ts";
 import { clientError } from "../base/store.ts";
 import type { ClientInternals } from "../document/internals.ts";
 import { Requester } from "../net/requester.ts";
-import type { RequestError } from "../net/requester.ts";
+import type { Answer, RequestError } from "../net/requester.ts";
 import { documentToken } from "../net/token.ts";
 import { TransferQueue } from "../net/transfers.ts";
 import { ANSWER_MS } from "./limits.ts";
+import type { Content } from "./store.ts";
 
 export class FileRequests {
   readonly #client: ClientInternals;
@@ -63,6 +64,11 @@ export class FileRequests {
 
 export function pathOf(route: string, name: string): string {
   return `${route}/${encodeURIComponent(name)}`;
+}
+
+export function receiptOf(headers: Answer["headers"]): Content["receipt"] {
+  const stamp = headers.get("yarrow-stamp");
+  return stamp ? { stamp, cluster: headers.get("yarrow-cluster") ?? undefined } : undefined;
 }
 
 /** Whether a server in front of the peer has rejected the user's login. Another peer may have no such server. */

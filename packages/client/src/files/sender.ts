@@ -139,7 +139,7 @@ export class Sender {
       const { writers, filename, copy } = entry.file;
       const origin = result.cluster === undefined ? copy?.origin : { filename, cluster: result.cluster };
       this.#outage = { failures: 0, dueAt: 0 };
-      return queue.sent(entry, blob && { blob, etag: result.etag, writers, origin });
+      return queue.sent(entry, blob && { blob, etag: result.etag, writers, origin, receipt: result.receipt });
     }
     if (result.state === "renamed") queue.update(entry, { name: result.to });
     if (result.state === "early") queue.update(entry, { awaitsDocument: true });

@@ -38,7 +38,7 @@ export interface UnsentFile {
   /** A peer has had the file before. It must not return if it has been removed since. */
   readonly isResent?: boolean;
   /** What the device knew of the file then. It becomes a copy again if it cannot be given back. */
-  readonly copy?: Pick<Content, "etag" | "origin" | "writers"> | undefined;
+  readonly copy?: Pick<Content, "etag" | "origin" | "writers" | "receipt"> | undefined;
   /** The creation of its record has been dropped, so it is not sent. */
   readonly isDropped?: boolean;
   readonly unfinished?: UnfinishedUpload | undefined;
@@ -60,8 +60,8 @@ export interface Content {
   readonly writers?: readonly number[] | undefined;
   /** For a file that this device has added: what it needs to give the file back to a cluster that has lost it. */
   readonly origin?: { readonly filename: string; readonly cluster: string } | undefined;
-  /** What the peer that has last served the file needs to recognize it, and that peer's cluster. */
-  readonly download?: { readonly stamp: string; readonly cluster: string | undefined } | undefined;
+  /** What the peer that has last served or taken the file needs to recognize it, and that peer's cluster. */
+  readonly receipt?: { readonly stamp: string; readonly cluster: string | undefined } | undefined;
 }
 
 export interface KeptFile extends Omit<Content, "blob"> {
@@ -158,12 +158,12 @@ export class FileStore {
     );
     const data = blob ?? (plain && dataOf([plain.bytes], plain.type));
     return (
-      data && { blob: data, etag: file?.etag, writers: file?.writers, origin: file?.origin, download: file?.download }
+      data && { blob: data, etag: file?.etag, writers: file?.writers, origin: file?.origin, receipt: file?.receipt }
     );
   }
 
   /** Keeps a copy of a file that a peer has, as the most recently shown one. */
-  keep(key: string, name: string, { blob, etag, writers, origin, download }: Content): Promise<void> {
+  keep(key: string, name: string, { blob, etag, writers, origin, receipt }: Content): Promise<void> {
     /** Returns false, and changes nothing, if it needs the content and cannot put it. */
     const keep = async (stores: Stores, putContent?: () => void): Promise<boolean> => {
       const { unsent, kept } = stores;
@@ -174,7 +174,7 @@ export class FileStore {
       }
       unsent.delete(key);
       kept.put(
-        { key, name, etag, writers, origin, download, bytes: blob.size, shownAt: Date.now() } satisfies KeptRow,
+        { key, name, etag, writers, origin, receipt, bytes: blob.size, shownAt: Date.now() } satisfies KeptRow,
         key,
       );
       let bytes = blob.size;

@@ -8,15 +8,15 @@ export function storedFiles(cache: FileCache, queue: UploadQueue): CopySource {
   return {
     names: async () => (await cache.list()).map(({ name }) => name),
     copies: async (reported) =>
-      (await cache.list()).flatMap(({ key, name, writers, origin, download }): Copy[] => {
+      (await cache.list()).flatMap(({ key, name, writers, origin, receipt }): Copy[] => {
         // This device may have the last copy of a file that it has added, and a deleted document can be restored.
         const fates = isOwn(key) ? ["erased"] : ["erased", "deleted"];
         if (!fates.includes(reported.get(name)!)) return [];
-        const home = (origin ?? download)?.cluster;
+        const home = (origin ?? receipt)?.cluster;
         const remove: Copy["remove"] = async ({ fate, cluster }) => {
           if (fates.includes(fate!) && (home ?? cluster) === cluster) await queue.forgetCopy(key);
         };
-        return [{ name, about: { file: idOf(key), clients: writers, stamp: download?.stamp }, remove }];
+        return [{ name, about: { file: idOf(key), clients: writers, stamp: receipt?.stamp }, remove }];
       }),
   };
 }

@@ -8,9 +8,9 @@ import { fromBase64 } from "../wire/base64.ts";
 import { bytesOf } from "./bytes.ts";
 import type { FileData } from "./bytes.ts";
 import { SMALL_FILE_BYTES, UPLOAD_MS_PER_KIB } from "./limits.ts";
-import { isRefusal, needsLogin, pathOf } from "./requests.ts";
+import { isRefusal, needsLogin, pathOf, receiptOf } from "./requests.ts";
 import type { FileRequests } from "./requests.ts";
-import type { UnsentFile } from "./store.ts";
+import type { Content, UnsentFile } from "./store.ts";
 import { TusSender } from "./tus.ts";
 import type { Upload } from "./tus.ts";
 
@@ -26,7 +26,12 @@ export interface Attempt extends Omit<Upload, "blob"> {
 }
 
 export type UploadResult =
-  | { readonly state: "sent"; readonly etag: string; readonly cluster?: string | undefined }
+  | {
+      readonly state: "sent";
+      readonly etag: string;
+      readonly cluster?: string | undefined;
+      readonly receipt?: Content["receipt"];
+    }
   | { readonly state: "renamed"; readonly to: string }
   /** `waiting`: a peer has answered, but cannot take the file yet. `early`: the file has come before its document. */
   | { readonly state: "refused" | "waiting" | "early" | "unreachable"; readonly error: RequestError }
@@ -199,7 +204,7 @@ async function confirm(requester: Requester, { name, id, bytes, filename }: Unse
 
 function sent({ url }: Requester, { headers }: Answer, etag: string | null | undefined): UploadResult {
   if (!etag) throw notFromPeer(url);
-  return { state: "sent", etag, cluster: headers.get("yarrow-cluster") ?? undefined };
+  return { state: "sent", etag, cluster: headers.get("yarrow-cluster") ?? undefined, receipt: receiptOf(headers) };
 }
 
 function waiting(reason: string): UploadResult {

@@ -98,7 +98,7 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
   }
 
   /** Sends a file again, but only to the document that had it. */
-  giveBack(name: string, id: string, { blob, etag, writers, origin }: Content, incarnation?: number): void {
+  giveBack(name: string, id: string, { blob, etag, writers, origin, receipt }: Content, incarnation?: number): void {
     if (this.entries.has(id) || !etag || !writers?.length) return;
     this.#enter(
       {
@@ -111,7 +111,7 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
         isCertain: true,
         incarnation,
         isResent: true,
-        copy: { etag, origin, writers },
+        copy: { etag, origin, writers, receipt },
       },
       blob,
     );

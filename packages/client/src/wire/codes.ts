@@ -7,7 +7,10 @@ export const SYNC_STEP_1 = 0;
 export const MESSAGE_AUTH = 2;
 export const AUTH_DENIED = 0;
 export const MESSAGE_QUERY_AWARENESS = 3;
-/** Yarrow's own. Alone, it asks for news of conflicts. The peer's has their number and a checksum. */
+/**
+ * Yarrow's own. Alone, it asks for news of conflicts. The peer's has their number, a checksum and, since 0.8.0, the
+ * incarnation that the session has joined.
+ */
 export const MESSAGE_CONFLICTS = 121;
 /** Yarrow's own. Says that the content has come from a peer, and so is no new document for a peer that lacks it. */
 export const MESSAGE_SYNCED_BEFORE = 119;

@@ -14,7 +14,10 @@ export interface CopyQuestion {
   /** Some Yjs client ids of the document. */
   readonly clients?: readonly number[] | undefined;
   readonly file?: string | undefined;
-  /** The file's `Yarrow-Stamp`. Without it, only an erasure or a removal is reported. */
+  /**
+   * A file's `Yarrow-Stamp`, or the latest incarnation in which a document has synced. Without it, only an erasure or a
+   * removal is reported.
+   */
   readonly stamp?: string | undefined;
 }
 

@@ -1,11 +1,13 @@
 /** The removal of stored copies that have ended. A new client with the same user stands for a later visit. */
 import { randomUUID } from "node:crypto";
 import { expect, it, onTestFinished, vi } from "vitest";
+import * as Y from "yjs";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { cut, heal, split } from "../../../core/test/features/conflicts/outage.ts";
 import { append } from "../../../core/test/features/versions/helpers.ts";
 import { useIndexedDb } from "../../../core/test/indexed-db.ts";
 import { startPeer, until } from "../../../core/test/peers.ts";
+import { ERASURE_STEP } from "../../../protocol/src/index.ts";
 import { askPeers } from "../../src/ended/ask.ts";
 import { addFile, fileUrl, uploads } from "../../src/files.ts";
 import { filesOf } from "../../src/files/client-files.ts";
@@ -107,6 +109,39 @@ it("[WEB111] a peer that lags, or has lost everything, makes the device remove n
     await look(visit(ahead), Object.keys(stored));
     expect(await checked(visit(peer))).toEqual(stored);
   }
+});
+
+it.for(["delete", "erase"])("[WEB111] a peer that has seen the %s but not the import removes nothing", async (end) => {
+  const [peers, visit] = [await split(2, { authorize }), visitor()];
+  const [ahead, behind] = peers;
+  const doc = new Y.Doc();
+  doc.getText("body").insert(0, "text");
+  const update = Y.encodeStateAsUpdate(doc);
+  await ahead.importUpdate("note", update);
+  await ahead[end]("note");
+  await heal(peers);
+  await cut(peers);
+  await ahead.importState(
+    "note",
+    { incarnation: end === "erase" ? ERASURE_STEP + 1 : 3, fence: [], update },
+    { force: true },
+  );
+  await ahead.addFile("note", Buffer.from("theirs"), { id: "photo" });
+  await look(visit(ahead), ["note"]);
+  expect(await checked(visit(behind))).toEqual({ note: ALL });
+});
+
+it("[WEB111] a copy of an earlier release goes after an erasure, and stays after a deletion", async () => {
+  const [peer, visit, names] = [await startPeer({ authorize }), visitor(), ["delete", "erase"]];
+  for (const name of names) await create(peer, name);
+  await look(visit(peer), names);
+  const client = visit(peer);
+  for (const name of names) {
+    await client.storage.visit(client.offline + name, { custom: {} }, ({ custom }) => custom.delete("incarnation"));
+    await peer[name](name);
+  }
+  await checked(client);
+  await expect.poll(() => storedOn(client)).toEqual({ delete: ["mine", "note"] });
 });
 
 it("[WEB112] 1,000 names take under 100 KB, and refusals stay few and reveal nothing", async () => {

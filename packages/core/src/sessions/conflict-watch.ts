@@ -1,7 +1,7 @@
 /**
  * Tells the sessions that ask for it about the open conflicts of their document, at once and after every change. The
  * message has their number and a checksum, so the page knows when to fetch them, and learns nothing of those that its
- * user may not see.
+ * user may not see. It ends with the incarnation that the session has joined, with which a device stamps its copy.
  */
 import { createHash } from "node:crypto";
 import { MESSAGE_CONFLICTS } from "@yarrow/client/wire";
@@ -19,6 +19,7 @@ interface Viewer {
 
 export interface ConflictSource {
   readonly list: (name: string) => Promise<readonly Conflict[]>;
+  readonly incarnation: (name: string) => number;
   readonly visibleTo: (viewer: Viewer, conflicts: readonly Conflict[]) => readonly Conflict[];
 }
 
@@ -30,7 +31,7 @@ interface Watcher {
 
 interface Watched {
   /** `told` is the checksum that the session has last received. */
-  readonly watchers: Map<SubscriberId, Watcher & { told?: number }>;
+  readonly watchers: Map<SubscriberId, Watcher & { readonly incarnation: number | undefined; told?: number }>;
   /** `again`: there has been a change or a new watcher since the reading began. */
   state: "idle" | "reading" | "again";
 }
@@ -50,7 +51,7 @@ export class ConflictWatch {
     const watched = this.#watched.get(name) ?? { watchers: new Map(), state: "idle" };
     if (watched.watchers.has(id)) return;
     this.#watched.set(name, watched);
-    watched.watchers.set(id, { ...watcher });
+    watched.watchers.set(id, { ...watcher, incarnation: this.#incarnationOf(name) });
     this.refresh(name);
   }
 
@@ -72,6 +73,15 @@ export class ConflictWatch {
     else if (watched !== undefined) watched.state = "again";
   }
 
+  #incarnationOf(name: string): number | undefined {
+    try {
+      return this.#source.incarnation(name);
+    } catch {
+      // The engine reports a store that fails. Without a stamp, the device only keeps more.
+      return undefined;
+    }
+  }
+
   async #read(name: string, watched: Watched): Promise<void> {
     watched.state = "reading";
     const conflicts = this.#affected.has(name) ? await this.#source.list(name).catch(() => undefined) : [];
@@ -81,7 +91,7 @@ export class ConflictWatch {
     for (const watcher of watched.watchers.values()) {
       const visible = this.#source.visibleTo(watcher.viewer(), conflicts);
       const checksum = checksumOf(visible);
-      if (watcher.told !== checksum) watcher.send(frameOf(visible.length, checksum));
+      if (watcher.told !== checksum) watcher.send(frameOf(visible.length, checksum, watcher.incarnation));
       watcher.told = checksum;
     }
     if (isOutdated) this.refresh(name);
@@ -95,10 +105,11 @@ function checksumOf(conflicts: readonly Conflict[]): number {
   return createHash("sha256").update(lines.join("\n")).digest().readUInt32BE(0) || 1;
 }
 
-function frameOf(count: number, checksum: number): Uint8Array {
+function frameOf(count: number, checksum: number, incarnation: number | undefined): Uint8Array {
   return buildBinaryFrame(
     encoding.encode((encoder) => {
       for (const number of [MESSAGE_CONFLICTS, count, checksum]) encoding.writeVarUint(encoder, number);
+      if (incarnation !== undefined) encoding.writeVarUint(encoder, incarnation);
     }),
   );
 }

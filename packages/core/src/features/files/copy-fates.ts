@@ -19,9 +19,10 @@ import type { FoundFile } from "./list-files.ts";
 type Fate = Exclude<CopyFate, "unchecked"> | undefined;
 type HomedUpload = Upload & { readonly incarnation: Incarnation; readonly home: Home };
 
-/** Tells a downloaded file from any other that has had its id, and says how far the name's history had come. */
-export function stampOf(store: Store, name: string, { uploads }: FoundFile): string {
-  return `${incarnationOf(store, name)}.${uploads[0]!.upload}`;
+/** Says how far the name's history has come, and tells a downloaded file from any other that has had its id. */
+export function stampOf(store: Store, name: string, downloaded?: FoundFile): string {
+  const incarnation = incarnationOf(store, name);
+  return downloaded === undefined ? `${incarnation}` : `${incarnation}.${downloaded.uploads[0]!.upload}`;
 }
 
 /** Answers questions about one name. Use it within one turn of the event loop. */
@@ -62,8 +63,10 @@ export function fatesUnder(store: Store, name: string): (question: string | Copy
       if (lastErasure(current) > 0 || uploads.some(isRemoved)) return "erased";
       return current > 1 ? "deleted" : undefined;
     }
-    const { file, clients = [] } = question;
+    const { file, clients = [], stamp } = question;
     if (file !== undefined) return fateOfFile(file, question);
+    // An import or a rename can bring the same writers back, so only an end after the copy's last sync counts.
+    if (!(stamp === undefined ? isErased(store, name, clients) : current > Number(stamp))) return undefined;
     const { to, pending } = renamedTo(store, name, clients);
     return clients.length > 0 && to === undefined && !pending ? "deleted" : undefined;
   };

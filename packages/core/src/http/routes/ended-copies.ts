@@ -18,7 +18,7 @@ const copy = z.strictObject({
   name: z.string(),
   clients: z.array(z.int().nonnegative()).max(16).describe("Yjs client ids of the copy's document.").optional(),
   file: z.string().describe("The id, if the copy is a file.").optional(),
-  stamp: z.string().describe("The `Yarrow-Stamp` of the file's download.").optional(),
+  stamp: z.string().describe("A file's `Yarrow-Stamp`, or the incarnation in which a document last synced.").optional(),
 });
 
 export const copyQuestions = z

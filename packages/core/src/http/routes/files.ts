@@ -9,7 +9,7 @@ import type { Addition, PeerFiles } from "../../features/files/peer-files.ts";
 import { downloadReply } from "../download.ts";
 import { errorBody, jsonReply } from "../error-reply.ts";
 import { flag, list, route, streamedBody, text, waiting, whole } from "../route.ts";
-import type { Caller, RequestContext } from "../route.ts";
+import type { Caller, RequestContext, RouteContext } from "../route.ts";
 import { clientIds } from "./lineage.ts";
 
 const file = z.object({
@@ -26,7 +26,10 @@ const file = z.object({
 const deleted = flag().describe("Include the files of deleted documents that had this name before.").optional();
 const asksForDeleted = (search: URLSearchParams): boolean => search.get("deleted") === "true";
 
-export const CLUSTER_HEADER = { "Yarrow-Cluster": "An opaque value that is the same on all peers of a cluster." };
+export const COPY_HEADERS = {
+  "Yarrow-Cluster": "An opaque value that is the same on all peers of a cluster.",
+  "Yarrow-Stamp": "An opaque value by which `POST /changes` knows this file.",
+};
 
 /** The parameters of a new file, however its bytes arrive. */
 export const additionQuery = {
@@ -58,12 +61,12 @@ export const fileRoutes = {
     query: additionQuery,
     body: streamedBody(FILE_BYTES_MAX, { memoryBytes: FILE_MEMORY_BYTES, tooLarge: fileTooLarge }),
     result: file,
-    responseHeaders: CLUSTER_HEADER,
+    responseHeaders: COPY_HEADERS,
     handle: async (context) => {
       const { name, query, body, headers, signal } = context;
       const files = await context.files();
       const target = await files.prepare(name, { ...additionOf(context), type: body.type });
-      Object.assign(headers, clusterHeader(files));
+      Object.assign(headers, copyHeaders(context, files));
       return asJson(await files.receive(target, body.chunks, { bytes: query.bytes, signal }));
     },
   }),
@@ -78,7 +81,7 @@ export const fileRoutes = {
     },
     result: z.object({ files: list(file) }),
     otherTypes: ["*/*"],
-    responseHeaders: { ...CLUSTER_HEADER, "Yarrow-Stamp": "An opaque value by which `POST /changes` knows this file." },
+    responseHeaders: COPY_HEADERS,
     handle: async (context) => {
       const { name, query, caller } = context;
       const files = await context.files();
@@ -87,11 +90,9 @@ export const fileRoutes = {
         return { files: all.flatMap((one) => shownTo(caller, one) ?? []).map(({ info }) => asJson(info)) };
       }
       const found = shownTo(caller, await files.find(name, query.file, query));
-      Object.assign(context.headers, clusterHeader(files));
-      if (found !== undefined) {
-        context.headers["yarrow-stamp"] = stampOf(context.collections.store, name, found);
+      Object.assign(context.headers, copyHeaders(context, files, found));
+      if (found !== undefined)
         return downloadReply(context, found.info, (start, end) => files.read(name, found, start, end));
-      }
       const isUnknown = await files.isUnknown(name, query.file, caller.history !== false);
       return jsonReply(404, {
         ...errorBody(fileNotFound(name, query.file), true),
@@ -122,8 +123,13 @@ export function additionOf({
   return { ...query, id, principal, history, clients: clients?.split(",").map(Number) };
 }
 
-export function clusterHeader({ cluster }: PeerFiles): Record<string, string> {
-  return { "yarrow-cluster": cluster };
+/** What a device stores with its copy of a file, to ask later whether that has ended. */
+export function copyHeaders(
+  { name, collections }: RouteContext<unknown, unknown>,
+  { cluster }: PeerFiles,
+  downloaded?: FoundFile,
+): Record<string, string> {
+  return { "yarrow-cluster": cluster, "yarrow-stamp": stampOf(collections.store, name, downloaded) };
 }
 
 function shownTo(caller: Caller, found: FoundFile | undefined): FoundFile | undefined {

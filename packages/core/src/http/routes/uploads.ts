@@ -10,7 +10,7 @@ import { Reply } from "../reply.ts";
 import { nothing, route, streamedBody, text } from "../route.ts";
 import type { RouteContext } from "../route.ts";
 import { TUS_VERSION, checkTusVersion, parseMetadata, readByteCount, uploadLocation } from "../tus.ts";
-import { CLUSTER_HEADER, additionOf, additionQuery, clusterHeader } from "./files.ts";
+import { COPY_HEADERS, additionOf, additionQuery, copyHeaders } from "./files.ts";
 
 const PART_TYPE = "application/offset+octet-stream";
 
@@ -29,7 +29,7 @@ const STATE_HEADERS = {
   "Upload-Expires": "When the peer forgets the upload, unless it makes progress.",
   "Yarrow-File": "The id of the file.",
   ETag: "The SHA-256 hash of the content, once the file is committed.",
-  ...CLUSTER_HEADER,
+  ...COPY_HEADERS,
 };
 
 const query = { upload: text().describe("Identifies the upload. The Location of its creation has this parameter.") };
@@ -55,7 +55,7 @@ export const uploadRoutes = {
       const files = await context.files();
       const target = await files.prepare(name, { ...addition, filename, type: values.get("filetype"), bytes });
       const upload = await files.resumable.create({ user: caller.user, target, bytes, metadata }).catch(rethrow);
-      return stateReply(201, upload, { ...clusterHeader(files), location: uploadLocation(name, upload.key) });
+      return stateReply(201, upload, { ...copyHeaders(context, files), location: uploadLocation(name, upload.key) });
     },
   }),
 
@@ -101,7 +101,7 @@ export const uploadRoutes = {
     result: nothing,
     emptyStatus: 204,
     requestHeaders: VERSION_HEADER,
-    responseHeaders: CLUSTER_HEADER,
+    responseHeaders: COPY_HEADERS,
     handle: async (context) => {
       await withUpload(context, (uploads, address) => uploads.terminate(address));
       return new Reply(204, {});
@@ -121,7 +121,7 @@ async function withUpload<Result>(
   const { name, query, caller, headers } = context;
   checkRequest(context);
   const files = await context.files();
-  Object.assign(headers, clusterHeader(files));
+  Object.assign(headers, copyHeaders(context, files));
   return work(files.resumable, { name, key: query.upload, user: caller.user }).catch(rethrow);
 }
 
