@@ -14,7 +14,7 @@
  *    that no peer has seen, whose edits cannot follow a rename or be kept after a deletion.
  */
 import * as Y from "yjs";
-import type { ObjectStore, Task } from "../storage/backend.ts";
+import type { Mode, ObjectStore, Task } from "../storage/backend.ts";
 import type { Connection } from "../storage/connection.ts";
 import type { UserStorage } from "../storage/user-storage.ts";
 import { COMPACT_ROWS } from "../wire/limits.ts";
@@ -77,6 +77,8 @@ export class OfflineCopy {
   #isClosed = false;
   #hasAcknowledgements = false;
   #incarnation = -1;
+  /** The local edits of a transaction that has yet to start. Later ones join them, and share its wait for the disk. */
+  #waiting: Uint8Array[] | undefined;
 
   constructor(storage: UserStorage, name: string, owner: CopyOwner) {
     this.#name = storage.namespace + name;
@@ -115,9 +117,14 @@ export class OfflineCopy {
     return this.#isClosed && !this.#owner.mustKeep();
   }
 
+  /** Content that a peer has need not wait for the disk. */
+  get #mode(): Mode {
+    return this.#owner.acknowledgements.isSaved ? "relaxed" : "default";
+  }
+
   /** Runs a transaction. Any error ends the copy. */
   #write(task: Task<keyof Stores, unknown>): void {
-    this.#connection.transact(STORES, "default", task).catch(this.#fail);
+    this.#connection.transact(STORES, this.#mode, task).catch(this.#fail);
   }
 
   /** Invariant 3. A tab that has no acknowledgements must not overwrite those of another tab. */
@@ -141,15 +148,20 @@ export class OfflineCopy {
 
   readonly #append = (update: Uint8Array, origin: unknown, _: Y.Doc, { local }: Y.Transaction): void => {
     if (origin === this.#name) return;
-    const id = this.#id;
+    if (local && this.#waiting) return void this.#waiting.push(update);
+    const [id, batch] = [this.#id, [update]];
+    if (local) this.#waiting = batch;
     this.#write(async (appending, transaction) => {
       const { updates, custom } = appending;
-      updates.add(tagged(update, id));
+      if (local) this.#waiting = undefined;
+      for (const one of batch) updates.add(tagged(one, id));
       if (!this.#hasAcknowledgements) this.#remember(appending);
       const current = local && !this.#owner.isDisplaced ? custom.get<string>(CURRENT) : id;
       // A reload would abort transactions that are still queued, and lose the last keystrokes.
       transaction.commit();
-      if (++this.#rowCount === COMPACT_ROWS) this.#write((stores) => this.#compact(stores));
+      const before = this.#rowCount;
+      this.#rowCount += batch.length;
+      if (before < COMPACT_ROWS && this.#rowCount >= COMPACT_ROWS) this.#write((stores) => this.#compact(stores));
       if ((await current) === id) return;
       // Another tab has displaced this copy, and may have removed the rows on which this edit depends.
       this.#write((stores) => this.#compact(stores).then(() => stores.custom.put(id, CURRENT)));
@@ -167,7 +179,7 @@ export class OfflineCopy {
       const own = rows.filter((row) => row.id === id);
       this.#rowCount = Math.min(own.length, COMPACT_ROWS - 1);
       if (doc.store.clients.size) stores.updates.add(tagged(Y.encodeStateAsUpdate(doc), id));
-      if (!owner.isDisplaced) stores.custom.put(id, CURRENT);
+      if (!owner.isDisplaced && id !== current) stores.custom.put(id, CURRENT);
       const restored = restore(stores, id, owner.acknowledgements);
       // An observer may throw below, which aborts this request too.
       restored.catch(() => {});

@@ -45,7 +45,7 @@ export class SqliteTransaction {
 
   constructor(place: Place, mode: Mode) {
     this.#place = place;
-    this.#isDurable = mode === "strict";
+    this.#isDurable = mode !== "relaxed";
     this.#isReadOnly = mode === "readonly";
   }
 

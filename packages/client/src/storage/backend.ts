@@ -11,7 +11,7 @@ export type Key = number | string | readonly Key[];
 export type KeyRange = readonly [lowest: Key, highest: Key];
 /** The stores of a database. They are created with it, and never change. */
 export type Schema<Name extends string = string> = Readonly<Record<Name, { readonly autoIncrement?: boolean }>>;
-/** Either `readonly`, or the durability of a write. Only `strict` must survive a power cut. */
+/** Either `readonly`, or the durability of a write. A power cut may undo `relaxed`, and `default` in a browser. */
 export type Mode = "readonly" | "strict" | "default" | "relaxed";
 
 /**

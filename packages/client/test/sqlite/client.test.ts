@@ -65,6 +65,34 @@ it.for(sweep(DRIVERS))(
   },
 );
 
+it("[NAT3] a burst of edits shares one full sync, and a peer's edits take none", async () => {
+  const { wire, visit } = await startSite();
+  const { database } = openStorage();
+  let syncs = 0;
+  const storage = sqliteStorage((sql, parameters) => {
+    if (sql === "COMMIT" && database.prepare("PRAGMA synchronous").get().synchronous === 2) syncs++;
+    return database.prepare(sql).all(...parameters);
+  });
+  const client = visit(storage);
+  const note = client.open("note");
+  await until(() => note.state.storage === "ready");
+  syncs = 0;
+  textOf(startClient({ peers: [wire.url] }).open("note")).insert(0, "b");
+  await until(() => textOf(note).length > 0);
+  await storage.idle();
+  expect(syncs).toBe(0);
+
+  wire.cut();
+  for (let count = 0; count < 50; count++) textOf(note).insert(0, "a");
+  await storage.idle();
+  // The acknowledgements may be stored meanwhile.
+  expect(syncs).toBeOneOf([1, 2]);
+  client.close();
+  const later = visit(storage).open("note");
+  await until(() => later.state.loaded);
+  expect(textOf(later).toJSON()).toBe(`${"a".repeat(50)}b`);
+});
+
 it("[NAT9] after `idle`, the edits of a closed client are in the file", async () => {
   const { wire, visit } = await startSite();
   wire.cut();
