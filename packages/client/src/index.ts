@@ -168,7 +168,7 @@ class PeerClient extends Emitter implements ClientInternals {
   #followLogout(waitMs: number): void {
     const tabs = this.#tabs!;
     this.#tabs = undefined;
-    this.storage!.loggedOutElsewhere();
+    this.storage!.loggedOut();
     this.close();
     this.#endLogout = () => {
       clearTimeout(timer);

@@ -22,6 +22,7 @@ import type { ProviderDriver } from "./provider-driver.ts";
 interface Owner {
   readonly name: string;
   readonly doc: Y.Doc;
+  readonly provider: { readonly synced: boolean };
   readonly state: DocumentState;
   readonly acknowledgements: Acknowledgements;
   readonly driver: ProviderDriver;
@@ -31,7 +32,6 @@ interface Owner {
   readonly hasStarted: boolean;
   readonly hasEnded: boolean;
   start(): void;
-  noteIncarnation(): void;
   end(): void;
   publish(changes: Partial<DocumentState>): void;
   emit(event: string, detail: unknown): void;
@@ -39,9 +39,9 @@ interface Owner {
 
 export class DeviceStorage {
   /** The id of the copy. Until storage has answered, it is the name with which the document was opened. */
-  id: string;
+  declare id: string;
   /** The id of the copy with which the Y.Doc was open before. */
-  earlierId: string | undefined;
+  declare earlierId: string | undefined;
   readonly #document: Owner;
   readonly #storage: UserStorage;
   /** Former names under which the copy is stored until it is ready under the present one. */
@@ -60,10 +60,8 @@ export class DeviceStorage {
   /** The next tick stores the acknowledgements. */
   acknowledged(): void {
     this.#mustRemember = true;
-  }
-
-  noteIncarnation(): void {
-    this.#copy?.noteIncarnation(this.#document.exchange.incarnation);
+    // Before the sync, the peer may still reject the copy as one of an earlier incarnation.
+    if (this.#document.provider.synced) this.#copy?.synced(this.#document.exchange.incarnation);
   }
 
   tick(ticks: number): void {
@@ -107,7 +105,6 @@ export class DeviceStorage {
       identify: (current) => this.#identify(current),
       ready: (others) => {
         this.#copy!.save();
-        document.noteIncarnation();
         // Rows that only a former name has are stored here when they are applied, unless this copy is closed by then.
         const mayRemove = (): boolean => (!!this.#copy && !document.hasEnded) || !document.hasEdits;
         for (const former of this.#formerNames) void this.#release(former, mayRemove);

@@ -146,10 +146,6 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
     return this.#storage?.id ?? this.name;
   }
 
-  get isKnownToPeers(): boolean {
-    return this.exchange.isKnownToPeers;
-  }
-
   get isStored(): boolean {
     return this.exchange.isStored;
   }
@@ -261,17 +257,11 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
     this.driver.handle({ type: "start" });
   }
 
-  /** A peer has sent a sync message. */
-  heardFromPeer(): void {
+  /** A peer has sent a sync message, or the incarnation. */
+  heard(): void {
     this.#storage?.acknowledged();
-    this.noteIncarnation();
     this.#pauseIfDue();
     this.publish();
-  }
-
-  /** Before the sync, the peer may still reject the copy as one of an earlier incarnation. */
-  noteIncarnation(): void {
-    if (this.provider.synced) this.#storage?.noteIncarnation();
   }
 
   publish(changes: Partial<DocumentState> = {}): void {

@@ -14,7 +14,7 @@
  *    that no peer has seen, whose edits cannot follow a rename or be kept after a deletion.
  */
 import * as Y from "yjs";
-import type { Mode, ObjectStore, Task } from "../storage/backend.ts";
+import type { ObjectStore, Task } from "../storage/backend.ts";
 import type { Connection } from "../storage/connection.ts";
 import type { UserStorage } from "../storage/user-storage.ts";
 import { COMPACT_ROWS } from "../wire/limits.ts";
@@ -42,7 +42,7 @@ interface CopyOwner extends CopyContent {
 
 interface Stores {
   readonly updates: ObjectStore;
-  /** Holds `CURRENT`, `INCARNATION`, and the acknowledgements of each copy under its id. */
+  /** Holds `CURRENT`, each copy's acknowledgements under its id, and a numeric key for each incarnation that has synced. */
   readonly custom: ObjectStore;
 }
 
@@ -55,7 +55,6 @@ interface Row {
 const SCHEMA = { updates: { autoIncrement: true }, custom: {} };
 const STORES = ["updates", "custom"] as const;
 const CURRENT = "current";
-const INCARNATION = "incarnation";
 /** Where earlier releases store their acknowledgements. */
 const UNTAGGED_ACKNOWLEDGEMENTS = "saved";
 const ID = /^copy:[0-9a-f]{16}$/;
@@ -77,8 +76,6 @@ export class OfflineCopy {
   #isClosed = false;
   #hasAcknowledgements = false;
   #incarnation = -1;
-  /** The local edits of a transaction that has yet to start. Later ones join them, and share its wait for the disk. */
-  #waiting: Uint8Array[] | undefined;
 
   constructor(storage: UserStorage, name: string, owner: CopyOwner) {
     this.#name = storage.namespace + name;
@@ -92,13 +89,11 @@ export class OfflineCopy {
     if (this.#id) this.#write((stores) => this.#remember(stores));
   }
 
-  /** Stores the latest incarnation in which the name has synced. A peer that is not past it cannot know of its end. */
-  noteIncarnation(incarnation = -1): void {
-    if (!this.#id || incarnation <= this.#incarnation) return;
+  /** Stores an incarnation in which the name has synced. A peer that is not past it cannot know of its end. */
+  synced(incarnation = -1): void {
+    if (incarnation <= this.#incarnation) return;
     this.#incarnation = incarnation;
-    this.#write(async ({ custom }) => {
-      if (incarnation > ((await custom.get<number>(INCARNATION)) ?? -1)) custom.put(incarnation, INCARNATION);
-    });
+    this.#write(({ custom }) => custom.put(true, incarnation));
   }
 
   close(): void {
@@ -117,14 +112,12 @@ export class OfflineCopy {
     return this.#isClosed && !this.#owner.mustKeep();
   }
 
-  /** Content that a peer has need not wait for the disk. */
-  get #mode(): Mode {
-    return this.#owner.acknowledgements.isSaved ? "relaxed" : "default";
-  }
-
   /** Runs a transaction. Any error ends the copy. */
   #write(task: Task<keyof Stores, unknown>): void {
-    this.#connection.transact(STORES, this.#mode, task).catch(this.#fail);
+    // Content that a peer has need not wait for the disk.
+    this.#connection
+      .transact(STORES, this.#owner.acknowledgements.isSaved ? "relaxed" : "default", task)
+      .catch(this.#fail);
   }
 
   /** Invariant 3. A tab that has no acknowledgements must not overwrite those of another tab. */
@@ -148,20 +141,15 @@ export class OfflineCopy {
 
   readonly #append = (update: Uint8Array, origin: unknown, _: Y.Doc, { local }: Y.Transaction): void => {
     if (origin === this.#name) return;
-    if (local && this.#waiting) return void this.#waiting.push(update);
-    const [id, batch] = [this.#id, [update]];
-    if (local) this.#waiting = batch;
+    const id = this.#id;
     this.#write(async (appending, transaction) => {
       const { updates, custom } = appending;
-      if (local) this.#waiting = undefined;
-      for (const one of batch) updates.add(tagged(one, id));
+      updates.add(tagged(update, id));
       if (!this.#hasAcknowledgements) this.#remember(appending);
       const current = local && !this.#owner.isDisplaced ? custom.get<string>(CURRENT) : id;
       // A reload would abort transactions that are still queued, and lose the last keystrokes.
       transaction.commit();
-      const before = this.#rowCount;
-      this.#rowCount += batch.length;
-      if (before < COMPACT_ROWS && this.#rowCount >= COMPACT_ROWS) this.#write((stores) => this.#compact(stores));
+      if (++this.#rowCount === COMPACT_ROWS) this.#write((stores) => this.#compact(stores));
       if ((await current) === id) return;
       // Another tab has displaced this copy, and may have removed the rows on which this edit depends.
       this.#write((stores) => this.#compact(stores).then(() => stores.custom.put(id, CURRENT)));
@@ -255,7 +243,8 @@ export function inspectCopies(storage: UserStorage, name: string, savedStamp: st
       if (!acknowledgements.isSaved) unsaved.push(id);
       writers.push([...doc.store.clients.keys()]);
     }
-    return { unsaved, writers, incarnation: await stores.custom.get<number>(INCARNATION), stamp };
+    const incarnations = await stores.custom.getAllKeys<number>([0, Infinity]);
+    return { unsaved, writers, incarnation: incarnations.at(-1), stamp };
   };
   // If the copy has been removed since it was listed, opening it has created an empty database.
   return storage.visit(storage.namespace + name, SCHEMA, inspect, () => isEmpty);

@@ -33,8 +33,7 @@ interface Owner {
   readonly state: DocumentState;
   readonly acknowledgements: Acknowledgements;
   readonly driver: ProviderDriver;
-  heardFromPeer(): void;
-  noteIncarnation(): void;
+  heard(): void;
   publish(changes: Partial<DocumentState>): void;
   emit(event: string): void;
 }
@@ -43,13 +42,13 @@ interface Owner {
 export type HandOver = Y.Snapshot | "erased" | undefined;
 
 export class PeerExchange {
-  handOver: HandOver;
+  declare handOver: HandOver;
   /** Whether content has come from a peer or another tab. */
   hasReceived = false;
   /** The number of transactions that a validation rule of the connected peer has seen and refused, or 0. */
   refused = 0;
   /** The incarnation of the present name that a peer has last reported. */
-  incarnation: number | undefined;
+  declare incarnation: number | undefined;
   /** The number of transactions when the peer last asked for the whole state. */
   #answered = 0;
   readonly #document: Owner;
@@ -148,8 +147,8 @@ export class PeerExchange {
   #receiveConflicts(decoder: decoding.Decoder): void {
     const conflicts = decoding.readVarUint(decoder);
     const checksum = decoding.readVarUint(decoder);
-    this.incarnation = decoding.hasContent(decoder) ? decoding.readVarUint(decoder) : undefined;
-    this.#document.noteIncarnation();
+    if (decoding.hasContent(decoder)) this.incarnation = decoding.readVarUint(decoder);
+    this.#document.heard();
     if (checksum === this.#conflictsChecksum) return;
     this.#conflictsChecksum = checksum;
     this.#document.publish({ conflicts });
@@ -187,7 +186,7 @@ export class PeerExchange {
     if (acknowledgements.isSaved && this.refused) this.#receiveRefusal("");
     const hasWorked = acknowledgements.isSaved || acknowledgements.settled > settled || this.#document.state.readOnly;
     if (provider.synced && hasWorked) driver.handle({ type: "worked" });
-    this.#document.heardFromPeer();
+    this.#document.heard();
   }
 
   /** Sends the peer everything that it lacked when it last sent its state vector. Does nothing while disconnected. */

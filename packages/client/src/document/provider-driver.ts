@@ -35,12 +35,14 @@ interface Owner {
   readonly provider: WebsocketProvider;
   /** Whether the document has edits that no peer has acknowledged, or has taken in a hand-over. */
   readonly hasEdits: boolean;
-  /**
-   * Whether a peer has had any of the content. If none has, a rejection only means that the document began from the same
-   * template as one that had the name before, and it must not follow that one.
-   */
-  readonly isKnownToPeers: boolean;
-  readonly exchange: { evicted(reason: string): void };
+  readonly exchange: {
+    /**
+     * Whether a peer has had any of the content. If none has, a rejection only means that the document began from the same
+     * template as one that had the name before, and it must not follow that one.
+     */
+    readonly isKnownToPeers: boolean;
+    evicted(reason: string): void;
+  };
   connectionChanged(state: ConnectionState): void;
   /** The document has been renamed. */
   follow(name: string): void;
@@ -159,7 +161,7 @@ export class ProviderDriver {
         return this.#await(this.#locate(), (location) => ({
           type: "located",
           location,
-          hasEdits: this.#owner.hasEdits && this.#owner.isKnownToPeers,
+          hasEdits: this.#owner.hasEdits && this.#owner.exchange.isKnownToPeers,
         }));
       case "follow":
         return this.#owner.follow(effect.to);
@@ -200,7 +202,7 @@ export class ProviderDriver {
     // The name may have had several documents. Some of its writers identify this one. Each attempt takes another
     // sample, because a document that was imported again may lack only a few of them.
     const clients = [...doc.store.clients.keys()].sort(() => Math.random() - 0.5).slice(0, LOOKUP_CLIENTS_MAX);
-    if (!clients.length || !this.#owner.isKnownToPeers) return "deleted";
+    if (!clients.length || !this.#owner.exchange.isKnownToPeers) return "deleted";
     try {
       // Without a token, a cookie may identify the user, as it does on the connection.
       const call: Call = { query: { clients }, ...(!this.#lastToken && { credentials: "include" }) };

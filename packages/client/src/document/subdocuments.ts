@@ -66,7 +66,7 @@ export class Subdocuments<Document extends Opened> {
 
   /** Whether a subdocument has edits although it has never been opened. */
   get hasStrayEdits(): boolean {
-    return !this.isSaved && [...this.#unsaved].some((part) => !this.#opened.has(part));
+    return [...this.#unsaved].some((part) => !this.#opened.has(part));
   }
 
   /** Starts to follow subdocuments, or notes that they have been removed. */

@@ -65,7 +65,7 @@ export class Connections {
 }
 
 export class Connection {
-  transport: "websocket" | "http" | undefined;
+  declare transport: "websocket" | "http" | undefined;
   /** Counts received frames that show a transfer in progress. A document that waits behind it is not being ignored. */
   progress = 0;
   /** Set when the connection has ended, is full or may be dead. New channels then get a new one. */

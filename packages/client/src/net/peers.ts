@@ -8,7 +8,7 @@ import { Connections } from "./connections.ts";
 export class Peers extends Emitter {
   /** WebSocket URLs without a trailing slash. Empty if the configuration is invalid. */
   readonly urls: readonly string[] = [];
-  readonly error: ClientError | undefined;
+  declare readonly error: ClientError | undefined;
   readonly connections = new Connections();
   /** The index of the peer that worked last. New documents start there, and so skip a peer that is known to hang. */
   current = 0;

@@ -62,7 +62,7 @@ const allowsCookies = new Set<string>();
 /** One series of requests, which stays with a peer until that fails. */
 export class Requester {
   /** The index of the peer to ask. */
-  peer: number;
+  declare peer: number;
   /** Since the last success. */
   failures = 0;
   readonly #peers: Peers;

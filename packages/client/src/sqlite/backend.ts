@@ -16,6 +16,7 @@ import type { SqliteStorage } from "./api.ts";
 import { Channels } from "./channels.ts";
 import type { SqliteFile } from "./file.ts";
 import { boundsOf, decodeKey, encodeKey } from "./keys.ts";
+import { GROUP_TRANSACTIONS_MAX } from "./limits.ts";
 import { SqliteTransaction } from "./transaction.ts";
 import type { Place } from "./transaction.ts";
 
@@ -23,6 +24,8 @@ interface Opened {
   readonly lost: () => void;
   isClosed: boolean;
   isDeleted: boolean;
+  /** Its last transactions, if they have not started and no other call on the database follows them. */
+  group?: { readonly calls: (() => Promise<unknown>)[]; readonly results: Promise<unknown[]> } | undefined;
 }
 
 /** Precedes a database's name in the key that lists it. The keys of its content start with the name itself. */
@@ -79,6 +82,7 @@ export class SqliteBackend implements Backend, SqliteStorage {
   }
 
   delete(name: string): Promise<void> {
+    for (const opened of this.#opened.get(name) ?? []) opened.group = undefined;
     if (!this.#deletion) {
       const names: string[] = [];
       const detach = (): void => {
@@ -96,6 +100,25 @@ export class SqliteBackend implements Backend, SqliteStorage {
     return this.#file.inTurn(call);
   }
 
+  /** Group commit, because keystrokes can come faster than the disk syncs. The calls succeed or fail together. */
+  async #inGroup<Result>(opened: Opened, call: () => Promise<Result>): Promise<Result> {
+    if (!opened.group || opened.group.calls.length >= GROUP_TRANSACTIONS_MAX) {
+      const calls: (() => Promise<unknown>)[] = [];
+      const detach = (): void => {
+        if (opened.group?.calls === calls) opened.group = undefined;
+      };
+      const runAll = async (): Promise<unknown[]> => {
+        detach();
+        const results: unknown[] = [];
+        for (const one of calls) results.push(await one());
+        return results;
+      };
+      opened.group = { calls, results: this.#inTurn(runAll).finally(detach) };
+    }
+    const at = opened.group.calls.push(call) - 1;
+    return (await opened.group.results)[at] as Result;
+  }
+
   #connect(place: Place, name: string, opened: Opened): Database {
     const all = this.#opened.get(name) ?? new Set();
     this.#opened.set(name, all.add(opened));
@@ -107,12 +130,16 @@ export class SqliteBackend implements Backend, SqliteStorage {
       transact: (names, mode, task) => {
         if (opened.isClosed) return Promise.reject(new Error("the database is closed"));
         running++;
-        return this.#inTurn(() => {
+        for (const other of all) if (other !== opened || mode !== "default") other.group = undefined;
+        const call = () => {
           if (!opened.isDeleted) return new SqliteTransaction(place, mode).run(names, task);
           // The first report may have come before `open` had resolved.
           if (!opened.isClosed) opened.lost();
           throw new Error("the database has been deleted");
-        }).finally(() => (running--, release()));
+        };
+        return (mode === "default" ? this.#inGroup(opened, call) : this.#inTurn(call)).finally(
+          () => (running--, release()),
+        );
       },
       close: () => {
         opened.isClosed = true;

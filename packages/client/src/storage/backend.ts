@@ -11,7 +11,10 @@ export type Key = number | string | readonly Key[];
 export type KeyRange = readonly [lowest: Key, highest: Key];
 /** The stores of a database. They are created with it, and never change. */
 export type Schema<Name extends string = string> = Readonly<Record<Name, { readonly autoIncrement?: boolean }>>;
-/** Either `readonly`, or the durability of a write. A power cut may undo `relaxed`, and `default` in a browser. */
+/**
+ * Either `readonly`, or the durability of a write. A power cut may undo `relaxed`, and `default` in a browser. Adjacent
+ * `default` transactions of one connection may share a commit, and then fail together.
+ */
 export type Mode = "readonly" | "strict" | "default" | "relaxed";
 
 /**

@@ -98,7 +98,7 @@ export class UserStorage {
   }
 
   /** Another client of the user has logged out. */
-  loggedOutElsewhere(): void {
+  loggedOut(): void {
     this.#since = -1;
   }
 

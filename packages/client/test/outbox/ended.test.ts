@@ -137,7 +137,7 @@ it("[WEB111] a copy of an earlier release goes after an erasure, and stays after
   await look(visit(peer), names);
   const client = visit(peer);
   for (const name of names) {
-    await client.storage.visit(client.offline + name, { custom: {} }, ({ custom }) => custom.delete("incarnation"));
+    await client.storage.visit(client.offline + name, { custom: {} }, ({ custom }) => custom.delete(1));
     await peer[name](name);
   }
   await checked(client);
