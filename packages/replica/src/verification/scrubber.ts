@@ -24,7 +24,10 @@ export interface ScrubberParts {
 }
 
 const PAGE = 32;
-const PAGE_INTERVAL_MS = 1_000;
+/** The pause after a page is shorter in a set that would otherwise take more than half of `scrubIntervalMs`. */
+const PAGE_INTERVAL_MAX_MS = 1_000;
+/** It allows 55 million documents a day. Lower: the check of a larger set takes more time from clients. */
+const PAGE_INTERVAL_MIN_MS = 50;
 /** No round begins or continues this soon after a start, when clients and peers are catching up. */
 const START_PAUSE_MS = 60_000;
 /** Pages between two writes of the position. Lower: more disk syncs. Higher: a restart repeats more. */
@@ -60,7 +63,7 @@ export class Scrubber {
   wake(now: number): void {
     if (now < this.#dueAt) return;
     this.#step(now);
-    this.#dueAt = now + PAGE_INTERVAL_MS;
+    this.#dueAt = now + this.#pageIntervalMs();
     const beganMs = Math.floor(this.#roundAt);
     if (this.#walk?.done !== true) {
       if (++this.#pages % PAGES_PER_MARK > 0) return;
@@ -71,6 +74,12 @@ export class Scrubber {
     this.#pages = 0;
     this.#roundAt = Math.max(this.#roundAt + this.#parts.config.scrubIntervalMs, now);
     this.#dueAt = this.#roundAt;
+  }
+
+  #pageIntervalMs(): number {
+    const { config, tree } = this.#parts;
+    const neededMs = Math.floor(config.scrubIntervalMs / 2 / Math.ceil(tree.documents / PAGE));
+    return Math.max(PAGE_INTERVAL_MIN_MS, Math.min(PAGE_INTERVAL_MAX_MS, neededMs));
   }
 
   #step(now: number): void {
