@@ -273,7 +273,7 @@ function createDirectory({ config, random, peers, now }: PartsOptions, membershi
 /** Builds the parts that store and read documents, and that keep state about other peers and the data folder. */
 function assembleDocuments({ config, store, peerId, emit, later, clusterId, rules }: PartsOptions) {
   const key = createFingerprintKey(clusterId() ?? UNDECIDED);
-  const tree = new SetTree(store, key, config.leafDocumentsMax);
+  const tree = new SetTree(store, key, config.leafDocumentsMax, store.branchCache);
   const catalog: Catalog = new Catalog(
     store,
     key,
@@ -337,7 +337,7 @@ function assembleMaintenance(
   links: Links,
 ) {
   const compactor = new Compactor({ config, store, catalog, encoder, workQueue, random, emit });
-  const sweeper = new Sweeper({ store, catalog, compactor, config, olderThan }, now);
+  const sweeper = new Sweeper({ store, catalog, compactor, config, emit, olderThan }, now);
   const past = new PastCheck(store, emit);
   const records = new RecordCheck({ store, tree, catalog, links, emit });
   const scrubber = new Scrubber({ config, store, catalog, tree, past, records }, now);

@@ -492,6 +492,7 @@ export class Replica {
   }
 
   #linkOpened(link: Link, now: number): void {
+    this.#parts.tree.confirm();
     this.#parts.membership.linkOpened(link, now);
     this.#parts.sites.linkOpened(link, now);
     this.#parts.highWater.linkOpened(link, this.#parts.links.open(), now);

@@ -213,7 +213,28 @@ export interface StoreCounts {
   readonly bytes: number;
 }
 
+export interface SavedBranches {
+  /** See `set-tree/branches.ts`. */
+  readonly branches: readonly number[];
+  /** True if no program has written to the store since they were saved. */
+  readonly isSealed: boolean;
+}
+
+/** Keeps the top of the set tree between starts. A *stamp* is a sum of leaves' checksums, modulo 2^32. */
+export interface BranchCache {
+  /** Returns what was saved. From now on, the cache may call `current` outside a step and save its result. */
+  attach(current: () => readonly number[] | undefined): SavedBranches | undefined;
+  /** The stamp that a leaf has once it is stored. */
+  stampOf(path: NodePath, items: Uint8Array): number;
+  /** The stamp of the stored leaves at and under a path. It is much cheaper than listing them. */
+  readStamp(branch: NodePath): number;
+  listLeaves(branch: NodePath): BucketRow[];
+}
+
 export interface Store {
+  /** Without it, each start reads every leaf of the set tree. */
+  readonly branchCache?: BranchCache | undefined;
+
   transaction<T>(body: () => T): T;
   /** Removes something from the disk that matters less than an edit. Returns false if there is nothing left. */
   reclaimSpace?(): boolean;

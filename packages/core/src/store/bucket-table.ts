@@ -12,10 +12,21 @@ type StoredBucket = [path: string, checksum: number, items: Buffer];
 /** The number of leaves to cache. Higher: fewer reads while many documents are being edited, and more memory. */
 const CACHED_LEAVES_MAX = 512;
 
+/** Selects the leaves at and under a path, given that path and {@link endOf} it. */
+const UNDER = "FROM bucket WHERE path >= ? AND path < ?";
+
+export function leafChecksum(path: NodePath, items: Uint8Array): number {
+  return checksumOf(items, textSeed(path));
+}
+
 export class BucketTable {
+  /** The number of leaves written since the store was opened. */
+  writes = 0;
   readonly #connection: Connection;
   readonly #read: Query<StoredBucket>;
   readonly #list: Query<StoredBucket>;
+  readonly #listUnder: Query<StoredBucket>;
+  readonly #sumUnder: Query<[sum: number]>;
   readonly #update: Command;
   readonly #insert: Command;
   readonly #delete: Command;
@@ -28,6 +39,8 @@ export class BucketTable {
     this.#list = connection.query(
       "SELECT path, checksum, items FROM bucket WHERE path >= ? AND path <> ? ORDER BY path LIMIT ?",
     );
+    this.#listUnder = connection.query(`SELECT path, checksum, items ${UNDER}`);
+    this.#sumUnder = connection.query(`SELECT total(checksum) ${UNDER}`);
     this.#update = connection.command("UPDATE bucket SET checksum = ?, items = ? WHERE path = ?");
     this.#insert = connection.command("INSERT INTO bucket (checksum, items, path) VALUES (?, ?, ?)");
     this.#delete = connection.command("DELETE FROM bucket WHERE path = ?");
@@ -46,7 +59,8 @@ export class BucketTable {
 
   write(row: BucketRow & { readonly items: Uint8Array }): void {
     const { path, items } = row;
-    const checksum = checksumOf(items, textSeed(path));
+    const checksum = leafChecksum(path, items);
+    this.writes++;
     if (this.#update.run(checksum, items, path) === 0) this.#insert.run(checksum, items, path);
     if (this.#written.size >= CACHED_LEAVES_MAX && !this.#written.has(path)) this.#written.clear();
     this.#written.set(path, row);
@@ -61,6 +75,19 @@ export class BucketTable {
     // The root's path is the empty string, so "from the beginning" needs a sentinel that is not a valid path.
     return this.#list.all(after ?? "", after ?? "none", limit).map(toRow);
   }
+
+  listUnder(path: NodePath): BucketRow[] {
+    return this.#listUnder.all(path, endOf(path)).map(toRow);
+  }
+
+  sumChecksums(path: NodePath): number {
+    return this.#sumUnder.get(path, endOf(path))?.[0] ?? 0;
+  }
+}
+
+/** Sorts after every path that starts with this one, because paths are hexadecimal. */
+function endOf(path: NodePath): string {
+  return `${path}g`;
 }
 
 function toRow(stored: StoredBucket): BucketRow {

@@ -62,7 +62,7 @@ export class DocumentStatements {
   readonly insertEnded: Command;
   /** Documents that still have rows from before their last erasure, with that erasure's incarnation. */
   readonly listUnerased: Query<[id: number, erasure: number]>;
-  readonly listErased: Query<[name: string]>;
+  readonly listErased: Query<[id: number]>;
   readonly findErased: Query<[found: number]>;
   /** It leaves an equal row alone, so that the commit does not write its page. */
   readonly writeFence: Command;
@@ -105,7 +105,7 @@ export class DocumentStatements {
       `SELECT DISTINCT d.id, d.incarnation - d.incarnation % ${ERASURE_STEP} AS erasure
        FROM ended e CROSS JOIN document d ON d.id = e.document WHERE e.incarnation < erasure`,
     );
-    this.listErased = connection.query(`SELECT name FROM document WHERE incarnation >= ${ERASURE_STEP}`);
+    this.listErased = connection.query(`SELECT id FROM document WHERE incarnation >= ${ERASURE_STEP}`);
     this.findErased = connection.query(`SELECT 1 FROM document WHERE incarnation >= ${ERASURE_STEP} LIMIT 1`);
     this.writeFence = connection.command(
       `INSERT INTO fence (document, ids, checksum) VALUES (?, ?, ?)

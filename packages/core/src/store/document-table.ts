@@ -14,7 +14,7 @@
  */
 import Database from "better-sqlite3";
 import type { DocumentKey, Incarnation } from "@yarrow/protocol";
-import { assert, isAlive } from "@yarrow/protocol";
+import { assert, ERASURE_STEP, isAlive } from "@yarrow/protocol";
 import type { DocumentId, DocumentRow, DocumentsQuery } from "@yarrow/replica";
 import { KeyTakenError, RESERVED_PREFIX, compareNames, endOfPrefix, isReservedName } from "@yarrow/replica";
 import { checked, checksumOf, mixSeed, plain } from "./checksum.ts";
@@ -24,6 +24,14 @@ import type { FencedDocument, StoredDocument } from "./document-statements.ts";
 
 const NO_BYTES = new Uint8Array(0);
 const FINGERPRINT_BYTES = 16;
+/** The ids of this many erased documents are remembered. With more, each start scans the table for them. */
+const ERASED_IDS_MAX = 100_000;
+
+/** What only a scan of the table can find. A member is undefined if it is not known. */
+export interface Tallies {
+  readonly reserved: { readonly alive: number; readonly deleted: number } | undefined;
+  readonly erased: readonly DocumentId[] | undefined;
+}
 
 export class DocumentTable {
   readonly #connection: Connection;
@@ -36,6 +44,8 @@ export class DocumentTable {
   #lastId: DocumentId | undefined;
   /** The share of reserved names in the totals, or undefined if it must be counted. */
   #reserved: { alive: number; deleted: number } | undefined;
+  /** Includes every erased document, and those whose erasure was rolled back. Undefined if they must be sought. */
+  #erased: Set<DocumentId> | undefined;
 
   constructor(connection: Connection) {
     this.#connection = connection;
@@ -49,6 +59,15 @@ export class DocumentTable {
         this.#reserved = undefined;
       },
     });
+  }
+
+  get tallies(): Tallies {
+    return { reserved: this.#reserved, erased: this.#erased && [...this.#erased] };
+  }
+
+  set tallies({ reserved, erased }: Tallies) {
+    this.#reserved = reserved && { ...reserved };
+    this.#erased = erased && new Set(erased);
   }
 
   create(name: string, key: DocumentKey): DocumentRow {
@@ -72,6 +91,7 @@ export class DocumentTable {
     // The checksum needs the id before the insert. It is the highest id in use plus one.
     const row = { id: (this.#lastId ?? statements.lastId.get()?.[0] ?? 0) + 1, ...created };
     this.#lastId = row.id;
+    if (row.id === 1) this.#erased = new Set();
     this.#created.set(row.id, row);
     return row;
   }
@@ -89,6 +109,7 @@ export class DocumentTable {
   }
 
   write(row: DocumentRow & { readonly fence: Uint8Array }, keepsFence: boolean): void {
+    if (row.incarnation >= ERASURE_STEP && this.#erased !== undefined) this.#keepErased(this.#erased.add(row.id));
     if (this.#unsound.has(row.id)) return this.#writeAll(row);
     const created = this.#created.get(row.id);
     if (created !== undefined) return this.#insert({ ...row, name: created.name, key: created.key });
@@ -133,7 +154,13 @@ export class DocumentTable {
   }
 
   listErased(): string[] {
-    return this.#statements.listErased.all().map(([name]) => name);
+    const { listErased, readById } = this.#statements;
+    const ids = this.#erased ?? new Set(listErased.all().flat());
+    this.#keepErased(ids);
+    return [...ids].flatMap((id) => {
+      const [, name = "", , incarnation = 0] = readById.get(id) ?? [];
+      return incarnation >= ERASURE_STEP ? name : [];
+    });
   }
 
   listUnerased(): [id: DocumentId, erasure: Incarnation][] {
@@ -182,6 +209,10 @@ export class DocumentTable {
     }
     this.#reserved = undefined;
     this.#connection.totals.recountDocuments();
+  }
+
+  #keepErased(ids: Set<DocumentId>): void {
+    this.#erased = ids.size <= ERASED_IDS_MAX ? ids : undefined;
   }
 
   /** Inserts a deferred row. */

@@ -17,6 +17,7 @@ import { openWithReservedSpace } from "./reserved-space.ts";
 import { sharePageCache } from "./shared-page-cache.ts";
 import { translateError } from "./sqlite-error.ts";
 import { SqliteStore } from "./sqlite-store.ts";
+import { describeClosedFile } from "./start-cache.ts";
 import { createIncremental } from "./vacuum.ts";
 
 /** The write-ahead log is truncated to this size after a checkpoint. */
@@ -35,7 +36,7 @@ export interface SqliteStoreOptions {
   readonly now: () => number;
   /** Test hook, see `SqliteStore.limitPages`. */
   readonly maxPages?: number;
-  /** Given if a peer will run on the store, which then also keeps a copy of `meta`. */
+  /** Given if a peer will run on the store, which then also keeps a copy of `meta` and a start cache. */
   readonly inspection?: Inspection;
 }
 
@@ -77,6 +78,7 @@ export function openSqliteStore(options: SqliteStoreOptions): SqliteStore {
     createDataFile(file);
     inspection?.beforeOpening(file);
     const hadLog = fs.existsSync(`${file}-wal`);
+    const startCache = inspection && { closedFile: describeClosedFile(file) };
     const database = openWithReservedSpace(beside, () => openDatabase(file, folder, inspection));
     releaseCache = sharePageCache(database);
     connection = new Connection(database, folder, {
@@ -85,7 +87,7 @@ export function openSqliteStore(options: SqliteStoreOptions): SqliteStore {
       copiesMeta: inspection !== undefined,
     });
     if (options.maxPages !== undefined) connection.limitPages(options.maxPages);
-    return new SqliteStore({ folder, connection, lock, now: options.now, hadLog, wasMissing });
+    return new SqliteStore({ folder, connection, lock, now: options.now, hadLog, wasMissing, startCache });
   } catch (error) {
     connection?.close();
     lock.release();

@@ -57,6 +57,7 @@ import { SnapshotTable } from "./snapshot-table.ts";
 import { ScrubMarkRow } from "./scrub-mark-row.ts";
 import { ScrubSchedule } from "./scrub-schedule.ts";
 import type { ScrubResult } from "./scrub-schedule.ts";
+import { StartCache } from "./start-cache.ts";
 import type { SyncSchedule } from "./sync-schedule.ts";
 
 export interface SqliteStoreParts {
@@ -67,6 +68,8 @@ export interface SqliteStoreParts {
   /** Whether the write-ahead log existed when the database was opened. */
   readonly hadLog?: boolean;
   readonly wasMissing?: boolean;
+  /** Given if a peer will run on the store. See `start-cache.ts`. */
+  readonly startCache?: { readonly closedFile: string | undefined } | undefined;
 }
 
 interface HeldHistory {
@@ -83,6 +86,7 @@ export class SqliteStore implements Store {
   readonly #snapshots: SnapshotTable;
   readonly #pending: PendingTable;
   readonly #buckets: BucketTable;
+  readonly branchCache: StartCache | undefined;
   readonly #identity: IdentityTable;
   readonly #clockGap: ClockGapRow;
   readonly #openMark: OpenMark;
@@ -131,6 +135,16 @@ export class SqliteStore implements Store {
     this.#snapshots = new SnapshotTable(connection, damaged);
     this.#pending = new PendingTable(connection);
     this.#buckets = new BucketTable(connection);
+    this.large = new LargeDocuments(connection);
+    this.branchCache =
+      parts.startCache &&
+      new StartCache({
+        ...parts.startCache,
+        connection,
+        buckets: this.#buckets,
+        documents: this.#documents,
+        large: this.large,
+      });
     this.#identity = new IdentityTable(connection);
     this.#clockGap = new ClockGapRow(connection);
     this.#keepDeleted = new KeepDeletedMark(connection);
@@ -142,7 +156,6 @@ export class SqliteStore implements Store {
     this.peerNames = new PeerNamesRow(connection);
     this.refills = new RefillMark(connection);
     this.neighbours = new NeighbourRows(connection);
-    this.large = new LargeDocuments(connection);
     this.#sweptMark = new LogMark(connection, "swept_through");
     this.#openMark = new OpenMark(connection);
     this.#scrub = new ScrubSchedule(connection);
@@ -273,7 +286,9 @@ export class SqliteStore implements Store {
   }
 
   createDocument(name: string, key: DocumentKey): DocumentRow {
-    return this.#documents.create(name, key);
+    const row = this.#documents.create(name, key);
+    this.large.noteCreated(row.id);
+    return row;
   }
 
   readDocument(name: string): DocumentRow | undefined {
@@ -287,9 +302,10 @@ export class SqliteStore implements Store {
   writeDocument(row: DocumentRow & { readonly fence: Uint8Array }, keepsFence = false): void {
     this.#documents.write(row, keepsFence);
     this.lost.note(row);
+    this.large.noteWritten(row);
   }
 
-  /** The names of all documents that were ever erased. This scans the whole table. */
+  /** The names of all documents that were ever erased. This may scan the whole table. */
   listErased(): string[] {
     return this.#documents.listErased();
   }
@@ -633,15 +649,20 @@ export class SqliteStore implements Store {
   close(): void {
     if (this.#closed) return;
     this.#closed = true;
+    this.branchCache?.close();
+    let seal: (() => void) | undefined;
     try {
       this.syncs.detach();
       this.syncs.finishNow();
-      if (!this.#connection.failed) this.#connection.transaction(() => this.#writeEnd());
+      if (this.#connection.failed) return;
+      this.#connection.transaction(() => this.#writeEnd());
+      seal = this.branchCache?.prepareSeal();
     } catch {
       // The disk is full. Sequences from failed transactions were never exposed, so reusing them loses nothing.
     } finally {
       this.#connection.close();
       this.#scrub.close();
+      seal?.();
       this.#parts.lock.release();
     }
   }

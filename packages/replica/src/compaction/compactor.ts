@@ -312,6 +312,11 @@ export class Compactor {
     return this.#retirement.retire(entry, arrivedBeforeMs);
   }
 
+  /** Whether a worker is merging a base snapshot of the document. */
+  isRetiring(name: string): boolean {
+    return this.#retirement.isUnderway(name);
+  }
+
   /** Keeps the history consistent when a new head replaces the one that ends at `before`. */
   #keepPast(
     row: DocumentRow,

@@ -55,6 +55,10 @@ export class Retirement {
     this.#parts = parts;
   }
 
+  isUnderway(name: string): boolean {
+    return this.#underway.has(name);
+  }
+
   /** Returns true if the document has more rows to retire after this call. Call when nothing is staged. */
   retire(entry: Entry, arrivedBeforeMs: number): boolean {
     const { store, config, workQueue } = this.#parts;

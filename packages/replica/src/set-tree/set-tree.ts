@@ -9,9 +9,11 @@
  *
  * Invariants
  * 1. A node's sum is the sum, per 32-bit lane, of the contributions of all documents whose keys start with its path.
- * 2. Only leaves have rows, and every document is in exactly one. Empty leaves other than the root have no row and no
- *    node.
+ * 2. Only leaves have rows, and every document is in exactly one. Empty leaves other than the root have no row, and
+ *    need no node.
  * 3. Memory stays consistent with the store: `rollback` undoes every `replace` since `begin`.
+ * 4. A large tree starts from its cached branches (`branches.ts`), and reads the leaves of each at its first use. The
+ *    leaves always overrule the cache, and no sum is compared with another peer's before `confirm`.
  *
  * A change adds a delta to five nodes. By comparison, a Merkle search tree rehashes a path for each change, and
  * range-based reconciliation reads the whole set for a fingerprint. A set sketch would be one more structure to
@@ -24,11 +26,12 @@ import { assert } from "@yarrow/protocol";
 import type { FingerprintKey } from "../document/fingerprint.ts";
 import { addPackedContribution, digestDocument, fromBytes } from "../document/fingerprint.ts";
 import { decodeFence, fenceDigest } from "../document/fence.ts";
-import type { Store } from "../store.ts";
+import type { BranchCache, BucketRow, Store } from "../store.ts";
 import { StoreFullError } from "../store.ts";
+import { BRANCH_DEPTH, packBranches, pathsAt, unpackBranches } from "./branches.ts";
 import { ITEM_BYTES, findItem, itemCount, keyAt, putItems, unpackItems } from "./bucket.ts";
-import type { Sum } from "./tree-node.ts";
-import { addSum, digitAt, sumBytes, TreeNode, zeroSum } from "./tree-node.ts";
+import type { Sum, Totals } from "./tree-node.ts";
+import { addSum, digitAt, subtract, sumBytes, TreeNode, zeroSum } from "./tree-node.ts";
 
 const KEY_DIGITS = 16;
 const PAGE = 1024;
@@ -36,10 +39,9 @@ const CHANGES_AT_ONCE = 256;
 const HEX_DIGITS = "0123456789abcdef";
 
 /** A node's previous state, for rollback. */
-interface Saved {
+interface Saved extends Totals {
   readonly node: TreeNode;
-  readonly sum: Sum;
-  readonly count: number;
+  readonly isUnread: boolean;
   readonly children: (TreeNode | undefined)[] | undefined;
 }
 
@@ -55,20 +57,57 @@ export class SetTree {
   readonly #store: Store;
   readonly #leafDocumentsMax: number;
   #key: FingerprintKey;
+  readonly #cache: BranchCache | undefined;
   #root = new TreeNode();
-  #size = 1;
+  #isConfirmed = true;
+  /** Leaves that were found damaged and are not yet written again. */
+  readonly #damaged = new Set<NodePath>();
   /** Counts the calls of `begin`. A node whose `savedIn` equals it has already been saved. */
   #epoch = 1;
   /** The undo log since `begin`: the previous state of changed nodes, and the slots of new ones. */
   #saved: Saved[] = [];
   #added: { readonly children: (TreeNode | undefined)[]; readonly digit: number }[] = [];
-  #sizeBefore = 1;
 
-  constructor(store: Store, key: FingerprintKey, leafDocumentsMax: number) {
+  constructor(store: Store, key: FingerprintKey, leafDocumentsMax: number, cache?: BranchCache) {
     this.#store = store;
     this.#key = key;
     this.#leafDocumentsMax = leafDocumentsMax;
-    this.reload();
+    this.#cache = cache;
+    let isLoaded = false;
+    const saved = cache?.attach(() => (isLoaded ? packBranches(this.#root) : undefined));
+    if (saved === undefined) this.reload();
+    else {
+      this.#root = unpackBranches(saved.branches);
+      this.#isConfirmed = false;
+      if (!saved.isSealed) this.confirm();
+    }
+    isLoaded = true;
+    this.mendLeaves();
+  }
+
+  /** Compares the cached branches with the stored leaves, and reads those that differ. Only the first call does so. */
+  confirm(): void {
+    if (this.#isConfirmed) return;
+    for (let depth = 0; depth < BRANCH_DEPTH; depth++)
+      if (pathsAt(depth).some((path) => this.#store.readBucket(path) !== undefined)) return this.reload();
+    for (const path of pathsAt(BRANCH_DEPTH))
+      if (this.#nodesTo(path).at(-1)!.stamp !== (this.#cache!.readStamp(path) | 0)) this.#readBranch(path);
+    this.#isConfirmed = true;
+  }
+
+  /** Writes the damaged leaves again. Call outside a transaction. */
+  mendLeaves(): void {
+    for (const path of this.#damaged) {
+      this.#damaged.delete(path);
+      const row = this.#store.readBucket(path);
+      if (row === undefined || row.items !== undefined) continue;
+      try {
+        this.#store.transaction(() => this.#store.writeBucket({ path, items: this.#itemsFromDocuments(path) }));
+      } catch (error) {
+        // On a full disk the leaf is rebuilt on every read, and saved with its next change.
+        if (!(error instanceof StoreFullError)) throw error;
+      }
+    }
   }
 
   /** Replaces the key of an empty tree (a blank peer has adopted its cluster). */
@@ -80,12 +119,12 @@ export class SetTree {
   /** Rebuilds all sums from the store. A damaged leaf is rebuilt from its documents. */
   reload(): void {
     this.#root = new TreeNode();
-    this.#size = 1;
+    this.#isConfirmed = true;
     this.begin();
     let after: NodePath | undefined;
     for (;;) {
       const rows = this.#store.listBuckets(after, PAGE);
-      for (const row of rows) this.#loadLeaf(row.path, row.items ?? this.#remakeLeaf(row.path));
+      for (const row of rows) this.#loadLeaf(row, this.#root, 0);
       if (rows.length < PAGE) return;
       after = rows[rows.length - 1]!.path;
     }
@@ -105,17 +144,11 @@ export class SetTree {
     this.#epoch++;
     this.#saved = [];
     this.#added = [];
-    this.#sizeBefore = this.#size;
   }
 
   rollback(): void {
-    for (const { node, sum, count, children } of this.#saved) {
-      node.sum = sum;
-      node.count = count;
-      node.children = children;
-    }
+    for (const { node, ...state } of this.#saved) Object.assign(node, state);
     for (const { children, digit } of this.#added) children[digit] = undefined;
-    this.#size = this.#sizeBefore;
     this.begin();
   }
 
@@ -154,13 +187,15 @@ export class SetTree {
     const items = putItems(before, changes, (bytes, at, sign) =>
       addPackedContribution(sum, this.#key, bytes, at, sign),
     );
-    const grown = itemCount(items) - itemCount(before);
-    for (const node of nodes) {
-      this.#save(node);
-      node.add(sum);
-      node.count += grown;
-    }
-    if (this.#mustSplit(path, items)) this.#split(path, nodes[nodes.length - 1]!, items);
+    const leaf = nodes[nodes.length - 1]!;
+    const stamp = this.#stampOf(path, items) - (row === undefined ? 0 : this.#stampOf(path, before));
+    // The records from which a damaged leaf was rebuilt already have these changes, so `before` is not what was summed.
+    const change =
+      row !== undefined && row.items === undefined
+        ? subtract(this.#totalsOf(path, items), leaf)
+        : { sum, count: itemCount(items) - itemCount(before), stamp };
+    this.#addTo(nodes, change);
+    if (this.#mustSplit(path, items)) this.#split(path, nodes, items);
     else this.#store.writeBucket({ path, items });
   }
 
@@ -183,6 +218,8 @@ export class SetTree {
 
   /** Number of documents under a path. Reads the store if the path lies inside a leaf. */
   count(path: NodePath): number {
+    const exact = this.#nodesTo(path)[path.length];
+    if (exact !== undefined) return exact.count;
     const { node, leaf } = this.#find(path);
     return leaf === undefined || leaf === path ? (node?.count ?? 0) : this.#itemsOfLeaf(leaf, path).length;
   }
@@ -204,9 +241,9 @@ export class SetTree {
     return leaf === undefined ? undefined : findItem(this.#bytesOfLeaf(leaf), key);
   }
 
-  /** Number of nodes in memory, for tests and metrics. */
+  /** Number of nodes in memory, for tests. It visits all of them. */
   get size(): number {
-    return this.#size;
+    return countNodes(this.#root);
   }
 
   #itemsOfLeaf(leaf: NodePath, path: NodePath): TreeItem[] {
@@ -218,15 +255,26 @@ export class SetTree {
     return row === undefined ? new Uint8Array(0) : (row.items ?? this.#itemsFromDocuments(leaf));
   }
 
-  #remakeLeaf(path: NodePath): Uint8Array {
-    const items = this.#itemsFromDocuments(path);
-    try {
-      this.#store.transaction(() => this.#store.writeBucket({ path, items }));
-    } catch (error) {
-      // On a full disk the leaf is rebuilt on every read, and saved with its next change.
-      if (!(error instanceof StoreFullError)) throw error;
+  /** Replaces what memory has of a branch with its stored leaves. A rollback undoes this too. */
+  #readBranch(path: NodePath): void {
+    const read = new TreeNode();
+    for (const row of this.#cache!.listLeaves(path)) this.#loadLeaf(row, read, BRANCH_DEPTH);
+    const nodes = this.#nodesTo(path);
+    const branch = nodes.at(-1)!;
+    this.#addTo(nodes, subtract(read, branch));
+    branch.children = read.children;
+    branch.isUnread = false;
+  }
+
+  /** The nodes from the root towards a path, as far as they are in memory. */
+  #nodesTo(path: NodePath): TreeNode[] {
+    const nodes = [this.#root];
+    for (let depth = 0; depth < path.length; depth++) {
+      const child = nodes[depth]!.children?.[digitAt(path, depth)];
+      if (child === undefined) break;
+      nodes.push(child);
     }
-    return items;
+    return nodes;
   }
 
   /** Recomputes a leaf's items from its documents' records. */
@@ -253,6 +301,7 @@ export class SetTree {
   #find(path: NodePath): { readonly node: TreeNode | undefined; readonly leaf: NodePath | undefined } {
     let node: TreeNode | undefined = this.#root;
     for (let depth = 0; ; depth++) {
+      if (node?.isUnread === true) this.#readBranch(path.slice(0, depth));
       if (node?.children === undefined) {
         return { node: depth === path.length ? node : undefined, leaf: path.slice(0, depth) };
       }
@@ -268,6 +317,7 @@ export class SetTree {
     for (let depth = 0; node.children !== undefined; depth++) {
       const digit = digitAt(key, depth);
       node = node.children[digit] ?? this.#addChild(node.children, digit);
+      if (node.isUnread) this.#readBranch(key.slice(0, depth + 1));
       nodes.push(node);
     }
     return nodes;
@@ -277,7 +327,6 @@ export class SetTree {
     const node = new TreeNode();
     children[digit] = node;
     this.#added.push({ children, digit });
-    this.#size++;
     return node;
   }
 
@@ -285,8 +334,10 @@ export class SetTree {
     return itemCount(items) > this.#leafDocumentsMax && path.length < KEY_DIGITS;
   }
 
-  /** Turns a saved or new leaf into an inner node. Its sum does not change. */
-  #split(path: NodePath, node: TreeNode, items: Uint8Array): void {
+  /** Turns the leaf at the end of `nodes` into an inner node. Of the totals, only the stamps change. */
+  #split(path: NodePath, nodes: readonly TreeNode[], items: Uint8Array): void {
+    const node = nodes[nodes.length - 1]!;
+    this.#restamp(nodes, -this.#stampOf(path, items));
     this.#store.deleteBucket(path);
     node.children = emptyChildren();
     let start = 0;
@@ -295,43 +346,60 @@ export class SetTree {
       while (end < itemCount(items) && digitAt(keyAt(items, end), path.length) === digit) end++;
       if (end > start) {
         const part = items.slice(start * ITEM_BYTES, end * ITEM_BYTES);
-        this.#writeLeaf(path + HEX_DIGITS[digit]!, this.#addChild(node.children, digit), part);
+        this.#writeLeaf(path + HEX_DIGITS[digit]!, nodes, this.#addChild(node.children, digit), part);
       }
       start = end;
     }
   }
 
-  #writeLeaf(path: NodePath, node: TreeNode, items: Uint8Array): void {
-    node.add(sumOf(this.#key, items));
-    node.count = itemCount(items);
-    if (this.#mustSplit(path, items)) this.#split(path, node, items);
+  #writeLeaf(path: NodePath, above: readonly TreeNode[], node: TreeNode, items: Uint8Array): void {
+    node.add(this.#totalsOf(path, items));
+    this.#restamp(above, node.stamp);
+    if (this.#mustSplit(path, items)) this.#split(path, [...above, node], items);
     else this.#store.writeBucket({ path, items });
   }
 
-  #loadLeaf(path: NodePath, items: Uint8Array): void {
-    const sum = sumOf(this.#key, items);
-    const count = itemCount(items);
-    let node = this.#root;
-    for (let depth = 0; ; depth++) {
-      node.add(sum);
-      node.count += count;
+  /** Adds a stored leaf to the subtree whose top is at the given depth. */
+  #loadLeaf({ path, items }: BucketRow, top: TreeNode, topDepth: number): void {
+    if (items === undefined) this.#damaged.add(path);
+    const totals = this.#totalsOf(path, items ?? this.#itemsFromDocuments(path));
+    for (let node = top, depth = topDepth; ; depth++) {
+      node.add(totals);
       if (depth === path.length) return;
       node.children ??= emptyChildren();
-      const digit = digitAt(path, depth);
-      let child = node.children[digit];
-      if (child === undefined) {
-        node.children[digit] = child = new TreeNode();
-        this.#size++;
-      }
-      node = child;
+      node = node.children[digitAt(path, depth)] ??= new TreeNode();
+    }
+  }
+
+  #totalsOf(path: NodePath, items: Uint8Array): Totals {
+    return { sum: sumOf(this.#key, items), count: itemCount(items), stamp: this.#stampOf(path, items) };
+  }
+
+  #stampOf(path: NodePath, items: Uint8Array): number {
+    return (this.#cache?.stampOf(path, items) ?? 0) | 0;
+  }
+
+  #restamp(nodes: readonly TreeNode[], stamp: number): void {
+    this.#addTo(nodes, { sum: zeroSum(), count: 0, stamp });
+  }
+
+  #addTo(nodes: readonly TreeNode[], change: Totals): void {
+    for (const node of nodes) {
+      this.#save(node);
+      node.add(change);
     }
   }
 
   #save(node: TreeNode): void {
     if (node.savedIn === this.#epoch) return;
     node.savedIn = this.#epoch;
-    this.#saved.push({ node, sum: node.sum, count: node.count, children: node.children });
+    const { sum, count, stamp, children, isUnread } = node;
+    this.#saved.push({ node, sum, count, stamp, children, isUnread });
   }
+}
+
+function countNodes({ children = [] }: TreeNode): number {
+  return children.reduce((count, child) => count + (child === undefined ? 0 : countNodes(child)), 1);
 }
 
 function emptyChildren(): (TreeNode | undefined)[] {

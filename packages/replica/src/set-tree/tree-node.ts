@@ -3,19 +3,32 @@
 /** Four wrapping 32-bit lanes. They are stored as small integers to save memory with a million nodes. */
 export type Sum = [number, number, number, number];
 
-export class TreeNode {
+/** What the leaves below a node add up to, or a change of that. */
+export interface Totals {
+  readonly sum: Sum;
+  readonly count: number;
+  readonly stamp: number;
+}
+
+export class TreeNode implements Totals {
   #a = 0;
   #b = 0;
   #c = 0;
   #d = 0;
   /** Documents below it. */
   count = 0;
+  /** Identifies the stored leaves from which the sum was computed. See `BranchCache`. */
+  stamp = 0;
+  /** A branch whose totals come from the cache. The nodes below it are not in memory. */
+  isUnread = false;
   /** 16 slots, undefined where a child is empty. Undefined for a leaf. */
   children: (TreeNode | undefined)[] | undefined = undefined;
   /** The tree's epoch in which this node was last saved for rollback. */
   savedIn = 0;
 
-  add([a, b, c, d]: Sum): void {
+  add({ sum: [a, b, c, d], count, stamp }: Totals): void {
+    this.count += count;
+    this.stamp = (this.stamp + stamp) | 0;
     this.#a = (this.#a + a) | 0;
     this.#b = (this.#b + b) | 0;
     this.#c = (this.#c + c) | 0;
@@ -32,6 +45,15 @@ export class TreeNode {
     this.#c = c;
     this.#d = d;
   }
+}
+
+export function subtract(a: Totals, b: Totals): Totals {
+  const { sum } = b;
+  return {
+    sum: a.sum.map((lane, at) => (lane - sum[at]!) | 0) as Sum,
+    count: a.count - b.count,
+    stamp: a.stamp - b.stamp,
+  };
 }
 
 export function zeroSum(): Sum {

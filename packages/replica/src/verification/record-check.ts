@@ -50,6 +50,7 @@ export class RecordCheck {
 
   /** Call when nothing is staged. */
   wake(): void {
+    this.#parts.tree.mendLeaves();
     if (!this.#isDue || !this.#parts.links.open().some(({ feedsUs }) => feedsUs)) return;
     this.mend();
     this.#isDue = false;

@@ -135,7 +135,7 @@ describe("earlier states", () => {
     cluster.run(500);
     cluster.step(peer, { type: "delete", request: 1, name: "n" });
     const deletedMs = cluster.now;
-    cluster.run(500);
+    cluster.run(120_000);
     new Editor(cluster, peer, "n").type("again");
     cluster.run(500);
     expect([times[2], deletedMs - 1, deletedMs, cluster.now].map((at) => textAt(peer, at))).toEqual([
@@ -145,7 +145,7 @@ describe("earlier states", () => {
       "again",
     ]);
     // What ended is forgotten with its rows: from then on only what came after its end can be told.
-    cluster.run(600_000 + 60_000);
+    cluster.run(600_000 - 60_000);
     expect(readPast(peer.store, "n", deletedMs - 1)).toEqual({ state: "gone", oldestMs: deletedMs });
     expect(textAt(peer, deletedMs)).toBe("deleted");
   });

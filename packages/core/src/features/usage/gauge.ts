@@ -45,8 +45,8 @@ export interface SizeChange {
 
 /** A document of this size is always measured, because it may be close to `clients` or `version-size`. */
 const LARGE_BYTES = DOCUMENT_BYTES_MAX / 8;
-/** Matches the companions that hold the content of a version. */
-const VERSION_STATES = "*/state/*";
+/** Occurs in the names of the companions that hold the content of a version. */
+const VERSION_STATES = "/state/";
 
 export class Gauge {
   readonly #store: SqliteStore;
@@ -133,7 +133,8 @@ export class Gauge {
   }
 }
 
-function bytesAbove(share: number): number {
+/** The size above which a document may use this share of a limit. */
+export function bytesAbove(share: number): number {
   return Math.min(share * DOCUMENT_BYTES_MAX, LARGE_BYTES);
 }
 

@@ -15,11 +15,11 @@ import { messageOf } from "../../base/error-message.ts";
 import type { LogLine } from "../../base/log.ts";
 import { performance } from "../../base/performance.ts";
 import type { Problems } from "../../base/problems.ts";
-import { COMPANION_PREFIX } from "../../companions/names.ts";
+import { COMPANION_PREFIX, familyOf } from "../../companions/names.ts";
 import type { Requests } from "../../engine/requests.ts";
 import type { ServedNames } from "../../scopes/served-names.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
-import { Gauge } from "./gauge.ts";
+import { bytesAbove, Gauge } from "./gauge.ts";
 import { TOMBSTONE_HINT } from "../../base/tombstone-hint.ts";
 import type { LimitUsage, Measurement, SizeChange } from "./gauge.ts";
 
@@ -54,6 +54,8 @@ export interface LimitWatchParts {
 }
 
 interface Watched {
+  /** The prefix of its companions' names. */
+  readonly family: string;
   measurements: readonly Measurement[];
   /** The highest share among them. */
   share: number;
@@ -114,7 +116,7 @@ export class LimitWatch {
     if (fact.kind === "committed") {
       for (const [index, storedName] of fact.names.entries())
         this.#changed({ storedName, size: fact.sizes[index], hasShrunk: false });
-    } else if (fact.kind === "compacted" || fact.kind === "repaired") {
+    } else if ((fact.kind === "compacted" && this.#matters(fact.name, fact.bytesAfter)) || fact.kind === "repaired") {
       this.#changed({ storedName: fact.name, size: this.#parts.replica.cachedSize(fact.name), hasShrunk: true });
     }
   }
@@ -129,6 +131,12 @@ export class LimitWatch {
     return all
       .filter(({ share }) => share >= LISTED_SHARE_MIN)
       .map(({ name, limit, used, max, unit, share }) => ({ name, limit, used, max, unit, share }));
+  }
+
+  /** Whether a compaction can change the table. Expiry compacts a thousand small documents a second. */
+  #matters(storedName: string, bytes: number): boolean {
+    if (bytes > bytesAbove(this.#floor) || this.#table.has(storedName)) return true;
+    return [...this.#table.values()].some(({ family }) => storedName.startsWith(family));
   }
 
   #changed(change: SizeChange): void {
@@ -202,7 +210,15 @@ export class LimitWatch {
     if (share < this.#floor) return void this.#table.delete(name);
     if (known?.state === "compacted") known.state = "measured";
     if (known !== undefined) return void Object.assign(known, { measurements, share });
-    this.#table.set(name, { measurements, share, warnings: [], state: "measured", pauseMs: 0, compactsAt: 0 });
+    this.#table.set(name, {
+      family: familyOf(name),
+      measurements,
+      share,
+      warnings: [],
+      state: "measured",
+      pauseMs: 0,
+      compactsAt: 0,
+    });
     if (this.#table.size <= WATCHED_DOCUMENTS_MAX) return;
     const [lowest, dropped] = [...this.#table].reduce((a, b) => (b[1].share <= a[1].share ? b : a));
     this.#table.delete(lowest);
