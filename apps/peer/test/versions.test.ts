@@ -22,6 +22,8 @@ test("[VER1] versions and authors on the command line", LONG, async () => {
   expect((await run("versions", "list", "note")).stdout).toMatch(new RegExp(`${id} .* first\\\\u\\{1b\\}`));
   expect((await run("versions", "show", "note", id, "--format", "text")).stdout).toBe("one\n");
   expect((await run("authors", "note")).stdout).toMatch(/bob .* "two "\nann .* "one"\n$/);
+  await peer.writeRecords([{ name: "record", value: { "a.b": { tags: ["x"] } } }], { principal: "eve" });
+  expect((await run("authors", "record")).stdout).toMatch(/^BY +AT +FIELD\neve .* "a\.b"\.tags\.0\n$/);
   expect((await run("versions", "compare", "note", id)).stdout).toMatch(/TEXT\nadded +bob .* "two "\n$/);
   expect((await run("versions", "restore", "note", id)).stdout).toBe(`note now has the content of version ${id}\n`);
   expect((await run("versions", "compare", "note", id)).stdout).toBe("the text is the same\n");

@@ -91,6 +91,7 @@ export type { SeparatedState } from "./history/separate-waiting.ts";
 export { separateWaiting } from "./history/separate-waiting.ts";
 export type { PreparedRevert, RevertEdit } from "./history/prepare-revert.ts";
 export { prepareRevert, revertEdit } from "./history/prepare-revert.ts";
+export { authoredSections } from "./history/own-edit.ts";
 export type { Sender } from "./history/own-edit.ts";
 export { loadDoc } from "./document/load-doc.ts";
 export { Contribution } from "./document/contribution.ts";

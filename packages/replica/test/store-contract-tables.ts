@@ -238,6 +238,28 @@ export function ended(current: Current): void {
     expect(store.transaction(() => store.sweepDead(10_000, 10))).toBe(0);
   });
 
+  test("[WHO31] a deletion keeps its user until the deleted incarnation expires", () => {
+    const { store } = current();
+    store.transaction(() => {
+      append(store, "a", 1, 10, "x");
+      const tombstone = { document: 1, incarnation: 2, arrivedMs: 20, segments: [], deletedBy: "ann" };
+      const lastSequence = store.appendLog(tombstone);
+      store.writeDocument({
+        ...store.readDocument("a")!,
+        fence: bytes(),
+        incarnation: 2,
+        lastSequence,
+        lastArrivalMs: 20,
+      });
+    });
+    const afterSweep = (arrivedMs: number) => {
+      store.transaction(() => store.sweepDead(arrivedMs, 10));
+      return store.readLog(1, 2, 0, 10).map(({ segments, deletedBy }) => ({ segments, deletedBy }));
+    };
+    expect(afterSweep(20)).toEqual([{ segments: [], deletedBy: "ann" }]);
+    expect(afterSweep(21)).toEqual([{ segments: [] }]);
+  });
+
   test("an incarnation that was superseded without a deletion also counts as ended", () => {
     const { store } = current();
     store.transaction(() => append(store, "a", 1, 10, "x"));

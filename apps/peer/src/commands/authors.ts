@@ -1,4 +1,4 @@
-/** `yarrow authors`: shows who wrote which text. */
+/** `yarrow authors`: shows who wrote which text and which field. */
 import type { Command } from "commander";
 import { withPeer } from "../control.ts";
 import { EXIT_CODES } from "../exit-code.ts";
@@ -16,11 +16,12 @@ export interface AuthorsOptions extends ControlOptions {
 }
 
 const COLUMNS = [{ title: "BY" }, { title: "AT" }, { title: "TEXT" }];
+const FIELD_COLUMNS = [{ title: "BY" }, { title: "AT" }, { title: "FIELD" }];
 
 export function defineAuthors(command: Command, end: (code: ExitCode) => void): void {
   command
     .description(
-      "Show the text of a document with the user who wrote each part. Peers record this with serve --authors.",
+      "Show the text and fields of a document with the user who wrote each part. Peers record this with serve --authors.",
     )
     .argument("<name>", "document name (not URL-encoded)")
     .option("--root <name>", "show this root, if the document has several")
@@ -30,7 +31,7 @@ export function defineAuthors(command: Command, end: (code: ExitCode) => void): 
 }
 
 const helpText: readonly Block[] = [
-  "With --json: {name, root, runs[{text, by, at, change, path, offset, start, end}]}. by is null if the author is not known for certain.",
+  "With --json: {name, root, runs[{text, by, at, change, path, offset, start, end}], fields[{path, by, at}]}. by is null if the author is not known for certain.",
   examples("yarrow authors notes/today --data ./a", "yarrow authors notes/today --root default --json --data ./a"),
 ];
 
@@ -42,15 +43,31 @@ export async function printAuthors(
 ): Promise<ExitCode> {
   return withPeer(options, async (peer) => {
     const answer = await peer.ask("GET /authors/{name}", { name, query: { root: options.root, ...versions } });
+    if (options.json) {
+      await printJson({ name, ...answer });
+      return EXIT_CODES.good;
+    }
     const isComparison = versions.since !== undefined;
     const rows = answer.runs.flatMap(({ text, by, at, change }) => {
       const cells = [printable(by ?? "-"), at ?? "-", printable(JSON.stringify(text))];
       if (!isComparison) return [cells];
       return change === null ? [] : [[ink(change, change === "added" ? "green" : "red"), ...cells]];
     });
-    if (options.json) await printJson({ name, ...answer });
-    else if (rows.length === 0) await printLine(isComparison ? "the text is the same" : "there is no text");
-    else await printLine(formatTable(isComparison ? [{ title: "CHANGE" }, ...COLUMNS] : COLUMNS, rows));
+    const fields = (isComparison ? [] : answer.fields)?.map(({ path, by, at }) => [
+      printable(by ?? "-"),
+      at ?? "-",
+      printable(path.map(formatKey).join(".")),
+    ]);
+    const parts: string[] = [];
+    if (rows.length > 0) parts.push(formatTable(isComparison ? [{ title: "CHANGE" }, ...COLUMNS] : COLUMNS, rows));
+    if (fields === undefined) parts.push("the peer lists no fields: there are too many, or its release is older");
+    else if (fields.length > 0) parts.push(formatTable(FIELD_COLUMNS, fields));
+    await printLine(parts.join("\n\n") || (isComparison ? "the text is the same" : "there is no text"));
     return EXIT_CODES.good;
   });
+}
+
+/** Quotes a key that could be mistaken for an index or for several keys. */
+function formatKey(key: number | string): string {
+  return typeof key === "string" && /^\d*$|[."\s]/.test(key) ? JSON.stringify(key) : String(key);
 }

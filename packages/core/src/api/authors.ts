@@ -1,9 +1,9 @@
-/** Public types: who wrote which text. */
+/** Public types: who wrote which text and which field. */
 
 /** The authorship methods of a peer. */
 export interface AuthorMethods {
   /**
-   * Returns the text of one root as runs with their authors, in document order. Authors are recorded by peers that run
+   * Returns the text and the fields of one root with their authors, in document order. Authors are recorded by peers that run
    * with the `authors` option, and any peer can read them. With `since`, the runs also show what changed since a version.
    *
    * Errors: YARROW_DOCUMENT_NOT_FOUND, YARROW_DOCUMENT_DELETED, YARROW_VERSION_NOT_FOUND, YARROW_CONFIG_INVALID (the
@@ -24,6 +24,18 @@ export interface AuthorsOptions {
 export interface DocumentAuthors {
   readonly root: string;
   readonly runs: readonly AuthorRun[];
+  /** Undefined if the root has more than 100,000 values, or their paths have more than 10 million characters. */
+  readonly fields?: readonly AuthorField[] | undefined;
+}
+
+/** A value in a Y.Map or Y.Array, other than a shared type. A plain object or array is one value. */
+export interface AuthorField {
+  /** The map keys and indexes that lead from the root to the value. */
+  readonly path: readonly (number | string)[];
+  /** The user who wrote the value. Undefined if that is not known for certain. */
+  readonly by: string | undefined;
+  /** The minute in which it was written. Undefined in the same cases as for a run. */
+  readonly at: Date | undefined;
 }
 
 /** Consecutive text by one author within one Y.Text or Y.XmlText. */

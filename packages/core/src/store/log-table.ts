@@ -1,4 +1,5 @@
 /** The update log: accepted updates in arrival order, and garbage collection of deleted incarnations. */
+import { isAlive } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import type { ArrivalRow, ArrivalSequence, ChangeRow, DocumentId, LogRow, LogSegment } from "@yarrow/replica";
 import { checked, checksumOf, mixSeed } from "./checksum.ts";
@@ -18,12 +19,15 @@ type StoredLogRow = [
 ];
 
 const COLUMNS = "l.sequence, l.document, l.incarnation, l.arrived_ms, l.checksum, l.segments";
+/** The user of a tombstone is stored in a segment with an empty Yjs update, which every release can read. */
+const DELETION = { source: "local", update: Uint8Array.of(0, 0) } as const;
 
 export interface NewLogRow {
   readonly document: DocumentId;
   readonly incarnation: Incarnation;
   readonly arrivedMs: number;
   readonly segments: readonly LogSegment[];
+  readonly deletedBy?: string | undefined;
 }
 
 export class LogTable {
@@ -32,6 +36,7 @@ export class LogTable {
   readonly #index: LogIndex;
   readonly #pruned: PrunedMark;
   readonly #insert: Command;
+  readonly #rewrite: Command;
   readonly #deleteSnapshots: Command;
   readonly #deleteEnded: Command;
   readonly #deleteEndedBefore: Command;
@@ -55,6 +60,7 @@ export class LogTable {
     this.#insert = connection.command(
       "INSERT INTO update_log (sequence, document, incarnation, arrived_ms, checksum, segments) VALUES (?, ?, ?, ?, ?, ?)",
     );
+    this.#rewrite = connection.command("UPDATE update_log SET checksum = ?, segments = ? WHERE sequence = ?");
     this.#deleteSnapshots = connection.command("DELETE FROM snapshot WHERE document = ? AND incarnation = ?");
     this.#deleteEnded = connection.command("DELETE FROM ended WHERE document = ? AND incarnation = ?");
     this.#deleteEndedBefore = connection.command("DELETE FROM ended WHERE document = ? AND incarnation < ?");
@@ -122,7 +128,7 @@ export class LogTable {
   append(row: NewLogRow): ArrivalSequence {
     const { totals } = this.#connection;
     const sequence = totals.nextSequence();
-    const bytes = encodeSegments(row.segments);
+    const bytes = encodeSegments(row.deletedBy ? [{ ...DELETION, principal: row.deletedBy }] : row.segments);
     const checksum = checksumOf(bytes, logSeed(sequence, row.document, row.incarnation, row.arrivedMs));
     this.#insert.run(sequence, row.document, row.incarnation, row.arrivedMs, checksum, bytes);
     totals.appended();
@@ -191,7 +197,16 @@ export class LogTable {
   eraseIncarnation(document: DocumentId, incarnation: Incarnation): void {
     this.#eraseRows(document, incarnation);
     this.#deleteEnded.run(document, incarnation);
+    this.#forgetDeleter(document, incarnation);
     this.#damaged.erase(document, incarnation + 1);
+  }
+
+  /** A tombstone stays forever, but its user only for as long as the history of the incarnation that it has ended. */
+  #forgetDeleter(document: DocumentId, ended: Incarnation): void {
+    const [row] = this.read(document, ended + 1, 0, 1);
+    if (row?.deletedBy === undefined) return;
+    const [{ sequence, incarnation, arrivedMs }, bytes] = [row, encodeSegments([])];
+    this.#rewrite.run(checksumOf(bytes, logSeed(sequence, document, incarnation, arrivedMs)), bytes, sequence);
   }
 
   #eraseRows(document: DocumentId, incarnation: Incarnation): void {
@@ -212,6 +227,7 @@ export class LogTable {
         this.#pruned.moveTo(0, endedMs);
         this.#deleteSnapshots.run(document, incarnation);
         this.#deleteEnded.run(document, incarnation);
+        this.#forgetDeleter(document, incarnation);
       }
     }
     return documents.length;
@@ -235,7 +251,9 @@ export class LogTable {
 function toRow(stored: StoredLogRow): LogRow {
   const [sequence, document, incarnation, arrivedMs, checksum, bytes] = stored;
   const sound = checked(bytes, checksum, logSeed(sequence, document, incarnation, arrivedMs));
-  return { sequence, document, incarnation, arrivedMs, segments: sound && decodeSegments(sound) };
+  const row = { sequence, document, incarnation, arrivedMs, segments: sound && decodeSegments(sound) };
+  const deletedBy = isAlive(incarnation) ? undefined : row.segments?.[0]?.principal;
+  return deletedBy ? { ...row, segments: [], deletedBy } : row;
 }
 
 /** The checksum seed of a log row. */

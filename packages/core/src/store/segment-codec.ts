@@ -1,7 +1,6 @@
 /**
  * The binary encoding of a log row's segments. Each segment is a source byte, the principal (UTF-8) and the update. The
- * last two are prefixed with their length as an LEB128 varint. An empty row is a deletion. Changing this format
- * requires a new schema version.
+ * last two are prefixed with their length as an LEB128 varint. Changing this format requires a new schema version.
  */
 import type { LogSegment, SegmentSource } from "@yarrow/replica";
 import { assert } from "@yarrow/protocol";

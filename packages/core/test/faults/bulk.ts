@@ -28,7 +28,7 @@ export async function writeInBulk({ sites, peer, name, user, random, ledger }) {
 /** Creates two records, deletes them, and patches them if they exist. `wrongLists` checks that they stay deleted. */
 export async function deleteInBulk({ peer, name, user, ledger }) {
   const names = [0, 1].map((index) => `${name}/deleted-${ledger.bulkDeletions.length}-${index}`);
-  const acknowledged = [];
+  const acknowledged = Object.assign([], { user });
   ledger.bulkDeletions.push(acknowledged);
   const send = async (at, more) => {
     const records = names.map((own) => ({ name: own, ...more }));
@@ -54,6 +54,13 @@ export async function wrongLists(sites, ledger) {
       if (ledger.bulkDeletions.flat().includes(name)) violations.push(`revived: ${label} lists the deleted ${name}`);
       const shown = (await peer.show(name)).roots.data?.value ?? {};
       if (!isDeepStrictEqual(value, shown)) violations.push(`disagreement: ${label} lists another value for ${name}`);
+    }
+    for (const names of ledger.bulkDeletions) {
+      for (const name of names) {
+        const users = (await peer.history(name))?.entries[0]?.writers.map(({ principal }) => principal) ?? [];
+        if (users.some((user) => user !== names.user))
+          violations.push(`misattributed: ${label} says that ${users.join()} deleted ${name}`);
+      }
     }
   }
   return violations;

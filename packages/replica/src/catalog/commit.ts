@@ -74,7 +74,7 @@ function writeChange(parts: CommitParts, change: StagedChange): DocumentRow {
   const { store } = parts;
   // History is ordered by arrival time, so it must never decrease, even if the clock was set back before this start.
   const arrivedMs = Math.max(Math.floor(parts.now), store.lastArrivalMs());
-  const { entry } = change;
+  const { entry, deletedBy } = change;
   const row = entry.row ?? store.createDocument(entry.name, entry.key);
   // A new document has no earlier incarnation to end.
   if (change.moved && entry.row !== undefined) endIncarnation(store, row, change.stranded, arrivedMs);
@@ -83,7 +83,13 @@ function writeChange(parts: CommitParts, change: StagedChange): DocumentRow {
   if (change.segments.length > 0 || change.moved) {
     const segments = entry.alive ? change.segments : [];
     for (const segment of segments) rowBytes += segment.update.length;
-    lastSequence = store.appendLog({ document: row.id, incarnation: entry.incarnation, arrivedMs, segments });
+    lastSequence = store.appendLog({
+      document: row.id,
+      incarnation: entry.incarnation,
+      arrivedMs,
+      segments,
+      deletedBy,
+    });
   }
   writePending(store, change, row);
   checkpointIfDue(parts, entry, row, lastSequence, rowBytes, change.moved);

@@ -5,7 +5,7 @@
 import type { DocumentState } from "../effect.ts";
 import type { Broadcast, Incarnation, Segment, YarrowError } from "@yarrow/protocol";
 import type { Contribution } from "../document/contribution.ts";
-import type { LinkId, RequestId, SubscriberId } from "../event.ts";
+import type { Actor, LinkId, RequestId, SubscriberId } from "../event.ts";
 import type { LogSegment } from "../store.ts";
 import type { Entry, PendingSegment } from "./entry.ts";
 
@@ -53,6 +53,8 @@ export class StagedChange {
   isLive = true;
   /** The last state vector of the incarnation that existed before this batch, if the batch ends it. */
   ended: ReadonlyMap<number, number> | undefined;
+  /** The user who has deleted that incarnation on this replica. */
+  deletedBy: string | undefined;
   /** The incarnation changed locally or through a repair, so other peers must be notified even without content. */
   announce = false;
   /** It includes a state that was imported on this replica. */
@@ -115,8 +117,16 @@ export class StagedChange {
     );
   }
 
+  /** Call it after a local request has moved the document. An erasure names no user, because its row never expires. */
+  movedBy(actor: Actor): void {
+    const { alive, incarnation } = this.entry;
+    const isDeletion = !alive && incarnation === this.fromIncarnation + 1;
+    if (isDeletion && actor !== "peer" && actor.user !== "") this.deletedBy = actor.user;
+  }
+
   /** Forgets what was staged for the incarnation that just ended. */
   dropIncarnation(): void {
+    this.deletedBy = undefined;
     this.#segments = [];
     this.#segmentBytes = 0;
     this.promoted = [];

@@ -126,7 +126,7 @@ function belongs({ newest }: Together, next: RowPosition, togetherMs: number): b
 
 function add(
   together: Together | undefined,
-  { sequence, incarnation, arrivedMs, segments }: LogRow,
+  { sequence, incarnation, arrivedMs, segments, deletedBy }: LogRow,
   writersOf: WritersOf,
 ): Together {
   const place = { sequence, incarnation, arrivedMs };
@@ -141,6 +141,8 @@ function add(
   sum.oldest = place;
   sum.rows++;
   if (segments === undefined) sum.damaged++;
+  if (deletedBy !== undefined)
+    sum.writers.set(`local ${deletedBy}`, { principal: deletedBy, source: "local", updates: 0, bytes: 0 });
   for (const segment of segments ?? []) {
     const { source } = segment;
     sum.updates++;

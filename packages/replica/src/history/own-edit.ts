@@ -3,10 +3,15 @@
  * example when it fails over to a peer that lacks them. Those must not be recorded under its user's name.
  */
 import * as encoding from "lib0/encoding";
+import { containerMarker } from "../document/container-ids.ts";
 import { scanUpdate } from "../document/scan-update.ts";
-import type { ScannedUpdate } from "../document/scan-update.ts";
+import type { ScannedSection, ScannedUpdate } from "../document/scan-update.ts";
 import { MERGED_LIMITS } from "../document/update-limits.ts";
+import { GC } from "../document/update-reader.ts";
 import type { LogSegment } from "../store.ts";
+
+/** The clocks of the longest marker, which is that of an epoch. */
+const MARKER_LENGTH_MAX = 2;
 
 /** What is known about the sender of an edit that may include other users' work. */
 export interface Sender {
@@ -18,13 +23,25 @@ export interface Sender {
   readonly isSync: boolean;
 }
 
+/**
+ * The sections of an update that have an author. Markers have no content, and a container is the same for every user who
+ * needs it, including the values that it takes over from a plain object.
+ */
+export function authoredSections({ sections, bytes }: ScannedUpdate): readonly ScannedSection[] {
+  const isMarker = ({ start, end, structs, byteStart }: ScannedSection): boolean =>
+    start === 0 && end <= MARKER_LENGTH_MAX && structs === 1 && bytes[byteStart] === GC;
+  if (!sections.some(isMarker)) return sections;
+  const markers = new Set(sections.filter(isMarker).map(({ client }) => client));
+  return sections.filter(({ client }) => !markers.has(client) && !markers.has(containerMarker(client)));
+}
+
 /** Whether the sender wrote all of the update. Without a `sender`, the peer itself made the edit for the user. */
-export function isOwn({ sections }: ScannedUpdate, sender: Sender | undefined): boolean {
+export function isOwn(scanned: ScannedUpdate, sender: Sender | undefined): boolean {
   if (sender === undefined) return true;
-  if (sections.length > 1) return false;
-  // Deletions carry no client id, so for them, as for a sender without an id, only a live change counts.
-  if (sections.length === 0 || sender.client === undefined) return !sender.isSync;
-  return isSenders(sections[0]!.client, sender);
+  // For a sender without an id, as for deletions, which carry none, only a live change counts.
+  if (sender.client === undefined) return scanned.sections.length <= 1 && !sender.isSync;
+  const isTheirs = ({ client }: ScannedSection): boolean => isSenders(client, sender);
+  return authoredSections(scanned).every(isTheirs) && (!sender.isSync || scanned.sections.some(isTheirs));
 }
 
 /**

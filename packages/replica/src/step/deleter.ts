@@ -36,6 +36,7 @@ export function stageDeletion(
   if (forGood === true) catalog.joinFence(staged, erasedMarks(entry));
   catalog.move(staged, next, ending === undefined ? [] : endingMarks(incarnation, ending, clocks));
   if (ending !== undefined && isFenceFull(entry.fence)) catalog.joinFence(staged, [summaryMark(incarnation, clocks)]);
+  staged.movedBy(by);
   staged.announce = true;
   staged.deletions.push(request);
   return undefined;

@@ -97,7 +97,9 @@ export class Importer {
     if (event.records !== undefined)
       stageRecords(catalog, event.records, seenMarks(event.incarnation, contribution.clocks), now);
     const staged = catalog.staged(entry);
+    const wasAlive = entry.alive;
     let changed = replication.meet(staged, { ...event, fence: this.#fenceOf(event, entry, content) });
+    if (wasAlive && !isReservedName(entry.name)) staged.movedBy(event.by);
     catalog.joinFence(staged, reusedMarks(entry, contribution));
     // Like a difference from another peer, it may repeat the whole document and contain text that is already deleted.
     if (content !== undefined && catalog.offer(staged, content.scanned, "", "repair").outcome !== "known") {

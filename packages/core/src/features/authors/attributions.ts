@@ -5,10 +5,11 @@
  *
  * A line `@SCOPE` gives the scope of the attribution on the next line. Release 0.2.0 writes no such lines, and skips
  * them. A line `~` before both marks a summary, which releases before 0.4.0 read as an ordinary attribution.
+ *
+ * A deletion is attributed as one clock in the scope of its tombstone, where no content can have that clock.
  */
-import { isAlive } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
-import { MERGED_LIMITS, scanUpdate } from "@yarrow/replica";
+import { MERGED_LIMITS, authoredSections, scanUpdate } from "@yarrow/replica";
 import type { LogRow } from "@yarrow/replica";
 import { companionName } from "../../companions/names.ts";
 
@@ -49,16 +50,18 @@ export function ledgerName(name: string, incarnation: Incarnation): string {
  * them.
  */
 export function addAttributionsOf(
-  { incarnation, arrivedMs, segments = [] }: LogRow,
+  { incarnation, arrivedMs, segments = [], deletedBy }: LogRow,
   attributions: Attribution[],
 ): void {
-  if (!isAlive(incarnation)) return;
-  const minute = Math.floor(arrivedMs / MINUTE_MS);
+  const [minute, scope] = [Math.floor(arrivedMs / MINUTE_MS), String(incarnation)];
+  if (deletedBy !== undefined) attributions.push({ client: 0, from: 0, to: 1, minute, user: deletedBy, scope });
   for (const { source, principal: user, update } of segments) {
     if (source !== "local" || user === "") continue;
-    for (const { client, start, end } of scanUpdate(update, MERGED_LIMITS).sections) {
-      attributions.push({ client, from: start, to: end, minute, user, scope: String(incarnation) });
-    }
+    const scanned = scanUpdate(update, MERGED_LIMITS);
+    const authored = authoredSections(scanned);
+    // Other peers can name the user of an edit that has only markers and containers by nothing else.
+    for (const { client, start, end } of authored.length > 0 ? authored : scanned.sections)
+      attributions.push({ client, from: start, to: end, minute, user, scope });
   }
 }
 

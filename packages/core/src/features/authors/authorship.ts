@@ -4,9 +4,10 @@
  * be wrong.
  */
 import { MERGED_LIMITS, Ranges, endingOf, originMark, originsOf, reusedMark, scanUpdate } from "@yarrow/replica";
-import type { ArrivalSequence, Store, WritersOf } from "@yarrow/replica";
+import { authoredSections } from "@yarrow/replica";
+import type { ArrivalSequence, HistoryEntry, Store, WritersOf } from "@yarrow/replica";
 import { loadAlive, unlessDamaged } from "../../documents/reader.ts";
-import { LEDGER_ROOT, addAttributionsOf, ledgerName, parseAttributions } from "./attributions.ts";
+import { LEDGER_ROOT, MINUTE_MS, addAttributionsOf, ledgerName, parseAttributions } from "./attributions.ts";
 import type { Attribution } from "./attributions.ts";
 import { cutBy } from "./spans.ts";
 
@@ -96,9 +97,15 @@ export function writersBy(attributions: readonly Attribution[], fence: ReadonlyS
     const authorship =
       resolved.get(incarnation) ?? resolveAttributions(attributionsIn(attributions, String(incarnation), fence));
     resolved.set(incarnation, authorship);
+    if (authorship.size === 0) return [[principal, update.length]];
     const bytes = new Map<string, number>();
     let unattributed = update.length;
-    const { sections } = authorship.size === 0 ? { sections: [] } : scanUpdate(update, MERGED_LIMITS);
+    const scanned = scanUpdate(update, MERGED_LIMITS);
+    const authored = new Set(authoredSections(scanned));
+    // Markers and containers count only where they supply a name that the log lacks.
+    const sections = scanned.sections.filter(
+      (section) => authored.has(section) || (principal === "" && authorship.get(section.client)?.[0]?.user),
+    );
     const clocks = sections.reduce((sum, { start, end }) => sum + end - start, 0);
     let seen = 0;
     for (const { client, start, end } of sections) {
@@ -115,6 +122,22 @@ export function writersBy(attributions: readonly Attribution[], fence: ReadonlyS
     if (unattributed > 0) bytes.set(sender, (bytes.get(sender) ?? 0) + unattributed);
     return bytes;
   };
+}
+
+/** Adds the users whom the ledger names for a deletion. Disconnected sites may each have deleted the document. */
+export function withDeleters(entry: HistoryEntry, attributions: readonly Attribution[]): HistoryEntry {
+  if (entry.kind !== "deleted") return entry;
+  const tombstone = String(entry.incarnation);
+  const users = new Set(attributions.filter(({ scope }) => scope === tombstone).map(({ user }) => user));
+  for (const { principal } of entry.writers) users.delete(principal);
+  const others = [...users].sort().map((principal) => ({ principal, source: "repair" as const, updates: 0, bytes: 0 }));
+  return { ...entry, writers: [...entry.writers, ...others] };
+}
+
+/** The `by` and `at` of content with this resolved attribution. */
+export function authorOf(span: Attribution | undefined): { by: string | undefined; at: Date | undefined } {
+  if (!span?.user) return { by: undefined, at: undefined };
+  return { by: span.user, at: span.isSummary ? undefined : new Date(span.minute * MINUTE_MS) };
 }
 
 function readLedger(store: Store, ledger: string): Attribution[] {

@@ -10,6 +10,7 @@ import { fenceOf } from "../../companions/records.ts";
 import { readKnownVersion, scopeOf } from "../../companions/stored-version.ts";
 import { attributionsIn, readAttributions, resolveAttributions } from "./authorship.ts";
 import type { Authorship } from "./authorship.ts";
+import { fieldsOf } from "./fields.ts";
 import { comparePieces, piecesOf, runsOf } from "./runs.ts";
 
 const NO_DELETES = new Uint8Array(0);
@@ -41,9 +42,10 @@ export function readAuthors(
   const older = options.since === undefined ? undefined : load(options.since);
   const root = options.root ?? onlyRoot(name, [...newer.doc.share.keys(), ...(older?.doc.share.keys() ?? [])]);
   const pieces = piecesOf(newer.doc, root);
-  if (older === undefined) return { root, runs: runsOf(pieces, () => newer.authorship) };
+  const fields = fieldsOf(newer.doc, root, newer.authorship);
+  if (older === undefined) return { root, runs: runsOf(pieces, () => newer.authorship), fields };
   const compared = comparePieces(piecesOf(older.doc, root), pieces);
-  return { root, runs: runsOf(compared, ({ change }) => (change === "removed" ? older : newer).authorship) };
+  return { root, runs: runsOf(compared, ({ change }) => (change === "removed" ? older : newer).authorship), fields };
 }
 
 function onlyRoot(name: string, found: readonly string[]): string {

@@ -1,15 +1,13 @@
 /** Splits the text of a root into runs by author, and optionally compares it with an earlier state. */
-import { YarrowError } from "@yarrow/protocol";
 import { diffArrays } from "diff";
 import * as Y from "yjs";
 import type { AuthorRun } from "../../api/authors.ts";
+import { authorOf } from "./authorship.ts";
 import type { Authorship } from "./authorship.ts";
-import { MINUTE_MS } from "./attributions.ts";
 import { cutBy } from "./spans.ts";
 import type { Span } from "./spans.ts";
+import { forEachVisible } from "./visible-items.ts";
 
-/** The nesting of shared types that is followed, as for reading a document as JSON. */
-const DEPTH_MAX = 256;
 /** The most differing lines among which equal ones are searched. The time grows with its square. */
 const CHANGED_LINES_MAX = 1_000;
 
@@ -22,32 +20,13 @@ export interface Piece extends Span {
   readonly change?: AuthorRun["change"];
 }
 
-type SharedType = Y.AbstractType<unknown>;
-
-/** All text in a root, in document order. The entries of a map follow in the order of their keys. */
+/** All text in a root, in document order. */
 export function piecesOf(doc: Y.Doc, root: string): Piece[] {
   const pieces: Piece[] = [];
-  const visit = (type: SharedType, path: Piece["path"]): void => {
-    if (path.length > DEPTH_MAX) {
-      throw new YarrowError("YARROW_DOCUMENT_TOO_LARGE", `the content is nested more than ${DEPTH_MAX} levels deep`);
-    }
-    let offset = 0;
-    for (let item = type._start; item !== null; item = item.right) {
-      if (item.deleted || !item.countable) continue;
-      const { content, id, length } = item;
-      if (content instanceof Y.ContentType) visit(content.type as SharedType, [...path, offset]);
-      if (content instanceof Y.ContentString) {
-        pieces.push({ client: id.client, from: id.clock, to: id.clock + length, text: content.str, path, offset });
-      }
-      offset += length;
-    }
-    for (const key of [...type._map.keys()].sort()) {
-      const { content, deleted } = type._map.get(key)!;
-      if (!deleted && content instanceof Y.ContentType) visit(content.type as SharedType, [...path, key]);
-    }
-  };
-  const type = doc.share.get(root);
-  if (type !== undefined) visit(type as SharedType, []);
+  forEachVisible(doc, root, ({ content, id, length }, path, offset) => {
+    if (content instanceof Y.ContentString && typeof offset === "number")
+      pieces.push({ client: id.client, from: id.clock, to: id.clock + length, text: content.str, path, offset });
+  });
   return pieces;
 }
 
@@ -78,7 +57,7 @@ export function runsOf(pieces: readonly Piece[], authorshipOf: (piece: Piece) =>
     const { client, path, change } = piece;
     for (const { from, to, span } of cutBy(authorshipOf(piece).get(client), piece)) {
       const { text, offset } = slice(piece, from, to);
-      const [by, at] = span?.user ? [span.user, span.isSummary ? undefined : new Date(span.minute * MINUTE_MS)] : [];
+      const { by, at } = authorOf(span);
       const end = { item: { client, clock: to - 1 }, assoc: -1 };
       const last = runs.at(-1);
       if (

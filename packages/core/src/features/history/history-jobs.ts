@@ -17,7 +17,7 @@ import {
 } from "@yarrow/replica";
 import type { HistoryPage, HistoryQuery, PastListing, PastQuery, PreparedRevert } from "@yarrow/replica";
 import type { RootContent } from "../../api/documents.ts";
-import { readAttributions, writersBy } from "../authors/authorship.ts";
+import { readAttributions, withDeleters, writersBy } from "../authors/authorship.ts";
 import { fenceOf } from "../../companions/records.ts";
 import { requestQuarantine } from "../../documents/reader.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
@@ -69,8 +69,11 @@ function answer(store: SqliteStore, question: HistoryRequest): HistoryAnswer {
       return { state: "listed", documents };
     }
     case "history": {
-      const writers = writersBy(readAttributions(store, question.name), fenceOf(store.readDocument(question.name)));
-      return { state: "told", history: readHistory(store, question.name, question.query, writers) };
+      const attributions = readAttributions(store, question.name);
+      const writers = writersBy(attributions, fenceOf(store.readDocument(question.name)));
+      const page = readHistory(store, question.name, question.query, writers);
+      const history = page && { ...page, entries: page.entries.map((entry) => withDeleters(entry, attributions)) };
+      return { state: "told", history };
     }
     case "revert": {
       const prepared = prepareRevert(store, question.name, question.timeMs, question.ignoresIdentity);

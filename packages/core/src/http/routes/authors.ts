@@ -1,4 +1,4 @@
-/** The route that shows who wrote which text, and what changed since a version. */
+/** The route that shows who wrote which text and which field, and what changed since a version. */
 import { z } from "zod";
 import { list, route, text } from "../route.ts";
 
@@ -15,9 +15,15 @@ const run = z.object({
   end: position,
 });
 
+const field = z.object({
+  path: list(z.union([z.number(), z.string()])).describe("The map keys and indexes from the root to the value."),
+  by: z.string().nullable().describe("The user who wrote the value, or null if that is not known for certain."),
+  at: z.iso.datetime().nullable().describe("The minute in which the value was written."),
+});
+
 export const authorRoutes = {
   "GET /authors/{name}": route({
-    summary: "Get a root's text as runs with their authors, optionally compared with a version",
+    summary: "Get a root's text and fields with their authors, optionally compared with a version",
     right: "read",
     history: (search) => search.has("since") || search.has("version"),
     query: {
@@ -25,9 +31,13 @@ export const authorRoutes = {
       since: text().describe("The id of a version to compare with.").optional(),
       version: text().describe("The id of a version to read instead of the current content.").optional(),
     },
-    result: z.object({ root: z.string(), runs: list(run) }),
+    result: z.object({
+      root: z.string(),
+      runs: list(run),
+      fields: list(field).describe("The values in maps and arrays. Absent if there are too many to list.").optional(),
+    }),
     handle: async ({ versions, name, query }) => {
-      const { root, runs } = await versions.authors(name, query);
+      const { root, runs, fields } = await versions.authors(name, query);
       return {
         root,
         runs: runs.map((one) => ({
@@ -36,6 +46,7 @@ export const authorRoutes = {
           at: one.at?.toISOString() ?? null,
           change: one.change ?? null,
         })),
+        fields: fields?.map(({ path, by, at }) => ({ path, by: by ?? null, at: at?.toISOString() ?? null })),
       };
     },
   }),
