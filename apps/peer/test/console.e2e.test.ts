@@ -346,12 +346,18 @@ describe("records", () => {
     for (const [index, fields] of values.entries()) {
       const doc = Object.assign(new Y.Doc(), { clientID: index + 1 });
       for (const [key, value] of Object.entries(fields)) doc.getMap("data").set(key, value);
-      await send(shop, "POST", { name }, Y.encodeStateAsUpdate(doc), "application/octet-stream");
+      await send(
+        shop,
+        "POST",
+        { name, principal: `user${index + 1}` },
+        Y.encodeStateAsUpdate(doc),
+        "application/octet-stream",
+      );
     }
   }
 
   beforeAll(async () => {
-    shop = await serve("shop");
+    shop = await serve("shop", "--authors");
     const records = Array.from({ length: 120 }, (_, index) => ({
       name: `orders/n${100 + index}`,
       value: {
@@ -530,6 +536,23 @@ describe("records", () => {
       await page.click("dialog[open] .primary");
       await soon(() => stored("items/pen")).toEqual(value);
     }
+  });
+
+  test("[WHO33] a record shows who last changed each field, and both authors of a conflict", async () => {
+    const name = "items/authored";
+    await collide(name, { price: 5, size: { width: 1, height: 2 } }, { price: 6 });
+    const patch = JSON.stringify({ supplier: { town: "Bergen" } });
+    await send(shop, "PATCH", { name, root: "data", shared: true, principal: MARKUP }, patch, "application/json");
+    const page = await edit(name);
+    const authors = () => page.locator("#record .author bdi").allInnerTexts();
+    await soon(authors).toEqual(["user2", "user1", MARKUP]);
+    await soon(() => page.innerText("#reader-conflicts")).toMatch(/edit by user1 .* current value is by user2/);
+    await page.fill(field("price"), "7");
+    await page.click("#record-save");
+    await soon(authors).toEqual(["ann", "user1", MARKUP]);
+    await page.locator("#history-slider").fill("0");
+    await expectText(page, "#record .entry p", "5");
+    expect(await authors()).toEqual([]);
   });
 
   test.each([

@@ -1,6 +1,8 @@
 /** Shows conflicts as cards with their changes, and restores or dismisses them. */
 import { element } from "../element.ts";
-import { ask, change, readAuthor } from "./api.ts";
+import { ask, change, LatestTask, readAuthor } from "./api.ts";
+import { AUTHORS_REFRESH_MS, namesOf, partsAt, readAuthors } from "./authors.ts";
+import type { Authored } from "./authors.ts";
 import { drawChanges } from "./changes-table.ts";
 import { confirmAction, readOnlyHint } from "./dialog.ts";
 import { formatTime, printable } from "./format.ts";
@@ -34,6 +36,10 @@ export class ConflictList {
   readonly #parent: HTMLElement;
   readonly #hasNames: boolean;
   #conflicts: readonly Conflict[] = [];
+  /** The authors of the current values, by {@link keyOf}. */
+  #others = new Map<string, string>();
+  #othersDueMs = 0;
+  readonly #reading = new LatestTask(() => this.#others.clear());
 
   constructor(parent: HTMLElement, { hasNames }: { readonly hasNames: boolean }) {
     this.#parent = parent;
@@ -58,10 +64,38 @@ export class ConflictList {
     for (const name of unreadable.slice(0, CARDS_MAX))
       cards.push(element("p", { class: "error" }, `The peer cannot read all conflicts of ${printable(name)}.`));
     render(this.#parent, ...cards);
+    const collided = conflicts
+      .slice(0, CARDS_MAX)
+      .filter(({ kind, root, path }) => kind === "overwritten" && root !== null && path !== null);
+    const isDue = performance.now() > this.#othersDueMs || collided.some((one) => !this.#others.has(keyOf(one)));
+    if (collided.length > 0 && isDue && !this.#reading.isRunning)
+      this.#reading.start((signal) => this.#readOthers(collided, signal));
+  }
+
+  async #readOthers(conflicts: readonly Conflict[], signal: AbortSignal): Promise<void> {
+    const others = new Map<string, string>();
+    let last: (Pick<Conflict, "name" | "root"> & { readonly authors: Authored[] }) | undefined;
+    for (const conflict of conflicts) {
+      const { name, root, path } = conflict;
+      if (last?.name !== name || last.root !== root)
+        last = { name, root, authors: await readAuthors(name, root!, signal) };
+      others.set(keyOf(conflict), namesOf(partsAt(last.authors, path!)));
+    }
+    this.#others = others;
+    this.#othersDueMs = performance.now() + AUTHORS_REFRESH_MS;
+    for (const [index, cause] of this.#parent.querySelectorAll(".cause").entries())
+      render(cause, this.#causeOf(this.#conflicts[index]!));
+  }
+
+  #causeOf(conflict: Conflict): string {
+    const { by, kind } = conflict;
+    const other = this.#others.get(keyOf(conflict));
+    const cause = `An edit${by ? ` by ${printable(by)}` : ""} ${CAUSES[kind]}.`;
+    return other ? `${cause} The current value is by ${printable(other)}.` : cause;
   }
 
   #draw(conflict: Conflict, index: number): HTMLElement {
-    const { id, name, kind, by, at } = conflict;
+    const { id, name, kind, at } = conflict;
     const button = (action: string, label: string): HTMLElement =>
       element("button", { class: "button", "data-action": action, "data-index": index }, label);
     const actions = [button("dismiss", "Keep current"), button("restore", "Restore edit")];
@@ -70,7 +104,7 @@ export class ConflictList {
       "section",
       { class: "conflict" },
       element("h3", {}, title, " ", badge("warning", kind)),
-      element("p", {}, `An edit${by ? ` by ${printable(by)}` : ""} ${CAUSES[kind]}.`),
+      element("p", { class: "cause" }, this.#causeOf(conflict)),
       drawEffect(conflict),
       element(
         "footer",
@@ -84,6 +118,10 @@ export class ConflictList {
 
 export async function readConflicts(name: string, signal?: AbortSignal): Promise<readonly Conflict[]> {
   return (await ask<{ conflicts: Conflict[] }>("conflicts/", { query: { name }, signal })).conflicts;
+}
+
+function keyOf({ name, id, current }: Conflict): string {
+  return JSON.stringify([name, id, current]);
 }
 
 function drawEffect({ kind, root, path, text, value, current, changes = [] }: Conflict, heading?: string): HTMLElement {

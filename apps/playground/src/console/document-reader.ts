@@ -96,6 +96,7 @@ export class DocumentReader {
   refresh(): void {
     this.#files.refresh();
     this.#versions.refresh();
+    this.#form.refresh();
     const isBusy = this.#loading.isRunning || this.#reading.isRunning;
     if (!isBusy && this.#stepsBack === 0) this.#loading.start((signal) => this.#load(signal));
   }

@@ -1,6 +1,7 @@
 /** Formats numbers, sizes, times and names for display. */
 
 const NUMBERS = new Intl.NumberFormat("en");
+const MINUTES = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "short" });
 const TIMES = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "medium" });
 const BYTE_UNITS = ["B", "KiB", "MiB", "GiB", "TiB"];
 
@@ -26,6 +27,10 @@ export function formatDuration(ms: number): string {
 
 export function formatTime(time: number | string): string {
   return TIMES.format(new Date(time));
+}
+
+export function formatMinute(time: string): string {
+  return MINUTES.format(new Date(time));
 }
 
 function shortId(peerId: string): string {

@@ -1,6 +1,9 @@
 /** Draws the fields of a record, as text or as controls that keep the type of each value. */
 import { element } from "../element.ts";
-import { count, formatNumber } from "./format.ts";
+import { namesOf } from "./authors.ts";
+import type { Authored } from "./authors.ts";
+import { count, formatMinute, formatNumber, printable } from "./format.ts";
+import { render } from "./render.ts";
 import { formatPath, inDisplayOrder, InputError, isFields, isNested, parseLike } from "./values.ts";
 import type { Path } from "./values.ts";
 
@@ -26,7 +29,7 @@ export function drawFields(value: unknown, isEditable: boolean, path: Path = [])
   const parts = entries.map(([key, part]) => ({ key, ...drawFields(part, isEditable, [...path, key]) }));
   const legend = path.length === 0 ? "" : element("legend", {}, formatPath(path.slice(-1)));
   return {
-    node: element("fieldset", { class: "fields" }, legend, ...parts.map(({ node }) => node)),
+    node: element("fieldset", { class: "fields" }, legend, ...parts.map(({ node }) => node), authorSlot(path)),
     read: () =>
       isFields(value)
         ? Object.fromEntries(parts.map(({ key, read }) => [key, read()]))
@@ -43,7 +46,7 @@ export function drawField(value: unknown, isEditable: boolean, path: Path = []):
   const type = element("small", {}, TYPES[typeof value] ?? typeof value);
   const title = element("span", {}, element("bdi", {}, formatPath(path.slice(-1)) || "data"), " ", type);
   if (!isEditable || text.length > CHARACTERS_MAX) {
-    const node = element("div", attributes, title, element("p", {}, text.slice(0, CHARACTERS_MAX)));
+    const node = element("div", attributes, title, element("p", {}, text.slice(0, CHARACTERS_MAX)), authorSlot(path));
     if (text.length > CHARACTERS_MAX)
       type.append(`, the first ${formatNumber(CHARACTERS_MAX)} of ${count(text.length, "character")}`);
     return { node, read: () => value };
@@ -57,7 +60,7 @@ export function drawField(value: unknown, isEditable: boolean, path: Path = []):
   control.value = text;
   // The browser may have normalized the text, which is no edit.
   const initial = control.value;
-  const node = element("label", attributes, title, control);
+  const node = element("label", attributes, title, control, authorSlot(path));
   control.addEventListener("input", () => {
     node.toggleAttribute("data-changed", control.value !== initial);
     control.ariaInvalid = null;
@@ -74,6 +77,26 @@ export function drawField(value: unknown, isEditable: boolean, path: Path = []):
     }
   };
   return { node, read };
+}
+
+/** Names the authors below the drawn fields. A plain object has one author, and its own fields have none. */
+export function showAuthors(parent: HTMLElement, authors: readonly Authored[]): void {
+  const byPath = new Map<string, Authored[]>();
+  for (const part of authors) {
+    const key = JSON.stringify(part.path);
+    if (!byPath.has(key)) byPath.set(key, []);
+    byPath.get(key)!.push(part);
+  }
+  for (const slot of parent.querySelectorAll(".author")) {
+    const parts = byPath.get(slot.getAttribute("data-path")!) ?? [];
+    const [names, at] = [namesOf(parts), parts.length === 1 && parts[0]!.at];
+    if (names === "") render(slot);
+    else render(slot, element("bdi", {}, printable(names)), at ? ` · ${formatMinute(at)}` : "");
+  }
+}
+
+function authorSlot(path: Path): HTMLElement {
+  return element("small", { class: "author", title: "Last changed by", "data-path": JSON.stringify(path) });
 }
 
 function countValues(value: unknown): number {

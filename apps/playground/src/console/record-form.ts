@@ -7,11 +7,12 @@
  *    deleted record back.
  */
 import { byId } from "../element.ts";
-import { ApiError, change, describeError, readAuthor } from "./api.ts";
+import { ApiError, change, describeError, LatestTask, readAuthor } from "./api.ts";
+import { AUTHORS_REFRESH_MS, readRecordAuthors } from "./authors.ts";
 import { readOnlyHint, toast } from "./dialog.ts";
 import { fieldsOf, readContent, unlessChanged } from "./document-content.ts";
 import type { Content } from "./document-content.ts";
-import { drawField, drawFields } from "./record-fields.ts";
+import { drawField, drawFields, showAuthors } from "./record-fields.ts";
 import type { Drawn } from "./record-fields.ts";
 import { inputById, render } from "./render.ts";
 import { differences, InputError, patchOf } from "./values.ts";
@@ -22,6 +23,8 @@ const ATTEMPTS_MAX = 5;
 export class RecordForm {
   readonly #fields = byId("record-fields");
   readonly #asJson = inputById("record-json");
+  readonly #authors = new LatestTask(() => showAuthors(this.#fields, []));
+  #authorsDueMs = 0;
   #latest: { readonly content: Content; readonly isCurrent: boolean } | undefined;
   /** `start` is the value that the controls began with, which includes the edits before a switch to or from JSON. */
   #shown: (Drawn & { readonly content: Content; readonly start: unknown }) | undefined;
@@ -57,6 +60,18 @@ export class RecordForm {
     if (!this.isEdited) this.#reset();
   }
 
+  /** Reads the authors if they are due. They describe the stored record, so a form that began with edits gets none. */
+  refresh(): void {
+    const shown = this.#shown;
+    if (shown === undefined || this.#authors.isRunning || performance.now() < this.#authorsDueMs) return;
+    this.#authorsDueMs = performance.now() + AUTHORS_REFRESH_MS;
+    if (this.#latest?.isCurrent !== true || differences(fieldsOf(shown.content), shown.start).length > 0) return;
+    this.#authors.start(async (signal) => {
+      const authors = await readRecordAuthors(shown.content, signal);
+      if (authors !== undefined && shown === this.#shown) showAuthors(this.#fields, authors);
+    });
+  }
+
   clear(): void {
     this.#latest = undefined;
     this.#reset();
@@ -85,6 +100,9 @@ export class RecordForm {
     }
     byId("record-footer").hidden = !isEditable;
     this.#showState();
+    this.#authors.cancel();
+    this.#authorsDueMs = 0;
+    this.refresh();
   }
 
   #showState(failure = ""): void {
