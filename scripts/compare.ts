@@ -69,7 +69,7 @@ async function compare(releases: readonly [Installed, Installed]): Promise<void>
       names.split(part).some((after, index) => index > 0 && !/^[\w/-]/.test(after));
     for (const part of new Set(offered)) if (!isUsed(part)) fail(`The corpus does not use ${part}.`);
     for (const { observations } of corrections.filter((correction) => !used.has(correction)))
-      console.log(`No difference needed the correction of /${observations.source}/.`);
+      if (!process.exitCode) console.log(`No difference needed the correction of /${observations.source}/.`);
   }
   const count = verdicts.filter(([, { kind }]) => kind === "different").length;
   console.log(`${verdicts.length} results of ${releases[0].version}: ${count} differ, ${used.size} corrections`);

@@ -28,7 +28,7 @@ export async function all() {
   await peer.writeRecords(ITEMS);
   const as = (token) => connect({ peers: [peer.url], token });
   await Promise.all(
-    [documents, refusals, collections, files, offline].map((part) => part(peer, as)).concat(conflicts()),
+    [documents, lists, refusals, collections, files, offline].map((part) => part(peer, as)).concat(conflicts()),
   );
 }
 
@@ -88,6 +88,21 @@ async function documents(peer, as) {
   );
   await see(() => client.open("notes/c"));
   await see(() => collection(client, "items/"));
+}
+
+async function lists(peer) {
+  for (const name of ["shelf/b", "shelf/d", "shelves/a"]) await peer.write(name, "text", plain);
+  const line = await lineTo(peer);
+  const client = connect({ peers: [line.url], token: "ann" });
+  const list = client.list("shelf/");
+  const listed = () => list.state.documents.map(({ name }) => name);
+  await reach("a loaded list", list, () => listed().includes("shelf/d"), listed);
+  await peer.delete("shelf/d");
+  await reach("a list after a deletion", list, () => !listed().includes("shelf/d"), listed);
+  line.cut();
+  for (const name of ["shelves/b", "shelf/c", "shelf/a"]) textOf(client.open(name)).insert(0, "new");
+  await reach("a list with documents that were created offline", list, () => listed().includes("shelf/a"), listed);
+  client.close();
 }
 
 async function refusals(_, as) {

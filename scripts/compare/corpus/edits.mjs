@@ -31,7 +31,7 @@ const ELEMENTS = {
 };
 const RECORD = {
   title: "pump",
-  address: { town: "Rome", floor: 1 },
+  address: { town: "Rome", floor: 1, flat: null, note: "", lifts: 0, isLocked: false },
   ...Object.fromEntries(Object.entries(ELEMENTS).map(([key, elements]) => [key, elements.slice(0, -1)])),
 };
 const LINES = [
@@ -173,7 +173,7 @@ function recordView(root) {
 
 function toShared(value) {
   if (Array.isArray(value)) return Y.Array.from(value.map(toShared));
-  if (typeof value !== "object") return value;
+  if (typeof value !== "object" || value === null) return value;
   return new Y.Map(Object.entries(value).map(([key, inner]) => [key, toShared(inner)]));
 }
 

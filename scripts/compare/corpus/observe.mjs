@@ -28,6 +28,8 @@ const UNSTABLE_TEXT = [
 ];
 
 const uses = new Map();
+/** The timers of the calls that are running. */
+const hangs = new Set();
 
 /** Records the result of a call or its error, under the call's source text. Returns the result. */
 export async function see(call, part = (result) => result) {
@@ -49,17 +51,21 @@ export function sample(name, outcome) {
   observations.push([name, stable(outcome)]);
 }
 
-/** Resolves to the result of a call, or to its error. A call that hangs ends the run. */
+/** Resolves to the result of a call, or to its error. The run ends once no call returns any more. */
 export async function attempt(call) {
   const hang = setTimeout(() => {
     throw new Error(`never returned: ${call}`);
   }, WAIT_MS);
+  hangs.add(hang);
   try {
     return await call();
   } catch (error) {
     return error;
   } finally {
     clearTimeout(hang);
+    hangs.delete(hang);
+    // Hundreds of calls can wait for each other, which takes long on a busy machine.
+    for (const other of hangs) other.refresh();
   }
 }
 
