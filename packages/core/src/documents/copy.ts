@@ -15,7 +15,7 @@ import type { CopyWork, TASKS } from "./copy-content.ts";
 import { CopiesMissingError } from "./document-handle.ts";
 import { emptyDocumentUpdate } from "./empty-document.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
-import { incarnationOf, lostError } from "./reader.ts";
+import { incarnationOf, requireLiving } from "./reader.ts";
 import type { DocumentReader, LivingDocument, Reading } from "./reader.ts";
 import { EMPTY_STATE, deletedMeanwhile } from "./writer.ts";
 import type { Writer } from "./writer.ts";
@@ -95,13 +95,9 @@ export class DocumentCopier {
   }
 
   /** Errors: YARROW_DOCUMENT_NOT_FOUND, YARROW_DOCUMENT_QUARANTINED, YARROW_DOCUMENT_CHANGED. */
-  source(name: string, expects: string | undefined, source: Reading = this.#host.reader.read(name)): LivingDocument {
+  source(name: string, expects: string | undefined, read: Reading = this.#host.reader.read(name)): LivingDocument {
+    const source = requireLiving(name, read);
     switch (source.state) {
-      case "absent":
-      case "deleted":
-        throw new YarrowError("YARROW_DOCUMENT_NOT_FOUND", `there is no document ${name}`);
-      case "lost":
-        throw lostError(name);
       case "incomplete":
         // A rename would make the loss permanent.
         throw new YarrowError("YARROW_DOCUMENT_QUARANTINED", `${name} is damaged on this peer`, {

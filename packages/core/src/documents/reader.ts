@@ -71,6 +71,14 @@ export function readExisting(store: Store, name: string): LivingDocument {
   }
 }
 
+/** For a caller to which a deleted document is missing too. Errors: YARROW_DOCUMENT_NOT_FOUND, YARROW_DOCUMENT_QUARANTINED. */
+export function requireLiving(name: string, document: Reading): LivingDocument {
+  if (document.state === "whole" || document.state === "incomplete") return document;
+  throw document.state === "lost"
+    ? lostError(name)
+    : new YarrowError("YARROW_DOCUMENT_NOT_FOUND", `there is no document ${name}`);
+}
+
 /** What this peer has of a living document, for comparing it with a copy. It has nothing of a lost one. */
 export function readAlive(store: Store, source: Source): LivingDocument | undefined {
   const row = rowOf(store, source);

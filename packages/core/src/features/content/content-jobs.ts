@@ -28,7 +28,7 @@ import { loadDoc, skipTombstones } from "@yarrow/replica/content";
 import * as Y from "yjs";
 import { readRecorded, resolve } from "../conflicts/open-conflicts.ts";
 import { recordWrite } from "../conflicts/record-write.ts";
-import { lostError, readDocument, readForEdit, storedBytes, unlessDamaged } from "../../documents/reader.ts";
+import { readDocument, readForEdit, requireLiving, storedBytes, unlessDamaged } from "../../documents/reader.ts";
 import { emptyDocumentUpdate } from "../../documents/empty-document.ts";
 import { OwnClients } from "../../documents/own-clients.ts";
 import type {
@@ -111,19 +111,10 @@ function read(folder: string, name: string, { root, format, update, isBase }: Co
     const rendered = isBase === true ? renderEarlier(doc, later, root, format) : renderRoot(doc, root, format);
     return { format, ...rendered, base: "", fingerprint: "" };
   }
-  const { current, state } = withSnapshot(folder, (store) => {
-    const document = readDocument(store, name);
-    switch (document.state) {
-      case "absent":
-      case "deleted":
-        throw new YarrowError("YARROW_DOCUMENT_NOT_FOUND", `there is no document ${name}`);
-      case "lost":
-        throw lostError(name);
-      case "incomplete":
-      case "whole":
-        return { current: readCurrent(store, name), state: document.state };
-    }
-  });
+  const { current, state } = withSnapshot(folder, (store) => ({
+    state: requireLiving(name, readDocument(store, name)).state,
+    current: readCurrent(store, name),
+  }));
   const rendered = renderRoot(load(skipTombstones(current.parts)), root, format);
   return {
     format,
