@@ -4,7 +4,7 @@
  */
 export { containerId, containerMarker, withoutContainers } from "./document/container-ids.ts";
 export { contentDigest } from "./document/content-digest.ts";
-export { encodeCopy } from "./document/strip-deleted.ts";
+export { encodeCopy, encodeSmallCopy } from "./document/strip-deleted.ts";
 export { findValues, readAppendedValues } from "./document/find-values.ts";
 export { isReservedName } from "./document/reserved-names.ts";
 export { loadDoc } from "./document/load-doc.ts";

@@ -39,6 +39,10 @@ export class ChangeFeed {
   /** Readers that have caught up, each with the function that wakes it. */
   readonly #waiting = new Map<Reader, () => void>();
   readonly #names: ServedNames;
+  /** The page that was listed last. Readers that wake together ask for the same one. */
+  #page:
+    | { readonly after: ArrivalSequence; readonly last: ArrivalSequence; readonly rows: readonly ArrivalRow[] }
+    | undefined;
   #closedBy: Error | undefined;
 
   /** `synced` resolves when the store can be read without blocking on a disk sync. */
@@ -63,28 +67,37 @@ export class ChangeFeed {
   /**
    * A long poll: yields the changes that are available, or waits for the first, and then the cursor to continue from.
    * That cursor also passes rows that do not match, so it stays within the history window while a prefix is quiet.
-   * Aborting `late` ends the wait early.
    */
-  async *poll(
-    options: PollOptions,
-    late: AbortController = new AbortController(),
-  ): AsyncGenerator<Change | { readonly cursor: string }, void> {
-    const { limit, waitMs, signal } = options;
+  async *poll(options: PollOptions): AsyncGenerator<Change | { readonly cursor: string }, void> {
     const reader = readerAt(this.#startOf(options), options, this.#names);
-    const timer = setTimeout(() => late.abort(), waitMs);
-    const ended = signal === undefined ? late.signal : AbortSignal.any([signal, late.signal]);
-    try {
-      for (let sent = 0; ; await this.#arrival(reader, ended)) {
-        for await (const change of this.#catchUp(reader, signal)) {
-          yield change;
-          if (++sent === limit) break;
-        }
-        if (sent > 0 || ended.aborted) break;
+    let sent = 0;
+    for await (const _ of this.#arrivals(reader, options, new AbortController())) {
+      for await (const change of this.#catchUp(reader, options.signal)) {
+        yield change;
+        if (++sent === options.limit) break;
       }
-    } finally {
-      clearTimeout(timer);
+      if (sent > 0) break;
     }
     yield { cursor: formatCursor(this.#store.listBoots(), reader.after) };
+  }
+
+  /** Like {@link poll}, with only the names. It ends with the page that reaches the limit. Aborting `late` ends the wait. */
+  async pollNames(options: PollOptions, late: AbortController): Promise<{ changed: Set<string>; cursor: string }> {
+    const reader = readerAt(this.#startOf(options), options, this.#names);
+    const changed = new Set<string>();
+    let count = 0;
+    for await (const _ of this.#arrivals(reader, options, late)) {
+      for (; ; await nextTurn()) {
+        await this.#synced?.();
+        const { rows, end, isLast } = this.#nextPage(reader, options.signal, (after) => this.#listShared(after));
+        for (const { name } of rows) changed.add(name);
+        reader.after = end;
+        count += rows.length;
+        if (isLast || count >= options.limit) break;
+      }
+      if (count > 0) break;
+    }
+    return { changed, cursor: formatCursor(this.#store.listBoots(), reader.after) };
   }
 
   /**
@@ -97,7 +110,7 @@ export class ChangeFeed {
     const pages = new Map<ArrivalSequence, readonly ArrivalRow[]>();
     for (const [reader, wake] of [...this.#waiting]) {
       if (reader.after >= last) continue;
-      const rows = pages.get(reader.after) ?? this.#store.listArrivals(reader.after, FEED_PAGE_ROWS);
+      const rows = pages.get(reader.after) ?? this.#list(reader.after);
       pages.set(reader.after, rows);
       const isComplete = rows.length === last - reader.after;
       if (isComplete && !rows.some(({ name }) => matches(reader, name))) reader.after = last;
@@ -135,19 +148,9 @@ export class ChangeFeed {
   async *#catchUp(reader: Reader, signal: AbortSignal | undefined): AsyncGenerator<Change, void> {
     for (;;) {
       if (this.#synced !== undefined) await this.#synced();
-      signal?.throwIfAborted();
-      if (this.#closedBy !== undefined) throw this.#closedBy;
-      if (this.#names.excludes(reader.prefix)) throw this.#names.refusal(reader.prefix);
-      const pruned = this.#store.prunedThrough();
+      const { rows, end, isLast } = this.#nextPage(reader, signal, (after) => this.#list(after));
       const boots = this.#store.listBoots();
-      if (reader.after < pruned) throw cursorLost(formatCursor(boots, reader.after), prunedDetail(pruned));
-      const rows = this.#store.listArrivals(reader.after, FEED_PAGE_ROWS);
-      const isLastPage = rows.length < FEED_PAGE_ROWS;
-      // Erased rows leave gaps, also at the end of the log.
-      const end = isLastPage ? this.#store.lastSequence() : rows.at(-1)!.sequence;
-      const page = rows
-        .filter(({ name }) => matches(reader, name))
-        .map((row) => ({ row, segments: this.#segmentsOf(row, reader) }));
+      const page = rows.map((row) => ({ row, segments: this.#segmentsOf(row, reader) }));
       for (const { row, segments } of page) {
         reader.after = row.sequence;
         // Skip a damaged row. Its content will arrive again from other peers as a new change.
@@ -156,10 +159,53 @@ export class ChangeFeed {
         signal?.throwIfAborted();
       }
       reader.after = end;
-      if (isLastPage) return;
+      if (isLast) return;
       // Reads are synchronous and the consumer may be too, so yield to keep a long backlog from blocking the event
       // loop.
       await nextTurn();
+    }
+  }
+
+  /** The reader's rows in the next page of the log, and the position after that page. */
+  #nextPage(
+    reader: Reader,
+    signal: AbortSignal | undefined,
+    list: (after: ArrivalSequence) => readonly ArrivalRow[],
+  ): { rows: ArrivalRow[]; end: ArrivalSequence; isLast: boolean } {
+    signal?.throwIfAborted();
+    if (this.#closedBy !== undefined) throw this.#closedBy;
+    if (this.#names.excludes(reader.prefix)) throw this.#names.refusal(reader.prefix);
+    const pruned = this.#store.prunedThrough();
+    if (reader.after < pruned)
+      throw cursorLost(formatCursor(this.#store.listBoots(), reader.after), prunedDetail(pruned));
+    const rows = list(reader.after);
+    const isLast = rows.length < FEED_PAGE_ROWS;
+    // Erased rows leave gaps, also at the end of the log.
+    const end = isLast ? this.#store.lastSequence() : rows.at(-1)!.sequence;
+    return { rows: rows.filter(({ name }) => matches(reader, name)), end, isLast };
+  }
+
+  #list(after: ArrivalSequence): readonly ArrivalRow[] {
+    return this.#store.listArrivals(after, FEED_PAGE_ROWS);
+  }
+
+  /** The result may have rows that were erased since, so it serves only for their names. */
+  #listShared(after: ArrivalSequence): readonly ArrivalRow[] {
+    const last = this.#store.lastSequence();
+    if (this.#page?.after !== after || this.#page.last !== last) this.#page = { after, last, rows: this.#list(after) };
+    return this.#page.rows;
+  }
+
+  /** Yields at once, whenever there may be a change for the reader, and when the wait ends. */
+  async *#arrivals(reader: Reader, { waitMs, signal }: PollOptions, late: AbortController): AsyncGenerator<void, void> {
+    const end = (): void => late.abort();
+    const timer = setTimeout(end, waitMs);
+    signal?.addEventListener("abort", end);
+    try {
+      for (yield; !late.signal.aborted; yield) await this.#arrival(reader, late.signal);
+    } finally {
+      clearTimeout(timer);
+      signal?.removeEventListener("abort", end);
     }
   }
 

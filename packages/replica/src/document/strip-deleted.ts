@@ -47,6 +47,21 @@ export function encodeCopy(parts: readonly Uint8Array[], deleteSet: Uint8Array, 
   );
 }
 
+/** Like {@link encodeCopy} without deleted content, for a small document that is one update and lists its deletions. */
+export function encodeSmallCopy(update: Uint8Array): Uint8Array {
+  const byClient = indexStructs([update], new Map(), Number.POSITIVE_INFINITY)!;
+  const sections = [...byClient.values()];
+  const deleteSet = update.subarray(sections.at(-1)?.at(-1)!.end ?? 1);
+  const deletes = decodeDeletes(deleteSet);
+  markImplicitDeletes(byClient, deletes);
+  const isKept = (struct: StoredStruct): boolean =>
+    infoOf(struct) === GC || ((struct.fate ?? "placed") === "placed" && !deletes.has(struct.client));
+  if (sections.every((structs) => structs.every(isKept))) return update;
+  const writer = new UpdateWriter(deletes, update.length);
+  for (const structs of sections) for (const struct of structs) writer.add(struct);
+  return writer.finish(deleteSet);
+}
+
 /** Finds the implicit deletions without an object for each struct. Undefined unless there are many tombstones. */
 function encodeAmongTombstones(parts: readonly Uint8Array[], deleteSet: Uint8Array): Uint8Array | undefined {
   if (!mayHaveManyTombstones(parts)) return undefined;

@@ -1,12 +1,13 @@
 /** Reads the documents under a prefix for a device. The peer keeps nothing about the device between requests. */
 import { hash } from "node:crypto";
 import { DIGEST_LENGTH, PULL_RECORDS, RECORD_BATCH_BYTES, RECORD_INLINE_BYTES_MAX } from "@yarrow/client/wire";
-import { RECORD_WHOLE_BYTES_MAX } from "@yarrow/client/wire";
+import { RECORD_DIRECT_BYTES_MAX, RECORD_WHOLE_BYTES_MAX } from "@yarrow/client/wire";
 import type { Known, PeerRecord } from "@yarrow/client/wire";
 import { encodeCopy, encodeDeleteSet, listVisible } from "@yarrow/replica";
 import type { DocumentRow, DocumentsQuery } from "@yarrow/replica";
+import { encodeSmallCopy } from "@yarrow/replica/content";
 import { nextTurn } from "../../base/background.ts";
-import { lostError, readDocument, storedBytes } from "../../documents/reader.ts";
+import { lostError, readDocument, readSmall, storedBytes } from "../../documents/reader.ts";
 import type { LivingDocument } from "../../documents/reader.ts";
 import { covers, differenceFrom, extentOf, extentOfKnown, rememberServed, toBase64 } from "./known-states.ts";
 import type { Extent } from "./known-states.ts";
@@ -38,27 +39,36 @@ export async function* listRows(
 
 /**
  * Yields the present state of the names in batches, at least one. A document that cannot be read must not stop the
- * others, so it is passed to `failed`. Its repair is a change, and so reaches the device.
+ * others, so it is passed to `failed`. Its repair is a change, and so reaches the device. A caller that has read a
+ * row in this turn of the event loop may give it in place of the name.
  */
 export async function* readRecords(
   parts: CollectionParts,
-  names: Iterable<string>,
+  sources: Iterable<string | DocumentRow>,
   shortening: Shortening,
   failed: (name: string, error: unknown) => void,
 ): AsyncGenerator<PeerRecord[]> {
   let batch: PeerRecord[] = [];
   let bytes = 0;
-  for (const name of names) {
+  let hasWaited = false;
+  for (const source of sources) {
     if (batch.length >= PULL_RECORDS || bytes >= RECORD_BATCH_BYTES) {
       yield batch;
-      [batch, bytes] = [[], 0];
+      [batch, bytes, hasWaited] = [[], 0, true];
       await nextTurn();
     }
-    await parts.synced();
-    const record = await readRecord(parts, name, shortening).catch((error: unknown) => {
+    const name = typeof source === "string" ? source : source.name;
+    const listed = typeof source === "string" || hasWaited ? undefined : source;
+    if (listed === undefined) await parts.synced();
+    let record: PeerRecord | undefined;
+    try {
+      const known = shortening === "announce" ? undefined : extentOfKnown(name, shortening?.get(name));
+      record = readAtOnce(parts, listed ?? parts.store.readDocument(name), shortening, known);
+      hasWaited ||= record === undefined;
+      record ??= await readInFull(parts, name, shortening, known);
+    } catch (error) {
       failed(name, error);
-      return undefined;
-    });
+    }
     if (record !== undefined) batch.push(record);
     bytes += record === undefined ? 0 : contentLength(record);
   }
@@ -69,14 +79,26 @@ export function contentLength({ state, difference }: PeerRecord): number {
   return (state ?? difference ?? "").length;
 }
 
-async function readRecord(
+/** Undefined if the record must be read in full. */
+function readAtOnce(
+  parts: CollectionParts,
+  row: DocumentRow | undefined,
+  shortening: Shortening,
+  known: Extent | undefined,
+): PeerRecord | undefined {
+  if (row === undefined) return undefined;
+  const short = shortening === "announce" ? announceLarge(parts, row) : known && readPlainEdits(parts, row.name, known);
+  if (short !== undefined) return short;
+  const update = readSmall(parts.store, row, RECORD_DIRECT_BYTES_MAX);
+  return update && withState(row, encodeSmallCopy(update), shortening, known);
+}
+
+function readInFull(
   parts: CollectionParts,
   name: string,
   shortening: Shortening,
+  known: Extent | undefined,
 ): Promise<PeerRecord | undefined> {
-  const known = shortening === "announce" ? undefined : extentOfKnown(name, shortening?.get(name));
-  const short = shortening === "announce" ? announceLarge(parts, name) : known && readPlainEdits(parts, name, known);
-  if (short !== undefined) return short;
   return parts.reader.use(name, async (document) => {
     switch (document.state) {
       case "absent":
@@ -88,7 +110,7 @@ async function readRecord(
         throw lostError(name);
       case "incomplete":
       case "whole":
-        return withContent(parts, document, shortening, known);
+        return withState(document.row, await encodeState(parts, document), shortening, known);
     }
   });
 }
@@ -98,18 +120,16 @@ function headerOf(row: DocumentRow): PeerRecord {
 }
 
 /** Deleted content is always left out, so a user needs no right to history. */
-async function withContent(
-  { tasks }: CollectionParts,
-  document: LivingDocument,
-  shortening: Shortening,
-  known: Extent | undefined,
-): Promise<PeerRecord> {
-  const record = headerOf(document.row);
-  const state = await document.decode(
+function encodeState({ tasks }: CollectionParts, document: LivingDocument): Promise<Uint8Array> {
+  return document.decode(
     RECORD_INLINE_BYTES_MAX,
     (parts, deleteSet) => encodeCopy(parts, deleteSet, false),
-    (...content) => tasks.of<typeof TASKS>("records")("encodeState", record.name, ...content),
+    (...content) => tasks.of<typeof TASKS>("records")("encodeState", document.row.name, ...content),
   );
+}
+
+function withState(row: DocumentRow, state: Uint8Array, shortening: Shortening, known: Extent | undefined): PeerRecord {
+  const record = headerOf(row);
   if (state.length <= RECORD_WHOLE_BYTES_MAX) return { ...record, state: toBase64(state) };
   if (shortening === "announce") return record;
   const extent = extentOf(state);
@@ -118,9 +138,8 @@ async function withContent(
   return { ...record, difference: toBase64(differenceFrom(known, state, extent.deletes)) };
 }
 
-function announceLarge({ store }: CollectionParts, name: string): PeerRecord | undefined {
-  const row = store.readDocument(name);
-  return row && storedBytes(row) > RECORD_INLINE_BYTES_MAX && readDocument(store, row).state !== "lost"
+function announceLarge({ store }: CollectionParts, row: DocumentRow): PeerRecord | undefined {
+  return storedBytes(row) > RECORD_INLINE_BYTES_MAX && readDocument(store, row).state !== "lost"
     ? headerOf(row)
     : undefined;
 }

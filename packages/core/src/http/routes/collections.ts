@@ -5,7 +5,6 @@ import {
   JOINED_EDITS_MAX,
   LATEST_DELETIONS_MAX,
   NAME_FILTER_BYTES_MAX,
-  OUTSIDE_PAUSE_MS,
   PULL_CHANGES,
   PULL_CURSORS_MAX,
   PULL_RECORDS,
@@ -20,6 +19,7 @@ import {
 } from "@yarrow/client/wire";
 import type { CopyFates, CopyQuestion } from "@yarrow/client/wire";
 import type { PeerRecord, PullLine, PullRequest, PushResponse, Write, WriteResult } from "@yarrow/client/wire";
+import { matcherOf } from "@yarrow/content/where";
 import type { Condition } from "@yarrow/content/where";
 import { YarrowError } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
@@ -34,9 +34,10 @@ import { joinWrites } from "../../features/collections/join-writes.ts";
 import { contentLength, digestOf, listRows, readRecords } from "../../features/collections/read-records.ts";
 import type { Shortening } from "../../features/collections/read-records.ts";
 import { admitRefill, refillOffer } from "../../features/collections/refill.ts";
+import { selectionFilterOf } from "../../features/collections/selection-filter.ts";
 import { writeRecord } from "../../features/collections/write-record.ts";
 import { checkWhere } from "../../features/query/check-where.ts";
-import { filterNames, selectNames } from "../../features/records/select-records.ts";
+import { selectNames } from "../../features/records/select-records.ts";
 import { OTHER_OPERATIONS } from "../../scopes/operations.ts";
 import { HttpError, errorBody, errorReply, isInternal } from "../error-reply.ts";
 import { actorOf, jsonBody, list, prefixScope, route, text, whole } from "../route.ts";
@@ -246,7 +247,7 @@ async function* compare(
   const unseen = new Set(given);
   const include = body.where === undefined ? "all" : "alive";
   for await (const rows of selected ? rowsOf(context, selected) : listRows(collections, prefix, include)) {
-    const changed = rows.filter((row) => names.has(row.name) && !unseen.delete(digestOf(row))).map(({ name }) => name);
+    const changed = rows.filter((row) => names.has(row.name) && (unseen.size === 0 || !unseen.delete(digestOf(row))));
     for await (const records of readChanged(context, changed)) yield { records };
   }
   // The device may move to a peer that still has these records, and must not write new ones into them there.
@@ -303,22 +304,34 @@ async function* follow(
 ): AsyncGenerator<PullLine> {
   const { query, signal, body, collections, caller } = context;
   const { prefix = "", waitMs = 0 } = query;
-  const replaces = given.findIndex((cursor) => isOwnCursor(context, cursor));
+  const { replaces, start } = firstOwnCursor(context, given);
   const [holds, deadline, selects] = [decodeNameFilter(body.held), performance.now() + waitMs, conditions.length > 0];
   collections.large.note(prefix, conditions);
-  for (let since = given[replaces] ?? ""; ; await sleep(OUTSIDE_PAUSE_MS)) {
+  const [selections, selection] = [
+    selectionFilterOf(context.records),
+    { prefix, matches: matcherOf(conditions), signal },
+  ];
+  for (let since = start; ; await selections.pause()) {
     const { changed, cursor } = await nextChanges(context, since, Math.max(0, deadline - performance.now()));
     since = cursor;
-    const sent = selects ? await filterNames(context.records, { conditions, signal }, changed) : [...changed];
+    const sent = selects ? await selections.filter(selection, changed) : [...changed];
     for (const name of sent) changed.delete(name);
     const outside = [...changed].filter(holds);
     const isIrrelevant = changed.size > 0 && sent.length + outside.length === 0;
     if (isIrrelevant && performance.now() < deadline) continue;
+    // A device without a filter is told every name, and would otherwise ask again after each commit.
+    if (body.held === undefined && waitMs > 0 && sent.length === 0 && outside.length > 0) await selections.pause();
     for await (const records of readChanged(context, sent)) if (records.length > 0) yield { records };
     const conflicts = selects
       ? collections.counts.changesFor(body.conflicts, prefix, caller, { holds, sent })
       : countChanges(context);
-    yield { records: [], ...(outside.length > 0 && { outside }), cursor, replaces, conflicts };
+    yield {
+      records: [],
+      ...(outside.length > 0 && { outside }),
+      cursor: context.cursors.encrypt(cursor),
+      replaces,
+      conflicts,
+    };
     return;
   }
 }
@@ -326,44 +339,42 @@ async function* follow(
 /** Waits until names or conflict counts change. */
 async function nextChanges(
   context: Context<PullRequest>,
-  cursor: string,
+  since: string,
   waitMs: number,
 ): Promise<{ changed: Set<string>; cursor: string }> {
-  const { feed, cursors, query, signal, body, collections, caller } = context;
+  const { feed, query, signal, body, collections, caller } = context;
   const { prefix = "" } = query;
-  const changed = new Set<string>();
-  let last = "";
   const counted = new AbortController();
   const unwatch =
     body.conflicts === undefined
       ? undefined
       : collections.counts.watch(body.conflicts, prefix, caller, () => counted.abort());
-  const options = { prefix, updates: false, limit: PULL_CHANGES, waitMs, signal };
   try {
-    const since = cursors.decrypt(cursor);
-    for await (const line of feed.poll({ ...options, since }, counted)) {
-      if ("name" in line) changed.add(line.name);
-      last = line.cursor;
-    }
+    return await feed.pollNames({ prefix, since, limit: PULL_CHANGES, waitMs, signal }, counted);
   } catch (error) {
-    if (!(error instanceof YarrowError) || error.code !== "YARROW_CURSOR_LOST") throw error;
     // The original message contains positions in the peer's log.
-    throw new YarrowError(error.code, "the cursor is too old or was not issued by this peer", {
-      hint: "Compare the digests again.",
-    });
+    throw error instanceof YarrowError && error.code === "YARROW_CURSOR_LOST" ? cursorLost() : error;
   } finally {
     unwatch?.();
   }
-  return { changed, cursor: cursors.encrypt(last) };
 }
 
-function isOwnCursor({ cursors }: Context, cursor: string): boolean {
-  try {
-    cursors.decrypt(cursor);
-    return true;
-  } catch {
-    return false;
+/** Its position and its plain form. Errors: YARROW_CURSOR_LOST. */
+function firstOwnCursor({ cursors }: Context, given: readonly string[]): { replaces: number; start: string } {
+  for (const [replaces, cursor] of given.entries()) {
+    try {
+      return { replaces, start: cursors.decrypt(cursor) };
+    } catch {
+      // Another peer has issued it.
+    }
   }
+  throw cursorLost();
+}
+
+function cursorLost(): YarrowError {
+  return new YarrowError("YARROW_CURSOR_LOST", "the cursor is too old or was not issued by this peer", {
+    hint: "Compare the digests again.",
+  });
 }
 
 /** The writes to one name run in order, and those to different names share their commits. */
@@ -435,13 +446,16 @@ function failureOf({ caller, signal, log }: Context, error: unknown): WriteResul
   return { outcome: REFUSALS[errorReply(error).status] ?? "later", message };
 }
 
-function readChanged(context: Context<PullRequest>, names: Iterable<string>): AsyncGenerator<PeerRecord[]> {
+function readChanged(
+  context: Context<PullRequest>,
+  names: Iterable<string | DocumentRow>,
+): AsyncGenerator<PeerRecord[]> {
   return read(context, names, context.body.announce ? "announce" : undefined);
 }
 
 function read(
   { collections, log }: Context,
-  names: Iterable<string>,
+  names: Iterable<string | DocumentRow>,
   shortening: Shortening,
 ): AsyncGenerator<PeerRecord[]> {
   return readRecords(collections, names, shortening, (name, error) => {
