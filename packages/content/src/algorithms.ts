@@ -1,12 +1,15 @@
 /** The conversions and merges. They load the Markdown and ProseMirror libraries, so import them on demand. */
 export { editRoot, renderEarlier, renderEdited, renderRoot } from "./convert.ts";
+export type { EditedRoot } from "./convert.ts";
 export { withParseMemory } from "./formats/markdown/parse-memory.ts";
+export { recordFieldPatch } from "./field-patch.ts";
 export { recordFirstPatch } from "./first-patch.ts";
 export { restoreBlocks } from "./merge/removed-content.ts";
 export type { LateContent, RemovedIds } from "./merge/removed-content.ts";
 export type { OwnIds } from "./model/draft.ts";
 export { markOf } from "./model/write-marks.ts";
 export { recordEdit } from "./record-edit.ts";
+export type { EditTarget, RecordedEdit } from "./record-edit.ts";
 export { openStream } from "./stream/open-stream.ts";
 export type { RootStream, StreamRequest } from "./stream/root-stream.ts";
 export { parseSchemaSpec } from "./schema/editor-schema.ts";

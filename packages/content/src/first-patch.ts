@@ -5,19 +5,25 @@
  * The result must equal that of `recordEdit` byte for byte, or two sites that import the same file would have each array
  * element twice. So this follows `edit-json.ts` and `containers.ts` for an empty document, and leaves every rare case to them.
  */
-import { createHash } from "node:crypto";
 import { encodeWith } from "@yarrow/protocol";
 import { seedId, seedMarker } from "@yarrow/replica";
-import { containerMarker } from "@yarrow/replica/content";
+import { containerId, containerMarker } from "@yarrow/replica/content";
 import * as encoding from "lib0/encoding";
-import { digest } from "lib0/hash/sha256";
 import type { EditedRoot } from "./convert.ts";
-import { checkText, checkValue, parseJson } from "./formats/parse-json.ts";
-import { CONTAINERS_PER_WRITE_MAX, ITEMS_MAX } from "./limits.ts";
-import { MARKER_LENGTHS, derivedId } from "./model/containers.ts";
-import { isObject } from "./model/nodes.ts";
+import {
+  PLACEHOLDER,
+  ROOT,
+  STRUCT,
+  digestOf,
+  directPatchOf,
+  writeNumbers,
+  writeText,
+  writeValue,
+} from "./direct-patch.ts";
+import { CONTAINERS_PER_WRITE_MAX } from "./limits.ts";
+import { MARKER_LENGTHS, idLabel } from "./model/containers.ts";
 import { markIds } from "./model/write-marks.ts";
-import { editContext, hasWideIds } from "./record-edit.ts";
+import { editContext } from "./record-edit.ts";
 import type { EditTarget, RecordedEdit } from "./record-edit.ts";
 import type { RootEdit } from "./types.ts";
 
@@ -38,48 +44,35 @@ interface Section {
   readonly structs: readonly Item[] | number;
 }
 
-const ROOT = "data";
-/** The id under which `DerivedEdit` hashes an edit. */
-const PLACEHOLDER = Number.MAX_SAFE_INTEGER;
-const EMPTY_STATE = Uint8Array.of(0);
-
 /** Values of the Yjs update format V1. */
-const STRUCT = { garbage: 0, type: 7, any: 8, hasKey: 0x20, hasOrigin: 0x80 } as const;
 const TYPES = { array: 0, map: 1 } as const;
 
-const EPOCH_CONTENT = digest(encodeUpdate([{ client: 0, structs: 1 }]));
+const EPOCH_CONTENT = contentDigest(1);
 
 /** Returns undefined for any other write, which needs `recordEdit`. Errors: YARROW_CONTENT_INVALID. */
 export function recordFirstPatch(target: EditTarget, edit: RootEdit): RecordedEdit<EditedRoot> | undefined {
-  const { name, incarnation, fence, current, base } = target;
-  const { format, root = ROOT, source } = edit;
-  const isNew = base === current && current.length === 0 && target.loaded === undefined && fence.size === 0;
-  const hasUsualIds = target.own === undefined && !hasWideIds(target);
-  if (!isNew || !hasUsualIds || target.shared !== true || format !== "merge-patch" || root !== ROOT) return undefined;
-  // Every value takes a character, so a shorter patch is within the limit.
-  if (source.length > ITEMS_MAX) return undefined;
-  checkText(source, undefined);
-  const value = parseJson(source);
-  checkValue(value, undefined);
-  if (!isObject(value)) return undefined;
+  const { name, incarnation, fence, current } = target;
+  const value = current.length === 0 && fence.size === 0 ? directPatchOf(target, edit) : undefined;
+  if (value === undefined) return undefined;
 
-  const patch = new FirstPatch(derivedId("epoch", [name, incarnation], 0, EPOCH_CONTENT));
+  const patch = new FirstPatch(firstId("epoch", [name, incarnation], EPOCH_CONTENT));
   patch.addFields(ROOT, value);
   const { items, derived, containers } = patch;
   if (items.length === 0 || containers > CONTAINERS_PER_WRITE_MAX) return undefined;
-  const hash = createHash("sha256")
-    .update(editContext(`${name}\0${incarnation}`, 0))
-    .update(EMPTY_STATE)
-    .update(encodeWith((encoder) => writeSections(encoder, [{ client: PLACEHOLDER, structs: items }])));
-  const client = seedId(hash.digest());
+  const digest = digestOf(editContext(`${name}\0${incarnation}`, 0), (encoder) => {
+    // The state vector is empty.
+    encoding.writeVarUint(encoder, 0);
+    writeSections(encoder, [{ client: PLACEHOLDER, structs: items }]);
+  });
+  const client = seedId(digest);
   const sections = [...derived, { client, structs: items }, { client: seedMarker(client), structs: 1 }];
   if (target.mark !== undefined && patch.hasElements)
     sections.push(...markIds(client, target.mark, true).map((id) => ({ client: id, structs: 1 })));
   sections.sort((left, right) => right.client - left.client);
   // An id that is taken must be derived again.
   if (sections.some((section, index) => section.client === sections[index + 1]?.client)) return undefined;
-  const update = encodeUpdate(sections);
-  return { result: { root, others: [] }, stateVector: Uint8Array.of(0), client, update, changed: true };
+  const update = encodeWith((encoder) => writeUpdate(encoder, sections));
+  return { result: { root: ROOT, others: [] }, stateVector: Uint8Array.of(0), client, update, changed: true };
 }
 
 /** Collects the items of a patch in the order in which Yjs would create them. */
@@ -106,7 +99,7 @@ class FirstPatch {
       if (typeof value !== "object" || value === null) continue;
       const structs = [{ at, content: Array.isArray(value) ? "array" : "map" }] as const;
       const scope = [this.#epoch, parent === ROOT ? ROOT : [parent.container, 0]];
-      const container = derivedId("container", scope, 0, digest(encodeUpdate([{ client: 0, structs }])));
+      const container = firstId("container", scope, contentDigest(structs));
       const marker = { client: containerMarker(container), structs: MARKER_LENGTHS.container };
       this.derived.push({ client: container, structs }, marker);
       if (++this.containers > CONTAINERS_PER_WRITE_MAX) return;
@@ -149,14 +142,25 @@ function isPlain(value: unknown): boolean {
   return typeof value !== "object" || value === null;
 }
 
-/** The clients must be in descending order. The delete set names the garbage. */
-function encodeUpdate(sections: readonly Section[]): Uint8Array {
-  return encodeWith((encoder) => {
-    writeSections(encoder, sections);
-    const garbage = sections.filter(({ structs }) => typeof structs === "number");
-    encoding.writeVarUint(encoder, garbage.length);
-    for (const { client, structs } of garbage) writeNumbers(encoder, client, 1, 0, structs as number);
+/** The first round of `derivedId` in `containers.ts`, which also runs in browsers and so has a slower hash. */
+function firstId(kind: keyof typeof MARKER_LENGTHS, scope: readonly unknown[], content: Uint8Array): number {
+  const digest = digestOf("", (encoder) => {
+    writeText(encoder, idLabel(kind, scope, 0));
+    encoding.writeUint8Array(encoder, content);
   });
+  return containerId(digest);
+}
+
+function contentDigest(structs: Section["structs"]): Uint8Array {
+  return digestOf("", (encoder) => writeUpdate(encoder, [{ client: 0, structs }]));
+}
+
+/** The clients must be in descending order. The delete set names the garbage. */
+function writeUpdate(encoder: encoding.Encoder, sections: readonly Section[]): void {
+  writeSections(encoder, sections);
+  const garbage = sections.filter(({ structs }) => typeof structs === "number");
+  encoding.writeVarUint(encoder, garbage.length);
+  for (const { client, structs } of garbage) writeNumbers(encoder, client, 1, 0, structs as number);
 }
 
 function writeSections(encoder: encoding.Encoder, sections: readonly Section[]): void {
@@ -177,16 +181,12 @@ function writeItem(encoder: encoding.Encoder, client: number, { at, content }: I
     const { parent, key } = at;
     encoding.writeUint8(encoder, key === undefined ? kind : kind | STRUCT.hasKey);
     encoding.writeVarUint(encoder, parent === ROOT ? 1 : 0);
-    if (parent === ROOT) encoding.writeVarString(encoder, ROOT);
+    if (parent === ROOT) writeText(encoder, ROOT);
     else if ("container" in parent) writeNumbers(encoder, parent.container, 0);
     else writeNumbers(encoder, client, parent.clock);
-    if (key !== undefined) encoding.writeVarString(encoder, key);
+    if (key !== undefined) writeText(encoder, key);
   }
   if (typeof content === "string") return encoding.writeVarUint(encoder, TYPES[content]);
   encoding.writeVarUint(encoder, content.length);
-  for (const value of content) encoding.writeAny(encoder, value as encoding.AnyEncodable);
-}
-
-function writeNumbers(encoder: encoding.Encoder, ...numbers: number[]): void {
-  for (const number of numbers) encoding.writeVarUint(encoder, number);
+  for (const value of content) writeValue(encoder, value);
 }

@@ -136,6 +136,11 @@ export function hasWideIds({ release = Infinity }: EditTarget): boolean {
   return release <= 2;
 }
 
+/** Releases up to 0.6 leave the author out of an id. */
+export function authorOf({ release = Infinity, author = "" }: EditTarget): string {
+  return release <= 6 ? "" : author;
+}
+
 /** What the hash of an edit begins with. */
 export function editContext(scope: string, round: number): string {
   return `yarrow content 2\0${scope}\0${round}\0`;
@@ -183,7 +188,7 @@ function derive<T>(target: EditTarget, edit: Edit<T>, doc: Y.Doc, current: Y.Doc
   const scope = `${target.name}\0${target.incarnation}`;
   const isFirst = base.sv.size === 0;
   const editsText = [...drafted.draft.transaction.changed.keys()].some(isTextual);
-  const author = editsText || (target.release ?? Infinity) <= 6 ? "" : (target.author ?? "");
+  const author = editsText ? "" : authorOf(target);
   const state = withoutMarkers(base);
   const deleted = target.baseKind === "version" ? "" : distinguishingDeletions(drafted.draft);
   // Releases up to 0.6.0 leave the deletions out. Their edit is as long as this one, which usually rules it out.

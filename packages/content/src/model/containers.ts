@@ -132,15 +132,20 @@ export class Containers {
   }
 }
 
+/** What the hash of a derived id begins with. */
+export function idLabel(kind: keyof typeof MARKER_LENGTHS, scope: readonly unknown[], round: number): string {
+  return JSON.stringify([`yarrow ${kind} 1`, ...scope, round]);
+}
+
 /** `content` is the hash of what is written under the id, as an update of client 0. */
-export function derivedId(
+function derivedId(
   kind: keyof typeof MARKER_LENGTHS,
   scope: readonly unknown[],
   round: number,
   content: Uint8Array,
 ): number {
   const input = encodeWith((encoder) => {
-    encoding.writeVarString(encoder, JSON.stringify([`yarrow ${kind} 1`, ...scope, round]));
+    encoding.writeVarString(encoder, idLabel(kind, scope, round));
     encoding.writeUint8Array(encoder, content);
   });
   return containerId(digest(input));

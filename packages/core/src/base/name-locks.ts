@@ -5,26 +5,44 @@
 import { unlessAborted } from "./unless-aborted.ts";
 
 export class NameLocks {
-  /** For each name, resolves when its holder and everything queued behind it have released the lock. */
-  readonly #tails = new Map<string, Promise<unknown>>();
+  /** For each name that is held, the functions that grant its lock to those who wait. */
+  readonly #waiting = new Map<string, (() => void)[]>();
 
   /**
-   * Runs `work` with the lock. `work` may release it early, for example to wait for other peers. `signal` cancels only
-   * the wait for the lock.
+   * Runs `work` with the lock, never synchronously. `work` may release it early, for example to wait for other peers.
+   * `signal` cancels only the wait for the lock.
    */
   async hold<T>(name: string, signal: AbortSignal | undefined, work: (release: () => void) => Promise<T>): Promise<T> {
-    const before = Promise.resolve(this.#tails.get(name));
-    let release!: () => void;
-    const released = new Promise<void>((resolve) => (release = resolve));
-    const tail: Promise<unknown> = Promise.all([before, released]).then(() => {
-      if (this.#tails.get(name) === tail) this.#tails.delete(name);
-    });
-    this.#tails.set(name, tail);
+    signal?.throwIfAborted();
+    await this.#acquire(name, signal);
+    let isHeld = true;
+    const release = (): void => {
+      if (isHeld) this.#passOn(name);
+      isHeld = false;
+    };
     try {
-      await (signal === undefined ? before : unlessAborted(before, signal));
+      signal?.throwIfAborted();
       return await work(release);
     } finally {
       release();
     }
+  }
+
+  /** A free lock needs no promise and no listener. */
+  #acquire(name: string, signal: AbortSignal | undefined): Promise<void> | undefined {
+    const waiting = this.#waiting.get(name);
+    if (waiting === undefined) return void this.#waiting.set(name, []);
+    const granted = new Promise<void>((resolve) => waiting.push(resolve));
+    if (signal === undefined) return granted;
+    return unlessAborted(granted, signal).catch((reason: unknown) => {
+      void granted.then(() => this.#passOn(name));
+      throw reason;
+    });
+  }
+
+  #passOn(name: string): void {
+    const next = this.#waiting.get(name)!.shift();
+    if (next === undefined) this.#waiting.delete(name);
+    else next();
   }
 }

@@ -8,6 +8,7 @@
  *    for each range its distance from the previous range (or from 0) and its length.
  */
 import * as encoding from "lib0/encoding";
+import { encodeWith } from "@yarrow/protocol";
 import type { YarrowErrorCode } from "@yarrow/protocol";
 import { ByteReader } from "./byte-reader.ts";
 import { addRanges, type DeleteSet } from "./delete-set.ts";
@@ -47,22 +48,22 @@ export function decodeContribution(bytes: Uint8Array): Contribution {
 }
 
 export function encodeClocksAndDeletes(clocks: ReadonlyMap<number, number>, deletes: DeleteSet): Uint8Array {
-  const encoder = encoding.createEncoder();
-  encoding.writeVarUint(encoder, clocks.size);
-  let previous = 0;
-  for (const client of ascendingClients(clocks)) {
-    encoding.writeVarUint(encoder, client - previous);
-    encoding.writeVarUint(encoder, clocks.get(client)!);
-    previous = client;
-  }
-  encoding.writeVarUint(encoder, deletes.size);
-  previous = 0;
-  for (const client of ascendingClients(deletes)) {
-    encoding.writeVarUint(encoder, client - previous);
-    writeRanges(encoder, deletes.get(client)!);
-    previous = client;
-  }
-  return encoding.toUint8Array(encoder);
+  return encodeWith((encoder) => {
+    encoding.writeVarUint(encoder, clocks.size);
+    let previous = 0;
+    for (const client of ascendingClients(clocks)) {
+      encoding.writeVarUint(encoder, client - previous);
+      encoding.writeVarUint(encoder, clocks.get(client)!);
+      previous = client;
+    }
+    encoding.writeVarUint(encoder, deletes.size);
+    previous = 0;
+    for (const client of ascendingClients(deletes)) {
+      encoding.writeVarUint(encoder, client - previous);
+      writeRanges(encoder, deletes.get(client)!);
+      previous = client;
+    }
+  });
 }
 
 export function decodeClocksAndDeletes(

@@ -47,6 +47,7 @@ function complaintAbout(name: string): string | undefined {
   // A lone surrogate cannot be encoded in UTF-8, so two different names could collide on disk.
   if (/\p{Surrogate}/u.test(name)) return "is not well-formed Unicode";
   // A UTF-16 unit is at most three bytes and at least one.
+  if (3 * name.length <= NAME_BYTES_MAX) return undefined;
   const bytes = name.length > NAME_BYTES_MAX ? name.length : encodeUtf8(name).length;
   return bytes > NAME_BYTES_MAX ? `exceeds ${NAME_BYTES_MAX} bytes` : undefined;
 }

@@ -11,13 +11,14 @@ import {
   editRoot,
   markOf,
   recordEdit,
+  recordFieldPatch,
   recordFirstPatch,
   renderEarlier,
   renderEdited,
   renderRoot,
   restoreBlocks,
 } from "@yarrow/content/algorithms";
-import type { LateContent } from "@yarrow/content/algorithms";
+import type { EditTarget, EditedRoot, LateContent, RecordedEdit } from "@yarrow/content/algorithms";
 import { decodeIdSet, encodeIdSet, union } from "@yarrow/content/conflicts";
 import type { HiddenByWrite } from "@yarrow/content/conflicts";
 import { YarrowError, isAlive } from "@yarrow/protocol";
@@ -80,11 +81,15 @@ export function editSmall(store: SqliteStore, name: string, request: ContentEdit
   }
   const bytes = storedBytes(row);
   if (bytes > SMALL_DOCUMENT_BYTES_MAX) return undefined;
-  const parts = unlessDamaged(() => readForEdit(store, row)?.parts() ?? []);
+  const document = readForEdit(store, row);
+  const parts = unlessDamaged(() => document?.parts() ?? []);
   if (parts === undefined) return undefined;
+  const current = { parts, sequence: store.lastSequence(), ...stateOf(row) };
+  const direct = document?.state === "whole" && recordFieldPatch(targetOf(name, request, current, parts), request);
+  if (direct) return preparedOf(name, request, current, parts, direct);
   const loaded = { doc: load(parts), bytes };
   if (storedValues(loaded.doc) > SMALL_VALUES_MAX) return undefined;
-  return prepare(name, request, { parts, loaded, sequence: store.lastSequence(), ...stateOf(row) }, parts);
+  return prepare(name, request, { ...current, loaded }, parts);
 }
 
 /** Shared text counts as infinite, because comparing even a short one with a new string can take long. */
@@ -203,6 +208,19 @@ function prepare(
   parts: readonly Uint8Array[],
   late?: LateContent,
 ): Prepared {
+  const target = targetOf(name, request, current, parts, late);
+  const recorded =
+    recordFirstPatch(target, request) ?? recordEdit(target, (doc, draft) => editRoot(doc, request, draft));
+  return preparedOf(name, request, current, parts, recorded);
+}
+
+function targetOf(
+  name: string,
+  request: ContentEdit,
+  current: Current,
+  parts: readonly Uint8Array[],
+  late?: LateContent,
+): EditTarget {
   const { base, own, release, shared, author, isPlain = false } = request;
   const { incarnation } = current;
   const usesOwnIds = isPlain || isFrequent(request, incarnation);
@@ -210,7 +228,7 @@ function prepare(
   // A mark covers a whole client id, so imports and other writes continue different ones.
   const ownIds = (doc: Y.Doc): OwnClients =>
     new OwnClients(doc, writtenIncarnation(incarnation), own, (client) => (markOf(doc, client) ?? mark) === mark);
-  const target = {
+  return {
     name,
     incarnation: writtenIncarnation(incarnation),
     fence: decodeFence(current.fence ?? new Uint8Array()),
@@ -225,15 +243,25 @@ function prepare(
     mark,
     late,
   };
-  const recorded =
-    recordFirstPatch(target, request) ?? recordEdit(target, (doc, draft) => editRoot(doc, request, draft));
+}
+
+function preparedOf(
+  name: string,
+  { base, isPlain = false }: ContentEdit,
+  current: Current,
+  parts: readonly Uint8Array[],
+  recorded: RecordedEdit<EditedRoot>,
+): Prepared {
+  const { incarnation } = current;
   const { result, update, stateVector, removed, hidden, overwritten = [], client = 0 } = recorded;
   const { sequence: after = 0, changedMs: sinceMs } = current;
   const edited = update && typeof base === "object" ? withVersion(update, base, current) : update;
   const isCreated = !isAlive(incarnation) && !isPlain;
   return {
-    ...result,
-    update: edited ?? (isCreated ? emptyDocument(`${name}\0${target.incarnation}`) : undefined),
+    root: result.root,
+    others: result.others,
+    warnings: result.warnings,
+    update: edited ?? (isCreated ? emptyDocument(`${name}\0${writtenIncarnation(incarnation)}`) : undefined),
     changed: recorded.changed || isCreated,
     ownClient: edited !== update || recorded.carries === true ? recorded.client : undefined,
     bringsVersion: edited !== update,

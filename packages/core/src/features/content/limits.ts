@@ -17,7 +17,7 @@ export const SMALL_DOCUMENT_BYTES_MAX = 4 * 1024;
 /** The values in such a write, and in its document. Comparing arrays of a thousand numbers can take 100 ms. */
 export const SMALL_VALUES_MAX = 128;
 /** Small writes yield to live edits after this time. Lower: an import needs more commits. */
-export const SMALL_WRITES_SLICE_MS = 8;
+export const SMALL_WRITES_SLICE_MS = 6;
 
 /** Streams of one user that run on a peer at once. Further ones fail with YARROW_PEER_BUSY. */
 export const STREAMS_MAX = 256;

@@ -118,19 +118,19 @@ export class PeerContent {
       isCommitted = true;
     };
     this.#queuedCharacters += source.length;
-    const written = this.#parts.writer.change(name, options, (document) => {
-      this.#parts.assertOpen();
-      return this.#large.run(name, source.length, async (endTurn) => {
-        const result = await this.#attempt(document, name, source, options, () => {
-          dequeue();
-          endTurn();
-          options.onCommitted?.();
-        });
+    const onCommitted = (): void => {
+      dequeue();
+      options.onCommitted?.();
+    };
+    try {
+      return await this.#parts.writer.change(name, options, async (document) => {
+        const result = await this.#attempt(document, name, source, options, onCommitted);
         if (result === undefined && !isCommitted && options.base !== undefined) throw unknownBase(name, DELETED_SINCE);
         return result;
       });
-    });
-    return written.finally(dequeue);
+    } finally {
+      dequeue();
+    }
   }
 
   /** Returns undefined if the document was deleted or created in the meantime. */
@@ -141,16 +141,59 @@ export class PeerContent {
     options: SourceOptions,
     onCommitted: () => void,
   ): Promise<WriteResult | undefined> {
-    const { format, check = true, lossy, shared, isPlain, isImport, principal, expects, signal } = options;
-    const { editorSchema: schema, writer, store } = this.#parts;
-    signal?.throwIfAborted();
-    const base = options.base === undefined ? undefined : await this.#resolveBase(name, options.base);
+    this.#parts.assertOpen();
+    if (options.base === undefined && options.dryRun !== true) {
+      const request = this.#requestOf(document, source, options, undefined);
+      const answer = await this.#small.prepare(name, request);
+      if (answer !== undefined) return this.#submit(document, name, { request, answer }, options, onCommitted);
+      this.#parts.assertOpen();
+    }
+    return this.#large.run(name, source.length, async (endTurn) => {
+      options.signal?.throwIfAborted();
+      const base = options.base === undefined ? undefined : await this.#resolveBase(name, options.base);
+      const request = this.#requestOf(document, source, options, base);
+      if (options.dryRun === true) return this.#try(name, await this.#run("preview", name, request), options);
+      const answer = await this.#run("edit", name, request);
+      return this.#submit(document, name, { request, answer }, options, () => {
+        endTurn();
+        onCommitted();
+      });
+    });
+  }
+
+  #requestOf({ own }: LockedDocument, source: string, options: SourceOptions, base: ContentEdit["base"]): ContentEdit {
+    const { root, format, check = true, lossy, shared, isPlain, isImport, principal, expects } = options;
+    const { editorSchema: schema, ignoreConflicts: ignored } = this.#parts;
     const author = shared === true && base === undefined && isImport !== true ? principal : undefined;
-    const ids = { own: document.own, isPlain, isImport, author, release: this.#parts.oldestRelease() };
-    const rules = { schema, ignored: this.#parts.ignoreConflicts, check, lossy, shared };
-    const request = { root: options.root, format, source, base, principal, expects, ...rules, ...ids };
-    if (options.dryRun === true) return this.#try(name, await this.#run("preview", name, request), options);
-    const answer = (await this.#small.prepare(name, request)) ?? (await this.#run("edit", name, request));
+    const release = this.#parts.oldestRelease();
+    return {
+      root,
+      format,
+      source,
+      base,
+      principal,
+      expects,
+      schema,
+      ignored,
+      check,
+      lossy,
+      shared,
+      own,
+      isPlain,
+      isImport,
+      author,
+      release,
+    };
+  }
+
+  async #submit(
+    document: LockedDocument,
+    name: string,
+    { request, answer }: { readonly request: ContentEdit; readonly answer: PreparedEdit },
+    options: SourceOptions,
+    onCommitted: () => void,
+  ): Promise<WriteResult | undefined> {
+    const [{ writer, store }, { base }, { signal }] = [this.#parts, request, options];
     signal?.throwIfAborted();
     const { root, others, warnings, changed, ownClient, incarnation, stateVector, madeOn } = answer;
     const { update = EMPTY_UPDATE, ends, removal, repeatBase, conflicts = [] } = answer;
@@ -163,14 +206,25 @@ export class PeerContent {
           options.by,
         );
     };
-    if (conflicts.length > 0) await writer.askRules(name, { update, incarnation, stateVector }, options);
-    await Promise.all(conflicts.map((write) => writer.merge(write, { by: "peer", copies: 0 }, name)));
+    if (conflicts.length > 0) {
+      await writer.askRules(name, { update, incarnation, stateVector }, options);
+      await Promise.all(conflicts.map((write) => writer.merge(write, { by: "peer", copies: 0 }, name)));
+    }
     this.#parts.assertOpen();
     if (removal !== undefined) store.removalMark(name).write(removal.after);
     const own = changed && base === undefined ? ends : undefined;
     const wantsTransition = options.wantsTransition === true && changed && answer.bringsVersion !== true;
-    const edit = { update, incarnation, stateVector, sender, madeOn, wantsTransition };
-    const outcome = await document.submit({ ...edit, ends: own, onCommitted: committed }, options);
+    const edit = {
+      update,
+      incarnation,
+      stateVector,
+      sender,
+      madeOn,
+      wantsTransition,
+      ends: own,
+      onCommitted: committed,
+    };
+    const outcome = await document.submit(edit, options);
     if (outcome.state !== "saved") return undefined;
     const { token, transition } = outcome;
     const bases = transition && { baseBefore: formatBase(transition.before), baseAfter: formatBase(transition.after) };

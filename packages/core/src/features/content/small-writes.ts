@@ -30,7 +30,7 @@ export class SmallWrites {
     this.#parts = parts;
   }
 
-  /** Resolves to undefined if the write is left to the worker thread. */
+  /** For a write without a base. Resolves to undefined if it is left to the worker thread. */
   async prepare(name: string, request: ContentEdit): Promise<PreparedEdit | undefined> {
     if (!isSmall(request)) return undefined;
     const { store, committed, assertOpen } = this.#parts;
@@ -64,8 +64,8 @@ export class SmallWrites {
   }
 }
 
-function isSmall({ base, format, source }: ContentEdit): boolean {
-  if (base !== undefined || !JSON_FORMATS.includes(format) || source.length > SMALL_SOURCE_CHARACTERS_MAX) return false;
+function isSmall({ format, source }: ContentEdit): boolean {
+  if (!JSON_FORMATS.includes(format) || source.length > SMALL_SOURCE_CHARACTERS_MAX) return false;
   // Every nested value follows one of these characters.
   return (source.match(/[,[{]/g)?.length ?? 0) <= SMALL_VALUES_MAX;
 }

@@ -87,9 +87,19 @@ export async function writeEach(
       }
       const by = await asking.hold(lane, undefined, () => admit(parts, name, request, signal));
       const principal = by.user || request.principal;
-      const options = { ...PATCH, isImport, by, principal, copies, timeoutMs, signal, onCommitted };
+      const options = {
+        isImport,
+        by,
+        principal,
+        copies,
+        timeoutMs,
+        signal,
+        onCommitted,
+        expects: patch.expects,
+        ...PATCH,
+      };
       const { changed, token } = await parts.content
-        .writeSource(name, patch.source, { ...options, expects: patch.expects })
+        .writeSource(name, patch.source, options)
         .catch((error: unknown) => failPatch(parts, name, error));
       return { name, changed, token };
     } catch (error) {

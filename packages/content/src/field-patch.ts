@@ -1,0 +1,192 @@
+/**
+ * Encodes a shared merge patch that only overwrites strings, numbers and booleans, without a Y.Doc.
+ *
+ * The result must equal that of `recordEdit` byte for byte, or a request that is repeated at another peer would be a
+ * second write. So this follows `record-edit.ts`, and leaves to it whatever needs Yjs to order concurrent values.
+ */
+import { encodeWith } from "@yarrow/protocol";
+import { mergeUpdates } from "@yarrow/replica";
+import { containerMarker } from "@yarrow/replica/content";
+import * as encoding from "lib0/encoding";
+import * as Y from "yjs";
+import type { EditedRoot } from "./convert.ts";
+import { PLACEHOLDER, ROOT, STRUCT, digestOf, directPatchOf, writeNumbers, writeValue } from "./direct-patch.ts";
+import { ITEMS_MAX, JSON_DEPTH_MAX } from "./limits.ts";
+import { MARKER_LENGTHS } from "./model/containers.ts";
+import { idSetOf } from "./model/id-sets.ts";
+import { typeIn } from "./model/items.ts";
+import { isObject } from "./model/nodes.ts";
+import { authorOf, editContext } from "./record-edit.ts";
+import type { EditTarget, RecordedEdit } from "./record-edit.ts";
+import type { RootEdit } from "./types.ts";
+
+/** The visible value of a key. A map has fields of its own. */
+interface Field {
+  readonly item: Y.Item;
+  readonly fields: Fields | undefined;
+}
+
+type Fields = ReadonlyMap<string, Field>;
+
+interface Overwrite {
+  readonly id: Y.ID;
+  readonly length: 1;
+  readonly value: unknown;
+}
+
+/**
+ * The target must be a whole document. Returns undefined for any other write, which needs `recordEdit`. Errors:
+ * YARROW_CONTENT_INVALID.
+ */
+export function recordFieldPatch(target: EditTarget, edit: RootEdit): RecordedEdit<EditedRoot> | undefined {
+  const patch = directPatchOf(target, edit);
+  if (patch === undefined || !hasOnlyScalars(patch)) return undefined;
+  const state = mergeUpdates(target.current);
+  // Every value takes a byte, so a smaller document is within the limit.
+  if (state.length > ITEMS_MAX) return undefined;
+  const record = new DecodedRecord(state);
+  const { clocks, root } = record;
+  const [overwrites, writers] = [root && overwritesOf(root, patch), record.writers()];
+  const hasEpoch = [...clocks.keys()].some((id) => clocks.get(containerMarker(id)) === MARKER_LENGTHS.epoch);
+  if (overwrites === undefined || writers === undefined || !hasEpoch || clocks.has(PLACEHOLDER)) return undefined;
+
+  const result = { root: ROOT, others: [] };
+  const stateVector = encodeWith((encoder) => writeClocks(encoder, [...clocks]));
+  if (overwrites.length === 0) return { result, stateVector, changed: false };
+  const client = digestOf(editContext(authorOf(target), 0), (encoder) => {
+    writeClocks(encoder, writers);
+    writeItems(encoder, PLACEHOLDER, overwrites);
+  }).readUInt32BE();
+  // An id that is taken must be derived again.
+  if (clocks.has(client) || target.fence.has(client)) return undefined;
+  const update = encodeWith((encoder) => {
+    writeItems(encoder, client, overwrites);
+    writeDeletions(encoder, overwrites);
+  });
+  return { result, stateVector, client, update, changed: true };
+}
+
+/** The structs of a document, linked as far as their order is given. */
+class DecodedRecord {
+  /** By descending client. */
+  readonly clocks = new Map<number, number>();
+  /** Undefined unless it is a map. */
+  readonly root: Fields | undefined;
+  readonly #structs = new Map<number, Y.AbstractStruct[]>();
+  readonly #deleted: ReturnType<typeof Y.decodeUpdate>["ds"];
+  /** The items that name a type or a root as their parent, and those that name an item as their neighbour. */
+  readonly #children = new Map<Y.AbstractStruct | string | undefined, Y.Item[]>();
+  readonly #neighbours = new Map<Y.AbstractStruct | undefined, Y.Item[]>();
+  readonly #visible = new Set<Y.AbstractStruct>();
+
+  constructor(state: Uint8Array) {
+    const { structs, ds } = Y.decodeUpdate(state);
+    this.#deleted = ds;
+    for (const struct of structs) {
+      append(this.#structs, struct.id.client, struct);
+      this.clocks.set(struct.id.client, struct.id.clock + struct.length);
+    }
+    for (const item of structs) {
+      if (!(item instanceof Y.Item)) continue;
+      const parent = item.parent as Y.ID | string | null;
+      if (parent !== null) append(this.#children, typeof parent === "string" ? parent : this.#at(parent), item);
+      if (item.origin !== null) append(this.#neighbours, this.#at(item.origin), item);
+      if (item.rightOrigin !== null) append(this.#neighbours, this.#at(item.rightOrigin), item);
+    }
+    this.root = this.#fieldsOf(ROOT, 1);
+  }
+
+  /** The clocks without clients of one deleted position. Undefined if only Yjs can tell whether it deletes one. */
+  writers(): [client: number, clock: number][] | undefined {
+    const first = (client: number): Y.AbstractStruct => this.#structs.get(client)![0]!;
+    const writers = [...this.clocks].filter(([id, clock]) => clock > 1 || !Y.isDeleted(this.#deleted, first(id).id));
+    return writers.every(([id, clock]) => clock > 1 || this.#visible.has(first(id))) ? writers : undefined;
+  }
+
+  /** It leaves out the keys that have concurrent values. */
+  #fieldsOf(parent: Y.Item | string, depth: number): Fields | undefined {
+    const firsts = this.#children.get(parent);
+    if (firsts === undefined || depth > JSON_DEPTH_MAX) return undefined;
+    const fields = new Map<string, Field>();
+    for (const [key, rivals] of Map.groupBy(firsts, ({ parentSub }) => parentSub)) {
+      if (key === null) return undefined;
+      const item = rivals.length === 1 ? this.#lastAfter(rivals[0]!) : undefined;
+      if (item === undefined || Y.isDeleted(this.#deleted, item.lastId)) continue;
+      this.#visible.add(item);
+      fields.set(key, { item, fields: typeIn(item) instanceof Y.Map ? this.#fieldsOf(item, depth + 1) : undefined });
+    }
+    return fields;
+  }
+
+  /** Undefined unless each value was written on top of the one before. */
+  #lastAfter(first: Y.Item): Y.Item | undefined {
+    let last = first;
+    for (let later = this.#neighbours.get(last); later !== undefined; later = this.#neighbours.get(last)) {
+      const next = later[0]!;
+      if (later.length > 1 || next.rightOrigin !== null || !Y.compareIDs(next.origin, last.lastId)) return undefined;
+      last = next;
+    }
+    return last;
+  }
+
+  #at({ client, clock }: Y.ID): Y.AbstractStruct | undefined {
+    return this.#structs.get(client)?.findLast(({ id }) => id.clock <= clock);
+  }
+}
+
+/** In the order of the keys, as `edit-json.ts` writes them. Undefined if the patch does anything else. */
+function overwritesOf(fields: Fields, patch: Record<string, unknown>): Overwrite[] | undefined {
+  const overwrites: Overwrite[] = [];
+  for (const key of Object.keys(patch).sort()) {
+    const [field, value] = [fields.get(key), patch[key]];
+    if (field === undefined) return undefined;
+    if (isObject(value)) {
+      const inner = field.fields && overwritesOf(field.fields, value);
+      if (inner === undefined) return undefined;
+      overwrites.push(...inner);
+    } else {
+      const { content, lastId } = field.item;
+      const old: unknown = content instanceof Y.ContentAny ? content.arr.at(-1) : undefined;
+      if (!isScalar(old)) return undefined;
+      if (old !== value) overwrites.push({ id: lastId, length: 1, value });
+    }
+  }
+  return overwrites;
+}
+
+function hasOnlyScalars(value: unknown): boolean {
+  return isObject(value) ? Object.values(value).every(hasOnlyScalars) : isScalar(value);
+}
+
+function isScalar(value: unknown): boolean {
+  return typeof value === "string" || typeof value === "boolean" || Number.isFinite(value);
+}
+
+function append<Key, Value>(lists: Map<Key, Value[]>, key: Key, value: Value): void {
+  const list = lists.get(key);
+  if (list === undefined) lists.set(key, [value]);
+  else list.push(value);
+}
+
+function writeClocks(encoder: encoding.Encoder, clocks: readonly (readonly [number, number])[]): void {
+  encoding.writeVarUint(encoder, clocks.length);
+  for (const [client, clock] of clocks) writeNumbers(encoder, client, clock);
+}
+
+function writeItems(encoder: encoding.Encoder, client: number, overwrites: readonly Overwrite[]): void {
+  writeNumbers(encoder, 1, overwrites.length, client, 0);
+  for (const { id, value } of overwrites) {
+    encoding.writeUint8(encoder, STRUCT.any | STRUCT.hasOrigin | STRUCT.hasKey);
+    writeNumbers(encoder, id.client, id.clock, 1);
+    writeValue(encoder, value);
+  }
+}
+
+function writeDeletions(encoder: encoding.Encoder, overwrites: readonly Overwrite[]): void {
+  const { clients } = idSetOf(overwrites);
+  encoding.writeVarUint(encoder, clients.size);
+  for (const [client, ranges] of [...clients].sort(([left], [right]) => right - left)) {
+    writeNumbers(encoder, client, ranges.length);
+    for (const { clock, len } of ranges) writeNumbers(encoder, clock, len);
+  }
+}
