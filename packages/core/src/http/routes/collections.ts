@@ -52,6 +52,8 @@ type Context<Body = unknown> = RouteContext<
 
 /** A device can exceed the limit on records by the changes that it receives before it notices. */
 const PULL_BYTES_MAX = 2 * (RECORDS_MAX + DELETED_RECORDS_MAX) * DIGEST_LENGTH;
+/** How often a peer collects further changes before it tells a device without a filter of names outside its selection. */
+const OUTSIDE_PAUSES_MAX = 10;
 /** The outcomes of a write that fails with these HTTP statuses. Any other failure may pass. */
 const REFUSALS: Readonly<Record<number, WriteResult["outcome"]>> = {
   400: "invalid",
@@ -307,27 +309,27 @@ async function* follow(
   const { replaces, start } = firstOwnCursor(context, given);
   const [holds, deadline, selects] = [decodeNameFilter(body.held), performance.now() + waitMs, conditions.length > 0];
   collections.large.note(prefix, conditions);
-  const [selections, selection] = [
-    selectionFilterOf(context.records),
-    { prefix, matches: matcherOf(conditions), signal },
-  ];
+  const selections = selectionFilterOf(context.records);
+  const selection = { prefix, matches: matcherOf(conditions), signal };
+  const outside = new Set<string>();
+  // A device without a filter is told every name, and would otherwise ask again after each commit of an import.
+  let pausesLeft = body.held === undefined ? OUTSIDE_PAUSES_MAX : 0;
   for (let since = start; ; await selections.pause()) {
-    const { changed, cursor } = await nextChanges(context, since, Math.max(0, deadline - performance.now()));
+    const leftMs = outside.size > 0 ? 0 : Math.max(0, deadline - performance.now());
+    const { changed, cursor } = await nextChanges(context, since, leftMs);
     since = cursor;
     const sent = selects ? await selections.filter(selection, changed) : [...changed];
-    for (const name of sent) changed.delete(name);
-    const outside = [...changed].filter(holds);
-    const isIrrelevant = changed.size > 0 && sent.length + outside.length === 0;
-    if (isIrrelevant && performance.now() < deadline) continue;
-    // A device without a filter is told every name, and would otherwise ask again after each commit.
-    if (body.held === undefined && waitMs > 0 && sent.length === 0 && outside.length > 0) await selections.pause();
+    for (const name of changed) if (holds(name)) outside.add(name);
+    for (const name of sent) outside.delete(name);
+    const mayWait = outside.size === 0 || (outside.size < PULL_CHANGES && pausesLeft-- > 0);
+    if (changed.size > 0 && sent.length === 0 && mayWait && performance.now() < deadline) continue;
     for await (const records of readChanged(context, sent)) if (records.length > 0) yield { records };
     const conflicts = selects
       ? collections.counts.changesFor(body.conflicts, prefix, caller, { holds, sent })
       : countChanges(context);
     yield {
       records: [],
-      ...(outside.length > 0 && { outside }),
+      ...(outside.size > 0 && { outside: [...outside] }),
       cursor: context.cursors.encrypt(cursor),
       replaces,
       conflicts,

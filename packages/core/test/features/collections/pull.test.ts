@@ -65,3 +65,22 @@ it("[COL29] reads a changed record once for all waiting selections, and answers 
     [["a/0000", "a/0129"], 128],
   ]);
 });
+
+it("[COL29] does not call a record outside that has entered the selection while the peer was collecting", async () => {
+  const data = temporaryFolder();
+  const peer = await startPeer({ data });
+  const since = [(await pull(data, {})).cursor];
+  await peer.writeRecords(numbered("a/", 2));
+  const { pollNames } = ChangeFeed.prototype;
+  onTestFinished(() => void vi.restoreAllMocks());
+  vi.spyOn(ChangeFeed.prototype, "pollNames")
+    .mockImplementationOnce(pollNames)
+    .mockImplementationOnce(async function (...poll) {
+      await peer.writeRecords(recordsOf({ "a/0001": { n: 7 } }));
+      return pollNames.apply(this, poll);
+    });
+  expect(await pull(data, { since, where: { n: 7 } })).toMatchObject({
+    records: [{ name: "a/0001" }],
+    outside: ["a/0000"],
+  });
+});
