@@ -4,9 +4,10 @@ import { promisify } from "node:util";
 import { expect, it, vi } from "vitest";
 import { heapGrowthPercent, needsLargerYoungGeneration, youngGrowthFactorFor } from "../src/serve/v8-flags.ts";
 
-it("the flags for V8 are known to this Node", async () => {
+it.each([0, 256e6])("the flags for V8 are known to this Node, with a memory limit of %d", async (limit) => {
   const module = fileURLToPath(new URL("../src/serve/v8-flags.ts", import.meta.url));
-  const script = `const { setV8Flags } = await import(process.argv[1]); setV8Flags(); console.log("set");`;
+  const script = `process.constrainedMemory = () => ${limit};
+    const { setV8Flags } = await import(process.argv[1]); setV8Flags(); console.log("set");`;
   const { stdout, stderr } = await promisify(execFile)(process.execPath, ["--input-type=module", "-e", script, module]);
   expect(stderr).toBe("");
   expect(stdout).toBe("set\n");

@@ -61,6 +61,19 @@ const FREQUENT_COLLECTION_MS = 5_000;
 /** This many writes through an API between two full collections are an import, which promotes as much at any size. */
 const IMPORT_WRITES = 1_000;
 
+/**
+ * Under a memory limit up to `limitBytes`, which is that of `isMemorySmall` in the core, memory goes before speed. Each
+ * half of the young generation stops growing at `semiSpaceBytes`, and the old one is collected sooner.
+ */
+const SMALL_MEMORY = {
+  limitBytes: 320 * 1024 * 1024,
+  semiSpaceBytes: 4 * 1024 * 1024,
+  growthPercent: 25,
+  /** Each compiler thread keeps the memory of its largest compilation. This saves about 14 MiB in an import. */
+  flag: "--no-maglev-inlining",
+} as const;
+
+let isMemorySmall = false;
 let youngGrowthFactor = 2;
 /** Since the last full collection. */
 let apiWrites = 0;
@@ -68,6 +81,8 @@ let apiWrites = 0;
 /** Call this before any engine code runs. */
 export function setV8Flags(): void {
   for (const flag of FLAGS) setFlagsFromString(flag);
+  isMemorySmall = (process.constrainedMemory() || Infinity) <= SMALL_MEMORY.limitBytes;
+  if (isMemorySmall) setFlagsFromString(SMALL_MEMORY.flag);
   if (process.uptime() < NO_MEMORY_REDUCER.uptimeSecondsMax) setFlagsFromString(NO_MEMORY_REDUCER.flag);
   let oldBytes = oldGenerationBytes();
   let mayGrowYoung = false;
@@ -126,7 +141,8 @@ export function exposedGc(): NodeJS.GCFunction | undefined {
 
 /** V8 reads the flag at the end of each full collection, so the value that is set after one applies after the next. */
 function setHeapGrowth(liveBytes: number): void {
-  setFlagsFromString(`--heap-growing-percent=${heapGrowthPercent(liveBytes)}`);
+  const percent = isMemorySmall ? SMALL_MEMORY.growthPercent : heapGrowthPercent(liveBytes);
+  setFlagsFromString(`--heap-growing-percent=${percent}`);
 }
 
 function oldGenerationBytes(): number {
@@ -136,8 +152,11 @@ function oldGenerationBytes(): number {
 
 /** `--max-semi-space-size` has no effect on an existing heap, but V8 reads the growth factor each time it grows. */
 function limitYoungGeneration(mayGrow: boolean): void {
-  const bytes = getHeapSpaceStatistics().find((space) => space.space_name === "new_space")?.space_size ?? 0;
-  const factor = youngGrowthFactorFor(bytes, mayGrow);
+  const young = getHeapSpaceStatistics().find((space) => space.space_name === "new_space");
+  if (young === undefined) return;
+  const isFull =
+    isMemorySmall && young.space_used_size + young.space_available_size > 0.75 * SMALL_MEMORY.semiSpaceBytes;
+  const factor = isFull ? 1 : youngGrowthFactorFor(young.space_size, mayGrow);
   if (factor !== youngGrowthFactor) setFlagsFromString(`--semi-space-growth-factor=${(youngGrowthFactor = factor)}`);
 }
 

@@ -161,6 +161,17 @@ describe("WorkerPool", () => {
     expect(peer.status().state).toBe("ready");
   });
 
+  it.each([
+    [256e6, 3],
+    [512e6, 16],
+  ])("gives its thread under a memory limit of %d a young generation of %d MiB", async (limit, youngMib) => {
+    const constrained = vi.spyOn(process, "constrainedMemory").mockReturnValue(limit);
+    onTestFinished(() => constrained.mockRestore());
+    const started = nextThread();
+    await createPool().run({ kind: "merge", parts: parts(2) });
+    expect((await started).resourceLimits.maxYoungGenerationSizeMb).toBe(youngMib);
+  });
+
   it("starts its thread before there is a job where that is wanted, unless it is closed by then", async () => {
     const closed = new WorkerPool(doJob, { early: true, earlyMs: 0 });
     await closed.close();
