@@ -3,7 +3,9 @@ import { matcherOf } from "@yarrow/content/where";
 import type { Condition } from "@yarrow/content/where";
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import { listVisible } from "@yarrow/replica";
+import type { QueryOptions } from "../../api/query.ts";
 import { nextTurn } from "../../base/background.ts";
+import { QUERY_TIMEOUT_MAX_MS } from "../query/query-limits.ts";
 import { findPage } from "./find-records.ts";
 import { RECORDS_PAGE_MAX, TURN_RECORDS_MAX, TURN_RECORD_BYTES } from "./limits.ts";
 import type { ListParts } from "./list-records.ts";
@@ -30,21 +32,27 @@ export async function selectNames(parts: ListParts, selection: Selection, limit:
   const { prefix, conditions, user, signal } = selection;
   const names: string[] = [];
   let after: string | null = "";
-  try {
-    while (after !== null && names.length <= limit) {
-      const request = { prefix, conditions, after, limit: RECORDS_PAGE_MAX, options: { signal }, user };
+  let options: QueryOptions = { signal };
+  while (after !== null && names.length <= limit) {
+    try {
+      const request = { prefix, conditions, after, limit: RECORDS_PAGE_MAX, options, user };
       const page = JSON.parse(await findPage(parts, request)) as Page<unknown>;
       names.push(...page.records.map(({ name }) => name));
       after = page.next;
+    } catch (error) {
+      if (!(error instanceof YarrowError) || !UNAVAILABLE.has(error.code)) throw error;
+      if (error.code !== "YARROW_QUERY_TIMEOUT" || options.timeoutMs !== undefined) break;
+      // Reading the store would take far longer than a slow query, and would take that time from the main thread.
+      options = { signal, timeoutMs: QUERY_TIMEOUT_MAX_MS };
     }
-  } catch (error) {
-    if (!(error instanceof YarrowError) || !UNAVAILABLE.has(error.code)) throw error;
   }
   while (after !== null && names.length <= limit) {
     await nextTurn();
     await parts.synced();
-    const rows = listVisible(parts.store, { prefix, after, limit: TURN_RECORDS_MAX, include: "alive" });
-    const served = rows.map(({ name }) => name).filter((name) => parts.names.has(name));
+    signal.throwIfAborted();
+    // Deleted records count too, or SQLite would pass over any number of them in one turn.
+    const rows = listVisible(parts.store, { prefix, after, limit: TURN_RECORDS_MAX, include: "all" });
+    const served = rows.filter((row) => isAlive(row.incarnation) && parts.names.has(row.name)).map(({ name }) => name);
     names.push(...(await filterNames(parts, selection, served)));
     after = rows.at(-1)?.name ?? null;
   }
