@@ -6,6 +6,7 @@ import { Socket } from "node:net";
 import os from "node:os";
 import { ANSWERS_DESCRIPTOR, JOBS_DESCRIPTOR, pipeChannel, serveJobs } from "../base/child-channel.ts";
 import type { Send } from "../base/child-channel.ts";
+import { privateBytesOf } from "../base/memory-limit.ts";
 import { startThread } from "../base/start-thread.ts";
 import { QUERY_MEMORY_BYTES_MAX } from "../features/query/query-limits.ts";
 import { runQuery } from "../features/query/run-query.ts";
@@ -21,30 +22,49 @@ export interface QueryWatch {
   readonly bytesMax: number;
 }
 
-/** Added to the peer's nice value, so that serving clients takes priority over queries. */
-const NICENESS = 10;
+/**
+ * Added to the peer's nice value, so that serving clients takes priority over queries. On a core that is otherwise busy,
+ * 5 leaves a quarter of the time for the finds and searches that users wait for, and 10 a tenth for SQL. A process cannot
+ * raise its priority again, so it keeps that of SQL until it ends.
+ */
+const NICENESS = { start: 5, sql: 10 } as const;
 
 /** Building a result takes several times its size in memory. */
 const LARGE_ANSWER_BYTES = QUERY_MEMORY_BYTES_MAX / 16;
 
 const turn = new Int32Array(new SharedArrayBuffer(2 * Int32Array.BYTES_PER_ELEMENT));
 
-// Start the watchdog before lowering the priority. On Linux a thread keeps its initial priority, and the watchdog must
-// run even on a busy machine.
-const watch: QueryWatch = { turn, bytesMax: QUERY_MEMORY_BYTES_MAX };
-void startThread("query-watch", { data: watch }).ended.then(({ error }) => {
-  process.stderr.write(`the watchdog thread ended: ${error?.message}`, () => process.exit(1));
-});
-try {
-  os.setPriority(Math.min(19, os.getPriority() + NICENESS));
-} catch {
-  // Some systems forbid this, and it is only an optimization.
-}
+let isWatched = false;
+let niceness = 0;
+// A find ends by itself, so it needs no watchdog where the peer can measure this process. That saves a third of its memory.
+if (privateBytesOf(process.pid) === 0) startWatchdog();
+lowerPriority(NICENESS.start);
 
 const jobs = new Socket({ fd: JOBS_DESCRIPTOR, writable: false }).on("close", () => process.exit());
 serveJobs(answer, pipeChannel(jobs, new Socket({ fd: ANSWERS_DESCRIPTOR, readable: false })));
 
+/** Call it before lowering the priority. On Linux a thread keeps its initial one, and this must run on a busy machine. */
+function startWatchdog(): void {
+  if (isWatched) return;
+  isWatched = true;
+  const watch: QueryWatch = { turn, bytesMax: QUERY_MEMORY_BYTES_MAX };
+  void startThread("query-watch", { data: watch }).ended.then(({ error }) => {
+    process.stderr.write(`the watchdog thread ended: ${error?.message}`, () => process.exit(1));
+  });
+}
+
+function lowerPriority(wanted: number): void {
+  try {
+    if (wanted > niceness) os.setPriority(Math.min(19, os.getPriority() + wanted - niceness));
+  } catch {
+    // Some systems forbid this, and it is only an optimization.
+  }
+  niceness = wanted;
+}
+
 function answer(job: QueryJob, send: Send<QueryAnswer>): void {
+  if (!("find" in job)) startWatchdog();
+  if ("sql" in job) lowerPriority(NICENESS.sql);
   Atomics.store(turn, 1, job.timeoutMs);
   Atomics.add(turn, 0, 1);
   Atomics.notify(turn, 0);

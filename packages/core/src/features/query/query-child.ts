@@ -17,6 +17,7 @@ export interface QueryReply {
 
 /** How often a running query is compared with the memory that is left in the container. */
 const MEMORY_CHECK_MS = 20;
+const OVER_LIMIT = `the query took more than ${QUERY_MEMORY_BYTES_MAX} bytes of memory`;
 
 export class QueryChild {
   readonly #onEnd: () => void;
@@ -68,13 +69,15 @@ export class QueryChild {
     this.#reject?.(reason);
   }
 
-  /** The process keeps its own limit, but knows neither the peer's memory nor that of the other queries. */
+  /** The process may have no watchdog, and knows neither the peer's memory nor that of the other queries. */
   #watchMemory(child: Child<QueryJob, QueryAnswer>): void {
     const running = this.#reject;
     let isTooMuch: ReturnType<typeof memoryTest> | undefined;
     const check = async (): Promise<void> => {
       const used = await child.memory();
-      if (this.#reject === running && (isTooMuch ??= memoryTest(Infinity))(used))
+      if (this.#reject !== running) return;
+      if (used.buffers > QUERY_MEMORY_BYTES_MAX) this.kill(tooLarge(OVER_LIMIT));
+      else if ((isTooMuch ??= memoryTest(Infinity))(used))
         this.kill(tooLarge("the query took more memory than the peer has left"));
     };
     this.#memoryTimer = setInterval(() => void check(), MEMORY_CHECK_MS).unref();
@@ -86,7 +89,7 @@ export class QueryChild {
       void child.ended.then(({ code, error }) =>
         this.kill(
           messageOf(error).includes(OUT_OF_MEMORY_LINE)
-            ? tooLarge(`the query took more than ${QUERY_MEMORY_BYTES_MAX} bytes of memory`)
+            ? tooLarge(OVER_LIMIT)
             : new YarrowError("YARROW_QUERY_FAILED", `the query process exited: ${code} ${messageOf(error)}`),
         ),
       );
