@@ -60,7 +60,7 @@ export async function selectNames(parts: ListParts, selection: Selection, limit:
 }
 
 /** Resolves to those of the names whose records match. It reads the store, so it never waits for the projection. */
-export async function filterNames(
+async function filterNames(
   { store, show, synced }: ListParts,
   { conditions, signal }: Pick<Selection, "conditions" | "signal">,
   names: Iterable<string>,
