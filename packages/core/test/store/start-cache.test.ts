@@ -54,10 +54,10 @@ function open(folder: string, hasCache = true) {
 }
 
 /** Starts, works and stops. Returns all that the cache can affect. */
-function run(folder: string, hasCache = true, work = (_: ReturnType<typeof open>) => {}) {
+function run(folder: string, hasCache = true, work?: (opened: ReturnType<typeof open>) => void) {
   const opened = open(folder, hasCache);
   try {
-    work(opened);
+    work?.(opened);
     return opened.derived();
   } finally {
     opened.store.close();

@@ -30,6 +30,8 @@ export class Sweeper {
   #dueAt: number;
   /** Deleted incarnations are not swept at the faster pace of bulk expiry. */
   #deadDueAt = 0;
+  /** When the last sweep of a backlog began, until a later step shows how long it took. */
+  #beganAt: number | undefined;
   /** The scan's position. */
   #after: ArrivalSequence = 0;
   /** The sequences that belong to tombstones or to rows that are gone. It always includes 0. */
@@ -45,15 +47,21 @@ export class Sweeper {
   }
 
   nextDeadline(): number {
-    return this.#dueAt;
+    return this.#beganAt === undefined ? this.#dueAt : this.#beganAt + 1;
   }
 
   /** Call when nothing is staged. */
   wake(now: number): void {
+    if (this.#beganAt !== undefined) {
+      // On a slow machine, sweeps would otherwise follow each other without leaving time for clients.
+      this.#dueAt = Math.max(this.#dueAt, now + Math.min(now - this.#beganAt, CATCH_UP_MS));
+      this.#beganAt = undefined;
+    }
     if (now < this.#dueAt) return;
     const { historyMs, sweepIntervalMs } = this.#parts.config;
     const pauseMs = this.#sweep(now, this.#parts.olderThan?.(historyMs) ?? now - historyMs);
     this.#dueAt = now + Math.min(pauseMs, sweepIntervalMs);
+    if (pauseMs < Math.min(CATCH_UP_MS, sweepIntervalMs)) this.#beganAt = now;
   }
 
   /** Returns the time after which to continue, or Infinity if there is no backlog. */

@@ -67,6 +67,15 @@ it("[INC110] a batch that meets a full disk loses nothing, and expires later", (
   expect(new Inspector(store, CLUSTER).complaints()).toEqual([]);
 });
 
+it("[INC110] a sweep that takes long is followed by a pause of the same length", () => {
+  const { cluster, peer, logged } = filled(150);
+  const rowsAfter = (ms: number): number => {
+    peer.replica.step([], cluster.now + MINUTE_MS + ms);
+    return logged().length;
+  };
+  expect([0, 300, 599, 600].map(rowsAfter)).toEqual([50, 50, 50, 0]);
+});
+
 it("[INC20] the check of all documents speeds up to end within its interval", () => {
   const { cluster, store } = filled(320, { scrubIntervalMs: 4_000 });
   const last = store.listDocumentsByKey("", 320).at(-1)!;
