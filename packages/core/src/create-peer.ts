@@ -128,6 +128,7 @@ async function openPeer(checked: CheckedOptions, hosting?: Hosting): Promise<Pee
   }
   let running: RunningPeer;
   try {
+    await store.branchCache?.readAhead({ expectsLink: checked.peers.length > 0 || mayRepairItself(store.folder) });
     // Bind first, because the engine advertises the address. Requests get 503 until the peer is ready.
     if (hosting !== undefined) hosting.prepareFolder(checked.folder);
     else if (listener.bound === undefined) await listener.listen(checked.log);

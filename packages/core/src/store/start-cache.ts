@@ -13,7 +13,7 @@ import fs from "node:fs";
 import path from "node:path";
 import type { NodePath } from "@yarrow/protocol";
 import type { BranchCache, BucketRow, SavedBranches } from "@yarrow/replica";
-import { clearTimeout, setTimeout } from "../base/background.ts";
+import { clearTimeout, nextTurn, setTimeout } from "../base/background.ts";
 import { replaceFile } from "../base/private-file.ts";
 import { leafChecksum } from "./bucket-table.ts";
 import type { BucketTable } from "./bucket-table.ts";
@@ -25,10 +25,14 @@ import type { LargeDocuments, ZoneMap } from "./large-documents.ts";
 const FILE = "start-cache";
 /** Part of the checksum, so that a file in another format is ignored. */
 const FORMAT = 1;
+/** The length of a branch's path in this format. */
+const BRANCH_DIGITS = 3;
 /** Lower: more writes of about 250 KB. Higher: a start after a crash reads more leaves. */
 const SAVE_INTERVAL_MS = 30_000;
 /** A running peer saves the branches only after it has written this many leaves. */
 const LEAF_WRITES_MIN = 64;
+/** Branches whose stamps are read in one turn of the event loop: about 10 ms with two million documents. */
+const STAMPS_PER_TURN = 256;
 
 export interface StartCacheParts {
   readonly connection: Connection;
@@ -56,6 +60,8 @@ export class StartCache implements BranchCache {
   readonly #parts: StartCacheParts;
   readonly #file: string;
   #saved: SavedBranches | undefined;
+  /** The stamps that were read ahead. Each is used once, when the tree is built. */
+  readonly #stamps = new Map<NodePath, number>();
   #current: () => readonly number[] | undefined = () => undefined;
   /** The number of leaf writes that the file includes. */
   #savedWrites = Number.NEGATIVE_INFINITY;
@@ -74,6 +80,18 @@ export class StartCache implements BranchCache {
     this.#savedWrites = 0;
   }
 
+  /** If the tree will soon need the stamps, reads them in short turns. Call it before the replica is created. */
+  async readAhead({ expectsLink }: { readonly expectsLink: boolean }): Promise<void> {
+    if (this.#saved === undefined || (this.#saved.isSealed && !expectsLink)) return;
+    // The tree then compares them at once, before a write can outdate them.
+    this.#saved = { ...this.#saved, isSealed: false };
+    for (let at = 0; at < 16 ** BRANCH_DIGITS; at++) {
+      if (at % STAMPS_PER_TURN === 0) await nextTurn();
+      const branch = at.toString(16).padStart(BRANCH_DIGITS, "0");
+      this.#stamps.set(branch, this.#parts.buckets.sumChecksums(branch));
+    }
+  }
+
   attach(current: () => readonly number[] | undefined): SavedBranches | undefined {
     const saved = this.#parts.buckets.writes === 0 ? this.#saved : undefined;
     this.#saved = undefined;
@@ -83,7 +101,9 @@ export class StartCache implements BranchCache {
   }
 
   readStamp(branch: NodePath): number {
-    return this.#parts.buckets.sumChecksums(branch);
+    const stamp = this.#stamps.get(branch) ?? this.#parts.buckets.sumChecksums(branch);
+    this.#stamps.delete(branch);
+    return stamp;
   }
 
   listLeaves(branch: NodePath): BucketRow[] {

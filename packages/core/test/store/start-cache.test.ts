@@ -175,14 +175,15 @@ test("[STO111] a damaged leaf is rebuilt when its branch is first used", () => {
   expect(cached).toEqual(run(folder, false));
 });
 
-test("[STO112] a peer whose disk has lost a write under the seal fetches it before it counts as equal", async () => {
+test.each(["dials", "is dialled"])("[STO112] a peer that %s fetches a lost write before it is equal", async (how) => {
   const [data, other] = [sealedFolder(), sealedFolder()];
   for (const folder of [data, other]) run(folder, true, ({ put }) => put(["r1"], { incarnation: 4 }));
   const revert = (table: string) => `DELETE FROM ${table}; INSERT INTO ${table} SELECT * FROM old.${table};`;
   changeUnnoticed(data, `ATTACH '${template}/yarrow.db' AS old; ${revert("document")} ${revert("bucket")}`);
   run(other, true, ({ store }) => void store.renewIdentity());
-  const office = await startPeer({ cluster: "test", data: other });
-  const shop = await startPeer({ cluster: "test", data, peers: [office.url!] });
+  const first = await startPeer({ cluster: "test", data: how === "dials" ? other : data });
+  const second = await startPeer({ cluster: "test", data: how === "dials" ? data : other, peers: [first.url!] });
+  const shop = how === "dials" ? second : first;
   await until(() => shop.status().links.some(({ equal }) => equal));
   await shop.close();
   const { store } = open(data, false);
