@@ -38,7 +38,7 @@ function startQueue() {
     timeoutMs: 60_000,
   };
   const run = (sql, user, isDelayed?) => queue.run({ ...job, sql }, new AbortController().signal, user, isDelayed);
-  return { queue, run };
+  return { queue, run, job };
 }
 
 it("[TEN6] a user who floods the queue delays and displaces only their own queries", async () => {
@@ -74,6 +74,12 @@ it("[QRY9] a query behind an endless one of its lane gets a second process", LON
   const options = { timeoutMs: QUERY_TIMEOUT_MAX_MS };
   const endless = peer.query(ENDLESS, [], options).catch(({ code }) => code);
   expect(await Promise.race([endless, peer.query("SELECT 1", [], options)])).toMatchObject({ rows: [[1]] });
+});
+
+it("[QRY9] a process ends its first statement by itself if the peer does not", async () => {
+  const { queue, job } = startQueue();
+  const endless = queue.run({ ...job, sql: ENDLESS, timeoutMs: 1 }, new AbortController().signal);
+  await expect(endless).rejects.toThrow("the query process exited: SIGKILL");
 });
 
 it("a report from before a rebuild does not make the projection ready", async () => {
