@@ -82,7 +82,7 @@ function writeDecoded(value: unknown, found: Found, depth: number): string {
   found.depth = Math.max(found.depth, depth);
   if (Array.isArray(value)) return `[${value.map((element) => writeDecoded(element, found, depth + 1)).join(",")}]`;
   if (value instanceof Map) {
-    const keys: string[] = [...value.keys()];
+    const keys = [...(value as Map<string, unknown>).keys()];
     const fields = keys.sort().map((key) => `${JSON.stringify(key)}:${writeDecoded(value.get(key), found, depth + 1)}`);
     return `{${fields.join(",")}}`;
   }

@@ -104,7 +104,8 @@ export class TextIndexes {
    */
   fill(index: TextIndex, announce?: (id: DocumentId) => void): void {
     const database = this.#database;
-    const addAfter = (through: DocumentId): void => {
+    const addNext = (): void => {
+      let through = this.#unfilled.get(index)!;
       for (let count = 0, length = 0; count < FILL_DOCUMENTS_MAX && length < PASS_BYTES_MAX; count++) {
         const document = this.#next.get(through);
         if (document === undefined) return this.#markFilled(index);
@@ -120,7 +121,7 @@ export class TextIndexes {
       }
       database.prepare("UPDATE unfilled_indexes SET filled_through = ? WHERE name = ?").run(through, index);
     };
-    database.transaction(addAfter).immediate(this.#unfilled.get(index)!);
+    database.transaction(addNext).immediate();
     this.#unfilled = readUnfilled(database);
   }
 
