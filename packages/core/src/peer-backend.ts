@@ -20,6 +20,7 @@ import { listKeptByOperator } from "./store/old-files.ts";
 import type { PeerContext } from "./peer-context.ts";
 import { importState } from "./documents/import-state.ts";
 import { importedFileName } from "./features/lineage/export-files.ts";
+import { importMove } from "./features/moves/import-move.ts";
 
 /** The first protocol version with erasure. Older peers treat an erasure as a deletion. */
 const ERASING_PROTOCOL = 4;
@@ -76,11 +77,15 @@ export async function showDocument(
 
 /** See `Peer.importState`. */
 export function importDocument(
-  { parts: { store }, services: { features, bridge } }: PeerContext,
+  running: PeerContext,
   ...request: Parameters<Sources["importState"]>
 ): ReturnType<Peer["importState"]> {
+  const [{ store }, { features, bridge }, [, state]] = [running.parts, running.services, request];
+  const { writer, loader } = features;
+  if (state.move !== undefined)
+    return importMove({ writer, store, loader, synced: () => running.synced() }, ...request);
   const fileName = (name: string, companion: string) => importedFileName(store, name, companion);
-  return importState({ writer: features.writer, store, assertMayDelete: bridge.assertMayDelete, fileName }, ...request);
+  return importState({ writer, store, assertMayDelete: bridge.assertMayDelete, fileName }, ...request);
 }
 
 export function recordParts(running: PeerContext): Sources["records"] {

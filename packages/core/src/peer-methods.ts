@@ -13,7 +13,6 @@ import { importUpdate } from "./documents/import-update.ts";
 import { checkPrincipal } from "./documents/writer.ts";
 import { LinkAdmin } from "./engine/link-admin.ts";
 import { renamedTo } from "./features/lineage/renamed-to.ts";
-import { importMove } from "./features/moves/import-move.ts";
 import { listRecords } from "./features/records/list-records.ts";
 import { recordOf } from "./features/records/stored-records.ts";
 import { writeRecords } from "./features/records/write-records.ts";
@@ -101,15 +100,7 @@ function documentMethods(running: PeerContext) {
     seed: (name, value, options) => features.seeds.seed(name, value, asOperator(options)),
     importUpdate: (name, update, options) =>
       importUpdate({ writer, pool }, name, update, asOperator(options)) as Promise<never>,
-    importState: (name, state, options) =>
-      state.move === undefined
-        ? importDocument(running, name, state, asOperator(options))
-        : importMove(
-            { writer, store, synced: () => running.synced(), loader: features.loader },
-            name,
-            state,
-            asOperator(options),
-          ),
+    importState: (name, state, options) => importDocument(running, name, state, asOperator(options)),
     delete: (name: string, options?: WriteOptions) =>
       features.delete(name, operator(checkPrincipal(options?.principal)), options?.expects),
     erase: async (name, options = {}) => {
