@@ -21,9 +21,9 @@ describe.each(Object.keys(BACK_ENDS))("%s", (backEnd) => {
   });
 });
 
-it("[WEB122] the checks find each kind of change that a store drops, and a database that a logout leaves", async () => {
-  const device = await new Device().start(BACK_ENDS.IndexedDB());
-  const [ann, ben] = [device.openPage("ann"), device.openPage("ben")];
+/** Returns a page that has stored one unsent change of each kind. */
+async function workOffline(device) {
+  const ann = device.openPage("ann");
   ann.select(undefined);
   await device.until("the orders do not load", () => ann.orders.state.loaded);
   for (const wire of device.wires) wire.cut();
@@ -32,6 +32,13 @@ it("[WEB122] the checks find each kind of change that a store drops, and a datab
   ann.delete("orders/x");
   ann.addFile("notes/a", 1);
   await device.until("the changes are not stored", () => device.ledger.changes.every(({ isPromised }) => isPromised));
+  return ann;
+}
+
+it("[WEB122] the checks find each kind of change that a store drops, and a database that a logout leaves", async () => {
+  const device = await new Device().start(BACK_ENDS.IndexedDB());
+  const ben = device.openPage("ben");
+  const ann = await workOffline(device);
   ann.box.saved = async () => {};
   device.askSaved(ann);
   await device.tick();
@@ -42,4 +49,15 @@ it("[WEB122] the checks find each kind of change that a store drops, and a datab
   const found = (await device.verify()).map((violation) => violation.split(":")[0]);
   found.sort((left, right) => left.localeCompare(right));
   expect(found).toEqual(["left after a logout", ...Array(4).fill("lost"), ...Array(4).fill("not saved")]);
+});
+
+it("[WEB122] a page with only an outbox sends or reports an earlier visit's work after a clearing", async () => {
+  const device = await new Device().start(BACK_ENDS.IndexedDB());
+  const earlier = await workOffline(device);
+  earlier.kill();
+  const page = device.openPage("ann");
+  await device.until("the outbox lacks a change", () => device.ledger.changes.every((change) => page.guards(change)));
+  await device.clear();
+  expect(await device.verify()).toEqual([]);
+  expect(device.ledger.owed()).toHaveLength(4);
 });

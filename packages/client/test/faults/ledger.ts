@@ -2,8 +2,8 @@
  * The oracle: which changes must reach a peer. Each change is a unique word in a document, a record or a file.
  *
  * A change is owed while it is promised or held. It is *promised* from the moment at which a page reports it as stored
- * until the store is cleared. It is *held* while a page is alive that has made it, or that showed it when the store was
- * cleared. Only a discard, an erasure and a logout excuse it.
+ * until the store is cleared. It is *held* while a page is alive that has made it, or that showed it or had it in its
+ * outbox when the store was cleared. Only a discard, an erasure and a logout excuse it.
  */
 import { text } from "node:stream/consumers";
 
@@ -15,7 +15,7 @@ export class Ledger {
 
   add(page, kind, name) {
     const word = `${page.user}-${this.changes.length}-word`;
-    const change = { word, kind, name, user: page.user, holders: new Set([page]), isPromised: false };
+    const change = { word, kind, name, user: page.user, maker: page, holders: new Set([page]), isPromised: false };
     change.isExcused = [...this.#excuses].some((covers) => covers(change));
     this.changes.push(change);
     return change;
@@ -36,8 +36,9 @@ export class Ledger {
   async clearing(pages, clear): Promise<void> {
     this.epoch++;
     for (const change of this.changes) {
+      for (const page of pages)
+        if (page.shows(change) || (change.isPromised && page.guards(change))) change.holders.add(page);
       change.isPromised = false;
-      for (const page of pages) if (page.shows(change)) change.holders.add(page);
     }
     await clear();
     this.epoch++;

@@ -94,10 +94,22 @@ export class Page {
     return kind === "record" && !!this.orders?.state.records.some(({ value }) => value[word]);
   }
 
+  /** Whether its outbox has taken on the change, which may be that of another page or an earlier visit. */
+  guards({ user, kind, name, word, id }): boolean {
+    if (user !== this.user || this.status !== "running") return false;
+    const item = this.box.state.items.find((one) => one.kind === kind && one.name === name && one.id === id);
+    if (!item) return false;
+    // No public call shows a document that only the outbox has opened.
+    if (kind === "document") return !!this.client.find(name)?.doc.getText("body").toJSON().includes(word);
+    return kind !== "record" || !!item.value?.[word];
+  }
+
   /** Whether the page says that the change is in the store. Typing has no promise, so only the state tells. */
   callsStored(change): boolean {
     if (this.status !== "running" || !this.storage.isQuiet || !change.holders.has(this)) return false;
-    if (change.kind === "file") return this.uploads.state.pending.some(({ id, stored }) => id === change.id && stored);
+    // Another page has no bytes to store again.
+    if (change.kind === "file")
+      return change.maker === this && this.uploads.state.pending.some(({ id, stored }) => id === change.id && stored);
     const source = change.kind === "document" ? this.#notes.get(change.name) : this.orders;
     return !change.isWaiting && this.shows(change) && source.state.storage === "ready";
   }
