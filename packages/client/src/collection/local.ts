@@ -399,7 +399,8 @@ export class LocalRecords {
 
   /** Takes a row of the device, if the table needs it. Its edits, or its content that a peer lacks, may be why. */
   #take(row: Row, isBorrowed: boolean): void {
-    const [{ table }, { name }] = [this, row];
+    const { table } = this;
+    const { name } = row;
     const isNeeded =
       table.holds(name) ||
       (this.prefix !== undefined && (!row.state || row.isAhead || row.parts || table.selects(row)));

@@ -56,7 +56,7 @@ export function throwIfTimeout(error: unknown): void {
 /** Decoding every state would double the time that a page needs to open. */
 export function checksumOf(state: ArrayLike<number> = []): number {
   let sum = 1;
-  for (let at = 0; at < state.length; at++) sum = (sum * 31 + state[at]!) | 0;
+  for (let at = 0; at < state.length; at++) sum = (Math.imul(sum, 31) + state[at]!) | 0;
   return sum;
 }
 

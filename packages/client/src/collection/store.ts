@@ -46,6 +46,8 @@ export interface StoreOwner {
 
 const [ROWS, EDITS, COMPLETE] = ["rows", "edits", "complete"] as const;
 const SCHEMA = { [ROWS]: {}, [EDITS]: {}, [COMPLETE]: {} };
+/** Looking up one name costs about as much as reading this many rows of a range. Few names are always looked up. */
+const [ROWS_PER_LOOKUP, LOOKUPS_MIN] = [16, 64];
 
 type Database = Connection<keyof typeof SCHEMA>;
 
@@ -268,7 +270,7 @@ export class RecordStore {
     const outdated = (this.#outdated = [...damagedRows]);
     for (const [name, { rows: stored, whole }] of copies) {
       if (!rows.has(name)) continue;
-      writer.known.set(name, mergeCopies(stored)[0]);
+      writer.known.set(name, stored.length > 1 ? mergeCopies(stored)[0] : stored[0]);
       if (stored.length > 1 || !stored[0]?.checksum || !(selection ?? whole)) outdated.push(name);
     }
   }
@@ -292,7 +294,8 @@ export class RecordStore {
     // Tidying reads the rows of other prefixes too, and may be what has failed.
     const complete = this.#failures.has(ROWS) ? "complete" : "complete and tidy";
     const mark = marks && !this.#isClosed ? complete : isUseDue ? "used" : undefined;
-    const isDense = writer.prefix !== undefined && (marks ? names.length > this.#table.rows.size / 2 : !this.#isMarked);
+    const isMany = names.length > LOOKUPS_MIN + this.#table.rows.size / ROWS_PER_LOOKUP;
+    const isDense = writer.prefix !== undefined && (!this.#isMarked || isMany);
     const isWritten = await this.#attempt(ROWS, async () => {
       const given = await this.#database.transact([ROWS, COMPLETE], "relaxed", async (stores, transaction) => {
         const rows = await writeRows(stores, writer, names, isDense, mark);

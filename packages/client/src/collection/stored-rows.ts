@@ -105,7 +105,7 @@ export async function readCopies(
     read(EARLIER_ROWS),
   ]);
   // The cluster that the device has reached last comes first.
-  for (const { rows } of copies.values()) rows.sort((one, other) => other.since - one.since);
+  for (const { rows } of copies.values()) if (rows.length > 1) rows.sort((one, other) => other.since - one.since);
   return copies;
 }
 
@@ -215,6 +215,7 @@ function mergeName(
   { rows, aside }: Copies,
 ): { row: Row | undefined; aside: Row[] } {
   const ownAside = table.aside.byName.get(name);
+  if (!rows.length && !aside.length && !ownAside) return { row: own, aside };
   const isLeft = (copy: Row): unknown =>
     own ? !isSameCluster(own, copy) : ownAside?.some((other) => isSameCluster(other, copy));
   const [row, ...others] = mergeCopies([own, ...rows.filter((one) => !isLeft(one) && !isSame(one, known.get(name)))]);

@@ -74,7 +74,8 @@ function fromJson(json: unknown, take: (length: number) => Uint8Array): unknown 
   if (typeof json !== "object" || json === null) return json;
   if (!Array.isArray(json)) {
     const fields = json as Record<string, unknown>;
-    for (const key of Object.keys(fields)) fields[key] = fromJson(fields[key], take);
+    for (const key of Object.keys(fields))
+      if (typeof fields[key] === "object") fields[key] = fromJson(fields[key], take);
     return fields;
   }
   const [tag, first] = json as Tagged;
