@@ -95,7 +95,8 @@ function withoutComments(source: string): string {
 
 function resolve(importer: string, specifier: string): string {
   if (specifier.startsWith(".")) return posix.join(posix.dirname(importer), specifier);
-  return `packages/${specifier.replace("@yarrow/", "")}/src/index.ts`;
+  const [, name, entry = "index"] = specifier.split("/");
+  return `packages/${name}/src/${entry}.ts`;
 }
 
 function nameOf(name: ModuleExportName): string {
