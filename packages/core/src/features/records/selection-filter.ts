@@ -7,9 +7,9 @@ import { isAlive } from "@yarrow/protocol";
 import type { Store } from "@yarrow/replica";
 import { nextTurn, sleep } from "../../base/background.ts";
 import { storedBytes } from "../../documents/reader.ts";
-import { TURN_RECORDS_MAX, TURN_RECORD_BYTES } from "../records/limits.ts";
-import type { ListParts } from "../records/list-records.ts";
-import { readInWorker, readSmallValue } from "../records/stored-records.ts";
+import { TURN_RECORDS_MAX, TURN_RECORD_BYTES } from "./limits.ts";
+import type { ListParts } from "./list-records.ts";
+import { readInWorker, readSmallValue } from "./stored-records.ts";
 
 type FilterParts = Pick<ListParts, "store" | "show" | "synced">;
 
