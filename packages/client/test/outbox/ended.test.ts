@@ -7,7 +7,6 @@ import { cut, heal, split } from "../../../core/test/features/conflicts/outage.t
 import { append } from "../../../core/test/features/versions/helpers.ts";
 import { useIndexedDb } from "../../../core/test/indexed-db.ts";
 import { startPeer, until } from "../../../core/test/peers.ts";
-import { ERASURE_STEP } from "../../../protocol/src/index.ts";
 import { askPeers } from "../../src/ended/ask.ts";
 import { addFile, fileUrl, uploads } from "../../src/files.ts";
 import { filesOf } from "../../src/files/client-files.ts";
@@ -121,11 +120,8 @@ it.for(["delete", "erase"])("[WEB111] a peer that has seen the %s but not the im
   await ahead[end]("note");
   await heal(peers);
   await cut(peers);
-  await ahead.importState(
-    "note",
-    { incarnation: end === "erase" ? ERASURE_STEP + 1 : 3, fence: [], update },
-    { force: true },
-  );
+  const incarnation = (await ahead.show("note")).incarnation + 1;
+  await ahead.importState("note", { incarnation, fence: [], update }, { force: true });
   await ahead.addFile("note", Buffer.from("theirs"), { id: "photo" });
   await look(visit(ahead), ["note"]);
   expect(await checked(visit(behind))).toEqual({ note: ALL });
