@@ -156,7 +156,6 @@ export const documentRoutes = {
     summary: "Delete a document on all peers",
     right: "manage",
     conditional: true,
-    query: { principal: writing.principal },
     result: z.object({ deleted: z.boolean().describe("False if the document did not exist.") }),
     handle: async ({ deleteDocument, name, by, expects }) => ({ deleted: await deleteDocument(name, by, expects) }),
   }),
