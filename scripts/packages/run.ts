@@ -5,8 +5,8 @@ import { promisify } from "node:util";
 
 const execute = promisify(execFile);
 
-/** Each command takes under a minute on an idle machine, so this only catches a hang. */
-export const LIMIT_MS = 600_000;
+/** It only catches a hang. An install from git builds the project, which can take ten minutes beside the tests. */
+export const LIMIT_MS = 1_800_000;
 
 /** Returns the command's stdout. On failure, rejects with all of its output. */
 export async function run([command = "", ...args]: readonly string[], cwd: string): Promise<string> {
