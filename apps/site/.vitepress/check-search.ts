@@ -13,6 +13,8 @@ const PAGES: Readonly<Record<string, string>> = {
   "schema migration": "guides/model-your-data",
   audit: "guides/monitoring",
   "encryption at rest": "guides/data-folder",
+  "bulk update": "guides/records",
+  "who deleted": "reference/authors",
   iOS: "guides/offline",
   "React Native": "guides/native",
 };

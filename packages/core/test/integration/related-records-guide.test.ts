@@ -139,3 +139,15 @@ test.for(["south", "north"])("late edits follow a patient who is now in the %s",
   }
   expect(await clinic.keptEdits({ prefix: "north/" })).toEqual([]);
 });
+
+test("a patch under the old name creates no second card, and the patient can still return", LONG, async () => {
+  const { validate } = await start();
+  const data = temporaryFolder();
+  const peer = await startPeer({ data, spaces: { north: {}, south: {} }, validate });
+  const { movePatient } = await runGuide(peer);
+  await patch(peer, card(1), { name: "Ada" });
+  await movePatient(data, 1, "north", "south");
+  await expect(patch(peer, card(1), { room: 9 })).rejects.toThrow("may have moved");
+  await movePatient(data, 1, "south", "north");
+  expect(await valueOf(peer, card(1))).toEqual({ name: "Ada" });
+});

@@ -127,7 +127,7 @@ function erased(name: string): YarrowError {
 
 function taken(name: string): YarrowError {
   return new YarrowError("YARROW_DOCUMENT_EXISTS", `${name} exists, and was not created by this move`, {
-    hint: "Move the document to another name, or delete the target first.",
+    hint: "Move the document to another name, or compare the two and delete the one that you do not need.",
   });
 }
 
