@@ -153,7 +153,7 @@ describe("a session of a deleted document that never sends a state vector", () =
     );
     now = run([site], now, 100);
     expect(site.replica.read("note", now)?.parts).toHaveLength(1);
-    site.inbox.push({ type: "delete", request: 1, name: "note" });
+    site.inbox.push({ type: "delete", by: "peer", request: 1, name: "note" });
     now = run([site], now, 100);
     return { site, old };
   }

@@ -242,7 +242,7 @@ describe("traffic that does not concern sessions", () => {
       { type: "saved", subscriber: 1, edits: 1 },
     );
     const effects = desk.step(
-      { type: "delete", request: 5, name: "gone" },
+      { type: "delete", by: "peer", request: 5, name: "gone" },
       { type: "session-frame", session: 1, bytes: update(Y.encodeStateAsUpdate(written("x"))) },
       { type: "attach", subscriber: 900, name: "note", stateVector: new Uint8Array([0]) },
     );

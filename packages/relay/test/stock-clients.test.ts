@@ -117,7 +117,7 @@ describe("stock clients at one site", () => {
     settle(site);
     ada.type("old");
     settle(site);
-    site.inbox.push({ type: "delete", request: 1, name: "note" });
+    site.inbox.push({ type: "delete", by: "peer", request: 1, name: "note" });
     settle(site);
     expect(site.closes).toEqual([{ session: first, code: 4404 }]);
     expect(site.relay.presenceOf("note")).toEqual([]);

@@ -126,7 +126,7 @@ describe.each(["site", "office"] as const)("a backlog at the %s", (holder) => {
     const types = new Set<string>();
     cluster.network.overhear = (bytes) => decodeFrame(bytes).forEach(({ type }) => types.add(type));
     star.outage(site, SATELLITE, () => {
-      if (isErased) to.submit({ type: "delete", request: to.nextId(), name: "survey", forGood: true });
+      if (isErased) to.submit({ type: "delete", by: "peer", request: to.nextId(), name: "survey", forGood: true });
     });
     star.converge(20_000);
     expect(types.has("kept")).toBe(!isErased);

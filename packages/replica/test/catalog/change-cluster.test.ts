@@ -22,7 +22,7 @@ function scene(): { cluster: Cluster; peer: Peer; midway: number } {
   const editor = new Editor(cluster, peer, NAMES[0]!);
   cluster.run(0);
   editor.take().type(", later");
-  cluster.step(peer, { type: "delete", request: 1, name: NAMES[1]! });
+  cluster.step(peer, { type: "delete", by: "peer", request: 1, name: NAMES[1]! });
   cluster.step(peer, { type: "compact", request: 2 });
   cluster.run(1_000);
   return { cluster, peer, midway };

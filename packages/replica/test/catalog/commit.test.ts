@@ -79,7 +79,7 @@ describe("a full disk", () => {
   it("[INC10] a deletion that does not fit changes nothing", () => {
     const { cluster, peer, editors } = writers();
     peer.store.failNext("full", 1);
-    cluster.step(peer, { type: "delete", request: 1, name: "one" });
+    cluster.step(peer, { type: "delete", by: "peer", request: 1, name: "one" });
     expect(peer.of("deleted")).toMatchObject([{ existed: true, failure: { code: "YARROW_STORE_FULL" } }]);
     expect(peer.of("evict")).toEqual([]);
     editors[0]!.type(" and on");
@@ -91,7 +91,7 @@ describe("a full disk", () => {
   it("[INC10] an edit after a deletion that does not fit is rejected, not dropped silently", () => {
     const { cluster, peer, editors } = writers();
     peer.store.failNext("full", 1);
-    peer.inbox.push({ type: "delete", request: 1, name: "one" });
+    peer.inbox.push({ type: "delete", by: "peer", request: 1, name: "one" });
     editors[0]!.type(" after");
     cluster.run(0);
     expect(editors[0]!.take()).toMatchObject({ evicted: "overloaded", saved: 1 });

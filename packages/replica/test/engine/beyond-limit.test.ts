@@ -15,7 +15,7 @@ function store(cluster: Cluster, peer: Peer, write: (doc: Y.Doc) => void): void 
   const doc = new Y.Doc();
   write(doc);
   const state = { name: "n", incarnation: 1, fence: [], update: Y.encodeStateAsUpdate(doc) };
-  cluster.step(peer, { type: "import", request: 1, ...state, force: true, copies: 0, timeoutMs: 1_000 });
+  cluster.step(peer, { type: "import", by: "peer", request: 1, ...state, force: true, copies: 0, timeoutMs: 1_000 });
   cluster.run(100);
 }
 

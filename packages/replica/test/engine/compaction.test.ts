@@ -90,7 +90,7 @@ describe("compaction", () => {
     for (let i = 0; i < 100; i++) new Editor(cluster, peer, `${i}`).type("x");
     new Editor(cluster, peer, "dead").type("x");
     cluster.run(10);
-    cluster.step(peer, { type: "delete", request: 1, name: "dead" });
+    cluster.step(peer, { type: "delete", by: "peer", request: 1, name: "dead" });
     peer.mark();
     cluster.step(peer, { type: "compact", request: 2 });
     let most = 0;
@@ -177,7 +177,7 @@ describe("compaction", () => {
   it("ignores a result that arrives after a deletion", () => {
     const { cluster, peer } = written(10, BY_WORKER);
     const work = begin(cluster, peer)!;
-    cluster.step(peer, { type: "delete", request: 1, name: "n" });
+    cluster.step(peer, { type: "delete", by: "peer", request: 1, name: "n" });
     cluster.step(peer, {
       type: "work-done",
       work: work.work,
@@ -264,7 +264,7 @@ describe("the compaction of a long tail", () => {
   it("is abandoned if the document is deleted meanwhile or is found damaged", () => {
     const { cluster, peer } = longTail();
     peer.replica.step([{ type: "compact", request: 1 }], cluster.now);
-    cluster.step(peer, { type: "delete", request: 2, name: "n" });
+    cluster.step(peer, { type: "delete", by: "peer", request: 2, name: "n" });
     cluster.run(100);
     expect(peer.of("compacted")).toMatchObject([{ documents: 0 }]);
     expect(rowOf(peer)).toMatchObject({ incarnation: 2, headBytes: 0 });
@@ -307,7 +307,7 @@ describe("the history window", () => {
     for (let i = 0; i < 1_050; i++) {
       new Editor(cluster, peer, "again").type("x");
       cluster.run(0);
-      cluster.step(peer, { type: "delete", request: i, name: "again" });
+      cluster.step(peer, { type: "delete", by: "peer", request: i, name: "again" });
     }
     cluster.run(HISTORY_MS + 200_000);
     new Editor(cluster, peer, "n").type("x");
@@ -406,7 +406,7 @@ describe("the history window", () => {
       cluster.step(peer, { type: "work-done", work: failed.work, result: { kind: "failed", detail: "died" } });
       expect(rowsOf(peer)).toBe(41);
       const work = beginMerge(cluster, peer);
-      cluster.step(peer, { type: "delete", request: 2, name: "n" });
+      cluster.step(peer, { type: "delete", by: "peer", request: 2, name: "n" });
       cluster.step(peer, { type: "work-done", work: work.work, result: doWork(work.job) });
       expect(peer.store.readSnapshot(rowOf(peer).id, 1, "base")).toBeUndefined();
       expect(rowsOf(peer)).toBe(41);
@@ -416,7 +416,7 @@ describe("the history window", () => {
   it("[INC19] keeps a deleted document readable until it expires, and then keeps only the tombstone", () => {
     const { cluster, peer } = written(3);
     const { id } = rowOf(peer);
-    cluster.step(peer, { type: "delete", request: 1, name: "n" });
+    cluster.step(peer, { type: "delete", by: "peer", request: 1, name: "n" });
     cluster.run(HISTORY_MS - 10_000);
     expect(peer.store.readLog(id, 1, 0, 10).length).toBe(3);
     cluster.run(HISTORY_MS);

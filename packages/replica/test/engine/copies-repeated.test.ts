@@ -41,7 +41,7 @@ function diesWhereItIsWritten(again: boolean) {
   const before = new Editor(cluster, a, "n", { session: true }).type("before");
   cluster.run(1_000);
   before.take().type("dies");
-  a.inbox.push({ type: "delete", request: 1, name: "n" });
+  a.inbox.push({ type: "delete", by: "peer", request: 1, name: "n" });
   const after = again ? new Editor(cluster, a, "n", { session: true }).type("after") : undefined;
   cluster.run(1_000);
   return { cluster, a, before: before.take(), after: after?.take() };

@@ -420,7 +420,7 @@ describe("a deleted document", () => {
     const { cluster, a, session } = primary(0, { copies: 1 });
     const writer = session().type("x");
     cluster.run(10);
-    cluster.step(a, { type: "delete", request: 1, name: "n" });
+    cluster.step(a, { type: "delete", by: "peer", request: 1, name: "n" });
     expect(writer.take().evicted).toBe("deleted");
     expect(copiesOf(cluster, a).waiting).toEqual({ edits: 0, documents: 0, oldestMs: 0 });
     const next = session().type("new");

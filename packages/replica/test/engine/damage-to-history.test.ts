@@ -19,7 +19,7 @@ function written() {
   cluster.run(1_000);
   cluster.step(a, { type: "compact", request: 1 });
   cluster.run(100);
-  cluster.step(a, { type: "delete", request: 2, name: gone.name });
+  cluster.step(a, { type: "delete", by: "peer", request: 2, name: gone.name });
   const editor = new Editor(cluster, a, "n");
   const times: number[] = [];
   for (const text of ["one", " two", " three"]) {

@@ -16,7 +16,7 @@ function traceOf(seed: number): string {
     const peer = random.pick(peers);
     const name = `${random.below(5)}`;
     const choice = random.below(20);
-    if (choice === 0) cluster.step(peer, { type: "delete", request: i, name });
+    if (choice === 0) cluster.step(peer, { type: "delete", by: "peer", request: i, name });
     else if (choice === 1) cluster.step(peer, { type: "pause-links", peer: undefined, paused: true });
     else if (choice === 2) cluster.step(peer, { type: "pause-links", peer: undefined, paused: false });
     else if (choice === 3) cluster.step(peer, { type: "compact", request: i });

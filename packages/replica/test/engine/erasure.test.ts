@@ -19,7 +19,7 @@ function line(old?: number) {
 }
 
 function erase(cluster: Cluster, peer: Peer, name = "n"): void {
-  cluster.step(peer, { type: "delete", request: 1, name, forGood: true });
+  cluster.step(peer, { type: "delete", by: "peer", request: 1, name, forGood: true });
 }
 
 function expectErased(cluster: Cluster, peers: readonly Peer[]): void {
@@ -49,7 +49,7 @@ describe("an erasure", () => {
     const { cluster, peers } = line();
     new Editor(cluster, peers[0], "n").type("secret");
     cluster.run(1_000);
-    cluster.step(peers[0], { type: "delete", request: 1, name: "n" });
+    cluster.step(peers[0], { type: "delete", by: "peer", request: 1, name: "n" });
     cluster.run(1_000);
     cluster.step(peers[2], { type: "pause-links", peer: undefined, paused: true });
     cluster.run(100);

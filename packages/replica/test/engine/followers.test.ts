@@ -52,7 +52,11 @@ describe("writes at a follower", () => {
 
   it("[ROL5] a deletion is rejected, whether or not the document exists", () => {
     const { cluster, follower } = pair();
-    cluster.step(follower, { type: "delete", request: 1, name: "n" }, { type: "delete", request: 2, name: "never" });
+    cluster.step(
+      follower,
+      { type: "delete", by: "peer", request: 1, name: "n" },
+      { type: "delete", by: "peer", request: 2, name: "never" },
+    );
     const refused = { existed: false, failure: { code: "YARROW_FOLLOWER" } };
     expect(follower.of("deleted")).toMatchObject([
       { request: 1, ...refused },

@@ -13,7 +13,7 @@ function pair() {
 }
 
 function remove(cluster: Cluster, peer: Peer, name = "n"): void {
-  cluster.step(peer, { type: "delete", request: 1, name });
+  cluster.step(peer, { type: "delete", by: "peer", request: 1, name });
 }
 
 function incarnation(cluster: Cluster, peer: Peer, name = "n"): number | undefined {
@@ -112,7 +112,7 @@ describe("on one peer", () => {
     const writer = new Editor(cluster, peer, "n").type("x");
     cluster.run(0);
     writer.take();
-    peer.inbox.push({ type: "delete", request: 1, name: "n" });
+    peer.inbox.push({ type: "delete", by: "peer", request: 1, name: "n" });
     writer.type("y");
     const clean = new Editor(cluster, peer, "n").type("new");
     cluster.run(0);
@@ -294,7 +294,7 @@ describe("between peers", () => {
     cluster.run(2_000);
     new Editor(cluster, b, "n").type("y");
     cluster.step(b, ...b.inbox.splice(0));
-    a.inbox.push({ type: "delete", request: 1, name: "n" });
+    a.inbox.push({ type: "delete", by: "peer", request: 1, name: "n" });
     cluster.records = true;
     cluster.run(5);
     const pushed = cluster.sent.flatMap(({ from, message }) =>

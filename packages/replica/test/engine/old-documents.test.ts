@@ -22,7 +22,7 @@ function formerWriters(count: number): Uint8Array {
 
 function store(cluster: Cluster, peer: Peer, update: Uint8Array): void {
   const state = { name: "n", incarnation: 1, fence: [], update };
-  cluster.step(peer, { type: "import", request: 1, ...state, force: true, copies: 0, timeoutMs: 1_000 });
+  cluster.step(peer, { type: "import", by: "peer", request: 1, ...state, force: true, copies: 0, timeoutMs: 1_000 });
   cluster.run(100);
 }
 
@@ -72,7 +72,7 @@ it("a keystroke under a reused name leaves the stored fence alone", () => {
   const peer = cluster.add();
   store(cluster, peer, formerWriters(10));
   const writes = vi.spyOn(peer.store, "writeDocument");
-  cluster.step(peer, { type: "delete", request: 2, name: "n" });
+  cluster.step(peer, { type: "delete", by: "peer", request: 2, name: "n" });
   const editor = new Editor(cluster, peer, "n");
   for (const letter of "ab") {
     editor.type(letter);
@@ -90,7 +90,7 @@ it("[INC40] an idle peer does not read its tombstones again, also after a restar
   const update = new Uint8Array();
   const deletions = Array.from({ length: 2_500 }, (_, request) => {
     const state = { name: `d${request}`, incarnation: 2, fence: [], update };
-    return { type: "import", request, ...state, force: true, copies: 0, timeoutMs: 1_000 } as const;
+    return { type: "import", by: "peer", request, ...state, force: true, copies: 0, timeoutMs: 1_000 } as const;
   });
   cluster.step(first, ...deletions.slice(0, 1_200));
   new Editor(cluster, first, "between").type("text");

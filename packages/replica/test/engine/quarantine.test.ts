@@ -81,7 +81,7 @@ describe("an exception in one document", () => {
     expect(textOf(a, "good", cluster.now)).toContain("more");
     expect(a.facts("link-down")).toEqual([]);
     expect(a.replica.status(cluster.now).counts.quarantined).toBe(1);
-    cluster.step(a, { type: "delete", request: 5, name: "bad" });
+    cluster.step(a, { type: "delete", by: "peer", request: 5, name: "bad" });
     expect(a.of("deleted")).toMatchObject([{ failure: { code: "YARROW_DOCUMENT_QUARANTINED" } }]);
   });
 

@@ -76,7 +76,7 @@ describe("several peers", () => {
     const tab = new Editor(cluster, b, "notes").type("old");
     cluster.run(2_000);
     tab.take();
-    cluster.step(a, { type: "delete", request: 7, name: "notes" });
+    cluster.step(a, { type: "delete", by: "peer", request: 7, name: "notes" });
     cluster.run(100);
     expect(a.of("deleted")).toEqual([{ type: "deleted", request: 7, existed: true, failure: undefined }]);
     expect(tab.take().evicted).toBe("deleted");

@@ -16,7 +16,7 @@ describe("forwarding", () => {
     const bad = { principal: "", update: Uint8Array.of(255, 255) };
     first.say({ ...two, ordinal: 91, segments: [bad, ...two.segments] });
     expect(second.heard()).toMatchObject([{ ordinal: 91, segments: two.segments }]);
-    cluster.step(peer, { type: "delete", request: 1, name: "n" });
+    cluster.step(peer, { type: "delete", by: "peer", request: 1, name: "n" });
     second.heard();
     first.say(author.write({ ordinal: 92 }));
     expect(second.heard()).toMatchObject([{ ordinal: 92, incarnation: 1 }]);

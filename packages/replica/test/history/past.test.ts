@@ -66,7 +66,7 @@ describe("earlier states", () => {
         const { doc } = editor;
         cluster.run(1 + random.below(150));
         editor.take();
-        if (random.chance(0.05)) cluster.step(peer, { type: "delete", request: turn, name });
+        if (random.chance(0.05)) cluster.step(peer, { type: "delete", by: "peer", request: turn, name });
         else if (random.chance(0.03)) cluster.step(peer, { type: "compact", request: turn });
         else if (editor.evicted === undefined) doc.transact(() => editRandomly(doc, random));
         cluster.run(1 + random.below(150));
@@ -133,7 +133,7 @@ describe("earlier states", () => {
   it("[HIS4] show a document as deleted from its deletion on, and as live before", () => {
     const { cluster, peer, times } = written();
     cluster.run(500);
-    cluster.step(peer, { type: "delete", request: 1, name: "n" });
+    cluster.step(peer, { type: "delete", by: "peer", request: 1, name: "n" });
     const deletedMs = cluster.now;
     cluster.run(120_000);
     new Editor(cluster, peer, "n").type("again");
@@ -279,7 +279,7 @@ describe("the history of a document", () => {
     cluster.run(5_000);
     new Editor(cluster, one, "n").type("x");
     cluster.run(100);
-    cluster.step(two, { type: "delete", request: 1, name: "n" });
+    cluster.step(two, { type: "delete", by: "peer", request: 1, name: "n" });
     cluster.run(100);
     new Editor(cluster, two, "n").type("y");
     cluster.run(100);

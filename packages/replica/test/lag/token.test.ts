@@ -110,7 +110,7 @@ describe("a consistency token", () => {
     const token = writer.replica.token(editor.subscriber, "n");
     const waiting = wait(cluster, other, token, 60_000);
     expect(waiting()).toBeUndefined();
-    cluster.step(other, { type: "delete", request: 1, name: "n" });
+    cluster.step(other, { type: "delete", by: "peer", request: 1, name: "n" });
     expect(waiting()).toMatchObject({ failure: undefined });
   });
 
