@@ -198,6 +198,31 @@ it("[WEB121] a private window, which cannot store a Blob, keeps its photos throu
   await expectSaved(peer, tab, { cake, jam, tea });
 });
 
+it.each([
+  ["before", "hold()"],
+  ["while", "addEventListener('pagehide', hold)"],
+])("[WEB124] a transaction that begins %s its page enters the cache does not block the next page", async (_, start) => {
+  const { peer, url, openInSync } = await startDevice();
+  const tab = await openInSync();
+  const cake = await sell(tab, "cake");
+  await soon(tab, IS_IN_SYNC).toBe(true);
+  // The client's own transactions are too short to meet the navigation reliably.
+  await tab.evaluate(`(async () => {
+    const copy = client.storage.connect(client.storage.namespace + "note", {});
+    await copy.transact(["updates"], "readonly", () => {});
+    const readOn = async ({ updates }) => { for (let left = 1e6; left > 0; left--) await updates.get(0); };
+    const hold = () => void copy.transact(["updates"], "default", readOn).catch(() => {});
+    ${start};
+  })()`);
+  await tab.goto(`${url}&second`);
+  await soon(tab, IS_IN_SYNC).toBe(true);
+  const tea = await sell(tab, "tea");
+  await expectSaved(peer, tab, { cake, tea });
+  await tab.goBack();
+  await soon(tab, `[wasCached, ${SHOWN}[0]]`).toEqual([true, "cake,tea,"]);
+  await expectSaved(peer, tab, { cake, tea, jam: await sell(tab, "jam") });
+});
+
 it.each([false, true])(
   "[WEB121] a page that returns from the cache after a logout is closed, and changes no storage (new login: %s)",
   async (hasLoggedIn) => {

@@ -1,5 +1,5 @@
 /** The back end for browsers. It is the only file that uses IndexedDB. */
-import type { Backend, Database, KeyRange, ObjectStore } from "./backend.ts";
+import type { Backend, Database, KeyRange, Mode, ObjectStore, Task } from "./backend.ts";
 import { logoutMark } from "./logout-mark.ts";
 import { openChannel } from "./tabs.ts";
 
@@ -67,9 +67,16 @@ function databaseOf(database: IDBDatabase, lost: () => void): Database {
   database.onclose = database.onversionchange = lose;
   return {
     close: () => database.close(),
-    transact: (names, mode, task) =>
-      new Promise((resolve, reject) => {
-        let transaction: IDBTransaction;
+    transact: <Name extends string, Result>(names: readonly Name[], mode: Mode, task: Task<Name, Result>) => {
+      let transaction: IDBTransaction;
+      const abort = (): void => {
+        try {
+          transaction.abort();
+        } catch {
+          // It has ended or is committing, and needs nothing more from the page.
+        }
+      };
+      return new Promise<Result>((resolve, reject) => {
         try {
           transaction =
             mode === "readonly"
@@ -86,9 +93,12 @@ function databaseOf(database: IDBDatabase, lost: () => void): Database {
         // WebKit may never abort a transaction in which a request has failed.
         transaction.onabort = transaction.onerror = ({ target }) =>
           reject((target as IDBRequest).error ?? new Error("the transaction was aborted"));
-        // Aborting throws if the transaction has already ended.
-        result.catch((error: unknown) => (reject(error), transaction.abort())).catch(() => {});
-      }),
+        result.catch((error: unknown) => (reject(error), abort()));
+        // Unloading would abort it too. In WebKit's back/forward cache, it would block its stores for all other pages.
+        globalThis.addEventListener?.("pagehide", abort);
+        if (globalThis.event?.type === "pagehide") abort();
+      }).finally(() => globalThis.removeEventListener?.("pagehide", abort));
+    },
   };
 }
 
