@@ -1,7 +1,7 @@
 /** Measures the everyday work of a site at several numbers of records, to show which costs grow with them. */
 import assert from "node:assert/strict";
 import { statSync } from "node:fs";
-import { rm } from "node:fs/promises";
+import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { connect } from "@yarrow/client";
 import { collection } from "@yarrow/client/collection";
@@ -10,7 +10,7 @@ import { type Ask, BATCH, WAIT_MS, askAt } from "./backend/server.ts";
 import { peakMB } from "./backend/usage.ts";
 import { newCredentials } from "./credentials.ts";
 import { PeerSet } from "./peer-set.ts";
-import { type PeerProcess, rootsEqual } from "./processes.ts";
+import { type PeerProcess, freePort, rootsEqual } from "./processes.ts";
 import { processorSeconds } from "./processor-time.ts";
 import type { Progress } from "./progress.ts";
 import { RECORD_BYTES, makePumps } from "./records/dataset.ts";
@@ -42,8 +42,12 @@ const START_GROWTH_MAX = 1.5;
 export async function runSite({ records, progress }: SiteOptions): Promise<Result> {
   await using set = await PeerSet.make("site");
   const { publicKey, token } = newCredentials(set.scratch.inside("."), "*");
-  const peer = await set.add("site", { discovery: false, words: ["--auth", publicKey, "--index", FIELD] });
-  const site = { set, peer, token, ask: askAt(peer.options.port, `Bearer ${token}`) };
+  const adminPort = await freePort();
+  const words = ["--auth", publicKey, "--index", FIELD, "--admin", `127.0.0.1:${adminPort}`];
+  const peer = await set.add("site", { discovery: false, words });
+  // A user may not create so many documents so quickly.
+  const adminToken = await readFile(join(peer.options.data, "admin.token"), "utf8");
+  const site = { set, peer, token, ask: askAt(adminPort, `Bearer ${adminToken.trim()}`) };
   const sizes = records.toSorted((a, b) => a - b);
   const points: Point[] = [];
   for (const [index, count] of sizes.entries()) {
