@@ -42,7 +42,7 @@ export interface TransferMethods {
    * ones are merged. It can therefore delete or erase the document on all peers. Repeating it changes nothing.
    * Errors: YARROW_DOCUMENT_EXISTS (see `force`), YARROW_DOCUMENT_BRIDGED, and those of `importUpdate`.
    *
-   * The states of a `move` instead create the document anew, also under a deleted name. They are merged or fail, and
+   * The states of a `move` instead create a new document, also under a deleted name. They are merged or fail, and
    * `force` has no effect. Errors: YARROW_DOCUMENT_EXISTS (the target is alive, and this move has not created it),
    * YARROW_DOCUMENT_DELETED (it is erased, or was deleted meanwhile), YARROW_DOCUMENT_CHANGED (repeat the move).
    */
