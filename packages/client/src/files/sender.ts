@@ -160,7 +160,6 @@ export class Sender {
         : outcome;
     if (error?.message !== entry.error?.message || error?.code !== entry.error?.code) entry.error = error;
     entry.isRefused = state === "refused";
-    entry.erasure = state === "orphaned" ? (entry.erasure ?? clientError("deleted", error!.message)) : undefined;
     // After any other 401, the user may log in again.
     const isFinal = entry.isRefused && (error?.status !== 401 || error.reply?.code === "YARROW_ACCESS_DENIED");
     if (isFinal && entry.file.copy) {

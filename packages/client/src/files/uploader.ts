@@ -35,8 +35,6 @@ export type UploadResult =
   | { readonly state: "renamed"; readonly to: string }
   /** `waiting`: a peer has answered, but cannot take the file yet. `early`: the file has come before its document. */
   | { readonly state: "refused" | "waiting" | "early" | "unreachable"; readonly error: RequestError }
-  /** The name has been erased, so the file can only go to a new document, which may never come. */
-  | { readonly state: "orphaned"; readonly error: RequestError }
   | { readonly state: "erased" };
 
 interface PeerFile {
@@ -111,13 +109,12 @@ export class Uploader {
       const { status, reply } = error as RequestError;
       if (status !== 410 || !reply) throw error;
       if (isResent && reply.error.endsWith(" has been removed")) return { state: "erased" };
-      // Peers of release 0.4.0 have only the message.
-      const isErased = reply.erased === true || reply.error.endsWith(" has been erased");
-      if (awaitsDocument)
-        return { state: isErased ? "orphaned" : "waiting", error: clientError("unavailable", reply.error) };
+      if (awaitsDocument) return waiting(reply.error);
       if (to) return { state: "renamed", to };
       if (pending) return waiting(reply.error);
       if (!mayBeDeleted) return { state: "early", error: clientError("unavailable", reply.error) };
+      // Peers of release 0.4.0 have only the message.
+      const isErased = reply.erased === true || reply.error.endsWith(" has been erased");
       // A file that may have been meant for a later document of the name is reported instead of discarded.
       if (isErased && isKnown && (isCertain || isFresh)) return { state: "erased" };
       throw clientError("deleted", reply.error);

@@ -38,8 +38,6 @@ export interface Entry {
   sent: number;
   error?: ClientError | undefined;
   isRefused?: boolean;
-  /** Set if the last attempt has found the name erased, while the file had no document yet. */
-  erasure?: ClientError | undefined;
   /** Closes the document that was opened to identify it. */
   release?: (() => void) | undefined;
 }
@@ -216,7 +214,7 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
   }
 
   progressed(entry: Entry, bytes: number): void {
-    if (bytes > entry.sent) Object.assign(entry, { error: undefined, isRefused: false, erasure: undefined });
+    if (bytes > entry.sent) Object.assign(entry, { error: undefined, isRefused: false });
     entry.sent = bytes;
     this.#tabs?.post([entry.file.id, bytes]);
     this.changed();

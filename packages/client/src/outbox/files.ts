@@ -1,5 +1,4 @@
 /** The files that no peer has yet. */
-import { recordWriters } from "../base/record-writers.ts";
 import type { UnsentSource } from "../base/unsent.ts";
 import type { ClientInternals } from "../document/internals.ts";
 import { filesOf } from "../files/client-files.ts";
@@ -22,10 +21,8 @@ export function unsentFiles(client: ClientInternals, changed: () => void): Unsen
       return queue.unreadable;
     },
     items: () =>
-      [...queue.entries.values()].map(({ file: { name, id, bytes, writers }, sent, isRefused, error, erasure }) => {
-        // The application may have created the document since the last attempt.
-        const isOrphan = erasure && !writers.length && !recordWriters(client, name)?.state;
-        return { kind: "file", name, id, bytes, sent, error: isRefused ? error : isOrphan ? erasure : undefined };
+      [...queue.entries.values()].map(({ file: { name, id, bytes }, sent, isRefused, error }) => {
+        return { kind: "file", name, id, bytes, sent, error: isRefused ? error : undefined };
       }),
     // The queue has its own timer.
     refresh: async (isThorough) => (isThorough ? queue.scan() : undefined),

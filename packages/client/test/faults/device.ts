@@ -28,6 +28,7 @@ export class Device {
   readonly albums = ["notes/a", "orders/a", "orders/b"];
   /** Records that are only ever deleted, each once. */
   readonly obsolete = ["orders/x", "orders/y", "orders/z"];
+  readonly erased = new Set();
   /** While it is set, every call to storage waits for it. */
   stall;
   endStall;
@@ -171,7 +172,8 @@ export class Device {
     const pages = this.pages.filter(({ isEnded }) => !isEnded);
     const isListed = (change) =>
       pages.some(({ user, box }) => user === change.user && box.state.items.some((item) => reports(item, change)));
-    const hasEnded = ({ name, error }) => name && isFinal(error);
+    // A file for an erased name waits for a new record of that name.
+    const hasEnded = ({ kind, name, error }) => name && (isFinal(error) || (kind === "file" && this.erased.has(name)));
     const isDone = ({ box: { state } }) => state.loaded && state.items.every(hasEnded);
     await this.until("an outbox does not finish", () => pages.every(isDone));
     await Promise.all(this.#checks);

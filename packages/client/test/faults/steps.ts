@@ -110,6 +110,7 @@ async function erase({ device, random }) {
   newName(device, names);
   const [erased] = names.splice(1, 1);
   device.log(`${erased} is erased`);
+  device.erased.add(erased);
   device.ledger.excuse(({ name }) => name === erased);
   await device.peers[0].erase(erased);
 }

@@ -5,7 +5,6 @@ import { idsOf } from "../../../core/test/features/files/helpers.ts";
 import { startPeer, until } from "../../../core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
 import { addFile, uploads } from "../../src/files.ts";
-import { outbox } from "../../src/outbox.ts";
 import { startClient, textOf } from "../clients.ts";
 import { authorize, goOffline, loadPumps, put } from "../collection/collections.ts";
 import { useIndexedDb } from "../../../core/test/indexed-db.ts";
@@ -30,20 +29,6 @@ it("[ATT91] a file waits for the new record of a name that was deleted, renamed 
   await uploads(client).saved();
   expect(await Promise.all(names.map((name) => idsOf(peer, name)))).toEqual(ids.map((id) => [id]));
   expect(await idsOf(peer, "pumps/other")).toEqual([]);
-});
-
-it("[WEB117] the outbox reports a file for an erased name, until the name has a record again", async () => {
-  const peer = await startPeer({ authorize });
-  await put(peer, "pumps/1", { old: true });
-  const { client, pumps } = await loadPumps([peer]);
-  await peer.erase("pumps/1");
-  await until(() => pumps.state.records.length === 0);
-  const [box, id] = [outbox(client), addFile(client, "pumps/1", photo)];
-  await expect(box.saved()).rejects.toMatchObject({ code: "deleted", message: expect.stringContaining("erased") });
-  expect(box.state.items).toMatchObject([{ kind: "file", id }]);
-  await pumps.patch("pumps/1", { photo: id });
-  await box.saved();
-  expect(await idsOf(peer, "pumps/1")).toEqual([id]);
 });
 
 it("[ATT91] a file waits for the record that replaces one which was deleted offline, also after a reload", async () => {
