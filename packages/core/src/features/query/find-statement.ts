@@ -7,7 +7,7 @@ import { jsonPathOf, keysOf, readingsOf } from "@yarrow/content/where";
 import type { Condition } from "@yarrow/content/where";
 import { MANY_ELEMENTS, foldersOf, indexKeyOf } from "./field-index.ts";
 import { NO_END, fieldExpression } from "./projection-schema.ts";
-import { FEW_CANDIDATES } from "./query-limits.ts";
+import { FEW_CANDIDATES, RANGE_PAGES_MAX } from "./query-limits.ts";
 import type { Order } from "./ranking.ts";
 import { AFTER_ALL_KEYS, headOf, isLong, sortKeyOf } from "./sort-key.ts";
 import type { Position } from "./sort-key.ts";
@@ -21,6 +21,8 @@ export interface Candidates {
   readonly end: string | undefined;
   /** Only later names are read. */
   readonly after: string;
+  /** The number of records in a page. */
+  readonly limit: number;
   readonly sorted?: { readonly order: Order; readonly after: Position | undefined };
 }
 
@@ -41,12 +43,16 @@ type Bound = readonly [head: Buffer, name: string | Buffer];
 /** Merging more sorted lists than this costs more than sorting their rows. */
 const MERGED_KEYS_MAX = 16;
 
-/** `count` runs a statement that counts rows. It is called only if there is a choice between indexes. */
+/** `count` runs a statement that counts rows. It is called only if there is a choice. */
 export function statementOf(candidates: Candidates, count: (statement: Sql) => number): FindStatement {
-  const lookups = candidates.conditions.flatMap((condition) => lookupOf(candidates, condition) ?? []);
+  const sizeOf = ({ sql, params }: Sql, most = FEW_CANDIDATES): number =>
+    count({ sql: `SELECT count(*) FROM (${sql} LIMIT ?)`, params: [...params, most] });
+  const exact = candidates.conditions.flatMap((condition) => lookupOf(candidates, condition) ?? []);
   const walk = walkOf(candidates);
-  const sizeOf = ({ sql, params }: Sql): number =>
-    count({ sql: `SELECT count(*) FROM (${sql} LIMIT ${FEW_CANDIDATES})`, params });
+  // An exact lookup or the walk would be preferred to a range of more than a few rows.
+  const pageRows = exact.length > 0 || walk !== undefined ? 0 : RANGE_PAGES_MAX * candidates.limit;
+  const most = Math.max(FEW_CANDIDATES, pageRows);
+  const lookups = [...exact, ...rangeLookupsOf(candidates, (rows) => sizeOf(rows, most) < most)];
   const hasChoice = lookups.length + (walk === undefined ? 0 : 1) > 1;
   const [best] = lookups
     .map((lookup) => ({ lookup, size: hasChoice ? sizeOf(lookup) : 0 }))
@@ -109,35 +115,61 @@ function indexKeysOf({ path, operator, operand }: Condition): Buffer[] | undefin
   return [...operand.flatMap((value) => [indexKeyOf(value, "value"), indexKeyOf(value, "element")]), MANY_ELEMENTS];
 }
 
-/** Reads a folder in the order of an index, from the cursor on and within the conditions on that field. */
-function walkOf({ sorted, prefix, indexes, conditions }: Candidates): FindStatement | undefined {
-  if (sorted === undefined || !indexes.includes(sorted.order.path) || foldersOf(prefix).at(-1) !== prefix)
-    return undefined;
-  const { order, after } = sorted;
+/** Lookups for the ranges that have few rows. The walk already keeps to a range on the field of the order. */
+function rangeLookupsOf(candidates: Candidates, areFew: (rows: Sql) => boolean): Sql[] {
+  const { conditions, sorted } = candidates;
+  return [...new Set(conditions.filter(isComparison).map(({ path }) => path))].flatMap((path) => {
+    const span = path === sorted?.order.path ? undefined : spanOf(candidates, path);
+    if (span === undefined) return [];
+    const sql = `SELECT name, id FROM field_values AS found WHERE ${span.sql}`;
+    if (!areFew({ sql, params: span.params })) return [];
+    const names = rangeOf(candidates);
+    return { sql: `${sql} AND ${names.sql}`, params: [...span.params, ...names.params] };
+  });
+}
+
+/** Reads a folder in the order of an index. */
+function walkOf(candidates: Candidates): FindStatement | undefined {
+  const order = candidates.sorted?.order;
+  const span = order && spanOf(candidates, order.path);
+  if (order === undefined || span === undefined) return undefined;
+  const direction = order.isDescending ? "DESC" : "ASC";
+  return {
+    sql: `SELECT found.name, body -> '$.data' FROM field_values AS found CROSS JOIN documents USING (id)
+      WHERE ${span.sql} ORDER BY key ${direction}, found.name ${direction}`,
+    params: span.params,
+    isInOrder: true,
+  };
+}
+
+/** Restricts `found` to the part of a folder's index that the conditions on its field, and a cursor in it, allow. */
+function spanOf({ sorted, prefix, indexes, conditions }: Candidates, path: string): Sql | undefined {
+  if (!indexes.includes(path) || foldersOf(prefix).at(-1) !== prefix) return undefined;
   const lows: Bound[] = [[Buffer.of(0), ""]];
   const highs: Bound[] = [[AFTER_ALL_KEYS, ""]];
   // The index does not order the keys that share a head, so a bound includes them all.
   const lowAt = (key: Buffer, name: Bound[1]): number => lows.push([headOf(key), isLong(key) ? "" : name]);
   const highAt = (key: Buffer, name: Bound[1]): number => highs.push([headOf(key), isLong(key) ? NO_END : name]);
-  if (after !== undefined) (order.isDescending ? highAt : lowAt)(after.key, after.name);
-  for (const { path, operator, operand } of conditions) {
-    if (path !== order.path) continue;
+  if (sorted?.order.path === path && sorted.after !== undefined)
+    (sorted.order.isDescending ? highAt : lowAt)(sorted.after.key, sorted.after.name);
+  for (const condition of conditions.filter((one) => one.path === path)) {
+    const { operator, operand } = condition;
     if (operator === "$ne" || (operator === "$exists" && operand)) lowAt(sortKeyOf(undefined), NO_END);
-    if (operator !== "$gt" && operator !== "$gte" && operator !== "$lt" && operator !== "$lte") continue;
+    if (!isComparison(condition)) continue;
     const key = sortKeyOf(operand);
     lowAt(key.subarray(0, 1), "");
     highAt(Buffer.of(key[0]! + 1), "");
     if (operator === "$gt" || operator === "$gte") lowAt(key, operator === "$gt" ? NO_END : "");
     else highAt(key, operator === "$lt" ? "" : NO_END);
   }
-  const direction = order.isDescending ? "DESC" : "ASC";
   return {
-    sql: `SELECT found.name, body -> '$.data' FROM field_values AS found CROSS JOIN documents USING (id)
-      WHERE folder = ? AND path = ? AND (key, found.name) > (?, ?) AND (key, found.name) < (?, ?)
-      ORDER BY key ${direction}, found.name ${direction}`,
-    params: [prefix, order.path, ...lows.sort(compareBounds).at(-1)!, ...highs.sort(compareBounds)[0]!],
-    isInOrder: true,
+    sql: "folder = ? AND path = ? AND (key, found.name) > (?, ?) AND (key, found.name) < (?, ?)",
+    params: [prefix, path, ...lows.sort(compareBounds).at(-1)!, ...highs.sort(compareBounds)[0]!],
   };
+}
+
+function isComparison({ operator }: Condition): boolean {
+  return operator === "$gt" || operator === "$gte" || operator === "$lt" || operator === "$lte";
 }
 
 function compareBounds([leftHead, left]: Bound, [rightHead, right]: Bound): number {

@@ -92,6 +92,9 @@ export const QUERY_IDLE_MS = 60_000;
 
 /** With fewer candidates for an indexed condition, sorting them is preferred to reading the index of the order. */
 export const FEW_CANDIDATES = 1_000;
+
+/** A range uses its index if it fills fewer pages than this, because each page sorts the names of the whole range. */
+export const RANGE_PAGES_MAX = 64;
 /** How long requests for records share one connection to the projection. */
 export const FIND_CONNECTION_MS = 100;
 /** The most fields with an index. Each index makes updating the projection slower. */

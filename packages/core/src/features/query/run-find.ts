@@ -40,8 +40,8 @@ export function runFind(database: Database.Database, find: Find): string {
 
 function findByName(database: Database.Database, find: Find): string {
   const [unexamined] = withoutBody(database, find);
-  const { conditions, prefix, after } = find;
-  const { rows } = readCandidates(database, { conditions, prefix, after, end: unexamined ?? find.end });
+  const { conditions, prefix, after, limit } = find;
+  const { rows } = readCandidates(database, { conditions, prefix, after, limit, end: unexamined ?? find.end });
   const matches = matcherOf(conditions);
   const records: string[] = [];
   let bytes = 0;

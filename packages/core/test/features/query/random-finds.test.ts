@@ -227,3 +227,20 @@ it.each([
   expect(plan).toContain(sort ? "(key,name)>(?,?) AND (key,name)<(?,?)" : "key=? AND name>? AND name<?");
   expect(plan).not.toMatch(/SCAN (documents|field_values)|TEMP B-TREE|MATERIALIZE/);
 });
+
+it.each([
+  [{ a: { $gte: 1_990 } }, 10, 10],
+  [{ a: { $gt: 5, $lt: 9 }, b: true }, 10, 3],
+  [{ a: { $gte: 500 } }, 100, 1_500],
+  [{ a: { $gte: 500 } }, 10, 2_000],
+])("[BLK5] %j in pages of %i has %i candidates among 2,000 records", (where, limit, expected) => {
+  const { table, database, write } = openProjection();
+  const indexes = ["a", "b"];
+  table.requireIndexes(indexes);
+  table.transaction(() => {
+    for (let a = 0; a < 2_000; a++) write(a + 1, `x/${a}`, { a, b: true });
+  });
+  const run = ({ sql, params }) => database.prepare(sql).pluck().all(params);
+  const candidates = { conditions: checkWhere(where), indexes, prefix: "x/", end: "x0", after: "", limit };
+  expect(run(statementOf(candidates, (statement) => run(statement)[0]))).toHaveLength(expected);
+});
