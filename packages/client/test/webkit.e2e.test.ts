@@ -223,6 +223,28 @@ it.each([
   await expectSaved(peer, tab, { cake, tea, jam: await sell(tab, "jam") });
 });
 
+it.each(["reload", "close"])(
+  "[WEB125] a stored order survives a %s while its next changes are written",
+  async (end) => {
+    const { peer, wire, open, openInSync } = await startDevice();
+    const tab = await openInSync();
+    wire.cut();
+    await soon(tab, "orders.state.connection").toBe("offline");
+    await tab.evaluate(`orders.patch("orders/cake", { status: "open" })`);
+    // Each patch replaces the stored edit. Several loops keep a transaction queued at all times.
+    await tab.evaluate(`(async () => {
+    window.count = 0;
+    const change = () => orders.patch("orders/cake", { count: ++count }).then(change);
+    for (let loops = 0; loops < 4; loops++) await new Promise((next) => (change(), setTimeout(next)));
+  })()`);
+    await soon(tab, "count > 12").toBe(true);
+    await tab[end]();
+    wire.mode = "up";
+    await soon(await open(), IS_IN_SYNC).toBe(true);
+    expect(await stored(peer, "orders/cake")).toEqual({ status: "open", count: expect.any(Number) });
+  },
+);
+
 it.each([false, true])(
   "[WEB121] a page that returns from the cache after a logout is closed, and changes no storage (new login: %s)",
   async (hasLoggedIn) => {

@@ -87,12 +87,13 @@ function databaseOf(database: IDBDatabase, lost: () => void): Database {
           lose();
           throw error;
         }
-        const stores = Object.fromEntries(names.map((name) => [name, storeOf(transaction.objectStore(name))]));
-        const result = (async () => task(stores as never, transaction))();
+        const stores = {} as Record<Name, ObjectStore>;
+        for (const name of names) stores[name] = storeOf(transaction.objectStore(name));
+        const result = (async () => task(stores, transaction))();
         transaction.oncomplete = () => resolve(result);
         // WebKit may never abort a transaction in which a request has failed.
         transaction.onabort = transaction.onerror = ({ target }) =>
-          reject((target as IDBRequest).error ?? new Error("the transaction was aborted"));
+          reject((target as IDBRequest).error ?? new Error("aborted"));
         result.catch((error: unknown) => (reject(error), abort()));
         // Unloading would abort it too. In WebKit's back/forward cache, it would block its stores for all other pages.
         globalThis.addEventListener?.("pagehide", abort);
@@ -113,7 +114,12 @@ function storeOf(store: IDBObjectStore): ObjectStore {
     getAllKeys: (range) => read(store.getAllKeys(bound(range))),
     put: (value, key) => store.put(value, key as IDBValidKey),
     add: (value) => store.add(value),
-    delete: (key) => store.delete(key as IDBValidKey),
+    delete: (key) => {
+      // If the page unloads after `commit`, WebKit drops the queued writes but commits the deletions. Only its errors have
+      // a `line`, which also shows in workers and under any user agent.
+      if ("line" in Error()) store.transaction.commit = () => {};
+      store.delete(key as IDBValidKey);
+    },
   };
 }
 
