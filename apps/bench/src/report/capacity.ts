@@ -11,7 +11,7 @@ const HEAD = ["resource", "planning value", "basis"];
 const MILLION_USERS = { tabs: 100_000, documents: 20_000_000, documentKB: 44 };
 
 export function planningValues(run: Run): string[] {
-  const { day, spaces, growth } = run;
+  const { day, spaces, site } = run;
   const count = spaces.size("spaces");
   const tabs = carriedTabs(run);
   const carried = `${formatCell(tabs)} tabs at which 99 % of keystrokes took at most ${day.text(dayLabel(tabs, "p99"))} ms in the median run`;
@@ -24,7 +24,7 @@ export function planningValues(run: Run): string[] {
       `A quarter of the ${spaces.text(busy, "updates/s")} that saturated a peer, and no more than for one space`,
     ]),
     ["Mostly idle spaces", count, `They used ${spaces.text(count, "% of a core")} % of a core`],
-    ["Documents in one space", growth.option("documents", -1), "The largest size in the run, which is not a limit"],
+    ["Documents in one space", site.option("records", -1), "The largest size in the run, which is not a limit"],
   ];
   return [formatMarkdown(HEAD, rows)];
 }

@@ -23,7 +23,7 @@ export function goalsTable({ "day-cluster": day, backend, start, spaces, conflic
     ofDay(dayLabel(some, "p99"), floorCluster.name),
     ofDay(dayLabel(many, "p99"), hocuspocusCluster.name, 0.03),
     ofDay(dayLabel(many, "memory"), floorCluster.name, 1.5),
-    compared("create a record in bulk, CPU ms", backend, "create in bulk", "CouchDB", 4),
+    compared("create a record in bulk, CPU ms", backend, "create in bulk", "CouchDB", 2.5),
     compared("peak memory of that server, MB", backend, "without an index", "CouchDB", 2.3),
     compared("start the daemon, CPU ms", start, "CPU ms", "Hocuspocus", 1.8),
     alone(

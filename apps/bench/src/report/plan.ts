@@ -1,4 +1,4 @@
-/** The published results, with the commands that measure them. The sizes are chosen for 35 minutes on two cores. */
+/** The published results, with the commands that measure them. The sizes are chosen for about an hour on two cores. */
 
 export interface Measurement {
   /** Names the result's file. */
@@ -51,6 +51,7 @@ export const PLAN = [
     minutesMax: 10,
   },
   { name: "growth", command: "growth --documents 100,100000", small: "--small", minutesMax: 3 },
+  { name: "site", command: "site", small: "--records 100,300", minutesMax: 35 },
   { name: "ingest", command: "compare --only ingest --seconds 5", small: "--seconds 2", minutesMax: 2 },
   { name: "crash", command: "compare --only crash-steady", small: "--small", minutesMax: 2 },
   {

@@ -102,7 +102,7 @@ export const SECTIONS: readonly Section[] = [
     method: (backend) => `Each server gets ${backend.option("records")} JSON records of ${backend.option("recordBytes")}
       bytes over ${backend.option("connections")} HTTP connections, and syncs each write. The first table gives the CPU
       time of all its processes per record or query, including deferred work. Bulk requests and pages have
-      ${backend.option("batch")} records. Both servers have an index on the field that is searched, and ${backend.option("couchDb")} runs with
+      ${backend.option("batch")} records. For the finds and where a row says so, both servers have an index on one field. ${backend.option("couchDb")} runs with
       Erlang's busy waiting turned off. The large table has ${backend.option("large")} records, which Yarrow imports from a
       CSV file while a user types in another document.
 
@@ -225,6 +225,17 @@ export const SECTIONS: readonly Section[] = [
       () => `A peer starts on a folder of documents that each hold one line of text, and its memory is read 5 s after
       it listens. Then an empty peer fetches all documents, and the first peer is backed up and restored into a new folder.
       Each time includes the start of the process.`,
+  },
+  {
+    name: "site",
+    title: "A million records",
+    question: "Which everyday costs grow with the number of records?",
+    method: (
+      site,
+    ) => `One daemon is filled with records of ${site.option("recordBytes")} bytes, and has an index on their
+      date. At each size it stops cleanly and starts again. Changes and finds are the medians of ${site.option("requests")}
+      requests over HTTP, one at a time. A new device then selects the newest ${site.option("selected")} records by a range
+      of dates. The backup, \`yarrow verify\` and the initial sync of an empty peer include the start of their processes.`,
   },
   {
     name: "spaces",

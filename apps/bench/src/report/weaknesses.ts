@@ -54,7 +54,7 @@ export function weaknesses(run: Run): string[] {
       SECTIONS.flatMap((section) => lossesOf(section, run)),
     ),
     "The run also shows these costs:",
-    bullets([besideRelay(run), ...measured(run), manyConflicts(run)]),
+    bullets([besideRelay(run), ...measured(run), manyConflicts(run), largeSite(run)]),
     wrap(`The following weaknesses are known, but this run does not measure them. Where a workload is named, you can
       measure it with \`npm run bench\`.`),
     bullets(UNMEASURED),
@@ -101,6 +101,13 @@ function manyConflicts({ conflicts }: Run): string {
   return `**Conflicts are costly in bulk.** Finding ${conflicts.option("conflicts")} takes
     ${conflicts.text("merge and find, CPU seconds")} s of CPU time, and dismissing them takes
     ${conflicts.text("dismiss, CPU seconds")} s.`;
+}
+
+function largeSite({ site }: Run): string {
+  const records = site.option("records", -1);
+  return `**Work on a whole site grows with it.** With ${records} records, a backup takes
+    ${site.text("backup, seconds", records)} s, \`yarrow verify\` ${site.text("verify, seconds", records)} s, and the initial
+    sync of a new peer ${site.text("initial sync of a new peer, seconds", records)} s.`;
 }
 
 function measured({ day, "slow-disk": slowDisk, spaces, files, growth, backend, office, records }: Run): string[] {
