@@ -23,6 +23,7 @@ export async function all() {
   const routes = await description();
   for (const part of [conflicts, documents, records, versions, files]) await part();
   await rights(routes);
+  await preconditions();
   await settle(peer, sites.shop);
   await operations(sites.shop);
 }
@@ -260,6 +261,36 @@ async function rights(routes) {
   for (const origin of [headers.origin, "http://localhost:3000"])
     await http("OPTIONS /documents/{name}", { name: "a" }, { as: "", headers: { ...headers, origin } });
   for (const path of ["/healthz", "/readyz"]) await http(`GET ${path}`, {}, { as: "" }, (body) => typeof body);
+}
+
+/** Each kind of write meets each kind of precondition, on a document of its own. */
+async function preconditions() {
+  const writes = (to, version) => [
+    ["PUT /documents/{name}", {}, asText("two")],
+    ["PATCH /documents/{name}", { format: "replace" }, { body: { find: "one", replace: "" } }],
+    ["POST /documents/{name}", {}, asText("two")],
+    ["POST /documents/{name}", {}, { body: updateWith("two") }],
+    ["POST /stream/{name}", { append: true }, asText("two")],
+    ["POST /versions/{name}", {}, { body: { label: "second" } }],
+    ["POST /revert/{name}", { version }],
+    ["POST /copy/{name}", { to }],
+    ["POST /rename/{name}", { to }],
+    ["DELETE /documents/{name}"],
+    ["POST /erase/{name}"],
+  ];
+  for (const index of writes().keys())
+    for (const kind of ["stale", "current", "absent"]) {
+      const name = `conditional/${kind}${index}`;
+      const etagOf = async (text) => {
+        await request("PUT /documents/{name}", { name }, asText(text));
+        return (await request("GET /documents/{name}", { name })).headers.etag;
+      };
+      const etags = { stale: await etagOf("zero"), current: await etagOf("one") };
+      const { id } = (await request("POST /versions/{name}", { name }, { body: { label: "first" } })).body;
+      const [route, query, options] = writes(`${name}b`, id)[index];
+      const headers = kind === "absent" ? { "if-none-match": "*" } : { "if-match": etags[kind] };
+      await http(route, { name, ...query }, { ...options, headers }, () => "done");
+    }
 }
 
 async function operations(shop) {
