@@ -18,7 +18,8 @@ export function claims(correction: Correction, observation: string, outcome: unk
 /** Returns one line for each correction that lacks its reason or its sentence in the changelog. */
 export function checkClaims(corrections: readonly Correction[], changelog: string, previous: string): string[] {
   const unwrap = (text: string): string => text.replaceAll(/\s+/g, " ").trim();
-  const unreleased = unwrap(changelog.split(`\n## ${previous}\n`)[0]!);
+  const undated = changelog.replaceAll(/^(## \S+) - .*$/gm, "$1");
+  const unreleased = unwrap(undated.split(`\n## ${previous}\n`)[0]!);
   return corrections.flatMap(({ observations, reason, changelog: sentence }) => {
     if (unwrap(reason) === "") return `The correction of /${observations.source}/ has no reason.`;
     const isListed = /\w \w.*\.$/.test(unwrap(sentence)) && unreleased.includes(unwrap(sentence));

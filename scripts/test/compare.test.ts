@@ -53,7 +53,7 @@ test.for([
   { name: "its line in the changelog", change: { changelog: "Reads are fast." }, faults: 1 },
   { name: "a line of this release", change: { changelog: "Writes are whole." }, faults: 1 },
 ])("a correction that lacks $name has $faults faults", ({ change, faults }) => {
-  const changelog = "## 2.0.0\n\n- Reads are\n  whole.\n\n## 1.0.0\n\n- Writes are whole.\n";
+  const changelog = "## 2.0.0\n\n- Reads are\n  whole.\n\n## 1.0.0 - 2026-01-01\n\n- Writes are whole.\n";
   expect(checkClaims([{ ...correction, ...change }], changelog, "1.0.0")).toHaveLength(faults);
 });
 
