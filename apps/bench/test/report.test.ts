@@ -65,9 +65,15 @@ test("a missed target is listed with its figure, and a target that was met is no
 test("the page says when a result is missing, comes from a smoke test or another commit, and repeats its notes", async () => {
   const odd = { small: true, notes: ["They are counted."], machine: { ...machine, commit: "def456" } };
   const page = await pageOf({ ingest: resultOf([]), crowd: resultOf([], odd) });
-  expect(page).toContain("They are counted. This result was measured separately, at commit def456");
+  expect(page).toContain("They are counted. This result was measured separately, at commit def456.");
   expect(page).toContain("**This was a smoke test at a small size");
   expect(page).toContain("## Large files **This result was not measured.**");
+});
+
+test("the page names the machine of a result that was measured on another one", async () => {
+  const crowd = resultOf([], { machine: { ...machine, cpu: "Another processor" } });
+  const page = await pageOf({ ingest: resultOf([]), crowd });
+  expect(page).toContain("measured separately, at commit abc123, on this machine: Another processor");
 });
 
 test("a result that lacks a figure or an option of the page is refused", async () => {

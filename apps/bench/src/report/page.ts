@@ -84,8 +84,10 @@ function describe({ name, title, method, hasChart }: Section, figures: Figures, 
   const command = `Command: \`npm run bench -- ${PLAN.find((one) => one.name === name)!.command}\``;
   if (result === undefined) return [`## ${title}`, "**This result was not measured.**", command];
   const notes = [...(result.notes ?? [])];
-  if (origin(result.machine) !== origin(common))
+  if (describeHardware(result.machine) !== describeHardware(common))
     notes.push(`This result was measured separately, ${origin(result.machine)}.`);
+  else if (result.machine.commit !== common.commit)
+    notes.push(`This result was measured separately, at commit ${result.machine.commit}.`);
   if (result.small) notes.push("**This was a smoke test at a small size, not a measurement.**");
   return [
     `## ${title}`,
