@@ -15,6 +15,7 @@ const PAGES: Readonly<Record<string, string>> = {
   "encryption at rest": "guides/data-folder",
   "bulk update": "guides/records",
   "who deleted": "reference/authors",
+  "backup restore": "guides/backup-and-restore",
   iOS: "guides/offline",
   "React Native": "guides/native",
 };
