@@ -5,6 +5,7 @@ import { idsOf } from "../../../core/test/features/files/helpers.ts";
 import { startPeer, until } from "../../../core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
 import { addFile, uploads } from "../../src/files.ts";
+import { outbox } from "../../src/outbox.ts";
 import { startClient, textOf } from "../clients.ts";
 import { authorize, goOffline, loadPumps, put } from "../collection/collections.ts";
 import { useIndexedDb } from "../../../core/test/indexed-db.ts";
@@ -29,6 +30,22 @@ it("[ATT91] a file waits for the new record of a name that was deleted, renamed 
   await uploads(client).saved();
   expect(await Promise.all(names.map((name) => idsOf(peer, name)))).toEqual(ids.map((id) => [id]));
   expect(await idsOf(peer, "pumps/other")).toEqual([]);
+});
+
+it("[ATT91] the outbox lists a file for an erased name, and is saved once the name has a record again", async () => {
+  const peer = await startPeer({ authorize });
+  await put(peer, "pumps/1", { old: true });
+  const { client, pumps } = await loadPumps([peer]);
+  await peer.erase("pumps/1");
+  await until(() => pumps.state.records.length === 0);
+  const [box, id] = [outbox(client), addFile(client, "pumps/1", photo)];
+  const saved = box.saved();
+  await until(() => box.state.loaded && uploads(client).state.pending[0]?.error?.message.includes("erased"));
+  expect(box.state).toMatchObject({ saved: false, items: [{ kind: "file", id }] });
+  expect(box.state.items[0].error).toBeUndefined();
+  await pumps.patch("pumps/1", { photo: id });
+  await saved;
+  expect(await idsOf(peer, "pumps/1")).toEqual([id]);
 });
 
 it("[ATT91] a file waits for the record that replaces one which was deleted offline, also after a reload", async () => {
