@@ -11,13 +11,12 @@ it("the last files are kept from browsers, and the very last from every connecti
     return descriptor;
   };
   onTestFinished(() => opened.forEach((descriptor) => fs.closeSync(descriptor)));
-  const max = openAnother() + 200;
+  // Earlier tests leave gaps between the process's descriptors. Above the highest, numbers rise one by one.
+  const highest = Math.max(...fs.readdirSync("/dev/fd").map(Number));
+  const max = highest + 200;
   const limit = new FileLimit(max);
   const seen: string[] = [];
-  while (opened.length < 190) {
-    seen.push(limit.admits());
-    openAnother();
-  }
+  while (openAnother() < max - 10) seen.push(limit.admits());
   expect([...new Set(seen)]).toEqual(["everybody", "peers", "nobody"]);
   expect(new FileLimit(Infinity).admits()).toBe("everybody");
   expect(new FileLimit().max).toBeGreaterThan(0);
