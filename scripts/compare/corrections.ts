@@ -11,6 +11,18 @@ export const CORRECTIONS: readonly Correction[] = [
     changelog: "A write with a base that moved a line of plain text could leave a user's new word in another line.",
   },
   {
+    observations: /^the text "three\\none.* with and without a base, after "(one 😁| one)/u,
+    outcome: /{"result":{"thrown":"YARROW_BASE_UNKNOWN"}/,
+    reason: "Another write's edit in the moved line ended up in the wrong line.",
+    changelog: "A write with a base that moved a line of plain text could leave a user's new word in another line.",
+  },
+  {
+    observations: /^(writeRecords to delete|DELETE \/documents\/{name}) meets a (principal|user)/,
+    outcome: /"history":\["deleted (carmen|dora|guest)"/,
+    reason: "The history gave a deletion no author, although the peer knew the user.",
+    changelog: "The history names the user who deleted a document, on all peers with `--authors`.",
+  },
+  {
     observations: /^with the shop away, .* delete \(tablet\) and (set a field|append in tags)/,
     outcome: /"restored":\["<undefined>"\]/,
     reason: "The restore waited for a site that had never had the record.",

@@ -13,6 +13,12 @@ import type { Installed } from "./releases.ts";
 export const SCENARIOS: Readonly<Record<string, Plan>> = {
   "outages/allSites": RANDOM,
   "sequences/basedWrites": RANDOM,
+  "situations/all": RANDOM,
+  "values/all": RANDOM,
+  "devices/offlineSeries": RANDOM,
+  "flags/documents": FIXED,
+  "flags/lists": FIXED,
+  "flags/operations": FIXED,
   "outages/siteAway": RANDOM,
   "outages/siteLeft": RANDOM,
   "commands/documents": FIXED,
@@ -23,6 +29,7 @@ export const SCENARIOS: Readonly<Record<string, Plan>> = {
   "methods/documents": FIXED,
   "methods/operations": FIXED,
   "routes/all": FIXED,
+  "lists/all": FIXED,
   "client/all": FIXED,
 };
 

@@ -8,6 +8,7 @@ export const offered = [];
 /** It only catches a hang. */
 export const WAIT_MS = 90_000;
 const POLL_MS = 10;
+const LANES = 8;
 
 /** An application's own data, in which a new key is a difference too. */
 const CONTENT = new Set(["content", "value", "current"]);
@@ -98,6 +99,24 @@ export function outline(report) {
   return Object.fromEntries(
     fields.map(([key, value]) => [`${key}:`, typeof value === "boolean" ? value : typeOf(value)]),
   );
+}
+
+/** The runs of one case use different names. */
+export function withoutName(value, name) {
+  if (value instanceof Error) return withoutName(stableError(value), name);
+  if (typeof value === "string") return value.replaceAll(name, "NAME");
+  if (Array.isArray(value)) return value.map((inner) => withoutName(inner, name));
+  if (value?.constructor !== Object) return value;
+  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, withoutName(inner, name)]));
+}
+
+/** Works on a few cases at a time, so that none is refused because the peer is busy. */
+export async function forEach(cases, work) {
+  const waiting = cases.values();
+  const lane = async () => {
+    for (const one of waiting) await work(one);
+  };
+  await Promise.all(Array.from({ length: LANES }, lane));
 }
 
 export async function until(condition) {

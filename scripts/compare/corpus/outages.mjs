@@ -16,7 +16,7 @@ import {
   pairsOf,
   patchFor,
 } from "./edits.mjs";
-import { attempt, exact, inOrder, pick, sample, until } from "./observe.mjs";
+import { attempt, exact, inOrder, pick, sample, until, withoutName } from "./observe.mjs";
 import { duringOutage, lineTo, settle, site } from "./sites.mjs";
 
 const USERS = { office: "ann", shop: "bruno", tablet: "carmen" };
@@ -164,12 +164,4 @@ function fieldsOf(content) {
   if (typeof content === "string") return { content };
   const fields = Object.entries(content).map(([key, value]) => [key, exact(value)]);
   return { keys: Object.keys(content).sort().join(), fields: JSON.parse(exact(Object.fromEntries(fields))) };
-}
-
-/** The runs of one case use different names. */
-function withoutName(value, name) {
-  if (typeof value === "string") return value.replaceAll(name, "NAME");
-  if (Array.isArray(value)) return value.map((inner) => withoutName(inner, name));
-  if (value?.constructor !== Object) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, withoutName(inner, name)]));
 }

@@ -1,8 +1,8 @@
 /** Every route of the HTTP API, with good and with bad requests, and what each kind of caller may do. */
-import { readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { ITEMS, MARKDOWN, QUERIES, WHERE, statusOf, updateWith } from "./fixtures.mjs";
 import { exact, inOrder, observe, offered, outline, pick } from "./observe.mjs";
+import { asPatch, asText, requestTo } from "./requests.mjs";
 import { settle, sitesWithConflicts } from "./sites.mjs";
 
 const HEADERS =
@@ -10,11 +10,10 @@ const HEADERS =
 const RANDOM_HEADERS = /^(?:etag|location|yarrow-.*)$/;
 /** Parameters whose values are random, and so are left out of a name. */
 const RANDOM_PARAMETERS = new Set(["at", "base", "before", "conflict", "peer", "since", "token", "upload", "version"]);
-const asText = (body) => ({ body, type: "text/plain" });
-const asPatch = (body) => ({ body, type: "application/merge-patch+json" });
 const timeoutMs = 60_000;
 
 let peer;
+const request = (...rest) => requestTo(peer, ...rest);
 
 export async function all() {
   const metrics = async () => ({ contentType: "text/plain", body: "up 1\n" });
@@ -26,35 +25,6 @@ export async function all() {
   await preconditions();
   await settle(peer, sites.shop);
   await operations(sites.shop);
-}
-
-/** `route` is written as in the reference, such as `GET /documents/{name}`. The operator calls by default. */
-async function request(route, { name, ...query } = {}, { body, type, headers, as } = {}) {
-  const [method, path] = route.replace("{name}", name).split(" ");
-  const isJson = body !== undefined && typeof body !== "string" && !(body instanceof Uint8Array);
-  const token = as ?? readFileSync("office/admin.token", "utf8").trim();
-  const response = await fetch(
-    `${as === undefined ? peer.adminUrl : peer.url.replace("ws", "http")}${path}?${new URLSearchParams(query)}`,
-    {
-      method,
-      body: isJson ? JSON.stringify(body) : body,
-      headers: {
-        ...(token && { authorization: `Bearer ${token}` }),
-        ...(body !== undefined && {
-          "content-type": type ?? (isJson ? "application/json" : "application/octet-stream"),
-        }),
-        ...headers,
-      },
-    },
-  );
-  const [text, kind] = [await response.text(), response.headers.get("content-type") ?? ""];
-  const lines = text.split("\n").filter(Boolean);
-  const parsed = /ndjson/.test(kind)
-    ? lines.map((line) => JSON.parse(line))
-    : /json/.test(kind) && text
-      ? JSON.parse(text)
-      : text;
-  return { status: response.status, headers: Object.fromEntries(response.headers), body: parsed };
 }
 
 /** Makes a request, and records the response. `part` selects from the body of a success. */

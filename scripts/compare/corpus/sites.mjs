@@ -69,6 +69,24 @@ export async function sitesWithConflicts(names, options) {
   return { office, shop };
 }
 
+/** Names that a prefix, a cursor or a limit tells apart. */
+const SHELVES = ["a/1", "a/2", "a/é", "A/1", "a_", "b/a/1"];
+
+/** Each of the names has two conflicts, and a neighbour that was deleted while the shop edited it. */
+export async function sitesWithShelves(options) {
+  const { office, shop } = await sitesWithConflicts(SHELVES, options);
+  await office.writeRecords(SHELVES.map((name) => ({ name: `${name}x`, value: { note: "old" } })));
+  await duringOutage(office, shop, async () => {
+    for (const name of SHELVES) {
+      await editAs(office, name, 4, "ann", (doc) => doc.getMap("data").set("title", "green tea"));
+      await editAs(shop, name, 3, "carmen", (doc) => doc.getMap("data").set("title", "black tea"));
+      await office.delete(`${name}x`);
+      await shop.writeRecords([{ name: `${name}x`, value: { note: "late" } }], { principal: "bob" });
+    }
+  });
+  return { office, shop };
+}
+
 async function editAs(peer, name, client, principal, edit) {
   const doc = new Y.Doc();
   Y.applyUpdate(doc, (await peer.show(name)).update);
