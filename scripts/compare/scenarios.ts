@@ -30,6 +30,8 @@ export const SCENARIOS: Readonly<Record<string, Plan>> = {
   "methods/operations": FIXED,
   "routes/all": FIXED,
   "lists/all": FIXED,
+  "conditions/all": FIXED,
+  "settings/all": RANDOM,
   "client/all": FIXED,
 };
 

@@ -87,7 +87,7 @@ export async function sitesWithShelves(options) {
   return { office, shop };
 }
 
-async function editAs(peer, name, client, principal, edit) {
+export async function editAs(peer, name, client, principal, edit) {
   const doc = new Y.Doc();
   Y.applyUpdate(doc, (await peer.show(name)).update);
   const before = Y.encodeStateVector(doc);
