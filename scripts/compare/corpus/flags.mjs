@@ -70,7 +70,7 @@ export async function lists() {
   await shop.close();
   await office.writeRecords(ITEMS);
   await yarrow('records export --prefix items/ --where {"price":3}', linesOf);
-  await yarrow("records delete --prefix items/ --dry-run --json");
+  for (const flags of ["--dry-run", "--dry-run --yes"]) await yarrow(`records delete --prefix items/ ${flags} --json`);
   await yarrow("records delete --prefix a/ --yes --json");
   writeFileSync("table.csv", "id;price;day;code;secret;sign\n1;1,500;01/02/2026;12;x;¤\n\n", "latin1");
   const load = "records import table.csv --id-column id --json";

@@ -43,7 +43,7 @@ const everyPair = (items) => items.flatMap((first) => items.map((second) => [fir
 export async function all(select) {
   const peer = await site("office");
   await forEach(
-    select([...replacedValues(), ...basedObjects(), ...passages()]),
+    select([...replacedValues(), ...basedObjects(), ...passages(), ...longPassages()]),
     async ({ title, name, format, run }) => {
       const steps = [];
       /** Records the result of a write and the content after it. Returns the base of that content. */
@@ -115,6 +115,21 @@ function* passages() {
           await step(() => peer.write(name, ours, { format }));
           await step(() => peer.write(name, theirs, { format, append: true }));
           await step(() => peer.restoreVersion(name, id));
+        },
+      };
+}
+
+/** Whether a replacement is merged or refused depends on its length. */
+function* longPassages() {
+  for (const format of ["text", "markdown"])
+    for (const length of [20, 200, 201, 3000])
+      yield {
+        title: `${length} characters of ${format} are replaced with a base, after an insertion among them`,
+        format,
+        async run(peer, name, step) {
+          const base = await step(() => peer.write(name, "x".repeat(length), { format }));
+          await peer.write(name, `${"x".repeat(10)}y`.padEnd(length + 1, "x"), { format });
+          await step(() => peer.write(name, "z".repeat(length), { format, base }));
         },
       };
 }
