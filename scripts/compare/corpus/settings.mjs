@@ -43,7 +43,7 @@ async function story(office, shop) {
   });
   const seen = { events: inOrder(events), listed: inOrder(await office.conflicts({ name: "restored" })), results: [] };
   const headers = { authorization: "Bearer guest", origin: "https://app.example" };
-  const response = await office.fetch(new Request("http://127.0.0.1/conflicts/restored", { headers }));
+  const response = await fetch(`${office.url.replace("ws", "http")}/conflicts/restored`, { headers });
   seen.origin = [response.status, response.headers.get("access-control-allow-origin")];
   for (const field of ["box", "size"]) seen.results.push(await office.dismissConflicts({ prefix: "dismissed", field }));
   await office.rename("renamed", "renamed-new");
