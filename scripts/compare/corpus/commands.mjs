@@ -9,7 +9,7 @@ import { readSyncMessage, writeSyncStep1 } from "y-protocols/sync";
 import * as Y from "yjs";
 import { start, variables, yarrow } from "./command-line.mjs";
 import { ITEMS, MARKDOWN, statusOf } from "./fixtures.mjs";
-import { exact, observe, outline, pick } from "./observe.mjs";
+import { exact, jsonLines, observe, outline, pick } from "./observe.mjs";
 import { settle, site, sitesWithConflicts } from "./sites.mjs";
 
 export async function documents() {
@@ -119,13 +119,7 @@ export async function operations() {
   await yarrow("backup --verify backup --json", outline);
   await yarrow("restore backup --data restored --json", outline);
   await yarrow("export all.jsonl --json");
-  observe(
-    "the lines of an export",
-    readFileSync("all.jsonl", "utf8")
-      .trim()
-      .split("\n")
-      .map((line) => JSON.parse(line)),
-  );
+  observe("the lines of an export", jsonLines(readFileSync("all.jsonl", "utf8")));
   await yarrow("import all.jsonl --into again/ --json");
   await yarrow("import request.json --dry-run --json");
   await yarrow("demote --json");

@@ -3,14 +3,9 @@ import { readdirSync, writeFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import { variables, yarrow } from "./command-line.mjs";
 import { ITEMS } from "./fixtures.mjs";
-import { exact, inOrder, outline, pick, see } from "./observe.mjs";
+import { exact, inOrder, jsonLines, outline, pick, see } from "./observe.mjs";
 import { settle, site, sitesWithShelves } from "./sites.mjs";
 
-const linesOf = (output) =>
-  output
-    .trim()
-    .split("\n")
-    .map((line) => JSON.parse(line));
 const recordsOf = (peer) => Array.fromAsync(peer.records());
 
 export async function documents() {
@@ -66,10 +61,10 @@ export async function lists() {
   await yarrow("search green tea --prefix a/ --limit 1 --offset 1 --json");
   variables.SQL = "SELECT name FROM documents WHERE name > :first ORDER BY 1";
   await yarrow("query $SQL --param first=a/1 --max-rows 2 --rebuild --timeout 1m --json");
-  await yarrow("export - --prefix a/", linesOf);
+  await yarrow("export - --prefix a/", jsonLines);
   await shop.close();
   await office.writeRecords(ITEMS);
-  await yarrow('records export --prefix items/ --where {"price":3}', linesOf);
+  await yarrow('records export --prefix items/ --where {"price":3}', jsonLines);
   for (const flags of ["--dry-run", "--dry-run --yes"]) await yarrow(`records delete --prefix items/ ${flags} --json`);
   await yarrow("records delete --prefix a/ --yes --json");
   writeFileSync("table.csv", "id;price;day;code;secret;sign\n1;1,500;01/02/2026;12;x;¤\n\n", "latin1");
@@ -110,7 +105,7 @@ export async function operations() {
   await yarrow("archive list $ARCHIVE --at $THEN --json");
   await yarrow("show items/4 --from $ARCHIVE --at $THEN --json");
   await yarrow("restore $ARCHIVE --data past --at $THEN --cluster past --json", outline);
-  await yarrow("export - --data past", (output) => linesOf(output).map(({ name }) => name));
+  await yarrow("export - --data past", (output) => jsonLines(output).map(({ name }) => name));
   await yarrow("auth new --out other.key --json");
   await yarrow("auth new --out other.key --json");
   for (const flags of ["a", "a b/* --manage --no-history --for 2d"])

@@ -89,6 +89,13 @@ export function inOrder(list) {
   return list.toSorted((a, b) => order(exact(stable(a)), exact(stable(b))));
 }
 
+export function jsonLines(text) {
+  return text
+    .split("\n")
+    .filter(Boolean)
+    .map((line) => JSON.parse(line));
+}
+
 export function pick(object, keys) {
   return Object.fromEntries(keys.split(" ").map((key) => [key, object[key]]));
 }

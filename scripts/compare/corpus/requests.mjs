@@ -1,5 +1,6 @@
 /** Sends HTTP requests to the site `office`. */
 import { readFileSync } from "node:fs";
+import { jsonLines } from "./observe.mjs";
 
 export const asText = (body) => ({ body, type: "text/plain" });
 export const asPatch = (body) => ({ body, type: "application/merge-patch+json" });
@@ -24,11 +25,6 @@ export async function requestTo(peer, route, { name, ...query } = {}, { body, ty
     },
   );
   const [text, kind] = [await response.text(), response.headers.get("content-type") ?? ""];
-  const lines = text.split("\n").filter(Boolean);
-  const parsed = /ndjson/.test(kind)
-    ? lines.map((line) => JSON.parse(line))
-    : /json/.test(kind) && text
-      ? JSON.parse(text)
-      : text;
+  const parsed = /ndjson/.test(kind) ? jsonLines(text) : /json/.test(kind) && text ? JSON.parse(text) : text;
   return { status: response.status, headers: Object.fromEntries(response.headers), body: parsed };
 }
