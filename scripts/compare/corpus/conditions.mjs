@@ -5,6 +5,7 @@ import { attempt, exact, observe, until } from "./observe.mjs";
 import { requestTo } from "./requests.mjs";
 import { site } from "./sites.mjs";
 
+/** The last one sorts before an emoji by code point, and after it in UTF-16. */
 const OPERANDS = [null, false, true, 0, 1, "1", "\uff5a"];
 const FIELDS = [undefined, ...OPERANDS, 1, -0.5, 10, "", "B", "a", "😀", [], [1, 1], [null, "1", true], {}, { a: 1 }];
 const CONDITIONS = [

@@ -1,4 +1,4 @@
-/** The flags of the commands, on data for which each changes the result, and the exit codes of their failures. */
+/** The flags of the commands that work on data, and the exit codes of their failures. */
 import { readdirSync, writeFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import { variables, yarrow } from "./command-line.mjs";

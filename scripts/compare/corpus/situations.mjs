@@ -1,5 +1,5 @@
 /**
- * Each method and route for one document meets each state of that document, each common option and each kind of user.
+ * The main methods and routes for one document meet several states of it, common options and kinds of user.
  * A case records the result, what a rule was asked, and all that can be read about the document afterwards.
  */
 import { text } from "node:stream/consumers";
