@@ -42,9 +42,12 @@ async function story(office, shop) {
     await shop.addFile("late", Buffer.from("photo"), { id: "photo", principal: "bob" });
   });
   const seen = { events: inOrder(events), listed: inOrder(await office.conflicts({ name: "restored" })), results: [] };
-  const headers = { authorization: "Bearer guest", origin: "https://app.example" };
-  const response = await fetch(`${office.url.replace("ws", "http")}/conflicts/restored`, { headers });
-  seen.origin = [response.status, response.headers.get("access-control-allow-origin")];
+  // With `keepDeleted`, a user without the right to history is refused from any origin.
+  seen.origin = await Array.fromAsync(["ann", "guest"], async (user) => {
+    const headers = { authorization: `Bearer ${user}`, origin: "https://app.example" };
+    const response = await fetch(`${office.url.replace("ws", "http")}/conflicts/restored`, { headers });
+    return [response.status, response.headers.get("access-control-allow-origin")];
+  });
   for (const field of ["box", "size"]) seen.results.push(await office.dismissConflicts({ prefix: "dismissed", field }));
   await office.rename("renamed", "renamed-new");
   await office.copy("copied", "copied-new");
