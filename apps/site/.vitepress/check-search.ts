@@ -27,6 +27,9 @@ const PAGES: Readonly<Record<string, string>> = {
   bigint: "guides/model-your-data",
   "count records": "guides/model-your-data",
   pagination: "guides/model-your-data",
+  "orderBy limit": "guides/collections",
+  "multiple tabs": "guides/collections",
+  "pending writes": "guides/offline",
   "who is online": "guides/editors",
   "automatic versions": "guides/versions",
 };
