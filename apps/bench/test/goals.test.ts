@@ -26,7 +26,7 @@ function dayRows(p99 = [10, 1_000, 5]) {
 
 test("the rows of the working day come from its two largest sizes, and a missing figure gives no verdict", () => {
   expect(dayRows().slice(0, 6)).toEqual([
-    ["upload 30 documents, CPU seconds", 7, "2 (minimal relay)", "3.50", "3.5", "yes"],
+    ["upload 30 documents, CPU seconds", 7, "2 (minimal relay)", "3.5", "3.5", "yes"],
     ["open them in 60 more tabs, CPU seconds", 8, "2 (minimal relay)", "4", "3", "no"],
     [dayLabel(60, "cores"), 1, "0.50 (minimal relay)", "2", "1.8", "no"],
     [dayLabel(60, "p99"), 9, "3 (minimal relay)", "3", undefined, undefined],
@@ -37,9 +37,9 @@ test("the rows of the working day come from its two largest sizes, and a missing
 
 test.each([
   [100, "over 5,000", "under 0.020", "yes"],
-  [500, "over 5,000", "under 0.100", undefined],
+  [500, "over 5,000", "under 0.10", undefined],
   ["over 100", 5_000, "over 0.020", undefined],
-  ["over 500", 5_000, "over 0.100", "no"],
+  ["over 500", 5_000, "over 0.10", "no"],
   ["over 100", "over 5,000", undefined, undefined],
 ])("%s divided by %s is %s", (ours, theirs, ratio, met) => {
   expect(dayRows([ours, theirs, 1])[4].slice(3)).toEqual([ratio, "0.03", met]);

@@ -62,6 +62,16 @@ test("a missed target is listed with its figure, and a target that was met is no
   expect(page).not.toContain("fast: at most");
 });
 
+test.each([
+  ["419.05", "420"],
+  ["0.876 times CouchDB", "0.88 times CouchDB"],
+  ["0.130, wanted at least 0.125", "0.13, wanted at least 0.125"],
+  ["199 of 200", "199 of 200"],
+])("a missed target that was measured as %s is listed as %s", async (found, listed) => {
+  const page = await pageOf({ crowd: resultOf([], { checks: [{ name: "target", good: false, found }] }) });
+  expect(page).toContain(`| target | ${listed} |`);
+});
+
 test("the page says when a result is missing, comes from a smoke test or another commit, and repeats its notes", async () => {
   const odd = { small: true, notes: ["They are counted."], machine: { ...machine, commit: "def456" } };
   const page = await pageOf({ ingest: resultOf([]), crowd: resultOf([], odd) });

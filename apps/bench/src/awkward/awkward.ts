@@ -122,7 +122,7 @@ function tableOf(cells: readonly Cell[], operations: readonly string[]): Table {
       .filter((cell) => cell.operation === operation)
       .sort((one, other) => other.large.turnMs - one.large.turnMs);
     if (own.length === 0) return [];
-    const highest = (figure: (cell: Cell) => number): number => Math.round(Math.max(...own.map(figure)));
+    const highest = (figure: (cell: Cell) => number): number => roundToTwoDigits(Math.max(...own.map(figure)));
     return [
       [
         operation,
@@ -137,4 +137,9 @@ function tableOf(cells: readonly Cell[], operations: readonly string[]): Table {
   });
   const head = ["operation", "usual turn, ms", "longest turn, ms", "on", "bystander, ms", "peak, MiB", "growth"];
   return { title: "The worst document for each operation", head, rows };
+}
+
+/** The report takes a whole number for a count, and would print all its digits. */
+function roundToTwoDigits(figure: number): number {
+  return Number(Math.round(figure).toPrecision(2));
 }

@@ -53,7 +53,7 @@ function compared(work: string, figures: Figures, row: string, other: string, go
   if (!Number.isFinite(ratio) || (isOver && isUnder)) return [...cells, undefined, goalText, undefined];
   const bound = isOver ? "over " : isUnder ? "under " : "";
   const isKnown = goal !== undefined && (ratio <= goal ? !isOver : !isUnder);
-  return [...cells, bound + formatCell(ratio), goalText, isKnown ? verdict(ratio, goal) : undefined];
+  return [...cells, bound + formatFigure(ratio), goalText, isKnown ? verdict(ratio, goal) : undefined];
 }
 
 /** A row whose goal is the highest figure. */

@@ -1,8 +1,8 @@
 /** Puts docs/BENCHMARKS.md together. */
 import { type Machine, describeHardware } from "../machine.ts";
-import { formatMarkdown } from "../table.ts";
+import { formatFigure, formatMarkdown } from "../table.ts";
 import { IMAGES } from "./chart.ts";
-import type { Figures, Run } from "./figures.ts";
+import { type Figures, type Run, numberOf } from "./figures.ts";
 import { goalsTable } from "./goals.ts";
 import { wrap } from "./markdown.ts";
 import { PLAN } from "./plan.ts";
@@ -63,12 +63,13 @@ function goals(run: Run): string[] {
   const missed = SECTIONS.flatMap((section) =>
     (run[section.name].result?.checks ?? [])
       .filter(({ good }) => !good)
-      .map(({ name, found }) => [linkTo(section), name, found]),
+      .map(({ name, found }) => [linkTo(section), name, roundMeasurement(found)]),
   );
   return [
     wrap(`These figures come from the sections below. Where a row names another system, the goal is the highest acceptable
       ratio to it. The [minimal relay](#typing-on-three-servers) does only what any server must do to sync each keystroke on
-      three nodes. \`npm run bench -- goals\` measures this table by itself, at any size.`),
+      three nodes. \`npm run bench -- goals\` measures this table by itself, at any size. Figures are compared with
+      their goals before they are rounded.`),
     formatMarkdown(head, rows),
     ...(missed.length === 0
       ? []
@@ -77,6 +78,11 @@ function goals(run: Run): string[] {
           formatMarkdown(["result", "target", "measured"], missed),
         ]),
   ];
+}
+
+/** The finding of a check starts with its measurement. A later number is the target, which stays as it is. */
+function roundMeasurement(found: string): string {
+  return found.replace(/^[\d,]+\.\d+/u, (figure) => formatFigure(numberOf(figure)));
 }
 
 function describe({ name, title, method, hasChart }: Section, figures: Figures, common: Machine): string[] {

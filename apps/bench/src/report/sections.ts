@@ -166,7 +166,8 @@ export const SECTIONS: readonly Section[] = [
       till,
     ) => `A stock record has a key for each movement, and the earlier ones are imported in one request. After
       a warm-up on another record, a [collection](guides/collections.md) adds ${till.option("sales")} movements, and waits
-      until a daemon has saved each. The till runs in Node.js, without an offline store.`,
+      until a daemon has saved each. The till runs in Node.js, without an offline store. An import can include the start
+      of a worker thread.`,
   },
   {
     name: "rules",
