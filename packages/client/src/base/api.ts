@@ -34,7 +34,7 @@ export interface Client {
   list(prefix?: string, listener?: (state: ListState) => void): DocumentList;
   /** Closes the client and deletes the user's offline copies, in all tabs. Unsaved edits are discarded. Errors: storage. */
   logout(): Promise<void>;
-  /** Says that the network or the foreground is back, as a browser's `online` event does. Work that waits is retried. */
+  /** Retries pending work, as a browser's `online` event does. Call it when the network or the foreground is back. */
   reconnect?(): void;
   /** Listens for a logout in this or another tab. Returns a function that removes the listener. */
   on(event: "logout", listener: () => void): () => void;
@@ -54,7 +54,7 @@ export interface OpenOptions {
 export interface Subscribable<State> {
   /** Replaced by a new object whenever a field changes, and only then. */
   readonly state: State;
-  /** Returns `state`. */
+  /** Returns the current `state`. Pass it to `useSyncExternalStore` together with `subscribe`. */
   readonly getState: () => State;
   /** Calls the listener after each change. Returns a function that removes the listener. */
   readonly subscribe: (listener: (state: State) => void) => () => void;
