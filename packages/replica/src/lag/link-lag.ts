@@ -41,6 +41,8 @@ export class LinkLag {
   #last: Beat | undefined;
   #lastAt = 0;
   #verifiedGap = -1;
+  /** The gap in the last beat that overtook nothing. Every message that follows it was made after that gap. */
+  #orderedGap = 0;
   #doubts = 0;
   reportDueAt = 0;
   /** Updates and bytes received by live push since the link was last whole. */
@@ -73,7 +75,7 @@ export class LinkLag {
     this.#heldSince = held ? (this.#heldSince ?? this.#beatAt) : undefined;
     this.#gapTold = true;
     this.#beatAt = now;
-    const heldMs = Math.ceil(now - (this.#heldSince ?? now));
+    const heldMs = this.#heldSince === undefined ? 0 : Math.max(1, Math.ceil(now - this.#heldSince));
     return { stopwatchMs: this.stopwatchMs(now), gap: this.#gap, heldMs };
   }
 
@@ -100,6 +102,7 @@ export class LinkLag {
   hear(beat: Beat, now: number): void {
     this.#last = beat;
     this.#lastAt = now;
+    if (beat.heldMs === 0) this.#orderedGap = beat.gap;
   }
 
   /** The latest beat. Undefined until one has arrived and its send time can be estimated. */
@@ -118,6 +121,11 @@ export class LinkLag {
 
   mark(): LagMark {
     return { gap: this.#last?.gap ?? 0, doubts: this.#doubts };
+  }
+
+  /** The mark for a root that arrives now. It may have waited in the sender's queue while beats announced later gaps. */
+  markOfRoot(): LagMark {
+    return { gap: this.#orderedGap, doubts: this.#doubts };
   }
 
   /** Records that we have everything the other side had at some time after `mark`. */
