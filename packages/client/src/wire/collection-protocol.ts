@@ -59,6 +59,11 @@ export interface PullLine {
   readonly cluster?: string | undefined;
   /** The peer is a follower, so no conflict may have been recorded yet for the hidden content that its states lack. */
   readonly follower?: true | undefined;
+  /**
+   * Present if, when the request arrived, the peer was linked and equal to every writer that it has not forgotten. It is
+   * the age of the oldest of those comparisons, so content that is older and that the peer lacks is lost.
+   */
+  readonly completeMs?: number | undefined;
   /** With `cursor`, unless the device has these counts. */
   readonly conflicts?: CountChanges | undefined;
   /** Only in the last line. It is empty in the answer to `wanted`. */

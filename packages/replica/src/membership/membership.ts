@@ -244,6 +244,12 @@ export class Membership {
     return this.#roster.undiallable(now).flatMap(({ peerId }) => (peerId === this.#parts.peerId ? [] : peerId));
   }
 
+  /** The other peers of the roster. After a restart, each is taken for a writer until there is news of it. */
+  roles(): Map<PeerId, Role> {
+    const others = this.#roster.members().filter(({ peerId }) => peerId !== this.#parts.peerId);
+    return new Map(others.map(({ peerId, role }) => [peerId, role]));
+  }
+
   /** The peer that is reported to be at an address. */
   peerAt(url: string): PeerId | undefined {
     return this.#named(url).at(-1);
