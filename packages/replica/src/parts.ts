@@ -158,7 +158,7 @@ export function assembleParts(options: PartsOptions) {
     documents.resumption.equal(link);
     surplus.settled(link);
     highWater.equal(link, at);
-    lag.verified(link, link.lag.mark(), at);
+    lag.verified(link, link.lag.markOfRoot(), at);
     filling.held(link, at);
   };
   const reconciler: Reconciler = new Reconciler({ ...options, ...documents, equal, lag, filling });

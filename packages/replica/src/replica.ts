@@ -35,6 +35,7 @@ import type { Moment, Parts } from "./parts.ts";
 import { assembleParts, timedParts } from "./parts.ts";
 import type { QuarantinedDocument } from "./quarantine/quarantine.ts";
 import type { RoleRefusal } from "./roles.ts";
+import { completeMs, mayLag } from "./sites/completeness.ts";
 import type { NeighbourStore } from "./sites/site-list.ts";
 import type { SitesStatus } from "./sites/site-status.ts";
 import type { ReplicaStatus } from "./status.ts";
@@ -315,9 +316,12 @@ export class Replica {
 
   /** Whether another peer may have changes that this one lacks: a link is missing, or its two ends differ. */
   mayLag(now: number): boolean {
-    const links = this.status(now).links.filter(({ trouble }) => trouble?.code !== "YARROW_LINK_SELF");
-    const linked = new Set(links.map(({ peerId }) => peerId));
-    return links.some(({ equal }) => !equal) || this.#parts.highWater.met().some((peerId) => !linked.has(peerId));
+    return mayLag(this.#parts, this.status(now).links);
+  }
+
+  /** How long ago this replica was found equal to every writer that it knows. Undefined if one is away or differs. */
+  completeMs(now: number): number | undefined {
+    return completeMs(this.#parts, now);
   }
 
   /** A document in which `source` has changes that this replica lacks. Call it between the steps of both. */
