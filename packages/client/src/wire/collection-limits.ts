@@ -12,10 +12,8 @@ export const LARGE_COLLECTION_MS = 86_400_000;
 export const SELECTION_UNUSED_MS = 30 * 86_400_000;
 /** Time between the notes in the offline store that a selection is in use. */
 export const SELECTION_USE_MS = 3_600_000;
-/** The memory for records that have left a selection, so that a lagging peer does not bring them back. */
+/** The encoded size of the records that stay after they have left a selection, so that a lagging peer does not bring them back. */
 export const DEPARTED_BYTES_MAX = 1024 * 1024;
-/** The least that such a record counts for, because of the objects around its state. */
-export const DEPARTED_ROW_BYTES_MIN = 512;
 /** Prefixes of which a client remembers the cluster, and how far it has heard of ended records. */
 export const PREFIXES_MAX = 1_000;
 /** Rows that one transaction reads from the offline store. Higher: longer tasks on a slow device. */

@@ -37,8 +37,9 @@ export interface Row extends Source {
   readonly isAhead?: true | undefined;
   /** Only in the offline store: that of `state`. */
   readonly checksum?: number | undefined;
-  /** Only while it is set aside: see `rows/aside.ts`. */
+  /** Both only while it is set aside: see `rows/aside.ts`. */
   readonly isSuperseded?: boolean | undefined;
+  readonly isWithheld?: true | undefined;
 }
 
 export const NO_DIGEST = ".".repeat(DIGEST_LENGTH);
@@ -109,5 +110,6 @@ function mergeTwo(one: Row, other: Row): Row {
     ...(includes(one, other) ? one : includes(other, one) ? other : mergeRows(other, one)),
     isAhead: one.isAhead ?? other.isAhead,
     isSuperseded: one.isSuperseded ?? other.isSuperseded,
+    isWithheld: one.isWithheld ?? other.isWithheld,
   };
 }

@@ -7,8 +7,10 @@
  * 2. A row is in use while it has edits, a scope follows it or asks for it, or a peer may lack its content.
  * 3. Any other row has departed. The latest of those stay, for "Undo" and so that a late answer cannot bring them back.
  * 4. A row leaves memory only after it has been offered to the store.
+ * 5. A departed row that has outlived its lists is left over. Nothing has heard of its end since, so no list shows it until
+ *    a peer or the store has it too. Patches still build on it.
  */
-import { DELETED_RECORDS_MAX, DEPARTED_BYTES_MAX, DEPARTED_ROW_BYTES_MIN } from "../../wire/collection-limits.ts";
+import { DELETED_RECORDS_MAX, DEPARTED_BYTES_MAX } from "../../wire/collection-limits.ts";
 import { planRow } from "../model/decisions.ts";
 import { NO_DIGEST, isSameCluster, isSameRow, mergeCopies, mergeRows, withTrustedCluster } from "../model/row.ts";
 import type { Row } from "../model/row.ts";
@@ -45,6 +47,7 @@ export class Rows {
   /** The sizes of the departed rows, oldest first, and their sum. */
   readonly #departed = new Map<string, number>();
   #departedBytes = 0;
+  readonly #leftOver = new Set<string>();
 
   constructor(hasStore: boolean, owner: RowsOwner) {
     this.index = hasStore ? new StoredIndex() : undefined;
@@ -81,16 +84,25 @@ export class Rows {
     return this.scopes.isAtHome(scope, row) || this.#ahead.has(row.name);
   }
 
+  /** The same, without the rows that are left over. */
+  shows(scope: Scope, row: Row | undefined): boolean {
+    return this.follows(scope, row) && !this.#leftOver.has(row!.name);
+  }
+
+  isLeftOver(name: string): boolean {
+    return this.#leftOver.has(name);
+  }
+
   /** Whether a feed keeps the name's row current whenever the device is online. */
   isFollowed(name: string): boolean {
     const row = this.#rows.get(name);
     return this.scopes.open.some((scope) => !scope.isRefused && this.follows(scope, row));
   }
 
-  /** The same, but a refused list counts too. */
+  /** Whether a list has the row, even a refused one. */
   isListed(name: string): boolean {
     const row = this.#rows.get(name);
-    return this.scopes.open.some((scope) => this.follows(scope, row));
+    return this.scopes.open.some((scope) => this.shows(scope, row));
   }
 
   /** Whether the row may have content that no peer has. */
@@ -145,6 +157,7 @@ export class Rows {
       if (row.state && this.scopes.cover(name)) index.elsewhere.set(name, row.incarnation);
       return;
     }
+    this.#confirm(name);
     // Memory may have replaced a row on purpose since it was last read.
     if (!isSameRow(row, index.known.get(name)?.row)) this.#mergeStored(withTrustedCluster(row));
     const placement = whole ? "whole" : "selected";
@@ -174,6 +187,7 @@ export class Rows {
 
   /** Notes that a peer lacks content of the row, or has it now. */
   setAhead(name: string, isAhead: boolean): void {
+    this.#confirm(name);
     if (isAhead === this.#ahead.has(name)) return;
     if (isAhead) this.#ahead.add(name);
     else this.#ahead.delete(name);
@@ -205,7 +219,8 @@ export class Rows {
       const row = this.#rows.get(name);
       this.#undepart(name);
       if (!row || this.#isInUse(row, this.mayBeLastCopy(name))) continue;
-      const bytes = Math.max(row.state?.length ?? 0, DEPARTED_ROW_BYTES_MIN);
+      if (!this.scopes.cover(name)) this.#leftOver.add(name);
+      const bytes = row.state?.length ?? name.length;
       this.#departed.set(name, bytes);
       this.#departedBytes += bytes;
     }
@@ -222,7 +237,10 @@ export class Rows {
     scopes.delete(scope);
     for (const row of this.under(scope.prefix)) {
       const { name } = row;
-      if (this.#departed.has(name)) continue;
+      if (this.#departed.has(name)) {
+        if (!scopes.cover(name)) this.#leftOver.add(name);
+        continue;
+      }
       if (this.#owner.isPinned(name) || this.mayBeLastCopy(name) || index?.isUnwritten(name)) this.#owner.touch(name);
       else if (!this.#isInUse(row, false)) this.#evict(name);
     }
@@ -260,10 +278,15 @@ export class Rows {
   #put(row: Row): void {
     const { name } = row;
     this.#rows.set(name, row);
+    this.#leftOver.delete(name);
     this.#owner.touch(name);
     if (row.state) this.#ended.delete(name);
     else this.#ended.add(name);
     if (this.#ended.size > DELETED_RECORDS_MAX) this.remove(this.#ended.values().next().value!);
+  }
+
+  #confirm(name: string): void {
+    if (this.#leftOver.delete(name)) this.#owner.touch(name);
   }
 
   #undepart(name: string): void {
@@ -286,6 +309,7 @@ export class Rows {
   #drop(name: string): void {
     this.#undepart(name);
     this.#rows.delete(name);
+    this.#leftOver.delete(name);
     this.#ahead.delete(name);
     this.#ended.delete(name);
   }
