@@ -3,6 +3,7 @@ import { cursor, flag, hexBlob, list, maybe, name, path, url, varUint } from "./
 import { decodeMembership, decodeLinkPriority } from "./decode-membership.ts";
 import { decodePresence } from "./decode-presence.ts";
 import { decodeTransfer } from "./decode-transfer.ts";
+import { decodeDeparture } from "./departure-message.ts";
 import { decodeHealth } from "./health-message.ts";
 import type { ClusterId, DocumentKey, PeerId, ProcessId } from "./ids.ts";
 import {
@@ -80,6 +81,9 @@ export const TYPE_CODES: { readonly [T in Message["type"]]: number } = {
   remainder: 44,
   health: 45,
   "relayed-health": 46,
+  "custody-ask": 47,
+  custody: 48,
+  farewell: 49,
 };
 
 /** The byte that introduces the optional last fields `mayPostpone` and `postponed`. */
@@ -101,6 +105,7 @@ export function decodeBody(code: number, reader: Reader): Message | undefined {
         decodeMembership(type, reader) ??
         decodeRepair(type, reader) ??
         decodeTransfer(type, reader) ??
+        decodeDeparture(type, reader) ??
         decodeVerify(type, reader));
 }
 

@@ -1,8 +1,9 @@
 /** Decoder for peer sampling messages. The counterpart is `encode-membership.ts`. */
-import { flag, list, url } from "./decode-fields.ts";
+import { flag, list, url, varUint } from "./decode-fields.ts";
 import type { PeerId } from "./ids.ts";
 import { ADDRESSES_MAX, VIEW_PEERS_MAX, WALK_MAX } from "./limits.ts";
 import type { MemberEntry, MembershipMessage, LinkPriority } from "./membership-message.ts";
+import { EPHEMERAL_TAG } from "./membership-message.ts";
 import type { Message } from "./message.ts";
 import type { Reader } from "./reader.ts";
 
@@ -15,8 +16,11 @@ export function decodeMembership(type: Message["type"], reader: Reader): Members
       return { type };
     case "disconnect":
       return { type, neighbours: list(reader, 16, VIEW_PEERS_MAX, peerId) };
-    case "forward-join":
-      return { type, peer: decodeMember(reader), walk: reader.count(0, WALK_MAX) };
+    case "forward-join": {
+      const peer = decodeMember(reader);
+      const walk = reader.count(0, WALK_MAX);
+      return { type, peer: markEphemeral(reader, [peer])[0]!, walk };
+    }
     case "shuffle":
       return { type, walk: reader.count(0, WALK_MAX), path: decodePath(reader), peers: decodeMembers(reader) };
     case "shuffle-reply":
@@ -32,7 +36,13 @@ export function decodeLinkPriority(reader: Reader): LinkPriority {
 }
 
 function decodeMembers(reader: Reader): MemberEntry[] {
-  return list(reader, 19, VIEW_PEERS_MAX, decodeMember);
+  return markEphemeral(reader, list(reader, 19, VIEW_PEERS_MAX, decodeMember));
+}
+
+function markEphemeral(reader: Reader, members: MemberEntry[]): MemberEntry[] {
+  if (reader.remaining === 0 || reader.byte() !== EPHEMERAL_TAG) return members;
+  const positions = list(reader, 1, members.length, varUint);
+  return members.map((member, position) => (positions.includes(position) ? { ...member, ephemeral: true } : member));
 }
 
 function decodeMember(reader: Reader): MemberEntry {

@@ -6,6 +6,8 @@ import { blob, list, maybe, raw, text, uint } from "./encode-fields.ts";
 import { encodeMembership } from "./encode-membership.ts";
 import { encodePresence } from "./encode-presence.ts";
 import { encodeTransfer } from "./encode-transfer.ts";
+import { encodeDeparture } from "./departure-message.ts";
+import type { DepartureMessage } from "./departure-message.ts";
 import { encodeHealth } from "./health-message.ts";
 import type { HealthMessage } from "./health-message.ts";
 import type { MembershipMessage } from "./membership-message.ts";
@@ -80,6 +82,10 @@ export function encodeBody(encoder: Encoder, message: Message): void {
     case "health":
     case "relayed-health":
       return encodeHealth(encoder, message);
+    case "custody-ask":
+    case "custody":
+    case "farewell":
+      return encodeDeparture(encoder, message);
     case "neighbour":
     case "disconnect":
     case "forward-join":
@@ -162,6 +168,7 @@ type RepairMessage = Exclude<
       | "interest"
       | MeteredMessage["type"]
       | HealthMessage["type"]
+      | DepartureMessage["type"]
       | TransferMessage["type"]
       | MembershipMessage["type"];
   }

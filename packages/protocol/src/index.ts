@@ -39,14 +39,18 @@ export {
   WALK_MAX,
 } from "./limits.ts";
 export {
+  EPHEMERAL_SINCE_VERSION,
   EXPRESS_ROUND,
   FEATURE_COMPRESSION,
+  FEATURE_EPHEMERAL,
   FEATURE_EXPRESS_REPAIR,
+  FEATURE_LATE_STAGE,
   FEATURE_METERED,
   FEATURE_METERING,
   FEATURE_PIECES_LAST,
   FEATURE_RESUMPTION,
   FINGERPRINT_VERSION,
+  HAND_OVER_ROUND_MIN,
   LINK_SUBPROTOCOL,
   METERED_SINCE_VERSION,
   PROTOCOL_VERSION,
@@ -95,6 +99,7 @@ export type {
   VerifyPage,
 } from "./message.ts";
 export { FILLINGS } from "./message.ts";
+export type { Custody, CustodyAsk, PendingUpdate } from "./departure-message.ts";
 export type { Health, HealthMessage, HealthReport, RelayedHealth } from "./health-message.ts";
 export type { BeatAsk, InterestOffer } from "./metered-message.ts";
 export type { Gone, Graft, Have, OrdinalRange, OriginRanges, Prune } from "./tree-message.ts";

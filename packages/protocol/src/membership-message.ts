@@ -34,7 +34,12 @@ export interface MemberEntry {
   readonly ageMs: number;
   /** Addresses at which it was reached; empty for a peer that only dials out. */
   readonly urls: readonly string[];
+  /** Its disk goes with its process, so it is not awaited once it has gone. Since version 8. */
+  readonly ephemeral?: true;
 }
+
+/** The byte that introduces the positions of a message's ephemeral members. Earlier versions ignore them. */
+export const EPHEMERAL_TAG = 8;
 
 /** Announces a newly joined peer along a random walk. The peer at the end of the walk dials it. */
 export interface ForwardJoin {

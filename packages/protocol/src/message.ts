@@ -3,6 +3,7 @@
  * encoding. Every message with document content carries the incarnation, because an update is meaningless without it.
  */
 import type { ClusterId, DocumentKey, Incarnation, PeerId, ProcessId } from "./ids.ts";
+import type { DepartureMessage } from "./departure-message.ts";
 import type { HealthMessage } from "./health-message.ts";
 import type { MembershipMessage, LinkPriority } from "./membership-message.ts";
 import type { MeteredMessage } from "./metered-message.ts";
@@ -28,6 +29,7 @@ export type Message =
   | Interest
   | MeteredMessage
   | HealthMessage
+  | DepartureMessage
   | Digest
   | Recall
   | NodesAsk

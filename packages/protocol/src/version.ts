@@ -4,7 +4,7 @@
  */
 
 /** The newest version that this release supports. */
-export const PROTOCOL_VERSION = 7;
+export const PROTOCOL_VERSION = 8;
 
 /** The oldest version that this release supports. */
 export const PROTOCOL_VERSION_MIN = 3;
@@ -36,6 +36,21 @@ export const FEATURE_METERED = 128;
 
 /** The first version that knows of metered links. */
 export const METERED_SINCE_VERSION = 6;
+
+/** The feature bit of a peer whose disk goes with its process. */
+export const FEATURE_EPHEMERAL = 512;
+
+/**
+ * A peer that has given up waiting for its initial sync reports `filled` in the lowest two feature bits. Its true stage
+ * is in the two bits from this one.
+ */
+export const FEATURE_LATE_STAGE = 1_024;
+
+/** The first version that knows of ephemeral peers. */
+export const EPHEMERAL_SINCE_VERSION = 8;
+
+/** Round numbers from this one belong to the hand-over of an ephemeral peer. */
+export const HAND_OVER_ROUND_MIN = 2 ** 44;
 
 /** The WebSocket subprotocol that marks a connection as a link between peers. */
 export const LINK_SUBPROTOCOL = "yarrow.peer.1";

@@ -47,7 +47,10 @@ const known = fc.option(fc.nat(), { nil: undefined });
 const behind = fc.option(fc.record({ updates: fc.nat(), bytes: uint }), { nil: undefined });
 
 const walk = fc.nat(16);
-const member = fc.record({ peerId, role: fc.constantFrom("writer", "follower"), ageMs: uint, urls: list(url) });
+const member = fc.record(
+  { peerId, role: fc.constantFrom("writer", "follower"), ageMs: uint, urls: list(url), ephemeral: fc.constant(true) },
+  { requiredKeys: ["peerId", "role", "ageMs", "urls"] },
+);
 
 const word = fc.string({ maxLength: 12 });
 const report = fc.record({ state: word, problems: list(word), freePercent: known, repairs: uint, quarantined: uint });
@@ -142,6 +145,13 @@ const FIELDS: { readonly [T in Message["type"]]: { readonly [field: string]: fc.
     reportedMs: uint,
     report: fc.option(report, { nil: undefined }),
   },
+  "custody-ask": {
+    round: uint,
+    statements: bytesOrNone(32),
+    pending: list(fc.record({ name, incarnation: uint, update: blob })),
+  },
+  custody: { round: uint, answer: fc.constantFrom("taken", "joining", "leaving", "lacking") },
+  farewell: {},
   neighbour: {},
   disconnect: { neighbours: list(peerId) },
   "forward-join": { peer: member, walk },

@@ -12,6 +12,7 @@ const WIRE_FORMATS: { readonly [version: number]: string } = {
   5: "7797d156519a1068",
   6: "9596ef40787e271a",
   7: "0f77864f8b57756d",
+  8: "fd7e119d6b7df2d3",
 };
 
 it("the wire format cannot change without a new protocol version", () => {

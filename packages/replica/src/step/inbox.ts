@@ -86,6 +86,10 @@ export class Inbox {
       case "health":
       case "relayed-health":
         return this.#parts.sites.take(link, message, now);
+      case "custody-ask":
+      case "custody":
+      case "farewell":
+        return;
       case "features":
         return filling.take(link, message, now);
       case "documents": {
