@@ -9,6 +9,7 @@ import * as core from "@yarrow/core";
 import { connect } from "@yarrow/core/client";
 import { collection } from "@yarrow/core/client/collection";
 import { addFile, uploads } from "@yarrow/core/client/files";
+import { outbox } from "@yarrow/core/client/outbox";
 import manifest from "@yarrow/core/package.json" with { type: "json" };
 import { until } from "../compare/corpus/observe.mjs";
 import { lineTo, settle, sitesWithConflicts } from "../compare/corpus/sites.mjs";
@@ -17,6 +18,8 @@ import { saveIndexedDb } from "./indexed-db.mjs";
 const ORDERS = ["deleted", "ended", "patched", "recreated", "refused", "renamed", "untouched"];
 /** Before 0.7.0, the edit that breaks the rule is made offline, and is refused after the upgrade. */
 const HAS_RULES = "WriteRefusedError" in core;
+/** Marks of moves, orphaned edits and detached tables exist since 0.9.0. */
+const IS_SINCE_0_9 = manifest.version.localeCompare("0.9.0", "en", { numeric: true }) >= 0;
 const validate = { "orders/": ({ after }) => (after?.data?.count < 0 ? "negative" : undefined) };
 
 mkdirSync("out");
@@ -26,8 +29,10 @@ await fillOffice();
 
 const line = await lineTo(office);
 const database = "./client/sqlite" in manifest.exports ? new DatabaseSync("out/device.db") : undefined;
-const storage = database && (await import("@yarrow/core/client/sqlite")).sqliteStorage(database);
+const sqlite = database && (await import("@yarrow/core/client/sqlite"));
+const storage = sqlite?.sqliteStorage(database);
 const devices = await Promise.all((storage ? [{}, { storage }] : [{}]).map(syncDevice));
+if (IS_SINCE_0_9) await orphanEdits();
 // A selection remembers a row that has left it.
 await office.writeRecords([{ name: "jobs/left", value: { open: false } }]);
 for (const { jobs } of devices) await until(() => !find(jobs, "jobs/left")?.value.open);
@@ -35,11 +40,13 @@ line.cut();
 for (const device of devices) await workOffline(device);
 writeFileSync("out/indexed-db.bin", await saveIndexedDb());
 await storage?.idle();
+if (IS_SINCE_0_9) await interruptLogout();
 database?.close();
 
 await office.writeRecords([{ name: "orders/patched", value: { table: 4 } }]);
 await office.rename("orders/renamed", "orders/renamed-2");
 await office.delete("orders/ended");
+if (IS_SINCE_0_9) await moveCard();
 await settle(office);
 await office.backup("out/office.backup");
 await office.close();
@@ -56,6 +63,12 @@ async function fillOffice() {
   await office.addFile("notes/edited", Buffer.from("plan"), { id: "plan" });
   await office.write("notes/erased", "secret", { format: "text" });
   await office.erase("notes/erased");
+  if (!IS_SINCE_0_9) return;
+  await office.writeRecords([
+    { name: "jobs/erased", value: { open: true, title: "secret" } },
+    { name: "cards/moved", value: { title: "Ada", phone: "1" } },
+  ]);
+  await office.addFile("cards/moved", Buffer.from("scan"), { id: "scan" });
 }
 
 async function syncDevice(options) {
@@ -68,10 +81,53 @@ async function syncDevice(options) {
     await orders.patch("orders/refused", { count: -1 });
     await until(() => orders.state.error);
   }
-  return { client, orders, jobs, note };
+  const cards = IS_SINCE_0_9 ? collection(client, "cards/") : undefined;
+  if (cards) await until(() => cards.state.loaded);
+  return { client, orders, jobs, cards, note };
 }
 
-async function workOffline({ client, orders, jobs, note }) {
+/** Each device patches a record that has left its selection, without knowing that the record has been erased. */
+async function orphanEdits() {
+  await office.writeRecords([{ name: "jobs/erased", value: { open: false } }]);
+  for (const { jobs } of devices) await until(() => !find(jobs, "jobs/erased"));
+  line.cut();
+  for (const { jobs } of devices) {
+    await until(() => jobs.state.connection === "offline");
+    await jobs.patch("jobs/erased", { by: "ann" });
+  }
+  await office.erase("jobs/erased");
+  line.heal();
+  for (const { client } of devices) {
+    const box = outbox(client);
+    await until(() => box.state.items.some(({ error }) => error?.code === "deleted"));
+    box.close();
+  }
+}
+
+/** Another user logs out, and the process ends after it has detached their table and before it has dropped it. */
+async function interruptLogout() {
+  const interrupted = Promise.withResolvers();
+  const untilDrop = (sql, parameters) => {
+    if (!sql.startsWith("DROP TABLE yarrow_detached")) return database.prepare(sql).all(...parameters);
+    interrupted.resolve();
+    return new Promise(() => {});
+  };
+  const client = connect({ peers: [line.url], token: "bob", offline: "bob", storage: sqlite.sqliteStorage(untilDrop) });
+  await collection(client, "diary/").patch("diary/1", { text: "Bob's diary" });
+  void client.logout();
+  await interrupted.promise;
+}
+
+/** The office has one space, so the target stays beside the source. Both get the marks of a move all the same. */
+async function moveCard() {
+  const { fingerprint } = await office.show("cards/moved");
+  const files = await office.files("cards/moved");
+  for (const { state } of core.exportStates("office", "cards/moved", { move: true }))
+    await office.importState("south/card", state);
+  await office.delete("cards/moved", { expects: fingerprint, moved: { files } });
+}
+
+async function workOffline({ client, orders, jobs, cards, note }) {
   await until(() => [orders, jobs, note].every(({ state }) => state.connection === "offline"));
   const created = client.open("notes/created");
   await until(() => [note, created].every(({ state }) => state.storage === "ready"));
@@ -85,6 +141,7 @@ async function workOffline({ client, orders, jobs, note }) {
   if (!HAS_RULES) await orders.patch("orders/refused", { count: -1 });
   await jobs.patch("jobs/closed", { open: false });
   for (const key of ["created", "left", "patched"]) await jobs.patch(`jobs/${key}`, { open: true, by: "ann" });
+  await cards?.patch("cards/moved", { phone: null });
   await collection(client, "unloaded/").patch("unloaded/created", { count: 4 });
 
   addFile(client, "orders/created", new File(["photo".repeat(60_000)], "photo.png", { type: "image/png" }));

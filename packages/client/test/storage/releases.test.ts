@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { IDBFactory } from "fake-indexeddb";
 import { describe, expect, it } from "vitest";
-import { readStored, releasesWith, unpackStored } from "../../../core/test/releases/stored.ts";
+import { isSince, readStored, releasesWith, unpackStored } from "../../../core/test/releases/stored.ts";
 import { loadIndexedDb } from "../../../../scripts/stored-data/indexed-db.mjs";
 import { sweep } from "../../../../scripts/test/rounds.ts";
 import { settle, startPeer, temporaryFolder, until } from "../../../core/test/peers.ts";
@@ -14,7 +14,7 @@ import { collection } from "../../src/collection.ts";
 import { outbox } from "../../src/outbox.ts";
 import { Wire, startClient } from "../clients.ts";
 import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { newFile, openStorage } from "../sqlite/databases.ts";
+import { bytesOnDisk, newFile, openStorage } from "../sqlite/databases.ts";
 
 useIndexedDb();
 
@@ -59,6 +59,11 @@ const UNSENT = [
   "record unloaded/created",
 ];
 
+/** Since 0.9.0, a store also has an orphaned edit, and a removal from a record that has then moved. */
+const UNSENT_SINCE_0_9 = [...UNSENT, "record cards/moved", "record jobs/erased"].sort();
+const REFUSED = { name: "orders/refused", error: { code: "invalid" } };
+const ORPHAN = { name: "jobs/erased", error: { code: "deleted" } };
+
 /** This release forgot a row that had left its selection, and so made the patch of `jobs/left` on nothing. */
 const FORGETS_ROWS = "0.7.0";
 
@@ -77,8 +82,14 @@ async function upgrade(file, release) {
 }
 
 async function expectSent(release, peer, box, orders) {
-  await expect.poll(() => box.state.items).toMatchObject([{ name: "orders/refused", error: { code: "invalid" } }]);
+  const kept = () => box.state.items.toSorted((left, right) => left.name.localeCompare(right.name));
+  await expect.poll(kept).toMatchObject(isSince("0.9.0", release) ? [ORPHAN, REFUSED] : [REFUSED]);
   await settle(peer);
+  if (isSince("0.9.0", release)) {
+    expect(kept()[0].value).toEqual({ by: "ann" });
+    // Without the marks of the move, the removal would be dropped, or the moved file would be listed as late.
+    expect(await peer.conflicts({ prefix: "cards/" })).toMatchObject([{ by: "ann", value: [{ path: ["phone"] }] }]);
+  }
   const under = async (prefix) => byKey(await Array.fromAsync(peer.records({ prefix })));
   expect(await under("orders/")).toEqual(orders);
   expect(await under("jobs/")).toEqual({ ...OPEN_JOBS, closed: { open: false, title: "closed" } });
@@ -108,7 +119,7 @@ describe.for(sweep(CASES))("%s of %s", ([file, release]) => {
     const left = release === FORGETS_ROWS ? { open: true, by: "ann" } : OPEN_JOBS.left;
     await expect.poll(() => byKey(jobs.state.records)).toEqual({ ...OPEN_JOBS, left });
     expect(note.doc.getText("text").toJSON()).toBe("Since Monday");
-    expect(listed(outbox(offline))).toEqual(UNSENT);
+    expect(listed(outbox(offline))).toEqual(isSince("0.9.0", release) ? UNSENT_SINCE_0_9 : UNSENT);
     await orders.patch("orders/created", { count: 5 });
     offline.close();
 
@@ -126,3 +137,17 @@ describe.for(sweep(CASES))("%s of %s", ([file, release]) => {
     await expectSent(release, peer, outbox(start()), SAVED_ORDERS);
   });
 });
+
+it.for(releasesWith("device.db").filter((release) => isSince("0.9.0", release)))(
+  "[STO38] a logout that was interrupted in %s is finished, and another user's work stays",
+  async (release) => {
+    const file = unpackStored(release, "device.db", newFile());
+    expect(bytesOnDisk(file).includes("Bob's diary")).toBe(true);
+    const wire = await Wire.to(await startPeer());
+    wire.mode = "down";
+    const box = outbox(startClient({ peers: [wire.url], offline: "ann", storage: openStorage(file).storage }));
+    await until(() => box.state.loaded);
+    expect(listed(box)).toEqual(UNSENT_SINCE_0_9);
+    expect(bytesOnDisk(file).includes("Bob's diary")).toBe(false);
+  },
+);

@@ -10,6 +10,10 @@ export function releasesWith(file) {
     .sort((left, right) => right.localeCompare(left, "en", { numeric: true }));
 }
 
+export function isSince(first, release) {
+  return release.localeCompare(first, "en", { numeric: true }) >= 0;
+}
+
 export function readStored(release, file) {
   return gunzipSync(readFileSync(join(import.meta.dirname, release, `${file}.gz`)));
 }

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
-import { releasesWith, unpackStored } from "../releases/stored.ts";
+import { isSince, releasesWith, unpackStored } from "../releases/stored.ts";
 import { PREVIOUS } from "../../../../scripts/compare/corrections.ts";
 import { sweep } from "../../../../scripts/test/rounds.ts";
 import { restoreBackup } from "../../src/index.ts";
@@ -29,6 +29,10 @@ test.for(sweep(CASES))("[STO38] %s of %s opens with all that belongs to its docu
   expect(await peer.read("notes/edited", { format: "text" })).toMatchObject({ content: "Monday" });
   expect(await peer.versions("notes/edited")).toMatchObject([{ label: "first" }]);
   expect(await text(await peer.readFile("notes/edited", "plan"))).toBe("plan");
+  if (isSince("0.9.0", release)) {
+    expect((await peer.record("south/card")).value).toEqual({ title: "Ada", phone: "1" });
+    expect(await text(await peer.readFile("south/card", "scan"))).toBe("scan");
+  }
 
   const conflicts = await peer.conflicts();
   expect(conflicts).toMatchObject([
