@@ -52,24 +52,10 @@ test("every measurement in which another system did better is listed as a weakne
   ]);
 });
 
-test("a missed target is listed with its figure, and a target that was met is not", async () => {
-  const checks = [
-    { name: "slow: at most 1 ms", good: false, found: "7 ms" },
-    { name: "fast: at most 9 ms", good: true, found: "2 ms" },
-  ];
+test("the page has measurements, and not the project's goals and targets", async () => {
+  const checks = [{ name: "slow: at most 1 ms", good: false, found: "7 ms" }];
   const page = await pageOf({ crowd: resultOf([], { checks }) });
-  expect(page).toContain("(#a-crowded-document) | slow: at most 1 ms | 7 ms |");
-  expect(page).not.toContain("fast: at most");
-});
-
-test.each([
-  ["419.05", "420"],
-  ["0.876 times CouchDB", "0.88 times CouchDB"],
-  ["0.130, wanted at least 0.125", "0.13, wanted at least 0.125"],
-  ["199 of 200", "199 of 200"],
-])("a missed target that was measured as %s is listed as %s", async (found, listed) => {
-  const page = await pageOf({ crowd: resultOf([], { checks: [{ name: "target", good: false, found }] }) });
-  expect(page).toContain(`| target | ${listed} |`);
+  expect(page).not.toMatch(/## Goals|slow: at most/);
 });
 
 test("the page says when a result is missing, comes from a smoke test or another commit, and repeats its notes", async () => {
