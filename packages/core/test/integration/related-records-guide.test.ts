@@ -33,7 +33,7 @@ async function start(atHospital?) {
   return { ...clinics, ...(await runGuide(clinics.hospital)) };
 }
 
-test("late records are migrated, and shown with their parent", LONG, async () => {
+test("late records are shown with their parent", LONG, async () => {
   const { hospital, clinic, duringOutage, showPatient } = await start();
   await patch(clinic, card(1), { name: "Ada", phone: "1" });
   await duringOutage(async () => {
@@ -42,10 +42,10 @@ test("late records are migrated, and shown with their parent", LONG, async () =>
     await patch(hospital, visit(1, "b"), { date: "2027-02-01" });
   });
   expect(await showPatient("north", 1)).toEqual({
-    card: { name: "Ada", contact: { phone: "2" } },
+    card: { name: "Ada", phone: "2" },
     visits: [{ date: "2027-02-01" }, DATE],
   });
-  expect(await valueOf(clinic, card(10))).toEqual({ contact: { phone: "2" } });
+  expect(await valueOf(clinic, card(10))).toEqual({ phone: "2" });
 });
 
 test("the visit of a deleted, renamed, moved or late parent is at most flagged", LONG, async () => {
