@@ -33,6 +33,7 @@ export const SCENARIOS: Readonly<Record<string, Plan>> = {
   "conditions/all": FIXED,
   "settings/all": RANDOM,
   "client/all": FIXED,
+  "moves/all": FIXED,
 };
 
 export interface Compared {

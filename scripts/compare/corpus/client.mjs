@@ -28,7 +28,9 @@ export async function all() {
   await peer.writeRecords(ITEMS);
   const as = (token) => connect({ peers: [peer.url], token });
   await Promise.all(
-    [documents, lists, refusals, collections, files, offline].map((part) => part(peer, as)).concat(conflicts()),
+    [documents, presence, lists, refusals, collections, files, offline]
+      .map((part) => part(peer, as))
+      .concat(conflicts()),
   );
 }
 
@@ -88,6 +90,24 @@ async function documents(peer, as) {
   );
   await see(() => client.open("notes/c"));
   await see(() => collection(client, "items/"));
+}
+
+async function presence(peer, as) {
+  const users = ["hidden", "ann", "bob"];
+  const notes = users.map((user) => as(user).open("meeting"));
+  await until(() => notes.every(({ state }) => state.loaded));
+  const present = ({ provider }) =>
+    [...provider.awareness.getStates().values()].flatMap(({ user }) => user ?? []).sort();
+  for (const [index, note] of notes.entries()) {
+    note.provider.awareness.setLocalState({ user: users[index] });
+    textOf(note).insert(0, "x");
+    await note.saved();
+  }
+  await until(() => present(notes[1]).includes("bob") && present(notes[2]).includes("ann"));
+  // This edit reaches each user after the awareness that the peer has sent so far.
+  await peer.write("meeting", "over", plain);
+  await until(() => notes.every((note) => textOf(note).toString() === "over"));
+  observe("the users who see each other, if one has presence: false", notes.map(present));
 }
 
 async function lists(peer) {

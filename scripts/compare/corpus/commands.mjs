@@ -145,6 +145,8 @@ export async function daemons() {
     exp - iat,
     problems,
   ]);
+  variables.HIDDEN = (await yarrow("token notes/* --no-presence --json")).token;
+  await yarrow("token --inspect $HIDDEN --json", ({ claims }) => exact({ ...claims, iat: 0, exp: 0 }));
   await yarrow("serve --listen 127.0.0.1:0 --history soon");
   const office = await start("serve --listen 127.0.0.1:0 --admin 127.0.0.1:0 --auth $KEY --no-discovery --name office");
   await yarrow("serve --listen 127.0.0.1:0");

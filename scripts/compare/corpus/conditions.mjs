@@ -37,15 +37,19 @@ export async function all() {
     const wheres = PATHS.map((path) => ({ [path]: condition }));
     observe(`the records with a field ${exact(condition)}`, {
       peer: await Array.fromAsync(wheres, (where) => onPeer({ where })),
-      device: await attempt(() => onDevice(client, wheres[index % 2])),
+      device: await attempt(() => onDevice(client, { where: wheres[index % 2] })),
     });
   }
   for (const sort of PATHS.flatMap((path) => [path, `-${path}`]))
-    observe(`the order by ${sort}`, [await onPeer({ sort }), await pagesBy(peer, sort)]);
+    observe(`the order by ${sort}`, [
+      await onPeer({ sort }),
+      await pagesBy(peer, sort),
+      await onDevice(client, { sort }),
+    ]);
 }
 
-async function onDevice(client, where) {
-  const selection = collection(client, "r", { where });
+async function onDevice(client, options) {
+  const selection = collection(client, "r", options);
   await until(() => selection.state.loaded || selection.state.error);
   const { error, records } = selection.state;
   selection.close();

@@ -168,6 +168,18 @@ async function records() {
     { name: "items/7", incarnation: 0, update: "CQk=" },
   ];
   await http("POST /documents", { prefix: "items/" }, { body: { writes }, as: "ann:write" }, ({ results }) => results);
+  await endedNames();
+}
+
+async function endedNames() {
+  const query = { prefix: "jobs/" };
+  await peer.writeRecords(["jobs/kept", "jobs/ended"].map((name) => ({ name, value: { open: true } })));
+  const { cursor } = (await request("POST /changes", query, { body: { digests: "" } })).body.at(-1);
+  await peer.delete("jobs/ended");
+  const ended = (lines) => lines.flatMap((line) => line.ended ?? []);
+  await http("POST /changes", query, { body: { remembered: ["jobs/kept", "jobs/ended", "jobs/none"] } }, ended);
+  for (const ends of [true, "only"])
+    await http("POST /changes", query, { body: { since: [cursor], where: { open: true }, ends } }, ended);
 }
 
 async function versions() {

@@ -12,7 +12,7 @@ const QUIET_MS = 5_000;
 export function authorize({ token }) {
   const [user, access = "manage"] = token?.split(":") ?? [];
   if (user === "eve") return { refusal: "not here", forbidden: true };
-  return user ? { user, access, history: user !== "guest" } : undefined;
+  return user ? { user, access, history: user !== "guest", ...(user === "hidden" && { presence: false }) } : undefined;
 }
 
 export function site(name, options = {}) {
