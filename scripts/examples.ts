@@ -32,9 +32,15 @@ const UNDECLARED_NAME = /error TS(?:2304|2552|18004):/;
 const OTHER_MODULE = /error TS(?:2307|2882): .*'(?!@yarrow\/)[^']+'/;
 
 export function examplesOfManual(root: string, except: readonly string[] = []): Example[] {
-  return globSync(["*.md", "docs/*.md", "docs/guides/*.md", "{apps,packages}/*/README.md"], { cwd: root })
-    .filter((page) => !except.includes(page))
-    .flatMap((page) => findExamples(page, readFileSync(join(root, page), "utf8")));
+  const examplesOf = (...patterns: string[]): Example[] =>
+    globSync(patterns, { cwd: root })
+      .filter((page) => !except.includes(page))
+      .flatMap((page) => findExamples(page, readFileSync(join(root, page), "utf8")));
+  return [
+    ...examplesOf("*.md", "docs/*.md", "docs/guides/*.md", "{apps,packages}/*/README.md"),
+    // The TypeScript blocks of these pages are signatures.
+    ...examplesOf("docs/reference/api/*.md").filter(({ language }) => language === "js"),
+  ];
 }
 
 export function findExamples(page: string, markdown: string): Example[] {

@@ -2,6 +2,7 @@
 import type { Node } from "oxc-parser";
 import { visit } from "../tidy/workspace.ts";
 import type { Module } from "../tidy/workspace.ts";
+import { EXAMPLES } from "./api-examples.ts";
 import { LISTED_ELSEWHERE, receiverOf } from "./api-topics.ts";
 import type { Declared } from "./declared.ts";
 import { publicMembers, signatureOf, withoutComments } from "./exported.ts";
@@ -10,7 +11,8 @@ import { code } from "./markdown.ts";
 
 export interface Section {
   readonly title: string;
-  readonly hasComment: boolean;
+  /** Empty if it has none. */
+  readonly comment: string;
   /** Markdown blocks. */
   readonly body: readonly string[];
   /** The names of the types that the body mentions. */
@@ -20,7 +22,7 @@ export interface Section {
 export function sectionsOf({ name, module, declarations }: Definition): [Section, ...Section[]] {
   const [{ node, doc }] = declarations;
   const elsewhere = LISTED_ELSEWHERE[name];
-  if (elsewhere !== undefined) return [{ title: name, hasComment: true, body: [elsewhere], types: [] }];
+  if (elsewhere !== undefined) return [{ title: name, comment: elsewhere, body: [elsewhere], types: [] }];
   if (node.type === "FunctionDeclaration") return [signatureSection(`${name}()`, module, declarations)];
   if (node.type === "TSDeclareFunction") return [signatureSection(`${name}()`, module, declarations.slice(0, -1))];
   if (node.type !== "TSInterfaceDeclaration" && node.type !== "ClassDeclaration") {
@@ -34,7 +36,7 @@ export function sectionsOf({ name, module, declarations }: Definition): [Section
   const parents = node.type === "TSInterfaceDeclaration" ? node.extends : [];
   const own: Section = {
     title: name,
-    hasComment: doc !== "",
+    comment: doc,
     body: [doc, /<| extends /.test(head) ? code(head) : "", fieldList(module, fields).join("\n")],
     types: [...parents, ...fields.map((field) => field.node)].flatMap(typesIn),
   };
@@ -57,8 +59,10 @@ function signatureSection(title: string, module: Module, overloads: readonly Dec
     const source = forReaders(signatureOf(module, node)).replaceAll(`\n${indent}`, "\n");
     return [doc.replace(" Errors: ", "\n\nErrors: "), `\`\`\`ts\n${source}\n\`\`\``];
   });
-  const hasComment = overloads.some(({ doc }) => doc !== "");
-  return { title, hasComment, body, types: overloads.flatMap(({ node }) => typesIn(node)) };
+  const example = EXAMPLES[title];
+  if (example !== undefined) body.push("Example:", `\`\`\`js${example}\n\`\`\``);
+  const comment = overloads.find(({ doc }) => doc !== "")?.doc ?? "";
+  return { title, comment, body, types: overloads.flatMap(({ node }) => typesIn(node)) };
 }
 
 /** An object type whose fields have comments is shown as `{…}`, with a nested list. */

@@ -4,6 +4,8 @@
  */
 import type { Node } from "oxc-parser";
 import type { Violation, Workspace } from "../tidy/workspace.ts";
+import { indexBlocks } from "./api-index.ts";
+import type { IndexedName } from "./api-index.ts";
 import { sectionsOf } from "./api-sections.ts";
 import type { Section } from "./api-sections.ts";
 import { TOPICS } from "./api-topics.ts";
@@ -33,17 +35,14 @@ interface Entry {
 export function apiPages(workspace: Workspace): Record<string, string> {
   const entries = collectEntries(workspace);
   const pages: Record<string, string> = {};
-  const index: string[] = [];
+  const index: IndexedName[] = [];
   for (const topic of TOPICS) {
     const own = entries.filter((entry) => entry.topic === topic);
     if (own.length === 0) continue;
     pages[`api/${topic.page}`] = topicPage(topic, own);
-    const names = own
-      .filter(({ specifiers }) => specifiers.length > 0)
-      .flatMap((entry) => entry.sections.map((section) => link(entry, section)));
-    index.push(`## ${topic.title}`, names.join(",\n"));
+    index.push(...own.filter(({ specifiers }) => specifiers.length > 0).flatMap(indexedNames));
   }
-  return { api: page("JavaScript API", ABOUT, ...index), ...pages };
+  return { api: page("JavaScript API", ABOUT, ...indexBlocks(index)), ...pages };
 }
 
 /** Values and methods need a comment. A type without one is described by the names that use it. */
@@ -51,7 +50,7 @@ export function missingComments(workspace: Workspace): Violation[] {
   return collectEntries(workspace).flatMap(({ definition, sections, usedBy }) =>
     sections
       .slice(definition.kind === "type" && usedBy.size > 0 ? 1 : 0)
-      .filter(({ hasComment }) => !hasComment)
+      .filter(({ comment }) => comment === "")
       .map(({ title }) => ({ rule: "reference", where: definition.module.path, message: `${title} needs a comment` })),
   );
 }
@@ -118,6 +117,15 @@ function rank({ sections: [own, method], specifiers }: Entry): number {
   return specifiers.length > 0 ? 3 : 4;
 }
 
+function indexedNames(entry: Entry): IndexedName[] {
+  return entry.sections.map((section) => ({
+    title: section.title,
+    link: link(entry, section),
+    page: entry.topic.page,
+    comment: section.comment,
+  }));
+}
+
 function topicPage({ title, guide }: Topic, entries: readonly Entry[]): string {
   const usual = entries[0]?.specifiers[0] ?? "";
   const about = `Import these names from ${code(usual)}, unless noted. The [guide](../${guide}) has examples.`;
@@ -135,7 +143,7 @@ function entryBlocks(entry: Entry, usualSpecifier: string): string[] {
       "See",
       [...(entry.mentions.get(section) ?? [])].map((type) => link(type)),
     );
-  const users = own.hasComment ? [] : [...entry.usedBy].map(([section, user]) => link(user, section));
+  const users = own.comment !== "" ? [] : [...entry.usedBy].map(([section, user]) => link(user, section));
   const origin = sentence("From", entry.specifiers.map(code)) || "Not exported.";
   return [
     `## ${own.title}`,

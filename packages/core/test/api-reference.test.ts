@@ -6,7 +6,7 @@ import { startPeer } from "./peers.ts";
 
 test("the API reference lists every export of core and every method of a peer", async () => {
   const index = readFileSync(new URL("../../../docs/reference/api.md", import.meta.url), "utf8");
-  const listed = index.match(/(?<=^\[)[\w.]+/gm);
+  const listed = index.match(/(?<=^(?:- )?\[)[\w.]+/gm);
   const methods = Object.entries(await startPeer())
     .filter(([, member]) => typeof member === "function")
     .map(([name]) => `peer.${name}`);

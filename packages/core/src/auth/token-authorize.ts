@@ -38,7 +38,7 @@ export function signInKeysOf(authorize: Authorize): readonly string[] {
   return ISSUER_SETS.get(authorize)?.issuers.flatMap(({ options }) => unrestrictedKeysOf(options)) ?? [];
 }
 
-/** Errors: YARROW_CONFIG_INVALID. */
+/** Returns an `authorize` function that grants access by signed tokens (JWTs). Errors: YARROW_CONFIG_INVALID. */
 export function authorizeByToken(options: TokenOptions): Authorize {
   const { graceMs = 0, clock = Date.now } = options;
   const set = new IssuerSet(options);

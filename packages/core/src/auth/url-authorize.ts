@@ -74,7 +74,7 @@ interface Cached {
   readonly subject: Subject;
 }
 
-/** Errors: YARROW_CONFIG_INVALID. */
+/** Returns an `authorize` function that asks your application over HTTP. Errors: YARROW_CONFIG_INVALID. */
 export function authorizeByUrl(options: AuthorizeUrlOptions): Authorize {
   const { url, secret, graceMs = 0, backendToken } = { ...options };
   const unknown = Object.keys({ ...options }).find((name) => !OPTIONS.includes(name));

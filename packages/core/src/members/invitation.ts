@@ -45,7 +45,7 @@ export function writeInvitation(
   return TOKEN_PREFIX + Buffer.concat([body, checksumOf(body)]).toString("base64url");
 }
 
-/** The description of a problem never quotes the token, because it is a secret. */
+/** Decodes an invitation. The description of a problem never quotes the token, because it is a secret. */
 export function parseInvitation(text: string): { readonly value: Invitation } | { readonly problem: string } {
   const start = text.lastIndexOf(TOKEN_PREFIX);
   if (start === -1)
