@@ -315,6 +315,7 @@ export interface PeerEvents {
   readonly space: { readonly name: string; readonly running: boolean };
 }
 
-interface DeleteOptions extends Pick<WriteOptions, "expects" | "principal"> {
+/** The options of `peer.delete`. */
+export interface DeleteOptions extends Pick<WriteOptions, "expects" | "principal"> {
   readonly moved?: { readonly files: readonly Pick<FileInfo, "id" | "sha256">[] } | undefined;
 }
