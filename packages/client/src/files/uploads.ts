@@ -7,6 +7,7 @@
  * 2. A file's content stays in memory at least until the offline store has it.
  * 3. All tabs of the user send from the store. A file that is missing there counts as sent only if a tab has recorded a
  *    peer's answer, because the browser may have cleared the store.
+ * 4. A file is announced to the other tabs before it is stored, so that none of them says `saved` once it is.
  */
 import type { ClientError } from "../base/api.ts";
 import { identifying, recordWriters, unsavedCreations } from "../base/record-writers.ts";
@@ -49,14 +50,15 @@ export interface Entry {
   release?: (() => void) | undefined;
 }
 
-/** A number is the progress of an upload, and `ended` has the key of a copy. Tabs of release 0.4.0 post nothing. */
-type TabMessage = readonly [id: string, news: "stored" | "sent" | "discarded" | "ended" | number];
+/**
+ * A number is the progress of an upload, and `ended` has the key of a copy. Tabs of release 0.4.0 post nothing. `soon`
+ * is no news of its own, because earlier releases take any unknown one for `discarded`.
+ */
+type TabMessage = readonly [id: string, news: "stored" | "sent" | "discarded" | "ended" | number, when?: "soon"];
 
 /** Emits `update` after any change, `scanned` after a read of the store, and `added` and `discarded` with an entry. */
 export class UploadQueue extends Store<UploadsState> implements Uploads {
   readonly entries = new Map<string, Entry>();
-  /** Whether copies may be about to join the queue, so that it is not saved. */
-  isExpecting = false;
   readonly #client: ClientInternals;
   readonly #store: FileStore | undefined;
   readonly #cache: FileCache;
@@ -64,6 +66,9 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
   /** The ids that have left the queue while the store was being read. */
   readonly #finished = new Set<string>();
   readonly #dropped = clientError("deleted", "the record of this file was deleted or discarded before a peer had it");
+  /** When other tabs have announced the files that they are storing, by id. */
+  readonly #announced = new Map<string, number>();
+  #expectsCopies = false;
   #storage: UploadsState["storage"];
   #scanError: ClientError | undefined;
   #scanTimer: ReturnType<typeof setTimeout> | undefined;
@@ -82,6 +87,11 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
 
   get isLoaded(): boolean {
     return this.#storage !== "loading";
+  }
+
+  /** Whether files may be about to join the queue, so that it is not saved. */
+  get isExpecting(): boolean {
+    return this.#expectsCopies || this.#announced.size > 0;
   }
 
   /** The database's name, while it cannot be read. */
@@ -146,8 +156,8 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
   }
 
   expect(isExpecting: boolean): void {
-    if (isExpecting === this.isExpecting) return;
-    this.isExpecting = isExpecting;
+    if (isExpecting === this.#expectsCopies) return;
+    this.#expectsCopies = isExpecting;
     this.changed();
   }
 
@@ -287,7 +297,9 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
 
   close(): void {
     clearTimeout(this.#scanTimer);
-    this.#tabs?.close();
+    // A write that is under way still finishes, and the other tabs must hear of it.
+    const writes = [...this.entries.values()].flatMap(({ storing }) => storing ?? []);
+    void Promise.all(writes).then(() => this.#tabs?.close());
     this.emit("update");
   }
 
@@ -298,6 +310,7 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
     const spareBytesMax = this.#client.storage?.hasBlobs === false ? SPARE_NATIVE_BYTES_MAX : SPARE_BYTES_MAX;
     const isSpare = held + blob.size <= spareBytesMax;
     entry.blob = isSpare ? detach(blob) : Promise.resolve(blob);
+    this.#tabs?.post([file.id, "stored", "soon"]);
     this.#save(entry, blob, isSpare);
     return entry;
   }
@@ -381,7 +394,13 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
     return (entry.leaving = this.#cache.forget(entry.file.id).finally(() => this.finish(entry)));
   }
 
-  #receive([id, news]: TabMessage): void {
+  #receive([id, news, when]: TabMessage): void {
+    if (this.#client.isClosed) return;
+    if (when === "soon") {
+      this.#announced.set(id, performance.now());
+      return this.changed();
+    }
+    if ((news === "sent" || news === "discarded") && this.#announced.delete(id)) this.changed();
     const entry = this.entries.get(id);
     if (news === "stored") void this.scan();
     else if (news === "ended") this.#cache.release(id);
@@ -397,6 +416,7 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
     const store = this.#store;
     if (!store) return;
     const stored = [...this.entries.values()].filter(({ isStored }) => isStored);
+    const startedAt = performance.now();
     this.#finished.clear();
     const files = await store.listUnsent().catch((cause: unknown) => void (this.#scanError = storageFailed(cause)));
     if (files) this.#scanError = undefined;
@@ -410,6 +430,9 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
         entry.file = entry.file.writers.length ? { ...file, ...entry.file } : { ...entry.file, ...file };
       }
     }
+    // A tab that is killed may never store its file.
+    for (const [id, announcedAt] of this.#announced)
+      if (this.entries.has(id) || announcedAt < startedAt - SCAN_MS) this.#announced.delete(id);
     this.emit("scanned");
     this.#storage = files ? "ready" : "failed";
     const ids = new Set(files?.map(({ id }) => id));

@@ -4,7 +4,7 @@ import type { ClientInternals } from "../document/internals.ts";
 import { filesOf } from "../files/client-files.ts";
 
 export interface UnsentFiles extends UnsentSource {
-  /** Whether files may be about to become items, because their record is being given back to a peer. */
+  /** Whether files may be about to become items, because another tab is storing them or their record is being given back. */
   readonly isExpecting: boolean;
 }
 
