@@ -1,9 +1,7 @@
 /** `@yarrow/client/collection`: every document under a prefix, live, on the device and writable offline. */
 import type { Client } from "./base/api.ts";
-import { clientError } from "./base/store.ts";
 import type { Collection, CollectionOptions } from "./collection/api.ts";
-import { engineOf } from "./collection/engine/engine.ts";
-import { LiveCollection } from "./collection/views/collection.ts";
+import { openList } from "./collection/views/open-list.ts";
 import { queryOf } from "./collection/views/options.ts";
 import type { ClientInternals } from "./document/internals.ts";
 
@@ -19,7 +17,5 @@ export function collection<Value = Record<string, unknown>>(
   prefix: string,
   options?: CollectionOptions | number,
 ): Collection<Value> {
-  const query = queryOf(prefix, options);
-  if (typeof prefix !== "string") throw clientError("config", `the prefix must be a string, got ${String(prefix)}`);
-  return new LiveCollection(engineOf(client as ClientInternals), query) as Collection<unknown> as Collection<Value>;
+  return openList(client as ClientInternals, queryOf(prefix, options)) as Collection<unknown> as Collection<Value>;
 }

@@ -6,12 +6,12 @@ import { useMemo, useSyncExternalStore } from "react";
 import * as Y from "yjs";
 import type { Client, ClientDocument, ClientError, DocumentState } from "./base/api.ts";
 import { clientClosed, clientError } from "./base/store.ts";
-import { collection } from "./collection.ts";
 import type { Collection, CollectionOptions, CollectionState } from "./collection.ts";
 import { ROOT, jsonOf } from "./collection/values.ts";
+import { openList } from "./collection/views/open-list.ts";
 import { queryOf } from "./collection/views/options.ts";
 import type { Query } from "./collection/views/options.ts";
-import { recordsInMemory } from "./collection/views/shown.ts";
+import { dropPreview, recordsInMemory } from "./collection/views/shown.ts";
 import type { ClientInternals } from "./document/internals.ts";
 import { fileUrl } from "./files.ts";
 import { REFUSED_FILE_RETRY_MS } from "./files/limits.ts";
@@ -49,6 +49,9 @@ interface Source<Snapshot> {
 
 interface SharedCollection {
   readonly collection: Collection<unknown>;
+  readonly query: Query;
+  /** A loaded list of the same records was open when this one began. */
+  readonly wasLoaded: boolean;
   users: number;
 }
 
@@ -162,7 +165,9 @@ function refusedSource(reason: ClientError): Source<UseCollection<unknown>> {
 function collectionSource(client: Client | null | undefined, query: Query): Source<UseCollection<unknown>> {
   /** A child's effect runs before this hook has subscribed, and a handler may run after the component is gone. */
   const use = async (call: (opened: Collection<unknown>) => Promise<void>): Promise<void> => {
-    const [opened, release] = acquire(required(client), query);
+    const [{ collection: opened }, release] = acquire(required(client), query);
+    // The list must know that the user has seen its records, also before this hook has subscribed.
+    if (snapshot.records.length) opened.getState();
     await call(opened).finally(release);
   };
   const actions: Pick<Collection<unknown>, "patch" | "delete" | "discard"> = {
@@ -173,12 +178,13 @@ function collectionSource(client: Client | null | undefined, query: Query): Sour
   const empty: UseCollection<unknown> = { ...OPENING, records: [], ...actions };
   // When `where` changes, the previous collection is still open, so the records that still match stay on the screen.
   const records = isOpen(client) ? firstRecords(client, query) : [];
-  let snapshot = records.length ? { ...empty, records } : empty;
+  const loaded = isOpen(client) && isLoadedInAnyOrder(client, query);
+  let snapshot = records.length || loaded ? { ...empty, records, loaded } : empty;
   const subscribe = (changed: () => void): (() => void) => {
     if (!isOpen(client)) return idle(client, (state) => ((snapshot = { ...snapshot, ...state }), changed()));
-    const [opened, release] = acquire(client, query);
+    const [{ collection: opened, wasLoaded }, release] = acquire(client, query);
     const update = (): void => {
-      snapshot = { ...opened.state, ...actions };
+      snapshot = { ...opened.state, loaded: opened.state.loaded || wasLoaded, ...actions };
       changed();
     };
     const unsubscribe = opened.subscribe(update);
@@ -282,14 +288,24 @@ function firstRecords(client: Client, query: Query): UseCollection<unknown>["rec
   return shared?.collection.state.records ?? recordsInMemory(client as ClientInternals, query);
 }
 
+function isLoadedInAnyOrder(client: Client, { prefix, selection }: Query): boolean {
+  return [...collectionsOf(client).values()].some(
+    ({ collection, query, wasLoaded }) =>
+      query.prefix === prefix && query.selection?.id === selection?.id && (wasLoaded || collection.state.loaded),
+  );
+}
+
 /** The components of a page share one copy of the records. */
-function acquire(client: Client, query: Query): [Collection<unknown>, release: () => void] {
+function acquire(client: Client, query: Query): [SharedCollection, release: () => void] {
   const key = keyOf(query);
   const all = collectionsOf(client);
   const shared = all.get(key) ?? {
-    collection: collection<unknown>(client, query.prefix, { where: query.selection?.where, sort: query.order?.sort }),
+    collection: openList(client as ClientInternals, query),
+    query,
+    wasLoaded: isLoadedInAnyOrder(client, query),
     users: 0,
   };
+  dropPreview(query);
   all.set(key, shared);
   shared.users++;
   const release = (): void => {
@@ -298,5 +314,5 @@ function acquire(client: Client, query: Query): [Collection<unknown>, release: (
     shared.collection.close();
   };
   // Strict mode and a change of route unmount one component just before they mount the next.
-  return [shared.collection, () => void setTimeout(release)];
+  return [shared, () => void setTimeout(release)];
 }

@@ -1,7 +1,8 @@
 /** The React hooks, rendered in strict mode. */
-import { StrictMode, createElement, useEffect } from "react";
+import { StrictMode, createElement, useEffect, useLayoutEffect } from "react";
 import { renderToString } from "react-dom/server";
 import { expect, it, vi } from "vitest";
+import { collection } from "../../src/collection.ts";
 import { useCollection, useDocument, useFileUrl, useOutbox } from "../../src/react.ts";
 import { Wire, startClient } from "../clients.ts";
 import { emulateDom } from "../../../core/test/emulated-dom.ts";
@@ -130,5 +131,31 @@ it("[COL54] when the conditions of a hook change, no render lacks the records th
     await until(() => page.textContent === `from ${from}`);
   }
   expect(renders).toEqual(["", "3,2", "3,2,1", "3"]);
+  root.unmount();
+});
+
+it("[COL76] another sort stays loaded, and its list continues from the first render", async () => {
+  const peer = await startPeer({ authorize, query: false });
+  for (const at of [1, 2, 3]) await put(peer, `pumps/${at}`, { at });
+  const client = startClient({ peers: [peer.url!], token: "ann" });
+  const other = collection(client, "pumps/");
+  const renders = [];
+  function Sorted({ sort }) {
+    const state = useCollection(client, "pumps/", { sort });
+    if (sort === "-at") renders.push(state);
+    // This runs between the hook's first render and its subscription.
+    useLayoutEffect(() => {
+      if (sort === "-at") void Promise.all([other.delete("pumps/2"), other.patch("pumps/1", { at: 4 })]);
+    }, [sort]);
+    return `${state.connection} ${state.records.map(({ value }) => value.at).join()}`;
+  }
+  emulateDom();
+  const page = document.createElement("div");
+  const root = (await import("react-dom/client")).createRoot(page);
+  root.render(createElement(Sorted, { sort: "at" }));
+  await expect.poll(() => page.textContent).toBe("connected 1,2,3");
+  root.render(createElement(Sorted, { sort: "-at" }));
+  await expect.poll(() => page.textContent).toBe("connected 4,3");
+  expect(renders.filter(({ loaded }) => !loaded)).toEqual([]);
   root.unmount();
 });

@@ -7,14 +7,19 @@ export interface Position {
   readonly name: string;
   /** The field by which the record is sorted. */
   readonly key: unknown;
+  /** The type of the key, if `<` orders both it and the name as the peer does. */
+  readonly plainType?: string | undefined;
 }
 
 export interface Order {
   /** The option as it was given. */
   readonly sort: string;
-  keyOf(value: object): unknown;
-  compare(one: Position, other: Position): number;
+  positionOf(name: string, value: object): Position;
+  readonly compare: (one: Position, other: Position) => number;
 }
+
+/** Only with these does the order of UTF-16 code units differ from that of code points. */
+const SURROGATE = /[\ud800-\udfff]/;
 
 /** Throws if the option is invalid. */
 export function compileSort(sort: unknown): Order {
@@ -23,8 +28,19 @@ export function compileSort(sort: unknown): Order {
   const sign = isDescending ? -1 : 1;
   return {
     sort: sort as string,
-    keyOf: (value) => fieldOf(value, keys),
-    compare: (one, other) => sign * (compareFields(one.key, other.key) || compareFields(one.name, other.name)),
+    positionOf(name, value) {
+      const key = fieldOf(value, keys);
+      const isPlain = typeof key === "string" ? !SURROGATE.test(key) : key === null || typeof key !== "object";
+      return { name, key, plainType: isPlain && !SURROGATE.test(name) ? typeof key : undefined };
+    },
+    compare(one, other) {
+      if (one.plainType === undefined || one.plainType !== other.plainType)
+        return sign * (compareFields(one.key, other.key) || compareFields(one.name, other.name));
+      // Without a JIT compiler, this is much faster.
+      if (one.key !== other.key) return one.key! < other.key! ? -sign : sign;
+      if (one.name === other.name) return 0;
+      return one.name < other.name ? -sign : sign;
+    },
   };
 }
 

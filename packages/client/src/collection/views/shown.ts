@@ -16,30 +16,49 @@ type Shown = CollectionRecord<unknown>;
 interface Entry extends Position {
   /** The value of which the record has a copy. */
   source: object;
+  copy: Shown;
 }
 
 const SPREAD_KEYS_MAX = 128;
+/** Sorting again is cheaper than inserting, once the new records are more than this share of the list. */
+const INSERTED_SHARE_MAX = 0.1;
+
+const BY_NAME: Omit<Order, "sort"> = {
+  positionOf: (name) => ({ name, key: undefined }),
+  compare: (one, other) => (one.name < other.name ? -1 : one.name > other.name ? 1 : 0),
+};
+
+/** What hooks have rendered before their lists were open. */
+const previews = new WeakMap<Query, ShownRecords>();
 
 export class ShownRecords {
   /** How the records differ from the array that was taken last. `added`: only by rows that are new to the list. */
   difference: "none" | "added" | "changed" = "none";
   readonly #engine: Engine;
-  readonly #scope: Scope;
-  readonly #order: Order | undefined;
+  #scope: Scope;
+  readonly #order: Omit<Order, "sort">;
   readonly #changed = new Set<string>();
   readonly #byName = new Map<string, Entry>();
   /** Both are in the list's order. */
-  readonly #entries: Entry[] = [];
-  readonly #copies: Shown[] = [];
+  #entries: Entry[] = [];
+  #copies: Shown[] = [];
+
+  /** Continues from `recordsInMemory` of the same query, so that a hook copies and sorts its records once. */
+  static of(engine: Engine, scope: Scope, query: Query): ShownRecords {
+    const preview = previews.get(query);
+    if (!preview) return new ShownRecords(engine, scope, query.order);
+    previews.delete(query);
+    preview.#scope = scope;
+    preview.#findChanges();
+    return preview;
+  }
 
   /** It begins with what the engine has in memory. */
   constructor(engine: Engine, scope: Scope, order: Order | undefined) {
     this.#engine = engine;
     this.#scope = scope;
-    this.#order = order;
-    for (const { name, value, state } of engine.rows.under(scope.prefix))
-      if (scope.matches(value, state)) this.touch(name);
-    for (const name of engine.queue.names(scope.prefix)) this.touch(name);
+    this.#order = order ?? BY_NAME;
+    this.#findChanges();
   }
 
   get size(): number {
@@ -52,8 +71,18 @@ export class ShownRecords {
   }
 
   update(): void {
-    for (const name of this.#changed) this.#updateRecord(name);
+    const unplaced: Entry[] = [];
+    for (const name of this.#changed) {
+      const entry = this.#updateRecord(name);
+      if (entry) unplaced.push(entry);
+    }
     this.#changed.clear();
+    if (unplaced.length > this.#entries.length * INSERTED_SHARE_MAX) {
+      this.#entries = this.#entries.concat(unplaced).sort(this.#order.compare);
+      this.#copies = this.#entries.map(({ copy }) => copy);
+    } else {
+      for (const entry of unplaced) this.#insert(entry);
+    }
   }
 
   /** A new array, in which each record keeps its identity until it changes. */
@@ -63,42 +92,65 @@ export class ShownRecords {
     return this.#copies.slice();
   }
 
-  #updateRecord(name: string): void {
+  /** Touches the names under which the engine may have something else than the list. */
+  #findChanges(): void {
+    const { rows, queue } = this.#engine;
+    const scope = this.#scope;
+    for (const { name, source, copy } of this.#entries) {
+      const row = rows.get(name);
+      const isCurrent = row?.value === source && rows.scopes.isAtHome(scope, row);
+      if (!isCurrent || copy.conflicts !== rows.conflictsOf(name)) this.touch(name);
+    }
+    for (const { name, value, state } of rows.under(scope.prefix))
+      if (!this.#byName.has(name) && scope.matches(value, state)) this.touch(name);
+    for (const name of queue.names(scope.prefix)) this.touch(name);
+  }
+
+  /** Returns the record's entry if that needs a new place in the order. */
+  #updateRecord(name: string): Entry | undefined {
     const before = this.#byName.get(name);
     const record = this.#recordOf(name);
-    if (!before && !record) return;
-    const entry = record && { name, key: this.#order?.keyOf(record.value), source: record.value };
+    const position = record && this.#order.positionOf(name, record.value);
     if (before) {
       const at = this.#positionOf(before);
-      const isInPlace = entry && this.#compare(before, entry) === 0;
-      const isSame = isInPlace && isSameJson(entry.source, before.source) && isSameJson(record, this.#copies[at]);
+      const isInPlace = position && this.#order.compare(before, position) === 0;
+      const isSame = isInPlace && isSameJson(record.value, before.source) && isSameJson(record, before.copy);
       if (!isSame) this.difference = "changed";
       if (isInPlace) {
-        before.source = entry.source;
-        if (!isSame) this.#copies[at] = copyOf(record);
-        return;
+        before.source = record.value;
+        if (!isSame) before.copy = copyOf(record);
+        this.#copies[at] = before.copy;
+        return undefined;
       }
       this.#byName.delete(name);
       this.#entries.splice(at, 1);
       this.#copies.splice(at, 1);
     }
-    if (entry) this.#insert(entry, copyOf(record));
+    if (!position) return undefined;
+    const entry = {
+      name,
+      key: position.key,
+      plainType: position.plainType,
+      source: record.value,
+      copy: copyOf(record),
+    };
+    this.#byName.set(name, entry);
+    if (this.#engine.queue.has(name)) this.difference = "changed";
+    else if (this.difference === "none") this.difference = "added";
+    return entry;
   }
 
-  #insert(entry: Entry, copy: Shown): void {
+  #insert(entry: Entry): void {
     const last = this.#entries.at(-1);
     // Rows arrive sorted by name.
-    if (!last || this.#compare(last, entry) < 0) {
+    if (!last || this.#order.compare(last, entry) < 0) {
       this.#entries.push(entry);
-      this.#copies.push(copy);
+      this.#copies.push(entry.copy);
     } else {
       const at = this.#positionOf(entry);
       this.#entries.splice(at, 0, entry);
-      this.#copies.splice(at, 0, copy);
+      this.#copies.splice(at, 0, entry.copy);
     }
-    this.#byName.set(entry.name, entry);
-    if (this.#engine.queue.has(entry.name)) this.difference = "changed";
-    else if (this.difference === "none") this.difference = "added";
   }
 
   /** With the engine's own values. Undefined if the list has no such record. */
@@ -115,17 +167,12 @@ export class ShownRecords {
     return { name, value, ...(conflicts && { conflicts }), ...(refused && { refused }) };
   }
 
-  #compare(one: Entry, other: Entry): number {
-    if (this.#order) return this.#order.compare(one, other);
-    return one.name < other.name ? -1 : Number(one.name > other.name);
-  }
-
   /** Binary search: the number of records that sort before the entry. */
   #positionOf(entry: Entry): number {
     let low = 0;
     for (let high = this.#entries.length; low < high;) {
       const middle = (low + high) >> 1;
-      if (this.#compare(this.#entries[middle]!, entry) < 0) low = middle + 1;
+      if (this.#order.compare(this.#entries[middle]!, entry) < 0) low = middle + 1;
       else high = middle;
     }
     return low;
@@ -133,9 +180,17 @@ export class ShownRecords {
 }
 
 /** The records with which a new list would begin. It opens nothing. */
-export function recordsInMemory(client: ClientInternals, { prefix, selection, order }: Query): readonly Shown[] {
+export function recordsInMemory(client: ClientInternals, query: Query): readonly Shown[] {
   const engine = runningEngineOf(client);
-  return engine ? new ShownRecords(engine, new Scope(prefix, selection, false), order).take() : [];
+  if (!engine) return [];
+  const preview = new ShownRecords(engine, new Scope(query.prefix, query.selection, false), query.order);
+  previews.set(query, preview);
+  return preview.take();
+}
+
+/** The hook shares the list of another one. */
+export function dropPreview(query: Query): void {
+  previews.delete(query);
 }
 
 /** Unlike `structuredClone`, it shares the strings, which are most of a record's memory. */
