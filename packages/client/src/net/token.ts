@@ -5,6 +5,7 @@
  *
  * 1. A remembered token is used only for its own scope, and only if the token function fails or hangs.
  * 2. It is forgotten when a peer or the application's server refuses, and when the client closes.
+ * 3. An empty result of the token function does not replace a token that is in use and has not been refused.
  */
 import type { ClientOptions, TokenScope } from "../base/api.ts";
 import { clientError } from "../base/store.ts";
@@ -20,7 +21,8 @@ interface SharedToken {
 
 /** The token function and the memory, for one scope. */
 interface Issuer {
-  call(): Pending;
+  /** `inUse` takes the place of an empty result. */
+  call(inUse: string | undefined): Pending;
   remembered(): string | undefined;
   /** Does nothing if a newer token is remembered. */
   forget(token: string | undefined): void;
@@ -75,16 +77,16 @@ export class Tokens {
   }
 
   #issuer(scope: TokenScope, memory: Map<string, string>, keyOf: () => string): Issuer {
-    const call = async (): Pending => {
+    const call = async (inUse: string | undefined): Pending => {
       const key = keyOf();
       try {
-        const token = await callSource(this.#source, scope);
+        const token = (await callSource(this.#source, scope)) || inUse;
         memory.delete(key);
         if (token && !this.#isClosed) memory.set(key, token);
         if (memory.size > REMEMBERED_TOKENS_MAX) memory.delete(memory.keys().next().value!);
         return token;
       } catch (error) {
-        const status = (error as { status?: unknown } | undefined)?.status;
+        const status = statusOf(error);
         if (status === 401) this.#forgetAll();
         if (status === 403) memory.delete(key);
         throw error;
@@ -97,7 +99,7 @@ export class Tokens {
 
 /** The cached access token of one document or list. */
 export class Token {
-  /** The last result of `get`. */
+  /** The last result of `get`, unless it has been refused or released since. */
   #latest: string | undefined;
   readonly #issuer: Issuer;
   readonly #shared: SharedToken;
@@ -119,13 +121,14 @@ export class Token {
       // A late or later call may have replaced the token, or have been refused.
       const remembered = this.#issuer.remembered();
       if (remembered) this.#value = Promise.resolve(remembered);
-      else this.refresh();
+      else this.release();
     }
     const shared = this.#shared;
     const value = (shared.readsName ? this.#value : shared.value) ?? (this.#value = shared.value = this.#fetch());
     const isBorrowed = value !== this.#value;
     const token = await value.catch((cause: unknown) => {
       this.#value = undefined;
+      this.#latest = undefined;
       // Other documents share the failure for a moment, or each of their retries would call the function.
       setTimeout(() => this.#unshare(value), REDIAL_MS);
       throw clientError("token", `the token function failed: ${String(cause)}`, cause);
@@ -168,17 +171,23 @@ export class Token {
     const wasOld = this.#uses > 1 || this.#isStandIn;
     this.#issuer.forget(refused);
     this.#hasDiscarded = true;
-    this.refresh();
+    this.release();
     return wasOld;
   }
 
-  /** Makes the next `get` call the token function. The present token is still used if that fails. */
+  /** Makes the next `get` call the token function. The present token is still used if that fails or gives none. */
   refresh(): void {
     this.#unshare(this.#value);
     this.#value = undefined;
     this.#isStandIn = false;
     this.#refreshes++;
     this.#uses = 0;
+  }
+
+  /** Like `refresh`, but an empty result counts, because the present token is no longer in use. */
+  release(): void {
+    this.#latest = undefined;
+    this.refresh();
   }
 
   /** Forgets the token, and makes the next `get` call the token function even if another document has a newer one. */
@@ -197,7 +206,7 @@ export class Token {
     let timer: ReturnType<typeof setTimeout> | undefined;
     try {
       return await Promise.race([
-        issuer.call(),
+        issuer.call(this.#latest),
         new Promise<never>((_, reject) => (timer = setTimeout(reject, timeoutMs, "timeout"))),
       ]);
     } catch (error) {
@@ -209,6 +218,12 @@ export class Token {
       clearTimeout(timer);
     }
   }
+}
+
+/** Applications have copied a token function from the guide that has the status only in these messages. */
+function statusOf(error: unknown): unknown {
+  const { status, message } = (error ?? {}) as { status?: unknown; message?: unknown };
+  return status ?? [401, 403].find((refusal) => message === `HTTP ${refusal}`);
 }
 
 async function callSource(source: ClientOptions["token"], scope: TokenScope): Pending {

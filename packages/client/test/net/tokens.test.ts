@@ -15,6 +15,10 @@ afterEach(() => void vi.useRealTimers());
 
 const outcome = (token) => token.get().catch(({ code }) => `error: ${code}`);
 
+function failsWith(message, status?) {
+  return ({ source }) => source.mockRejectedValueOnce(Object.assign(new Error(message), { status }));
+}
+
 async function remembering() {
   const source = vi.fn<(scope) => unknown>(async ({ prefix }) => `for ${prefix}`);
   const tokens = new Tokens(source);
@@ -54,6 +58,33 @@ it("[WEB130] a token that a peer has refused is not sent again", async () => {
   expect(check).toHaveBeenCalledTimes(1);
 });
 
+it("[WEB130] an empty result leaves a token to open collections only", async () => {
+  const token = vi.fn<(scope) => unknown>().mockResolvedValueOnce("ann");
+  const client = startClient({ peers: [(await startPeer({ authorize })).url], token });
+  const first = collection(client, "pumps/");
+  await until(() => first.state.loaded);
+  collection(client, "pumps/").close();
+  await first.patch("pumps/1", { hours: 1 });
+  await first.saved();
+  expect(token).toHaveBeenCalledTimes(2);
+  // The unsent patch keeps the prefix's sender alive.
+  void first.patch("pumps/1", { hours: 2 });
+  first.close();
+  const next = collection(client, "pumps/");
+  await until(() => next.state.connection !== "connecting");
+  expect(next.state.connection).toBe("refused");
+});
+
+it.for([
+  ["a peer", ({ first }) => first.discard()],
+  ["the application", (memory) => (failsWith("HTTP 403")(memory), memory.first.refresh(), outcome(memory.first))],
+])("[WEB130] an empty result does not bring back a token that %s has refused", async ([, refuse]) => {
+  const memory = await remembering();
+  await refuse(memory);
+  memory.source.mockResolvedValue(undefined);
+  expect(await outcome(memory.first)).toBeUndefined();
+});
+
 it("[WEB8] concurrent requests with an expired token are all repeated with one new token", async () => {
   let valid = "old";
   const peer = await startPeer({ authorize: (request) => request.token === valid && authorize(request) });
@@ -72,6 +103,10 @@ it.for([
   ["the refusal of an older token", ({ first }) => first.discard("older"), ["for a/", "for b/"]],
   ["the application's 403", ({ source }) => source.mockRejectedValueOnce({ status: 403 }), ["error: token", "for b/"]],
   ["its 401", ({ source }) => source.mockRejectedValueOnce({ status: 401 }), ["error: token", "error: token"]],
+  ["the message HTTP 401", failsWith("HTTP 401"), ["error: token", "error: token"]],
+  ["the message HTTP 403", failsWith("HTTP 403"), ["error: token", "for b/"]],
+  ["another message with that number", failsWith("HTTP 401 from the proxy"), ["for a/", "for b/"]],
+  ["that message with another status", failsWith("HTTP 401", 502), ["for a/", "for b/"]],
   ["a logout", ({ tokens }) => tokens.close(), ["error: token", "error: token"]],
 ])("[WEB130] the tokens that stand in after %s", async ([, happen, expected]) => {
   const memory = await remembering();
