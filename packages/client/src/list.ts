@@ -2,7 +2,7 @@
 import type { ClientError, DocumentList, ListState, ListedDocument } from "./base/api.ts";
 import { Store } from "./base/store.ts";
 import { LastingRequester } from "./net/lasting-requester.ts";
-import { longPoll } from "./net/long-poll.ts";
+import { Poller } from "./net/long-poll.ts";
 import type { Peers } from "./net/peers.ts";
 import { notFromPeer } from "./net/requester.ts";
 import type { Token } from "./net/token.ts";
@@ -26,6 +26,8 @@ export class LiveList extends Store<ListState> implements DocumentList {
   readonly #prefix: string;
   readonly #requester: LastingRequester;
   readonly #abort = new AbortController();
+  readonly #poller = new Poller(() => this.#interruption?.abort());
+  #interruption: AbortController | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #documents = new Map<string, ListedDocument>();
 
@@ -60,6 +62,7 @@ export class LiveList extends Store<ListState> implements DocumentList {
 
   close(): void {
     this.#abort.abort();
+    this.#poller.close();
     clearTimeout(this.#timer);
     this.emit("closed");
     this.set({ connection: "closed" });
@@ -98,11 +101,25 @@ export class LiveList extends Store<ListState> implements DocumentList {
       if (this.state.connection !== "connected" || lines.length > 1)
         this.#publish({ connection: "connected", error: undefined });
       await new Promise((resolve) => setTimeout(resolve, waitMs || lines.length > 1 ? PAUSE_MS : SHORT_POLL_MS_MAX));
-      lines = await longPoll(this.#requester.url, (mayHold) => {
+      lines = await this.#poller.run(this.#requester.url, (mayHold) => {
         waitMs = mayHold ? POLL_MS : 0;
-        return this.#get<Line>("changes", { updates: false, waitMs, since: lines.at(-1)!.cursor }, waitMs);
+        return this.#poll(lines.at(-1)!, waitMs);
       });
       this.#requester.succeeded();
+    }
+  }
+
+  /** An interrupted poll is like one without changes. */
+  async #poll(last: Line, waitMs: number): Promise<Line[]> {
+    this.#interruption = new AbortController();
+    const { signal } = this.#interruption;
+    try {
+      const lines = await this.#get<Line>("changes", { updates: false, waitMs, since: last.cursor }, waitMs, signal);
+      if (lines.length > 1) this.#poller.noteChange();
+      return lines;
+    } catch (error) {
+      if (!signal.aborted) throw error;
+      return [last];
     }
   }
 
@@ -114,9 +131,9 @@ export class LiveList extends Store<ListState> implements DocumentList {
   }
 
   /** Returns the JSON lines of a response. */
-  async #get<Result>(route: string, query: object, waitMs = 0): Promise<Result[]> {
+  async #get<Result>(route: string, query: object, waitMs = 0, signal: AbortSignal | null = null): Promise<Result[]> {
     const lines: Result[] = [];
-    const call = { query: { ...query, prefix: this.#prefix }, waitMs, isLarge: route === "documents" };
+    const call = { query: { ...query, prefix: this.#prefix }, waitMs, signal, isLarge: route === "documents" };
     const answer =
       "since" in query ? this.#requester.poll<Result>(route, call) : this.#requester.lines<Result>(route, call);
     for await (const line of answer) lines.push(line);

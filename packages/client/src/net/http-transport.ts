@@ -18,7 +18,7 @@ import {
   WITHDRAW_REPEATS,
 } from "../wire/limits.ts";
 import { concat } from "../wire/multiplexer.ts";
-import { longPoll } from "./long-poll.ts";
+import { Poller } from "./long-poll.ts";
 import { isReactNative } from "./react-native.ts";
 
 export interface Transport {
@@ -70,6 +70,7 @@ export class HttpTransport implements Transport {
   }
 
   async #poll(received: (data: ArrayBuffer) => void): Promise<void> {
+    const poller = new Poller();
     for (let count = 0; ; count++) {
       const receive = async (mayHold: boolean): Promise<ArrayBuffer> => {
         this.#pauseMs =
@@ -81,7 +82,7 @@ export class HttpTransport implements Transport {
         // This one cannot be withdrawn, so a stream of sends does not starve the other direction.
         return (await this.#receive(count, false))!;
       };
-      const data = await longPoll(this.#url, receive, true);
+      const data = await poller.run(this.#url, receive);
       if (this.#isClosed) return;
       received(data);
       if (data.byteLength) this.#pauseMs = 0;

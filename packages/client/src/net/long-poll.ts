@@ -1,33 +1,105 @@
 /**
  * Limits the long polls of a browser. Over HTTP/1.1 it opens six connections per host for all tabs together, and queues
  * further requests. Polls that took them all would hold up edits, and the application's own requests too.
+ *
+ * Invariants
+ *
+ * 1. A peer holds a poll only while that has a slot. Under HTTP/2 or 3, there are many more slots.
+ * 2. A busy list keeps its slot between polls. If none is free, it takes that of an idle list of its page.
+ * 3. The page's documents can take a slot that a list is only keeping.
  */
 import { tryLock } from "../storage/tabs.ts";
-import { HELD_POLLS_MAX, HIDDEN_HELD_POLLS_MAX } from "../wire/limits.ts";
+import { BUSY_LIST_MS, HELD_POLLS_MAX, HIDDEN_HELD_POLLS_MAX, TRANSFER_SLOTS } from "../wire/limits.ts";
+import { HIDDEN_MULTIPLEXED_POLLS_MAX, MULTIPLEXED_POLLS_MAX } from "../wire/limits.ts";
+import { isMultiplexed } from "./http-version.ts";
 import { nativeHost } from "./native-host.ts";
 import { isReactNative } from "./react-native.ts";
 
-/** The slots that this page holds. */
-const taken = new Set<string>();
+/** If the peer may not hold the request, the caller must poll at intervals. */
+type Poll<Result> = (mayHold: boolean) => Promise<Result>;
 
-/**
- * Runs `poll`, and tells it whether the peer at `url` may hold the request. If not, the caller must poll at intervals.
- * In React Native, it may first wait for its turn, unless it is urgent.
- */
-export async function longPoll<Result>(
-  url: string,
-  poll: (mayHold: boolean) => Promise<Result>,
-  isUrgent = false,
-): Promise<Result> {
-  if (isReactNative()) return nativeHost(url).poll(poll, isUrgent);
-  if (!globalThis.location) return poll(true);
-  const isHidden = globalThis.document?.hidden;
-  let release: (() => void) | undefined;
-  // Counting down leaves the slots that hidden tabs may use until last. Without locks, a tab assumes that no other one
-  // is visible.
-  for (let slot = isHidden ? HIDDEN_HELD_POLLS_MAX : HELD_POLLS_MAX; slot > 0 && !release; slot--)
-    release = await takeSlot(url, slot, (name) => tryLock(name, !isHidden));
-  return poll(!!release).finally(release);
+interface Slot {
+  readonly host: string;
+  readonly number: number;
+  readonly release: () => void;
+}
+
+/** The names of the slots that this page holds, and those of them that polls have. */
+const taken = new Set<string>();
+const slots = new Map<Poller, Slot>();
+
+/** One series of polls. */
+export class Poller {
+  readonly #interrupt: (() => void) | undefined;
+  #busyUntil = 0;
+  #isPolling = false;
+
+  /** A list gives `interrupt`, which ends the poll that its peer is holding. The polls of documents have none. */
+  constructor(interrupt?: () => void) {
+    this.#interrupt = interrupt;
+  }
+
+  /** Runs `poll` for the peer at `url`. In React Native, a list may first wait for its turn. */
+  async run<Result>(url: string, poll: Poll<Result>): Promise<Result> {
+    if (isReactNative()) return nativeHost(url).poll(poll, !this.#interrupt);
+    if (!globalThis.location) return poll(true);
+    this.#isPolling = true;
+    try {
+      await this.#findSlot(url);
+      return await poll(slots.has(this));
+    } catch (error) {
+      this.#release();
+      throw error;
+    } finally {
+      this.#isPolling = false;
+      if (!this.#isBusy) this.#release();
+    }
+  }
+
+  /** The running poll of a list has brought a change. */
+  noteChange(): void {
+    this.#busyUntil = performance.now() + BUSY_LIST_MS;
+  }
+
+  close(): void {
+    this.#busyUntil = 0;
+    this.#release();
+  }
+
+  get #isBusy(): boolean {
+    return performance.now() < this.#busyUntil;
+  }
+
+  async #findSlot(url: string): Promise<void> {
+    const { host } = new URL(url);
+    const isHidden = globalThis.document?.hidden;
+    const numbers = slotNumbers(host, isHidden);
+    const fits = (slot: Slot | undefined): boolean => slot?.host === host && numbers.includes(slot.number);
+    if (fits(slots.get(this))) return;
+    this.#release();
+    for (const number of numbers) {
+      // Without locks, a tab assumes that no other one is visible.
+      const release = await takeSlot(url, number, (name) => tryLock(name, !isHidden));
+      if (release) return void slots.set(this, { host, number, release });
+    }
+    for (const [other, slot] of slots) {
+      if (!fits(slot) || !this.#outranks(other)) continue;
+      slots.delete(other);
+      slots.set(this, slot);
+      return other.#interrupt!();
+    }
+  }
+
+  /** Invariants 2 and 3. */
+  #outranks(other: Poller): boolean {
+    if (!other.#interrupt) return false;
+    return this.#interrupt ? this.#isBusy && !other.#isBusy : !other.#isPolling;
+  }
+
+  #release(): void {
+    slots.get(this)?.release();
+    slots.delete(this);
+  }
 }
 
 /** Reserves one of the connections to a host, with a function like {@link tryLock}. */
@@ -43,4 +115,12 @@ export async function takeSlot(
   if (unlock) return () => void (unlock(), taken.delete(name));
   taken.delete(name);
   return undefined;
+}
+
+/** Counting down leaves the slots that hidden tabs may use until last. Multiplexed polls share none with transfers. */
+function slotNumbers(host: string, isHidden: boolean): number[] {
+  const countDown = (length: number, above: number): number[] => Array.from({ length }, (_, at) => above + length - at);
+  return isMultiplexed(host)
+    ? countDown(isHidden ? HIDDEN_MULTIPLEXED_POLLS_MAX : MULTIPLEXED_POLLS_MAX, Math.max(...TRANSFER_SLOTS))
+    : countDown(isHidden ? HIDDEN_HELD_POLLS_MAX : HELD_POLLS_MAX, 0);
 }

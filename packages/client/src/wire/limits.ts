@@ -50,6 +50,11 @@ export const BUFFERED_RANGE_BYTES = 524_288;
 /** Polls that all tabs together hold at one host, of a browser's six connections, and how many may be of hidden tabs. */
 export const HELD_POLLS_MAX = 4;
 export const HIDDEN_HELD_POLLS_MAX = 2;
+/** The same under HTTP/2 or 3, where servers commonly allow 100 or more streams on a connection. */
+export const MULTIPLEXED_POLLS_MAX = 64;
+export const HIDDEN_MULTIPLEXED_POLLS_MAX = 32;
+/** How long after its last change a list counts as busy, and so has priority for those polls. */
+export const BUSY_LIST_MS = 30_000;
 /** Reads and transfers that React Native runs at one host, of Android's five requests, and how many may be held polls. */
 export const NATIVE_REQUESTS_MAX = 4;
 export const NATIVE_HELD_POLLS_MAX = 2;
@@ -121,3 +126,9 @@ export const POLL_MS = 10_000;
 export const RESPONSE_MS = 3_000;
 /** Pause between polls, so that typing does not cause a request per keystroke. */
 export const PAUSE_MS = 200;
+/** The checkpoints that a device stores for learning which records have ended, and the fewest names that get one. */
+export const END_CHECKPOINTS_MAX = 32;
+export const END_CHECKPOINT_NAMES_MIN = 100;
+/** The age at which an open list replaces such a checkpoint, and the growth that makes it do so earlier. */
+export const END_CHECKPOINT_MS = 900_000;
+export const END_CHECKPOINT_GROWTH = 1.03;

@@ -1,6 +1,13 @@
 /** The slots for long polls, with Node's Web Locks and the globals of a page. */
 import { expect, it, onTestFinished, vi } from "vitest";
-import { longPoll } from "../../src/net/long-poll.ts";
+import { LONG } from "../../../../scripts/test/rounds.ts";
+import { startPeer, until } from "../../../core/test/peers.ts";
+import { collection } from "../../src/collection.ts";
+import { Poller } from "../../src/net/long-poll.ts";
+import { startClient } from "../clients.ts";
+import { authorize, intercept, put } from "../collection/collections.ts";
+
+const longPoll = (url, poll) => new Poller(() => {}).run(url, poll);
 
 it.each([
   ["a visible tab", { document: { hidden: false } }, 4],
@@ -24,4 +31,46 @@ it.each([
   answer();
   await Promise.all(polls);
   await expect.poll(() => longPoll(url, async (mayHold) => mayHold)).toBe(count > 0);
+});
+
+it("[WEB141] a busy list keeps its slot from other lists, but not from documents", async () => {
+  vi.stubGlobal("location", {});
+  onTestFinished(() => void vi.unstubAllGlobals());
+  const holds = (poller) => poller.run("ws://busy.test", async (mayHold) => mayHold);
+  const busy = Array.from({ length: 4 }, () => new Poller(() => {}));
+  for (const poller of busy) await poller.run("ws://busy.test", async () => poller.noteChange());
+  const idle = new Poller(() => {});
+  expect({ idle: await holds(idle), busy: await holds(busy[0]) }).toEqual({ idle: false, busy: true });
+  busy[0].close();
+  await expect.poll(() => holds(idle)).toBe(true);
+  idle.noteChange();
+  await expect.poll(() => holds(idle)).toBe(true);
+  expect(await holds(new Poller())).toBe(true);
+});
+
+it.for([
+  ["collection", (client, prefix) => collection(client, prefix)],
+  ["list", (client, prefix) => client.list(prefix)],
+])("[WEB141] a busy %s takes the slot of an idle one, which stays connected", LONG, async ([, open]) => {
+  const peer = await startPeer({ authorize, query: false });
+  vi.stubGlobal("location", {});
+  const held = new Set();
+  const interrupted = [];
+  intercept((url, _body, send) => {
+    const { prefix, waitMs } = Object.fromEntries(new URL(url).searchParams);
+    const answer = send();
+    if (Number(waitMs)) held.add(prefix);
+    answer.catch(() => interrupted.push(prefix));
+    return answer;
+  });
+  const client = startClient({ peers: [peer.url], token: "ann" });
+  const idle = ["a/", "b/", "c/", "d/"].map((prefix) => open(client, prefix));
+  await until(() => held.size === idle.length);
+  const board = open(client, "board/");
+  await until(() => board.state.connection === "connected");
+  const errors = [];
+  for (const list of idle) list.subscribe(({ error }) => error && errors.push(error));
+  await put(peer, "board/1", { step: 1 });
+  await until(() => held.has("board/") && interrupted.length > 0);
+  expect({ interrupted: interrupted.length, errors }).toEqual({ interrupted: 1, errors: [] });
 });

@@ -4,7 +4,7 @@ import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { startPeer, until } from "../../../core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
 import { fileUrl } from "../../src/files.ts";
-import { longPoll } from "../../src/net/long-poll.ts";
+import { Poller } from "../../src/net/long-poll.ts";
 import { Requester } from "../../src/net/requester.ts";
 import { BUFFERED_CHECKS_MAX, BUFFERED_RANGE_BYTES } from "../../src/wire/limits.ts";
 import { startClient } from "../clients.ts";
@@ -43,9 +43,11 @@ it("[WEB134] twelve collections leave a request free for writes", async () => {
 it("[WEB134] two polls are held, documents never wait, and one timeout starts all waiting polls", async () => {
   const started = [];
   const poll = (mayHold) => new Promise((resolve, reject) => started.push({ mayHold, resolve, reject }));
-  const ended = Promise.allSettled(Array.from({ length: 8 }, (_, port) => longPoll(`ws://phone.test:${port}`, poll)));
+  const ended = Promise.allSettled(
+    Array.from({ length: 8 }, (_, port) => new Poller(() => {}).run(`ws://phone.test:${port}`, poll)),
+  );
   expect(started.map(({ mayHold }) => mayHold)).toEqual([true, true, false, false]);
-  expect(await longPoll("ws://phone.test", async (mayHold) => mayHold, true)).toBe(false);
+  expect(await new Poller().run("ws://phone.test", async (mayHold) => mayHold)).toBe(false);
   started[2].reject({ isTimeout: true });
   await until(() => started.length === 8);
   for (const { resolve } of started) resolve();

@@ -8,7 +8,7 @@
  * 2. A name that is unchecked or wanted is asked for, unless the next poll brings it.
  */
 import type { ClientError } from "../../base/api.ts";
-import { longPoll } from "../../net/long-poll.ts";
+import { Poller } from "../../net/long-poll.ts";
 import { FIRST_RECORDS_MS, OWN_WRITE_MS, PULL_CURSORS_MAX } from "../../wire/collection-limits.ts";
 import { RECORDS_MAX, RECORDS_RECOUNT, RECORDS_WARNING } from "../../wire/collection-limits.ts";
 import type { PullLine, PullRequest } from "../../wire/collection-protocol.ts";
@@ -51,6 +51,7 @@ export class Feed {
   readonly #duties: Duties;
   readonly #requests: Requests;
   readonly #reader: FeedReader;
+  readonly #poller = new Poller(() => this.#poll?.abort.abort());
   #dialect: Dialect = "current";
   /** Newest first. */
   #cursors: readonly string[] = [];
@@ -66,6 +67,8 @@ export class Feed {
   #isHurried = false;
   /** The peer has answered for `Scope.asked` just now. */
   #isAnswered = false;
+  /** The round's poll has brought a record. */
+  #hasNews = false;
   #hasWaited = false;
   #cancelWait: Cancel | undefined;
 
@@ -136,6 +139,7 @@ export class Feed {
   close(): void {
     this.#cancelWait?.();
     this.#requests.close();
+    this.#poller.close();
     this.#giveBack();
   }
 
@@ -152,13 +156,15 @@ export class Feed {
       const isExtended = this.#dialect !== "without where" || requests.mayExtend({ cluster });
       const mayWait = this.connection === "connected" && !this.#isHurried;
       this.#isHurried = false;
+      this.#hasNews = false;
       let delayMs = PAUSE_MS;
       try {
-        await longPoll(requests.url, (mayHold) => {
+        await this.#poller.run(requests.url, (mayHold) => {
           if (!mayHold) delayMs = SHORT_POLL_MS_MAX;
           return this.#round(mayWait && mayHold && !this.#isHurried, isExtended);
         });
-        if (requests.isClosed) return;
+        if (requests.isClosed) return this.#poller.close();
+        if (this.#hasNews) delayMs = PAUSE_MS;
         this.rounds.succeeded = round;
         this.#succeeded();
       } catch (error) {
@@ -253,8 +259,10 @@ export class Feed {
     const hasHeardEnds = hearsEnds && ends.continuesAt(scope.prefix, this.#cursors);
     const others = this.#cursors.filter((_, index) => index !== last.replaces);
     this.#cursors = [last.cursor!, ...others].slice(0, PULL_CURSORS_MAX);
+    if (this.#dialect === "current") ends.noteFollowed(scope, held, last.cursor!);
     if (!this.#watchesEnds()) return;
-    if (!hasHeardEnds && this.#needsEnds()) await this.#catchUpOnEnds();
+    const isBehind = !hasHeardEnds || ends.hasOldCheckpoint(scope.prefix, last.cursor!);
+    if (isBehind && this.#needsEnds()) await this.#catchUpOnEnds();
     ends.advance(scope.prefix, this.#cursors);
   }
 
@@ -291,6 +299,8 @@ export class Feed {
     const last = await (waits ? this.#hold(body) : this.#reader.read(body));
     if (!last) return undefined;
     if (last.cluster) await this.#reader.readWanted(peerSelects);
+    this.#hasNews = this.#reader.sent.size > 0;
+    if (this.#hasNews) this.#poller.noteChange();
     await this.#finish(last);
     if (this.#isUnsettled || !isSameCluster(last, scope)) this.#compared = undefined;
     return last;
@@ -313,7 +323,7 @@ export class Feed {
 
   async #catchUpOnEnds(): Promise<void> {
     this.#context.publish();
-    await this.#duties.ends.catchUp(this.scope.prefix, this.#reader);
+    await this.#duties.ends.catchUp(this.scope, this.#reader, this.#cursors[0]!);
     await this.#reader.readWanted(true);
     await this.#finish({});
   }

@@ -18,7 +18,7 @@ export class Feeds implements Duties {
 
   /** With `configError`, all feeds are refused. */
   constructor(context: FeedContext, configError: ClientError | undefined) {
-    this.ends = new EndWatch(context.rows);
+    this.ends = new EndWatch(context);
     this.#context = context;
     this.#configError = configError;
   }
@@ -106,6 +106,7 @@ export class Feeds implements Duties {
 
   close(): void {
     for (const feed of this.#feeds) feed.close();
+    this.ends.close();
   }
 
   #firstOf(isAble: (feed: Feed) => boolean): Feed | undefined {
