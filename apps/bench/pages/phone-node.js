@@ -65,6 +65,15 @@ const STEPS = {
     const { length } = pumps.state.records;
     if (length !== count) throw new Error(`The device has loaded ${length} of ${count} records.`);
   },
+  restart: (client) => until(collection(client, "pumps/", { where }), ({ connection }) => connection === "connected"),
+  async sort(client) {
+    await STEPS.records(client);
+    await storage.idle();
+    sample();
+    for (const field of Object.keys(cost)) cost[field] = 0;
+    const sorted = collection(client, "pumps/", { sort: "-serial" });
+    await until(sorted, ({ loaded }) => loaded);
+  },
   async photo(client) {
     addFile(client, "pumps/000000", { bytes: new Uint8Array(count), type: "image/jpeg" });
     await until(uploads(client), ({ pending }) => pending[0].stored);

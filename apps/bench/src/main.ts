@@ -520,6 +520,15 @@ program
   });
 
 program
+  .command("polls")
+  .description("measure the requests and delays of eleven lists in Chromium behind nginx")
+  .option("--seconds <n>", "how long to count the requests of idle lists", count, 60)
+  .action(async ({ seconds }: { seconds: number }) => {
+    const { runPolls } = await import("./records/polls.ts");
+    await conclude("polls", (progress) => runPolls(seconds, progress));
+  });
+
+program
   .command("growth")
   .description("measure resource use as the number of documents grows")
   .option("--documents <list>", "numbers of documents", counts, [100, 1_000_000])

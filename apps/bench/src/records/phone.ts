@@ -23,6 +23,7 @@ interface Cost {
   readonly longestMs: number;
   readonly statements: number;
   readonly bytesRead: number;
+  readonly bytesSent: number;
 }
 
 interface Pair {
@@ -34,7 +35,7 @@ interface Pair {
 /** One start of `phone-node.js`. Starts with the same `device` share a file. */
 interface Start {
   readonly device: string;
-  readonly step: "records" | "photo" | "documents" | "start";
+  readonly step: "records" | "restart" | "sort" | "photo" | "documents" | "start";
   readonly isOnline?: boolean;
   readonly count?: number;
   readonly where?: object;
@@ -49,7 +50,14 @@ const SELECTED_EVERY = 50;
 const PHOTO_BYTES = 5_000_000;
 const FEW_DOCUMENTS = 10;
 /** The ratios are meant for a comparison with release 0.8.0. */
-const GOALS = { load: 0.5, reopen: 0.5, select: 0.33, taskMs: 100, start: 2 };
+const GOALS = { load: 0.5, reopen: 0.5, select: 0.33, taskMs: 100, start: 2, restartKB: 10 };
+const TITLES: Record<keyof Cost, string> = {
+  ms: "ms",
+  longestMs: "longest task, ms",
+  statements: "statements",
+  bytesRead: "bytes read",
+  bytesSent: "bytes sent",
+};
 
 export async function runPhone(commit: string, options: PhoneOptions, progress: Progress): Promise<Result> {
   await using scratch = await makeScratch("phone");
@@ -71,8 +79,8 @@ export async function runPhone(commit: string, options: PhoneOptions, progress: 
       const other: Cost[] = [];
       for (let run = 0; run < options.runs; run++) {
         const file = scratch.inside(`${start.device}-${index}-${run}`);
-        own.push(await runDevice({ ...settings, checkout: BUILD, file: `${file}-own.db` }));
-        other.push(await runDevice({ ...settings, checkout, file: `${file}-other.db` }));
+        own.push(await runDevice(proxy, { ...settings, checkout: BUILD, file: `${file}-own.db` }));
+        other.push(await runDevice(proxy, { ...settings, checkout, file: `${file}-other.db` }));
       }
       pairs.push({ work, own: medianOf(own), other: medianOf(other) });
       return pairs.at(-1)!;
@@ -80,8 +88,8 @@ export async function runPhone(commit: string, options: PhoneOptions, progress: 
     checks.push(...(await checkRecords(measure, count)));
     if (index === 0) checks.push(await checkPhoto(measure), await checkStart(measure, options.documents));
   }
-  const head = ["work", "ms", "other", "longest task, ms", "other", "statements", "other", "bytes read", "other"];
-  const fields = ["ms", "longestMs", "statements", "bytesRead"] as const;
+  const head = ["work", ...Object.values(TITLES).flatMap((title) => [title, "other"])];
+  const fields = Object.keys(TITLES) as (keyof Cost)[];
   const rows = pairs.map(({ work, own, other }) => [work, ...fields.flatMap((field) => [own[field], other[field]])]);
   return {
     workload: "phone",
@@ -99,6 +107,8 @@ async function checkRecords(measure: Measure, count: number): Promise<Check[]> {
   const reopen = await measure(`reopening ${count}`, all);
   const select = await measure(`selecting ${some.count} of ${count}`, { ...some, isOnline: true });
   const again = await measure(`reopening ${some.count} of ${count}`, some);
+  const restart = await measure(`restart with ${some.count} of ${count}`, { ...some, step: "restart", isOnline: true });
+  const sort = await measure(`another sort of ${count}`, { ...all, step: "sort" });
   const compare = ({ work, own, other }: Pair, goal: number): Check =>
     atMost(work, own.ms / other.ms, goal, "times the other build");
   return [
@@ -107,6 +117,8 @@ async function checkRecords(measure: Measure, count: number): Promise<Check[]> {
     atMost(`${reopen.work}, longest task`, reopen.own.longestMs, GOALS.taskMs, "ms"),
     compare(select, GOALS.select),
     compare(again, GOALS.select),
+    atMost(`${restart.work}, upload`, restart.own.bytesSent / 1_000, GOALS.restartKB, "KB"),
+    atMost(`${sort.work}, longest task`, sort.own.longestMs, GOALS.taskMs, "ms"),
   ];
 }
 
@@ -125,10 +137,11 @@ async function checkStart(measure: Measure, documents: number): Promise<Check> {
   return atMost(many.work, many.own.ms / few.own.ms, GOALS.start, `times that with ${FEW_DOCUMENTS}`);
 }
 
-async function runDevice(settings: object): Promise<Cost> {
+async function runDevice(proxy: CountingProxy, settings: object): Promise<Cost> {
+  const before = proxy.bytesIn;
   const words = [...INTERPRETER, pageFile("phone-node.js"), JSON.stringify(settings)];
   const { stdout } = await promisify(execFile)(process.execPath, words, { timeout: START_TIMEOUT_MS });
-  return JSON.parse(stdout) as Cost;
+  return { ...(JSON.parse(stdout) as Cost), bytesSent: proxy.bytesIn - before };
 }
 
 function medianOf(costs: readonly Cost[]): Cost {
