@@ -98,7 +98,7 @@ export class ShownRecords {
     const scope = this.#scope;
     for (const { name, source, copy } of this.#entries) {
       const row = rows.get(name);
-      const isCurrent = row?.value === source && rows.scopes.isAtHome(scope, row);
+      const isCurrent = row?.value === source && rows.scopes.isAtHome(scope, row) && !rows.isLeftOver(name);
       if (!isCurrent || copy.conflicts !== rows.conflictsOf(name)) this.touch(name);
     }
     for (const { name, value, state } of rows.under(scope.prefix))
@@ -159,7 +159,7 @@ export class ShownRecords {
     const row = rows.get(name);
     const first = queue.of(name)[0];
     const value = first ? edits.valueOf(name) : row?.value;
-    const isShown = first ? this.#scope.matches(value, edits.snapshotOf(name).state) : rows.follows(this.#scope, row);
+    const isShown = first ? this.#scope.matches(value, edits.snapshotOf(name).state) : rows.shows(this.#scope, row);
     if (!value || !isShown) return undefined;
     const conflicts = rows.conflictsOf(name);
     const refused = first?.refused && { ...first.refused, value: row?.value };
