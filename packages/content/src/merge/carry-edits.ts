@@ -30,6 +30,7 @@ import { topOf } from "./follow-moves.ts";
 import type { Followed } from "./follow-moves.ts";
 import type { MergePlan } from "./merge-plan.ts";
 import { movedMeanwhile, partsInBase } from "./move-context.ts";
+import { removesUnseen, replacesUnseen } from "./unseen-content.ts";
 
 /** Adds to `plan`. Errors: YARROW_BASE_UNKNOWN. */
 export function carryEdits(edits: ConcurrentEdits, plan: MergePlan, followed: Followed): void {
@@ -184,19 +185,25 @@ class Planner {
     const emptied = new Set<SharedType>();
     /** The clocks of the copies whose whole block has been deleted. */
     const orphans = new Set<number>();
+    const deletedLate: Y.ID[] = [];
     for (const { id: first, length } of rangesOf(difference(idSetOf(this.#edits.deleted), settled))) {
       for (let offset = 0; offset < length; offset++) {
         const id = offsetId(first, offset);
         const copy = this.#follow(id);
         if (copy === undefined || copy.id === id || !copy.item.countable) continue;
         this.#plan.items.delete({ id: this.#final(copy.id), length: 1 });
-        if (isRepeat) continue;
+        if (isRepeat) {
+          deletedLate.push(this.#final(copy.id));
+          continue;
+        }
         const [from, to] = [findItem(this.#edited, id)?.parent as SharedType, copy.item.parent as SharedType];
         const isBlockGone = typeIn(copy.item) !== undefined || counterpart(from, current)?._item?.deleted !== false;
         if (isBlockGone) orphans.add(copy.id.clock);
         if (isBlockGone && to._item?.id.client === this.#edited.clientID) emptied.add(to);
       }
     }
+    if (removesUnseen(current, deletedLate))
+      throw staleBase("a late edit removes content that its author has not seen");
     for (const type of emptied) this.#plan.emptied.push(this.#final(type._item!.id));
     this.#dropRemnants([...emptied], orphans);
   }
@@ -219,11 +226,15 @@ class Planner {
   }
 
   #carryEntries(theirs: SharedType, target: Y.ID): void {
+    const { isRepeat, late } = this.#edits.states;
     for (const [, entry] of sortedEntries(theirs)) {
       // The content of a nested type that is deleted by implication cannot be copied.
       const isReadable = !entry.deleted || typeIn(entry) === undefined;
-      if (this.#edits.isNew(entry.lastId) && this.#edits.isLive(entry) && isReadable)
-        this.#plan.entries.push([entry, target]);
+      if (!this.#edits.isNew(entry.lastId) || !this.#edits.isLive(entry) || !isReadable) continue;
+      // A rival that has arrived before the write has already put the base's value into a conflict.
+      if (!isRepeat || !replacesUnseen(this.#edits, entry)) this.#plan.entries.push([entry, target]);
+      else if (late !== undefined && Y.isDeleted(late.added, entry.lastId))
+        throw staleBase("a late edit sets a field whose value its author has not seen");
     }
   }
 

@@ -62,6 +62,26 @@ export async function typeLate({ peer, name, ledger }) {
   };
 }
 
+/** A backend edits an element of a list and then moves it, while a user who is offline sets the same field. */
+export async function editAndMove({ peer, name, ledger }) {
+  const own = `${name}/list-${ledger.richText.size}`;
+  const write = (at, list) => at.write(own, { list }, { format: "json", shared: true });
+  const others = [{ id: "b" }, { id: "c" }];
+  ledger.richText.set(own, undefined);
+  await write(peer, [{ id: "a", state: "open" }, ...others]);
+  // With the highest client id, the user's value is the one that could replace the other.
+  const user = Object.assign(new Y.Doc(), { clientID: 2 ** 32 - 1 });
+  Y.applyUpdate(user, (await peer.show(own)).update);
+  user.getMap("data").get("list").get(0).set("state", "late");
+  await write(peer, [{ id: "a", state: "edited" }, ...others]);
+  const { base } = await peer.read(own, { format: "json" });
+  return async (at) => {
+    await at.write(own, { list: [...others, { id: "a", state: "edited" }] }, { format: "json", shared: true, base });
+    await at.importUpdate(own, Y.encodeStateAsUpdate(user));
+    ledger.richText.set(own, { values: ["edited", "late"] });
+  };
+}
+
 export function createBlocks({ name }) {
   return (at) => at.write(`${name}/blocks`, "One.\n\nTwo.\n\nThree.", MARKDOWN);
 }
@@ -106,9 +126,25 @@ async function hasStayedBehind(peer, name) {
   return (await peer.conflicts({ name })).some(({ kind, text }) => kind === "orphaned" && text === " Late");
 }
 
+async function keepsValues(peer, name, values) {
+  const conflicts = await peer.conflicts({ name });
+  const kept = JSON.stringify([
+    (await peer.read(name, { format: "json" })).content,
+    conflicts.map(({ value }) => value),
+  ]);
+  return values.every((value) => kept.includes(value));
+}
+
 export async function wrongRichText(sites, ledger) {
   const violations = [];
   for (const [name, outcomes] of ledger.richText) {
+    if (outcomes?.values !== undefined) {
+      for (const { peer, label } of sites.all)
+        await waitUntil(`${label} shows or lists each value of ${name}`, () =>
+          keepsValues(peer, name, outcomes.values),
+        );
+      continue;
+    }
     if (outcomes?.late !== undefined) {
       const { late, names = [name], mayStayBehind = false } = outcomes;
       for (const { peer, label } of sites.all) {

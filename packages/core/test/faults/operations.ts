@@ -10,7 +10,7 @@ import * as Y from "yjs";
 import { APPLICATION_OPERATIONS } from "./application.ts";
 import { deleteInBulk, writeInBulk } from "./bulk.ts";
 import { hideTyping, restoreValues } from "./conflicts.ts";
-import { createBlocks, moveTyping, typeLate, typeLateAndRename, writeOften } from "./content.ts";
+import { createBlocks, editAndMove, moveTyping, typeLate, typeLateAndRename, writeOften } from "./content.ts";
 import { editRecords } from "./device.ts";
 import { addFile, removeFile, uploadFile } from "./files.ts";
 import { textAt, textOfVersion, wordsIn } from "./ledger.ts";
@@ -85,6 +85,7 @@ export const OPERATIONS = [
   { name: "stream rich text while a user types", weight: 1, group: "plain", prepare: streamRichText },
   { name: "write under a rule", weight: 2, group: "plain", canRetry: true, prepare: writeUnderRule },
   { name: "move there and back", weight: 1, group: "plain", canRetry: true, prepare: moveAndReturn(type, saveVersion) },
+  { name: "edit an element and move it", weight: 0, group: "plain", canRetry: true, prepare: editAndMove },
 ];
 
 export function type({ name, user, group, random, ledger }) {
