@@ -12,7 +12,7 @@ import type { LargeCollections } from "./large-collections.ts";
 
 export interface CollectionParts {
   readonly store: SqliteStore;
-  readonly replica: Pick<Replica, "notYet" | "mayLag" | "refusal">;
+  readonly replica: Pick<Replica, "notYet" | "mayLag" | "completeMs" | "refusal">;
   readonly clock: () => number;
   readonly tasks: TaskRunner;
   readonly counts: ConflictCounts;

@@ -154,6 +154,10 @@ export const collectionRoutes = {
         .optional(),
       cluster,
       follower,
+      completeMs: z
+        .number()
+        .describe("How long before the request the peer equalled all known writers. Missing if one is away or differs.")
+        .optional(),
       conflicts: z
         .object({ tag: z.string(), all: z.boolean(), counts: list(z.object({ name: z.string(), count: z.number() })) })
         .describe("The conflict counts that have changed, or all that are not 0.")
@@ -212,7 +216,9 @@ async function* pull(context: Context<PullRequest>): AsyncGenerator<PullLine> {
   await collections.synced();
   const cluster = clusterTag(collections.store);
   const follower = collections.replica.refusal() && true;
-  for await (const line of linesOf(context, conditions)) yield { ...line, cluster, follower };
+  // It must not be newer than the records, which may lack what arrives while they are sent.
+  const completeMs = collections.replica.completeMs(collections.clock());
+  for await (const line of linesOf(context, conditions)) yield { ...line, cluster, follower, completeMs };
 }
 
 function linesOf(context: Context<PullRequest>, conditions: Condition[]): AsyncGenerator<PullLine> {
