@@ -119,7 +119,7 @@ export class Feed {
   touch(name: string): void {
     this.held.touch(name);
     this.#reader.touch(name);
-    const displaced = this.#context.rows.aside.byName.get(name)?.[0];
+    const displaced = this.#context.rows.aside.byName.get(name)?.find(({ isWithheld }) => !isWithheld);
     if (displaced && displaced.cluster === this.scope.cluster && this.held.has(name)) this.#isUnsettled = true;
   }
 
