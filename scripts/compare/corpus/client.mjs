@@ -97,7 +97,7 @@ async function presence(peer, as) {
   const notes = users.map((user) => as(user).open("meeting"));
   await until(() => notes.every(({ state }) => state.loaded));
   const present = ({ provider }) =>
-    [...provider.awareness.getStates().values()].flatMap(({ user }) => user ?? []).sort();
+    inOrder([...provider.awareness.getStates().values()].flatMap(({ user }) => user ?? []));
   for (const [index, note] of notes.entries()) {
     note.provider.awareness.setLocalState({ user: users[index] });
     textOf(note).insert(0, "x");

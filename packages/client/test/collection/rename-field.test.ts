@@ -19,7 +19,7 @@ const PAIRS = Object.keys(RELEASES).flatMap((ann) =>
 
 async function visibleOrListed(peer, name) {
   const listed = (await peer.conflicts({ name })).map(({ value }) => value);
-  return [...buyersOf(await stored(peer, name)), ...listed].sort();
+  return [...buyersOf(await stored(peer, name)), ...listed].map(String).sort();
 }
 
 test("the later of two writes stays, whichever releases make them", LONG, async () => {
