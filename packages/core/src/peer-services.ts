@@ -361,6 +361,7 @@ export class PeerServices {
       syncs: this.#parts.store.syncs,
       clock: this.#parts.clock,
       perform: (effect) => perform(effect, this.#targets),
+      onHeld: (effects) => this.features.revocations.observeUnsynced(effects),
       flush: () => this.sessions.flush(),
       onBatch: (events, ms) => this.#afterBatch(events, ms),
       watch: (batch) => this.#watchdog.batch(batch),

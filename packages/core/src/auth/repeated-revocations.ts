@@ -10,8 +10,10 @@ export const REVOCATION_PAUSES_MS: readonly number[] = [2_000, 4_000, 9_000, 20_
 /** Revocations that are due within this time of each other share a pass. */
 const SHARED_MS = 1_000;
 
+export type RevocationPass = "first" | "repeated";
+
 /** Authorizes the matching grants again, and resolves when the answers are applied. */
-type Revoke = (matches: GrantFilter) => Promise<void>;
+type Revoke = (matches: GrantFilter, pass: RevocationPass) => Promise<void>;
 
 /** The daily quota of revocations bounds the records that wait here. */
 export class RepeatedRevocations {
@@ -29,7 +31,7 @@ export class RepeatedRevocations {
   async apply(records: readonly Revocation[], areNew: boolean): Promise<void> {
     const list = new RevocationList();
     for (const record of records) list.add(record);
-    await this.#pass(list);
+    await this.#pass(list, "first");
     if (!areNew) return;
     if (this.#gathering !== undefined && performance.now() < this.#gathering.untilMs) {
       for (const record of records) this.#gathering.list.add(record);
@@ -44,8 +46,8 @@ export class RepeatedRevocations {
     for (const timer of this.#timers) clearTimeout(timer);
   }
 
-  #pass(list: RevocationList): Promise<void> {
-    return this.#revoke((user, subject, wholly) => list.revokedAt({ user }, subject, wholly) !== undefined);
+  #pass(list: RevocationList, pass: RevocationPass): Promise<void> {
+    return this.#revoke((user, subject, wholly) => list.revokedAt({ user }, subject, wholly) !== undefined, pass);
   }
 
   /** A pause starts when the previous pass has ended, because a pass discards the answers that are on their way. */
@@ -53,7 +55,7 @@ export class RepeatedRevocations {
     if (pauseMs === undefined || this.#isClosed) return;
     const timer = setTimeout(() => {
       this.#timers.delete(timer);
-      void this.#pass(list).then(() => this.#repeat(list, later));
+      void this.#pass(list, "repeated").then(() => this.#repeat(list, later));
     }, pauseMs).unref();
     this.#timers.add(timer);
   }

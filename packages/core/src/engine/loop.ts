@@ -59,6 +59,8 @@ export interface LoopOptions {
   /** Default: a new {@link StepPacer}. */
   readonly pacer?: Pick<StepPacer, "delayOf" | "stepped"> | undefined;
   readonly perform: (effect: Output) => void;
+  /** Called with the effects of a step that must wait for the disk. It must reveal nothing of them. */
+  readonly onHeld?: (effects: readonly Output[]) => void;
   /** Called after each group of effects, to write what they have queued. */
   readonly flush: () => void;
   /** Called after the effects of a batch; `ms` is how long its step took. */
@@ -235,8 +237,9 @@ export class Loop {
     const stepMs = performance.now() - started;
     if (isLast) this.#rest = undefined;
     this.#held = { events, effects, stepMs, committed: isLast ? batch.committed : [], hasAwareness: true };
-    if (syncs.isBusy) this.#waitForDisk();
-    else this.#resume();
+    if (!syncs.isBusy) return this.#resume();
+    this.#options.onHeld?.(effects);
+    this.#waitForDisk();
   }
 
   #takeBatch(): Rest {

@@ -6,6 +6,7 @@
  * 1. No body is read and no handler runs before `demand` has accepted the route's right. The exception is a small body
  *    that names the scope (`Route.scopeOfBody`).
  * 2. Once a credential has expired or been withdrawn, no write begins and no further content is produced.
+ * 3. After a matching revocation, neither a result nor a handler's error leaves until `authorize` has answered again.
  */
 import type { AskingRequest } from "../api/auth.ts";
 import { childController } from "../base/child-controller.ts";
@@ -52,8 +53,15 @@ export interface Demand {
 }
 
 export interface Admitted extends Caller {
-  /** Reauthorizes the caller if the grant has run out, and calls `Demand.revoke` if that fails. */
-  readonly renew?: (() => Promise<void>) | undefined;
+  /** Missing if the right cannot end during the request. */
+  readonly watch?: GrantWatch | undefined;
+}
+
+export interface GrantWatch {
+  /** Reauthorizes the caller if the grant has run out or is suspended, and calls `Demand.revoke` if that fails. */
+  renew(): Promise<void>;
+  /** Resolves to an error if a revocation has matched the request, and the caller may no longer read. */
+  refusalAfterRevocation(): Promise<HttpError | undefined>;
 }
 
 export interface Guard {
@@ -125,7 +133,15 @@ export class RequestAccess {
    * `authorize` takes time to answer after a grant has run out.
    */
   async confirm(): Promise<void> {
-    for (const { renew } of this.#admitted) await renew?.();
+    for (const { watch } of this.#admitted) await watch?.renew();
     if (this.#revocation !== undefined) throw this.#revocation;
+  }
+
+  /** Invariant 3. Unlike {@link confirm}, it accepts a credential that has only run out or lost the right to write. */
+  async confirmNotRevoked(): Promise<void> {
+    for (const { watch } of this.#admitted) {
+      const refusal = await watch?.refusalAfterRevocation();
+      if (refusal !== undefined) throw refusal;
+    }
   }
 }

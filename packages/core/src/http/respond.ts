@@ -9,11 +9,11 @@ import { OPERATIONS, operationOfRoute } from "../scopes/operations.ts";
 import type { Operation } from "../scopes/operations.ts";
 import { spaceOf } from "../scopes/space-name.ts";
 import { DISK_STALLED } from "../store/disk-stall.ts";
-import { markRevoking } from "../auth/revoker.ts";
+import { isRevoking, markRevoking } from "../auth/revoker.ts";
 import { readBody, readIgnoredFields } from "./body.ts";
 import type { Sender } from "./body.ts";
 import { conditionalRead, expectationOf } from "./conditions.ts";
-import { HttpError, errorBody, isInternal, jsonReply, errorReply } from "./error-reply.ts";
+import { HttpError, RefusedUserError, errorBody, isInternal, jsonReply, errorReply } from "./error-reply.ts";
 import type { ErrorBody } from "./error-reply.ts";
 import { RequestAccess } from "./guard.ts";
 import type { Guard, HttpRequest } from "./guard.ts";
@@ -73,6 +73,8 @@ const KEY_OF = new Map<unknown, string>(Object.entries(ROUTES).map(([key, route]
 
 const PATHS = [...new Set(Object.keys(ROUTES).map((key) => key.slice(key.indexOf(" ") + 1)))].join(", ");
 
+const REVOKED_DURING_WRITE = "Access was revoked during this request. Its changes may have been stored.";
+
 /** The routes for which an ignored parameter has been logged. */
 const warned = new Set<Route>();
 
@@ -108,6 +110,19 @@ async function dispatch(exchange: Exchange, path: string, space: string | undefi
   const spaces = [...(space === undefined ? [] : [space]), ...search.getAll("space")];
   search.delete("space");
   return run(exchange, route, await prepare(exchange, route, name, spaces));
+}
+
+/** An error and the result of a write can quote a document too, so a revoked caller gets neither. */
+async function confirmReply({ request, access }: Exchange, route: Route): Promise<void> {
+  // Callers may revoke their own access, and that reply has only a consistency token.
+  if (isRevoking(request.source)) return;
+  try {
+    await access.confirmNotRevoked();
+  } catch (error) {
+    if (!(error instanceof HttpError) || !isWrite(route, request)) throw error;
+    const Refusal = error instanceof RefusedUserError ? RefusedUserError : HttpError;
+    throw new Refusal(error.status, error.message, error.headers, REVOKED_DURING_WRITE);
+  }
 }
 
 /** A space may be named like a route that is younger than it, such as `/conflicts`, and then keeps its own paths. */
@@ -253,9 +268,15 @@ async function run(exchange: Exchange, route: Route, { context, handle, countSen
   const { request, access, progress } = exchange;
   if (route.kind === "lines") {
     if (request.method === "HEAD") return new Reply(200, NDJSON_HEADERS);
-    return streamLines(handle(context) as AsyncIterable<unknown>, () => access.confirm());
+    return streamLines(handle(context) as AsyncIterable<unknown>, () => access.confirm()).catch(
+      async (error: unknown) => {
+        await confirmReply(exchange, route);
+        throw error;
+      },
+    );
   }
-  const work = Promise.resolve(handle(context)).then(async (result) => {
+  const handled = new Promise((resolve) => resolve(handle(context))).finally(() => confirmReply(exchange, route));
+  const work = handled.then(async (result) => {
     // A completed write is reported as such, even if the credential has just run out.
     if (!route.conditional && !route.isBulkWrite && !includes(route.right, "write")) await access.confirm();
     return result;

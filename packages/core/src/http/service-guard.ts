@@ -5,19 +5,17 @@
 import type { Authentication } from "../sessions/authentication.ts";
 import { TOO_MANY_ATTEMPTS } from "../auth/failed-attempts.ts";
 import type { Visitor } from "../auth/admission.ts";
-import { readToken } from "../auth/authorize.ts";
-import type { Grant, Refused } from "../auth/authorize.ts";
+import type { Grant } from "../auth/authorize.ts";
 import { mayUseCookies } from "../auth/origins.ts";
 import type { OriginGuard } from "../auth/origins.ts";
-import { refusesUser } from "../auth/refused-users.ts";
 import { subjectOf } from "../auth/revocation-list.ts";
 import type { WriteKind } from "../auth/user-limits.ts";
 import type { AskingRequest } from "../api/auth.ts";
 import { corsHeaders } from "./cors.ts";
 import type { CorsHeaders } from "./cors.ts";
-import { HttpError, RefusedUserError } from "./error-reply.ts";
-import { refuseHistory } from "./guard.ts";
+import { HttpError } from "./error-reply.ts";
 import type { Admitted, Demand, Guard, HttpRequest } from "./guard.ts";
+import { RequestGrant, errorFor, refuseRight } from "./request-grant.ts";
 import { includes } from "./rights.ts";
 import type { Right } from "./rights.ts";
 import { splitSpacePath } from "./space-path.ts";
@@ -37,9 +35,6 @@ export interface ServiceGuardParts {
 const RETRY_LATER = { "retry-after": "30" };
 const IMPORT_MORE =
   "To import more, run `yarrow records import` as the operator, or raise --user-documents or --user-bytes.";
-/** RFC 6750, section 3.1. Clients fetch a new token after 401, which would not help after 403. */
-const INVALID_TOKEN = { "www-authenticate": 'Bearer error="invalid_token"' };
-const INSUFFICIENT_SCOPE = { "www-authenticate": 'Bearer error="insufficient_scope"' };
 
 export class ServiceGuard implements Guard {
   readonly isPublic = true;
@@ -62,10 +57,10 @@ export class ServiceGuard implements Guard {
     if (!isForItem && !attempts.mayTry(client)) throw new HttpError(429, TOO_MANY_ATTEMPTS, RETRY_LATER);
     const { name } = demand.scope;
     // The watch starts inside the callback, so that no `recheck` can fall between the answer and the watch.
-    const [grant, renew] = await new Promise<[Grant, Admitted["renew"]]>((resolve, reject) => {
+    const [grant, watch] = await new Promise<[Grant, Admitted["watch"]]>((resolve, reject) => {
       void grants.ask(source, subjectOf(demand.scope), (answer) => {
         if (answer.granted)
-          return resolve([answer, isForItem ? undefined : this.#watch(authentication, source, demand, answer)]);
+          return resolve([answer, isForItem ? undefined : new RequestGrant(grants, source, demand, answer)]);
         if (!isForItem) attempts.refused(answer, client);
         reject(errorFor(answer, source));
       });
@@ -82,7 +77,7 @@ export class ServiceGuard implements Guard {
       users.opened(grant.user);
       demand.done.addEventListener("abort", () => users.closed(grant.user), { once: true });
     }
-    return { right: grant.access, user: grant.user, history: grant.history, renew };
+    return { right: grant.access, user: grant.user, history: grant.history, watch };
   }
 
   /** An allowed origin may read every response, also a refusal of its address. */
@@ -98,10 +93,7 @@ export class ServiceGuard implements Guard {
   }
 
   refuse(needed: Right): HttpError {
-    const message = includes(needed, "operate")
-      ? "this request is for operators: send it to the admin address or the control socket"
-      : `not allowed: this request needs the right to ${needed}`;
-    return new HttpError(403, message, INSUFFICIENT_SCOPE);
+    return refuseRight(needed);
   }
 
   /**
@@ -115,29 +107,6 @@ export class ServiceGuard implements Guard {
     if (mayUseCookies(source, this.#parts.allowOrigins)) return source;
     return Object.create(source, { headers: { value: headers } }) as AskingRequest;
   }
-
-  /**
-   * Follows a grant until the request is over, and revokes the request if a later answer no longer covers it. Returns
-   * `Admitted.renew`.
-   */
-  #watch({ grants }: Authentication, source: AskingRequest, demand: Demand, first: Grant): () => Promise<void> {
-    const { right, scope, history, done, revoke } = demand;
-    let { until } = first;
-    const answered = (answer: Grant | Refused): void => {
-      if (!answer.granted) revoke(errorFor(answer, source));
-      else if (answer.user !== first.user)
-        revoke(new HttpError(401, "the credential now belongs to a different user", INVALID_TOKEN));
-      else if (!includes(answer.access, right)) revoke(this.refuse(right));
-      else if (history === true && answer.history === false) revoke(refuseHistory());
-      else ({ until } = answer);
-    };
-    const stop = grants.watch(source, subjectOf(scope), first, answered);
-    if (done.aborted) stop();
-    else done.addEventListener("abort", stop, { once: true });
-    return async () => {
-      if (until <= Date.now()) await grants.ask(source, subjectOf(scope), answered, first.user);
-    };
-  }
 }
 
 /** Every route honours `dryRun` or refuses it. Of the items of a request, only deletions need the right to manage. */
@@ -148,12 +117,4 @@ function kindOf({ method, search }: HttpRequest, { right, isForItem }: Demand): 
 
 function isRenameLookup({ method, path }: HttpRequest): boolean {
   return method === "GET" && [path, splitSpacePath(path).path].some((one) => one.startsWith("/rename/"));
-}
-
-function errorFor(refused: Refused, source: AskingRequest): HttpError {
-  const { because, reason, forbidden } = refused;
-  if (because === "failed") return new HttpError(503, reason, { "retry-after": "1" });
-  if (forbidden === true) return new HttpError(403, reason, INSUFFICIENT_SCOPE);
-  const headers = readToken(source) === undefined ? { "www-authenticate": "Bearer" } : INVALID_TOKEN;
-  return refusesUser(refused) ? new RefusedUserError(401, reason, headers) : new HttpError(401, reason, headers);
 }

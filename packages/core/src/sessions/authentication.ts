@@ -26,7 +26,7 @@ interface AuthenticationOptions {
 }
 
 interface AuthenticationParts {
-  readonly sessions: Pick<SessionSockets, "allow" | "close">;
+  readonly sessions: Pick<SessionSockets, "allow" | "close" | "suspend" | "resume">;
   readonly counters: Counters;
   /** Whether a document with this name has ever existed. */
   readonly isKnown: (name: string) => boolean;

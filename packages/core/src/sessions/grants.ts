@@ -9,12 +9,14 @@
  * 2. An expired grant never causes a permanent rejection. The client may have a newer token, and must be able to
  *    reconnect with it.
  * 3. A stream of revocations can starve neither a request that revokes nor one that they cover only in part.
+ * 4. A new revocation suspends the matching grants at once. Their holders get nothing until the next answer.
  */
 import { YarrowError } from "@yarrow/protocol";
 import type { SubscriberId } from "@yarrow/replica";
 import { SavedContext } from "../base/background.ts";
 import type { Authorizer, Grant, Refused, Subject } from "../auth/authorize.ts";
 import { AUTHORIZE_UNAVAILABLE } from "../auth/authorize.ts";
+import type { RevocationPass } from "../auth/repeated-revocations.ts";
 import type { GrantFilter } from "../auth/revocation-list.ts";
 import { isRevoking } from "../auth/revoker.ts";
 import type { AskingRequest } from "../api/auth.ts";
@@ -32,10 +34,19 @@ const REVOKE_MS = 10_000;
 /** The longest delay that `setTimeout` supports. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
+/** A session or a request, which follows the changes of its grant. */
+export interface GrantHolder {
+  /** Invariant 4. `answered` follows within {@link REVOKE_MS}, unless it has already brought a refusal. */
+  suspended(): void;
+  answered(answer: Grant | Refused): void;
+}
+
+type Sessions = Pick<SessionSockets, "allow" | "close" | "suspend" | "resume">;
+
 interface Watch {
   readonly request: AskingRequest;
   readonly subject: Subject;
-  readonly answered: (answer: Grant | Refused) => void;
+  readonly holder: GrantHolder;
   /** The async context of the request, in which every renewal calls `authorize`. */
   readonly context: SavedContext;
   grant: Grant;
@@ -54,18 +65,16 @@ interface Question {
 
 export class Grants {
   readonly #authorizer: Authorizer;
-  readonly #sessions: Pick<SessionSockets, "allow" | "close">;
+  readonly #sessions: Sessions;
   readonly #users: Pick<UserLimits, "opened" | "closed">;
   readonly #watches = new Set<Watch>();
+  /** The watches of refused requests that are still completing a write. A revocation withholds their replies. */
+  readonly #refused = new Set<Watch>();
   /** For each session, its request and the function that stops watching its grant. */
   readonly #held = new Map<SubscriberId, { readonly request: AskingRequest; readonly release: () => void }>();
   readonly #questions = new Set<Question>();
 
-  constructor(
-    authorizer: Authorizer,
-    sessions: Pick<SessionSockets, "allow" | "close">,
-    users: Pick<UserLimits, "opened" | "closed">,
-  ) {
+  constructor(authorizer: Authorizer, sessions: Sessions, users: Pick<UserLimits, "opened" | "closed">) {
     this.#users = users;
     this.#authorizer = authorizer;
     this.#sessions = sessions;
@@ -104,11 +113,11 @@ export class Grants {
   }
 
   /**
-   * Re-evaluates a grant when it expires and on {@link recheck}, and passes each answer to `answered`. A refusal ends
+   * Re-evaluates a grant when it expires and on {@link recheck}, and passes each answer to `holder`. A refusal ends
    * the watch, and so does calling the returned function.
    */
-  watch(request: AskingRequest, subject: Subject, grant: Grant, answered: Watch["answered"]): () => void {
-    const watch: Watch = { request, subject, grant, answered, context: new SavedContext(), timer: undefined };
+  watch(request: AskingRequest, subject: Subject, grant: Grant, holder: GrantHolder): () => void {
+    const watch: Watch = { request, subject, grant, holder, context: new SavedContext(), timer: undefined };
     this.#watches.add(watch);
     this.#wait(watch);
     return () => this.#stop(watch);
@@ -117,7 +126,7 @@ export class Grants {
   /** Applies changes of a session's grant to it, and counts it towards its user's limit, until it is released. */
   hold(id: SubscriberId, request: AskingRequest, name: string, grant: Grant): void {
     let current = grant;
-    const stop = this.watch(request, name, grant, (answer) => {
+    const answered = (answer: Grant | Refused): void => {
       const { user, access, history, presence, until } = current;
       if (answer.granted) {
         current = answer;
@@ -128,18 +137,21 @@ export class Grants {
           answer.presence !== presence
         )
           this.#sessions.allow(id, answer);
-        return;
+        return this.#sessions.resume(id);
       }
       this.release(id);
       if (until <= Date.now()) this.#sessions.close(id, CLOSE_EXPIRED, "the permission has expired");
       else this.#sessions.close(id, answer.because === "denied" ? CLOSE_DENIED : CLOSE_EXPIRED, answer.reason);
-    });
+    };
+    const stop = this.watch(request, name, grant, { answered, suspended: () => this.#sessions.suspend(id) });
     this.#users.opened(grant.user);
     const release = (): void => {
       stop();
       this.#users.closed(grant.user);
     };
     this.#held.set(id, { request, release });
+    // A new token can replace a suspended grant.
+    this.#sessions.resume(id);
   }
 
   /** The access of a session's credential to another document, if it allows writing. Errors: YARROW_TIMEOUT. */
@@ -172,8 +184,12 @@ export class Grants {
   }
 
   /** Like {@link recheck}, except that a slow `authorize` cannot keep the matching sessions open for long. */
-  async revoke(matches: GrantFilter): Promise<void> {
+  async revoke(matches: GrantFilter, pass: RevocationPass = "first"): Promise<void> {
     const unanswered = this.#invalidate({ matches, isRevocation: true });
+    if (pass === "first") {
+      for (const { holder } of unanswered) holder.suspended();
+      for (const { holder, grant, subject } of this.#refused) if (matches(grant.user, subject)) holder.suspended();
+    }
     const late = Promise.withResolvers<void>();
     const timer = setTimeout(late.resolve, REVOKE_MS);
     await Promise.race([this.#renewAll(unanswered), late.promise]);
@@ -205,6 +221,7 @@ export class Grants {
   #stop(watch: Watch): void {
     clearTimeout(watch.timer);
     this.#watches.delete(watch);
+    this.#refused.delete(watch);
   }
 
   #wait(watch: Watch): void {
@@ -228,7 +245,10 @@ export class Grants {
     if (answer.granted) {
       watch.grant = answer;
       this.#wait(watch);
-    } else this.#stop(watch);
-    watch.answered(answer);
+    } else {
+      this.#stop(watch);
+      this.#refused.add(watch);
+    }
+    watch.holder.answered(answer);
   }
 }

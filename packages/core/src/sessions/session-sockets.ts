@@ -34,6 +34,7 @@ import type { ConflictWatch } from "./conflict-watch.ts";
 import { DeliveryTimer, isSending } from "./delivery-timer.ts";
 import { HandOver, announcedClient } from "./hand-over.ts";
 import type { StaleEditsPort, StaleSession } from "./hand-over.ts";
+import { HeldOutput } from "./held-output.ts";
 import { HOCUSPOCUS, readStateless } from "./hocuspocus-frames.ts";
 import { CLOSE_GOING_AWAY, CLOSE_TOO_LARGE, CLOSE_TRY_LATER, isPermanent } from "./rejections.ts";
 import { SessionWebSocket } from "./session-web-socket.ts";
@@ -91,6 +92,8 @@ interface Session {
   /** Further unwritten frames. An array that outlived the turn would make the garbage collector keep them too. */
   frames: Buffer[] | undefined;
   state: "open" | "closing";
+  /** Set while the session is suspended. */
+  held: HeldOutput | undefined;
   /** See `announcedClient`. */
   ownClient: number | null | undefined;
   /** Set once the document has been deleted or renamed. The relay has forgotten the session by then. */
@@ -200,6 +203,7 @@ export class SessionSockets {
       frame: undefined,
       frames: undefined,
       state: "open",
+      held: undefined,
       ownClient: undefined,
       handOver: undefined,
       heard: true,
@@ -247,6 +251,7 @@ export class SessionSockets {
   saved(id: SubscriberId, edits: number, areSaved: boolean): void {
     const session = this.#sessions.get(id);
     if (session === undefined) return;
+    if (session.held !== undefined) return session.held.add([], () => this.saved(id, edits, areSaved));
     this.#write(session);
     session.shared?.saved(edits, areSaved);
   }
@@ -278,6 +283,24 @@ export class SessionSockets {
     session.shared?.allowed(grant);
   }
 
+  /** Holds a session's further output until {@link resume}. It is dropped if the session closes first. */
+  suspend(id: SubscriberId): void {
+    const session = this.#sessions.get(id);
+    if (session?.state !== "open") return;
+    session.held ??= new HeldOutput(() =>
+      this.close(id, CLOSE_TRY_LATER, "too many changes are waiting for authorization"),
+    );
+  }
+
+  resume(id: SubscriberId): void {
+    const session = this.#sessions.get(id);
+    if (session?.held === undefined) return;
+    const { held } = session;
+    session.held = undefined;
+    held.release();
+    this.flush();
+  }
+
   /** Closes a session on a shared connection that sent a message over the size limit. */
   rejectTooLarge(id: SubscriberId): void {
     const session = this.#sessions.get(id);
@@ -295,15 +318,8 @@ export class SessionSockets {
     for (const id of ids) {
       const session = this.#sessions.get(id);
       if (session === undefined) this.#lines.get(id)?.heard(frame);
-      if (session === undefined || session.state !== "open") continue;
-      const bytes = session.shared === undefined ? buffer : session.shared.frame(frame);
-      if (bytes === undefined) continue;
-      this.#options.activity?.sent(session.info, bytes.length);
-      if (session.frame !== undefined) (session.frames ??= []).push(bytes);
-      else {
-        session.frame = bytes;
-        this.#unwritten.push(session);
-      }
+      else if (session.held === undefined) this.#queue(session, buffer);
+      else session.held.add([buffer], this.#queue.bind(this, session, buffer));
     }
   }
 
@@ -311,6 +327,7 @@ export class SessionSockets {
   sendTimed(id: SubscriberId, frames: readonly Uint8Array[]): void {
     const session = this.#sessions.get(id);
     if (session?.state !== "open" || !(session.webSocket instanceof SessionWebSocket)) return;
+    if (session.held !== undefined) return session.held.add(frames, () => this.sendTimed(id, frames));
     session.timer ??= new DeliveryTimer({
       webSocket: session.webSocket,
       bytesRead: () => bytesReadOf(session),
@@ -345,6 +362,10 @@ export class SessionSockets {
     line?.closed();
     const session = this.#sessions.get(id);
     if (session === undefined || session.state !== "open") return;
+    // A deletion or a rename is a write too, and the hand-over needs frames.
+    if (code === CLOSE_DELETED && session.held !== undefined)
+      return session.held.add([], () => this.close(id, code, reason));
+    session.held = undefined;
     this.#write(session);
     if (code === CLOSE_DELETED && this.#startHandOver(session, reason)) return;
     session.handOver?.end();
@@ -428,7 +449,8 @@ export class SessionSockets {
       isReader: !isWriting(),
       backsOff: session.backsOff && session.shared === undefined,
       send: (frame) => this.#sendNow(id, frame),
-      ping: () => webSocket.ping(),
+      // The pong must show that the frames before the ping have arrived.
+      ping: () => (session.held === undefined ? webSocket.ping() : session.held.add([], () => webSocket.ping())),
       bytesRead: () => socket.bytesRead,
       close: (code, text) => this.close(id, code, text),
     };
@@ -529,6 +551,18 @@ export class SessionSockets {
     this.#options.counters.sessionsClosed += 1;
     this.#options.submit({ type: "session-closed", session: session.id, abnormal });
     if (!session.isBridge) this.#options.closed?.(session.info, session.id, session.hasSpoken);
+  }
+
+  #queue(session: Session, frame: Buffer): void {
+    if (session.state !== "open") return;
+    const bytes = session.shared === undefined ? frame : session.shared.frame(frame);
+    if (bytes === undefined) return;
+    this.#options.activity?.sent(session.info, bytes.length);
+    if (session.frame !== undefined) (session.frames ??= []).push(bytes);
+    else {
+      session.frame = bytes;
+      this.#unwritten.push(session);
+    }
   }
 
   #write(session: Session): void {

@@ -102,6 +102,14 @@ export class SocketRouter implements ClientRouter {
     this.#sessions.get(id)?.sockets.allow(id, grant);
   }
 
+  suspend(id: SubscriberId): void {
+    this.#sessions.get(id)?.sockets.suspend(id);
+  }
+
+  resume(id: SubscriberId): void {
+    this.#sessions.get(id)?.sockets.resume(id);
+  }
+
   rejectTooLarge(id: SubscriberId): void {
     this.#sessions.get(id)?.sockets.rejectTooLarge(id);
   }

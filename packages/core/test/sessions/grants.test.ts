@@ -19,6 +19,8 @@ function rig(answer: () => AuthorizeAnswer | undefined) {
   };
   const sessions = {
     allow: (id: number, { access }: Grant) => happened.push([id, access]),
+    suspend: () => undefined,
+    resume: () => undefined,
     close: (id: number, code: number) => happened.push([id, code]),
   };
   const users = { opened: () => undefined, closed: () => undefined };

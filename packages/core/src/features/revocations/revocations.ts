@@ -22,6 +22,7 @@ import { appendEdit } from "../../documents/append-edit.ts";
 import { continuedId } from "../../documents/own-clients.ts";
 import type { DocumentReader } from "../../documents/reader.ts";
 import type { Writer } from "../../documents/writer.ts";
+import type { Output } from "../../engine/loop.ts";
 import type { ServedNames } from "../../scopes/served-names.ts";
 import type { Authentication } from "../../sessions/authentication.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
@@ -64,6 +65,8 @@ export class Revocations {
   readonly #list = new RevocationList();
   readonly #copy: RevocationCopy;
   readonly #positions = new Map<string, Position>();
+  /** On a slow disk, a fact arrives both before and after the sync. */
+  readonly #observed = new WeakSet<Fact>();
   /** The requests that wait for the next write, by the name of the document that gets their records. */
   readonly #queued = new Map<string, Queued[]>();
   /** Resolves when the records that have arrived so far are applied to the open sessions. */
@@ -84,11 +87,20 @@ export class Revocations {
 
   observe(fact: Fact): void {
     if (fact.kind !== "reserved-changed" || !fact.name.startsWith(REVOCATIONS_PREFIX)) return;
+    if (this.#observed.has(fact)) return;
+    this.#observed.add(fact);
     const row = this.#parts.store.readDocument(fact.name);
     if (row === undefined) return;
     const entries = this.#read(row);
     this.#copy.add(entries);
     this.#apply(this.#addToList(entries), true);
+  }
+
+  /** A request can sync and read a step's writes while its effects still wait, so its revocations apply at once. */
+  observeUnsynced(effects: readonly Output[]): void {
+    this.#parts.store.syncs.peek(() => {
+      for (const effect of effects) if (effect.type === "observe") this.observe(effect.fact);
+    });
   }
 
   /** See `Peer.revoke`. */
@@ -224,7 +236,7 @@ export class Revocations {
     const { authentication } = this.#parts;
     if (authentication === undefined || records.length === 0) return;
     authentication.authorizer.revocations.add(this.#list);
-    this.#passes ??= new RepeatedRevocations((matches) => authentication.grants.revoke(matches));
+    this.#passes ??= new RepeatedRevocations((matches, pass) => authentication.grants.revoke(matches, pass));
     const applied = this.#passes.apply(records, areNew);
     const earlier = this.#applied;
     this.#applied = applied.then(() => earlier);
