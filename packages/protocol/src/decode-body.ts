@@ -88,6 +88,8 @@ export const TYPE_CODES: { readonly [T in Message["type"]]: number } = {
 
 /** The byte that introduces the optional last fields `mayPostpone` and `postponed`. */
 export const POSTPONEMENT_TAG = 6;
+/** The byte that introduces `revocations` in a hello. */
+export const REVOCATIONS_TAG = 8;
 
 const TYPES = new Map(Object.entries(TYPE_CODES).map(([type, code]) => [code, type as Message["type"]]));
 
@@ -159,14 +161,19 @@ function decodeHello(reader: Reader): Message {
     nonce: nothingOr(reader, NONCE_BYTES),
     wish: decodeLinkPriority(reader),
     ...decodeRelease(reader),
+    ...decodeRevocations(reader),
   };
 }
 
-/** Reads the hello's optional last field. It is for display only, so an invalid value is ignored. */
+/** Reads the hello's optional release. It is for display only, so an invalid value is ignored. */
 function decodeRelease(reader: Reader): { readonly release?: string } {
   const length = reader.remaining > 0 ? reader.byte() : 0;
   const release = length <= reader.remaining ? String.fromCharCode(...reader.take(length)) : "";
   return /^\d[\w.+-]{0,63}$/.test(release) ? { release } : {};
+}
+
+function decodeRevocations(reader: Reader): { readonly revocations?: Uint8Array } {
+  return reader.remaining > 16 && reader.byte() === REVOCATIONS_TAG ? { revocations: reader.take(16).slice() } : {};
 }
 
 /** Reads length-prefixed bytes that are either empty or exactly `length` long. */

@@ -1,5 +1,5 @@
 /** Encoder for message bodies. The counterpart is `decode-body.ts`. */
-import { POSTPONEMENT_TAG } from "./decode-body.ts";
+import { POSTPONEMENT_TAG, REVOCATIONS_TAG } from "./decode-body.ts";
 import { WISHES } from "./decode-membership.ts";
 import type { Encoder } from "./encode-fields.ts";
 import { blob, list, maybe, raw, text, uint } from "./encode-fields.ts";
@@ -143,7 +143,10 @@ function encodeHello(encoder: Encoder, hello: Hello): void {
   blob(encoder, hello.publicKey);
   blob(encoder, hello.nonce);
   uint(encoder, WISHES.indexOf(hello.wish));
-  if (hello.release !== undefined) text(encoder, hello.release);
+  if (hello.release !== undefined || hello.revocations !== undefined) text(encoder, hello.release ?? "");
+  if (hello.revocations === undefined) return;
+  uint(encoder, REVOCATIONS_TAG);
+  raw(encoder, hello.revocations);
 }
 
 type RepairMessage = Exclude<

@@ -34,6 +34,12 @@ export const EXPRESS_ROUND = 0;
 export const FEATURE_METERING = 64;
 export const FEATURE_METERED = 128;
 
+/** The feature bit of a peer that compares revocations before it sends content, and answers such a comparison. */
+export const FEATURE_REVOCATIONS_FIRST = 256;
+
+/** The round number of the messages that compare revocations. */
+export const REVOCATIONS_ROUND = 0x3f_ff_ff_ff;
+
 /** The first version that knows of metered links. */
 export const METERED_SINCE_VERSION = 6;
 

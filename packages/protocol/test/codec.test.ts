@@ -35,6 +35,15 @@ describe("message encoding", () => {
       expect(decodeMessage(encodeMessage({ ...SAMPLES.hello, release }))).toEqual(SAMPLES.hello);
   });
 
+  it.each([
+    [{ release: "0.2.0" }, "05302e322e30"],
+    [{}, "00"],
+  ])("a hello carries the sum of its revocations after the release: %o", (release, hex) => {
+    const hello = { ...SAMPLES.hello, ...release, revocations: new Uint8Array(16).fill(0xab) };
+    expect(toHex(encodeMessage(hello))).toBe(`${GOLDEN.hello}${hex}08${"ab".repeat(16)}`);
+    expect(decodeMessage(encodeMessage(hello))).toEqual(hello);
+  });
+
   it("a hello of an undecided writer has neither cluster nor role set", () => {
     const hello = { ...HELLO, clusterId: undefined, role: "writer", addresses: [] } as const;
     expect(decodeMessage(encodeMessage(hello))).toEqual(hello);

@@ -319,6 +319,8 @@ export type Fact =
   | { readonly kind: "rules-lack-memory"; readonly name: string }
   | { readonly kind: "pending"; readonly name: string; readonly bytes: number }
   | { readonly kind: "commit-failed"; readonly name: string; readonly code: YarrowErrorCode; readonly detail: string }
+  /** A damaged document of revocations could not be sent whole, so later writes may reach that peer before it. */
+  | { readonly kind: "revocations-skipped"; readonly name: string; readonly peerId: PeerId }
   /** Another peer restarted from older data: `behind` of its previously seen changes are missing. */
   | { readonly kind: "rolled-back"; readonly peerId: PeerId; readonly behind: number }
   /** This peer restarted from older data than the other peer had seen. */

@@ -34,7 +34,13 @@ export { FAILED_DOCUMENTS_MAX, FAILED_RETRY_MS } from "./quarantine/isolation.ts
 export type { QuarantinedDocument } from "./quarantine/quarantine.ts";
 export type { Credentials, KnownStatements } from "./links/credentials.ts";
 export { checkName, checkStoredName, clusterIdOf, documentKey } from "./document/keys.ts";
-export { PIECE_PREFIX, RESERVED_PREFIX, isReservedName, listVisible } from "./document/reserved-names.ts";
+export {
+  PIECE_PREFIX,
+  RESERVED_PREFIX,
+  REVOCATIONS_PREFIX,
+  isReservedName,
+  listVisible,
+} from "./document/reserved-names.ts";
 export { restoredIn, restoredMarks } from "./document/restores.ts";
 export { markSeed, replaceClient, seedId, seedMarker, seedUpdate, wideId } from "./document/seed.ts";
 export { mergeEditParts, mergeUpdates, encodeDifference } from "./document/merge.ts";

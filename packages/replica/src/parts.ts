@@ -3,7 +3,13 @@
  * layer up.
  */
 import type { ClusterId, PeerId, ProcessId, Role } from "@yarrow/protocol";
-import { FEATURE_COMPRESSION, FEATURE_EXPRESS_REPAIR, FEATURE_PIECES_LAST, FEATURE_RESUMPTION } from "@yarrow/protocol";
+import {
+  FEATURE_COMPRESSION,
+  FEATURE_EXPRESS_REPAIR,
+  FEATURE_PIECES_LAST,
+  FEATURE_RESUMPTION,
+  FEATURE_REVOCATIONS_FIRST,
+} from "@yarrow/protocol";
 import { ExpressRepair } from "./anti-entropy/express-repair.ts";
 import { Reconciler } from "./anti-entropy/reconciler.ts";
 import { Responder } from "./anti-entropy/responder.ts";
@@ -47,6 +53,9 @@ import { Publisher } from "./step/publisher.ts";
 import { Quarantine } from "./quarantine/quarantine.ts";
 import { Repairs } from "./quarantine/repairs.ts";
 import { Replication } from "./step/replication.ts";
+import { RevocationIndex } from "./revocations/revocation-index.ts";
+import { RevocationsFirst } from "./revocations/revocations-first.ts";
+import { UnstoredRevocations } from "./revocations/unstored-revocations.ts";
 import type { RoleRefusal } from "./roles.ts";
 import { Roles } from "./roles.ts";
 import { SetTree } from "./set-tree/set-tree.ts";
@@ -138,6 +147,7 @@ export function assembleParts(options: PartsOptions) {
     arriving: (link, at) => partial.arriving(link, at),
     interrupted: (link, at) => partial.interrupted(link, at),
     followed: (link) => {
+      spreading.revocations.begin(link);
       lag.followed(link);
       reconciler.sendDigest(link, false);
     },
@@ -203,6 +213,8 @@ export function timedParts(parts: Parts): readonly Waking[] {
     { when: "afterCommit", part: parts.records },
     { when: "beforeCommit", part: parts.repairs.marking },
     { when: "afterCommit", part: parts.repairs },
+    { when: "afterCommit", part: parts.revocations },
+    { when: "afterCommit", part: parts.unstored },
     { when: "afterCommit", part: parts.publisher },
     { when: "afterCommit", part: parts.reconciler },
     { when: "afterCommit", part: parts.express },
@@ -244,13 +256,18 @@ function assembleLinks(
   const siteLinks = () => (sites.isReporting ? sites.list.keptLinks() : undefined);
   const topology = { isCatchingUp, isReporting, siteLinks, links: () => links };
   const membership: Membership = new Membership({ ...common, ...topology }, now);
-  const offered = FEATURE_EXPRESS_REPAIR | FEATURE_RESUMPTION | (options.compression ? FEATURE_COMPRESSION : 0);
+  const offered =
+    FEATURE_EXPRESS_REPAIR |
+    FEATURE_RESUMPTION |
+    FEATURE_REVOCATIONS_FIRST |
+    (options.compression ? FEATURE_COMPRESSION : 0);
   const links: Links = new Links({
     ...common,
     ...membership.linksOptions(),
     lastSequence: () => documents.highWater.own,
     // A new peer serves nothing until it has the files too, and streams them over several links at once.
     features: () => filling.features | offered | (filling.isNew ? 0 : FEATURE_PIECES_LAST),
+    revocationsSum: () => documents.revocationIndex.sum,
     greeted: (link, hello) => readiness.greeted(link, hello),
     named: (link, name) => sites.list.named(link, name),
     spared: (peerId) => sites.list.spared(peerId),
@@ -274,11 +291,15 @@ function createDirectory({ config, random, peers, now }: PartsOptions, membershi
 function assembleDocuments({ config, store, peerId, emit, later, clusterId, rules }: PartsOptions) {
   const key = createFingerprintKey(clusterId() ?? UNDECIDED);
   const tree = new SetTree(store, key, config.leafDocumentsMax, store.branchCache);
+  const revocationIndex = new RevocationIndex(store, () => catalog.key);
   const catalog: Catalog = new Catalog(
     store,
     key,
     config,
-    (entry, setAside) => mendDocument(store, tree, catalog.key, entry, setAside),
+    (entry, setAside) => {
+      revocationIndex.changed(entry);
+      return mendDocument(store, tree, catalog.key, entry, setAside);
+    },
     (entry) => checkLoaded(store, tree, entry),
   );
   const isolation = new Isolation(catalog);
@@ -293,6 +314,7 @@ function assembleDocuments({ config, store, peerId, emit, later, clusterId, rule
   const checker = new WriteChecker({ rules, store, catalog, encoder, isolation, emit, later });
   return {
     tree,
+    revocationIndex,
     catalog,
     checker,
     isolation,
@@ -327,7 +349,9 @@ function assembleGossip(
   const gossip = new Gossip({ ...options, links, interest, suspect, dropped, isInRepair });
   const copies = new CopyRequests({ ...options, gossip });
   const confirmations = new Confirmations({ ...options, gossip });
-  return { interest, gossip, express, copies, confirmations };
+  const revocations = new RevocationsFirst({ ...options, ...documents, links, gossip });
+  const unstored = new UnstoredRevocations(links);
+  return { interest, gossip, express, copies, confirmations, revocations, unstored };
 }
 
 /** Builds the parts for background maintenance and verification. */

@@ -505,6 +505,8 @@ export class Replica {
     this.#parts.resumption.linkOpened(link);
     this.#parts.express.linkOpened(link, now);
     this.#parts.filling.linkOpened(link, now);
+    // The messages above carry no content, and so need not wait for a hold.
+    this.#parts.revocations.begin(link);
     this.#later.push((then) => {
       if (link.state.kind !== "open") return;
       this.#parts.reconciler.linkOpened(link);

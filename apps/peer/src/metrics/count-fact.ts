@@ -81,6 +81,7 @@ export function countFact(to: Instruments, fact: Fact): void {
     case "catch-up-overdue":
     case "role":
     case "rules-lack-memory":
+    case "revocations-skipped":
       return; // These are reflected in gauges, which are read from the status.
     case "erased":
     case "reserved-created":

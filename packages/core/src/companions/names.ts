@@ -9,8 +9,6 @@ import type { DocumentKey, Incarnation } from "@yarrow/protocol";
 import { RESERVED_PREFIX, documentKey } from "@yarrow/replica";
 
 export const COMPANION_PREFIX = `${RESERVED_PREFIX}c/`;
-/** The other reserved documents: revocation records, which belong to no document. */
-export const REVOCATIONS_PREFIX = `${RESERVED_PREFIX}revocations/`;
 
 export function eraOf(incarnation: Incarnation): number {
   return Math.floor(incarnation / ERASURE_STEP);

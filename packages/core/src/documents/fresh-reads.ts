@@ -1,10 +1,9 @@
 /** Read-your-writes and bounded staleness: waits until the peer has a given write, or until its lag is small enough. */
 import { YarrowError } from "@yarrow/protocol";
-import { decodeToken } from "@yarrow/replica";
+import { REVOCATIONS_PREFIX, decodeToken } from "@yarrow/replica";
 import type { Event, Waited } from "@yarrow/replica";
 import { WAIT_TIMEOUT_MS } from "../base/limits.ts";
 import type { WaitOptions } from "../api/documents.ts";
-import { REVOCATIONS_PREFIX } from "../companions/names.ts";
 import type { Requests } from "../engine/requests.ts";
 
 /** `token` is unpadded base64url. Errors: YARROW_TOKEN_INVALID, YARROW_CLUSTER_MISMATCH, YARROW_TIMEOUT. */

@@ -28,6 +28,10 @@ const LOG_ENTRIES: { readonly [K in Fact["kind"]]: LogEntry | undefined } = {
   "rules-lack-memory": { level: "debug", message: "a document under a rule did not fit into memory" },
   pending: { level: "debug", message: "an update is pending because it depends on missing updates" },
   "commit-failed": { level: "error", message: "failed to commit a change to a document" },
+  "revocations-skipped": {
+    level: "warn",
+    message: "damaged revocations could not be sent to a peer; repeat the revocations of that day",
+  },
   "store-full": { level: "error", message: "the disk is full; writes are rejected, reads still work" },
   "store-recovered": { level: "info", message: "disk space is available again; writes have resumed" },
   "link-up": { level: "info", message: "linked" },

@@ -6,6 +6,7 @@ import type { DocumentState } from "../effect.ts";
 import type { Broadcast, Incarnation, Segment, YarrowError } from "@yarrow/protocol";
 import type { Contribution } from "../document/contribution.ts";
 import type { Actor, LinkId, RequestId, SubscriberId } from "../event.ts";
+import type { Link } from "../links/link.ts";
 import type { LogSegment } from "../store.ts";
 import type { Entry, PendingSegment } from "./entry.ts";
 
@@ -71,6 +72,8 @@ export class StagedChange {
   forwards: { readonly link: LinkId; readonly message: Broadcast }[] = [];
   /** Links whose differences are part of this change. */
   readonly repairs = new Set<LinkId>();
+  /** All links that have offered something for this change, even if it was not new. */
+  readonly senders: Link[] = [];
 
   constructor(entry: Entry) {
     this.entry = entry;
@@ -92,6 +95,10 @@ export class StagedChange {
   accept(segment: LogSegment): void {
     this.#segments.push(segment);
     this.#segmentBytes += segment.update.length;
+  }
+
+  offeredBy(link: Link): void {
+    if (!this.senders.includes(link)) this.senders.push(link);
   }
 
   get moved(): boolean {

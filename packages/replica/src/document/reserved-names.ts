@@ -12,6 +12,9 @@ export const RESERVED_PREFIX = "\u0001yarrow/";
 /** The content of files, which anti-entropy transfers after all other documents. */
 export const PIECE_PREFIX = `${RESERVED_PREFIX}p/`;
 
+/** Revocation records, which links carry before all other documents. */
+export const REVOCATIONS_PREFIX = `${RESERVED_PREFIX}revocations/`;
+
 /** Sorts after every reserved name that Yarrow creates, and before every ordinary name that follows them. */
 const LAST_RESERVED = RESERVED_PREFIX + "\u{10ffff}".repeat(64);
 
@@ -21,6 +24,10 @@ export function isReservedName(name: string): boolean {
 
 export function isPieceName(name: string): boolean {
   return name.startsWith(PIECE_PREFIX);
+}
+
+export function isRevocationsName(name: string): boolean {
+  return name.startsWith(REVOCATIONS_PREFIX);
 }
 
 /** Like `store.listDocuments`, but without reserved names. They are adjacent, so one more query skips all of them. */

@@ -204,6 +204,7 @@ export class Handshaker {
       nonce: credentials?.nonce() ?? NONE,
       ...link.own,
       ...(release === undefined ? {} : { release }),
+      revocations: this.#options.revocationsSum(),
     };
   }
 

@@ -1,12 +1,13 @@
 /**
- * The send queue of one link, with priorities, fragmentation, rate limiting and backpressure. Messages wait in three
+ * The send queue of one link, with priorities, fragmentation, rate limiting and backpressure. Messages wait in four
  * lanes, and a faster lane overtakes a slower one:
  *
- * - *live*: keystrokes and control messages. Only the rate limit delays them.
+ * - *first*: revocations, which no later message may overtake.
+ * - *live*: keystrokes and control messages. Only those and the rate limit delay them.
  * - *medium*: changes that fit into one fragment.
  * - *bulk*: anti-entropy, and messages that are sent as several fragments.
  *
- * The last two also wait for the window (`send-window.ts`), so that a slow link's backlog stays here and not in the
+ * All but *live* also wait for the window (`send-window.ts`), so that a slow link's backlog stays here and not in the
  * socket. On a link that keeps up, nothing waits and nothing is reordered.
  *
  * Invariants
@@ -17,6 +18,7 @@
  * 3. `Gossip` pushes nothing into a lane that is over its budget. A lane therefore holds at most twice the budget, the
  *    replies to the other peer's requests, and one more message.
  * 4. Only one message is sent in fragments at a time, so the receiver holds at most one incomplete message.
+ * 5. Messages that are queued during a hold leave after it, and after all revocations that were queued until then.
  */
 import {
   encodeFrame,
@@ -35,7 +37,7 @@ import { TokenBucket } from "./token-bucket.ts";
  * What a message is, which decides its lane. `urgent` messages are small, keep the link alive and bypass the rate limit.
  * `repair` is anti-entropy. A message about one document gives its name.
  */
-export type Traffic = "urgent" | "control" | "repair" | { readonly name: string };
+export type Traffic = "urgent" | "revocations" | "control" | "repair" | { readonly name: string };
 
 /** A change up to this size is a live edit, which overtakes larger ones on a slow link. */
 export const LIVE_BYTES_MAX = 1024;
@@ -70,15 +72,18 @@ export class Outgoing {
   #readyBytes = 0;
   readonly #presence: Uint8Array[] = [];
   #presenceLeads = false;
+  readonly #first = new Lane();
   readonly #live = new Lane();
   readonly #medium = new Lane();
   readonly #bulk = new Lane();
   /** Fastest first. */
-  readonly #lanes = [this.#live, this.#medium, this.#bulk];
+  readonly #lanes = [this.#first, this.#live, this.#medium, this.#bulk];
   readonly #window: SendWindow;
   /** Bytes of the slower lanes sent since the last fragment. The next fragment's acknowledgement covers them. */
   #uncoveredBytes = 0;
   #nextOrder = 1;
+  /** The position in the queue at which the current hold began. */
+  #heldFrom: number | undefined;
   #transfer = 0;
   #bucket: TokenBucket | undefined;
   #drained = false;
@@ -100,7 +105,12 @@ export class Outgoing {
 
   /** Bytes that have not been sent yet. */
   get waitingBytes(): number {
-    return this.#live.bytes + this.#medium.bytes + this.#bulk.bytes;
+    return this.#first.bytes + this.#live.bytes + this.#medium.bytes + this.#bulk.bytes;
+  }
+
+  /** The part of {@link waitingBytes} that is about revocations. */
+  get revocationBytes(): number {
+    return this.#first.bytes;
   }
 
   /** The rate limit in bytes per second, if there is one. */
@@ -135,6 +145,16 @@ export class Outgoing {
     return this.#medium.holds(name) || this.#bulk.holds(name);
   }
 
+  /** Invariant 5. */
+  hold(): void {
+    this.#heldFrom ??= this.#nextOrder++;
+  }
+
+  endHold(): void {
+    this.#heldFrom = undefined;
+    this.#releaseUnlimited();
+  }
+
   assumeFast(): void {
     this.#window.assumeFast();
   }
@@ -149,13 +169,15 @@ export class Outgoing {
   push(bytes: Uint8Array, traffic: Traffic = "control"): void {
     const own = this.#laneOf(bytes.length, traffic);
     const lane = this.#behindDocument(own, traffic);
-    if (lane === this.#live && (traffic === "urgent" || (this.#bucket === undefined && this.waitingBytes === 0))) {
+    const isClear = this.#bucket === undefined && this.waitingBytes === 0 && this.#heldFrom === undefined;
+    if (lane === this.#live && (traffic === "urgent" || isClear)) {
       this.#leave(bytes);
       this.#bucket?.takeAtMost(bytes.length);
       return;
     }
     const name = typeof traffic === "string" ? undefined : traffic.name;
-    lane.push({ order: this.#nextOrder++, bytes, name, follows: lane !== own });
+    const order = lane === this.#first && this.#heldFrom !== undefined ? this.#heldFrom : this.#nextOrder++;
+    lane.push({ order, bytes, name, follows: lane !== own });
     this.#releaseUnlimited();
     if (lane.bytes > this.#budget) lane.isOver = true;
   }
@@ -242,6 +264,7 @@ export class Outgoing {
   }
 
   #laneOf(bytes: number, traffic: Traffic): Lane {
+    if (traffic === "revocations") return this.#first;
     if (traffic === "repair") return this.#bulk;
     // Control messages stay whole if they can, because the handshake accepts no fragments.
     if (typeof traffic === "string")
@@ -259,14 +282,26 @@ export class Outgoing {
   /** The lane whose turn it is. Undefined if all are empty or wait for the window. */
   #nextLane(): Lane | undefined {
     let next: Lane | undefined;
-    let oldest = Number.POSITIVE_INFINITY;
+    let oldest = this.#heldFrom ?? Number.POSITIVE_INFINITY;
     for (const lane of this.#lanes) {
       const { head } = lane;
-      if (head === undefined || head.order > oldest || (lane !== this.#live && !this.#window.isOpen)) continue;
+      if (head === undefined || head.order > oldest) continue;
       oldest = head.order;
+      if (lane !== this.#live && !this.#window.isOpen) continue;
+      if (this.#isDivisible(lane) && !this.#mayFragment(lane)) continue;
       if (next === undefined || lane.passedBytes >= Math.max(this.#pieceBytes, next.passedBytes)) next = lane;
     }
     return next;
+  }
+
+  /** Whether the lane's next message may take several fragments. Revocations normally come in slices that do not. */
+  #isDivisible(lane: Lane): boolean {
+    return lane === this.#bulk || (lane === this.#first && lane.head!.bytes.length > MEDIUM_BYTES_MIN);
+  }
+
+  /** Invariant 4. */
+  #mayFragment(lane: Lane): boolean {
+    return lane.sent > 0 || (this.#first.sent === 0 && this.#bulk.sent === 0);
   }
 
   #releaseUnlimited(): void {
@@ -290,9 +325,9 @@ export class Outgoing {
   #takeWindowed(lane: Lane): Uint8Array {
     const message = lane.head!.bytes;
     const [offset, total, pieceBytes] = [lane.sent, message.length, this.#pieceBytes];
-    const mayFragment = lane === this.#bulk || this.#bulk.sent === 0;
+    const mayFragment = this.#mayFragment(lane);
     const plainBytes = Math.min(FRAGMENT_BYTES, Math.floor(pieceBytes * (this.deflater?.ratio ?? 1)));
-    const bytes = lane.take(lane === this.#bulk ? plainBytes : total);
+    const bytes = lane.take(this.#isDivisible(lane) ? plainBytes : total);
     const deflated = mayFragment ? this.deflater?.deflate(message, offset, bytes.length) : undefined;
     this.#uncoveredBytes += (deflated ?? bytes).length;
     // Only fragments are acknowledged. In a run of whole messages, one is sent as a fragment now and then.

@@ -9,7 +9,7 @@ import type { ReplicaConfig } from "../config.ts";
 import { endingOf, isFenceFull, wasSeen } from "../document/fence-marks.ts";
 import { wasMoved } from "../document/move-marks.ts";
 import { originsOf } from "../document/origins.ts";
-import { isReservedName } from "../document/reserved-names.ts";
+import { isReservedName, isRevocationsName } from "../document/reserved-names.ts";
 import type { Effect, Fact } from "../effect.ts";
 import type { Isolation } from "../quarantine/isolation.ts";
 import type { Repairs } from "../quarantine/repairs.ts";
@@ -17,6 +17,7 @@ import type { Lag } from "../lag/lag.ts";
 import type { HighWater } from "../membership/high-water.ts";
 import type { FreshReads } from "../lag/fresh-reads.ts";
 import type { Publisher } from "./publisher.ts";
+import type { UnstoredRevocations } from "../revocations/unstored-revocations.ts";
 import type { SetTree } from "../set-tree/set-tree.ts";
 import type { Store } from "../store.ts";
 import type { Subscribers } from "./subscribers.ts";
@@ -35,6 +36,7 @@ export interface CommitterParts {
   readonly highWater: HighWater;
   readonly freshReads: FreshReads;
   readonly resumption: Resumption;
+  readonly unstored: UnstoredRevocations;
   readonly emit: (effect: Effect) => void;
 }
 
@@ -53,10 +55,9 @@ export class Committer {
 
   /** Commits and delivers the batch's staged changes. */
   commit(now: number): void {
-    const { store, tree, catalog, config } = this.#parts;
-    const changes = catalog.takeStaged();
+    const changes = this.#parts.catalog.takeStaged();
     if (changes.length === 0) return;
-    const outcomes = commitChanges({ store, tree, catalog, config, now }, changes);
+    const outcomes = this.#write(changes, now);
     const counts = { documents: 0, updates: 0, bytes: 0, rows: 0 };
     for (const outcome of outcomes) {
       if (!outcome.committed) this.#failed(outcome, now);
@@ -68,6 +69,17 @@ export class Committer {
     if (counts.rows > 0) this.#observe({ kind: "committed", names, sizes, ...counts });
     this.#parts.lag.committed(counts);
     this.#reportDiskFull(outcomes);
+  }
+
+  /** Revocations are written and delivered first, because the other changes may have been made after them. */
+  #write(changes: readonly StagedChange[], now: number): CommitOutcome[] {
+    const { store, tree, catalog, config, unstored } = this.#parts;
+    const parts = { store, tree, catalog, config, now };
+    const revocations = commitChanges(parts, changes.filter(isOfRevocations));
+    for (const outcome of revocations) if (!outcome.committed) unstored.add(outcome.change.senders, outcome.error, now);
+    const others = changes.filter((change) => !isOfRevocations(change));
+    for (const change of others) change.failure ??= unstored.failureOf(change);
+    return revocations.concat(commitChanges(parts, others));
   }
 
   #committed(
@@ -139,6 +151,10 @@ export class Committer {
   #emit(effect: Effect): void {
     this.#parts.emit(effect);
   }
+}
+
+function isOfRevocations({ entry }: StagedChange): boolean {
+  return isRevocationsName(entry.name);
 }
 
 /** The name of a deleted document is used again, and the fence has gained only the new document's origin. */

@@ -8,6 +8,7 @@ import { isAnnouncement } from "../anti-entropy/difference.ts";
 import type { Gossip } from "../gossip/gossip.ts";
 import type { Link } from "../links/link.ts";
 import type { Parts } from "../parts.ts";
+import { isComparison } from "../revocations/comparison.ts";
 
 /**
  * Adaptive batch size for streamed documents: a step longer than the first value halves it, and one shorter than the
@@ -189,6 +190,7 @@ export class Inbox {
   #question(link: Link, message: Message, now: number): void {
     const { reconciler, responder, verifier, lag, highWater } = this.#parts;
     if (link.state.kind !== "open" || (isCostly(message) && !link.takesAnswers)) return;
+    if (isComparison(message)) return this.#parts.revocations.take(link, message, now);
     switch (message.type) {
       case "beat":
         return lag.takeBeat(link, message, now);

@@ -8,6 +8,7 @@ import type { Reconciler } from "../anti-entropy/reconciler.ts";
 import type { Catalog } from "../catalog/catalog.ts";
 import type { StagedChange } from "../catalog/staged-change.ts";
 import type { ReplicaConfig } from "../config.ts";
+import { isRevocationsName } from "../document/reserved-names.ts";
 import { divideUpdate } from "../document/update-parts.ts";
 import type { AnnouncePresence, LinkId } from "../event.ts";
 import type { Gossip } from "../gossip/gossip.ts";
@@ -15,6 +16,7 @@ import type { Lag } from "../lag/lag.ts";
 import type { Link } from "../links/link.ts";
 import type { Links } from "../links/links.ts";
 import { nextPeriod } from "../links/periodic.ts";
+import type { RevocationsFirst } from "../revocations/revocations-first.ts";
 
 export interface PublisherParts {
   readonly config: ReplicaConfig;
@@ -23,6 +25,7 @@ export interface PublisherParts {
   readonly links: Links;
   readonly reconciler: Reconciler;
   readonly lag: Lag;
+  readonly revocations: RevocationsFirst;
   readonly processId: ProcessId;
   readonly role: () => Role;
 }
@@ -39,28 +42,11 @@ export class Publisher {
   }
 
   committed(change: StagedChange, now: number): void {
-    const { gossip, config, processId, role } = this.#parts;
+    const { config, revocations, role } = this.#parts;
     assert(role() === "writer" || !isOriginated(change), "a follower must not originate changes");
-    const { entry, publish, moved } = change;
-    const except = onlyRepairedBy(change);
-    // Content that only came from anti-entropy is new to few peers, so it gets no ordinal and spreads only where it is
-    // new.
-    const written = isOriginated(change);
-    if (change.unpushed) this.#deny(except);
-    for (const segments of publish.length > 0 || change.announce ? groupSegments(publish) : []) {
-      const message = {
-        type: "broadcast",
-        origin: processId,
-        sequence: gossip.nextSequence(),
-        name: entry.name,
-        incarnation: entry.incarnation,
-        fence: moved || change.imported ? [...entry.fence] : [],
-        segments,
-        ageMs: 0,
-        ordinal: written ? gossip.nextOrdinal() : 0,
-      } as const;
-      gossip.originate(message, now, except);
-    }
+    const { entry } = change;
+    if (isRevocationsName(entry.name)) revocations.committed(change, now);
+    else this.#gossip(change, now);
     this.passOn(change, now);
     if (change.addedPending.length > 0 && !this.#waiting.has(entry.name)) {
       this.#waiting.set(entry.name, now + config.pendingRepairMs);
@@ -68,9 +54,11 @@ export class Publisher {
     this.#settleAt = now + config.digestSettleMs;
   }
 
-  /** Forwards other peers' broadcasts unchanged. */
+  /** Forwards other peers' broadcasts unchanged. Only earlier releases send revocations along a tree. */
   passOn({ forwards }: StagedChange, now: number): void {
-    for (const { link, message } of forwards) this.#parts.gossip.forward(message, now, link);
+    for (const { link, message } of forwards) {
+      if (message.ordinal > 0 || !isRevocationsName(message.name)) this.#parts.gossip.forward(message, now, link);
+    }
   }
 
   /** Content from other peers could not be committed. Schedules a round to fetch it again. */
@@ -121,6 +109,30 @@ export class Publisher {
       this.#waiting.delete(name);
       if (catalog.entry(name, now).pending.length === 0) continue;
       this.#parts.lag.lost(now);
+    }
+  }
+
+  #gossip(change: StagedChange, now: number): void {
+    const { gossip, processId } = this.#parts;
+    const { entry, publish, moved } = change;
+    const except = onlyRepairedBy(change);
+    // Content that only came from anti-entropy is new to few peers, so it gets no ordinal and spreads only where it is
+    // new.
+    const written = isOriginated(change);
+    if (change.unpushed) this.#deny(except);
+    for (const segments of publish.length > 0 || change.announce ? groupSegments(publish) : []) {
+      const message = {
+        type: "broadcast",
+        origin: processId,
+        sequence: gossip.nextSequence(),
+        name: entry.name,
+        incarnation: entry.incarnation,
+        fence: moved || change.imported ? [...entry.fence] : [],
+        segments,
+        ageMs: 0,
+        ordinal: written ? gossip.nextOrdinal() : 0,
+      } as const;
+      gossip.originate(message, now, except);
     }
   }
 

@@ -24,7 +24,7 @@ import type { ReplicaConfig } from "../config.ts";
 import { decodeContribution } from "../document/contribution.ts";
 import { broughtMark } from "../document/fence-marks.ts";
 import { foreignMarks, lateForeignMarks } from "../document/origins.ts";
-import { isReservedName } from "../document/reserved-names.ts";
+import { isReservedName, isRevocationsName } from "../document/reserved-names.ts";
 import type { Effect, Fact } from "../effect.ts";
 import type { Confirmations } from "../copies/confirmations.ts";
 import type { CopyRequests } from "../copies/copies.ts";
@@ -33,6 +33,7 @@ import type { Isolation } from "../quarantine/isolation.ts";
 import type { Link } from "../links/link.ts";
 import type { ExpressRepair } from "../anti-entropy/express-repair.ts";
 import type { MergeRecords } from "../anti-entropy/merge-records.ts";
+import type { UnstoredRevocations } from "../revocations/unstored-revocations.ts";
 import type { SegmentSource } from "../store.ts";
 
 export interface ReplicationParts {
@@ -44,6 +45,7 @@ export interface ReplicationParts {
   readonly copies: CopyRequests;
   readonly confirmations: Confirmations;
   readonly isolation: Isolation;
+  readonly unstored: UnstoredRevocations;
   readonly processId: ProcessId;
   readonly peerId: PeerId;
   readonly role: () => Role;
@@ -80,7 +82,8 @@ export class Replication {
     const ageMs = message.ageMs + Math.round(link.lag.transitMs ?? (link.rttMs ?? 0) / 2);
     this.#observe({ kind: "broadcast-received", duplicate: !fresh, bytes, ageMs });
     // A large broadcast can arrive after thousands of later ones. Dropping it would transfer it a second time.
-    if (!fresh && !gossip.isOvertaken(message)) return;
+    // Awareness can overtake a revocation in the same way.
+    if (!fresh && !gossip.isOvertaken(message) && !isRevocationsName(message.name)) return;
     if (message.incarnation === 0) return;
     this.#parts.isolation.guard(message.name, now, () =>
       this.#take(link, message, fresh && message.ordinal > 0, ageMs, now),
@@ -99,9 +102,12 @@ export class Replication {
         this.#parts.express.want(link, message.name, now);
       }
       if (!isOwed) return;
-      return this.#parts.later((then) => gossip.forward({ ...message, ageMs }, then, link.id));
+      return this.#parts.later((then) => {
+        if (!this.#parts.unstored.has(link)) gossip.forward({ ...message, ageMs }, then, link.id);
+      });
     }
     const staged = catalog.staged(entry);
+    staged.offeredBy(link);
     const lacksOrigin = message.incarnation > entry.incarnation && message.fence.length === 0;
     let changed = this.meet(staged, message);
     const usable: Segment[] = [];
@@ -146,6 +152,7 @@ export class Replication {
     const entry = catalog.entry(difference.name, now);
     if (difference.incarnation < entry.incarnation || difference.incarnation === 0) return false;
     const staged = catalog.staged(entry);
+    staged.offeredBy(link);
     let advanced = this.meet(staged, difference);
     // A new document that is too large to push is announced by a digest, so that no peer sees it as empty.
     if (staged.moved && (pushed || (push && !entry.alive))) staged.announce = true;

@@ -9,6 +9,7 @@
  * 5. A record that the database has lost still applies from the second copy. Its peer stores it again for the others.
  */
 import { YarrowError, isAlive } from "@yarrow/protocol";
+import { REVOCATIONS_PREFIX } from "@yarrow/replica";
 import type { ArrivalSequence, DocumentRow, Fact } from "@yarrow/replica";
 import * as Y from "yjs";
 import type { RevokeOptions } from "../../api/revoke.ts";
@@ -17,7 +18,6 @@ import { RevocationList } from "../../auth/revocation-list.ts";
 import type { Revocation } from "../../auth/revocation-list.ts";
 import type { Revoker } from "../../auth/revoker.ts";
 import type { LogLine } from "../../base/log.ts";
-import { REVOCATIONS_PREFIX } from "../../companions/names.ts";
 import { appendEdit } from "../../documents/append-edit.ts";
 import { continuedId } from "../../documents/own-clients.ts";
 import type { DocumentReader } from "../../documents/reader.ts";

@@ -1,6 +1,5 @@
 /** The consistency token of a revocation. One that covers several spaces joins their tokens with dots. */
-import { decodeToken } from "@yarrow/replica";
-import { REVOCATIONS_PREFIX } from "../../companions/names.ts";
+import { REVOCATIONS_PREFIX, decodeToken } from "@yarrow/replica";
 
 const SEPARATOR = ".";
 

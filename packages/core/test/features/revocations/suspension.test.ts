@@ -46,7 +46,7 @@ function openStock(peer, token) {
 
 function openHocuspocus(peer, token) {
   const document = new Y.Doc();
-  const onClose = vi.fn();
+  const onClose = vi.fn<() => void>();
   const provider = new HocuspocusProvider({
     WebSocketPolyfill: ProviderSocket,
     url: peer.url,
@@ -102,6 +102,7 @@ describe("[REV2] a matching session gets later writes only once it is allowed ag
     await reader.provider.sendToken();
     await shows(reader, "after");
     await answer(undefined);
+    expect(reader.wasClosed()).toBe(false);
   });
 
   test.each([
