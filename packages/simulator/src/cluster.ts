@@ -13,6 +13,7 @@ import { Ledger } from "./checkers/ledger.ts";
 import { Monotony } from "./checkers/monotony.ts";
 import { Origins } from "./checkers/origins.ts";
 import { Refusals } from "./checkers/refusals.ts";
+import { Revocations } from "./checkers/revocations.ts";
 import { Timeliness } from "./checkers/timeliness.ts";
 import { createCounters } from "./counters.ts";
 import { Disk } from "./disk.ts";
@@ -79,6 +80,8 @@ export class Cluster {
       deletions,
       monotony,
       copies,
+      // No order can hold on a network that lets frames overtake each other, which TCP does not.
+      ...(options.adversarial ? [] : [new Revocations()]),
       origins,
       refusals,
       fillings,
@@ -188,6 +191,12 @@ export class Cluster {
     });
     this.handles.push(handle);
     return handle;
+  }
+
+  closeHandle(handle: Embedded): void {
+    if (handle.closed) return;
+    handle.close();
+    this.handles.splice(this.handles.indexOf(handle), 1);
   }
 
   /** Deletes a document, or occasionally erases it. */

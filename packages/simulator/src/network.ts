@@ -4,9 +4,11 @@
  * unless one end has closed by then.
  *
  * In adversarial mode, frames between peers are also lost, duplicated and reordered, which TCP never does. A frame
- * with a fragment is only lost together with its connection, on which the protocol relies for the fragments' order.
+ * with a fragment or a comparison of revocations is only lost together with its connection, because the protocol relies
+ * on their order.
  */
-import { decodeFrame } from "@yarrow/protocol";
+import { REVOCATIONS_ROUND, decodeFrame } from "@yarrow/protocol";
+import type { Message } from "@yarrow/protocol";
 import { Traffic } from "./checkers/traffic.ts";
 import type { Counters } from "./counters.ts";
 import type { LineSettings } from "./line.ts";
@@ -204,18 +206,17 @@ export class Connection {
       this.#network.overhear?.(bytes, way.from, way.to);
     }
     const adversarial = this.#network.adversarial && this.betweenPeers;
-    const hasFragment = (): boolean =>
-      decodeFrame(bytes).some(({ type }) => type === "fragment" || type === "deflated");
+    const needsOrder = (): boolean => decodeFrame(bytes).some(reliesOnOrder);
     if (adversarial && random.chance(0.01)) {
       // Fragments have no offsets, because TCP loses one only together with all that follow it.
-      if (hasFragment()) return this.#breakInFrame(way);
+      if (needsOrder()) return this.#breakInFrame(way);
       counters.framesDropped++;
       this.#account(way, -bytes.length, side);
       return;
     }
     if (this.#breaksInFrame) return this.#breakInFrame(way);
     const item = { bytes, note, code: 0 };
-    const isDisturbed = (): boolean => adversarial && random.chance(0.02) && !hasFragment();
+    const isDisturbed = (): boolean => adversarial && random.chance(0.02) && !needsOrder();
     this.#schedule(way, side, item, isDisturbed());
     if (isDisturbed()) {
       counters.framesDuplicated++;
@@ -353,4 +354,9 @@ function createWay(from: HostName, to: HostName): Way {
     reading: true,
     closed: false,
   };
+}
+
+function reliesOnOrder(message: Message): boolean {
+  if (message.type === "fragment" || message.type === "deflated") return true;
+  return "round" in message && message.round === REVOCATIONS_ROUND;
 }

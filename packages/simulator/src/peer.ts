@@ -342,6 +342,7 @@ export class SimulatedPeer {
     if (written.length > 0) {
       const asked = new Set(batch.flatMap((event) => (originates && event.type === "delete" ? [event.name] : [])));
       for (const witness of witnesses) witness.written?.(this, written, { asked, originates });
+      for (const witness of witnesses) witness.stepped?.(this, effects);
     }
     counters.commits += transactions;
     const commitMs = this.#commitMs(transactions);

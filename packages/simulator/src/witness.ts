@@ -1,4 +1,5 @@
 /** The hooks through which checkers observe a simulation. */
+import type { SessionEffect } from "@yarrow/relay";
 import type { Effect } from "@yarrow/replica";
 import type { Browser } from "./browser.ts";
 import type { Exposed } from "./checkers/durability.ts";
@@ -16,6 +17,8 @@ export interface Writing {
 export interface Witness {
   /** A step wrote these documents. Called before its effects are performed. */
   readonly written?: (peer: SimulatedPeer, names: readonly string[], how: Writing) => void;
+  /** A step that wrote documents has returned these effects. */
+  readonly stepped?: (peer: SimulatedPeer, effects: readonly (Effect | SessionEffect)[]) => void;
   /** A peer delivered new content, which must already be durable. */
   readonly shown?: (peer: SimulatedPeer, effect: Deliver) => void;
   /** A client wrote. */

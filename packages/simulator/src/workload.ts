@@ -1,4 +1,5 @@
-/** The client workload of an hour: editing, opening and closing tabs, and deleting and recreating documents. */
+/** The client workload of an hour: editing, opening and closing tabs, deleting and recreating documents, and revoking. */
+import { REVOCATIONS_PREFIX } from "@yarrow/replica";
 import type { Browser } from "./browser.ts";
 import type { Cluster } from "./cluster.ts";
 import { edit } from "./editing.ts";
@@ -18,6 +19,9 @@ const TAB_CHANGES_EVERY_MS = 15_000;
 const DELETIONS = 24;
 /** Bursts in which a document is repeatedly deleted and recreated on several peers at once. */
 const STORMS = 2;
+const REVOCATIONS = 40;
+/** A peer starts a new document of revocations this often, as a real one does each day. */
+const REVOCATIONS_PERIOD_MS = 600_000;
 
 export class Workload {
   readonly #cluster: Cluster;
@@ -35,6 +39,21 @@ export class Workload {
     plan(spells.times(Math.round(lengthMs / TAB_CHANGES_EVERY_MS), 0, lengthMs), () => this.#changeTabs());
     plan(spells.times(DELETIONS, 60_000, lengthMs - 120_000), () => this.#delete());
     plan(spells.times(cluster.severe ? STORMS : 0, 60_000, lengthMs - 120_000), () => this.#storm());
+    plan(spells.times(REVOCATIONS, 0, lengthMs), () => this.#revoke());
+  }
+
+  /** Stores one revocation or a batch that takes several slices, while clients are writing. */
+  #revoke(): void {
+    const cluster = this.#cluster;
+    const random = this.#random;
+    const peer = this.#runningPeer();
+    if (peer === undefined) return;
+    const period = Math.floor(cluster.timeline.now / REVOCATIONS_PERIOD_MS);
+    const handle = cluster.openHandle(`${REVOCATIONS_PREFIX}${period}/${peer.place}`, peer);
+    handle.editor.array.push(Array.from({ length: random.chance(0.2) ? 100 : 1 }, () => random.hex(64)));
+    cluster.timeline.after(500, () => cluster.closeHandle(handle));
+    const tab = random.pickOrNone(cluster.browsers.filter((one) => one.peer === peer));
+    if (tab !== undefined) this.#burst(tab.name);
   }
 
   /** Several clients on different peers delete and recreate one document within seconds. */
