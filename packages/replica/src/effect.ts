@@ -230,6 +230,8 @@ export interface VerifyReport {
   readonly root: string;
   readonly local: {
     readonly checked: number;
+    /** How many documents were left when the timeout ended the check. Absent if all were checked. */
+    readonly unchecked?: number | undefined;
     readonly bad: readonly string[];
     /** Damaged rows that only history reads, and whether the check finished in time. Does not affect `equal`. */
     readonly past: { readonly damaged: readonly string[]; readonly complete: boolean };
