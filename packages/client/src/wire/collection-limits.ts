@@ -64,9 +64,9 @@ export const REMOVED_EDITS_MAX = 10_000;
 export const OUTBOX_PREFIXES_MAX = 4;
 /** How long the outbox leaves a new edit to the tab that has made it. */
 export const OTHER_TAB_MS = 2_000;
-/** How long patches wait for the first records of a first sync, before they are shown and stored without them. */
+/** How long patches wait for the first records of a new list, before they are shown and stored without them. */
 export const FIRST_RECORDS_MS = 1_000;
-/** After a reload, such a patch still replaces the values of its record up to this age. An older one is concurrent. */
+/** A patch that waits for its record replaces the values of that record up to this age. An older one is concurrent. */
 export const EARLY_PATCH_MS = 60_000;
 /** A line of records, or a request with writes, is complete once it has this size. */
 export const RECORD_BATCH_BYTES = 262_144;

@@ -22,6 +22,7 @@ it("[COL24] an early patch wins, and what it has replaced unseen can be restored
   vi.stubGlobal("fetch", (...request) => line.promise.then(() => send(...request)));
   onTestFinished(() => void vi.unstubAllGlobals());
   const { pumps } = openPumps([peer]);
+  expect(shown(pumps)).toEqual({});
   const names = ["pumps/shared", "pumps/plain"];
   for (const name of names) for (const patch of [PATCH, { note: "Fine!" }]) await pumps.patch(name, patch);
   line.resolve();

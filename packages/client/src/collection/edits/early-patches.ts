@@ -5,11 +5,11 @@
 import { EARLY_PATCH_MS } from "../../wire/collection-limits.ts";
 import { areEarly } from "../model/edit.ts";
 import type { Edit } from "../model/edit.ts";
-import { reapply } from "../model/remake.ts";
+import { areApplied, reapply } from "../model/remake.ts";
 import type { RowOrigin } from "../model/remake.ts";
-import { isSameCluster } from "../model/row.ts";
+import { isSameCluster, isSameDocument } from "../model/row.ts";
 import { nameOf } from "../store/stored-rows.ts";
-import { covers } from "../updates.ts";
+import { EMPTY_UPDATE, covers } from "../updates.ts";
 import type { Context } from "./context.ts";
 import type { Edits } from "./edits.ts";
 
@@ -46,14 +46,6 @@ export class EarlyPatches {
     return this.#reads.get(name)!;
   }
 
-  /** The stored patches of an earlier page must not replace the values that others have written since. */
-  applyIfOld(name: string): void {
-    const { queue, rows, environment } = this.#context;
-    const isOld = queue.of(name)[0]!.order < environment.now() - EARLY_PATCH_MS;
-    // Their rows were read with them, unless those are damaged.
-    if (isOld && (rows.get(name) || !rows.index?.elsewhere.has(name))) void this.#applyToOwnRow(name);
-  }
-
   /**
    * Beside another tab's ordinary edit, early patches are sent as they were made. They must not be made again when that
    * edit has left the queue, because they would then replace its later values.
@@ -88,6 +80,7 @@ export class EarlyPatches {
 
   #reapply(name: string, origin: RowOrigin): Promise<boolean> {
     const edits = this.#context.queue.of(name);
+    if (!this.#mayReapply(edits[0]!, origin)) return this.#keepAsMade(name);
     let added: Edit | undefined;
     try {
       added = reapply(edits, this.#edits.savedSnapshotOf(name), origin, !!this.#context.offline);
@@ -100,13 +93,24 @@ export class EarlyPatches {
     return stored;
   }
 
+  /** An old patch must not win over what others have written since. The clock only chooses a conflict, and orders nothing. */
+  #mayReapply(first: Edit, origin: RowOrigin): boolean {
+    if (first.order < this.#context.environment.now() - EARLY_PATCH_MS) return false;
+    if (!first.isOnShownRecord) return true;
+    // The user has meant the record on the screen, and no later one of its name.
+    return origin === "peer" && isSameDocument(first, this.#edits.savedSnapshotOf(first.name));
+  }
+
+  /** The patches become ordinary edits, as if they had been made offline. */
   #keepAsMade(name: string): Promise<boolean> {
-    const { queue } = this.#context;
-    const stored = queue
-      .of(name)
-      .filter(({ earlyPatch }) => earlyPatch)
-      .map((one) => this.#edits.add({ ...one, id: `${one.id}+`, earlyPatch: undefined }, one));
-    this.#context.added(queue.of(name).at(-1)!, "early patches");
+    const { queue, rows } = this.#context;
+    const early = queue.of(name).filter(({ earlyPatch }) => earlyPatch);
+    if (areApplied(early, rows.get(name)?.state)) return this.#edits.replace(early);
+    const stored = early.map((one) => {
+      if (one.update!.length <= EMPTY_UPDATE.length) return this.#edits.replace([one]);
+      return this.#edits.add({ ...one, id: `${one.id}+`, earlyPatch: undefined }, one);
+    });
+    if (queue.has(name)) this.#context.added(queue.of(name).at(-1)!, "early patches");
     return stored.at(-1)!;
   }
 }

@@ -4,15 +4,21 @@
  * Invariants
  *
  * 1. The calls for a name run in order, and synchronously if they can.
- * 2. A deletion waits for a record that is on its way. A patch waits only for the first records of a first sync.
+ * 2. A call for a record that its list has shown waits neither for a peer nor for the list's stored rows, because it would
+ *    then apply to content that the user has not seen.
+ * 3. Any other deletion waits for a record that is on its way. A patch waits only for the first records of a new list.
  */
 import type { ClientError } from "../../base/api.ts";
 import { clientError } from "../../base/store.ts";
-import type { Feed } from "../feeds/feed.ts";
+import { FIRST_RECORDS_MS } from "../../wire/collection-limits.ts";
+import type { Cancel } from "../environment.ts";
 import { planDeletion, planPatch } from "../model/decisions.ts";
+import type { Sight } from "../model/decisions.ts";
+import type { Caller } from "./caller.ts";
 import type { DocumentBridge } from "./documents.ts";
 import type { OfflineStore } from "./offline-store.ts";
-import type { Writer, WriterContext } from "./writer.ts";
+import { needsAnswer } from "./writer.ts";
+import type { Target, Writer, WriterContext } from "./writer.ts";
 
 export interface CallsContext extends WriterContext {
   readonly offline: OfflineStore | undefined;
@@ -24,11 +30,19 @@ export interface CallsContext extends WriterContext {
   step(change: () => void): void;
 }
 
-type Call =
-  | { readonly kind: "record" | "deletion"; readonly name: string; readonly feed: Feed }
-  | { readonly kind: "discard"; readonly name: string; readonly feed?: Feed | undefined }
-  /** It follows all earlier calls under the prefix `name`. */
-  | { readonly kind: "saved"; readonly name: string; readonly feed?: Feed | undefined };
+interface Write extends Target {
+  readonly kind: "record" | "deletion";
+}
+
+interface OtherCall {
+  /** `saved` follows all earlier calls under the prefix `name`. */
+  readonly kind: "discard" | "saved";
+  readonly name: string;
+  readonly caller: Caller | undefined;
+  readonly sight?: Sight | undefined;
+}
+
+type Call = Write | OtherCall;
 
 type Waiting = Call & { run(): void };
 
@@ -40,6 +54,8 @@ export class Calls {
   readonly #blocked = new Set<string>();
   /** Each settles its promise and returns true, once it can. */
   readonly #watchers = new Set<() => boolean>();
+  /** The lists whose patches wait for their first round. */
+  readonly #deadlines = new Map<Caller, Cancel>();
   #isPublishDue = false;
 
   constructor(context: CallsContext) {
@@ -47,31 +63,33 @@ export class Calls {
   }
 
   /** `checkCapacity` throws if the list can take no new record. */
-  patch(feed: Feed, name: string, patch: object, checkCapacity: () => void): Promise<void> {
+  patch(caller: Caller, name: string, patch: object, checkCapacity: () => void): Promise<void> {
     const { rows, edits, writer } = this.#context;
-    const call = { kind: "record", name, feed } as const;
+    const call = this.#begin("record", caller, name);
     const waits = !this.#mayRun(call, this.waiting);
     const fixed = waits ? copyOf(patch) : patch;
-    const isUnseen = waits && !rows.isListed(name);
+    const isUnseen = waits && (call.sight === "no rows" || !rows.isListed(name));
     return this.#write(call, () => {
       if (!edits.snapshotOf(name).state) checkCapacity();
-      return writer.patch(feed, name, fixed, isUnseen);
+      return writer.patch(call, fixed, isUnseen);
     });
   }
 
-  delete(feed: Feed, name: string): Promise<void> {
-    return this.#write({ kind: "deletion", name, feed }, () => this.#context.writer.delete(feed, name));
+  delete(caller: Caller, name: string): Promise<void> {
+    const call = this.#begin("deletion", caller, name);
+    return this.#write(call, () => this.#context.writer.delete(call));
   }
 
-  async discard(name: string, feed?: Feed): Promise<void> {
-    const isStored = await this.#enqueue({ kind: "discard", name, feed }, () => this.#context.edits.discard(name));
+  async discard(name: string, caller?: Caller): Promise<void> {
+    const call = { kind: "discard", name, caller, sight: caller?.sightOf(name) } as const;
+    const isStored = await this.#enqueue(call, () => this.#context.edits.discard(name));
     if (!isStored) throw this.#notStored(`the changes to ${name} are still in the offline store`);
   }
 
   /** Resolves when a peer has saved the changes so far under the prefix. */
-  async saved(prefix: string, feed?: Feed): Promise<void> {
+  async saved(prefix: string, caller?: Caller): Promise<void> {
     const { queue, sender } = this.#context;
-    await this.#enqueue({ kind: "saved", name: prefix, feed }, () =>
+    await this.#enqueue({ kind: "saved", name: prefix, caller }, () =>
       this.#untilSaved(
         queue.names(prefix),
         (name) => sender.finalErrorOf(name),
@@ -99,18 +117,23 @@ export class Calls {
   runReady(): void {
     if (!this.waiting.length) return;
     const left: Waiting[] = [];
+    // Invariants 1 and 2: the calls before one for a shown record cannot wait any longer.
+    const urgent = new Set(this.waiting.flatMap(({ name, sight }) => (sight === "record" ? name : [])));
     this.#blocked.clear();
     // A call may append others.
     for (const call of this.waiting) {
-      if (this.#mayRun(call, left)) {
+      if (this.#mayRun(call, left, urgent.has(call.name))) {
         call.run();
-        if (call.feed && !this.#context.isClosed) this.#context.feeds.release(call.feed);
+        if (call.caller && !this.#context.isClosed) this.#context.feeds.release(call.caller.feed);
       } else {
         left.push(call);
         if (call.kind !== "saved") this.#blocked.add(call.name);
       }
     }
     this.waiting = left;
+    if (left.length) return;
+    for (const cancel of this.#deadlines.values()) cancel();
+    this.#deadlines.clear();
   }
 
   /** Settles the promises that wait for a peer. */
@@ -118,12 +141,21 @@ export class Calls {
     for (const watcher of this.#watchers) if (watcher()) this.#watchers.delete(watcher);
   }
 
-  async #write(call: Call & { readonly feed: Feed }, write: () => Promise<boolean> | true): Promise<void> {
+  #begin(kind: Write["kind"], caller: Caller, name: string): Write {
+    const known = this.#context.feeds.knowledgeOf(name, caller.feed);
+    const isSettled = !caller.expectsAnswerFor(name) && !this.#blocked.has(name) && !this.#isReading(caller);
+    // The usual call is the same whatever was shown, and searching a long list for each of many would take seconds.
+    const isUsual = isSettled && (known === "followed" || known === "absent");
+    return { kind, name, caller, sight: isUsual ? "other rows" : caller.sightOf(name) };
+  }
+
+  async #write(call: Write, write: () => Promise<boolean> | true): Promise<void> {
     const { bridge, sender } = this.#context;
-    const { name, feed } = call;
+    const { name } = call;
+    const { feed } = call.caller;
     const isStored = await this.#enqueue(call, () => {
       // An open document does not tell the incarnation of a record outside the selection.
-      if (!feed.scope.selection || !this.#isOnItsWay(name, feed)) bridge.beforeWrite(name, feed);
+      if (!feed.scope.selection || !this.#isOnItsWay(call)) bridge.beforeWrite(name, feed);
       return write();
     });
     if (isStored) return;
@@ -150,11 +182,11 @@ export class Calls {
         }
       };
       if (this.#mayRun(call, this.waiting)) return context.step(run);
-      const isFirst = !this.hasWaiting(call.feed?.scope.prefix ?? "");
-      if (call.feed) context.feeds.retain(call.feed);
+      const isFirst = !this.hasWaiting(call.caller?.feed.scope.prefix ?? "");
+      if (call.caller) context.feeds.retain(call.caller.feed);
       if (call.kind !== "saved") this.#blocked.add(call.name);
       this.waiting.push({ ...call, run });
-      if (isFirst) context.publish();
+      if (isFirst || call.sight === "record") context.publish();
       else this.#publishSoon();
     });
   }
@@ -169,26 +201,49 @@ export class Calls {
     });
   }
 
-  #mayRun({ kind, name, feed }: Call, earlier: readonly Call[]): boolean {
-    const { isClosed, offline, feeds, early } = this.#context;
+  #mayRun(call: Call, earlier: readonly Call[], isUrgent = call.sight === "record"): boolean {
+    const { isClosed, early } = this.#context;
+    const { name, caller } = call;
     if (isClosed) return true;
-    if (offline?.state === "reading" || feed?.scope.storage === "reading") return false;
-    if (kind === "saved") return !earlier.some((call) => call.name.startsWith(name));
-    if (this.#blocked.has(name)) return false;
-    switch (kind) {
+    if (call.kind === "saved") return !this.#isReading(caller) && !earlier.some((one) => one.name.startsWith(name));
+    if (this.#blocked.has(name) || (!isUrgent && this.#isReading(caller))) return false;
+    switch (call.kind) {
       case "discard":
         return true;
       case "record":
-        return !feed.expectsFirstRecords || !this.#isOnItsWay(name, feed);
+        return isUrgent || this.#mayPatch(call);
       case "deletion":
-        if (planDeletion(feeds.knowledgeOf(name, feed), feed.reach) !== "wait") return !early.isReading(name);
-        if (feed.scope.selection || feed.scope.isLoaded) feed.ask(name);
-        return false;
+        return (isUrgent || this.#mayDelete(call)) && !early.isReading(name);
     }
   }
 
-  #isOnItsWay(name: string, feed: Feed): boolean {
-    return planPatch(this.#context.feeds.knowledgeOf(name, feed), feed.reach).waitsFor === "peer";
+  #isReading(caller: Caller | undefined): boolean {
+    return this.#context.offline?.state === "reading" || caller?.feed.scope.storage === "reading";
+  }
+
+  #mayPatch(call: Write): boolean {
+    const context = this.#context;
+    const { caller } = call;
+    if (!caller.feed.scope.isLoaded) return !caller.feed.expectsFirstRecords || !this.#isOnItsWay(call);
+    if (caller.hasWaited || !needsAnswer(call)) return true;
+    const endWait = (): void => {
+      caller.hasWaited = true;
+      this.#deadlines.delete(caller);
+      context.publish();
+    };
+    if (!this.#deadlines.has(caller)) this.#deadlines.set(caller, context.environment.after(FIRST_RECORDS_MS, endWait));
+    return false;
+  }
+
+  #mayDelete(call: Write): boolean {
+    const { feed } = call.caller;
+    if (planDeletion(this.#context.writer.knowledgeOf(call), feed.reach, call.sight) !== "wait") return true;
+    if (feed.scope.selection || feed.scope.isLoaded) feed.ask(call.name);
+    return false;
+  }
+
+  #isOnItsWay(call: Write): boolean {
+    return planPatch(this.#context.writer.knowledgeOf(call), call.caller.feed.reach).waitsFor === "peer";
   }
 
   /** Waits for the present edits of these names. It rejects with the first error that one of the functions returns. */

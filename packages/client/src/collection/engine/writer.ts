@@ -14,12 +14,14 @@ import { borrow } from "../loaded.ts";
 import { changeOf, withoutUndone } from "../model/changes.ts";
 import type { Change } from "../model/changes.ts";
 import { planDeletion, planPatch } from "../model/decisions.ts";
+import type { Knowledge, Sight } from "../model/decisions.ts";
 import { ORPHANED } from "../model/edit.ts";
 import type { Edit } from "../model/edit.ts";
 import { joinPatches, setsBack } from "../model/net-patch.ts";
 import type { Row } from "../model/row.ts";
 import { EMPTY_UPDATE, appendUpdate, mergeEdits } from "../updates.ts";
 import { valueOf } from "../values.ts";
+import type { Caller } from "./caller.ts";
 
 export interface WriterContext extends FeedContext {
   readonly feeds: Feeds;
@@ -27,6 +29,13 @@ export interface WriterContext extends FeedContext {
   isOpen(name: string): boolean;
   /** This client has made an edit. It has the base and the update of the last change only. */
   wrote(edit: Edit): void;
+}
+
+/** A call for one record. */
+export interface Target {
+  readonly name: string;
+  readonly caller: Caller;
+  readonly sight: Sight;
 }
 
 type Stored = Promise<boolean> | true;
@@ -50,18 +59,34 @@ export class Writer {
     this.#context = context;
   }
 
-  /** `isUnseen`: the call has waited, and no list had the record when it was made. Errors: invalid, too-large. */
-  patch(feed: Feed, name: string, patch: object, isUnseen: boolean): Stored {
-    const { queue, rows, edits, early, feeds } = this.#context;
-    const plan = planPatch(feeds.knowledgeOf(name, feed), feed.reach);
+  /** What the device knows about the record, as far as this call may rely on it. */
+  knowledgeOf(target: Target): Knowledge {
+    const { feeds, rows, queue } = this.#context;
+    const { name, caller } = target;
+    const known = feeds.knowledgeOf(name, caller.feed);
+    if (queue.has(name)) return known;
+    if (known === "unconfirmed" && rows.isLeftOver(name)) return "remembered";
+    if (!needsAnswer(target)) return known;
+    if (known === "followed") return "unconfirmed";
+    return known === "absent" ? "unknown" : known;
+  }
+
+  /** `isUnseen`: the call has waited, and was made before its list had the record. Errors: invalid, too-large. */
+  patch(target: Target, patch: object, isUnseen: boolean): Stored {
+    const { queue, rows, edits, early } = this.#context;
+    const { name } = target;
+    const { feed } = target.caller;
+    const plan = planPatch(this.knowledgeOf(target), feed.reach);
     const snapshot = edits.snapshotOf(name);
     const last = queue.of(name).at(-1);
     const isOnPeersRecord = !!snapshot.state && snapshot.creator === undefined;
-    const isOnRememberedRow = isOnPeersRecord && !rows.isFollowed(name);
+    const isOnRememberedRow = isOnPeersRecord && (!rows.isFollowed(name) || rows.isLeftOver(name));
+    // Behind an ordinary edit, a patch cannot wait for the record.
+    const missesAnswer = isOnPeersRecord && plan.waitsFor === "nothing" && needsAnswer(target);
     const doc = this.#docOf(name, snapshot.state);
     const made = changeOf(name, snapshot, doc, [patch], {
       isKnown: feed.scope.isLoaded || snapshot.incarnation > 0,
-      writesUnchanged: isOnRememberedRow && plan.writesUnchanged,
+      writesUnchanged: (isOnRememberedRow && plan.writesUnchanged) || missesAnswer,
     });
     const mayMeanNewRecord = isOnRememberedRow || (isOnPeersRecord && isUnseen);
     const change = { ...made, written: mayMeanNewRecord || last?.written ? JSON.stringify(patch) : undefined };
@@ -71,15 +96,17 @@ export class Writer {
       if (change.update === EMPTY_UPDATE) return !last || edits.save([]);
       return edits.takeBack(name, change) ?? this.#undo(feed, change, patch) ?? this.add(feed, change, clock);
     }
-    const stored = this.add(feed, { ...change, earlyPatch: JSON.stringify(patch) }, clock);
+    const stored = this.add(feed, { ...change, ...intentOf(target), earlyPatch: JSON.stringify(patch) }, clock);
     if (plan.waitsFor === "peer") return stored;
     return Promise.all([stored, early.applyOffline(name)]).then((all) => all.every(Boolean));
   }
 
   /** Errors: unavailable. */
-  delete(feed: Feed, name: string): Stored {
-    const { edits, feeds } = this.#context;
-    if (planDeletion(feeds.knowledgeOf(name, feed), feed.reach) === "unavailable")
+  delete(target: Target): Stored {
+    const { edits } = this.#context;
+    const { name, sight } = target;
+    const { feed } = target.caller;
+    if (planDeletion(this.knowledgeOf(target), feed.reach, sight) === "unavailable")
       throw clientError("unavailable", `${name} cannot be deleted before it has been loaded`, feed.error);
     const { state, ...source } = edits.snapshotOf(name);
     // No peer has an orphan's record.
@@ -136,7 +163,7 @@ export class Writer {
     if (!rest) return undefined;
     this.#own.delete(change.name);
     if (rest.change.update === EMPTY_UPDATE) return edits.replace([last]);
-    const added = this.#newEdit(feed, rest.change, environment.newId(), true);
+    const added = { ...this.#newEdit(feed, rest.change, environment.newId(), true), order: last.order };
     const row = this.#context.rows.get(added.name);
     this.#own.set(added.name, { id: added.id, client: added.client, clock: rest.clock, row });
     return edits.replace([last], added);
@@ -155,14 +182,13 @@ export class Writer {
   #newEdit(feed: Feed, change: Change, id: string, isPatch: boolean): Edit {
     const { environment, queue, edits } = this.#context;
     const { name, base, earlyPatch } = change;
-    const { prefix, selection, isLoaded } = feed.scope;
+    const { prefix } = feed.scope;
     const isOffline = feed.connection === "offline";
     const edit: Edit = {
       ...change,
       id,
       order: Math.max(environment.now(), queue.lastOrder + 1),
       prefix,
-      ...(selection && isLoaded && feed.reach !== "offline" && { isFromSelection: true }),
     };
     // Only a patch of a record that exists can be taken back, and only while no document has it.
     if (!isPatch || base === EMPTY_UPDATE || this.#context.isOpen(name)) return edit;
@@ -170,6 +196,20 @@ export class Writer {
     const waits = isOffline || earlyPatch || feed.lane.setback || queue.of(name)[0]?.refused;
     return { ...edit, draft: id, attempts: waits ? [] : [edits.attempts.id] };
   }
+}
+
+/** Whether the call is meant for the peer's record, which may be newer than any row that the device has. */
+export function needsAnswer({ name, caller, sight }: Target): boolean {
+  return sight === "no rows" && caller.expectsAnswerFor(name);
+}
+
+/** Which record the user means by an early patch. */
+function intentOf({ caller, sight }: Target): Pick<Edit, "isFromSelection" | "isOnShownRecord"> {
+  const { reach, scope } = caller.feed;
+  if (reach === "offline") return {};
+  if (sight === "record") return { isOnShownRecord: true };
+  // During a first sync, the user sees the patch as if it were the whole record.
+  return caller.isWatched && !scope.isLoaded ? {} : { isFromSelection: true };
 }
 
 function join(edit: Edit, { update, isForced, written }: Change, isPatch: boolean): Edit {

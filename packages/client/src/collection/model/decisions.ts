@@ -26,6 +26,14 @@ export type Knowledge =
   | "ended"
   | "unknown";
 
+/** What the calling list had given to the application at the time of a call. */
+export type Sight =
+  /** The call's record. The call never waits for a peer, and has that record as its base. */
+  | "record"
+  | "other rows"
+  /** The list has just been opened, or a script never reads it. Online, the call is meant for the peer's record. */
+  | "no rows";
+
 /** A list's connection. One that is refused counts as offline. */
 export type Reach = "connected" | "connecting" | "offline";
 
@@ -71,7 +79,8 @@ export function planPatch(known: Knowledge, reach: Reach): PatchPlan {
 }
 
 /** A deletion needs a record that the user could see. */
-export function planDeletion(known: Knowledge, reach: Reach): "apply" | "wait" | "unavailable" {
+export function planDeletion(known: Knowledge, reach: Reach, sight: Sight): "apply" | "wait" | "unavailable" {
+  if (sight === "record") return "apply";
   switch (known) {
     case "followed":
     case "absent":

@@ -26,8 +26,10 @@ export interface Edit extends Source {
   readonly earlyPatch?: string | undefined;
   /** The JSON of the user's patches, if they were made on a row that no list has shown, or follow such an edit. */
   readonly written?: string | undefined;
-  /** Set if a loaded selection has made it while online. */
+  /** Set if an early patch is meant for whatever the peer has, as one for a name outside a loaded selection is. */
   readonly isFromSelection?: true | undefined;
+  /** Set if an early patch was made online, on a record that its list had shown. */
+  readonly isOnShownRecord?: true | undefined;
   /** Set if it writes a field that looks unchanged, because its row may be stale. */
   readonly isForced?: true | undefined;
   /** An id that joining keeps. Tabs announce it before they send the edit, also those of 0.6.0 and 0.7.0. */

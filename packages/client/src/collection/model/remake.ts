@@ -50,9 +50,17 @@ export function reapply(
   const texts = edits.map(({ earlyPatch }) => earlyPatch!);
   const patches = texts.map((text) => JSON.parse(text) as object);
   const receipts = areStored ? edits.map(receiptOf) : [];
-  if (origin !== "remembered") return remake(edits, snapshot, patches, origin, [], receipts);
-  const edit = remake(edits, snapshot, patches, origin, ["true"], receipts);
+  // Invariant 2: earlier releases list unseen values in fewer cases.
+  const listedEarlier = origin === "peer" && !edits[0]!.isFromSelection;
+  const variant = !listedEarlier && edits.some((one) => listsUnseenValues(one, origin)) ? ["listed"] : [];
+  if (origin !== "remembered") return remake(edits, snapshot, patches, origin, variant, receipts);
+  const edit = remake(edits, snapshot, patches, origin, ["true", ...variant], receipts);
   return edit && { ...edit, written: joinPatches(texts) };
+}
+
+/** Whether the state already has all of these early patches. */
+export function areApplied(edits: readonly Edit[], state: Uint8Array | undefined): boolean {
+  return !!state && !unapplied(edits, load(state)).length;
 }
 
 /**
@@ -131,6 +139,11 @@ function patchOf({
   return Array.isArray(after) ? after : netPatch(valueOf(base) as JsonObject, after as JsonObject);
 }
 
+/** Whether the values that an early patch replaces become conflicts, unless its base had them. */
+function listsUnseenValues({ isOnShownRecord, isFromSelection }: Edit, origin: RowOrigin): boolean {
+  return isOnShownRecord ?? (origin === "peer" && !isFromSelection);
+}
+
 /** `variant` is further input for the hash. */
 function remake(
   edits: readonly Edit[],
@@ -140,7 +153,7 @@ function remake(
   variant: readonly string[],
   receipts: readonly string[] = [],
 ): Edit | undefined {
-  const { name, base, order, prefix, refused, isFromSelection } = edits[0]!;
+  const { name, order, prefix, refused } = edits[0]!;
   const { state, incarnation } = snapshot;
   const input = [edits.map(({ id }) => id), incarnation, digest(state ?? EMPTY_UPDATE), ...variant, ...receipts].join();
   const hash = new Uint32Array(digest(encodeUtf8(input)).buffer);
@@ -149,9 +162,12 @@ function remake(
   doc.clientID = state ? Math.max(hash[0]!, hash[1]!) : hash[0]!;
   const change = changeOf(name, snapshot, doc, patches, { isKnown: true, writesUnchanged: origin === "remembered" });
   if (change.update === EMPTY_UPDATE) return undefined;
-  // A loaded selection leaves the record out on purpose, so its patch is meant for whatever the peer has.
-  const hides = state && origin === "peer" && !isFromSelection;
-  const hiding = hides ? hideUnseenValues(doc, valueOf(state), valueOf(base), Math.min(hash[0]!, hash[1]!)) : [];
+  const first = edits.findIndex((edit) => listsUnseenValues(edit, origin));
+  let hiding: Uint8Array[] = [];
+  if (state && first >= 0) {
+    const before = patches.slice(0, first).reduce((value, patch) => patched(value, patch) as object, valueOf(state));
+    hiding = hideUnseenValues(doc, before, valueOf(edits[first]!.base), Math.min(hash[0]!, hash[1]!));
+  }
   const signatures = receipts.map((key) => record(doc, () => sign(doc, key))!);
   const id = hash.join("");
   return {
@@ -162,6 +178,5 @@ function remake(
     order,
     prefix,
     refused,
-    isFromSelection,
   };
 }

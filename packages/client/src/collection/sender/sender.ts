@@ -219,7 +219,6 @@ export class Sender {
     for (const name of this.#changed) {
       this.#noteDenial(name);
       early.keepIfMixed(name);
-      if (!this.#laneOf.has(name) && early.has(name) && this.#prefixOf(name) !== undefined) early.applyIfOld(name);
       const prefix = this.#prefixOf(name);
       const lane = prefix === undefined ? undefined : this.#laneFor(prefix);
       if (lane !== this.#laneOf.get(name)) {

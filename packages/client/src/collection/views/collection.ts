@@ -41,13 +41,14 @@ export class LiveCollection implements Collection<unknown> {
   }
 
   readonly getState = (): State => {
-    if (this.#stage.kind === "closing" && !this.#subscriptions.size) this.#publish();
-    return this.#store.state;
+    const state = this.#currentState();
+    this.#view?.caller.given(state);
+    return state;
   };
 
   readonly subscribe = (listener: (state: State) => void): (() => void) => {
-    this.getState();
-    const unsubscribe = this.#store.subscribe(listener);
+    this.#currentState();
+    const unsubscribe = this.#store.subscribe(() => listener(this.getState()));
     this.#subscriptions.add(unsubscribe);
     this.#enter(this.#stage);
     return () => {
@@ -61,8 +62,8 @@ export class LiveCollection implements Collection<unknown> {
     this.#checkName(name);
     if (typeof patch !== "object" || patch === null || Array.isArray(patch))
       throw clientError("invalid", `${name}: a patch must be an object`);
-    const { feed, shown } = this.#openView();
-    await this.#engine.calls.patch(feed, name, patch, () => {
+    const { caller, shown } = this.#openView();
+    await this.#engine.calls.patch(caller, name, patch, () => {
       if (shown.size >= RECORDS_MAX)
         throw clientError("too-large", `${name}: a collection can have at most ${RECORDS_MAX} records`);
     });
@@ -70,19 +71,20 @@ export class LiveCollection implements Collection<unknown> {
 
   readonly delete = async (name: string): Promise<void> => {
     this.#checkName(name);
-    await this.#engine.calls.delete(this.#openView().feed, name);
+    await this.#engine.calls.delete(this.#openView().caller, name);
   };
 
   readonly discard = async (name: string): Promise<void> => {
     this.#checkName(name);
-    if (this.state.connection === "closed") throw closedError();
-    await this.#engine.calls.discard(name, this.#view?.feed);
+    if (this.#currentState().connection === "closed") throw closedError();
+    await this.#engine.calls.discard(name, this.#view?.caller);
   };
 
   readonly saved = async (): Promise<void> => {
-    if (this.state.saved) return;
-    if (this.state.connection === "closed") throw closedError();
-    await this.#engine.calls.saved(this.#prefix, this.#view?.feed);
+    const { saved, connection } = this.#currentState();
+    if (saved) return;
+    if (connection === "closed") throw closedError();
+    await this.#engine.calls.saved(this.#prefix, this.#view?.caller);
   };
 
   readonly close = (): void => {
@@ -97,6 +99,12 @@ export class LiveCollection implements Collection<unknown> {
 
   get #view(): ListView | undefined {
     return this.#stage.kind === "open" ? this.#stage.view : undefined;
+  }
+
+  /** Unlike `getState`, it does not count as showing the records. */
+  #currentState(): State {
+    if (this.#stage.kind === "closing" && !this.#subscriptions.size) this.#publish();
+    return this.#store.state;
   }
 
   #enter(stage: Stage): void {

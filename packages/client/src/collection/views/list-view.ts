@@ -10,6 +10,7 @@
 import type { ClientError } from "../../base/api.ts";
 import { LOAD_GROWTH, LOAD_PAUSE_MS } from "../../wire/collection-limits.ts";
 import type { CollectionState } from "../api.ts";
+import { Caller } from "../engine/caller.ts";
 import type { Engine } from "../engine/engine.ts";
 import type { Cancel } from "../environment.ts";
 import type { Feed } from "../feeds/feed.ts";
@@ -20,13 +21,12 @@ type State = CollectionState<unknown>;
 
 export class ListView {
   readonly feed: Feed;
+  readonly caller: Caller;
   readonly shown: ShownRecords;
   readonly #engine: Engine;
   /** The names under the prefix that have edits, and those of them that have been refused. */
   readonly #edited = new Set<string>();
   readonly #refused = new Set<string>();
-  /** Invariant 1: the first round of the feed that counts for this list. */
-  readonly #firstRound: number;
   #records: State["records"];
   /** The page may have changed the array. */
   #publishedSize: number;
@@ -40,17 +40,18 @@ export class ListView {
     for (const name of engine.queue.names(prefix)) this.touch(name);
     this.#records = this.shown.take();
     this.#publishedSize = this.#records.length;
-    const { rounds } = this.feed;
-    this.#firstRound = rounds.ended ? rounds.begun + 1 : 0;
-    if (rounds.ended) this.feed.hurry();
+    this.caller = new Caller(this.feed);
+    this.caller.published(this.#records);
+    if (this.feed.rounds.ended) this.feed.hurry();
   }
 
   /** The state before the list has heard of the store or a peer. */
   get firstState(): State {
     const { configError, offline } = this.#engine;
+    const { scope } = this.feed;
     return {
       records: this.#records,
-      loaded: false,
+      loaded: scope.isLoaded && scope.storage === "read",
       saved: !offline && !this.#edited.size,
       connection: configError ? "refused" : "connecting",
       storage: offline ? "loading" : "off",
@@ -72,10 +73,10 @@ export class ListView {
   nextState(before: State): State {
     const { calls, offline, sender } = this.#engine;
     const { scope, rounds } = this.feed;
-    const hasOwnRound = rounds.ended >= this.#firstRound;
+    const hasOwnRound = rounds.ended >= this.caller.firstRound;
     const connection = hasOwnRound ? this.feed.connection : "connecting";
     const readError = hasOwnRound ? this.feed.error : undefined;
-    const loaded = scope.isLoaded && (scope.storage === "read" || rounds.succeeded >= this.#firstRound);
+    const loaded = scope.isLoaded && (scope.storage === "read" || rounds.succeeded >= this.caller.firstRound);
     const storage = this.#storage();
     const isNewStage = loaded !== before.loaded || connection !== before.connection || storage !== before.storage;
     this.#updateRecords(loaded || isNewStage || this.feed.reach === "offline");
@@ -134,5 +135,6 @@ export class ListView {
     this.#pause = undefined;
     this.#records = this.shown.take();
     this.#publishedSize = this.#records.length;
+    this.caller.published(this.#records);
   }
 }
