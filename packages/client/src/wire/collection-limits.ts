@@ -97,6 +97,8 @@ export const UPLOAD_BYTES_PER_MS = 16;
 export const ATTEMPT_NOTE_MS = 1_000;
 /** Time between attempts to send a refused write. Each attempt sends one record, and its success releases the others. */
 export const REFUSED_WRITE_RETRY_MS = 10_000;
+/** For lost content that the user has had no right to give back, that time doubles up to this. */
+export const WITHHELD_RETRY_MS_MAX = 300_000;
 /** How long a collection waits for the offline store before it connects without it. */
 export const STORE_LOAD_MS = 10_000;
 /** Time between attempts to use an offline store that has failed. */

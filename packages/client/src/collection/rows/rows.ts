@@ -3,7 +3,8 @@
  *
  * Invariants
  *
- * 1. A row has only content that a peer has sent. Within a cluster and incarnation it only grows, whichever peer answers.
+ * 1. A row has only content that a peer has sent. Within a cluster and incarnation it only grows, whichever peer answers,
+ *    until it is withheld.
  * 2. A row is in use while it has edits, a scope follows it or asks for it, or a peer may lack its content.
  * 3. Any other row has departed. The latest of those stay, for "Undo" and so that a late answer cannot bring them back.
  * 4. A row leaves memory only after it has been offered to the store.
@@ -173,6 +174,7 @@ export class Rows {
     // The deletion may be an erasure.
     else if (known?.state && !row.state) this.aside.drop(name);
     if (known?.state && row.incarnation > known.incarnation) this.#owner.ended(name);
+    if (row.digest !== NO_DIGEST) this.aside.release(row);
     this.#put(row);
     this.index?.elsewhere.delete(name);
     this.save(name);
@@ -183,6 +185,13 @@ export class Rows {
     this.#drop(name);
     this.save(name);
     this.#owner.touch(name);
+  }
+
+  /** Sets the name's row aside, because its cluster has lost content of it. Returns false if there is no space. */
+  withhold(name: string): boolean {
+    if (!this.aside.add({ ...this.storedForm(name)!, isWithheld: true })) return false;
+    this.remove(name);
+    return true;
   }
 
   /** Notes that a peer lacks content of the row, or has it now. */

@@ -23,6 +23,7 @@ import type { RequestError, Requests, Setback } from "../requests.ts";
 import { acceptRecords } from "../rows/peer-rows.ts";
 import { applyAnswers } from "./answers.ts";
 import type { Answer, SenderContext } from "./answers.ts";
+import { Withholding } from "./withholding.ts";
 import { editSteps, firstBatch, stateWrites } from "./writes.ts";
 import type { Form, Step } from "./writes.ts";
 
@@ -36,6 +37,7 @@ export class Lane {
   /** Why no edit can be sent now. */
   setback: Setback | undefined;
   readonly #context: SenderContext;
+  readonly #withholding: Withholding;
   /** The refused name that is being tried again. */
   #retried: string | undefined;
   /** The setback from before the token was last renewed. */
@@ -48,6 +50,7 @@ export class Lane {
     this.prefix = prefix;
     this.requests = environment.newRequests(prefix, environment.newToken(prefix));
     this.#context = context;
+    this.#withholding = new Withholding(context, prefix, this.requests);
   }
 
   /** Why peers refuse all its requests. */
@@ -80,6 +83,7 @@ export class Lane {
     this.requests.token.refresh();
     this.#outdated = this.setback;
     if (this.refusal) this.requests.wake();
+    this.#withholding.offerAll();
   }
 
   /** A feed of the prefix has connected to this peer. */
@@ -87,10 +91,12 @@ export class Lane {
     if (this.#state !== "sending") this.requests.peer = peer;
     if (!this.names.size) this.setback = undefined;
     this.requests.wake();
+    this.#withholding.offerAll();
   }
 
   close(): void {
     this.requests.close();
+    this.#withholding.close();
     this.#cancelRetry?.();
   }
 
@@ -129,7 +135,8 @@ export class Lane {
     const hasTriedAll = setback.connection !== "connecting";
     // Content that the device only passes on is not worth an error. After a refusal, the next comparison finds it.
     if (batch.some(({ edits }) => edits.length)) this.setback = setback;
-    else if (hasTriedAll && error.reply) for (const name of this.returning.keys()) this.#giveUp(name);
+    else if (hasTriedAll && error.reply)
+      for (const name of this.returning.keys()) this.#giveUp(name, error.status === 403);
     // A feed may still bring the record.
     if (hasTriedAll) for (const name of this.names) if (!rows.scopes.cover(name)) void early.applyOffline(name);
     this.#context.publish();
@@ -243,10 +250,11 @@ export class Lane {
     if (outcome === "skipped") return;
     if (outcome === "later") this.returning.set(name, "postponed");
     else if (outcome === "saved") this.#endReturn(name);
-    else this.#giveUp(name);
+    else this.#giveUp(name, outcome === "denied");
   }
 
-  #giveUp(name: string): void {
+  #giveUp(name: string, isDenied: boolean): void {
+    if (isDenied) this.#withholding.denied(name);
     this.#endReturn(name);
     this.#context.tell({ kind: "refused", name });
   }

@@ -148,7 +148,9 @@ function mergeName(
   const [row, ...others] = mergeCopies([own, ...rows.filter((one) => !isLeft(one) && !isSameRow(one, known))]);
   // The deletion may be an erasure.
   const isErased = row && !row.state && (ownAside?.length === 0 || rows.some((one) => one.state && !isLeft(one)));
-  const hidden = mergeCopies(isErased ? [] : [...(ownAside ?? []), ...rows.filter(isLeft), ...others, ...aside]);
+  const stays = (one: Row): boolean =>
+    row && one.isWithheld && isSameCluster(row, one) ? row.incarnation <= one.incarnation : !isErased;
+  const hidden = mergeCopies([...(ownAside ?? []), ...rows.filter(isLeft), ...others, ...aside].filter(stays));
   return { row, aside: hidden.filter((one) => one.state && !(row && includes(row, one))).slice(0, ASIDE_CLUSTERS_MAX) };
 }
 
