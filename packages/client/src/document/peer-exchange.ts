@@ -165,8 +165,14 @@ export class PeerExchange {
     // A peer that takes the edits of a deleted or renamed document adds a byte to its request.
     if (isStep1 && decoding.hasContent(decoder)) {
       // A first edit may have been stored without its acknowledgement arriving.
-      if (Y.decodeStateVector(body).has(doc.clientID)) this.#wasSeen = true;
-      if (!this.isKnownToPeers) return driver.handle({ type: "closed", code: CLOSE_DELETED });
+      const seen = Y.decodeStateVector(body);
+      if (seen.has(doc.clientID)) this.#wasSeen = true;
+      if (!this.isKnownToPeers) {
+        // A collection may have sent the content. That proves no identity, because a template can have fixed ids.
+        if ([...doc.store.clients.keys()].every((client) => Y.getState(doc.store, client) <= seen.get(client)!))
+          this.handOver = Y.snapshot(doc);
+        return driver.handle({ type: "closed", code: CLOSE_DELETED });
+      }
       this.#offered ??= Y.snapshot(doc);
       return passOn();
     }

@@ -15,6 +15,7 @@ import type { Cancel } from "../environment.ts";
 import { planDeletion, planPatch } from "../model/decisions.ts";
 import type { Sight } from "../model/decisions.ts";
 import type { Caller } from "./caller.ts";
+import type { Discards } from "./discards.ts";
 import type { DocumentBridge } from "./documents.ts";
 import type { OfflineStore } from "./offline-store.ts";
 import { needsAnswer } from "./writer.ts";
@@ -24,6 +25,7 @@ export interface CallsContext extends WriterContext {
   readonly offline: OfflineStore | undefined;
   readonly writer: Writer;
   readonly bridge: DocumentBridge;
+  readonly discards: Discards;
   readonly configError: ClientError | undefined;
   readonly isClosed: boolean;
   /** Runs `change`, and publishes once after it. */
@@ -82,7 +84,7 @@ export class Calls {
 
   async discard(name: string, caller?: Caller): Promise<void> {
     const call = { kind: "discard", name, caller, sight: caller?.sightOf(name) } as const;
-    const isStored = await this.#enqueue(call, () => this.#context.edits.discard(name));
+    const isStored = await this.#enqueue(call, () => this.#context.discards.discard(name));
     if (!isStored) throw this.#notStored(`the changes to ${name} are still in the offline store`);
   }
 

@@ -68,10 +68,16 @@ export class DocumentBridge {
 
   afterWrite({ name, base, update }: Edit): void {
     for (const document of this.#openAs(name)) {
+      // It could send neither the patch nor, after a discard, the earlier value.
+      if (document.state.readOnly && document.state.connection === "connected") continue;
       const { clients } = document.doc.store;
       const creates = !clients.size && !writersOf(base).length;
       if (update && (creates || sharesWriter(document, base))) document.adopt(update);
     }
+  }
+
+  documentsOf(name: string): OpenDocument[] {
+    return [...this.#documents.keys()].filter((document) => document.name === name);
   }
 
   close(): void {
@@ -91,12 +97,13 @@ export class DocumentBridge {
   /** Early patches have no record yet, and a document would create one for an orphan. */
   #mayPass(name: string): boolean {
     const { rows, queue, early } = this.#context;
-    return rows.scopes.cover(name) && !early.has(name) && queue.of(name)[0]?.incarnation !== ORPHANED;
+    const isInUse = rows.scopes.cover(name) || queue.has(name);
+    return isInUse && !early.has(name) && queue.of(name)[0]?.incarnation !== ORPHANED;
   }
 
   #openAs(name: string): OpenDocument[] {
     if (!this.#documents.size || !this.#mayPass(name)) return [];
-    return [...this.#documents.keys()].filter((one) => one.name === name && one.state.storage !== "loading");
+    return this.documentsOf(name).filter(({ state }) => state.storage !== "loading");
   }
 
   #schedule(document: OpenDocument): void {
@@ -111,9 +118,11 @@ export class DocumentBridge {
       if (!isCutOff || storage === "loading" || !this.#documents.has(document)) return;
       const feed = this.#feedOf(document);
       if (!feed) this.#unlisted.add(document);
-      if (!feed || !this.#mayPass(document.name)) return;
-      if (!document.state.saved) this.#takeFrom(document, feed);
-      this.#giveTo(document);
+      if (!this.#mayPass(document.name)) return;
+      const { saved } = document.state;
+      if (feed && !saved) this.#takeFrom(document, feed);
+      // A record's unsent edits outlive its list.
+      if (feed || (saved && !this.#context.rows.scopes.cover(document.name))) this.#giveTo(document);
     });
   }
 
@@ -152,6 +161,6 @@ export class DocumentBridge {
 }
 
 /** Applications commonly write templates under the client id 0. */
-function sharesWriter({ doc }: OpenDocument, state: Uint8Array | undefined): boolean {
+export function sharesWriter({ doc }: OpenDocument, state: Uint8Array | undefined): boolean {
   return !!state && writersOf(state).some((client) => client !== 0 && doc.store.clients.has(client));
 }

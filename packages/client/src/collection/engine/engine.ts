@@ -27,6 +27,7 @@ import { Sender } from "../sender/sender.ts";
 import { EMPTY_UPDATE, writersOf } from "../updates.ts";
 import { Calls } from "./calls.ts";
 import type { CallsContext } from "./calls.ts";
+import { Discards } from "./discards.ts";
 import { DocumentBridge } from "./documents.ts";
 import { OfflineStore } from "./offline-store.ts";
 import { Writer } from "./writer.ts";
@@ -63,6 +64,7 @@ export class Engine implements CallsContext {
   readonly feeds: Feeds;
   readonly writer: Writer;
   readonly bridge: DocumentBridge;
+  readonly discards: Discards;
   readonly calls: Calls;
   readonly observers = new Set<Observer>();
   isClosed = false;
@@ -98,6 +100,7 @@ export class Engine implements CallsContext {
     this.feeds = new Feeds(this, this.configError);
     this.writer = new Writer(this);
     this.bridge = new DocumentBridge(this, this.writer);
+    this.discards = new Discards(this, client, this.bridge);
     this.calls = new Calls(this);
     client.watch((document) => this.bridge.add(document));
     addWriterSource(client, (name) => this.#writersOf(name));

@@ -63,7 +63,8 @@ export function changeOf(
   });
   const { clientID: client } = doc;
   const creator = state ? snapshot.creator : client;
-  return { ...source, name, base: state ?? EMPTY_UPDATE, update: update ?? EMPTY_UPDATE, client, creator, isForced };
+  const base = state ?? EMPTY_UPDATE;
+  return { ...source, name, base, update: update ?? EMPTY_UPDATE, client, creator, isForced, isPatch: true };
 }
 
 /**

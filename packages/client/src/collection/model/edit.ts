@@ -20,6 +20,8 @@ export interface Edit extends Source {
   readonly update: Uint8Array | undefined;
   readonly client: number | undefined;
   readonly creator: number | undefined;
+  /** Set if patches have made it, rather than an open document. */
+  readonly isPatch?: true | undefined;
   /** The prefix of the collection that has made it, and so the scope of its token. */
   readonly prefix?: string | undefined;
   /** The JSON of a patch that was made while its record may have been on the way. It is applied again to that record. */

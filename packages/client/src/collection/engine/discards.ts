@@ -1,0 +1,69 @@
+/**
+ * Discards a record's edits, also where a document has taken them, because that would send them by itself. Only patches
+ * end there. What the user has done in the document stays.
+ */
+import * as Y from "yjs";
+import type { OpenDocument } from "../../document/document.ts";
+import type { ClientInternals } from "../../document/internals.ts";
+import type { Edit } from "../model/edit.ts";
+import type { Row } from "../model/row.ts";
+import { writeBack } from "../model/write-back.ts";
+import type { SenderContext } from "../sender/answers.ts";
+import type { DocumentBridge } from "./documents.ts";
+import { sharesWriter } from "./documents.ts";
+
+export class Discards {
+  readonly #context: SenderContext;
+  readonly #client: ClientInternals;
+  readonly #bridge: DocumentBridge;
+
+  constructor(context: SenderContext, client: ClientInternals, bridge: DocumentBridge) {
+    this.#context = context;
+    this.#client = client;
+    this.#bridge = bridge;
+  }
+
+  /** Resolves to whether the edits have left the offline store. */
+  async discard(name: string): Promise<boolean> {
+    const { queue, rows, edits } = this.#context;
+    const patches = queue.of(name).filter(({ isPatch }) => isPatch);
+    const row = rows.get(name);
+    const stored = edits.discard(name);
+    if (!patches.length) return stored;
+    const open = this.#bridge.documentsOf(name);
+    if (open.length) await Promise.all(open.map((document) => this.#endIn(document, patches, row)));
+    else await this.#endInStoredCopy(name, patches, row);
+    return stored;
+  }
+
+  /** The document may be open in another tab, or have been before a reload. Tabs share the changes to their copy. */
+  async #endInStoredCopy(name: string, patches: readonly Edit[], row: Row | undefined): Promise<void> {
+    const client = this.#client;
+    // A store that fails is reported by the lists and the outbox.
+    const unsettled = await client.storage?.copies(name, "updates").catch(() => undefined);
+    if (!unsettled?.includes(name) || client.isClosed) return;
+    const document = client.open(name) as OpenDocument;
+    await this.#endIn(document, patches, row).finally(() => document.close());
+  }
+
+  /** It runs as soon as the document has its offline copy, and so before that can reach a peer or a list. */
+  #endIn(document: OpenDocument, patches: readonly Edit[], row: Row | undefined): Promise<void> {
+    return new Promise((resolve) => {
+      const attempt = (): void => {
+        const { doc, state, hasEnded, acknowledgements } = document;
+        if (state.storage === "loading" && !hasEnded) return;
+        unsubscribe();
+        resolve();
+        if (hasEnded || acknowledgements.isSaved) return;
+        const own = patches.filter(
+          ({ base, update }) => sharesWriter(document, base) || sharesWriter(document, update),
+        );
+        const update = writeBack(Y.encodeStateAsUpdate(doc), own, row, this.#context.environment.newWriter());
+        // Without an origin, an undo manager would take it for the user's edit.
+        if (update) Y.applyUpdate(doc, update, this);
+      };
+      const unsubscribe = document.subscribe(attempt);
+      attempt();
+    });
+  }
+}
