@@ -35,6 +35,8 @@ import { Writer } from "./writer.ts";
 /** A list or an outbox. */
 export interface Observer {
   touch?(name: string): void;
+  /** The application has removed this prefix from the device. */
+  forget?(prefix: string): void;
   publish(): void;
 }
 

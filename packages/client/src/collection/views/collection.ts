@@ -26,7 +26,11 @@ export class LiveCollection implements Collection<unknown> {
   readonly #prefix: string;
   readonly #store: Store<State>;
   readonly #subscriptions = new Set<unknown>();
-  readonly #observer: Observer = { touch: (name) => this.#view?.touch(name), publish: () => this.#publish() };
+  readonly #observer: Observer = {
+    touch: (name) => this.#view?.touch(name),
+    forget: (prefix) => this.#forget(prefix),
+    publish: () => this.#publish(),
+  };
   #stage: Stage;
 
   constructor(engine: Engine, query: Query) {
@@ -97,6 +101,10 @@ export class LiveCollection implements Collection<unknown> {
     });
   };
 
+  get isOpen(): boolean {
+    return this.#stage.kind === "open";
+  }
+
   get #view(): ListView | undefined {
     return this.#stage.kind === "open" ? this.#stage.view : undefined;
   }
@@ -129,6 +137,15 @@ export class LiveCollection implements Collection<unknown> {
       case "closed":
         return;
     }
+  }
+
+  #forget(prefix: string): void {
+    if (!this.#prefix.startsWith(prefix)) return;
+    const { queue, calls } = this.#engine;
+    const saved = !queue.names(this.#prefix).length && !calls.hasWaiting(this.#prefix);
+    this.close();
+    this.#enter({ kind: "closed" });
+    this.#store.set({ records: [], loaded: false, saved, connection: "closed", error: closedError() });
   }
 
   #end(saved: boolean): void {

@@ -33,10 +33,11 @@ export class ListView {
   /** The wait for further records, which begins again whenever the list grows. */
   #pause: { readonly size: number; readonly cancel: Cancel } | undefined;
 
-  constructor(engine: Engine, { prefix, selection, order }: Query) {
+  constructor(engine: Engine, query: Query) {
+    const { prefix, selection } = query;
     this.#engine = engine;
     this.feed = engine.feeds.open(prefix, selection);
-    this.shown = new ShownRecords(engine, this.feed.scope, order);
+    this.shown = ShownRecords.of(engine, this.feed.scope, query);
     for (const name of engine.queue.names(prefix)) this.touch(name);
     this.#records = this.shown.take();
     this.#publishedSize = this.#records.length;
