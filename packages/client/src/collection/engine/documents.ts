@@ -128,7 +128,10 @@ export class DocumentBridge {
 
   #takeFrom(document: OpenDocument, feed: Feed): void {
     const { name, doc, state, exchange } = document;
-    const snapshot = this.#context.edits.currentSnapshotOf(name);
+    const { edits } = this.#context;
+    const remembered = edits.snapshotOf(name);
+    // Without the row of a record outside the lists, the edit would name the wrong incarnation.
+    const snapshot = sharesWriter(document, remembered.state) ? remembered : edits.currentSnapshotOf(name);
     const isDeletedHere = !snapshot.state && this.#context.queue.has(name);
     // A connected document may have been created so recently that the collection has not heard of it.
     const belongs = sharesWriter(document, snapshot.state) || (!snapshot.state && state.connection === "connected");

@@ -122,6 +122,7 @@ export class Writer {
     const replaced = this.#editToJoin(feed, change);
     const added = replaced ? { ...join(replaced, change, clock > 0), id } : this.#newEdit(feed, change, id, clock > 0);
     this.#own.set(name, { id, client, clock, row: rows.get(name) });
+    if (feed.connection === "offline") feed.lane.isCutOff = true;
     const stored = edits.add(added, replaced);
     this.#context.wrote({ ...added, base, update });
     return stored;

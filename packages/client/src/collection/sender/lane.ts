@@ -36,6 +36,8 @@ export class Lane {
   readonly returning = new Map<string, "due" | "postponed">();
   /** Why no edit can be sent now. */
   setback: Setback | undefined;
+  /** An edit was made offline, and no peer has answered since. The user may yet discard it, so invariant 3 applies. */
+  isCutOff = false;
   readonly #context: SenderContext;
   readonly #withholding: Withholding;
   /** The refused name that is being tried again. */
@@ -88,6 +90,7 @@ export class Lane {
 
   /** A feed of the prefix has connected to this peer. */
   reached(peer: number): void {
+    this.isCutOff = false;
     if (this.#state !== "sending") this.requests.peer = peer;
     if (!this.names.size) this.setback = undefined;
     this.requests.wake();
@@ -109,7 +112,7 @@ export class Lane {
       const batch = firstBatch(this.#steps(isExtended));
       if (!batch.length) break;
       try {
-        if (!isReachable && carriedBy(batch).some(canBeTakenBack)) await this.#post([]);
+        if (!isReachable && (this.isCutOff || carriedBy(batch).some(canBeTakenBack))) await this.#post([]);
         else {
           await this.#send(batch);
           requests.succeeded();
@@ -117,6 +120,7 @@ export class Lane {
           context.publish();
         }
         isReachable = true;
+        this.isCutOff = false;
       } catch (error) {
         isReachable = false;
         if (requests.isClosed || (isExtended && requests.fallsBack(error as RequestError))) continue;
