@@ -41,11 +41,17 @@ export interface Collection<Value = Record<string, unknown>> extends Subscribabl
    * on the device. Rejects with `invalid`, `too-large` or `closed`, and with `storage` if the change is only in memory.
    */
   readonly patch: (name: string, patch: MergePatch<Value>) => Promise<void>;
-  /** Deletes a record, which needs the right to manage it. Resolves and rejects like `patch`. */
+  /**
+   * Deletes a record, which needs the right to manage it. Resolves and rejects like `patch`. If the collection does not
+   * show the record, the call can wait for a peer, and reject with `unavailable` while offline.
+   */
   readonly delete: (name: string) => Promise<void>;
-  /** Drops the unsaved changes of a record, for example after a peer has refused them. */
+  /** Drops the unsaved changes of a record, as after a refusal. What the user has typed in its document stays. */
   readonly discard: (name: string) => Promise<void>;
-  /** Resolves when all changes so far are on a peer's disk. Waits while offline. Rejects if one of them is refused. */
+  /**
+   * Resolves when the changes so far under the prefix are on a peer's disk. Waits while offline. Rejects if one of them is
+   * refused. The outbox covers the whole device.
+   */
   readonly saved: () => Promise<void>;
   /** Releases the collection. The client goes on sending its unsaved changes. */
   readonly close: () => void;
@@ -56,7 +62,7 @@ export interface CollectionState<Value = Record<string, unknown>> {
   readonly records: readonly CollectionRecord<Value>[];
   /** Whether all records have arrived from a peer, now or before a reload. */
   readonly loaded: boolean;
-  /** Whether every change on this device is on a peer's disk. */
+  /** Whether this device's changes under the prefix are on a peer's disk. Before a logout, check the outbox instead. */
   readonly saved: boolean;
   readonly connection: Exclude<Connection, "deleted">;
   /** The offline store. `failed` means that it is full or forbidden, so some records or changes are only in memory. */

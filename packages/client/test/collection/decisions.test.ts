@@ -22,8 +22,9 @@ it.each([
   const patches = reaches.map((reach) => planPatch(known, reach));
   expect([
     ...patches.map(({ waitsFor, writesUnchanged }) => (writesUnchanged ? `${waitsFor}, forced` : waitsFor)),
-    ...reaches.map((reach) => planDeletion(known, reach)),
+    ...reaches.map((reach) => planDeletion(known, reach, "other rows")),
   ]).toEqual(expected);
+  for (const reach of reaches) expect(planDeletion(known, reach, "record")).toBe("apply");
 });
 
 it.each([
