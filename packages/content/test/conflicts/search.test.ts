@@ -1,4 +1,5 @@
 /** The rule that finds hidden content, and how findings are put together. */
+import { inspect } from "node:util";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import { seeds } from "../../../../scripts/test/rounds.ts";
@@ -9,6 +10,14 @@ import { conflictsOf, docOf, edited, rowOf, search } from "./sites.ts";
 
 const shown = (conflicts) => conflicts.map((one) => [one.place.kind, pathOf(one), valueOf(one)]);
 const childrenOf = (type) => (type instanceof Y.Map ? [...type.values()] : type.toArray());
+/** Unlike `toJSON`, it includes embeds and the names of subdocuments. */
+const contentIn = (value) => {
+  if (value instanceof Y.Doc) return value.guid;
+  if (value instanceof Y.Text) return value.toDelta().map(({ insert }) => contentIn(insert));
+  if (value instanceof Y.XmlElement) return [value.getAttributes(), childrenOf(value).map(contentIn)];
+  if (value instanceof Y.AbstractType) return childrenOf(value).map(contentIn);
+  return inspect(value, { depth: null });
+};
 const typesOf = (type) => [
   type,
   ...(type instanceof Y.Text
@@ -18,12 +27,50 @@ const typesOf = (type) => [
 const valuesIn = (json) => new Set(JSON.stringify(json).match(/[\u4e00-\u9fff]/g));
 
 /** Three sites edit nested types, and exchange their logs now and then. Every value is a different ideograph. */
-function editRandomly(seed) {
+function editRandomly(seed, hasEveryKind = false) {
   let [state, count] = [seed * 7919 + 1, 0];
   const below = (limit) => Math.floor(((state = (Math.imul(state, 1664525) + 1013904223) >>> 0) / 2 ** 32) * limit);
   const [written, removed] = [new Set(), new Set()];
   const value = () => [...written.add(String.fromCharCode(0x4e00 + count++))].at(-1);
   const content = () => [value, value, () => new Y.Map(), () => new Y.Array(), () => new Y.Text()][below(5)]();
+  const pick = (...makers) => makers[below(makers.length)]();
+  const node = () =>
+    pick(
+      () => new Y.XmlElement("p"),
+      () => new Y.XmlText(value()),
+    );
+  const rareContent = () =>
+    pick(
+      () => new Y.Doc({ guid: value() }),
+      () => new Y.Map([["id", new Y.Doc({ guid: value() })]]),
+      () => ({ id: BigInt(count), list: [value(), undefined, Uint8Array.of(1)] }),
+      () => [value(), Number.NaN],
+      () =>
+        pick(
+          () => Uint8Array.of(count),
+          () => null,
+          () => true,
+          () => count,
+        ),
+      () =>
+        pick(
+          node,
+          () => new Y.XmlFragment(),
+          () => new Y.XmlHook("hook"),
+        ),
+    );
+  const addRare = (type) => {
+    if (type instanceof Y.Map) return type.set(`k${below(4)}`, rareContent());
+    const at = below(type.length + 1);
+    if (type instanceof Y.Array) return type.insert(at, [rareContent()]);
+    if (type instanceof Y.XmlElement && below(2) === 0) return type.setAttribute("title", value());
+    if (type instanceof Y.XmlFragment) return type.insert(at, [node()]);
+    return pick(
+      () => type.insert(at, value(), { bold: true }),
+      () => type.insertEmbed(at, { image: value() }),
+      () => type.insertEmbed(at, new Y.Map([["formula", value()]])),
+    );
+  };
   const sites = [0, 1, 2].map((index) => {
     const site = { doc: Object.assign(new Y.Doc(), { clientID: 1 + index + 3 * below(100) }), log: [] };
     site.doc.on("update", (update, origin) => origin === "pulled" || site.log.push(update));
@@ -39,40 +86,49 @@ function editRandomly(seed) {
     const site = sites[below(3)];
     if (below(8) === 0) pull(site, sites[below(3)]);
     const root = site.doc.getMap("root");
-    const [before, types, removes] = [valuesIn(root.toJSON()), typesOf(root), below(6) === 0];
+    const [before, types, removes] = [valuesIn(contentIn(root)), typesOf(root), below(6) === 0];
     const type = types[below(types.length)];
-    if (type instanceof Y.Map && removes) type.delete(`k${below(4)}`);
+    const isRare = type instanceof Y.XmlFragment ? !removes || type.length === 0 : hasEveryKind && below(2) === 0;
+    if (isRare) addRare(type);
+    else if (type instanceof Y.Map && removes) type.delete(`k${below(4)}`);
     else if (type instanceof Y.Map) type.set(`k${below(4)}`, content());
     else if (removes && type.length > 0) type.delete(below(type.length), 1);
     else type.insert(below(type.length + 1), type instanceof Y.Text ? value() : [content()]);
-    for (const gone of before.difference(valuesIn(root.toJSON()))) removed.add(gone);
+    for (const gone of before.difference(valuesIn(contentIn(root)))) removed.add(gone);
   }
   for (let round = 0; round < 2; round++) for (const to of sites) for (const from of sites) pull(to, from);
-  const visible = valuesIn(sites[0].doc.getMap("root").toJSON());
+  const visible = valuesIn(contentIn(sites[0].doc.getMap("root")));
   return { logs: sites.map(({ log }) => log), visible, lost: written.difference(visible).difference(removed) };
 }
 
 describe("random edits of nested types at three sites", () => {
-  it.each(seeds(50))("[CNF1] every hidden value is in a conflict, and no visible one (seed %i)", (seed) => {
-    const { logs, visible, lost } = editRandomly(seed);
-    // One site searches twice, and another has collected its garbage halfway.
-    const half = logs[1].length >> 1;
-    const compacted = [Y.encodeStateAsUpdate(docOf(logs[1].slice(0, half))), ...logs[1].slice(half)];
-    const searches = [
-      [search(logs[0].slice(0, half)), search(logs[0], half)],
-      [search(logs[1].slice(0, half)), search(compacted)],
-      [search(logs[2])],
-    ];
-    for (const own of [...searches, searches.flat()]) {
-      const reported = valuesIn(conflictsOf(...own).map(valueOf));
-      expect([lost.difference(reported), visible.intersection(reported)]).toEqual([new Set(), new Set()]);
-    }
-  });
+  const runs = seeds(50).flatMap((seed) => [false, true].map((hasEveryKind) => [seed, hasEveryKind]));
 
-  it.each(seeds(50))("[CNF10] an outline admits no update that hides anything (seed %i)", (seed) => {
+  it.each(runs)(
+    "[CNF1] every hidden value is in a conflict, and no visible one (seed %i, %s)",
+    (seed, hasEveryKind) => {
+      const { logs, visible, lost } = editRandomly(seed, hasEveryKind);
+      // One site searches twice, and another has collected its garbage halfway.
+      const half = logs[1].length >> 1;
+      const compacted = [Y.encodeStateAsUpdate(docOf(logs[1].slice(0, half))), ...logs[1].slice(half)];
+      const searches = [
+        [search(logs[0].slice(0, half)), search(logs[0], half)],
+        [search(logs[1].slice(0, half)), search(compacted)],
+        [search(logs[2])],
+      ];
+      for (const own of [...searches, searches.flat()]) {
+        const conflicts = conflictsOf(...own);
+        // ProseMirror JSON has no place for an embed in an XML text, so only the conflict's text shows it.
+        const reported = valuesIn([conflicts.map(valueOf), hasEveryKind ? conflicts.map(textOf) : []]);
+        expect([lost.difference(reported), visible.intersection(reported)]).toEqual([new Set(), new Set()]);
+      }
+    },
+  );
+
+  it.each(runs)("[CNF10] an outline admits no update that hides anything (seed %i, %s)", (seed, hasEveryKind) => {
     const replay = new Replay([]);
     let [outline, admitted] = [new Outline(outlineOf(replay.doc)), 0];
-    const [log] = editRandomly(seed).logs;
+    const [log] = editRandomly(seed, hasEveryKind).logs;
     for (const update of log) {
       const hidden = replay.apply(rowOf(update));
       const passes = outline.admits(update);

@@ -142,7 +142,6 @@ function arrayValue(type: SharedType, depth: number, reading: Reading): JsonValu
 }
 
 function contentValue(value: unknown, depth: number, reading: Reading): JsonValue {
-  if (value instanceof Y.Doc) return value.guid;
   if (!(value instanceof Y.AbstractType)) return plainValue(value, reading.spend);
   return typeValue(value as SharedType, nestedKind(value as SharedType), depth, reading);
 }
@@ -152,7 +151,7 @@ function markupOf(type: SharedType, depth: number, spend: Spend | undefined): st
   return writeXml(type, depth, { toJson: (value, at) => contentValue(value, at, inner), spend });
 }
 
-/** Bytes become Base64, a bigint becomes its digits, and other values that JSON cannot represent become null. */
+/** Bytes become Base64, a bigint its digits, and a subdocument its guid. Other values that JSON lacks become null. */
 export function jsonValue(value: unknown): JsonValue {
   return plainValue(value, undefined);
 }
@@ -162,6 +161,7 @@ function plainValue(value: unknown, spend: Spend | undefined): JsonValue {
   if (typeof value === "number") return Number.isFinite(value) ? value : null;
   if (typeof value === "bigint") return value.toString();
   if (value instanceof Uint8Array) return toBase64(value);
+  if (value instanceof Y.Doc) return value.guid;
   if (typeof value !== "object" || value === null) return null;
   spend?.(memoryOfObject(Array.isArray(value) ? [] : Object.keys(value)));
   if (Array.isArray(value)) return value.map((element) => plainValue(element, spend));
@@ -178,7 +178,9 @@ function memoryOfObject(keys: Iterable<string>): number {
 
 /** JSON text with sorted keys, so that equal values give equal strings. */
 export function canonicalJson(value: unknown): string {
+  if (typeof value === "bigint") return value.toString();
   if (typeof value !== "object" || value === null) return JSON.stringify(value) ?? "null";
+  if (value instanceof Y.Doc) return JSON.stringify(value.guid);
   if (Array.isArray(value)) return `[${value.map(canonicalJson).join(",")}]`;
   const fields = Object.entries(value).filter(([, field]) => field !== undefined);
   fields.sort(([left], [right]) => (left < right ? -1 : 1));

@@ -39,7 +39,7 @@ export function currentIn(doc: Y.Doc): (conflict: HiddenContent) => Current {
 }
 
 export function jsonOfStored(value: unknown): unknown {
-  if (!(value instanceof Y.AbstractType)) return jsonOf(value instanceof Y.Doc ? value.guid : value);
+  if (!(value instanceof Y.AbstractType)) return jsonOf(value);
   const type = value as SharedType;
   const kind = type._item === null ? (inferKind(type) ?? "text") : nestedKind(type);
   return kind === "xml" ? visibleTextIn(type) : jsonOf(rootValue(type, kind));
