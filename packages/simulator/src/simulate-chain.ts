@@ -1,6 +1,7 @@
 /**
  * Simulates a chain of followers behind a writer. The followers first catch up at the same time, over lines of
- * different speeds, and then serve viewers of a document that several users edit concurrently.
+ * different speeds, and then serve viewers of a document that several users edit concurrently. Finally one of
+ * them gets a rate limit, and bursts of writes that exceed it.
  */
 import type { Browser } from "./browser.ts";
 import { checkLag } from "./checkers/lag.ts";
@@ -18,6 +19,8 @@ const SAMPLE_MS = 10;
 const VERDICT_MS = 7_000;
 const FRESH_MS = 2_000;
 const EDITING_ROUNDS = 3;
+const BURSTS = 2;
+const BURST_SAMPLE_MS = 100;
 const BOARD = "board";
 
 /** Throws {@link Violation}. */
@@ -35,6 +38,7 @@ export function simulateChain({ seed, print }: LineOptions): void {
   star.converge(60_000);
   catchUp(star, followers);
   watch(star, followers);
+  burst(star, followers);
 }
 
 function catchUp(star: Star, followers: readonly SimulatedPeer[]): void {
@@ -57,6 +61,41 @@ function catchUp(star: Star, followers: readonly SimulatedPeer[]): void {
     if (random.chance(0.01)) write(20);
     for (const follower of followers) checkLag(follower, writtenAt, cluster.timeline.now);
   }
+  awaitFresh(star, followers);
+}
+
+/** Small documents fill the limited link's queue, and the large ones that follow no longer fit into it. */
+function burst(star: Star, followers: readonly SimulatedPeer[]): void {
+  const { cluster, office, random } = star;
+  const hop = random.between(0, FOLLOWERS - 1);
+  const bytesPerSecond = random.pick([4_096, 8_192]);
+  (followers[hop - 1] ?? office).submit({ type: "limit-link", peer: followers[hop]!.settings.url, bytesPerSecond });
+  const writtenAt = new Map<string, number>();
+  const write = (count: number, bytes: number): void => {
+    for (let index = 0; index < count; index++) {
+      const name = `burst/${writtenAt.size}`;
+      star.write(office, name, bytes);
+      writtenAt.set(name, cluster.timeline.now);
+    }
+  };
+  const sample = (durationMs: number): void => {
+    const end = cluster.timeline.now + durationMs;
+    while (!star.isEqual && cluster.timeline.now < end) {
+      cluster.run(BURST_SAMPLE_MS);
+      for (const follower of followers) checkLag(follower, writtenAt, cluster.timeline.now);
+    }
+  };
+  for (let round = 0; round < BURSTS; round++) {
+    write(random.between(20, 60), 800);
+    sample(random.between(1_000, 4_000));
+    write(random.between(1, 2), 80_000);
+    sample(CATCH_UP_MS_MAX);
+    awaitFresh(star, followers);
+  }
+}
+
+function awaitFresh(star: Star, followers: readonly SimulatedPeer[]): void {
+  const { cluster } = star;
   star.converge(0);
   const isFresh = (peer: SimulatedPeer): boolean =>
     (peer.replica?.status(peer.now()).lag.lagMs ?? Infinity) <= FRESH_MS;

@@ -2,7 +2,8 @@ import { expect, test } from "vitest";
 import { sweep } from "../../../scripts/test/rounds.ts";
 import { simulateChain } from "../src/simulate-chain.ts";
 
-// In these seeds, a beat overtakes the documents with which a follower has just caught up.
+// In these seeds, a beat overtakes the documents with which a follower has just caught up. In the first two,
+// a beat also overtakes a digest that waits behind a rate limit.
 test.each(sweep([9, 16, 25]))(
   "[LAG13, ROL14] chained followers bound their lag and keep their viewers, seed %i",
   (seed) => {
