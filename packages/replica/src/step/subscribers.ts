@@ -266,9 +266,10 @@ export class Subscribers {
     const earlier = isSession ? this.#refusedEdits.seenWith(entry, by.user, scanned) : undefined;
     const isWhole = isSession && mayBeWholeState(edit, subscriber);
     const seen = subscriber.refusedAt ?? earlier ?? (isWhole ? entry.lattice.stateVector : undefined);
-    const { refusal, onStaged, merged, deleted } = checker.check(
+    const mayStrip = isSession && this.#parts.config.keepDeleted === 0;
+    const { refusal, onStaged, merged, deleted, stripped } = checker.check(
       staged,
-      { by, update: scanned, isTrial, subscriber: id, seen },
+      { by, update: scanned, isTrial, subscriber: id, seen, mayStrip },
       now,
     );
     if (refusal !== undefined) {
@@ -296,8 +297,9 @@ export class Subscribers {
       this.#rebind(name, incarnation, entry.incarnation);
     }
     const [wasEmpty, segments] = [entry.lattice.stateVector.size === 0, staged.segments.length];
-    if (merged === undefined || merged.size === 0) this.#apply(edit, scanned, staged, subscriber);
-    else this.#applyMerged(edit, scanned, staged, subscriber, merged);
+    const accepted = stripped === undefined ? edit : { ...edit, update: stripped.bytes };
+    if (merged === undefined || merged.size === 0) this.#apply(accepted, stripped ?? scanned, staged, subscriber);
+    else this.#applyMerged(accepted, stripped ?? scanned, staged, subscriber, merged);
     onStaged?.();
     if (by === "peer" || staged.segments.length === segments) return;
     if (!isSession) endWrittenOver(catalog, staged);

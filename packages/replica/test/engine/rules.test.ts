@@ -244,6 +244,26 @@ describe("the cost of a check", () => {
     expect(remove({ user: "", access: "manage", isOperator: true })).toBeUndefined();
   });
 
+  it("[RULE9] does not count or store a large paste that its tab has undone", () => {
+    const { cluster, peer, eventsOf, write, stored } = start();
+    write(set("title", "old"));
+    const tab = new Y.Doc({ gc: false });
+    const text = tab.getText("text");
+    const refusal = () => {
+      const [attach, edit] = eventsOf(Y.encodeStateAsUpdate(tab));
+      const session = { ...attach, countsCopies: false, writesOnly: false };
+      return cluster.step(peer, session, edit).find(({ type }) => type === "refused")?.reason;
+    };
+    text.insert(0, `right${"x".repeat(CHECKED_BYTES_MAX)}wrong`);
+    expect(refusal()).toContain("at most");
+    text.delete(5, CHECKED_BYTES_MAX);
+    expect(refusal()).toBe("no");
+    text.delete(5, 5);
+    expect(refusal()).toBeUndefined();
+    expect(stored().text).toBe("right");
+    expect(peer.replica.read("a", cluster.now).row.tailBytes).toBeLessThan(1_000);
+  });
+
   it("[RULE9] refuses an update that uses up its time, and repeats one that has only waited for the processor", () => {
     const timed = vi.fn<(work, timeoutMs) => number>((work) => work() ?? 1);
     const { write } = start({ timed });
