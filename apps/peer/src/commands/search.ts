@@ -16,6 +16,7 @@ import type { Block } from "./help.ts";
 
 interface SearchCommandOptions extends ControlOptions {
   readonly prefix?: string;
+  readonly typeahead?: true;
   readonly limit?: number;
   readonly offset?: number;
   readonly timeout: number;
@@ -32,6 +33,7 @@ export function defineSearch(command: Command, end: (code: ExitCode) => void): v
     )
     .argument("<words...>", "the words to find")
     .option("--prefix <text>", "search only names that start with this prefix")
+    .option("--typeahead", "let the last word match every word that begins with it")
     .option("--limit <n>", "show at most this many results, up to 100 (default: 20)", wholeArgument(1, 100))
     .option("--offset <n>", "skip this many results", wholeArgument(0, Number.MAX_SAFE_INTEGER))
     .addOption(
@@ -50,9 +52,9 @@ const helpText: readonly Block[] = [
 ];
 
 async function search(q: string, options: SearchCommandOptions): Promise<ExitCode> {
-  const { prefix, limit, offset, timeout: timeoutMs } = options;
+  const { prefix, typeahead, limit, offset, timeout: timeoutMs } = options;
   return withPeer(options, async (peer) => {
-    const found = await peer.ask("GET /search", { query: { q, prefix, limit, offset, timeoutMs } });
+    const found = await peer.ask("GET /search", { query: { q, prefix, typeahead, limit, offset, timeoutMs } });
     if (options.json) await printJson(found);
     else {
       for (const result of found.results) await printLine(`${printable(result.name)}\n  ${highlighted(result)}`);

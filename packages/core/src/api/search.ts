@@ -13,6 +13,8 @@ export interface SearchMethods {
 export interface SearchOptions {
   /** Searches only documents whose names start with this prefix. */
   readonly prefix?: string | undefined;
+  /** Lets the last word of the text match every word that begins with it, as a search box needs. Default false. */
+  readonly typeahead?: boolean | undefined;
   /** The most results to return. Default 20, at most 100. */
   readonly limit?: number | undefined;
   /** How many results to skip, for paging. Default 0. */

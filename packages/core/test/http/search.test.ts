@@ -15,6 +15,29 @@ async function writeAll(peer, texts) {
 }
 
 describe("search", () => {
+  it("[TEN20] with typeahead, takes only the last word as a beginning, and highlights whole words", async () => {
+    const peer = await startPeer();
+    const texts = { "a/1": `${"filler ".repeat(50)}Authentication by e-mail`, "a/2": "Zürich oauth 予算案" };
+    const options = { ...(await writeAll(peer, texts)), prefix: "a/", typeahead: true };
+    const cases = {
+      auth: [["Authentication"]],
+      "by AUTHENTICATION": [["Authentication", "by"]],
+      "auth by": [],
+      "e-ma": [["e", "mail"]],
+      "oauth zu*": [["Zürich", "oauth"]],
+      予: [["予"]],
+      "*": [],
+    };
+    for (const [text, words] of Object.entries(cases))
+      expect((await peer.search(text, options)).results.map(marked), text).toEqual(words);
+    expect((await peer.search("auth", { ...options, typeahead: false })).total).toBe(0);
+    await expect(peer.search("auth", { typeahead: "no" })).rejects.toMatchObject({ code: "YARROW_CONFIG_INVALID" });
+
+    const alone = await peer.search("auth", options);
+    const withOthers = await writeAll(peer, { "b/1": "author authority" });
+    expect(await peer.search("auth", { ...options, ...withOthers })).toEqual(alone);
+  });
+
   it("[TEN3] ranks the documents that have all words, and takes its text literally", LONG, async () => {
     const peer = await startPeer();
     const options = await writeAll(peer, {

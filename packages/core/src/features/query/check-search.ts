@@ -6,10 +6,13 @@ import { SEARCH_RESULTS, SEARCH_RESULTS_MAX, SEARCH_TEXT_LENGTH_MAX } from "./qu
 import type { Search } from "./run-search.ts";
 
 /** Throws YARROW_CONFIG_INVALID. */
-export function checkSearch(text: string, { prefix = "", limit = SEARCH_RESULTS, offset = 0 }: SearchOptions): Search {
+export function checkSearch(text: string, options: SearchOptions): Search {
+  const { typeahead = false, prefix = "", limit = SEARCH_RESULTS, offset = 0 } = options;
+  if (typeof typeahead !== "boolean") throw new YarrowError("YARROW_CONFIG_INVALID", "typeahead must be true or false");
   const start = checkText(prefix, NAME_BYTES_MAX, "prefix");
   return {
     text: checkText(text, SEARCH_TEXT_LENGTH_MAX, "the search text"),
+    typeahead,
     prefix: start,
     end: endOfPrefix(start),
     limit: within(limit, 1, SEARCH_RESULTS_MAX, "limit"),

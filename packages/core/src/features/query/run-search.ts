@@ -15,6 +15,7 @@ import type { SearchTerm } from "./words.ts";
 
 export interface Search {
   readonly text: string;
+  readonly typeahead: boolean;
   readonly prefix: string;
   /** The first name after those with the prefix, if there is one. */
   readonly end: string | undefined;
@@ -36,8 +37,9 @@ const LAST_CHARACTER = String.fromCodePoint(0x10ffff);
 const IN_PREFIX = "name >= :prefix AND name < :end";
 
 /** The connection must be able to create temporary tables. */
-export function runSearch(database: Database.Database, { text, prefix, end, limit, offset }: Search): SearchResults {
-  const phrases = phrasesOf(text);
+export function runSearch(database: Database.Database, search: Search): SearchResults {
+  const { text, typeahead, prefix, end, limit, offset } = search;
+  const phrases = phrasesOf(text, typeahead);
   if (phrases.length === 0) return { results: [], total: 0 };
   const range = { prefix, end: end ?? NO_END };
   // The unary plus keeps SQLite from running the full-text query once per document of the prefix.
@@ -57,7 +59,7 @@ export function runSearch(database: Database.Database, { text, prefix, end, limi
     .slice(offset, offset + limit)
     .map(({ id, score }) => {
       const document = read.get(id)!;
-      return { name: document.name, score, ...snippetOf(document.text, text) };
+      return { name: document.name, score, ...snippetOf(document.text, text, typeahead) };
     });
   const unreadable = database
     .prepare<[object], string>(

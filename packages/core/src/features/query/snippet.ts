@@ -14,12 +14,23 @@ interface Match {
   readonly word: string;
 }
 
+interface Wanted {
+  readonly terms: ReadonlySet<string>;
+  /** The one of them that also matches the words that begin with it. */
+  readonly unfinished: string | undefined;
+}
+
 const ELLIPSIS = "…";
 /** How much text is shown before the first match. */
 const LEAD_LENGTH = SNIPPET_LENGTH / 5;
 
-export function snippetOf(text: string, query: string): Pick<SearchResult, "snippet" | "highlights"> {
-  const wanted = new Set(phrasesOf(query).flatMap((phrase) => phrase.map(({ term }) => term)));
+export function snippetOf(
+  text: string,
+  query: string,
+  typeahead: boolean = false,
+): Pick<SearchResult, "snippet" | "highlights"> {
+  const terms = phrasesOf(query).flatMap((phrase) => phrase.map(({ term }) => term));
+  const wanted = { terms: new Set(terms), unfinished: typeahead ? terms.at(-1) : undefined };
   const first = bestStart(text, wanted);
   const start = first <= LEAD_LENGTH ? 0 : wordStart(text, first - LEAD_LENGTH, first);
   const end = wordEnd(text, start + SNIPPET_LENGTH);
@@ -33,7 +44,7 @@ export function snippetOf(text: string, query: string): Pick<SearchResult, "snip
 }
 
 /** Where the first passage with the most distinct query words begins. */
-function bestStart(text: string, wanted: ReadonlySet<string>): number {
+function bestStart(text: string, wanted: Wanted): number {
   /** The latest position of each word that is within reach. Reinserting keeps the map ordered by position. */
   const latest = new Map<string, number>();
   let best = { words: 0, start: 0 };
@@ -42,21 +53,23 @@ function bestStart(text: string, wanted: ReadonlySet<string>): number {
       if (other === word || end - at > SNIPPET_LENGTH - LEAD_LENGTH) latest.delete(other);
     latest.set(word, start);
     if (latest.size > best.words) best = { words: latest.size, start: Math.min(...latest.values()) };
-    if (best.words === wanted.size) break;
+    if (best.words === wanted.terms.size) break;
   }
   return best.start;
 }
 
-function* matchesIn(text: string, wanted: ReadonlySet<string>): Generator<Match> {
+function* matchesIn(text: string, { terms, unfinished }: Wanted): Generator<Match> {
   for (const { start, end, term, first } of wordsOf(text)) {
-    if (first !== undefined && first.term !== term && wanted.has(first.term))
+    if (first !== undefined && first.term !== term && terms.has(first.term))
       yield { start, end: first.end, word: first.term };
-    if (wanted.has(term)) yield { start, end, word: term };
+    if (terms.has(term)) yield { start, end, word: term };
+    else if (first === undefined && unfinished !== undefined && term.startsWith(unfinished))
+      yield { start, end, word: unfinished };
   }
 }
 
 /** Merges the overlapping pairs of a Chinese, Japanese or Korean word. */
-function highlightsIn(snippet: string, wanted: ReadonlySet<string>): SearchResult["highlights"] {
+function highlightsIn(snippet: string, wanted: Wanted): SearchResult["highlights"] {
   const highlights: { start: number; end: number }[] = [];
   for (const { start, end } of matchesIn(snippet, wanted)) {
     const last = highlights.at(-1);

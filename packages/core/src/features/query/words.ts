@@ -21,7 +21,7 @@ export interface Word {
 
 export interface SearchTerm {
   readonly term: string;
-  /** Set for a single character of rule 3, which matches every pair that begins with it. */
+  /** It matches every term that begins with it. Set for a single character of rule 3, and for an unfinished word. */
   readonly isPrefix: boolean;
 }
 
@@ -109,8 +109,19 @@ export function indexedText(text: string): string {
   return `${joined}${parts.join(" ")} ${text.slice(position)}`;
 }
 
-/** The phrases that a document must all contain. Each is a list of terms that must follow each other. */
-export function phrasesOf(search: string): SearchTerm[][] {
+/**
+ * The phrases that a document must all contain. Each is a list of terms that must follow each other. With `typeahead`,
+ * the last word is unfinished.
+ */
+export function phrasesOf(search: string, typeahead: boolean = false): SearchTerm[][] {
+  const phrases = wholePhrasesOf(search);
+  const last = typeahead ? phrases.at(-1) : undefined;
+  const unfinished = last?.pop();
+  if (unfinished !== undefined) last?.push({ ...unfinished, isPrefix: true });
+  return phrases;
+}
+
+function wholePhrasesOf(search: string): SearchTerm[][] {
   return search.split(/[\s\0]+/).flatMap((passage) => {
     const phrases: SearchTerm[][] = [];
     let characters: string[] = [];

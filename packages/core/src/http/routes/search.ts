@@ -6,7 +6,7 @@ import {
   SEARCH_RESULTS,
   SEARCH_RESULTS_MAX,
 } from "../../features/query/query-limits.ts";
-import { list, prefixScope, route, text, whole } from "../route.ts";
+import { flag, list, prefixScope, route, text, whole } from "../route.ts";
 import { waitForWrite } from "./documents.ts";
 
 const result = z.object({
@@ -26,6 +26,7 @@ export const searchRoutes = {
     query: {
       q: text().describe("The words to find, as plain text."),
       prefix: text().describe("Search only names with this prefix.").optional(),
+      typeahead: flag().describe("Let the last word match every word that begins with it.").optional(),
       limit: whole(1, SEARCH_RESULTS_MAX).describe(`Default ${SEARCH_RESULTS}.`).optional(),
       offset: whole(0, Number.MAX_SAFE_INTEGER).describe("How many results to skip.").optional(),
       after: text().describe("A consistency token. The results include that write.").optional(),
