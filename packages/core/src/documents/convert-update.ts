@@ -10,7 +10,7 @@ import type { WorkerPool } from "../engine/worker-pool.ts";
  */
 export async function asEncodingV1(pool: WorkerPool, name: string, update: Uint8Array): Promise<Uint8Array> {
   if (!isEncodingV2(update) || isEncodingV1(update)) return update;
-  const result = await pool.run({ kind: "convert", update }, name);
+  const result = await pool.runWhileOpen({ kind: "convert", update }, name);
   if (result.kind === "convert") return result.update;
   const { code = "YARROW_UPDATE_INVALID", detail } =
     result.kind === "failed" ? result : { detail: `unexpected ${result.kind} result` };

@@ -47,7 +47,7 @@ export async function describeDocument<Some extends Aspect>(
     INLINE_BYTES_MAX,
     // Clone the inline result too, so that callers get the same plain objects as from the worker thread.
     async (parts, deleteSet) => structuredClone(await pool.runInline({ kind: "describe", parts, deleteSet, ...how })),
-    (parts, deleteSet) => pool.run({ kind: "describe", parts, deleteSet, ...how }, name),
+    (parts, deleteSet) => pool.runWhileOpen({ kind: "describe", parts, deleteSet, ...how }, name),
   );
   if ("exceeded" in content) throw stopped(name, content);
   if (content.kind !== "describe") {

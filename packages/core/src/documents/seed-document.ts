@@ -72,7 +72,7 @@ export class Seeds {
 
 async function prepare(pool: WorkerPool, name: string, update: Uint8Array): Promise<Uint8Array | undefined> {
   const job = { kind: "seed", update } as const;
-  const result = update.length <= INLINE_BYTES_MAX ? doWork(job) : await pool.run(job, name);
+  const result = update.length <= INLINE_BYTES_MAX ? doWork(job) : await pool.runWhileOpen(job, name);
   if (result.kind === "seed") return result.prepared;
   throw invalid(name, result.kind === "failed" ? result.detail : `unexpected ${result.kind} result`);
 }

@@ -12,6 +12,7 @@
  * Buffers are copied to the worker, because the replica still reads the originals, and several may share one
  * ArrayBuffer.
  */
+import { YarrowError } from "@yarrow/protocol";
 import { isReservedName } from "@yarrow/replica";
 import { LARGE_WORK_BYTES } from "@yarrow/replica/content";
 import { messageOf } from "../base/error-message.ts";
@@ -152,6 +153,13 @@ export class WorkerPool {
     this.#advance();
     if (job.kind === "compact" && bytes > LARGE_COMPACTION_BYTES) this.#largeCompaction = promise.then(() => undefined);
     return promise;
+  }
+
+  /** Like `run`, for a caller that would blame a failure on its input. Errors: YARROW_PEER_CLOSED. */
+  async runWhileOpen(job: Job, name: string): Promise<JobResult> {
+    const result = await this.run(job, name);
+    if (result === CLOSED) throw new YarrowError("YARROW_PEER_CLOSED", "the peer is closed");
+    return result;
   }
 
   /** Another queue of the same peer, which has to be closed too. */

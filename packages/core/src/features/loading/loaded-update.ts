@@ -73,7 +73,7 @@ async function checkUpdate(
   if (isEmptyDocument) return undefined;
   if (update[0] === 0) throw new Error("the update is not a whole document: it has no content");
   const job = { kind: "check", update } as const;
-  const result = update.length <= INLINE_BYTES_MAX ? doWork(job) : await pool.run(job, name);
+  const result = update.length <= INLINE_BYTES_MAX ? doWork(job) : await pool.runWhileOpen(job, name);
   if (result.kind === "failed") throw new Error(result.detail);
   return (result.kind === "check" ? result.separated : undefined) ?? { update };
 }
