@@ -37,6 +37,7 @@ type Merge = (name: string, document: ImportedDocument) => Promise<ImportStateRe
 
 /** Per document. A large document on a slow disk takes longer than an edit. */
 const TIMEOUT_MS = 30_000;
+const EMPTY_UPDATE = Uint8Array.of(0, 0);
 
 /** The progress so far. A later failure does not undo it. */
 interface Imported {
@@ -48,6 +49,8 @@ interface Imported {
   /** Only for a full export: its deletions, and its documents that have been deleted here since. */
   deleted?: number;
   superseded?: number;
+  /** The documents with content that waits for missing updates, if there are any. */
+  pending?: string[];
 }
 
 /** Errors that concern a single document, so that the import of another server's store can continue. */
@@ -102,6 +105,7 @@ const helpText: readonly Block[] = [
   "The output of `yarrow export --full` also has deletions, versions, authors and files. It is merged as replication would merge it, so it can delete and erase documents, and needs the right to manage them. If that would discard a document that shares only its name with the other one, it is skipped and listed, and the exit code is 1.",
   `From another server's store, every document is imported in full. The store is only read, so the server may keep running; import again after stopping it to get the last changes. Unreadable documents are skipped and listed. Kinds of store:\n${DESCRIPTIONS.map((line) => `  ${line}`).join("\n")}`,
   "With --json: {documents, bytes, skipped[], leftOut[{name, reason}]}, and for a full export also {deleted, superseded}.",
+  "A document that depends on updates which the input lacks is listed as incomplete, and with --json in pending[]. The exit code stays 0, and --dry-run does not detect it.",
   "A document that was deleted on this peer does not accept its old content. It is skipped and listed, and the exit code is 1; use --into to import it under another name. If too few peers confirm a document in time, the import stops with YARROW_COPIES_MISSING. Documents sent until then stay on this peer and replicate later.",
   examples(
     "yarrow import notes.jsonl --data ./a",
@@ -115,10 +119,12 @@ async function importAll(place: string, options: ImportOptions): Promise<ExitCod
   const { dryRun = false, json = false } = options;
   const done = dryRun
     ? await mergeAll(checkOnly, place, options)
-    : await withPeer({ ...options, atOnce: AT_ONCE }, (peer) => mergeAll(mergeInto(peer, options), place, options));
-  const { documents, bytes, leftOut, deleted, superseded } = done;
+    : await withPeer({ ...options, atOnce: AT_ONCE }, (peer) => importInto(peer, place, options));
+  const { documents, bytes, leftOut, deleted, superseded, pending = [] } = done;
   for (const { name, reason } of leftOut) process.stderr.write(`${sayLeftOut(name, reason)}\n`);
   if (leftOut.some(({ reason }) => reason.includes("an unrelated document"))) process.stderr.write(UNRELATED_HINT);
+  for (const name of pending) process.stderr.write(`incomplete: ${printable(name)}\n`);
+  if (pending.length > 0) process.stderr.write(PENDING_HINT);
   const deletions = deleted ? ` and ${count(deleted, "deletion")}` : "";
   const rest = superseded ? `; ${superseded} had already been deleted here` : "";
   const summary = `${count(documents, "document")}${deletions}, ${formatBytes(bytes)}${rest}`;
@@ -132,12 +138,24 @@ const checkOnly: Merge = async (name, { update, state }) => {
   return "merged";
 };
 
-function mergeInto(peer: ControlClient, { timeout: timeoutMs, force }: ImportOptions): Merge {
-  return async (name, { update, state }) => {
-    if (state === undefined) return peer.importUpdate(name, update, { timeoutMs }).then(() => "merged");
+async function importInto(peer: ControlClient, place: string, options: ImportOptions): Promise<Imported> {
+  const { timeout: timeoutMs, force } = options;
+  const hadGap = new Set<string>();
+  const leavesGap = async (name: string, body: Uint8Array): Promise<boolean> =>
+    (await peer.ask("POST /documents/{name}", { name, query: { timeoutMs }, body })).pending !== undefined;
+  const merge: Merge = async (name, { update, state }) => {
+    if (state === undefined) {
+      if (await leavesGap(name, update)) hadGap.add(name);
+      return "merged";
+    }
     const body = stateFields(state);
     return (await peer.ask("POST /import/{name}", { name, query: { timeoutMs, force }, body })).outcome;
   };
+  const done = await mergeAll(merge, place, options);
+  // Another line of the input may have closed the gap.
+  const pending: string[] = [];
+  for (const name of hadGap) if (await leavesGap(name, EMPTY_UPDATE)) pending.push(name);
+  return pending.length === 0 ? done : { ...done, pending: pending.sort() };
 }
 
 async function mergeAll(merge: Merge, place: string, options: ImportOptions): Promise<Imported> {
@@ -214,6 +232,9 @@ async function openSource(
 }
 
 const DELETED = "it was deleted here";
+const PENDING_HINT =
+  "these documents depend on updates that the input lacks, so they may look empty or outdated; their later content is " +
+  "stored, and appears once you import the missing updates or a client that has them connects\n";
 const UNRELATED_HINT =
   "these names were left unchanged, because the two sides have no known writer in common; use --into to keep both " +
   "documents, or, if they are the same document, as after a split, --force to let the later deletion win\n";

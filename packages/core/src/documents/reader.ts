@@ -132,6 +132,15 @@ export function storedBytesOf(store: SqliteStore, name: string): number {
   return storedBytes(store.syncs.peek(() => store.readDocument(name)));
 }
 
+/** The size of a document's updates that wait for missing ones, without loading it or waiting for the disk. */
+export function pendingBytesOf(store: SqliteStore, name: string): number {
+  return store.syncs.peek(() => {
+    const row = store.readDocument(name);
+    const pending = row === undefined ? [] : store.readPending(row.id);
+    return pending.reduce((sum, { segment }) => sum + (segment?.update.length ?? 0), 0);
+  });
+}
+
 /** Each member that reads the store throws YARROW_DOCUMENT_QUARANTINED if it finds damage. */
 class StoredDocument<State extends "deleted" | "incomplete" | "whole"> {
   readonly state: State;

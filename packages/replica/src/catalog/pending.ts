@@ -36,7 +36,7 @@ export function keepPending(staged: StagedChange, segment: LogSegment, bytesMax:
     throw new YarrowError(
       "YARROW_PENDING_FULL",
       `document ${JSON.stringify(entry.name)} holds ${entry.pendingBytes} bytes of pending updates whose dependencies are missing; ` +
-        `the limit is ${bytesMax}`,
+        `${segment.update.length} more were not stored, because the limit is ${bytesMax}`,
     );
   }
   if (entry.pending.length >= PENDING_UPDATES_MAX) replacePending(staged, [joined(entry)]);

@@ -9,7 +9,7 @@ import type { Aspect, PackedRoot } from "../../engine/aspects.ts";
 import type { Described } from "../../documents/document-detail.ts";
 import { documentOfToken } from "../../documents/fresh-reads.ts";
 import { rootText, rootsJson } from "../../documents/packed-roots.ts";
-import { LostError } from "../../documents/reader.ts";
+import { LostError, pendingBytesOf } from "../../documents/reader.ts";
 import { etagOf } from "../conditions.ts";
 import { HttpError } from "../error-reply.ts";
 import { Reply, objectReply } from "../reply.ts";
@@ -141,11 +141,15 @@ export const documentRoutes = {
     body: rawBody([UPDATE, TEXT], DOCUMENT_BYTES_MAX),
     // An update on the control socket is an import, as `yarrow import` sends it.
     skipsLoad: (_search, { right }, type) => right === "own" && !type.toLowerCase().includes(TEXT),
-    result: written,
+    result: written.extend({
+      pending: z.number().describe("The bytes of the document that wait for missing updates, if any do.").optional(),
+    }),
     handle: async (context) => {
       const { body, mergeUpdate, name, query, expects, signal, by, principal } = context;
       if (body.type === TEXT) return writePlain(context, "append", `${body.text()}\n`);
-      return { token: await mergeUpdate(name, body.bytes, { ...query, expects, signal, by, principal }), others: [] };
+      const token = await mergeUpdate(name, body.bytes, { ...query, expects, signal, by, principal });
+      const pending = pendingBytesOf(context.collections.store, name);
+      return { token, others: [], ...(pending > 0 && { pending }) };
     },
   }),
 
