@@ -130,6 +130,7 @@ export class ContentStreams {
         empty.build = (update, isWanted) =>
           update.length > 2 * STREAM_LOAD_BYTES ? this.#buildInParts(name, update, memory, isWanted) : undefined;
       });
+      memory.adopt(handle.doc);
       lease.start();
       return { handle, lease, memory };
     } catch (error) {

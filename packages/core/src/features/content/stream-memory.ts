@@ -32,11 +32,19 @@ export class StreamMemory {
 
   /** Charges all that enters an empty copy. The handle ends instead of applying an update that does not fit. */
   watch(handle: LiveDocument): void {
-    const count = (update: Uint8Array): void => void (this.#bytes += memoryOfContent(countObjects([update])));
     handle.admit = (update) => {
-      if (this.#doc !== handle.doc) (this.#doc = handle.doc).on("update", count);
+      this.adopt(handle.doc);
       this.#charge(memoryToApply(countObjects([update])));
     };
+  }
+
+  /** Makes every later charge include the structs of this copy. One that is loaded in parts must be complete. */
+  adopt(doc: Y.Doc): void {
+    if (this.#doc === doc) return;
+    this.#doc = doc;
+    doc.on("update", (update: Uint8Array) => {
+      this.#bytes += memoryOfContent(countObjects([update]));
+    });
   }
 
   /** Charges a document that is about to be loaded in parts, which {@link watch} does not see. */

@@ -1,6 +1,8 @@
 /** The memory of streams. */
 import { PassThrough } from "node:stream";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
+import * as Y from "yjs";
+import { STREAM_LOAD_BYTES } from "../../../src/features/content/limits.ts";
 import { StreamBudget, streamBudget } from "../../../src/features/content/stream-budget.ts";
 import { errorBody } from "../../../src/http/error-reply.ts";
 import { startPeer, until } from "../../peers.ts";
@@ -68,6 +70,26 @@ describe("a peer whose streams share 8 MiB", () => {
     source.end();
     expect(await ended).toMatchObject({ changed: true });
     expect(await append("ann")).toMatchObject({ changed: true });
+  });
+
+  it("[STRM7] charges a copy that was loaded in parts while its stream waits for the first word", async () => {
+    const peer = await startPeer();
+    const doc = new Y.Doc();
+    doc.getText("long").insert(0, "x".repeat(2 * STREAM_LOAD_BYTES));
+    doc.getArray("rows").push(Array.from({ length: 5_000 }, () => new Y.Text("row")));
+    await peer.importUpdate("plan", Y.encodeStateAsUpdate(doc));
+    const lease = new StreamBudget(64 * 2 ** 20).lease("ann");
+    const resize = vi.spyOn(lease, "resize");
+    const spy = vi.spyOn(streamBudget, "lease").mockReturnValue(lease);
+    onTestFinished(() => spy.mockRestore());
+    let whileWaiting;
+    async function* model() {
+      [whileWaiting] = resize.mock.lastCall;
+      yield "Begun";
+    }
+    await peer.write("plan", model(), { ...APPEND, root: "default" });
+    const [atEnd] = resize.mock.lastCall;
+    expect(whileWaiting / atEnd).toBeCloseTo(1, 1);
   });
 
   it("[STRM7] does not invite a retry of a stream that outgrows its share", async () => {
