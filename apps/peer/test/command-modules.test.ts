@@ -4,7 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Peer, PeerEvents } from "@yarrow/core";
 import { afterEach, describe, expect, test, vi } from "vitest";
-import { exitCodeFor } from "../src/commands/verify.ts";
+import { mergeParts } from "../src/commands/each-space.ts";
+import { exitCodeFor, formatReport } from "../src/commands/verify.ts";
 import type { VerifyReport } from "../src/control.ts";
 import { readStaticFile } from "../src/demo/playground-files.ts";
 import { countFact } from "../src/metrics/count-fact.ts";
@@ -54,6 +55,16 @@ describe("verify", () => {
     ["one silent", reportOf(false, [], "equal", "unreachable"), 1],
     ["own rows damaged", reportOf(false, ["x"], "equal"), 1],
   ])("[CLI20] %s", (_title, report, code) => expect(exitCodeFor(report)).toBe(code));
+
+  test("[CLI20] a check that the timeout has ended is not called sound, in whichever space", () => {
+    const whole = reportOf(true, []);
+    const cut = { ...whole, equal: false, local: { ...whole.local, checked: 100, unchecked: 300 } };
+    expect(formatReport(whole, 30_000)).toContain("sound");
+    const text = formatReport(cut, 30_000);
+    expect(text).not.toContain("sound");
+    expect(text).toContain("300 documents unchecked; run again with --timeout 6m");
+    expect(mergeParts([{ value: whole }, { value: cut }]).local).toMatchObject({ checked: 101, unchecked: 300 });
+  });
 });
 
 describe("static files", () => {

@@ -122,7 +122,8 @@ function mergeValues(values: readonly unknown[]): unknown {
   if (first instanceof Date) return new Date(Math.max(...known.map(Number)));
   if (typeof first !== "object" || first === null) return first;
   const objects = known as Record<string, unknown>[];
-  return Object.fromEntries(Object.keys(first).map((key) => [key, mergeValues(objects.map((one) => one[key]))]));
+  const keys = new Set(objects.flatMap((one) => Object.keys(one)));
+  return Object.fromEntries([...keys].map((key) => [key, mergeValues(objects.map((one) => one[key]))]));
 }
 
 function titleOf(space: string): string {

@@ -26,6 +26,8 @@ interface VerifyOptions extends ControlOptions {
 }
 
 const TIMEOUT_MS = 30_000;
+/** A suggested timeout is this many times what the documents need, because the history is checked after them. */
+const TIMEOUT_MARGIN = 3;
 
 /** The most differing documents to print per peer. The JSON output is not cut to this. */
 const DOCUMENTS_SHOWN_MAX = 20;
@@ -39,7 +41,7 @@ export function defineVerify(command: Command, end: (code: ExitCode) => void): v
     .option("--deep", "compare the content itself, not only fingerprints")
     .option("--require-all", "fail if a peer that should be linked is not, instead of only naming it")
     .addOption(
-      new Option("--timeout <duration>", "wait this long for other peers")
+      new Option("--timeout <duration>", "stop checking and comparing after this long")
         .argParser(durationArgument)
         .default(TIMEOUT_MS, "30s"),
     )
@@ -52,8 +54,8 @@ export function defineVerify(command: Command, end: (code: ExitCode) => void): v
 
 const lesson: readonly Block[] = [
   "Each linked peer is reported as equal, different, moving (written to during the comparison) or unreachable. Peers that should be linked but are not are listed as not compared. History rows are checked last, as time allows; damage to them is reported but does not change the result.",
-  "With --json: {equal, root, local{checked, bad[], past{damaged[], complete}}, peers[{peerId, name, result, documents[{name, mine, theirs}]}], missing[{peerId, name, url, reason}]}.",
-  "Exit codes: 0 equal; 3 a document differs or is being written; 1 this replica is damaged, a linked peer did not respond, or --require-all is set and a peer is not linked.",
+  "With --json: {equal, root, local{checked, unchecked, bad[], past{damaged[], complete}}, peers[{peerId, name, result, documents[{name, mine, theirs}]}], missing[{peerId, name, url, reason}]}. unchecked is present only if the timeout has ended the check.",
+  "Exit codes: 0 equal; 3 a document differs or is being written; 1 this replica is damaged or was not fully checked, a linked peer did not respond, or --require-all is set and a peer is not linked.",
   examples("yarrow verify --data ./a", "yarrow verify --data ./a --deep --timeout 5m --json"),
 ];
 
@@ -67,7 +69,7 @@ async function verify(peer: ControlClient, options: VerifyOptions): Promise<Repo
   const { missing } = report as Partial<VerifyReport>;
   if (options.requireAll && missing === undefined)
     throw usageError("--require-all needs a peer of release 0.2.0 or later; restart the peer with this release");
-  const text = [formatReport(report), ...(missing ?? []).map(formatMissing)].join("\n");
+  const text = [formatReport(report, options.timeout), ...(missing ?? []).map(formatMissing)].join("\n");
   return { json: report, text, code: exitCodeFor(report, options.requireAll) };
 }
 
@@ -83,11 +85,17 @@ export function exitCodeFor(report: VerifyReport, requireAll: boolean = false): 
   return report.equal ? EXIT_CODES.good : EXIT_CODES.failed;
 }
 
-function formatReport(report: VerifyReport): string {
-  const { bad, checked } = report.local;
-  const own = bad.length === 0 ? ink("sound", "green") : ink(`${count(bad.length, "document")} damaged`, "red");
-  const lines = [`this replica: ${own}, ${count(checked, "document")} checked, set ${report.root}`];
+export function formatReport(report: VerifyReport, timeoutMs: number): string {
+  const { bad, checked, unchecked } = report.local;
+  const lines = [
+    `this replica: ${formatVerdict(report.local)}, ${count(checked, "document")} checked, set ${report.root}`,
+  ];
   for (const name of bad) lines.push(`  ${printable(name)}`);
+  if (unchecked !== undefined) {
+    const neededMs = (timeoutMs * (checked + unchecked)) / Math.max(1, checked);
+    const minutes = Math.ceil((TIMEOUT_MARGIN * neededMs) / 60_000);
+    lines.push(`the timeout left ${count(unchecked, "document")} unchecked; run again with --timeout ${minutes}m`);
+  }
   lines.push(...formatPast(report.local.past));
   if (report.peers.length === 0) lines.push("no linked peer to compare with");
   for (const peer of report.peers) {
@@ -96,6 +104,11 @@ function formatReport(report: VerifyReport): string {
     if (peer.documents.length > 0) lines.push(indent(formatDifferences(peer.documents)));
   }
   return lines.join("\n");
+}
+
+function formatVerdict({ bad, unchecked }: VerifyReport["local"]): string {
+  if (bad.length > 0) return ink(`${count(bad.length, "document")} damaged`, "red");
+  return unchecked === undefined ? ink("sound", "green") : ink("not fully checked", "yellow");
 }
 
 function formatMissing({ peerId, name, url, reason }: VerifyReport["missing"][number]): string {

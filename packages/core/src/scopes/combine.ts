@@ -42,11 +42,13 @@ export function listNames(names: readonly string[]): string {
 export function combineVerified(parts: readonly Part<PeerVerifyReport>[]): PeerVerifyReport {
   const reports = parts.map(({ value }) => value);
   const spaces = parts.map(({ space: name, value: { equal, root } }) => ({ name, equal, root }));
+  const isCutShort = reports.some(({ local }) => local.unchecked !== undefined);
   return {
     equal: reports.every(({ equal }) => equal),
     root: combineRoots(spaces),
     local: {
       checked: sum(parts, ({ local }) => local.checked),
+      ...(isCutShort && { unchecked: sum(parts, ({ local }) => local.unchecked ?? 0) }),
       bad: reports.flatMap(({ local }) => local.bad),
       past: {
         damaged: reports.flatMap(({ local }) => local.past.damaged),

@@ -275,10 +275,11 @@ export class Verifier {
 
   #report(run: Run): void {
     this.#runs.delete(run.request);
+    const unchecked = Math.max(0, this.#parts.tree.documents - run.checked);
     const report: VerifyReport = {
       equal: !run.cutShort && run.bad.length === 0 && run.comparisons.every(({ result }) => result === "equal"),
       root: toHex(this.#parts.tree.root()),
-      local: { checked: run.checked, bad: run.bad, past: pastOf(run) },
+      local: { checked: run.checked, ...(run.cutShort && { unchecked }), bad: run.bad, past: pastOf(run) },
       peers: run.comparisons.map(({ peerId, result, differing }) => ({
         peerId,
         result: result ?? "unreachable",

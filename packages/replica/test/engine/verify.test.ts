@@ -151,6 +151,14 @@ describe("verification", () => {
     expect(report.local.bad).toEqual([expect.stringMatching(/^n: /)]);
   });
 
+  it("[AE13] counts the documents that its timeout has left unchecked", () => {
+    const { cluster, a } = pair(700);
+    const { equal, local } = verify(cluster, a, false, 0);
+    expect(equal).toBe(false);
+    expect(local.unchecked).toBeGreaterThan(0);
+    expect(local.checked + local.unchecked).toBe(700);
+  });
+
   it("[AE13] can be cancelled", () => {
     const { cluster, a } = pair();
     cluster.step(a, { type: "verify", request: 1, deep: true, timeoutMs: 1_000 }, { type: "cancel", request: 1 });

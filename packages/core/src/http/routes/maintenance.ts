@@ -19,6 +19,7 @@ const verified = z.object({
   root: z.string(),
   local: z.object({
     checked: z.number(),
+    unchecked: z.number().describe("The documents that were left, if the timeout has ended the check.").optional(),
     bad: list(z.string()),
     past: z.object({ damaged: list(z.string()), complete: z.boolean() }),
   }),
