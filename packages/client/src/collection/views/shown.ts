@@ -118,7 +118,7 @@ export class ShownRecords {
       if (!isSame) this.difference = "changed";
       if (isInPlace) {
         before.source = record.value;
-        if (!isSame) before.copy = copyOf(record);
+        if (!isSame) before.copy = copyOfRecord(record);
         this.#copies[at] = before.copy;
         return undefined;
       }
@@ -132,7 +132,7 @@ export class ShownRecords {
       key: position.key,
       plainType: position.plainType,
       source: record.value,
-      copy: copyOf(record),
+      copy: copyOfRecord(record),
     };
     this.#byName.set(name, entry);
     if (this.#engine.queue.has(name)) this.difference = "changed";
@@ -193,17 +193,21 @@ export function dropPreview(query: Query): void {
   previews.delete(query);
 }
 
+function copyOfRecord(record: Shown): Shown {
+  return record.conflicts || record.refused ? copyOf(record) : { name: record.name, value: copyOf(record.value) };
+}
+
 /** Unlike `structuredClone`, it shares the strings, which are most of a record's memory. */
 export function copyOf<Value>(json: Value): Value {
   if (!isObject(json)) return json;
   if (Array.isArray(json)) return json.map(copyOf) as Value;
-  const keys = Object.keys(json);
   // Spreading makes the smallest objects, but is slow for one with many keys.
-  const isSpread = keys.length <= SPREAD_KEYS_MAX;
+  const isSpread = Object.keys(json).length <= SPREAD_KEYS_MAX;
   const copy: Record<string, unknown> = isSpread ? { ...json } : {};
-  for (let at = 0; at < keys.length; at++) {
-    const field = json[keys[at]!];
-    if (!isSpread || typeof field === "object") setField(copy, keys[at]!, copyOf(field));
+  // Without a JIT compiler, this is faster than a loop over the keys.
+  for (const key in json) {
+    const field = json[key];
+    if ((!isSpread || typeof field === "object") && Object.hasOwn(json, key)) setField(copy, key, copyOf(field));
   }
   return copy as Value;
 }
