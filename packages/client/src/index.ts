@@ -18,6 +18,7 @@ import { LiveList } from "./list.ts";
 import { Peers } from "./net/peers.ts";
 import { Tokens } from "./net/token.ts";
 import type { Backend } from "./storage/backend.ts";
+import { Forgotten } from "./storage/forgotten.ts";
 import { browserStorage } from "./storage/indexed-db.ts";
 import type { TabChannel } from "./storage/tabs.ts";
 import { UserStorage } from "./storage/user-storage.ts";
@@ -40,6 +41,7 @@ class PeerClient extends Emitter implements ClientInternals {
   declare readonly tokens: Tokens;
   declare readonly offline: string | undefined;
   declare readonly storage: UserStorage | undefined;
+  declare readonly forgotten: Forgotten;
   #tabs: TabChannel<TabMessage> | undefined;
   /** Emits `logout`, while another tab is deleting the user's databases. */
   #endLogout: (() => void) | undefined;
@@ -61,12 +63,18 @@ class PeerClient extends Emitter implements ClientInternals {
     const listen = (event: string, listener: () => unknown): void =>
       globalThis.addEventListener?.(event, listener, { signal: this.#closed.signal });
     listen("online", () => this.reconnect());
-    if (!offline) return;
-    const own = (this.storage = new UserStorage(backend, offline));
+    const own = offline ? new UserStorage(backend, offline) : undefined;
+    this.forgotten = new Forgotten(own);
+    this.forgotten.on("forget", (prefix: string) => {
+      for (const part of [...this.#documents, ...this.#lists]) part.forget(prefix);
+    });
+    if (!own) return;
+    this.storage = own;
     this.offline = own.namespace;
     this.#tabs = own.openChannel(this.offline, (message: TabMessage) => this.#receive(message));
-    // A page that was cached or frozen may have missed the message.
-    for (const event of ["pageshow", "visibilitychange"]) listen(event, () => own.isLoggedOut && this.#followLogout(0));
+    // A page that was cached or frozen may have missed a message.
+    for (const event of ["pageshow", "visibilitychange"])
+      listen(event, () => (own.isLoggedOut ? this.#followLogout(0) : this.forgotten.checkDocuments()));
   }
 
   open(name: string, options?: OpenOptions): ClientDocument {
@@ -130,6 +138,7 @@ class PeerClient extends Emitter implements ClientInternals {
     this.isClosed = true;
     this.#closed.abort();
     this.tokens.close();
+    this.forgotten.close();
     this.#documents.forEach((document) => document.end());
     this.#tabs?.close();
     this.#lists.forEach((list) => list.close());

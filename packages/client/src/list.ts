@@ -43,6 +43,7 @@ export class LiveList extends Store<ListState> implements DocumentList {
       ?.copies(prefix)
       .catch(() => [])
       .then((names) => {
+        if (this.#abort.signal.aborted) return;
         for (const name of names) documents.set(name, { name });
         this.#publish();
       });
@@ -58,6 +59,16 @@ export class LiveList extends Store<ListState> implements DocumentList {
   /** Skips the rest of a backoff delay, because the network is back. */
   wake(): void {
     if (this.#timer) this.#start();
+  }
+
+  /** A wider list that is connected has the right to the names, and keeps them. */
+  forget(prefix: string): void {
+    const isWithin = this.#prefix.startsWith(prefix);
+    if (!isWithin && this.state.connection === "connected") return;
+    const { size } = this.#documents;
+    for (const name of this.#documents.keys()) if (name.startsWith(prefix)) this.#documents.delete(name);
+    if (this.#documents.size < size) this.#publish();
+    if (isWithin) this.close();
   }
 
   close(): void {

@@ -8,6 +8,7 @@ import type { Client, ClientDocument, ClientError, DocumentState } from "./base/
 import { clientClosed, clientError } from "./base/store.ts";
 import type { Collection, CollectionOptions, CollectionState } from "./collection.ts";
 import { ROOT, jsonOf } from "./collection/values.ts";
+import type { LiveCollection } from "./collection/views/collection.ts";
 import { openList } from "./collection/views/open-list.ts";
 import { queryOf } from "./collection/views/options.ts";
 import type { Query } from "./collection/views/options.ts";
@@ -48,10 +49,10 @@ interface Source<Snapshot> {
 }
 
 interface SharedCollection {
-  readonly collection: Collection<unknown>;
+  readonly collection: LiveCollection;
   readonly query: Query;
-  /** A loaded list of the same records was open when this one began. */
-  readonly wasLoaded: boolean;
+  /** A loaded list of the same records was open when this one began, and this one has yet to load. */
+  wasLoaded: boolean;
   users: number;
 }
 
@@ -182,9 +183,11 @@ function collectionSource(client: Client | null | undefined, query: Query): Sour
   let snapshot = records.length || loaded ? { ...empty, records, loaded } : empty;
   const subscribe = (changed: () => void): (() => void) => {
     if (!isOpen(client)) return idle(client, (state) => ((snapshot = { ...snapshot, ...state }), changed()));
-    const [{ collection: opened, wasLoaded }, release] = acquire(client, query);
+    const [shared, release] = acquire(client, query);
+    const opened = shared.collection;
     const update = (): void => {
-      snapshot = { ...opened.state, loaded: opened.state.loaded || wasLoaded, ...actions };
+      if (opened.state.loaded || !opened.isOpen) shared.wasLoaded = false;
+      snapshot = { ...opened.state, loaded: opened.state.loaded || shared.wasLoaded, ...actions };
       changed();
     };
     const unsubscribe = opened.subscribe(update);
@@ -299,18 +302,22 @@ function isLoadedInAnyOrder(client: Client, { prefix, selection }: Query): boole
 function acquire(client: Client, query: Query): [SharedCollection, release: () => void] {
   const key = keyOf(query);
   const all = collectionsOf(client);
-  const shared = all.get(key) ?? {
-    collection: openList(client as ClientInternals, query),
-    query,
-    wasLoaded: isLoadedInAnyOrder(client, query),
-    users: 0,
-  };
+  const found = all.get(key);
+  // `forget` closes a list although components are using it.
+  const shared = found?.collection.isOpen
+    ? found
+    : {
+        collection: openList(client as ClientInternals, query),
+        query,
+        wasLoaded: isLoadedInAnyOrder(client, query),
+        users: 0,
+      };
   dropPreview(query);
   all.set(key, shared);
   shared.users++;
   const release = (): void => {
     if (--shared.users) return;
-    all.delete(key);
+    if (all.get(key) === shared) all.delete(key);
     shared.collection.close();
   };
   // Strict mode and a change of route unmount one component just before they mount the next.

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { FileStore } from "../src/files/store.ts";
 import { sqliteStorage } from "../src/sqlite.ts";
+import { Forgotten } from "../src/storage/forgotten.ts";
 import { UserStorage } from "../src/storage/user-storage.ts";
 
 const [folder, scenario] = process.argv.slice(2);
@@ -30,7 +31,7 @@ function start(afterStatement = () => {}) {
   });
   const logIn = (user) => {
     const storage = new UserStorage(backend, user);
-    const files = new FileStore(storage, () => {});
+    const files = new FileStore(storage, new Forgotten(storage), () => {});
     return {
       storage,
       keep: (id, blob) => files.keep(`${id} job`, "job", { blob, etag: id }),

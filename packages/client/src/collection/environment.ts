@@ -3,6 +3,7 @@ import { uint32 } from "lib0/random";
 import type { ClientInternals } from "../document/internals.ts";
 import { newCopyId } from "../document/offline-copy.ts";
 import type { Token } from "../net/token.ts";
+import type { Forgotten } from "../storage/forgotten.ts";
 import type { UserStorage } from "../storage/user-storage.ts";
 import { Requests } from "./requests.ts";
 
@@ -19,6 +20,7 @@ export interface Environment {
   newRequests(prefix: string, token: Token): Requests;
   /** It also has the channels to other tabs. Undefined without the option `offline`. */
   readonly storage: UserStorage | undefined;
+  readonly forgotten: Forgotten;
 }
 
 export function environmentOf(client: ClientInternals): Environment {
@@ -33,5 +35,6 @@ export function environmentOf(client: ClientInternals): Environment {
     newToken: (prefix) => client.tokens.forScope({ prefix }),
     newRequests: (prefix, token) => new Requests(client, token, prefix),
     storage: client.storage,
+    forgotten: client.forgotten,
   }));
 }

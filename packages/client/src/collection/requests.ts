@@ -1,8 +1,11 @@
 /** The requests of one direction of a collection, and the delays between them. */
+import { clientError } from "../base/store.ts";
 import type { ClientInternals } from "../document/internals.ts";
 import { LastingRequester } from "../net/lasting-requester.ts";
 import type { Call, RequestError } from "../net/requester.ts";
 import type { Token } from "../net/token.ts";
+import { overlap } from "../storage/forgotten.ts";
+import type { Forgotten } from "../storage/forgotten.ts";
 import { SILENCE_MS, UPLOAD_BYTES_PER_MS } from "../wire/collection-limits.ts";
 
 export type { Setback } from "../net/lasting-requester.ts";
@@ -14,6 +17,7 @@ export class Requests extends LastingRequester {
   readonly token: Token;
   readonly #prefix: string;
   readonly #closed: AbortController;
+  readonly #forgotten: Forgotten;
   readonly #sleepers = new Set<() => void>();
   /** The index of a peer that runs 0.4.0. */
   #oldPeer: number | undefined;
@@ -23,6 +27,7 @@ export class Requests extends LastingRequester {
     this.token = token;
     this.#prefix = prefix;
     this.#closed = closed;
+    this.#forgotten = client.forgotten;
     closed.signal.addEventListener("abort", client.on("online", this.wake));
   }
 
@@ -76,10 +81,12 @@ export class Requests extends LastingRequester {
       signal,
       isLarge: !isWrite && !isPoll,
     };
+    const isOutdated = this.#forgotten.watch((prefix) => overlap(prefix, this.#prefix));
     if (isWrite) this.selectBest();
     try {
       const lines = isPoll ? this.poll<Line>(route, call) : this.lines<Line>(route, call);
       for await (const line of lines) {
+        if (isOutdated()) throw outdatedAnswer();
         this.#oldPeer = line.cluster ? undefined : this.peer;
         yield line;
       }
@@ -91,6 +98,11 @@ export class Requests extends LastingRequester {
       throw error;
     }
   }
+}
+
+/** The request must be repeated, because the user may no longer have the right to its answer. */
+export function outdatedAnswer(): RequestError {
+  return clientError("unavailable", "the peer's response is from before a prefix was forgotten");
 }
 
 function postOf(query: object, content: object, waitMs: number): Call {

@@ -11,6 +11,7 @@
 import * as Y from "yjs";
 import type { ClientError, DocumentState } from "../base/api.ts";
 import { storageFailed } from "../base/store.ts";
+import type { Forgotten } from "../storage/forgotten.ts";
 import type { UserStorage } from "../storage/user-storage.ts";
 import { STORAGE_RETRY_TICKS } from "../wire/limits.ts";
 import type { Acknowledgements } from "./acknowledgements.ts";
@@ -44,15 +45,17 @@ export class DeviceStorage {
   declare earlierId: string | undefined;
   readonly #document: Owner;
   readonly #storage: UserStorage;
+  readonly #forgotten: Forgotten;
   /** Former names under which the copy is stored until it is ready under the present one. */
   readonly #formerNames = new Set<string>();
   #copy: OfflineCopy | undefined;
   #hasCopyId: boolean;
   #mustRemember = false;
 
-  constructor(document: Owner, storage: UserStorage, displacedId: string | undefined) {
+  constructor(document: Owner, storage: UserStorage, forgotten: Forgotten, displacedId: string | undefined) {
     this.#document = document;
     this.#storage = storage;
+    this.#forgotten = forgotten;
     this.id = displacedId ?? document.name;
     this.#hasCopyId = !!displacedId;
   }
@@ -92,6 +95,15 @@ export class DeviceStorage {
   /** Does nothing while the copy works. */
   open(): void {
     if (this.#copy) return;
+    const document = this.#document;
+    if (document.state.storage !== "failed" || document.hasEdits) return this.#openCopy();
+    // The copy may have failed because another tab has forgotten its prefix, which ends the document.
+    void this.#forgotten.checkDocuments().then(() => {
+      if (!this.#copy && !document.hasEnded) this.#openCopy();
+    });
+  }
+
+  #openCopy(): void {
     const document = this.#document;
     const settle = (storage: "ready" | "failed", storageError?: ClientError): void => {
       document.start();

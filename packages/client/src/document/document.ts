@@ -13,6 +13,7 @@ import type { ClientDocument, ClientError, DocumentState, SavedOptions } from ".
 import { Store, clientError, stateError } from "../base/store.ts";
 import type { Peers } from "../net/peers.ts";
 import type { Token, Tokens } from "../net/token.ts";
+import type { Forgotten } from "../storage/forgotten.ts";
 import type { UserStorage } from "../storage/user-storage.ts";
 import { STORAGE_TICKS, TICK_MS } from "../wire/limits.ts";
 import { Acknowledgements } from "./acknowledgements.ts";
@@ -32,6 +33,7 @@ interface Owner {
   readonly peers: Peers;
   readonly tokens: Tokens;
   readonly storage: UserStorage | undefined;
+  readonly forgotten: Forgotten;
 }
 
 const DISCONNECTED = { peer: undefined, transport: undefined };
@@ -97,7 +99,7 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
     const doc = (this.doc = given ?? new Y.Doc());
     this.isHidden = this.isDisplaced = !!displacedId;
     this.#peers = peers;
-    if (storage) this.#storage = new DeviceStorage(this, storage, displacedId);
+    if (storage) this.#storage = new DeviceStorage(this, storage, owner.forgotten, displacedId);
     this.#token = tokens.forDocument(() => this.name);
     const earlier = opened.get(doc);
     opened.set(doc, this);
@@ -209,6 +211,19 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
     this.isDiscarded = true;
     this.end();
     return this.#storage?.release();
+  }
+
+  /** Ends the document if it has the prefix. One with edits goes on, because they may be only in memory. */
+  forget(prefix: string): void {
+    if (!this.name.startsWith(prefix)) return;
+    const decide = (): void => {
+      // The offline copy may have edits.
+      if (this.state.storage === "loading") return;
+      unsubscribe();
+      if (!this.hasEdits && this.subdocuments.isSaved) this.end();
+    };
+    const unsubscribe = this.subscribe(decide);
+    decide();
   }
 
   /** Stops permanently. The Y.Doc stays readable. */

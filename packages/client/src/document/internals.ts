@@ -3,6 +3,7 @@ import type { Client, ClientOptions } from "../base/api.ts";
 import type { Emitter } from "../base/store.ts";
 import type { Peers } from "../net/peers.ts";
 import type { Tokens } from "../net/token.ts";
+import type { Forgotten } from "../storage/forgotten.ts";
 import type { UserStorage } from "../storage/user-storage.ts";
 import type { OpenDocument } from "./document.ts";
 
@@ -19,6 +20,7 @@ export interface ClientInternals extends Omit<Required<Client>, "on">, Emitter {
   readonly offline: string | undefined;
   /** Defined whenever `offline` is. */
   readonly storage: UserStorage | undefined;
+  readonly forgotten: Forgotten;
   readonly isClosed: boolean;
   /** Calls `opened` with each document, now and until the returned function is called. Errors: closed. */
   watch(opened: (document: OpenDocument) => void): () => void;

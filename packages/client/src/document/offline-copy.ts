@@ -249,14 +249,7 @@ export function inspectCopies(storage: UserStorage, name: string, savedStamp: st
     const unsaved: string[] = [];
     const writers: number[][] = [];
     for (const id of new Set(rows.map((row) => row.id))) {
-      const [doc, acknowledgements] = [new Y.Doc(), new Acknowledgements()];
-      await restore(stores, id, acknowledgements);
-      doc.on("beforeObserverCalls", (transaction) => acknowledgements.track(transaction, false));
-      applyRows(
-        doc,
-        rows.filter((row) => row.id === id),
-        name,
-      );
+      const { doc, acknowledgements } = await loadCopy(stores, rows, id);
       if (!acknowledgements.isSaved) unsaved.push(id);
       writers.push([...doc.store.clients.keys()]);
     }
@@ -266,6 +259,34 @@ export function inspectCopies(storage: UserStorage, name: string, savedStamp: st
   };
   // If the copy has been removed since it was listed, opening it has created an empty database.
   return storage.visit(storage.namespace + name, SCHEMA, inspect, () => isEmpty);
+}
+
+/** Removes the copies under a name that have no unsent edits. Rejects if storage fails. */
+export async function removeSavedCopies(storage: UserStorage, name: string): Promise<void> {
+  const remove = async (stores: Stores): Promise<boolean> => {
+    const { rows, current } = await readRows(stores);
+    const ids = new Set(rows.map((row) => row.id));
+    for (const id of ids) {
+      if (!(await loadCopy(stores, rows, id)).acknowledgements.isSaved) continue;
+      for (const row of rows) if (row.id === id) stores.updates.delete(row.key);
+      stores.custom.delete(id);
+      // A tab that still has the copy then stores all of it with its next edit.
+      if (id === current) stores.custom.delete(CURRENT);
+      ids.delete(id);
+    }
+    return !ids.size;
+  };
+  await storage.visit(storage.namespace + name, SCHEMA, remove, (isEmpty) => isEmpty);
+}
+
+async function loadCopy(stores: Stores, rows: readonly Row[], id: string): Promise<CopyContent> {
+  const doc = new Y.Doc();
+  const acknowledgements = new Acknowledgements();
+  await restore(stores, id, acknowledgements);
+  doc.on("beforeObserverCalls", (transaction) => acknowledgements.track(transaction, false));
+  const own = rows.filter((row) => row.id === id);
+  applyRows(doc, own, id);
+  return { doc, acknowledgements };
 }
 
 /** Reads the rows of all copies, and gives an id to those that have none (invariant 1). */

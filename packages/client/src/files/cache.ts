@@ -1,7 +1,8 @@
 /** Gives URLs for files, from memory, the offline store or a peer. */
 import { areUnrelated } from "../base/record-writers.ts";
-import { clientClosed } from "../base/store.ts";
+import { clientClosed, clientError } from "../base/store.ts";
 import { isFull } from "../storage/backend.ts";
+import type { Forgotten } from "../storage/forgotten.ts";
 import { asBlob, hasBlobs, isReadable, urlOf } from "./bytes.ts";
 import type { FileData } from "./bytes.ts";
 import type { Downloader } from "./downloader.ts";
@@ -12,6 +13,7 @@ import type { Content, FileStore, KeptFile } from "./store.ts";
 interface CacheOwner {
   /** The writers of the document that the page has under this name, if it has one. */
   writersOf(name: string): readonly number[] | undefined;
+  isUnsent(id: string): boolean;
   /** The cluster has lost a file that this device has added. */
   giveBack(name: string, id: string, content: Content): void;
 }
@@ -25,15 +27,20 @@ export class FileCache {
   readonly #downloader: Downloader;
   readonly #owner: CacheOwner;
   readonly #store: FileStore | undefined;
+  readonly #forgotten: Forgotten;
   /** Least recently shown first. The key is the id of a file that this device has added, or else id and name. */
   readonly #held = new Map<string, Held>();
   readonly #loading = new Map<string, Promise<string>>();
   #isClosed = false;
 
-  constructor(downloader: Downloader, store: FileStore | undefined, owner: CacheOwner) {
+  constructor(downloader: Downloader, store: FileStore | undefined, forgotten: Forgotten, owner: CacheOwner) {
     this.#downloader = downloader;
     this.#owner = owner;
     this.#store = store;
+    this.#forgotten = forgotten;
+    forgotten.on("forget", (prefix: string) => {
+      for (const [key, { name }] of this.#held) if (name.startsWith(prefix) && !owner.isUnsent(key)) this.release(key);
+    });
   }
 
   /** `unsent` is the content if the file is waiting in this page's memory. */
@@ -96,6 +103,12 @@ export class FileCache {
   }
 
   async #load(name: string, id: string, unsent: FileData | undefined): Promise<string> {
+    const isForgotten = this.#forgotten.watch((prefix) => name.startsWith(prefix));
+    const assertWanted = (): void => {
+      if (this.#isClosed) throw clientClosed();
+      if (isForgotten())
+        throw clientError("unavailable", `${name} was removed from the device while its file was loading`);
+    };
     const own = unsent ? { blob: unsent, etag: undefined } : await this.#find(id);
     if (own && own.etag === undefined) return this.#show(id, name, own);
     const key = own ? id : `${id} ${name}`;
@@ -104,7 +117,7 @@ export class FileCache {
     let isGone: boolean | undefined;
     const refresh = async (): Promise<Content> => {
       const result = await this.#downloader.download(name, id, known);
-      if (this.#isClosed) throw clientClosed();
+      assertWanted();
       if ("blob" in result) {
         const content = { ...result, writers: this.#owner.writersOf(name) ?? result.writers };
         return within(STORE_WAIT_MS, this.keep(key, name, content), undefined).then(() => content);
@@ -114,9 +127,9 @@ export class FileCache {
       if (isGone) await this.forget(key);
       throw result.error;
     };
-    if (!known) return this.#show(key, name, await refresh());
-    const confirmed = refresh().catch((error: Error) => (isGone ? Promise.reject(error) : known));
-    const content = await within(CONFIRM_MS, confirmed, known);
+    const confirmed = refresh().catch((error: Error) => (known && !isGone ? known : Promise.reject(error)));
+    const content = await (known ? within(CONFIRM_MS, confirmed, known) : confirmed);
+    assertWanted();
     return this.#show(key, name, content);
   }
 

@@ -19,6 +19,7 @@ import { UploadQueue } from "./uploads.ts";
 interface ClientFiles {
   readonly queue: UploadQueue;
   readonly cache: FileCache;
+  readonly store: FileStore | undefined;
   readonly ended: EndedCheck;
 }
 
@@ -29,14 +30,15 @@ export function filesOf(client: ClientInternals): ClientFiles {
 
 function start(client: ClientInternals): ClientFiles {
   if (client.isClosed) throw clientClosed();
-  const store = client.storage && new FileStore(client.storage, () => queue.scanIn(RESTORE_MS));
+  const store = client.storage && new FileStore(client.storage, client.forgotten, () => queue.scanIn(RESTORE_MS));
   const requests = new FileRequests(client);
-  const cache = new FileCache(new Downloader(requests), store, {
+  const cache = new FileCache(new Downloader(requests), store, client.forgotten, {
     writersOf: (name) => {
       const writers =
         recordWriters(client, name)?.own ?? identifying(client.find(name)?.doc.store.clients.keys() ?? []);
       return writers.length ? writers : undefined;
     },
+    isUnsent: (id) => queue.entries.has(id),
     giveBack: (name, id, content) => queue.giveBack(name, id, content),
   });
   const queue: UploadQueue = new UploadQueue(client, store, cache);
@@ -55,7 +57,7 @@ function start(client: ClientInternals): ClientFiles {
   client.on("record", (name: string) => queue.recordWritten(name) && sender.wake(name));
   client.watch((document) => follow(document, sender, cache, documents));
   client.on("closed", () => [ended, records, sender, queue, cache, requests, store].forEach((part) => part?.close()));
-  return { queue, cache, ended };
+  return { queue, cache, store, ended };
 }
 
 function follow(document: OpenDocument, sender: Sender, cache: FileCache, stored: StoredDocuments): void {

@@ -12,6 +12,7 @@
 import { isFull } from "../storage/backend.ts";
 import type { Mode, ObjectStore, Task } from "../storage/backend.ts";
 import type { Connection } from "../storage/connection.ts";
+import type { Forgotten } from "../storage/forgotten.ts";
 import { privateDatabase } from "../storage/user-storage.ts";
 import type { UserStorage } from "../storage/user-storage.ts";
 import { bytesOf, dataOf, deferred } from "./bytes.ts";
@@ -96,11 +97,13 @@ export class FileStore {
   isHanging = false;
   readonly #connection: Connection<Name>;
   readonly #hasBlobs: boolean;
+  readonly #forgotten: Forgotten;
   /** The last write of each file that has one under way. */
   readonly #writes = new Map<string, Promise<void>>();
 
   /** `lost` says that the store may have been cleared. */
-  constructor(storage: UserStorage, lost: () => void) {
+  constructor(storage: UserStorage, forgotten: Forgotten, lost: () => void) {
+    this.#forgotten = forgotten;
     this.name = privateDatabase(storage.namespace, "files");
     this.#connection = storage.connect(this.name, SCHEMA, lost);
     this.#hasBlobs = storage.hasBlobs;
@@ -175,9 +178,15 @@ export class FileStore {
 
   /** Keeps a copy of a file that a peer has, as the most recently shown one. */
   keep(key: string, name: string, { blob, etag, writers, origin, receipt }: Content): Promise<void> {
+    const isForgotten = this.#forgotten.watch((prefix) => name.startsWith(prefix));
     /** Returns false, and changes nothing, if it needs the content and cannot put it. */
     const keep = async (stores: Stores, putContent?: () => void): Promise<boolean> => {
-      const { unsent, kept } = stores;
+      const { blobs, unsent, kept } = stores;
+      await this.#forgotten.check(blobs);
+      if (isForgotten()) {
+        remove(stores, key);
+        return true;
+      }
       const [wasUnsent, all] = await Promise.all([unsent.get(key), kept.getAll<KeptRow>()]);
       if (!wasUnsent && !all.some((file) => file.key === key && file.etag === etag)) {
         if (!putContent) return false;
@@ -218,6 +227,13 @@ export class FileStore {
     return this.#transact("strict", async (stores) => {
       for (const file of await stores.kept.getAll<KeptFile>()) if (matches(file)) remove(stores, file.key);
     });
+  }
+
+  /** The marks are in `blobs`, because earlier releases read all rows of the other stores. */
+  async forgetPrefix(prefix: string): Promise<void> {
+    const marked = this.#transact("strict", ({ blobs }) => this.#forgotten.mark(blobs, prefix));
+    // A full store refuses the mark, but not the removal.
+    await marked.finally(() => this.removeKept(({ name }) => name.startsWith(prefix)));
   }
 
   /** Earlier writes still finish. */

@@ -132,3 +132,5 @@ export const END_CHECKPOINT_NAMES_MIN = 100;
 /** The age at which an open list replaces such a checkpoint, and the growth that makes it do so earlier. */
 export const END_CHECKPOINT_MS = 900_000;
 export const END_CHECKPOINT_GROWTH = 1.03;
+/** The forgotten prefixes of which a store keeps a mark, for tabs that have missed the message. */
+export const FORGOTTEN_PREFIXES_MAX = 1_000;

@@ -5,6 +5,7 @@
  * which it has heard of all ends. A gap, as between two screens, is closed from there. Without such a cursor, as after
  * a restart, the stored checkpoints take its place. The device lists only the names that none of them covers.
  */
+import { overlap } from "../../storage/forgotten.ts";
 import { PREFIXES_MAX, WANTED_NAMES_MAX } from "../../wire/collection-limits.ts";
 import { END_CHECKPOINT_GROWTH, END_CHECKPOINT_MS, END_CHECKPOINT_NAMES_MIN } from "../../wire/limits.ts";
 import type { Context } from "../edits/context.ts";
@@ -89,8 +90,7 @@ export class EndWatch {
 
   /** Rows under this prefix are now remembered, although no peer has confirmed them. */
   forget(prefix: string): void {
-    for (const other of this.#heardUntil.keys())
-      if (other.startsWith(prefix) || prefix.startsWith(other)) this.#heardUntil.delete(other);
+    for (const other of this.#heardUntil.keys()) if (overlap(prefix, other)) this.#heardUntil.delete(other);
   }
 
   close(): void {

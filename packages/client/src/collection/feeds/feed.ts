@@ -17,6 +17,7 @@ import { encodeNameFilter } from "../../wire/name-filter.ts";
 import type { Cancel } from "../environment.ts";
 import type { Reach } from "../model/decisions.ts";
 import { isSameCluster } from "../model/row.ts";
+import { outdatedAnswer } from "../requests.ts";
 import type { RequestError, Requests, Setback } from "../requests.ts";
 import type { Scope } from "../rows/scope.ts";
 import type { Lane } from "../sender/lane.ts";
@@ -69,6 +70,8 @@ export class Feed {
   #isAnswered = false;
   /** The round's poll has brought a record. */
   #hasNews = false;
+  /** Rows have been forgotten since the round began, so it proves nothing. */
+  #isOutdated = false;
   #hasWaited = false;
   #cancelWait: Cancel | undefined;
 
@@ -116,6 +119,17 @@ export class Feed {
     this.#requests.wake();
   }
 
+  /** The rows under this prefix, which overlaps its own, are about to be forgotten. */
+  forget(prefix: string): void {
+    const { scope, held } = this;
+    if (scope.prefix.startsWith(prefix) || [...held.all].some((name) => name.startsWith(prefix)))
+      scope.isLoaded = false;
+    this.#compared = undefined;
+    this.#isOutdated = true;
+    // A peer counts each refusal as a failed authentication.
+    if (this.connection === "connected") this.hurry();
+  }
+
   touch(name: string): void {
     this.held.touch(name);
     this.#reader.touch(name);
@@ -157,6 +171,7 @@ export class Feed {
       const mayWait = this.connection === "connected" && !this.#isHurried;
       this.#isHurried = false;
       this.#hasNews = false;
+      this.#isOutdated = false;
       let delayMs = PAUSE_MS;
       try {
         await this.#poller.run(requests.url, (mayHold) => {
@@ -170,7 +185,7 @@ export class Feed {
       } catch (error) {
         if (requests.isClosed) return;
         this.#abandonRound();
-        if (this.#canRepeat(error as RequestError, isExtended)) continue;
+        if (this.#isOutdated || this.#canRepeat(error as RequestError, isExtended)) continue;
         delayMs = this.#failed(error as RequestError);
       }
       this.rounds.ended = round;
@@ -275,12 +290,14 @@ export class Feed {
     const last = await this.#reader.read({ digests: comparison.digests, ...extensions, where });
     if (peerSelects || scope.selection) for (const name of comparison.undecided(last)) scope.asked.add(name);
     if (last.cluster) await this.#reader.readWanted(peerSelects);
+    this.#assertCurrent();
     const givesBack = comparison.settle(last, this.#reader);
     // Another device may refill the same names first, and only a second comparison merges this one's rows with those.
     this.#isUnsettled = givesBack && last.refill === "any";
     if (!scope.selection) this.#applyEarlyPatches(queue.names(scope.prefix));
     offline?.rows.markComplete(scope);
     await this.#finish(last);
+    this.#assertCurrent();
     scope.isLoaded = true;
     held.confirmed.clear();
     this.#compared = held.all.size;
@@ -332,6 +349,7 @@ export class Feed {
   async #finish({ conflicts }: Pick<PullLine, "conflicts">): Promise<void> {
     const { rows, offline } = this.#context;
     const { scope, held } = this;
+    this.#assertCurrent();
     if (conflicts) {
       const isOwn = (name: string): boolean => (scope.selection ? held.has(name) : scope.covers(name));
       rows.setConflicts(conflicts.counts, (name) => conflicts.all && isOwn(name));
@@ -350,6 +368,10 @@ export class Feed {
     const { queue, early } = this.#context;
     for (const name of names)
       if ((queue.of(name).at(-1)?.prefix?.length ?? 0) <= this.scope.prefix.length) early.applyToAnswer(name);
+  }
+
+  #assertCurrent(): void {
+    if (this.#isOutdated) throw outdatedAnswer();
   }
 
   #endQuestions(): void {

@@ -1,5 +1,6 @@
 /** A client's feeds: one for each distinct prefix and condition, for as long as a list or a waiting call uses it. */
 import type { ClientError } from "../../base/api.ts";
+import { overlap } from "../../storage/forgotten.ts";
 import type { Knowledge } from "../model/decisions.ts";
 import type { Selection } from "../model/selection.ts";
 import { Scope } from "../rows/scope.ts";
@@ -102,6 +103,11 @@ export class Feeds implements Duties {
       for (const name of this.#context.queue.names(scope.prefix)) this.touch(name);
     }
     for (const feed of this.#feeds) feed.update();
+  }
+
+  /** See `Feed.forget`. */
+  forget(prefix: string): void {
+    for (const feed of this.#feeds) if (overlap(prefix, feed.scope.prefix)) feed.forget(prefix);
   }
 
   close(): void {

@@ -6,12 +6,15 @@
  * 1. Whatever a list has in memory and was not stored is written again until it is.
  * 2. A list is marked as complete only together with, or after, all its rows.
  * 3. Nothing is written before the edits have been read, because those decide which rows must stay.
+ * 4. A read or write during which a prefix was forgotten is repeated, because it may have had rows of that prefix.
  */
 import { serially } from "../../base/serially.ts";
 import type { Key } from "../../storage/backend.ts";
+import { overlap } from "../../storage/forgotten.ts";
 import { RECORDS_MAX, SELECTION_USE_MS } from "../../wire/collection-limits.ts";
 import type { Environment } from "../environment.ts";
 import type { RecordDatabase } from "../store/database.ts";
+import { forgetRows } from "../store/forget-rows.ts";
 import { isEarlier, nameOf, readCopies, readLists, readPages } from "../store/stored-rows.ts";
 import type { FoundRows, Span, StoredLists } from "../store/stored-rows.ts";
 import { writeRows } from "../store/write-rows.ts";
@@ -70,11 +73,13 @@ export class RowStore {
   /** Reads the rows of scopes that share a prefix. Rejects if the store fails. */
   async load(scopes: readonly Scope[]): Promise<void> {
     const { prefix } = scopes[0]!;
+    const isOutdated = this.#watch(prefix);
     const before = await this.lists();
     const damaged = new Set<string>();
     const pages = this.#isInMemory(prefix) ? [] : readPages(this.#database, prefix);
     for await (const page of pages) {
       if (!scopes.some((scope) => this.#rows.scopes.open.includes(scope))) return;
+      if (isOutdated()) break;
       this.#rows.scopes.assumeCluster(prefix, page.copies.values().next().value?.rows[0]?.cluster);
       this.restore(page);
       for (const name of page.damaged.map(nameOf)) if (name.startsWith(prefix)) damaged.add(name);
@@ -82,6 +87,7 @@ export class RowStore {
     }
     // Another tab may have completed or removed a list between two pages.
     const after = await this.lists();
+    if (isOutdated()) return this.load(scopes);
     for (const scope of scopes) {
       for (const name of damaged) scope.wanted.add(name);
       if (scope.isLoaded) this.#completed.add(scope);
@@ -95,9 +101,11 @@ export class RowStore {
   }
 
   /** Rejects if the store fails. */
-  lookUp(names: readonly string[]): Promise<FoundRows> {
+  async lookUp(names: readonly string[]): Promise<FoundRows> {
     const spans = names.map((name): Span => [name, name]);
-    return this.#database.read(({ rows }) => readCopies(rows, spans, this.#database.verifiesValues));
+    const isOutdated = this.#watch("");
+    const found = await this.#database.read(({ rows }) => readCopies(rows, spans, this.#database.verifiesValues));
+    return isOutdated() ? this.lookUp(names) : found;
   }
 
   restore({ copies, damaged }: FoundRows): void {
@@ -120,6 +128,22 @@ export class RowStore {
     this.#completed.add(scope);
   }
 
+  /** Memory no longer has the rows of the prefix. */
+  noteForgotten(prefix: string): void {
+    const { known, due, elsewhere } = this.#index;
+    for (const names of [known, due, elsewhere])
+      for (const name of names.keys()) if (name.startsWith(prefix)) names.delete(name);
+    for (const scope of this.#completed) if (overlap(prefix, scope.prefix)) this.#completed.delete(scope);
+  }
+
+  /** Removes the stored rows of the prefix. Rejects if the store fails. */
+  forgetPrefix(prefix: string): Promise<void> {
+    return this.#database.connection.transact(["rows", "complete"], "strict", async (stores) => {
+      await forgetRows(stores, prefix);
+      await this.#environment.forgotten.mark(stores.rows, prefix);
+    });
+  }
+
   /** The database may have been cleared. */
   rewriteAll(): void {
     for (const { name } of this.#rows.under("")) this.#index.due.add(name);
@@ -139,6 +163,11 @@ export class RowStore {
     void this.#write();
   }
 
+  /** Invariant 4. */
+  #watch(prefix: string): () => boolean {
+    return this.#environment.forgotten.watch((other) => overlap(prefix, other));
+  }
+
   /** Whether an open whole collection already has all that the store could give. */
   #isInMemory(prefix: string): boolean {
     if (this.#isShared || this.#damaged.size) return false;
@@ -156,23 +185,29 @@ export class RowStore {
     if (!due.size && !marked.length) return this.#database.clear("writing rows");
     const batch = this.#batchOf(marked, now);
     const completed = marked.filter((scope) => this.#completed.delete(scope));
+    const haveLostRows = completed.map(({ prefix }) => this.#watch(prefix));
+    const isOutdated = this.#watch("");
     for (const name of due) writing.add(name);
     due.clear();
     const isWritten = await this.#database.attempt("writing rows", async () => {
       const { connection } = this.#database;
       const placements = await connection.transact(["rows", "complete"], "relaxed", async (stores, transaction) => {
+        await this.#environment.forgotten.check(stores.rows);
+        if (isOutdated()) return undefined;
         const placed = await writeRows(stores, batch);
         transaction.commit();
         return placed;
       });
+      if (!placements || isOutdated()) return;
       for (const scope of marked) this.#usedAt.set(scope, now);
       this.#noteResult(batch, placements);
     });
     writing.clear();
-    if (isWritten) return this.#rows.review([]);
-    this.#isPaused = true;
+    if (isWritten && !isOutdated()) return this.#rows.review([]);
     for (const name of batch.changes.keys()) due.add(name);
-    for (const scope of completed) this.#completed.add(scope);
+    for (const [at, scope] of completed.entries()) if (!haveLostRows[at]!()) this.#completed.add(scope);
+    if (isWritten) return this.#write();
+    this.#isPaused = true;
   }
 
   #scopesToMark(now: number): Scope[] {

@@ -7,6 +7,7 @@
  *   collections, and may mark them as complete at any time. So a row that only selections need has the other key.
  * - `[name]`: the rows that are set aside.
  * - `1`: the selections.
+ * - `2`: the marks of `storage/forgotten.ts`.
  * - `0`, `[0, id, name]` and `[0, id, [name]]`: the selections of 0.7.0 and their copies, which each write converts. A
  *   tab of that release writes all its rows again before it marks a selection that has been removed.
  */
@@ -149,6 +150,13 @@ export async function* readNames(database: RecordDatabase): AsyncGenerator<strin
       low = `${nameOf(keys.at(-1)!)}\0`;
     }
   }
+}
+
+/** The keys of all rows under a prefix, in any form. */
+export async function keysUnder(store: Reader, prefix: string): Promise<Key[]> {
+  const ranges = [...PLACES.map((place) => rangeOf(place, spanOf(prefix))), EARLIER_ROWS];
+  const found = await Promise.all(ranges.map((range) => store.getAllKeys(range)));
+  return found.flatMap((keys) => keys.filter((key) => nameOf(key).startsWith(prefix)));
 }
 
 /** No selection is complete if a copy of 0.7.0 is among the `damaged` keys. */
