@@ -85,6 +85,12 @@ export function* editSteps(rows: Rows, name: string, all: readonly Edit[], form:
     };
     return;
   }
+  const rival = rivalCreation(all);
+  if (rival) {
+    // Whatever the answer is, the others are sent next.
+    for (const step of editSteps(rows, name, [rival], form)) yield { ...step, through: all[0] };
+    return;
+  }
   for (let at = 0; at < all.length;) {
     const first = all[at]!;
     const { incarnation, cluster, follower, creator, refused } = first;
@@ -122,6 +128,14 @@ export function shownEdits({ edits }: Step): readonly Edit[] {
   if (edits.length === 1 || !last.update) return edits;
   const isHidden = hiddenIn(last.base);
   return edits.filter((edit) => edit === last || !isHidden(edit.update!));
+}
+
+/** Another tab's creation of the record goes before an invalid one, with which `runOf` would join it. */
+function rivalCreation(all: readonly Edit[]): Edit | undefined {
+  const [first] = all;
+  if (first?.refused?.code !== "invalid" || first.creator === undefined) return undefined;
+  if (!all.every((edit) => edit.update && isSameDocument(edit, first))) return undefined;
+  return all.find(({ base, refused }) => !refused && base.length <= EMPTY_UPDATE.length);
 }
 
 /** If the user has deleted a record after refused edits, the deletion travels without them, also in its base. */
@@ -163,6 +177,8 @@ function runOf(candidates: readonly Edit[], form: Form, isInvalid = false): Run 
     if (!update || targetOf(incarnation) !== targetOf(first.incarnation) || cluster !== first.cluster) break;
     // Without `clients`, the peer would know the author of only one of them.
     if (form === "plain" && client !== first.client) break;
+    // Another tab has created the record too, and a peer finds no conflict within a document's first update.
+    if (!isInvalid && edit.creator !== undefined && edit.creator !== first.creator) break;
     const vector = Y.encodeStateVector(doc);
     if (edits.length && absorb(doc, base)) {
       // The row has changed between the edits. A base that the peer must examine needs a write of its own.

@@ -26,6 +26,8 @@ function join(first: Write, second: Write): Write | undefined {
   if (!first.base || !first.update || !second.base || !second.update) return undefined;
   if (targetOf(first.incarnation) !== targetOf(second.incarnation) || first.cluster !== second.cluster)
     return undefined;
+  // Two tabs have each created the record, and no conflict is found within a document's first update.
+  if (second.creator !== undefined && second.creator !== first.creator) return undefined;
   if (first.base.length + first.update.length + second.update.length > RECORD_BATCH_BYTES) return undefined;
   try {
     const [base, earlier, later] = [fromBase64(first.base), fromBase64(first.update), fromBase64(second.update)];
