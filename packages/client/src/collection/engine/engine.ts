@@ -29,6 +29,7 @@ import { Calls } from "./calls.ts";
 import type { CallsContext } from "./calls.ts";
 import { Discards } from "./discards.ts";
 import { DocumentBridge } from "./documents.ts";
+import { forgetInMemory } from "./forget.ts";
 import { OfflineStore } from "./offline-store.ts";
 import { Writer } from "./writer.ts";
 
@@ -110,6 +111,7 @@ export class Engine implements CallsContext {
     creations.has = (name) => this.queue.of(name).some(({ creator }) => creator !== undefined);
     creations.mayGet = (name) =>
       this.calls.isBlocked(name) || (this.early.has(name) && !this.sender.finalErrorOf(name));
+    environment.forgotten.on("forget", (prefix: string) => forgetInMemory(this, prefix));
     client.on("closed", () => this.#close());
   }
 
