@@ -1,8 +1,9 @@
 /** `@yarrow/client/outbox`: lists and sends everything on the device that no peer has yet. */
 import type { Client, ClientError } from "./base/api.ts";
-import { clientError } from "./base/store.ts";
+import { clientClosed, clientError } from "./base/store.ts";
 import type { ClientInternals } from "./document/internals.ts";
-import type { Outbox } from "./outbox/api.ts";
+import type { Outbox, OutboxItem } from "./outbox/api.ts";
+import { removeFromDevice } from "./outbox/forget.ts";
 import { SharedOutbox } from "./outbox/shared-outbox.ts";
 
 export type * from "./outbox/api.ts";
@@ -10,9 +11,7 @@ export type * from "./outbox/api.ts";
 /** Sends all of the user's unsent work, whether or not it is open. Each call needs its own `close()`. Errors: closed. */
 export function outbox(client: Client): Outbox {
   const internals = client as ClientInternals;
-  const latest = internals.shared<{ shared?: SharedOutbox }>("outbox", () => ({}));
-  if (!latest.shared || latest.shared.isClosed) latest.shared = new SharedOutbox(internals);
-  const { shared } = latest;
+  const shared = sharedOutboxOf(internals);
   const closed = new AbortController();
   const close = (): void => {
     if (closed.signal.aborted) return;
@@ -35,6 +34,39 @@ export function outbox(client: Client): Outbox {
     },
     close,
   };
+}
+
+/**
+ * Removes the records, documents and cached files under `prefix` from the device, in all of the user's tabs, and closes
+ * the lists and saved documents there. The prefix must end in `/`. It deletes nothing at a peer, works offline, and can be
+ * repeated. Unsent work stays with the content on which it was made, and is returned. Errors: config, storage, closed.
+ */
+export async function forget(client: Client, prefix: string): Promise<{ readonly unsent: readonly OutboxItem[] }> {
+  if (typeof prefix !== "string" || !prefix.endsWith("/"))
+    throw clientError("config", `the prefix to forget must end in "/", got ${JSON.stringify(prefix)}`);
+  const internals = client as ClientInternals;
+  const box = outbox(client);
+  const shared = sharedOutboxOf(internals);
+  const unsent = (): OutboxItem[] => box.state.items.filter(({ name }) => name.startsWith(prefix));
+  try {
+    await removeFromDevice(internals, prefix);
+    await shared.refresh(true);
+    if (internals.isClosed) throw clientClosed();
+    if (!box.state.loaded || box.state.items.some(({ name }) => !name))
+      throw clientError("storage", "the offline store cannot be read, and may hold unsent work");
+    return { unsent: unsent() };
+  } finally {
+    // Without a store, only an outbox keeps the refused changes of closed lists.
+    if (internals.storage || !unsent().length) box.close();
+    else box.subscribe(() => unsent().length || box.close());
+  }
+}
+
+/** Errors: closed. */
+function sharedOutboxOf(client: ClientInternals): SharedOutbox {
+  const latest = client.shared<{ shared?: SharedOutbox }>("outbox", () => ({}));
+  if (!latest.shared || latest.shared.isClosed) latest.shared = new SharedOutbox(client);
+  return latest.shared;
 }
 
 /** It ends with a read of storage, because another tab's message about new work may still be on its way. */

@@ -4,3 +4,5 @@
 export const REFRESH_MS = 5_000;
 /** How long another tab gets after its last edit of a document before this one reads the offline copy, and sends it. */
 export const OTHER_TAB_MS = 1_000;
+/** How long `forget` gives the other tabs to close what they have open. A slower tab finds a mark in the store. */
+export const FORGET_NOTICE_MS = 50;

@@ -3,6 +3,7 @@ import { StrictMode, createElement, useEffect, useLayoutEffect } from "react";
 import { renderToString } from "react-dom/server";
 import { expect, it, vi } from "vitest";
 import { collection } from "../../src/collection.ts";
+import { forget } from "../../src/outbox.ts";
 import { useCollection, useDocument, useFileUrl, useOutbox } from "../../src/react.ts";
 import { Wire, startClient } from "../clients.ts";
 import { emulateDom } from "../../../core/test/emulated-dom.ts";
@@ -157,5 +158,22 @@ it("[COL76] another sort stays loaded, and its list continues from the first ren
   root.render(createElement(Sorted, { sort: "-at" }));
   await expect.poll(() => page.textContent).toBe("connected 4,3");
   expect(renders.filter(({ loaded }) => !loaded)).toEqual([]);
+  expect(renders.at(-1).records[1]).toBe(renders[0].records[0]);
+  root.unmount();
+});
+
+it("[WEB143] a hook loses the records of a forgotten prefix, and a new one loads them again", async () => {
+  const peer = await startPeer({ authorize, query: false });
+  await put(peer, "pumps/1", { at: 1 });
+  const client = startClient({ peers: [peer.url!], token: "ann" });
+  emulateDom();
+  const page = document.createElement("div");
+  const root = (await import("react-dom/client")).createRoot(page);
+  root.render(createElement(Selected, { client }));
+  await expect.poll(() => page.textContent).toBe("[pumps/1]");
+  await forget(client, "pumps/");
+  await expect.poll(() => page.textContent).toBe("[closed]");
+  root.render(createElement(Selected, { client, key: "mounted again" }));
+  await expect.poll(() => page.textContent).toBe("[pumps/1]");
   root.unmount();
 });
