@@ -31,6 +31,7 @@ import {
 import { decodeMetered } from "./metered-message.ts";
 import type { Beat, DocumentDifference, DocumentSummary, Message, NodeContent, Postponed } from "./message.ts";
 import type { Reader } from "./reader.ts";
+import { decodeRevocations } from "./revocations-sum.ts";
 import type { OrdinalRange } from "./tree-message.ts";
 import { decodeRanges, decodeWanted } from "./version-7-fields.ts";
 
@@ -88,8 +89,6 @@ export const TYPE_CODES: { readonly [T in Message["type"]]: number } = {
 
 /** The byte that introduces the optional last fields `mayPostpone` and `postponed`. */
 export const POSTPONEMENT_TAG = 6;
-/** The byte that introduces `revocations` in a hello. */
-export const REVOCATIONS_TAG = 8;
 
 const TYPES = new Map(Object.entries(TYPE_CODES).map(([type, code]) => [code, type as Message["type"]]));
 
@@ -170,10 +169,6 @@ function decodeRelease(reader: Reader): { readonly release?: string } {
   const length = reader.remaining > 0 ? reader.byte() : 0;
   const release = length <= reader.remaining ? String.fromCharCode(...reader.take(length)) : "";
   return /^\d[\w.+-]{0,63}$/.test(release) ? { release } : {};
-}
-
-function decodeRevocations(reader: Reader): { readonly revocations?: Uint8Array } {
-  return reader.remaining > 16 && reader.byte() === REVOCATIONS_TAG ? { revocations: reader.take(16).slice() } : {};
 }
 
 /** Reads length-prefixed bytes that are either empty or exactly `length` long. */

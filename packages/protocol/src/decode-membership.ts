@@ -6,6 +6,7 @@ import type { MemberEntry, MembershipMessage, LinkPriority } from "./membership-
 import { EPHEMERAL_TAG } from "./membership-message.ts";
 import type { Message } from "./message.ts";
 import type { Reader } from "./reader.ts";
+import { decodeRevocations } from "./revocations-sum.ts";
 
 /** A wish is encoded as its index in this list. Only append; never reorder. */
 export const WISHES: readonly LinkPriority[] = ["low", "high", "join", "keep"];
@@ -13,7 +14,7 @@ export const WISHES: readonly LinkPriority[] = ["low", "high", "join", "keep"];
 export function decodeMembership(type: Message["type"], reader: Reader): MembershipMessage | undefined {
   switch (type) {
     case "neighbour":
-      return { type };
+      return { type, ...decodeRevocations(reader) };
     case "disconnect":
       return { type, neighbours: list(reader, 16, VIEW_PEERS_MAX, peerId) };
     case "forward-join": {

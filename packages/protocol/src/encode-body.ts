@@ -1,5 +1,5 @@
 /** Encoder for message bodies. The counterpart is `decode-body.ts`. */
-import { POSTPONEMENT_TAG, REVOCATIONS_TAG } from "./decode-body.ts";
+import { POSTPONEMENT_TAG } from "./decode-body.ts";
 import { WISHES } from "./decode-membership.ts";
 import type { Encoder } from "./encode-fields.ts";
 import { blob, list, maybe, raw, text, uint } from "./encode-fields.ts";
@@ -25,6 +25,7 @@ import type {
 import type { MeteredMessage } from "./metered-message.ts";
 import { encodeMetered } from "./metered-message.ts";
 import { fromHex } from "./reader.ts";
+import { encodeRevocations } from "./revocations-sum.ts";
 import type { TransferMessage } from "./transfer-message.ts";
 import type { TreeMessage } from "./tree-message.ts";
 import { encodeRanges, encodeWanted } from "./version-7-fields.ts";
@@ -144,9 +145,7 @@ function encodeHello(encoder: Encoder, hello: Hello): void {
   blob(encoder, hello.nonce);
   uint(encoder, WISHES.indexOf(hello.wish));
   if (hello.release !== undefined || hello.revocations !== undefined) text(encoder, hello.release ?? "");
-  if (hello.revocations === undefined) return;
-  uint(encoder, REVOCATIONS_TAG);
-  raw(encoder, hello.revocations);
+  encodeRevocations(encoder, hello.revocations);
 }
 
 type RepairMessage = Exclude<

@@ -5,11 +5,12 @@ import type { PeerId } from "./ids.ts";
 import type { MemberEntry, MembershipMessage } from "./membership-message.ts";
 import { EPHEMERAL_TAG } from "./membership-message.ts";
 import { fromHex } from "./reader.ts";
+import { encodeRevocations } from "./revocations-sum.ts";
 
 export function encodeMembership(encoder: Encoder, message: MembershipMessage): void {
   switch (message.type) {
     case "neighbour":
-      return;
+      return encodeRevocations(encoder, message.revocations);
     case "disconnect":
       return list(encoder, message.neighbours, peerId);
     case "forward-join":

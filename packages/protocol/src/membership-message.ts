@@ -15,6 +15,8 @@ export type LinkPriority = "low" | "high" | "join" | "keep";
  */
 interface Neighbour {
   readonly type: "neighbour";
+  /** See `Hello.revocations`. Since version 8. */
+  readonly revocations?: Uint8Array | undefined;
 }
 
 /**

@@ -86,7 +86,10 @@ export interface Hello {
    * does. 0.1.0 neither sends nor reads it.
    */
   readonly release?: string;
-  /** The 16-byte sum of the sender's revocation documents; missing if it has none. Since version 8. */
+  /**
+   * The 16-byte sum of the sender's revocation documents; missing if it has none. The dialled side sends it with
+   * `neighbour` instead, because strangers and probes get its hello too. Since version 8.
+   */
   readonly revocations?: Uint8Array | undefined;
 }
 

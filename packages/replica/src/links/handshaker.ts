@@ -100,8 +100,8 @@ export class Handshaker {
   }
 
   /** Called when the dialled peer has accepted us as a neighbour. */
-  takeNeighbour(link: Link, now: number): void {
-    if (link.state.kind === "asking") this.#open(link, link.state.hello, now);
+  takeNeighbour(link: Link, revocations: Uint8Array | undefined, now: number): void {
+    if (link.state.kind === "asking") this.#open(link, { ...link.state.hello, revocations }, now);
   }
 
   /** Only the first name of a link counts, so that a peer cannot fill the log or keep the disk busy with names. */
@@ -146,7 +146,7 @@ export class Handshaker {
     }
     if (link.dialled !== undefined) directory.linked(link.dialled, hello.peerId, hello.processId, now);
     link.outgoing.limit(this.#links.rateLimits.of(link.names), now);
-    if (!link.weDialled) link.send({ type: "neighbour" });
+    if (!link.weDialled) link.send({ type: "neighbour", revocations: this.#options.revocationsSum() });
     if (peerName !== undefined && hello.protocolMax >= NAMED_SINCE_VERSION) link.send({ type: "name", name: peerName });
     link.announced = hello;
     // On either side, one round trip has passed since the WebSocket opened.
@@ -204,7 +204,7 @@ export class Handshaker {
       nonce: credentials?.nonce() ?? NONE,
       ...link.own,
       ...(release === undefined ? {} : { release }),
-      revocations: this.#options.revocationsSum(),
+      revocations: link.weDialled ? this.#options.revocationsSum() : undefined,
     };
   }
 

@@ -22,7 +22,7 @@ export interface LinksOptions {
   readonly lastSequence: () => number;
   /** Returns the feature flags for this peer's hello. */
   readonly features: () => number;
-  /** Returns the sum of the revocation documents for this peer's hello, if it has any. */
+  /** Returns the sum of the revocation documents for the handshake, if this peer has any. */
   readonly revocationsSum: () => Uint8Array | undefined;
   /** Returns false if the cluster id cannot be stored. */
   readonly adoptCluster: (id: ClusterId) => boolean;

@@ -344,7 +344,7 @@ export class Links {
       // A peer that declines sends a list of other peers first. Any other message implies that it has accepted the
       // link.
       if (message.type === "shuffle-reply") return take(link, message);
-      this.#handshaker.takeNeighbour(link, now);
+      this.#handshaker.takeNeighbour(link, message.type === "neighbour" ? message.revocations : undefined, now);
       // The link may have been closed as a duplicate.
       if ((link.state as Link["state"]).kind === "closing") return;
     }

@@ -4,7 +4,7 @@
  *
  * Invariants
  * 1. A link that begins to carry our changes is on *hold* until every revocation that the other peer lacks is queued.
- *    If the sum in its hello equals ours, there is no hold.
+ *    If the sum in its handshake equals ours, there is no hold.
  * 2. Each committed revocation is queued on all such links, outside the gossip trees, and is never dropped.
  * 3. A link ends if that is impossible, or if its hold makes no progress. Only a damaged document is skipped instead.
  */
