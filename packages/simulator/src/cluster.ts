@@ -80,8 +80,7 @@ export class Cluster {
       deletions,
       monotony,
       copies,
-      // No order can hold on a network that lets frames overtake each other, which TCP does not.
-      ...(options.adversarial ? [] : [new Revocations()]),
+      new Revocations(),
       origins,
       refusals,
       fillings,

@@ -15,7 +15,7 @@ export interface EmbeddedOptions {
   readonly random: Random;
   readonly peer: SimulatedPeer;
   readonly name: string;
-  /** Called when the peer's process ends. */
+  /** Called when the peer's process ends, or the document is lost. */
   readonly closed: (handle: Embedded) => void;
 }
 
@@ -57,10 +57,7 @@ export class Embedded {
     this.#subscriber = subscriber;
     peer.embed(subscriber, {
       take: (effect) => this.#take(effect),
-      gone: () => {
-        this.close();
-        this.#options.closed(this);
-      },
+      gone: () => this.#end(),
     });
     this.attached = false;
     const editor: Editor = new Editor({
@@ -82,6 +79,11 @@ export class Embedded {
     return editor;
   }
 
+  #end(): void {
+    this.close();
+    this.#options.closed(this);
+  }
+
   #take(effect: Effect): void {
     if (this.closed) return;
     if (effect.type === "deliver") {
@@ -101,6 +103,8 @@ export class Embedded {
         violated("honesty", `${this.peer.place} is a writer, and refused a handle's edit`);
       this.#options.world.counters.handlesRefused++;
     }
+    // A new handle would be refused at once too.
+    if (reason === "lost") return this.#end();
     const old = this.editor;
     this.editor = this.#open();
     old.destroy();

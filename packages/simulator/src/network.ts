@@ -4,11 +4,12 @@
  * unless one end has closed by then.
  *
  * In adversarial mode, frames between peers are also lost, duplicated and reordered, which TCP never does. A frame
- * with a fragment or a comparison of revocations is only lost together with its connection, because the protocol relies
- * on their order.
+ * with a fragment or about revocations is only lost together with its connection, because the protocol relies on
+ * their order.
  */
 import { REVOCATIONS_ROUND, decodeFrame } from "@yarrow/protocol";
 import type { Message } from "@yarrow/protocol";
+import { REVOCATIONS_PREFIX } from "@yarrow/replica";
 import { Traffic } from "./checkers/traffic.ts";
 import type { Counters } from "./counters.ts";
 import type { LineSettings } from "./line.ts";
@@ -358,5 +359,7 @@ function createWay(from: HostName, to: HostName): Way {
 
 function reliesOnOrder(message: Message): boolean {
   if (message.type === "fragment" || message.type === "deflated") return true;
+  if (message.type === "broadcast") return message.name.startsWith(REVOCATIONS_PREFIX);
+  if (message.type === "documents") return message.documents.some(({ name }) => name.startsWith(REVOCATIONS_PREFIX));
   return "round" in message && message.round === REVOCATIONS_ROUND;
 }

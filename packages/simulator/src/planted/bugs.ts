@@ -259,6 +259,6 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     file: "replica/src/revocations/revocations-first.ts",
     from: "link.outgoing.endHold();",
     to: "",
-    checkers: ["timeliness", "convergence", "rest"],
+    checkers: ["timeliness", "convergence", "along-rules", "rest"],
   },
 ];
