@@ -10,8 +10,9 @@ import { list } from "../route.ts";
 import type { RouteContext } from "../route.ts";
 
 type Context = RouteContext<unknown, unknown>;
+type Positioned<T> = readonly [position: number, value: T];
 
-/** Names that are authorized together, and then read in one turn of the event loop. */
+/** Names that are authorized and read together, before the event loop gets a turn. */
 const NAMES_PER_TURN = 32;
 
 const copy = z.strictObject({
@@ -33,23 +34,32 @@ export const copyFates = z
   .optional();
 
 export async function checkCopies(context: Context, questions: readonly (string | CopyQuestion)[]): Promise<CopyFates> {
-  const { store, synced } = context.collections;
   const fates: Record<CopyFate, number[]> = { deleted: [], erased: [], unchecked: [] };
   const byName = [...Map.groupBy(questions.entries(), ([, one]) => (typeof one === "string" ? one : one.name))];
   for (let at = 0; at < byName.length; at += NAMES_PER_TURN, await nextTurn()) {
     context.signal.throwIfAborted();
     const turn = byName.slice(at, at + NAMES_PER_TURN);
-    const readable = await Promise.all(turn.map(([name]) => mayRead(context, name)));
-    await synced();
-    for (const [index, [name, asked]] of turn.entries()) {
-      const fateOf = readable[index] ? fatesUnder(store, name) : () => "unchecked" as const;
-      for (const [position, question] of asked) {
-        const fate = fateOf(question);
-        if (fate !== undefined) fates[fate].push(position);
-      }
-    }
+    const found = await Promise.all(turn.map(([name, asked]) => checkName(context, name, asked)));
+    for (const [position, fate] of found.flat()) fates[fate].push(position);
   }
   return fates;
+}
+
+/** Returns the copies of one name that have a fate. */
+async function checkName(
+  context: Context,
+  name: string,
+  asked: readonly Positioned<string | CopyQuestion>[],
+): Promise<Positioned<CopyFate>[]> {
+  const { store, synced } = context.collections;
+  // The read must not wait for the other names, because a revocation could arrive meanwhile.
+  if (!(await mayRead(context, name))) return asked.map(([position]) => [position, "unchecked"]);
+  await synced();
+  const fateOf = fatesUnder(store, name);
+  return asked.flatMap(([position, question]) => {
+    const fate = fateOf(question);
+    return fate === undefined ? [] : [[position, fate] as const];
+  });
 }
 
 async function mayRead({ names, check }: Context, name: string): Promise<boolean> {
