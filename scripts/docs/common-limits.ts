@@ -196,6 +196,8 @@ export const COMMON_LIMITS: Readonly<Record<string, readonly (readonly [what: st
       "Delay between a webhook's attempts",
       "{CONSUMER_RETRY_MS_MAX}, or {WEBHOOK_RETRY_AFTER_MS_MAX} with `Retry-After`",
     ],
+    ["Hand-over of an ephemeral peer", "{HAND_OVER_TIMEOUT_MS} by default"],
+    ["Wait of a new ephemeral peer for a consumer group", "{CONSUMER_TAKE_OVER_MS}"],
     ["Documents that `yarrow bridge` keeps open", "{BRIDGE_DOCUMENTS_MAX}"],
     ["Log lines that wait for stderr", "{log-output:LOG_WAITING_BYTES_MAX}; then the oldest are dropped"],
   ],

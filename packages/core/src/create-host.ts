@@ -71,7 +71,7 @@ export async function openHost(given: PeerOptions, options: CheckedOptions, open
     await host.start(plans);
     return host.peer;
   } catch (error) {
-    await (host?.close("owner") ?? listener.close().then(unlock));
+    await (host?.abandon() ?? listener.close().then(unlock));
     throw error;
   }
 }
@@ -162,6 +162,7 @@ function inheritOptions(name: string, { options, clusterName }: Process): Checke
     advertise: advertise && withSpace(advertise, name),
     cluster: clusterName === undefined ? undefined : clusterId,
     defaultCluster: clusterId,
+    rootCluster: options.cluster,
     join: join !== undefined && lastSegment(join.address) === name ? join : undefined,
     archive: archive && { ...archive, url: spaceArchiveUrl(archive.url, name) },
     backups: backups && { ...backups, folder: spaceFolder(backups.folder, name) },

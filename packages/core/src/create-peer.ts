@@ -18,6 +18,7 @@ import { copyMembers, restoreMembers } from "./members/member-copy.ts";
 import { addressesToDial, rememberInviter } from "./members/inviter.ts";
 import { adoptOwner } from "./members/owner-option.ts";
 import { createAddressResolver } from "./links/address-resolver.ts";
+import { isNotHosted } from "./links/not-hosted.ts";
 import { zlibCompression } from "./links/zlib-compression.ts";
 import { createClock } from "./base/clock.ts";
 import type { Clock } from "./base/clock.ts";
@@ -141,6 +142,7 @@ async function openPeer(checked: CheckedOptions, hosting?: Hosting): Promise<Pee
   try {
     await running.start();
   } catch (error) {
+    running.keepFolder();
     await running.peer.close();
     throw error;
   }
@@ -170,6 +172,9 @@ function assemble(options: CheckedOptions, opened: Opened): RunningPeer {
   if (minted) options.log({ level: "info", message: "created a new cluster", fields: { clusterId } });
   adoptOwner(credentials.statements, options.owner, clusterId);
   decidePhase(store, options);
+  // The instances that are still running have the changes since the backup.
+  const isRestored = store.listBoots().length === 0 && store.readPhase() === undefined;
+  const isBehind = isRestored && options.ephemeral !== undefined && options.peers.length > 0;
   store.recordKeepDeleted((options.config.keepDeleted ?? 0) > 0);
   recordBoot(store, clock());
   if (options.discovery) rememberInviter(credentials.statements, store, clock());
@@ -191,7 +196,9 @@ function assemble(options: CheckedOptions, opened: Opened): RunningPeer {
     discovery: options.discovery,
     metered: options.metered,
     catchUp: options.catchUp && !options.apart ? createAddressResolver(options.linkProxy) : undefined,
-    mayLackDocuments: mayRepairItself(store.folder) && readRepairRecord(store.folder).mayLackDocuments,
+    ephemeral: options.ephemeral !== undefined,
+    isNotHosted: hosting?.path ? (trouble) => isNotHosted(trouble, options.rootCluster) : undefined,
+    mayLackDocuments: isBehind || (mayRepairItself(store.folder) && readRepairRecord(store.folder).mayLackDocuments),
     role: options.role ?? givenRole ?? "writer",
     credentials,
     compression: options.compression ? zlibCompression : undefined,

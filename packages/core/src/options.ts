@@ -20,7 +20,8 @@ import { checkWebhook } from "./features/consumers/consumer-options.ts";
 import type { WebhookSettings } from "./features/consumers/consumer-options.ts";
 import type { HostPort } from "./base/host-port.ts";
 import { hashClusterName } from "./base/cluster-name.ts";
-import { SESSIONS_MAX } from "./base/limits.ts";
+import { SESSIONS_MAX, HAND_OVER_TIMEOUT_MS } from "./base/limits.ts";
+import { TIMER_MS_MAX } from "./engine/loop.ts";
 import { nearestName } from "./base/nearest-name.ts";
 import { LinkProxy } from "./links/link-proxy.ts";
 import { readKeyFile } from "./members/key-file.ts";
@@ -91,6 +92,9 @@ export interface CheckedOptions {
   readonly key: KeyObject | undefined;
   readonly owner: Uint8Array | undefined;
   readonly catchUp: boolean;
+  readonly ephemeral: { readonly timeoutMs: number } | undefined;
+  /** For a space with a named cluster: the cluster of the documents outside all spaces. */
+  readonly rootCluster?: ClusterId | undefined;
   readonly join: Invitation | undefined;
   readonly query: boolean | undefined;
   readonly indexes: readonly string[];
@@ -141,6 +145,7 @@ const OPTIONS: { readonly [option in keyof Required<PeerOptions>]: true } = {
   key: true,
   owner: true,
   catchUp: true,
+  ephemeral: true,
   join: true,
   query: true,
   indexes: true,
@@ -241,6 +246,7 @@ export function checkOptions(options: PeerOptions): CheckedOptions {
     key: options.key === undefined ? undefined : readKeyFile(checkText("key", options.key)),
     owner: checkOwner(options),
     catchUp: options.catchUp ?? false,
+    ephemeral: checkEphemeral(options.ephemeral ?? false),
     join: options.join === undefined ? undefined : checkInvitation(options.join),
     query: options.query,
     indexes: checkIndexes(checkTexts("indexes", options.indexes) ?? []),
@@ -291,6 +297,14 @@ export function checkParts<T extends object>(
   const parts = Object.keys(known);
   refuseUnknown(option, given, parts, () => `the options are ${parts.join(", ")}`);
   return given;
+}
+
+function checkEphemeral(given: NonNullable<PeerOptions["ephemeral"]>): CheckedOptions["ephemeral"] {
+  if (typeof given === "boolean") return given ? { timeoutMs: HAND_OVER_TIMEOUT_MS } : undefined;
+  mustBe("ephemeral", "true, false or { timeoutMs }", given, isObject(given));
+  const { timeoutMs = HAND_OVER_TIMEOUT_MS } = checkParts("ephemeral", given, { timeoutMs: true });
+  const isValid = Number.isFinite(timeoutMs) && timeoutMs >= 1 && timeoutMs <= TIMER_MS_MAX;
+  return { timeoutMs: mustBe("ephemeral.timeoutMs", `a number from 1 to ${TIMER_MS_MAX}`, timeoutMs, isValid) };
 }
 
 const DURABILITY = { synchronous: true, copies: true, whenMissing: true, timeoutMs: true } as const;

@@ -48,7 +48,12 @@ export function createBackend(running: PeerContext): PeerBackend {
     api: () => sources,
     operatorApi: sources,
     bridge: (...request) => services.bridge.upgrade(...request),
-    notReady: (maxLagMs) => (isStalled() ? DISK_STALLED : notReady(peer.status(), maxLagMs)),
+    notReady: (maxLagMs) => {
+      if (isLeaving(running)) return "stopping";
+      const reason = isStalled() ? DISK_STALLED : notReady(peer.status(), maxLagMs);
+      if (reason === undefined) running.arrival.reportedReady();
+      return reason;
+    },
     writers: () => peer.status(),
     isKnown,
     firstStored: (prefix) =>
@@ -56,13 +61,27 @@ export function createBackend(running: PeerContext): PeerBackend {
     erasures: services.features.erasures,
     finishErasure: (name, how) => finishErasure(running, name, how),
     namesChanged: () => services.namesChanged(),
-    drain: () => services.drain(),
+    drain: () => running.drain(),
+    handOver: () => running.handOver(),
+    keepFolder: () => running.keepFolder(),
+    awaited: () => running.arrival.awaited(),
     setPeers: (peers) => {
       guard.setPeers(peers);
       const addresses = addressesToDial({ ...options, peers }, credentials.statements, store);
       services.loop.submit({ type: "set-peers", peers: addresses });
     },
   };
+}
+
+function isLeaving({ lifecycle }: PeerContext): boolean {
+  return lifecycle === "draining" || lifecycle === "leaving";
+}
+
+/** See `Sources.refusesUsers`. */
+function refusesUsers(running: PeerContext): string | undefined {
+  const { options, replica } = running.parts;
+  if (options.ephemeral === undefined) return undefined;
+  return isLeaving(running) ? "this peer is stopping" : replica.notYet();
 }
 
 /** See `Peer.show`. */
@@ -182,6 +201,7 @@ function createSources(running: PeerContext): Sources {
     usages: () => [services],
     synced: () => parts.store.syncs.synced(),
     isStalled: () => services.stall.isStalled,
+    refusesUsers: () => refusesUsers(running),
     cursors: new CursorCipher(parts.credentials.sign),
     collections: {
       ...parts,
@@ -200,7 +220,8 @@ function createSources(running: PeerContext): Sources {
     handOvers: new HandOvers(folder),
     probeLinks: () => services.loop.submit({ type: "probe-links" }),
     consoleUrl: (author) => running.frontend.consoleUrl(author),
-    stop: parts.hosting ? undefined : () => void running.close("control"),
+    // A failed hand-over is logged, and the owner's own `close` rejects with it.
+    stop: parts.hosting ? undefined : () => void running.close("control").catch(() => undefined),
   };
 }
 

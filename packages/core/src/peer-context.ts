@@ -1,15 +1,21 @@
 /** A running peer as its methods, its status and its backend see it. `peer.ts` implements it. */
 import type { Peer, PeerEvents } from "./api/peer.ts";
+import type { Arrival } from "./peer-arrival.ts";
 import type { PeerParts, PeerServices } from "./peer-services.ts";
 import type { Operation } from "./scopes/operations.ts";
 import type { Frontend } from "./server/frontend.ts";
 
-export type Lifecycle = "starting" | "ready" | "closing" | "closed" | "failed";
+/**
+ * Only an ephemeral peer passes through `draining`, in which it refuses users, and `leaving`, in which it also refuses the
+ * application's calls.
+ */
+export type Lifecycle = "starting" | "ready" | "draining" | "leaving" | "closing" | "closed" | "failed";
 
 export interface PeerContext {
   readonly parts: PeerParts;
   readonly services: PeerServices;
   readonly peer: Peer;
+  readonly arrival: Arrival;
   readonly frontend: Frontend;
   readonly lifecycle: Lifecycle;
   /** Whether the store is closed. */
@@ -22,5 +28,9 @@ export interface PeerContext {
   assertOpen(): void;
   /** After this, a read does not block on a disk sync. Errors: YARROW_PEER_CLOSED. */
   synced(): Promise<void>;
+  /** See `PeerBackend` for these three. */
+  drain(): Promise<void> | undefined;
+  handOver(): Promise<Error | undefined>;
+  keepFolder(): void;
   close(by: PeerEvents["closed"]): Promise<void>;
 }

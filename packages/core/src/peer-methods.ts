@@ -4,6 +4,8 @@ import { checkStoredName } from "@yarrow/replica";
 import type { Released, Verified } from "@yarrow/replica";
 import type { Peer } from "./api/peer.ts";
 import { VERIFY_TIMEOUT_MS } from "./base/limits.ts";
+import { waitUntilReady } from "./base/wait-until-ready.ts";
+import type { Awaited } from "./base/wait-until-ready.ts";
 import { compactPeer } from "./compact-peer.ts";
 import { checkPageLimit, listDocuments } from "./documents/document-detail.ts";
 import { LiveDocument } from "./documents/document-handle.ts";
@@ -40,6 +42,7 @@ export function createPeerMethods(running: PeerContext): Peer {
   return withOptionChecks({
     ...createRoutedMethods((method, operation, args) => {
       running.enter(operation, args[0], args[1]);
+      running.arrival.checkCall(method, args);
       const loading = services.features.loader?.loadFor(operation, args);
       if (loading === undefined) return callMethod(methods, method, args);
       return loading.then(() => {
@@ -61,6 +64,14 @@ export function createPeerMethods(running: PeerContext): Peer {
     },
     at: (instant) => pastOf(running, instant),
     status: createStatusReader(running),
+    ready: async ({ timeoutMs = Infinity, signal } = {}) => {
+      checkTimeout(timeoutMs);
+      const awaited = (): Awaited | undefined => {
+        running.assertOpen();
+        return running.arrival.awaited();
+      };
+      await waitUntilReady(awaited, timeoutMs, signal);
+    },
     counters: () => services.counters,
     handleUpgrade: (...request) => running.frontend.handleUpgrade(...request),
     handleRequest: (...request) => running.frontend.handleRequest(...request),

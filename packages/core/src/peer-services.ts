@@ -96,6 +96,7 @@ const NO_LOG =
 export interface ServicesOwner {
   /** Available once all parts have been created. */
   readonly peer: () => Peer;
+  /** Passes while an ephemeral peer hands over, because its background work must still finish. */
   readonly assertOpen: () => void;
   readonly fail: (error: unknown) => void;
 }
@@ -197,7 +198,17 @@ export class PeerServices {
     if (store.lacksLog) this.problems.report("edits", NO_LOG);
     if (store.wasMissing) this.problems.report("edits", NO_DATABASE);
     this.idle = new IdleCheckpoint(store, (error) => this.#owner.fail(error));
-    this.backups = new Backups({ store, options, problems: this.problems, ended: () => this.idle.postpone() });
+    const isFilling = (): boolean => {
+      const { isNew, isComplete } = replica.initialSync;
+      return isNew || (!isComplete && store.syncs.peek(() => store.lastSequence()) === 0);
+    };
+    this.backups = new Backups({
+      store,
+      options,
+      isFilling,
+      problems: this.problems,
+      ended: () => this.idle.postpone(),
+    });
     this.features = this.#createFeatures();
     this.features.conflicts.onChanged((name, count) => this.#conflictWatch.changed(name, count));
     this.members = this.#createMemberAdmin();
@@ -376,6 +387,7 @@ export class PeerServices {
       handles: this.handles,
       requests: this.requests,
       pool: this.pool,
+      syncDisk: () => this.#parts.store.syncs.makeDurable(),
       submit: (event) => this.loop.submit(event),
       observe: (fact) => this.#observe(fact),
     };

@@ -1,7 +1,8 @@
 /**
  * The lifecycle of a running peer. `peer-services.ts` wires its parts, and `peer-methods.ts` is its public interface.
  *
- * The lifecycle is starting → ready → closing → closed, and any state can lead to failed. Invariants:
+ * The lifecycle is starting → ready → closing → closed, and any state can lead to failed. An ephemeral peer hands over
+ * its data before it is closing (`peer-departure.ts`). Invariants:
  * 1. No connection is accepted before the engine can serve it, or after closing has begun.
  * 2. The store is closed last and only once, so everything committed earlier is on disk.
  */
@@ -14,6 +15,9 @@ import { LAST_COMPACTION_MS } from "./base/limits.ts";
 import type { Peer, PeerEvents } from "./api/peer.ts";
 import { ProcessFrontend } from "./server/frontend.ts";
 import type { Frontend } from "./server/frontend.ts";
+import { notHandedOver } from "./base/not-handed-over.ts";
+import { Arrival } from "./peer-arrival.ts";
+import { Departure } from "./peer-departure.ts";
 import { createBackend } from "./peer-backend.ts";
 import { createPeerMethods } from "./peer-methods.ts";
 import { checkPeerName } from "./members/peer-names.ts";
@@ -28,18 +32,24 @@ export class RunningPeer implements PeerContext {
   readonly services: PeerServices;
   readonly peer: Peer;
   readonly frontend: Frontend;
+  readonly arrival: Arrival = new Arrival(this);
   readonly #handOvers: HandOvers;
   readonly #watches: (() => void)[];
   #lifecycle: Lifecycle = "starting";
   #failure: Error | undefined;
   #closing: Promise<void> | undefined;
+  /** Undefined if the folder outlives this peer. */
+  #ephemeral: PeerParts["options"]["ephemeral"];
+  #departure: Departure | undefined;
+  #handingOver: Promise<Error | undefined> | undefined;
   #failing: Promise<void> | undefined;
 
   constructor(parts: PeerParts) {
     this.parts = parts;
+    this.#ephemeral = parts.options.ephemeral;
     this.services = new PeerServices(parts, {
       peer: () => this.peer,
-      assertOpen: () => this.assertOpen(),
+      assertOpen: () => (this.#lifecycle === "leaving" ? undefined : this.assertOpen()),
       fail: (error) => void (this.#failing ??= this.#fail(error)),
     });
     this.peer = createPeerMethods(this);
@@ -97,7 +107,7 @@ export class RunningPeer implements PeerContext {
   }
 
   assertOpen(): void {
-    if (this.lifecycle === "closing" || this.isOver) throw closedError();
+    if (this.lifecycle === "leaving" || this.lifecycle === "closing" || this.isOver) throw closedError();
   }
 
   async synced(): Promise<void> {
@@ -105,15 +115,52 @@ export class RunningPeer implements PeerContext {
     if (this.isOver) throw closedError(this.#failure);
   }
 
+  drain(): Promise<void> | undefined {
+    if (this.#ephemeral === undefined) return this.services.drain();
+    if (this.#lifecycle === "ready") {
+      this.#lifecycle = "draining";
+      this.#departure = new Departure(this, this.#ephemeral.timeoutMs);
+    }
+    return this.#departure?.drained;
+  }
+
+  handOver(): Promise<Error | undefined> {
+    this.#handingOver ??= this.#handOver();
+    return this.#handingOver;
+  }
+
+  keepFolder(): void {
+    if (this.#departure === undefined) this.#ephemeral = undefined;
+  }
+
   close(by: PeerEvents["closed"]): Promise<void> {
-    // A peer that has failed is still releasing its data folder for a moment.
-    this.#closing ??= this.#shutDown(by).then(() => this.#failing);
+    this.#closing ??= this.#close(by);
     return this.#closing;
+  }
+
+  async #close(by: PeerEvents["closed"]): Promise<void> {
+    const failure = this.#ephemeral && (await this.handOver());
+    await this.#shutDown(by);
+    // A peer that has failed is still releasing its data folder for a moment.
+    await this.#failing;
+    if (failure !== undefined) throw failure;
+  }
+
+  async #handOver(): Promise<Error | undefined> {
+    const { folder, log } = this.parts.options;
+    if (this.#ephemeral === undefined) return undefined;
+    await this.drain();
+    if (this.#departure === undefined) return notHandedOver("the peer has failed", folder);
+    if (!this.isOver) this.#lifecycle = "leaving";
+    const failure = await this.#departure.handOver();
+    if (failure === undefined) log({ level: "info", message: "the data folder is no longer needed", fields: {} });
+    else log({ level: "error", message: failure.message, fields: { code: failure.code, hint: failure.hint } });
+    return failure;
   }
 
   async #shutDown(by: PeerEvents["closed"]): Promise<void> {
     const { bridge, consumers, loop, sessions, features, links, idle, listeners } = this.services;
-    const draining = this.services.drain();
+    const draining = this.#departure === undefined ? this.services.drain() : undefined;
     if (draining !== undefined) await draining;
     const answering = this.parts.hosting ? undefined : this.parts.listener.finishRequests();
     if (answering !== undefined) await answering;
@@ -129,9 +176,10 @@ export class RunningPeer implements PeerContext {
     loop.submit({ type: "closing", isNamed: this.parts.options.name !== checkPeerName(undefined) });
     await loop.committed();
     await features.flush();
+    this.#warnOfUnsentWrites();
     await links.closeAll();
     await loop.committed();
-    await this.#compactLongTails();
+    if (this.#ephemeral === undefined) await this.#compactLongTails();
     await this.#release(closedError());
     if (this.isOver) return;
     this.peer.status();
@@ -139,6 +187,14 @@ export class RunningPeer implements PeerContext {
     idle.runNow();
     this.parts.store.close();
     listeners.emit("closed", by);
+  }
+
+  #warnOfUnsentWrites(): void {
+    const { replica, options } = this.parts;
+    if (!replica.hasUnsentWrites) return;
+    const message = "closing without having linked to any peer; the writes of this run are only in this data folder";
+    const hint = options.ephemeral ? undefined : "With the ephemeral option, close waits until a writer has them.";
+    options.log({ level: "warn", message, fields: { folder: options.folder, hint } });
   }
 
   /** Makes the first open after a restart faster. Compaction that does not finish in time is skipped. */

@@ -16,6 +16,7 @@ export interface Targets {
   readonly handles: Handles;
   readonly requests: Requests;
   readonly pool: WorkerPool;
+  readonly syncDisk: () => void;
   readonly submit: (event: Event) => void;
   readonly observe: (fact: Fact) => void;
 }
@@ -52,8 +53,11 @@ export function perform(effect: Output, targets: Targets): void {
     case "verified":
     case "waited":
     case "role-set":
+    case "handed-over":
     case "released":
       return targets.requests.settle(effect);
+    case "sync-disk":
+      return targets.syncDisk();
     case "send":
       return targets.links.send(effect.link, effect.frames);
     case "close-link":

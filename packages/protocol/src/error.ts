@@ -465,6 +465,11 @@ export type YarrowErrorCode =
    */
   | "YARROW_PEER_BUSY"
   /**
+   * An ephemeral peer has closed before another writer confirmed that it has all of its data. The message says what is
+   * missing. The data folder is intact: keep it, and start a peer on it once a writer is reachable.
+   */
+  | "YARROW_HANDOVER_FAILED"
+  /**
    * The command line is invalid (exit code 2). The hint suggests a correction, and `yarrow COMMAND --help` shows the
    * usage.
    */

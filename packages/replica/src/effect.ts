@@ -27,6 +27,8 @@ export type Effect =
   | Compacted
   | Verified
   | RoleSet
+  | HandedOver
+  | SyncDisk
   | Released
   | SendFrames
   | CloseLink
@@ -249,6 +251,16 @@ export interface Verified {
   readonly report: VerifyReport;
 }
 
+export interface HandedOver {
+  readonly type: "handed-over";
+  readonly request: RequestId;
+}
+
+/** All commits must be on the disk before the next effect, even if the store does not sync each of them. */
+interface SyncDisk {
+  readonly type: "sync-disk";
+}
+
 export interface RoleSet {
   readonly type: "role-set";
   readonly request: RequestId;
@@ -365,7 +377,7 @@ export type Fact =
   | { readonly kind: "store-recovered" }
   | { readonly kind: "link-up"; readonly link: LinkId; readonly peerId: PeerId; readonly url: string | undefined }
   /** A linked peer has told its name. The text is not validated. */
-  | { readonly kind: "peer-named"; readonly peerId: PeerId; readonly peerName: string }
+  | { readonly kind: "peer-named"; readonly peerId: PeerId; readonly peerName: string; readonly ephemeral?: true }
   | { readonly kind: "link-down"; readonly link: LinkId; readonly peerId: PeerId | undefined; readonly reason: string }
   | {
       readonly kind: "link-refused";

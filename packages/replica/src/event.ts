@@ -59,6 +59,8 @@ export type Event =
   | ForgetPeer
   | SetPeers
   | SetHealth
+  | Leave
+  | HandOver
   | Closing
   | CredentialsChanged
   | SetRole
@@ -340,6 +342,19 @@ export interface ForgetPeer {
 export interface SetHealth {
   readonly type: "set-health";
   readonly health: Pick<HealthReport, "problems" | "freePercent" | "repairs"> & { readonly isDiskFull: boolean };
+}
+
+/** An ephemeral peer has been told to stop. From now on it confirms nothing to other peers. */
+export interface Leave {
+  readonly type: "leave";
+  /** Whether to reject local writes, until the next such event. */
+  readonly endsWrites: boolean;
+}
+
+/** Follows `leave`. It is answered by `handed-over` once another writer has all that is committed now. */
+export interface HandOver {
+  readonly type: "hand-over";
+  readonly request: RequestId;
 }
 
 /** The peer is about to close its links on purpose. */

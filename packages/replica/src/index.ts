@@ -113,3 +113,4 @@ export type { ReadableContent, RootKind, RootValue } from "./content.ts";
 export { ReadableDocument, contentDigest, doWork, readRoots } from "./content.ts";
 export type { CatchingUp } from "./phase/readiness.ts";
 export type { Compression } from "./links/compression.ts";
+export { describeNames } from "./departure/describe-names.ts";

@@ -5,6 +5,7 @@
 import type { ClusterId, PeerId, ProcessId, Role } from "@yarrow/protocol";
 import {
   FEATURE_COMPRESSION,
+  FEATURE_EPHEMERAL,
   FEATURE_EXPRESS_REPAIR,
   FEATURE_PIECES_LAST,
   FEATURE_RESUMPTION,
@@ -23,6 +24,8 @@ import { Compactor } from "./compaction/compactor.ts";
 import { Sweeper } from "./compaction/sweeper.ts";
 import type { ReplicaConfig } from "./config.ts";
 import type { CopiesPolicy } from "./copies/copies-policy.ts";
+import { Custodian } from "./departure/custodian.ts";
+import { Departure } from "./departure/departure.ts";
 import { createFingerprintKey } from "./document/fingerprint.ts";
 import type { Effect } from "./effect.ts";
 import type { LinkId } from "./event.ts";
@@ -42,6 +45,7 @@ import { LinkHealth } from "./links/link-health.ts";
 import { Links } from "./links/links.ts";
 import type { LinksOptions } from "./links/links-options.ts";
 import { Directory } from "./membership/directory.ts";
+import type { Trouble } from "./membership/directory.ts";
 import { HighWater } from "./membership/high-water.ts";
 import { Membership } from "./membership/membership.ts";
 import { MergeRecords } from "./anti-entropy/merge-records.ts";
@@ -88,6 +92,8 @@ export interface PartsOptions {
   readonly discovery: boolean;
   readonly metered?: boolean | undefined;
   readonly catchUp?: Resolve | undefined;
+  readonly ephemeral?: boolean | undefined;
+  readonly isNotHosted?: ((trouble: Trouble) => boolean) | undefined;
   readonly mayLackDocuments?: boolean | undefined;
   readonly credentials?: Credentials | undefined;
   readonly compression?: Compression | undefined;
@@ -100,6 +106,8 @@ export interface PartsOptions {
   /** Returns false if the disk is too full to store the id. */
   readonly adoptCluster: (id: ClusterId) => boolean;
   readonly linkOpened: (link: Link, now: number) => void;
+  /** Both ends of the link were found equal. */
+  readonly linkEqual: (link: Link, now: number) => void;
   readonly linkEnded: (link: Link, now: number) => void;
   readonly emit: (effect: Effect) => void;
   /** Schedules a task for after the current batch's commit. */
@@ -129,7 +137,7 @@ const UNDECIDED = "00000000000000000000000000000000" as ClusterId;
 export function assembleParts(options: PartsOptions) {
   const { config, store, peerId, emit } = options;
   const documents = assembleDocuments(options);
-  const { highWater, surplus, merges, catalog } = documents;
+  const { catalog } = documents;
   const joining = (): boolean => options.clusterId() === undefined;
   const suspect = (link: LinkId, at: number): void => reconciler.suspect(link, at);
   const askDigest = (link: Link): void => reconciler.sendDigest(link, true);
@@ -140,6 +148,7 @@ export function assembleParts(options: PartsOptions) {
   const linking = assembleLinks(options, documents, {
     role,
     askDigest,
+    isSearching: () => departure.isSearching,
     failedDocuments: (at) => quarantine.failed(at),
     timed: (link) => lag.timed(link),
     exchange: (link) => options.later((at) => sendPeriodic(link, { reconciler, lag }, at)),
@@ -158,22 +167,14 @@ export function assembleParts(options: PartsOptions) {
   const freshReads = new FreshReads({ ...options, catalog, lag });
   const spreading = assembleGossip(options, documents, links, { suspect, subscribers: () => subscribers });
   const subscribers: Subscribers = new Subscribers({ ...options, ...documents, ...spreading, joining, refusal });
-  const replication = new Replication({ ...options, ...documents, ...spreading, role });
+  const isLeaving = (): boolean => departure.isLeaving;
+  const replication = new Replication({ ...options, ...documents, ...spreading, role, isLeaving });
 
-  const equal = (link: Link, at: number): void => {
-    link.meter?.rest();
-    repairs.equal(link);
-    merges.equal(link, at);
-    spreading.express.equal(link);
-    documents.resumption.equal(link);
-    surplus.settled(link);
-    highWater.equal(link, at);
-    lag.verified(link, link.lag.markOfRoot(), at);
-    filling.held(link, at);
-  };
-  const reconciler: Reconciler = new Reconciler({ ...options, ...documents, equal, lag, filling });
+  const reconciler: Reconciler = new Reconciler({ ...options, ...documents, equal: options.linkEqual, lag, filling });
   const partial: PartialMessages = new PartialMessages({ ...documents, replication, reconciler });
-  const publisher: Publisher = new Publisher({ ...options, ...spreading, catalog, links, reconciler, lag, role });
+  const departure: Departure = new Departure({ ...options, ...documents, links, roles, reconciler, filling });
+  const announcing = { catalog, links, reconciler, lag, role, departure };
+  const publisher: Publisher = new Publisher({ ...options, ...spreading, ...announcing });
   const evict = (name: string, detail: string): void => subscribers.quarantine(name, detail);
   const maintenance = assembleMaintenance(options, documents, links);
   const repairs = new Repairs({ ...options, ...documents, ...maintenance, role, evict, suspect: (at) => lag.lost(at) });
@@ -189,6 +190,8 @@ export function assembleParts(options: PartsOptions) {
     importer: new Importer({ ...options, ...documents, ...spreading, replication, joining, refusal }),
     reconciler,
     publisher,
+    departure,
+    custodian: new Custodian({ ...options, replication, departure, filling, roles }),
     lag,
     freshReads,
     repairs,
@@ -226,6 +229,7 @@ export function timedParts(parts: Parts): readonly Waking[] {
     { when: "afterCommit", part: parts.filling },
     { when: "afterCommit", part: parts.filling.refill },
     { when: "afterCommit", part: parts.readiness },
+    { when: "afterCommit", part: parts.departure },
     { when: "afterCommit", part: parts.compactor },
     { when: "afterCommit", part: parts.sweeper },
     { when: "afterCommit", part: parts.scrubber },
@@ -245,6 +249,7 @@ function assembleLinks(
   documents: ReturnType<typeof assembleDocuments>,
   hooks: Pick<LinksOptions, "role" | "timed" | "exchange" | "drained" | "followed" | "arriving" | "interrupted"> & {
     readonly failedDocuments: (now: number) => number;
+    readonly isSearching: () => boolean;
     readonly askDigest: (link: Link) => void;
   },
 ) {
@@ -260,6 +265,7 @@ function assembleLinks(
     FEATURE_EXPRESS_REPAIR |
     FEATURE_RESUMPTION |
     FEATURE_REVOCATIONS_FIRST |
+    (options.ephemeral ? FEATURE_EPHEMERAL : 0) |
     (options.compression ? FEATURE_COMPRESSION : 0);
   const links: Links = new Links({
     ...common,

@@ -23,19 +23,22 @@ import { Contribution } from "./document/contribution.ts";
 import { createFingerprintKey } from "./document/fingerprint.ts";
 import type { DocumentSize } from "./catalog/entry.ts";
 import type { Effect } from "./effect.ts";
-import type { AwaitCopies, DeleteDocument, Event, PauseLinks, SubscriberId } from "./event.ts";
+import type { AwaitCopies, DeleteDocument, Event, PauseLinks, RequestId, SubscriberId } from "./event.ts";
 import { stageDeletion } from "./step/deleter.ts";
 import { Inbox } from "./step/inbox.ts";
 import type { Compression } from "./links/compression.ts";
 import type { Credentials } from "./links/credentials.ts";
 import { encodeToken, wholeState } from "./lag/token.ts";
 import type { Link } from "./links/link.ts";
+import type { HandOverObstacles } from "./departure/departure.ts";
+import type { Trouble } from "./membership/directory.ts";
+import type { Filling } from "./phase/filling.ts";
 import type { Hold } from "./membership/membership.ts";
 import type { Moment, Parts } from "./parts.ts";
 import { assembleParts, timedParts } from "./parts.ts";
 import type { QuarantinedDocument } from "./quarantine/quarantine.ts";
 import type { RoleRefusal } from "./roles.ts";
-import { completeMs, mayLag } from "./sites/completeness.ts";
+import { completeMs, knowsPeers, mayLag } from "./sites/completeness.ts";
 import type { NeighbourStore } from "./sites/site-list.ts";
 import type { SitesStatus } from "./sites/site-status.ts";
 import type { ReplicaStatus } from "./status.ts";
@@ -72,7 +75,11 @@ export interface ReplicaOptions {
   readonly metered?: boolean | undefined;
   /** Turns on catch-up readiness, and resolves the host names in `peers` for it. */
   readonly catchUp?: ((url: string) => readonly string[]) | undefined;
-  /** A repair may have lost whole documents, so clients wait for a neighbour. See `phase/refill.ts`. */
+  /** The disk goes with the process. See `departure/README.md`. */
+  readonly ephemeral?: boolean | undefined;
+  /** Whether a refusal means that the other peer is running, but has no replica of this set. */
+  readonly isNotHosted?: ((trouble: Trouble) => boolean) | undefined;
+  /** Whole documents may be missing after a repair or a restore, so clients wait for a neighbour. See `phase/refill.ts`. */
   readonly mayLackDocuments?: boolean | undefined;
   /** How this peer authenticates itself and other peers. If omitted, links are not authenticated. */
   readonly credentials?: Credentials;
@@ -139,6 +146,7 @@ export class Replica {
       clusterId: () => this.#clusterId,
       adoptCluster: (id) => this.#adoptCluster(id),
       linkOpened: (link, now) => this.#linkOpened(link, now),
+      linkEqual: (link, now) => this.#linkEqual(link, now),
       linkEnded: (link, now) => this.#linkEnded(link, now),
       emit,
       later,
@@ -333,8 +341,37 @@ export class Replica {
   /** Why clients must wait, or undefined if they are accepted. Embedded handles do not wait for the initial sync. */
   notYet(): string | undefined {
     if (this.#clusterId === undefined) return "this peer has not joined its cluster yet";
-    if (this.#parts.filling.refill.isWaiting) return "this peer is fetching the documents that a repair has lost";
+    if (this.#parts.filling.refill.isWaiting)
+      return "this peer is fetching the documents that it lacks after a repair or restore";
     return this.#parts.filling.isNew ? "this peer is new and has not finished its initial sync" : undefined;
+  }
+
+  get initialSync(): Readonly<Pick<Filling, "isNew" | "isComplete" | "isUnhosted" | "inheritedThrough">> {
+    return this.#parts.filling;
+  }
+
+  get isCatchingUp(): boolean {
+    return this.#parts.readiness.isWaiting;
+  }
+
+  /** Whether any other peer is configured, linked or remembered. */
+  get knowsPeers(): boolean {
+    return knowsPeers(this.#parts);
+  }
+
+  /** Whether this process has written, and has never had a link although peers are configured. */
+  get hasUnsentWrites(): boolean {
+    return this.#parts.departure.hasWritten && !this.#parts.filling.hasReachedPeers;
+  }
+
+  /** Whether data could be lost with this disk. */
+  get needsHandOver(): boolean {
+    return this.#parts.departure.isNeeded;
+  }
+
+  /** Call it before the hand-over is cancelled. */
+  handOverObstacles(): HandOverObstacles {
+    return this.#parts.departure.obstacles();
   }
 
   /** Why this replica refuses local writes; undefined if it accepts them. */
@@ -374,9 +411,7 @@ export class Replica {
       case "await-fresh":
         return void this.#later.push((then) => this.#parts.freshReads.startFresh(event, then));
       case "cancel":
-        this.#parts.copies.cancel(event.request);
-        this.#parts.freshReads.cancel(event.request);
-        return this.#parts.verifier.cancel(event.request);
+        return this.#cancel(event.request);
       case "announce-presence":
         return this.#parts.publisher.presence(event, now);
       case "link-opened":
@@ -397,8 +432,14 @@ export class Replica {
       case "hurry-links":
         this.#parts.links.hurryDials(now);
         return void this.#later.push((then) => this.#parts.reconciler.hurry(then));
-      case "forget-peer":
+      case "leave":
+        return void this.#later.push((then) => this.#parts.departure.leave(event, then));
+      case "hand-over":
+        return void this.#later.push(() => this.#parts.departure.handOver(event));
       case "closing":
+        this.#parts.departure.sayFarewell();
+        return this.#parts.sites.takeEvent(event, now);
+      case "forget-peer":
       case "set-health":
         return this.#parts.sites.takeEvent(event, now);
       case "set-peers":
@@ -417,6 +458,13 @@ export class Replica {
       case "work-done":
         return void this.#later.push((then) => this.#parts.workQueue.finished(event.work, event.result, then));
     }
+  }
+
+  #cancel(request: RequestId): void {
+    this.#parts.copies.cancel(request);
+    this.#parts.departure.cancel(request);
+    this.#parts.freshReads.cancel(request);
+    this.#parts.verifier.cancel(request);
   }
 
   #takeFromSocket(event: Extract<Event, { type: `${"link" | "dial"}-${string}` }>, now: number): void {
@@ -515,6 +563,19 @@ export class Replica {
     });
   }
 
+  #linkEqual(link: Link, now: number): void {
+    link.meter?.rest();
+    this.#parts.repairs.equal(link);
+    this.#parts.merges.equal(link, now);
+    this.#parts.express.equal(link);
+    this.#parts.resumption.equal(link);
+    this.#parts.surplus.settled(link);
+    this.#parts.highWater.equal(link, now);
+    this.#parts.lag.verified(link, link.lag.markOfRoot(), now);
+    this.#parts.filling.held(link, now);
+    this.#parts.departure.equal(link);
+  }
+
   #linkEnded(link: Link, now: number): void {
     this.#parts.membership.linkEnded(link, now);
     this.#parts.sites.linkEnded(link, now);
@@ -527,6 +588,7 @@ export class Replica {
     this.#parts.express.linkEnded(link);
     this.#parts.surplus.linkEnded(link);
     this.#parts.verifier.linkEnded(link);
+    this.#parts.departure.linkEnded(link);
   }
 
   /** Returns false if the disk is too full to store the id. */

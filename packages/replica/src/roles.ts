@@ -36,6 +36,8 @@ export interface RoleRefusal {
 const NAMED_MAX = 3;
 
 export class Roles {
+  /** Set during the last hand-over of an ephemeral peer, which would not include a later write. */
+  hasEndedWrites = false;
   readonly #parts: RolesParts;
   #role: Role;
   #remembered: Role | undefined;
@@ -61,6 +63,8 @@ export class Roles {
 
   /** Why this replica rejects local writes, or those to one document. Undefined if it accepts them. */
   refusal(name?: string): RoleRefusal | undefined {
+    if (this.hasEndedWrites && this.#role === "writer")
+      return { code: "YARROW_PEER_CLOSED", detail: "the peer is closed" };
     const isClosing = this.#isDemoting && name !== undefined && !isReservedName(name);
     if (this.#role === "writer" && !isClosing) return undefined;
     const writers = namesOf(this.writers());

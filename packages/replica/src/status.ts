@@ -18,7 +18,7 @@ import type { Links } from "./links/links.ts";
 import type { MergeRecord, MergeRecords } from "./anti-entropy/merge-records.ts";
 import type { HighWater, RolledBack } from "./membership/high-water.ts";
 import type { Directory, Target, Trouble } from "./membership/directory.ts";
-import { isOut } from "./membership/directory.ts";
+import { isOut, isVacated } from "./membership/directory.ts";
 import type { Quarantine } from "./quarantine/quarantine.ts";
 import type { IndirectPeer, Membership, MembershipStatus } from "./membership/membership.ts";
 import type { Roles } from "./roles.ts";
@@ -230,6 +230,7 @@ function describeMissingLinks(parts: StatusParts): ReplicaLinkStatus[] {
   for (const target of directory.targets()) {
     // A forgotten address stays in the directory until its last dial has ended.
     if (target.isForgotten) continue;
+    if (isVacated(target) && !(target.configured && parts.filling.isNew)) continue;
     if (open.some((link) => link.leadsTo(target)) || (open.length > 0 && isSelf(target))) continue;
     const paused = links.paused || links.isPausedByName(target.url) || links.isPausedByName(target.peerId);
     // In a large cluster, a known peer without a link is normal.

@@ -250,6 +250,9 @@ export interface Store {
   /** Undefined in normal operation. */
   readPhase(): Phase | undefined;
   writePhase(phase: Phase | undefined): void;
+  /** Whether the phase `filling` has ended without a completed initial sync. Earlier releases ignore this mark. */
+  readGaveUp(): boolean;
+  writeGaveUp(gaveUp: boolean): void;
 
   /**
    * Creates an empty row with incarnation 0. The name must not exist. Errors: YARROW_NAME_INVALID if another name has
@@ -331,6 +334,8 @@ export interface Store {
   deleteSnapshot(document: DocumentId, incarnation: Incarnation, kind: SnapshotKind): void;
 
   readPending(document: DocumentId): PendingRow[];
+  /** The names of the documents that have pending updates. */
+  listPendingNames(): string[];
   addPending(document: DocumentId, segment: LogSegment): void;
   deletePending(document: DocumentId, id: number): void;
   clearPending(document: DocumentId): void;

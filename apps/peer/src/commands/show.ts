@@ -183,7 +183,7 @@ function asPast({ at, changedAt, firstAt, whole, state, ...content }: PastDetail
   const first =
     firstAt === undefined
       ? "has never existed here"
-      : `did not exist here at ${at.toISOString()}; it first appeared at`;
+      : `was not on this peer at ${at.toISOString()}; it first appeared at`;
   throw notFound(`document "${printable(content.name)}" ${first} ${firstAt?.toISOString() ?? ""}`.trimEnd());
 }
 

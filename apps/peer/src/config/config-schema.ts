@@ -14,6 +14,7 @@ import {
   choice,
   clusterName,
   flag,
+  flagOrDeadline,
   hookUrl,
   origins,
   parseAdmin,
@@ -285,6 +286,12 @@ const OTHER_PEERS = {
     value: flag,
     help: "Run in isolated mode, without links, to inspect a copy of a data folder",
     more: "Overrides `peer` and `cluster`. See [backup and restore](../guides/backup-and-restore.md).",
+  },
+  ephemeral: {
+    value: flagOrDeadline,
+    argument: "[yes|no|duration]",
+    help: "Treat the disk as lost at exit: serve only after the initial sync, and hand over the data when stopping",
+    more: "A duration replaces the deadline of 8s for stopping. See [Deploy a service](../guides/deploy-a-service.md).",
   },
   "catch-up": {
     value: flag,

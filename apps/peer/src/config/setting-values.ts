@@ -23,6 +23,18 @@ export const flag = z.preprocess(
   z.boolean({ error: (issue) => `must be true or false, not ${kindOf(issue.input)}` }),
 );
 
+/** A switch that a duration also turns on. */
+export const flagOrDeadline = z.preprocess(
+  (value) => (typeof value === "boolean" ? String(value) : value),
+  parsedBy((value): Parsed<boolean | { readonly timeoutMs: number }> => {
+    const isOn = parseSwitch(value);
+    if (isOn !== undefined) return { value: isOn };
+    const wait = parseWait(value);
+    if ("value" in wait) return { value: { timeoutMs: wait.value } };
+    return { problem: `"${value}" must be true, false or a duration such as 25s` };
+  }),
+);
+
 export const peerUrls = listOf(parsePeer, "a list of addresses");
 
 export const texts = listOf(parsePath, "a list", splitPaths);

@@ -115,6 +115,7 @@ function optionsFor(config: ServeConfig, { log, problems }: Around, metrics: Pee
     key: config.key,
     owner: config.owner,
     catchUp: config["catch-up"],
+    ephemeral: config.ephemeral,
     discovery: config.discovery,
     metered: config.metered,
     compression: config.compression,
@@ -154,11 +155,7 @@ function optionsFor(config: ServeConfig, { log, problems }: Around, metrics: Pee
     load:
       config["load-url"] === undefined ? undefined : loadByUrl({ url: config["load-url"], secret: signingSecret() }),
     webhook: webhookFor(config),
-    ...(config.archive === undefined
-      ? {}
-      : {
-          archive: { url: config.archive, keepMs: config["archive-keep"], restoreIfEmpty: config["restore-if-empty"] },
-        }),
+    ...archiveFor(config),
     ...(config.role === undefined ? {} : { role: config.role }),
     ...(config.admin === undefined ? {} : { admin: config.admin }),
     ...(config.join === undefined ? {} : { join: config.join }),
@@ -206,6 +203,11 @@ function webhookFor(config: ServeConfig): PeerOptions["webhook"] {
   const { webhook: url, "webhook-prefix": prefix, "webhook-group": group, "webhook-debounce": debounceMs } = config;
   if (url === undefined) return undefined;
   return { url, prefix, group, debounceMs, secret: signingSecret() };
+}
+
+function archiveFor(config: ServeConfig): Pick<PeerOptions, "archive"> {
+  const { archive: url, "archive-keep": keepMs, "restore-if-empty": restoreIfEmpty } = config;
+  return url === undefined ? {} : { archive: { url, keepMs, restoreIfEmpty } };
 }
 
 function backupsFor(config: ServeConfig): Pick<PeerOptions, "backups"> {

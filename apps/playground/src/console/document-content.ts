@@ -47,7 +47,7 @@ export function unlessChanged({ state, fingerprint }: Content): Record<string, s
 export function drawContent(content: Content): HTMLElement[] {
   const { state, roots, whole } = content;
   if (state === "deleted") return [note("The document is deleted at this point in its history.")];
-  if (state === "absent") return [note("The document did not exist yet.")];
+  if (state === "absent") return [note("This peer did not have the document yet.")];
   if (Object.keys(roots).length === 0) return [note("The document is empty.")];
   const all = Object.entries(roots).filter(([name]) => name !== "data" || fieldsOf(content) === undefined);
   const shown = all.slice(0, ROOTS_MAX);

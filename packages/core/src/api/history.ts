@@ -24,7 +24,7 @@ export interface PastMethods<Doc = Y.Doc> {
    * edits and does not touch unchanged content. A document that has since been deleted is recreated. Resolves when the
    * edit is committed here and on `durability.copies` other peers.
    *
-   * Errors: YARROW_FOLLOWER (checked first), YARROW_HISTORY_GONE, YARROW_DOCUMENT_NOT_FOUND (it did not exist yet),
+   * Errors: YARROW_FOLLOWER (checked first), YARROW_HISTORY_GONE, YARROW_DOCUMENT_NOT_FOUND (it was not here yet),
    * YARROW_DOCUMENT_DELETED (it was deleted at that time), YARROW_DOCUMENT_CHANGED, YARROW_DOCUMENT_TOO_LARGE,
    * YARROW_STORE_FULL. On a timeout: YARROW_TIMEOUT (the local commit is not confirmed) or YARROW_COPIES_MISSING
    * (committed here, but not on enough other peers).

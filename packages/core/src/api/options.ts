@@ -130,6 +130,12 @@ export interface PeerOptions<Doc = Y.Doc> {
    */
   readonly catchUp?: boolean | undefined;
   /**
+   * Says that the data folder is lost when the process ends, as on most hosting platforms. The peer then serves users only
+   * after its initial sync, `close()` waits until another writer has all of its data, and other peers forget it once it
+   * has gone. `timeoutMs` is the deadline of `close()`, by default 8,000. Default false.
+   */
+  readonly ephemeral?: boolean | { readonly timeoutMs?: number | undefined } | undefined;
+  /**
    * An invitation from `yarrow invite`, which contains a member's address, the cluster and this peer's role. The
    * membership is stored in the data folder, so later starts do not need it.
    */

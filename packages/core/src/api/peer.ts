@@ -272,8 +272,18 @@ export interface Peer<Doc = Y.Doc, Listen = any>
   /** Listens for an event. Returns a function that removes the listener. */
   on<K extends keyof PeerEvents>(event: K, listener: (value: PeerEvents[K]) => void): () => void;
   /**
+   * Resolves when every hosted space has completed its initial sync, and `catchUp` if that is set. Await it before startup
+   * code reads documents or creates defaults. On an `ephemeral` peer, it also waits until the running consumers have asked
+   * their groups. A peer without `peers` is ready at once. There is no timeout unless you give one.
+   * Errors: YARROW_TIMEOUT, which says what the peer is waiting for, and YARROW_PEER_CLOSED.
+   */
+  ready(options?: { readonly timeoutMs?: number; readonly signal?: AbortSignal }): Promise<void>;
+  /**
    * Stops accepting connections, finishes work in progress, closes every session with code 1012, and closes the store.
    * Consumers and the webhook first get up to five seconds for their waiting events.
+   *
+   * An `ephemeral` peer also waits until another writer has stored all of its data. Errors: YARROW_HANDOVER_FAILED if none
+   * has confirmed that by the deadline. The peer is then closed too, and its folder is intact.
    */
   close(): Promise<void>;
 }

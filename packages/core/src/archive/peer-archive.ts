@@ -3,6 +3,7 @@
  * into status, log lines and problems. The peer never waits for an upload.
  */
 import type { Store } from "@yarrow/replica";
+import { sleep } from "../base/background.ts";
 import type { Delays } from "../base/delays.ts";
 import { messageOf } from "../base/error-message.ts";
 import type { Problems } from "../base/problems.ts";
@@ -22,6 +23,7 @@ import type { ProbeArchive } from "./open-archive.ts";
  * archive's history.
  */
 const ARCHIVE_HOLD_MS = 24 * 3_600_000;
+const FLUSH_POLL_MS = 100;
 const RESTART_MS = 5_000;
 /** How long an erasure waits for the archive. */
 const ERASING_MS = 30_000;
@@ -71,7 +73,7 @@ export class PeerArchive {
   constructor(parts: PeerArchiveParts) {
     this.#parts = parts;
     this.#restart = parts.scheduler.deadline("archive", () => this.#run());
-    parts.scheduler.register("archive", { pending: () => this.#pending(), hurry: (retries) => this.#hurry(retries) });
+    parts.scheduler.register("archive", { pending: () => this.pending(), hurry: (retries) => this.#hurry(retries) });
   }
 
   start(problems: Problems): void {
@@ -134,8 +136,16 @@ export class PeerArchive {
     await this.#tenancy?.ended;
   }
 
-  /** An isolated copy archives nothing, however long the caller waits. */
-  #pending(): string | undefined {
+  /** Resolves when the archive has everything that is committed. Rejects when the signal aborts. */
+  async flush(signal: AbortSignal): Promise<void> {
+    while (this.pending() !== undefined || !this.status.isComplete) {
+      this.#hurry(true);
+      await sleep(FLUSH_POLL_MS, undefined, { signal });
+    }
+  }
+
+  /** What is left to do. An isolated copy archives nothing, however long the caller waits. */
+  pending(): string | undefined {
     if (this.#parts.store.readPhase() === "apart") return undefined;
     const failure = this.#threadFailure ?? this.#state?.failure;
     if (failure !== undefined) return `retrying after a failure (${failure})`;

@@ -24,6 +24,8 @@ interface BackupsParts {
   readonly options: { readonly backups: BackupSchedule | undefined; readonly log: (line: LogLine) => void };
   /** Called after each backup, once checkpoints are allowed again. */
   readonly ended: () => void;
+  /** Whether the documents are still to arrive with the initial sync. */
+  readonly isFilling: () => boolean;
   readonly problems: Problems;
 }
 
@@ -52,6 +54,7 @@ export class Backups {
       backups: this,
       clock: () => Date.now(),
       orderOf: readOrder,
+      isFilling: parts.isFilling,
       problems: parts.problems,
     });
   }

@@ -11,6 +11,7 @@
  * 2. Backups are ordered by the sequence number in their manifests, never by time. Otherwise a clock that ran a day
  *    ahead for a while would make every later backup look like the oldest.
  * 3. Waits use elapsed time. However the clock is changed, the next backup runs within one interval.
+ * 4. A backup that is due during the initial sync waits for it. It would be the newest, and lack the documents.
  */
 import fs from "node:fs";
 import path from "node:path";
@@ -38,6 +39,7 @@ interface ScheduleParts {
   readonly clock: () => number;
   /** Reads a backup's sequence number from its manifest. */
   readonly orderOf: (file: string) => number;
+  readonly isFilling?: () => boolean;
   readonly problems: Pick<Problems, "report" | "end">;
 }
 
@@ -113,6 +115,7 @@ export class ScheduledBackups {
 
   async #take(): Promise<void> {
     const { schedule, backups, problems } = this.#parts;
+    if (this.#parts.isFilling?.() === true) return this.#wait(SECOND_MS);
     if (!this.#prepared) this.#prepare();
     const file = this.#newFile();
     const order = Math.max(0, ...this.#orders.values()) + 1;

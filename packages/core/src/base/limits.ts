@@ -287,3 +287,6 @@ export const BACKUP_BYTES_PER_SECOND = 128 * MIB;
 
 /** Length of the reason for which a rule refuses a write. A longer one is cut. */
 export const REASON_CHARACTERS_MAX = 500;
+
+/** How long an ephemeral peer may take to hand over its data by default. Docker kills a container after ten seconds. */
+export const HAND_OVER_TIMEOUT_MS = 8_000;

@@ -104,6 +104,7 @@ interface Due {
 }
 
 interface Lane {
+  readonly part: PartName;
   readonly handler: Handler;
   readonly due: Map<string, Due>;
   /** The part of `due` whose edits are at risk. A report reads only these, because `due` can be very large. */
@@ -146,10 +147,21 @@ export class NameQueue {
     );
   }
 
+  /** Describes the edits that exist only in the history, if there are any. */
+  get unsaved(): string | undefined {
+    return this.#describeAtRisk(-Infinity);
+  }
+
+  /** Attempts all work that is due now, or that of one part. See {@link DueNames.finish}. */
+  async finish(only?: PartName): Promise<void> {
+    const lanes = this.#lanes.filter(({ part }) => only === undefined || part === only);
+    await Promise.all(lanes.map((lane) => this.#finish(lane, () => true)));
+  }
+
   /** Call it before `start`. */
   register(part: PartName, handler: Handler): DueNames {
     const deadline = this.#scheduler.deadline(part, () => void (lane.running = this.#run(lane)));
-    const lane: Lane = { handler, due: new Map(), atRisk: new Map(), deadline };
+    const lane: Lane = { part, handler, due: new Map(), atRisk: new Map(), deadline };
     this.#lanes.push(lane);
     this.#scheduler.register(part, {
       pending: (withNames) => this.#pending(lane, withNames),
@@ -364,15 +376,18 @@ export class NameQueue {
   }
 
   #report(): void {
-    const isStuck = ([, due]: [string, Due]): boolean => this.#scheduler.now() - due.sinceMs > AT_RISK_MS;
+    const detail = this.#describeAtRisk(AT_RISK_MS);
+    if (detail === undefined) this.#problems.end("unsaved");
+    else this.#problems.report("unsaved", detail);
+  }
+
+  #describeAtRisk(olderThanMs: number): string | undefined {
+    const isStuck = ([, due]: [string, Due]): boolean => this.#scheduler.now() - due.sinceMs > olderThanMs;
     const [first, ...others] = this.#lanes.flatMap(({ atRisk }) => [...atRisk].filter(isStuck));
-    if (first === undefined) return this.#problems.end("unsaved");
+    if (first === undefined) return undefined;
     const more = others.length > 0 ? `; ${others.length} more documents are affected` : "";
     const [name, { atRisk }] = first;
-    this.#problems.report(
-      "unsaved",
-      `edits to ${JSON.stringify(name)} are only in this peer's history: ${atRisk}${more}`,
-    );
+    return `edits to ${JSON.stringify(name)} are only in this peer's history: ${atRisk}${more}`;
   }
 
   #writeMarks(): void {

@@ -4,6 +4,7 @@ import type {
   Copies,
   Deleted,
   Event,
+  HandedOver,
   Released,
   RequestId,
   RoleSet,
@@ -11,7 +12,7 @@ import type {
   Waited,
 } from "@yarrow/replica";
 
-export type Response = Deleted | Copies | Compacted | Verified | RoleSet | Released | Waited;
+export type Response = Deleted | Copies | Compacted | Verified | RoleSet | Released | Waited | HandedOver;
 
 interface Waiting {
   readonly resolve: (response: Response) => void;

@@ -161,7 +161,7 @@ async function prepare(
   if (operation === OPERATIONS.revoke) markRevoking(request.source);
   const caller = await admit(access, request, route, scope);
   if (route.isForOperators && guard.isPublic) throw guard.refuse("operate");
-  const { sources, replica, handle } = await availableTarget(api, route, scope, spaces);
+  const { sources, replica, handle } = await availableTarget(api, guard, route, scope, spaces);
   if (known.length === 0 && isWrite(route, request)) checkIgnored(route, request.search, api.log);
   const query = readQuery(route, known, request.search);
   // This comes before the body, so that a slow application does not keep uploads in memory.
@@ -227,13 +227,22 @@ function isWrite({ isRead }: Route, { method }: HttpRequest): boolean {
   return !isRead && method !== "GET" && method !== "HEAD";
 }
 
-/** Errors: YARROW_PEER_BUSY if the disk is stalled, and those of {@link SourceRouter.select}. */
-async function availableTarget(api: Api, route: Route, scope: Scope, spaces: readonly string[]): Promise<Target> {
+/** Errors: YARROW_PEER_BUSY if the disk is stalled or users are refused, and those of {@link SourceRouter.select}. */
+async function availableTarget(
+  api: Api,
+  guard: Guard,
+  route: Route,
+  scope: Scope,
+  spaces: readonly string[],
+): Promise<Target> {
   const target = await onceStarted(api, () => selectTarget(api, route, scope, spaces));
   const isExempt = route.right === "observe" || OPERATION_OF.get(route) === OPERATIONS.close;
-  if (isExempt || !target.sources.isStalled()) return target;
+  if (isExempt) return target;
+  const { isStalled, refusesUsers } = target.sources;
+  const reason = isStalled() ? DISK_STALLED : guard.isPublic && refusesUsers();
+  if (!reason) return target;
   // Nothing has been done yet, so the caller can safely repeat the request elsewhere. Earlier requests keep waiting.
-  throw new YarrowError("YARROW_PEER_BUSY", `${DISK_STALLED}; use another peer, or try again later`);
+  throw new YarrowError("YARROW_PEER_BUSY", `${reason}; use another peer, or try again later`);
 }
 
 /** A host serves its port while its spaces start, so a request may arrive before its own space runs. */

@@ -80,6 +80,8 @@ export interface HostSources {
   readonly synced: () => Promise<void>;
   /** Whether a disk sync has been running for so long that callers should use another peer. */
   readonly isStalled: () => boolean;
+  /** Why an ephemeral peer serves only operators: it lacks documents and revocations, or is leaving. */
+  readonly refusesUsers: () => string | undefined;
   /** Pings every open link. */
   readonly probeLinks: () => void;
   /** Returns a URL that opens the console, or undefined if the peer is not listening on an admin address. */

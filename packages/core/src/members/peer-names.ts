@@ -31,6 +31,8 @@ export class PeerNames {
   readonly #log: (line: LogLine) => void;
   /** The peer that linked longest ago is first. */
   readonly #names: Map<PeerId, string>;
+  /** These are only for messages, and must not displace the names of lasting peers. */
+  readonly #ephemeral = new Map<PeerId, string>();
 
   constructor(row: PeerNamesRow, log: (line: LogLine) => void) {
     this.#row = row;
@@ -39,7 +41,8 @@ export class PeerNames {
   }
 
   /** Undefined if the peer has never told its name, as releases before 0.4.0 do not. */
-  readonly of = (peerId: PeerId | undefined): string | undefined => peerId && this.#names.get(peerId);
+  readonly of = (peerId: PeerId | undefined): string | undefined =>
+    peerId && (this.#names.get(peerId) ?? this.#ephemeral.get(peerId));
 
   /** The id for a message, with the name beside it if that is known. */
   readonly label = (peerId: PeerId): string => {
@@ -50,13 +53,14 @@ export class PeerNames {
   observe(fact: Fact): void {
     if (fact.kind !== "peer-named" || !isPeerName(fact.peerName)) return;
     const { peerId, peerName } = fact;
-    const isKnown = this.#names.get(peerId) === peerName;
-    this.#names.delete(peerId);
-    this.#names.set(peerId, peerName);
+    const names = fact.ephemeral ? this.#ephemeral : this.#names;
+    const isKnown = names.get(peerId) === peerName;
+    names.delete(peerId);
+    names.set(peerId, peerName);
     if (isKnown) return;
-    if (this.#names.size > PEER_NAMES_MAX) this.#names.delete(this.#names.keys().next().value!);
+    if (names.size > PEER_NAMES_MAX) names.delete(names.keys().next().value!);
     this.#log({ level: "info", message: "learned the name of a linked peer", fields: { peerId, peerName } });
-    this.#row.write([...this.#names]);
+    if (!fact.ephemeral) this.#row.write([...this.#names]);
   }
 }
 

@@ -8,7 +8,7 @@ import type { Peer } from "../api/peer.ts";
 import { OPERATIONS } from "./operations.ts";
 import type { Operation, RoutedMethod } from "./operations.ts";
 
-type CheckedMethod = RoutedMethod | "revoke" | "setSpaces";
+type CheckedMethod = RoutedMethod | "revoke" | "setSpaces" | "ready";
 
 /** The position of the options, also for a method that has none, and their names. */
 interface Signature<At extends number = number, Option extends PropertyKey = string> {
@@ -71,6 +71,7 @@ const SIGNATURES: Readonly<Record<CheckedMethod, Signature>> = {
   compact: writes(0),
   setRole: writes(1),
   pauseLinks: writes(2),
+  ready: reads(0, ...WAIT),
   waitUntilFresh: reads(0, ...WAIT, "maxLagMs"),
   rebuildProjection: writes(0),
   quarantined: reads(0),

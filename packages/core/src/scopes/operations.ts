@@ -108,6 +108,7 @@ export const OPERATIONS = {
   // The methods of its result have the scopes of `open` and `documents`.
   at: { scope: "process" },
   status: { scope: "process", routes: ["GET /status"] },
+  ready: { scope: "process" },
   counters: { scope: "process" },
   recheck: { scope: "process" },
   space: { scope: "process" },

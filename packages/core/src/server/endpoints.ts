@@ -104,7 +104,7 @@ export class Endpoints {
       linkTargets: (request, via) => {
         const targets = backend.linkTargets(request, via);
         const { origins } = via.endpoint === "listener" ? own : embedded;
-        return typeof targets === "string" ? targets : checkingOrigin(targets, origins);
+        return typeof targets !== "object" ? targets : checkingOrigin(targets, origins);
       },
       clientOf: (request) => proxies.clientOf(request),
       isProxy: (address) => proxies.isProxy(address),

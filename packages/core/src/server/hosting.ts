@@ -4,6 +4,7 @@ import type { EraseReport } from "../api/documents.ts";
 import type { Peer } from "../api/peer.ts";
 import type { Counters } from "../base/counters.ts";
 import type { Problem } from "../base/problems.ts";
+import type { Awaited } from "../base/wait-until-ready.ts";
 import type { ServedNames } from "../scopes/served-names.ts";
 import type { Erasures } from "../documents/erasures.ts";
 import type { Sources } from "../http/route.ts";
@@ -53,8 +54,14 @@ export interface PeerBackend extends Backend {
   readonly finishErasure: (name: string, options: EraseOptions) => Promise<Omit<EraseReport, "was">>;
   /** Call after changing `Hosting.names`. Ends all access to hidden documents, and updates the query index. */
   readonly namesChanged: () => void;
-  /** Closes the sessions and delivers the waiting events. Returns undefined if the peer has no consumer. */
+  /** Closes the sessions and delivers the waiting events. Returns undefined if there is nothing to wait for. */
   readonly drain: () => Promise<void> | undefined;
+  /** Hands over the data of an ephemeral peer while it still accepts links. Resolves to the error that `close` will have. */
+  readonly handOver: () => Promise<Error | undefined>;
+  /** Makes `close` skip the hand-over, because this process will open the folder again. */
+  readonly keepFolder: () => void;
+  /** What `Peer.ready` is waiting for, if anything. */
+  readonly awaited: () => Awaited | undefined;
   /** Replaces the configured addresses of other peers. Sessions are not affected. */
   readonly setPeers: (peers: readonly string[]) => void;
 }

@@ -186,6 +186,11 @@ export class Listener {
     return this.#requests.hasUnanswered ? this.#answerLatest() : undefined;
   }
 
+  /** Resolves when the latest requests are answered, and leaves the port open. */
+  answerRequests(): Promise<void> {
+    return this.#requests.answered(true);
+  }
+
   #answerLatest(): Promise<void> {
     void this.#binding?.stop();
     return this.#requests.answered(this.#hasServedProxy);

@@ -70,8 +70,8 @@ export interface ClientRouter {
 /** The parts of the peer that admit connections and take them over. */
 export interface UpgradeTargets {
   readonly sessionSockets: Pick<SessionSockets, "size" | "open" | "receive" | "end" | "allow" | "rejectTooLarge">;
-  /** Returns the peer that a link is for, or why there is none. */
-  readonly linkTargets: (request: IncomingMessage, via: Endpoint) => LinkTargets | string;
+  /** Returns the peer that a link is for, or why there is none. Undefined while that peer is not running. */
+  readonly linkTargets: (request: IncomingMessage, via: Endpoint) => LinkTargets | string | undefined;
   /** Undefined without spaces. */
   readonly router?: ClientRouter | undefined;
   /** Whether the peer's disk is stalled. With spaces, the router refuses their documents instead. */
@@ -248,6 +248,7 @@ export class Upgrades {
     all: UpgradeTargets,
   ): Promise<void> {
     const targets = all.linkTargets(request, via);
+    if (targets === undefined) return refuseForNow(request, socket, "the space is not running");
     if (typeof targets === "string") return refuseLinkForNow(request, socket, targets);
     const verdict = await targets.admitLink(request, via.endpoint);
     const { refusal, reply } = verdict;

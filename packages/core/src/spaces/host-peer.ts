@@ -7,7 +7,8 @@ import type { Instant } from "../api/history.ts";
 import type { Peer } from "../api/peer.ts";
 import type { SpaceList } from "../api/spaces.ts";
 import { nameProblem } from "../base/document-name.ts";
-import { documentOfToken } from "../documents/fresh-reads.ts";
+import { waitUntilReady } from "../base/wait-until-ready.ts";
+import { checkTimeout, documentOfToken } from "../documents/fresh-reads.ts";
 import { namesOf } from "../features/records/write-records.ts";
 import { revocationTokens } from "../features/revocations/tokens.ts";
 import { listNames, requireAll } from "../scopes/combine.ts";
@@ -69,6 +70,10 @@ export function createHostPeer(host: Host, plan: (spaces: SpaceList) => Plans): 
       return host.role;
     },
     status: () => host.status(),
+    ready: async ({ timeoutMs = Infinity, signal } = {}) => {
+      checkTimeout(timeoutMs);
+      await waitUntilReady(host.readiness.awaited, timeoutMs, signal);
+    },
     counters: () => host.counters,
     at: (instant) => pastOf(directory, instant),
     handleUpgrade: (request, socket, head, options) => host.frontend.handleUpgrade(request, socket, head, options),

@@ -17,6 +17,8 @@ import type { PeerStatus } from "../api/status.ts";
 import { signInKeysOf } from "../auth/token-authorize.ts";
 import { createCounters } from "../base/counters.ts";
 import type { Counters } from "../base/counters.ts";
+import { partsNotHandedOver } from "../base/not-handed-over.ts";
+import { hasReplica } from "../backup/restore-target.ts";
 import { Problems } from "../base/problems.ts";
 import type { Problem } from "../base/problems.ts";
 import { ServedNames } from "../scopes/served-names.ts";
@@ -58,6 +60,7 @@ export interface HostParts extends FrontendParts {
     /** Defined if the key is not that of the data folder. */
     readonly key: unknown;
     readonly catchUp: boolean;
+    readonly ephemeral: object | undefined;
     readonly delays: Delays;
     readonly config: Partial<ReplicaConfig>;
     readonly durability: "full" | "normal";
@@ -84,12 +87,12 @@ export class Host {
   readonly listeners: PeerListeners;
   readonly frontend: ProcessFrontend;
   readonly peer: Peer;
+  readonly readiness: Readiness;
   readonly #parts: HostParts;
   readonly #problems: Problems;
   readonly #sockets = new SocketRouter(this.directory);
   readonly #status = new HostStatus(this.directory);
   readonly #rootNames = new ServedNames();
-  readonly #readiness: Readiness;
   readonly #spaces: SpaceSet;
   readonly #authentication: Authentication | undefined;
   readonly #stopAuthentication: (() => void) | undefined;
@@ -109,7 +112,7 @@ export class Host {
     this.#early = new EarlyRequests(options.delays.earlyRequestMs);
     this.#problems = new Problems(log);
     this.listeners = new PeerListeners(log);
-    this.#readiness = new Readiness(directory, options.catchUp, options.config.catchUpMs);
+    this.readiness = new Readiness(directory, options, options.config.catchUpMs);
     const isKnown = (name: string): boolean => directory.find(name)?.isKnown(name) ?? true;
     this.#authentication = createAuthentication(options, { sessions: this.#sockets, counters, isKnown });
     const auth = { authorities, log, problems: this.#problems, recheck: () => this.recheck() };
@@ -145,8 +148,8 @@ export class Host {
       this.#forwardEvents(backend.peer);
     };
     this.#root = await this.#parts.startRoot?.(this.#hosting(undefined, accepting));
-    this.#root?.on("failed", (error) => void (this.#closing ??= this.#shutDown("failed", error)));
-    this.#root?.on("closed", (by) => void this.close(by));
+    this.#root?.on("failed", (error) => this.#fail(error));
+    this.#root?.on("closed", (by) => void this.close(by).catch(ignoreFailedHandOver));
     // The list is in effect before any request arrives, and each space serves as soon as it has started.
     const started = this.#spaces.apply(plans);
     await this.frontend.openToOperators();
@@ -156,14 +159,14 @@ export class Host {
   }
 
   setSpaces(plans: Plans): Promise<void> {
-    this.#readiness.settle();
+    this.readiness.settle();
     return this.#spaces.apply(plans);
   }
 
   status(): PeerStatus {
     const { options, credentials } = this.#parts;
     const { peerId, role, url } = this;
-    const reason = this.#isStarting ? undefined : this.#readiness.notReady(undefined, undefined);
+    const reason = this.#isStarting ? undefined : this.readiness.notReady(undefined, undefined);
     // As without spaces, a stalled disk appears as a problem and not as a state.
     const serving = reason === undefined || reason === DISK_STALLED ? "ready" : "joining";
     return this.#status.read({
@@ -191,19 +194,40 @@ export class Host {
     return this.#closing;
   }
 
+  /** Closes a host that could not start, and so has nothing to hand over. */
+  abandon(): Promise<void> {
+    for (const { keepFolder } of this.directory.running()) keepFolder();
+    return this.close("owner").catch(ignoreFailedHandOver);
+  }
+
+  #fail(cause: Error): void {
+    this.#closing ??= this.#shutDown("failed", cause);
+    this.#closing.catch(ignoreFailedHandOver);
+  }
+
   async #shutDown<Event extends "closed" | "failed">(event: Event, value: PeerEvents[Event]): Promise<void> {
     // Handlers read through the host, so it must still be open while they get their last events.
     const draining = event === "closed" ? this.directory.running().flatMap(({ drain }) => drain() ?? []) : [];
     if (draining.length > 0) await Promise.all(draining);
+    const { ephemeral, folder } = this.#parts.options;
+    if (ephemeral) await Promise.all(this.directory.running().map(({ handOver }) => handOver()));
     const answering = event === "closed" ? this.#parts.listener.finishRequests() : undefined;
     if (answering !== undefined) await answering;
     this.#stopAccepting();
-    await this.#root?.close();
+    const failures = new Map<string, unknown>();
+    await this.#root?.close().catch((error: unknown) => {
+      if (!ephemeral) throw error;
+      failures.set("the unlisted documents", error);
+    });
     await this.#closeEndpoints();
     this.#stopAuthentication?.();
     this.#problems.close();
     this.#parts.unlock();
     this.listeners.emit(event, value);
+    for (const [name, error] of this.#spaces.closeFailures) {
+      if (hasReplica(spaceFolder(folder, name))) failures.set(`space ${name}`, error);
+    }
+    if (ephemeral && failures.size > 0) throw partsNotHandedOver(failures, folder);
   }
 
   #stopAccepting(): void {
@@ -308,7 +332,8 @@ export class Host {
       api: (space) => this.#createApi("client", space),
       operatorApi: this.#createApi("operator", undefined),
       bridge: createBridgeRouter(directory, undefined),
-      notReady: this.#readiness.notReady,
+      notReady: (...asked) =>
+        this.#closing !== undefined && this.#parts.options.ephemeral ? "stopping" : this.readiness.notReady(...asked),
       writers: (space = "") =>
         directory.find(`${space}/`)?.writers(undefined) ?? { role: this.role, writers: [], upstream: [] },
     };
@@ -322,9 +347,12 @@ export class Host {
       log,
       probeLinks: () => this.directory.running().forEach(({ sources }) => sources.probeLinks()),
       consoleUrl: (author?: string) => this.frontend.consoleUrl(author),
-      stop: () => void this.close("control"),
+      stop: () => void this.close("control").catch(ignoreFailedHandOver),
     };
     const started = (): Promise<void> => new Promise((resolve) => this.#early.hold(resolve));
     return createHttpRouter({ directory: this.directory, process, started, audience, within });
   }
 }
+
+/** Each space has logged its failure, and the owner's own `close` rejects with it. */
+function ignoreFailedHandOver(): void {}

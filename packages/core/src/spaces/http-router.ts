@@ -15,7 +15,7 @@ import { revokeInSpaces } from "./revoke.ts";
 
 export interface HttpRouterParts {
   readonly directory: Directory;
-  readonly process: Omit<HostSources, "revoke" | "replicas" | "usages" | "synced" | "isStalled">;
+  readonly process: Omit<HostSources, "revoke" | "replicas" | "usages" | "synced" | "isStalled" | "refusesUsers">;
   readonly started: SourceRouter["started"];
   readonly audience: Audience;
   /** Set if the endpoint serves only this space. */
@@ -30,6 +30,11 @@ export function createHttpRouter({ directory, process, started, audience, within
     usages: () => directory.running(audience).flatMap(({ sources }) => sources.usages()),
     synced: () => allSynced(directory, audience),
     isStalled: () => directory.running(audience).some(({ sources }) => sources.isStalled()),
+    refusesUsers: () =>
+      directory
+        .running(audience)
+        .map(({ sources }) => sources.refusesUsers())
+        .find(Boolean),
   };
   const selectHost: SourceRouter["selectHost"] = (operation, { name, prefix = "" }, spaces) => {
     if (onlySpace(within, spaces) !== undefined) return undefined;

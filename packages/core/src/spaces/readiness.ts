@@ -6,9 +6,13 @@
  *
  * A new space cannot be ready until all its peers host it, and in a rolling upgrade they wait for this process. After a
  * grace period, a space therefore holds up the process only while a linked peer has data for it.
+ *
+ * An ephemeral process has no data of its own to serve meanwhile, so it first waits for all its spaces, without a limit.
  */
 import { UNLISTED } from "../scopes/space-name.ts";
 import type { LinkStatus } from "../api/status.ts";
+import type { Awaited } from "../base/wait-until-ready.ts";
+import { isNotHosted } from "../links/not-hosted.ts";
 import { DISK_STALLED } from "../store/disk-stall.ts";
 import type { Directory } from "./directory.ts";
 import type { Space } from "./space.ts";
@@ -16,22 +20,27 @@ import type { Space } from "./space.ts";
 /** How long after its start the process waits for a space that receives nothing. */
 const GRACE_MS = 30_000;
 
-/** How a peer refuses a link for a space that it does not host, with and without unlisted documents. */
-const NOT_HOSTED = ["YARROW_CLUSTER_MISMATCH", "HTTP_421"];
-
 /** The caller is anonymous, so the answer for one space does not say whether it is listed. */
 const UNAVAILABLE = "unavailable";
+
+/** Spaces that a timeout describes. */
+const DESCRIBED_MAX = 3;
+
+export interface ReadinessOptions {
+  readonly catchUp: boolean;
+  readonly ephemeral: object | undefined;
+}
 
 export class Readiness {
   readonly #directory: Directory;
   readonly #graceEndsAt: number;
-  readonly #catchUp: boolean;
+  readonly #options: ReadinessOptions;
   #wasReady = false;
 
-  constructor(directory: Directory, catchUp: boolean, graceMs: number = GRACE_MS) {
+  constructor(directory: Directory, options: ReadinessOptions, graceMs: number = GRACE_MS) {
     this.#graceEndsAt = performance.now() + graceMs;
     this.#directory = directory;
-    this.#catchUp = catchUp;
+    this.#options = options;
   }
 
   /** Returns why the process, or one space, is not ready. Undefined if it is. */
@@ -41,7 +50,7 @@ export class Readiness {
     const { root, hosted } = this.#directory;
     const ofRoot = root?.notReady(maxLagMs, undefined);
     if (ofRoot !== undefined) return ofRoot;
-    const awaited = this.#catchUp && !this.#wasReady ? this.#awaited() : 0;
+    const awaited = this.#wasReady ? 0 : this.#countAwaited();
     if (awaited > 0) return `catching up: waiting for ${awaited === 1 ? "1 space" : `${awaited} spaces`}`;
     const isUseful = hosted.some((space) =>
       this.#wasReady ? space.failure === undefined : isReady(space) || this.#isBeingAdded(space),
@@ -51,6 +60,16 @@ export class Readiness {
     if (maxLagMs === undefined) return undefined;
     const lags = hosted.filter(isReady).map(({ backend }) => backend?.notReady(maxLagMs, undefined));
     return lags.find((reason) => reason !== undefined);
+  };
+
+  /** What `Peer.ready` is waiting for, if anything. Errors: YARROW_PEER_CLOSED. */
+  readonly awaited = (): Awaited | undefined => {
+    this.#directory.assertOpen();
+    const { root, hosted } = this.#directory;
+    const all = [root?.awaited(), ...hosted.map(awaitedBy)].filter((one) => one !== undefined);
+    if (all.length === 0) return undefined;
+    const more = all.length > DESCRIBED_MAX ? [`${all.length - DESCRIBED_MAX} more spaces`] : [];
+    return () => [...all.slice(0, DESCRIBED_MAX).map((describe) => describe()), ...more].join(", and for ");
   };
 
   /** Call before the list changes. A space that is added later must not make a ready process unready. */
@@ -67,7 +86,9 @@ export class Readiness {
     return maxLagMs === undefined ? undefined : backend.notReady(maxLagMs, undefined);
   }
 
-  #awaited(): number {
+  #countAwaited(): number {
+    if (this.#options.ephemeral) return this.#directory.hosted.filter(awaitedBy).length;
+    if (!this.#options.catchUp) return 0;
     return this.#directory.hosted.filter(({ backend, failure }) => {
       if (backend === undefined) return failure === undefined;
       const { state, filling, links } = backend.peer.status();
@@ -81,13 +102,19 @@ export class Readiness {
   #isBeingAdded({ backend }: Space): boolean {
     if (backend === undefined || this.#isEarly) return false;
     const { filling, links } = backend.peer.status();
-    const isAnswered = links.some((link) => isOpen(link) || NOT_HOSTED.includes(link.trouble?.code ?? ""));
+    const isAnswered = links.some((link) => isOpen(link) || (link.trouble !== undefined && isNotHosted(link.trouble)));
     return filling !== undefined && isAnswered && !links.some(hasData);
   }
 
   get #isEarly(): boolean {
     return performance.now() < this.#graceEndsAt;
   }
+}
+
+function awaitedBy({ name, backend, failure }: Space): Awaited | undefined {
+  if (backend === undefined) return () => `the start of space ${name}${failure ? ` (${failure.detail})` : ""}`;
+  const describe = backend.awaited();
+  return describe && (() => `space ${name}: ${describe()}`);
 }
 
 function isOpen({ state }: LinkStatus): boolean {

@@ -19,7 +19,7 @@ import type { Directory } from "./directory.ts";
 /** Retrying cannot help after these. A space that is away may be moving, so its clients keep trying. */
 const PERMANENT = ["YARROW_SPACE_UNKNOWN", "YARROW_SPACE_MISMATCH", "YARROW_NAME_INVALID"];
 
-/** The answer to a link for a space that is not running here. It does not say whether the space is listed. */
+/** The answer to a link for a space that is not hosted here. It does not say whether the space is listed. */
 const NO_SUCH_SPACE = "No Such Space Is Running Here";
 const SPACE_NEEDED = "This Peer Hosts Spaces; End The Address With /SPACE";
 
@@ -53,11 +53,13 @@ export class SocketRouter implements ClientRouter {
   }
 
   /** A link's space is the last segment of its path, so that a proxy may put others before it. */
-  readonly linkTargets = (request: IncomingMessage, via: Endpoint): LinkTargets | string => {
+  readonly linkTargets = (request: IncomingMessage, via: Endpoint): LinkTargets | string | undefined => {
     const { listed, root } = this.#directory;
     const name = via.space ?? targetOf(request).path.split("/").findLast(Boolean) ?? "";
     const space = listed.get(name);
-    const backend = space === undefined ? root : space === "away" ? undefined : space.backend;
+    // A new peer must not conclude from a space that is starting or has failed that there is no data for it.
+    if (space !== undefined && space !== "away") return space.backend?.linkTargets(request, via);
+    const backend = space === undefined ? root : undefined;
     return backend?.linkTargets(request, via) ?? (name === "" ? SPACE_NEEDED : NO_SUCH_SPACE);
   };
 

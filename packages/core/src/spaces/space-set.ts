@@ -1,4 +1,5 @@
 /** Applies a list of spaces: starts the new ones, stops the removed ones, and updates or restarts the changed ones. */
+import { atMost } from "../base/at-most.ts";
 import { nextTurn } from "../base/background.ts";
 import type { Directory } from "./directory.ts";
 import type { Space, SpacePlan } from "./space.ts";
@@ -19,6 +20,8 @@ export interface SpaceSetParts {
 }
 
 export class SpaceSet {
+  /** The spaces that did not close cleanly the last time, also those that are no longer listed. */
+  readonly closeFailures = new Map<string, unknown>();
   readonly #parts: SpaceSetParts;
   /** Spaces that are no longer listed and have not finished closing. */
   readonly #stopping = new Set<Promise<void>>();
@@ -45,7 +48,10 @@ export class SpaceSet {
       next.set(name, space);
     }
     directory.listed = next;
-    for (const space of removed) this.#stop(space);
+    for (const space of removed) {
+      if (added.some(({ name }) => name === space.name)) space.backend?.keepFolder();
+      this.#stop(space);
+    }
     listed();
     this.#changing = this.#changing.then(() => this.#start(added));
     return this.#changing;
@@ -58,7 +64,11 @@ export class SpaceSet {
   }
 
   #stop(space: Space): void {
-    const stopped = space.stop().then(() => void this.#stopping.delete(stopped));
+    const stopped = space.stop().then((failure) => {
+      this.#stopping.delete(stopped);
+      if (failure === undefined) this.closeFailures.delete(space.name);
+      else this.closeFailures.set(space.name, failure);
+    });
     this.#stopping.add(stopped);
   }
 
@@ -75,10 +85,4 @@ export class SpaceSet {
     }
     await atMost(SLOW_MS, Promise.all(attempts));
   }
-}
-
-async function atMost(ms: number, work: Promise<unknown>): Promise<void> {
-  let timer: NodeJS.Timeout | undefined;
-  await Promise.race([work, new Promise((resolve) => (timer = setTimeout(resolve, ms)))]);
-  clearTimeout(timer);
 }

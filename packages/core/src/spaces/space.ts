@@ -87,14 +87,16 @@ export class Space {
     return this.#attempt ?? Promise.resolve();
   }
 
-  /** Closes the peer and keeps its folder. Never rejects. */
-  async stop(): Promise<void> {
+  /** Closes the peer and keeps its folder. Resolves to the reason if it did not close cleanly, or was not running. */
+  async stop(): Promise<unknown> {
     this.#isStopped = true;
     clearTimeout(this.#timer);
     this.#accept(undefined);
     await this.#attempt;
-    await this.#peer?.close().catch((error: unknown) => {
+    if (this.#peer === undefined) return `it was not running${this.failure ? ` (${this.failure.detail})` : ""}`;
+    return this.#peer.close().catch((error: unknown) => {
       this.#log("error", "a space did not close cleanly", { detail: String(error) });
+      return error;
     });
   }
 

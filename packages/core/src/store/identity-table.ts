@@ -108,6 +108,15 @@ export class IdentityTable {
     else this.#writeMeta.run("phase", seal(phase));
   }
 
+  readGaveUp(): boolean {
+    return this.#readMeta.get("gave_up") !== undefined;
+  }
+
+  writeGaveUp(gaveUp: boolean): void {
+    if (gaveUp) this.#writeMeta.run("gave_up", "1");
+    else this.#deleteMeta.run("gave_up");
+  }
+
   get isAccessControlled(): boolean {
     return Number(this.#readMeta.get("schema_version")?.[0]) > ACCESS_CONTROLLED_OFFSET;
   }

@@ -72,7 +72,9 @@ const FRAMEWORK_ADVICE =
   "; with hot reloading or a framework's build, create the peer on first use: " +
   "const getPeer = () => (globalThis.peer ??= createPeer(…))";
 
+const DEPLOY_ADVICE = "; for two instances on one volume, see docs/guides/deploy-a-service.md";
+
 function locked(which: keyof typeof HINTS, folder: string, cause?: unknown): YarrowError {
-  const message = `${which} process is using the data folder ${folder}${FRAMEWORK_ADVICE}`;
+  const message = `${which} process is using the data folder ${folder}${DEPLOY_ADVICE}${FRAMEWORK_ADVICE}`;
   return new YarrowError("YARROW_STORE_LOCKED", message, { cause, hint: HINTS[which] });
 }

@@ -19,6 +19,11 @@ export class PendingTable {
     this.#clear = connection.command("DELETE FROM pending WHERE document = ?");
   }
 
+  listNames(): string[] {
+    const sql = "SELECT name FROM document WHERE id IN (SELECT document FROM pending) ORDER BY id";
+    return this.#connection.query<[name: string]>(sql).all().flat();
+  }
+
   read(document: DocumentId): PendingRow[] {
     return this.#read.all(document).map(([id, checksum, bytes]) => {
       const sound = checked(bytes, checksum, document);

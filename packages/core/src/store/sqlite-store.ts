@@ -285,6 +285,14 @@ export class SqliteStore implements Store {
     this.#identity.writePhase(phase);
   }
 
+  readGaveUp(): boolean {
+    return this.#identity.readGaveUp();
+  }
+
+  writeGaveUp(gaveUp: boolean): void {
+    this.#identity.writeGaveUp(gaveUp);
+  }
+
   createDocument(name: string, key: DocumentKey): DocumentRow {
     const row = this.#documents.create(name, key);
     this.large.noteCreated(row.id);
@@ -497,6 +505,10 @@ export class SqliteStore implements Store {
 
   readPending(document: DocumentId): PendingRow[] {
     return this.#pending.read(document);
+  }
+
+  listPendingNames(): string[] {
+    return this.#pending.listNames();
   }
 
   addPending(document: DocumentId, segment: LogSegment): void {

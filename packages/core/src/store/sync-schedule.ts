@@ -105,6 +105,11 @@ export class SyncSchedule {
     return this.#enqueue(this.#afterCheckpoint, body);
   }
 
+  /** Syncs the commits that `durability: normal` has left to the operating system. Errors: StoreFailedError. */
+  makeDurable(): void {
+    if (!this.#isFull) this.#syncNow(this.#openLog());
+  }
+
   /** How long the sync in progress has taken, or 0 if there is none. */
   get waitingMs(): number {
     return this.#job === undefined ? 0 : performance.now() - this.#job.sinceMs;

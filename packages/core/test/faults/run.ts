@@ -7,9 +7,10 @@ import { addFile } from "./files.ts";
 import { Ledger } from "./ledger.ts";
 import { OPERATIONS, saveVersion, type } from "./operations.ts";
 import { Random } from "./random.ts";
-import { Sites } from "./sites.ts";
+import { Sites, WAIT_MS } from "./sites.ts";
 
 const STEPS = 70;
+const STEPS_BEFORE_DEPARTURE = 10;
 const STEPS_AFTER_DAMAGE = 3;
 /** The short forms, for a plain `npm test`. */
 export const SHORT = { steps: 20, commits: 2 };
@@ -162,13 +163,35 @@ export function sweep(operation, seed, { commits: commitsMax = Number.POSITIVE_I
   return run.verify(steps, `vitest run packages/core/test/faults -t "${operation.name}"`);
 }
 
+/** An ephemeral site is cut off while users work at all sites, and then has only its hand-over to save their work. */
+export function runDepartures(seed, departures) {
+  const run = new Run(seed);
+  const { sites, random } = run;
+  const steps = async () => {
+    for (let count = 0; count < departures; count++) {
+      const site = random.pick(sites.all);
+      for (const name of ["a", "b"]) await run.perform(OPERATIONS[0], site, { group: "plain", name, other: "c" });
+      await sites.restart(site, { ephemeral: { timeoutMs: WAIT_MS } });
+      await run.heal();
+      run.note(`cut off ${site.label}`);
+      await sites.cut(site);
+      for (const name of ["a", "b"]) await run.perform(OPERATIONS[0], site, { group: "plain", name, other: "c" });
+      for (let step = 0; step < STEPS_BEFORE_DEPARTURE; step++) await randomOperation(run, 0);
+      run.note(`${site.label} departs`);
+      await sites.depart(site);
+      await run.heal();
+    }
+  };
+  return run.verify(steps, `TEST_SEEDS=${seed} vitest run packages/core/test/faults/departures.test.ts`);
+}
+
 /** The source of stale pages. Only a restart puts every commit into the database file. */
 async function copyDatabases(sites) {
   for (const site of sites.all) await sites.restart(site);
   return sites.all.map((site) => readDatabase(sites, site));
 }
 
-async function randomOperation(run) {
+async function randomOperation(run, stopChance = 0.08) {
   const { random, sites } = run;
   const operation = random.pick(OPERATIONS.flatMap((one) => Array.from({ length: one.weight }, () => one)));
   const group = operation.group ?? (random.chance(0.25) ? "secret" : "plain");
@@ -178,7 +201,7 @@ async function randomOperation(run) {
   const names = random.shuffled(["a", "b", "c", "d"]);
   if (random.chance(0.85)) names.sort((left, right) => exists(right) - exists(left));
   const [name, , , other] = names;
-  const stopAfter = random.chance(0.08) ? random.between(1, 4) : undefined;
+  const stopAfter = random.chance(stopChance) ? random.between(1, 4) : undefined;
   const retryAt = random.chance(0.2) ? random.pick(sites.all) : undefined;
   await run.perform(operation, site, { group, name, other }, { stopAfter, retryAt });
   if (random.chance(0.3)) await sites.settle();

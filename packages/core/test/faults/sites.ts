@@ -120,6 +120,15 @@ export class Sites {
     await this.#start(site);
   }
 
+  /** An ephemeral site is told to stop at the moment when its line returns, and its disk is destroyed. */
+  async depart(site) {
+    await this.connect(site);
+    await site.host.close();
+    rmSync(site.folder, { recursive: true });
+    await this.#start(site);
+    await site.host.ready();
+  }
+
   /** The site runs with a history window of a millisecond until its documents have no history left. */
   async expireHistory(site) {
     await site.host.close();

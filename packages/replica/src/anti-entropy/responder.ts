@@ -22,6 +22,7 @@ import {
   equalBytes,
   EXPRESS_ROUND,
   FEATURE_PIECES_LAST,
+  HAND_OVER_ROUND_MIN,
   isAlive,
   NODES_PER_MESSAGE_MAX,
 } from "@yarrow/protocol";
@@ -128,7 +129,9 @@ export class Responder {
       now,
       ({ documents: differences, omitted: rest, postponed, remainders }) => {
         const omitted = [...rest, ...pieces];
-        const documents = link.feedsUs ? differences : this.#oneWay(link, round, differences);
+        // A demoted peer that leaves must learn what we lack, although it cannot send it.
+        const tellsLack = link.feedsUs || round >= HAND_OVER_ROUND_MIN;
+        const documents = tellsLack ? differences : this.#oneWay(link, round, differences);
         this.#answer(link, { type: "documents", round, reply: true, documents, omitted, postponed }, remainders);
       },
     );

@@ -109,7 +109,12 @@ export class Handshaker {
     if (this.#named.has(link)) return;
     this.#named.add(link);
     this.#options.named(link, peerName);
-    this.#emitFact({ kind: "peer-named", peerId: link.peerId!, peerName });
+    this.#emitFact({
+      kind: "peer-named",
+      peerId: link.peerId!,
+      peerName,
+      ...(link.isEphemeral && { ephemeral: true }),
+    });
   }
 
   /** Ends the exchange. The dialled peer now decides, and the dialling peer waits for that decision. */

@@ -5,6 +5,7 @@
 import type { PeerId } from "@yarrow/protocol";
 import type { Effect } from "../effect.ts";
 import type { Directory, Target } from "../membership/directory.ts";
+import { isRefusal } from "../membership/directory.ts";
 import type { Link } from "./link.ts";
 import type { Links } from "./links.ts";
 
@@ -14,7 +15,6 @@ const STALLED_MS = 10 * 60_000;
 const REFUSED_MS = 3_000;
 const CHECK_MS = 1_000;
 
-const REFUSED = /^(YARROW_(CREDENTIAL_REFUSED|CLUSTER_MISMATCH|\w+_UNSUPPORTED)|HTTP_403|TLS_DEMANDED)$/;
 /** These matter only to a peer that has found no other link. */
 const FULL = /^YARROW_(LINK_LIMIT|VIEW_FULL)$/;
 
@@ -100,6 +100,8 @@ export class LinkHealth {
   #refuses(target: Target): boolean {
     const code = target.trouble?.code ?? "";
     const open = this.#parts.links.open();
-    return FULL.test(code) ? open.length === 0 : REFUSED.test(code) && !open.some((link) => link.leadsTo(target));
+    return FULL.test(code)
+      ? open.length === 0
+      : isRefusal(target.trouble) && !open.some((link) => link.leadsTo(target));
   }
 }

@@ -1,6 +1,6 @@
 /** The state of one link, which is a connection to another peer. */
 import type { Hello, Message, Pong, PeerId, ProcessId, Role, LinkPriority } from "@yarrow/protocol";
-import { encodeMessage, FEATURE_COMPRESSION } from "@yarrow/protocol";
+import { encodeMessage, FEATURE_COMPRESSION, FEATURE_EPHEMERAL } from "@yarrow/protocol";
 import type { LinkId } from "../event.ts";
 import { BeatPace } from "../lag/beat-pace.ts";
 import { LinkLag } from "../lag/link-lag.ts";
@@ -51,6 +51,7 @@ const URGENT: ReadonlySet<Message["type"]> = new Set([
   "beat",
   "beat-ask",
   "lag-report",
+  "farewell",
 ] as const);
 
 /** Anti-entropy messages that describe or carry documents. They stay behind the changes that were pushed earlier. */
@@ -62,6 +63,7 @@ const REPAIR: ReadonlySet<Message["type"]> = new Set([
   "stream-ask",
   "stream",
   "remainder",
+  "custody-ask",
 ] as const);
 
 export type LinkState =
@@ -151,6 +153,8 @@ export class Link {
   differs = false;
   /** In a full mesh: the peers that the other peer last reported links with. */
   neighbours: readonly PeerId[] = [];
+  /** Whether the other peer, an ephemeral one, has said that it stops. */
+  hasSaidFarewell = false;
   /** The last arrival sequence number that the other peer reported. */
   toldSequence = 0;
   /** How many documents the other peer, a follower, has had more content in than this writer for some time. */
@@ -203,6 +207,11 @@ export class Link {
   /** Whether the other peer's hello has this feature bit. */
   offers(feature: number): boolean {
     return ((this.hello?.features ?? 0) & feature) !== 0;
+  }
+
+  /** Whether the other peer's disk goes with its process. It is still known after the link has ended. */
+  get isEphemeral(): boolean {
+    return isEphemeral(this.announced);
   }
 
   /** Call when the link has opened, if this peer offers compression. */
@@ -396,6 +405,10 @@ export class Link {
   pingWaitMs(intervalMs: number): number {
     return this.beatsIn ? Math.min(intervalMs, FIRST_PING_WAIT_MS * 2 ** this.#pingSequence) : intervalMs;
   }
+}
+
+export function isEphemeral(hello: Hello | undefined): boolean {
+  return ((hello?.features ?? 0) & FEATURE_EPHEMERAL) !== 0;
 }
 
 /** The size of the updates in a message of anti-entropy. */

@@ -13,6 +13,7 @@ import type { ReplicaConfig } from "../config.ts";
 import type { Fact } from "../effect.ts";
 import type { LinkId, LinkOpened } from "../event.ts";
 import type { Loss, MayDial, Target, Trouble } from "../membership/directory.ts";
+import { isVacated } from "../membership/directory.ts";
 import { asks, judgeCarrier, judgeCredential, notProved } from "./credentials.ts";
 import { Handshaker } from "./handshaker.ts";
 import { Link } from "./link.ts";
@@ -362,6 +363,9 @@ export class Links {
         return this.#options.timed(link);
       case "name":
         return this.#handshaker.takeName(link, message.name);
+      case "farewell":
+        link.hasSaidFarewell = link.isEphemeral;
+        return;
       case "follow":
         link.takeFollow();
         return this.#options.followed(link);
@@ -419,7 +423,7 @@ export class Links {
 
   #troubled(url: string, trouble: Trouble, now: number): void {
     const { directory } = this.#options;
-    if (!directory.troubled(url, trouble, now)) return;
+    if (!directory.troubled(url, trouble, now) || isVacated(directory.get(url)!)) return;
     this.#emitFact({ kind: "no-link", url, configured: directory.get(url)?.configured ?? false, ...trouble });
   }
 

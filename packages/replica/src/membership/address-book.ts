@@ -81,6 +81,7 @@ export class AddressBook {
     // A row without addresses marks the peer as forgotten, so that it is not relearned from peers that still remember
     // it.
     if (this.#roster.isForgotten(peerId)) this.#store.writeAddress({ peerId, urls: [], seenMs });
+    else if (this.#roster.isEphemeral(peerId)) this.#store.deleteAddress(peerId);
     else if (member !== undefined && member.urls.length > 0)
       this.#store.writeAddress({ peerId, urls: member.urls, seenMs });
     else if (member?.advertises === true) this.#store.writeAddress({ peerId, urls: [ONLY_LOOPBACK], seenMs });

@@ -52,6 +52,8 @@ export interface DiallerParts {
   /** The address in this peer's own invitation. */
   readonly inviter?: string | undefined;
   readonly isCatchingUp?: () => boolean;
+  /** Whether this peer is leaving and has found no writer for its data. It then dials every address. */
+  readonly isSearching?: () => boolean;
   /** Whether this peer reports its health, and so can be a site. */
   readonly isReporting?: () => boolean;
   readonly isLinked: (peerId: PeerId) => boolean;
@@ -288,12 +290,12 @@ export class Dialler {
 
   /** Whether the operator asked for this specific link: in a fixed topology, as an upstream, or for catch-up. */
   #keeps({ configured }: Target): boolean {
-    return configured && this.#keepsSome;
+    return (configured && this.#keepsSome) || this.#parts.isSearching?.() === true;
   }
 
   get #keepsSome(): boolean {
-    const { discovery, role, isCatchingUp } = this.#parts;
-    return !discovery || role() === "follower" || isCatchingUp?.() === true;
+    const { discovery, role, isCatchingUp, isSearching } = this.#parts;
+    return !discovery || role() === "follower" || isCatchingUp?.() === true || isSearching?.() === true;
   }
 
   /** Picks up to `count` targets at random, each of a different peer. */

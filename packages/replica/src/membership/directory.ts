@@ -39,6 +39,10 @@ export interface Target {
   varies: boolean;
   /** Why the last dial failed. */
   trouble: Trouble | undefined;
+  /** How many dials in a row have failed with that code. */
+  repeats: number;
+  /** Whether the last peer that was known to be here is ephemeral. */
+  isEphemeral: boolean;
   /** The failures reported since this address last had a link. */
   readonly told: { readonly codes: Set<string>; last: string | undefined; at: number };
   dueAt: number;
@@ -78,6 +82,8 @@ const PASSING_REFUSAL_WAIT_MS = 1_000;
 /** The fixed delay after a peer has declined because it has enough links, which is unlikely to change soon. */
 const DECLINED_WAIT_MS = 30_000;
 
+const REFUSED = /^(YARROW_(CREDENTIAL_REFUSED|CLUSTER_MISMATCH|\w+_UNSUPPORTED)|HTTP_403|TLS_DEMANDED)$/;
+
 export class Directory {
   readonly #config: ReplicaConfig;
   readonly #random: () => number;
@@ -111,6 +117,8 @@ export class Directory {
       looks: 0,
       varies: false,
       trouble: undefined,
+      repeats: 0,
+      isEphemeral: false,
       told: { codes: new Set(), last: undefined, at: Number.NEGATIVE_INFINITY },
       dueAt: options.now,
       isForgotten: false,
@@ -234,6 +242,7 @@ export class Directory {
   troubled(url: string, trouble: Trouble, now: number): boolean {
     const target = this.#targets.get(url);
     if (target === undefined) return false;
+    target.repeats = target.trouble?.code === trouble.code ? target.repeats + 1 : 1;
     target.trouble = trouble;
     const { told } = target;
     const { code } = trouble;
@@ -302,6 +311,16 @@ export function isDue(target: Target, now: number): boolean {
 /** Whether a dial to the target is in progress. */
 export function isOut({ state }: Target): boolean {
   return state === "dialling" || state === "looking";
+}
+
+/** Whether a missing link to this address is normal, because an ephemeral peer was there and no other refuses us. */
+export function isVacated({ isEphemeral, trouble }: Target): boolean {
+  return isEphemeral && !isRefusal(trouble);
+}
+
+/** Whether a running peer has refused the link, for a reason that only an operator can end. */
+export function isRefusal(trouble: Trouble | undefined): boolean {
+  return REFUSED.test(trouble?.code ?? "");
 }
 
 function isSpare({ configured, state }: Target): boolean {

@@ -6,6 +6,7 @@ import type { ForwardJoin, Hello, MemberEntry, PeerId, Role, Shuffle, ShuffleRep
 import { normalPeerAddress, VIEW_PEERS_MAX } from "@yarrow/protocol";
 import type { ReplicaConfig } from "../config.ts";
 import type { Link } from "../links/link.ts";
+import { isEphemeral } from "../links/link.ts";
 import type { Links } from "../links/links.ts";
 import { nextPeriod } from "../links/periodic.ts";
 import { HeldMembers } from "../metered/held-members.ts";
@@ -59,14 +60,18 @@ export class Exchange {
     if (hello === undefined) return;
     const urls = [...new Set([...hello.addresses, ...(dialled === undefined ? [] : [dialled])])];
     const heardAt = this.#parts.roster.clock(now);
-    this.#learn([{ ...hello, urls, heardAt, reached: dialled !== undefined, dialled }], now);
+    this.#learn(
+      [{ ...hello, urls, heardAt, reached: dialled !== undefined, dialled, ephemeral: link.isEphemeral }],
+      now,
+    );
     this.tell(link, now);
     if (hello.wish === "join" && dialled === undefined) this.#announce(link, now);
   }
 
   /** Called when a dialled peer has sent its hello, whether or not a link results. */
   answered(url: string, hello: Hello, now: number): void {
-    this.#learn([{ ...hello, urls: [url], heardAt: this.#parts.roster.clock(now), reached: true, dialled: url }], now);
+    const heardAt = this.#parts.roster.clock(now);
+    this.#learn([{ ...hello, urls: [url], heardAt, reached: true, dialled: url, ephemeral: isEphemeral(hello) }], now);
   }
 
   linkEnded(link: Link, now: number): void {
@@ -74,7 +79,8 @@ export class Exchange {
     this.#held.linkEnded(link);
     if (announced === undefined) return;
     this.#parts.roster.unlink(announced.peerId, now);
-    this.#learn([{ ...announced, urls: [], heardAt: this.#parts.roster.clock(now), reached: false }], now);
+    const heardAt = this.#parts.roster.clock(now);
+    this.#learn([{ ...announced, urls: [], heardAt, reached: false, ephemeral: link.isEphemeral }], now);
   }
 
   /**

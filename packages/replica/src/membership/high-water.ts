@@ -83,7 +83,7 @@ export class HighWater {
   /** `live` lists all open links, including this one. */
   linkOpened(link: Link, live: readonly Link[], now: number): void {
     const { hello } = link;
-    if (hello === undefined || this.#isShared(link, live)) return;
+    if (hello === undefined || link.isEphemeral || this.#isShared(link, live)) return;
     const { peerId, processId, lastSequence } = hello;
     const seen = this.#seen.get(peerId);
     const behind = (seen?.sequence ?? 0) - lastSequence;
@@ -99,7 +99,7 @@ export class HighWater {
     const { peerId, processId } = link;
     if (peerId === undefined || processId === undefined || sequence === 0 || this.#shared.has(peerId)) return;
     link.toldSequence = sequence;
-    this.#note(peerId, processId, sequence, now);
+    if (!link.isEphemeral) this.#note(peerId, processId, sequence, now);
   }
 
   /** Handles the other peer's report that it had seen a higher sequence number from us than our hello stated. */

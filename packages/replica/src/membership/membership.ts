@@ -31,7 +31,8 @@ const RECOUNT_AT_ONCE_LINKS = 64;
 /** How often the last-seen times of peers are written to disk. */
 const NOTED_MS = 60 * 60_000;
 
-export interface MembershipParts extends Pick<DiallerParts, "isReporting">, Pick<ViewsParts, "siteLinks"> {
+export interface MembershipParts
+  extends Pick<DiallerParts, "isReporting" | "isSearching">, Pick<ViewsParts, "siteLinks"> {
   readonly config: ReplicaConfig;
   readonly random: () => number;
   readonly store: Store;
@@ -43,6 +44,7 @@ export interface MembershipParts extends Pick<DiallerParts, "isReporting">, Pick
   readonly clusterId: () => ClusterId | undefined;
   readonly discovery: boolean;
   readonly metered?: boolean | undefined;
+  readonly ephemeral?: boolean | undefined;
   readonly inviter?: string | undefined;
   readonly isCatchingUp?: () => boolean;
   readonly addresses: readonly string[];
@@ -123,7 +125,11 @@ export class Membership {
 
   linkOpened(link: Link, now: number): void {
     this.#relink(now);
+    const wasEphemeral = this.#roster.isEphemeral(link.peerId!);
     this.#exchange.linkOpened(link, now);
+    this.#markAddresses(link);
+    if (this.#roster.isEphemeral(link.peerId!) !== wasEphemeral)
+      this.#book.changed(link.peerId!, this.#views.mesh, now);
     const member = link.peerId === undefined ? undefined : this.#roster.get(link.peerId);
     if (member?.urls.length === 0) {
       member.advertises = link.advertises;
@@ -137,6 +143,7 @@ export class Membership {
   linkEnded(link: Link, now: number): void {
     this.#exchange.linkEnded(link, now);
     this.#relink(now);
+    if (link.isEphemeral) this.#ephemeralLeft(link, now);
     // The peer may have stopped, so only a later report can show that others still reach it.
     for (const other of this.#views.mesh ? this.#parts.links().open() : [])
       other.neighbours = other.neighbours.filter((peerId) => peerId !== link.announced?.peerId);
@@ -246,7 +253,8 @@ export class Membership {
 
   /** The other peers of the roster. After a restart, each is taken for a writer until there is news of it. */
   roles(): Map<PeerId, Role> {
-    const others = this.#roster.members().filter(({ peerId }) => peerId !== this.#parts.peerId);
+    const hasGone = ({ peerId, failed }: Member): boolean => failed && this.#roster.isEphemeral(peerId);
+    const others = this.#roster.members().filter((member) => member.peerId !== this.#parts.peerId && !hasGone(member));
     return new Map(others.map(({ peerId, role }) => [peerId, role]));
   }
 
@@ -267,9 +275,10 @@ export class Membership {
       admits: (link: Link, now: number): boolean => this.#admits(link, now),
       takeDials: (now: number, mayDial: MayDial): string[] => {
         if (now >= this.#recountAt) this.#recount(now);
-        // Catch-up must find every peer behind a name, whatever that costs.
-        const { isCatchingUp, directory } = this.#parts;
-        const urls = this.#dialler.take(now, isCatchingUp?.() ? mayDial : this.#meteredDials.restrict(mayDial, now));
+        // Catch-up must find every peer behind a name, and a leaving peer a writer, whatever that costs.
+        const { isCatchingUp, isSearching, directory } = this.#parts;
+        const isUrgent = isCatchingUp?.() === true || isSearching?.() === true;
+        const urls = this.#dialler.take(now, isUrgent ? mayDial : this.#meteredDials.restrict(mayDial, now));
         for (const url of urls) this.#meteredDials.dialled(directory.get(url)!, now);
         return urls;
       },
@@ -343,6 +352,29 @@ export class Membership {
     return admitted;
   }
 
+  /** Notes at each address of the link's peer whether it is ephemeral. This also works without discovery. */
+  #markAddresses({ announced, dialled, isEphemeral }: Link): void {
+    for (const target of this.#parts.directory.targets()) {
+      const { url, peerId } = target;
+      if (url === dialled || peerId === announced?.peerId || announced?.addresses.includes(url))
+        target.isEphemeral = isEphemeral;
+    }
+  }
+
+  #ephemeralLeft(link: Link, now: number): void {
+    const { peerId } = link.announced!;
+    this.#markAddresses(link);
+    if (link.hasSaidFarewell) this.#roster.dropEphemeral((member) => member.peerId === peerId, now);
+    // With partial views, the link may only have been surplus.
+    else if (this.#views.mesh && !this.#linked.has(peerId)) this.#roster.fail(peerId);
+  }
+
+  /** An ephemeral peer that is cut off keeps its addresses, because its configured ones may all have gone. */
+  #isLongGone(member: Member, now: number): boolean {
+    const { ephemeral, config } = this.#parts;
+    return ephemeral ? this.#roster.isGone(member, now) : now - member.seenMs > config.memberHorizonMs;
+  }
+
   #named(name: string): PeerId[] {
     const url = normalPeerAddress(name) ?? name;
     const members = this.#roster.members();
@@ -361,6 +393,7 @@ export class Membership {
   #recount(now: number): void {
     this.#recountAt = nextPeriod(now, RECOUNT_MS);
     this.#roster.dropReplaced(now);
+    this.#roster.dropEphemeral((member) => this.#isLongGone(member, now), now);
     this.#parts.directory.reviewUnshared(now);
     this.#noteSeen(now);
     this.#unreachable.update(now);
@@ -390,6 +423,13 @@ export class Membership {
 
   #learned(peerId: PeerId, fresh: readonly string[], now: number): void {
     for (const url of fresh) this.#parts.directory.add(url, { configured: false, peerId, now });
+    const isEphemeral = this.#roster.isEphemeral(peerId);
+    for (const url of this.#roster.get(peerId)?.urls ?? []) {
+      const target = this.#parts.directory.get(url);
+      // An address may have passed to another peer, which late news of the former one must not hide.
+      if (target === undefined || (isEphemeral && (target.peerId ?? peerId) !== peerId)) continue;
+      if (isEphemeral || fresh.includes(url)) target.isEphemeral = isEphemeral;
+    }
     if (fresh.length > 0) this.#book.changed(peerId, this.#views.mesh, now);
   }
 

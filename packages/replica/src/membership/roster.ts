@@ -13,6 +13,8 @@
  * 5. No peer is forgotten because time has passed. A former neighbour is *awaited* until it is known to have outlived
  *    the link, and is not dropped to keep the sample small. Every partition breaks a link, so a peer on each side keeps
  *    a way to the other. Only a full table drops an awaited peer (`eviction.ts`).
+ * 6. An ephemeral peer is exempt from invariants 1 and 5 once it is not linked. It is dialled for as long as it may
+ *    only have lost its link, and is then dropped.
  */
 import type { MemberEntry, PeerId, Role } from "@yarrow/protocol";
 import type { ReplicaConfig } from "../config.ts";
@@ -30,6 +32,8 @@ const BARE_MAX = 12;
 const ABSENT_SHARE = 0.5;
 /** Linked peers count for at most this share of it, so that a peer with many links still remembers the others. */
 const LINKED_SHARE = 0.25;
+/** Ids that are known to be ephemeral. They outlast their entries, because earlier releases pass those on unmarked. */
+const EPHEMERAL_IDS_MAX = 4_096;
 
 export interface Member {
   readonly peerId: PeerId;
@@ -67,6 +71,8 @@ export interface Hearsay {
   readonly role: Role;
   readonly heardAt: number;
   readonly reached: boolean;
+  /** False only if the peer itself has said so. */
+  readonly ephemeral?: boolean | undefined;
   /** The address at which this peer has just reached it. */
   readonly dialled?: string | undefined;
 }
@@ -92,6 +98,7 @@ export class Roster {
   readonly #members = new Map<PeerId, Member>();
   /** Peers that an operator has forgotten, with the time by the roster's clock. */
   readonly #forgotten = new Map<PeerId, number>();
+  readonly #ephemeral = new Set<PeerId>();
   #stoodStill = 0;
   #aloneSince: number | undefined;
   readonly #startedAt: number;
@@ -140,6 +147,7 @@ export class Roster {
     const { peerId, urls, role, heardAt, reached, dialled } = said;
     if (heardAt < (this.#forgotten.get(peerId) ?? Number.NEGATIVE_INFINITY)) return [];
     this.#forgotten.delete(peerId);
+    if (said.ephemeral !== undefined) this.#markEphemeral(peerId, said.ephemeral);
     let member = this.#members.get(peerId);
     if (member === undefined) {
       const never = { heardAt: Number.NEGATIVE_INFINITY, awaitedUntil: Number.NEGATIVE_INFINITY };
@@ -183,8 +191,22 @@ export class Roster {
   }
 
   /** Invariant 5. A follower without an address has no edits of its own and cannot be dialled, so it is not awaited. */
-  isAwaited({ heardAt, awaitedUntil, urls, role, advertises = false }: Member): boolean {
+  isAwaited({ peerId, heardAt, awaitedUntil, urls, role, advertises = false }: Member): boolean {
+    if (this.isEphemeral(peerId)) return false;
     return heardAt <= awaitedUntil && (urls.length > 0 || advertises || role === "writer");
+  }
+
+  isEphemeral(peerId: PeerId): boolean {
+    return this.#ephemeral.has(peerId);
+  }
+
+  /** Drops the ephemeral peers that are not linked and that `hasGone` selects. */
+  dropEphemeral(hasGone: (member: Member) => boolean, now: number): void {
+    if (this.#ephemeral.size === 0) return;
+    for (const member of this.members()) {
+      const { peerId } = member;
+      if (this.isEphemeral(peerId) && !this.isLinked(peerId) && hasGone(member)) this.#remove(peerId, now);
+    }
   }
 
   /** Records that the peer is linked right now. */
@@ -269,12 +291,13 @@ export class Roster {
 
   /** Returns the unlinked peers that advertised only addresses that are useless here. */
   undiallable(now: number): Member[] {
-    return this.members().filter((member) => member.advertises === true && this.#groupOf(member, now) === "bare");
+    const lasting = this.members().filter(({ peerId }) => !this.isEphemeral(peerId));
+    return lasting.filter((member) => member.advertises === true && this.#groupOf(member, now) === "bare");
   }
 
   /** Returns the peers that seem alive and are not linked. */
   unlinked(now: number): Member[] {
-    return this.members().filter((member) => !this.#parts.isLinked(member.peerId) && !this.isGone(member, now));
+    return this.members().filter((member) => !this.#parts.isLinked(member.peerId) && this.#seemsAlive(member, now));
   }
 
   /**
@@ -285,7 +308,8 @@ export class Roster {
     const { peerId, role, heardAt, reached, urls } = member;
     const linked = this.#parts.isLinked(peerId);
     const ageMs = linked ? 0 : Math.max(0, Math.round(this.clock(now) - heardAt));
-    return { peerId, role, ageMs, urls: reached || claims ? urls.slice(-URLS_TOLD_MAX) : [] };
+    const entry = { peerId, role, ageMs, urls: reached || claims ? urls.slice(-URLS_TOLD_MAX) : [] };
+    return this.isEphemeral(peerId) ? { ...entry, ephemeral: true } : entry;
   }
 
   /**
@@ -298,7 +322,7 @@ export class Roster {
     const near = this.#members.size - this.#absent(now).length < 2 * config.meshPeersMax;
     return this.members().filter((member) => {
       if (isLinked(member.peerId)) return true;
-      if (!member.witnessed || this.isGone(member, now)) return false;
+      if (!member.witnessed || !this.#seemsAlive(member, now)) return false;
       return mesh || (!member.failed && (near || member.reached));
     });
   }
@@ -318,6 +342,16 @@ export class Roster {
       addressesMax - Math.min(this.#linkedCount(), Math.floor(addressesMax * LINKED_SHARE)),
       now,
     );
+  }
+
+  #seemsAlive(member: Member, now: number): boolean {
+    return this.isEphemeral(member.peerId) ? !this.isLost(member, now) : !this.isGone(member, now);
+  }
+
+  #markEphemeral(peerId: PeerId, isEphemeral: boolean): void {
+    this.#ephemeral.delete(peerId);
+    if (isEphemeral) this.#ephemeral.add(peerId);
+    if (this.#ephemeral.size > EPHEMERAL_IDS_MAX) this.#ephemeral.delete(this.#ephemeral.values().next().value!);
   }
 
   /** Returns the awaited peers that seem to be gone. */

@@ -46,6 +46,7 @@ export class Unreachable {
     const { roster, views, directory, links, peerId } = this.#parts;
     const { urls, seenMs } = member;
     if (now - seenMs < UNREACHABLE_MS || member.peerId === peerId || roster.isLinked(member.peerId)) return false;
+    if (roster.isEphemeral(member.peerId)) return false;
     if (this.has(member.peerId)) return true;
     if (links().paused || (!views.mesh && now - seenMs < UNREACHABLE_IN_VIEWS_MS)) return false;
     if (!roster.isAwaited(member) && !(views.mesh && urls.length > 0)) return false;

@@ -30,6 +30,7 @@ export interface Single {
   readonly clusterId: ClusterId | undefined;
   readonly role: Role | undefined;
   readonly phase: Phase | undefined;
+  readonly gaveUp: boolean;
   readonly highWater: readonly HighWaterRow[];
   readonly alive: number;
   readonly deleted: number;
@@ -78,6 +79,7 @@ export class MemoryRows {
     clusterId: undefined,
     role: undefined,
     phase: undefined,
+    gaveUp: false,
     highWater: [],
     alive: 0,
     deleted: 0,

@@ -118,6 +118,14 @@ export class MemoryStore implements Store {
     this.#rows.setSingle({ phase });
   }
 
+  readGaveUp(): boolean {
+    return this.#rows.single.gaveUp;
+  }
+
+  writeGaveUp(gaveUp: boolean): void {
+    this.#rows.setSingle({ gaveUp });
+  }
+
   readHighWater(): HighWaterRow[] {
     return [...this.#rows.single.highWater];
   }
@@ -322,6 +330,10 @@ export class MemoryStore implements Store {
 
   readPending(document: DocumentId): PendingRow[] {
     return [...(this.#rows.pending.get(document) ?? [])];
+  }
+
+  listPendingNames(): string[] {
+    return [...this.#rows.pending.keysAfter(undefined)].flatMap((id) => this.#rows.documents.get(id)?.name ?? []);
   }
 
   addPending(document: DocumentId, segment: LogSegment): void {

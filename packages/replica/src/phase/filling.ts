@@ -13,12 +13,17 @@
  * 4. The wait is bounded, both when no filled peer is reachable and when one is reachable but sends nothing. With
  *    catch-up (`readiness.ts`) it is not, and that module decides whether all configured peers are linked.
  * 5. A peer that has not joined a cluster accepts no clients anyway. The timeouts start when it joins.
+ * 6. Giving up admits clients, but does not complete the sync. The stages go on, also after a restart, until invariant 2
+ *    or 3 holds. An ephemeral peer never gives up.
  */
 import type { ClusterId, Features, Filling as Stage } from "@yarrow/protocol";
-import { FILLINGS } from "@yarrow/protocol";
+import { FEATURE_LATE_STAGE, FILLINGS } from "@yarrow/protocol";
 import type { ReplicaConfig } from "../config.ts";
 import type { Effect, Fact } from "../effect.ts";
 import type { LinkId } from "../event.ts";
+import type { ArrivalSequence } from "../store.ts";
+import { ConfiguredPeers } from "./configured-peers.ts";
+import type { ConfiguredPeersParts } from "./configured-peers.ts";
 import type { FolderPhase } from "./folder-phase.ts";
 import type { Link } from "../links/link.ts";
 import type { Links } from "../links/links.ts";
@@ -33,27 +38,26 @@ import type { HighWater } from "../membership/high-water.ts";
 const TOLD_SINCE_VERSION = 4;
 /** Redial interval while no filled peer has been found. It is short because the wait is short. */
 const HURRY_MS = 1_000;
-/**
- * One address may lead to several peers. After this many probes without finding a new one, all are assumed to be known.
- */
-const LOOKS_ENOUGH = 3;
 /** Interval between probes. It is short so that peers started together become ready quickly. */
 const LOOK_MS = 100;
 /** A handshake that has run this long extends the wait. Quick refusals, which repeat, must not. */
 const SLOW_HANDSHAKE_MS = 1_000;
+const STAGE_BITS = (FILLINGS.length - 1) * (1 + FEATURE_LATE_STAGE);
 
-type End = Extract<Fact, { kind: "filled" | "not-filled" }>;
+type EndFact = Extract<Fact, { kind: "filled" | "not-filled" }>;
+type End = Pick<EndFact, "kind" | "because"> & { readonly isComplete: boolean };
 
 /** The initial sync stage that a linked peer reports. */
 interface Neighbour {
   stage: Stage;
+  hasGivenUp: boolean;
   /** When it reported that stage. */
   since: number;
   /** We have everything that it had at this time. */
   heldAsOf: number;
 }
 
-export interface FillingParts extends RefillParts {
+export interface FillingParts extends RefillParts, ConfiguredPeersParts {
   readonly config: ReplicaConfig;
   readonly phase: FolderPhase;
   readonly clusterId: () => ClusterId | undefined;
@@ -62,8 +66,7 @@ export interface FillingParts extends RefillParts {
   readonly links: Links;
   readonly highWater: HighWater;
   readonly readiness: Readiness;
-  /** Where others can dial this peer. */
-  readonly addresses: readonly string[];
+  readonly ephemeral?: boolean | undefined;
   /** Requests a digest from the other side. */
   readonly askDigest: (link: Link) => void;
   readonly emit: (effect: Effect) => void;
@@ -72,10 +75,16 @@ export interface FillingParts extends RefillParts {
 export class Filling {
   /** The shorter wait of a peer that is not new, but has been repaired. */
   readonly refill: Refill;
+  /** The end of the log when this process stopped waiting for its initial sync. */
+  inheritedThrough: ArrivalSequence | undefined;
   readonly #parts: FillingParts;
+  readonly #configured: ConfiguredPeers;
   readonly #neighbours = new Map<LinkId, Neighbour>();
   readonly #startedAt: number;
   #stage: Stage;
+  /** How long clients wait for the stage `filled`. */
+  #wait: "bounded" | "unbounded" | "over";
+  #wokenAt: number;
   #hasCluster = false;
   #hasLinked = false;
   /** When a filled peer was last reachable (`reachedAt`), and when data last arrived (`movedAt`). */
@@ -94,33 +103,62 @@ export class Filling {
     this.#hurryAt = now + HURRY_MS;
     this.#lookAt = now + LOOK_MS;
     this.#committed = parts.highWater.own;
-    this.#stage = parts.phase.current === "filling" ? "searching" : "filled";
+    this.#wokenAt = now;
+    this.#configured = new ConfiguredPeers(parts);
+    const { current, hasGivenUp } = parts.phase;
+    this.#stage = current === "filling" || hasGivenUp ? "searching" : "filled";
+    if (parts.ephemeral && !this.isComplete) this.#wait = "unbounded";
+    else this.#wait = current === "filling" ? "bounded" : "over";
   }
 
+  /** The stage as clients see it: `filled` also after giving up. */
   get stage(): Stage {
-    return this.#stage;
+    return this.isNew ? this.#stage : "filled";
   }
 
   /** True while browsers must wait. */
   get isNew(): boolean {
-    return this.#stage !== "filled";
+    return this.#wait !== "over";
+  }
+
+  /** Whether the initial sync has really ended, or there is no peer to sync with. */
+  get isComplete(): boolean {
+    return this.#stage === "filled" || !this.#configured.exist || this.#parts.phase.current === "apart";
+  }
+
+  /** Whether the set is new, and lacks only the peers that have not been told to host it. */
+  get isUnhosted(): boolean {
+    const open = this.#parts.links.open();
+    return this.#stage !== "filled" && !this.#isReceiving(open) && this.#configured.areNotHosting;
+  }
+
+  /** Whether this process has had a link, or is not meant to have one. */
+  get hasReachedPeers(): boolean {
+    return this.#hasLinked || !this.#configured.exist || this.#parts.phase.current === "apart";
   }
 
   /** True while this peer must prove with its own rounds that it has what its neighbours have. */
   get needsRounds(): boolean {
-    return this.isNew || this.refill.isWaiting || this.#parts.readiness.isWaiting;
+    const { readiness, links } = this.#parts;
+    if (this.isNew || this.refill.isWaiting || readiness.isWaiting) return true;
+    return this.#stage !== "filled" && links.open().some((link) => link.feedsUs && !this.#hasHeld(link));
   }
 
   /** The stage, encoded for the handshake. */
   get features(): number {
-    return FILLINGS.indexOf(this.#stage);
+    return FILLINGS.indexOf(this.#stage) * (this.isNew ? 1 : FEATURE_LATE_STAGE);
+  }
+
+  /** Whether the other peer has reported a completed initial sync. */
+  isCompleteAt(link: Link): boolean {
+    return this.#neighbours.get(link.id)?.stage === "filled";
   }
 
   linkOpened(link: Link, now: number): void {
-    const stage = stageIn(link.hello?.features ?? 0);
-    this.#neighbours.set(link.id, { stage, since: now, heldAsOf: Number.NEGATIVE_INFINITY });
+    const reported = readFeatures(link.hello?.features ?? 0);
+    this.#neighbours.set(link.id, { ...reported, since: now, heldAsOf: Number.NEGATIVE_INFINITY });
     // Our stage may have changed since we sent the handshake.
-    if (stageIn(link.sentHello?.features ?? 0) !== this.#stage) this.#tell(link);
+    if (((link.sentHello?.features ?? 0) & STAGE_BITS) !== this.features) this.#tell(link);
     // On a slow line, the first handshake may have used up most of the time that data has to arrive.
     if (!this.#hasLinked) this.#movedAt = now;
     this.#hasLinked = true;
@@ -134,25 +172,28 @@ export class Filling {
 
   take(link: Link, { features }: Features, now: number): void {
     const neighbour = this.#neighbours.get(link.id);
-    const stage = stageIn(features);
-    if (neighbour === undefined || neighbour.stage === stage) return;
-    neighbour.stage = stage;
+    if (neighbour === undefined) return;
+    const before = this.#stageOf(link);
+    const wasComplete = this.isCompleteAt(link);
+    Object.assign(neighbour, readFeatures(features));
+    if (this.#stageOf(link) === before && this.isCompleteAt(link) === wasComplete) return;
     neighbour.since = now;
     // An earlier equality says nothing about what the peer has received since.
-    if (this.isNew && stage === "filled") this.#parts.askDigest(link);
+    if (this.#stage !== "filled" && this.#stageOf(link) === "filled") this.#parts.askDigest(link);
   }
 
   /** Records that we have everything the other side had at `asOf`. */
   held(link: Link, asOf: number): void {
     this.#parts.readiness.held(link);
     const neighbour = this.#neighbours.get(link.id);
-    if (neighbour?.stage === "filled") this.refill.held(link);
+    if (neighbour?.stage === "filled" || neighbour?.hasGivenUp) this.refill.held(link);
     if (neighbour !== undefined) neighbour.heldAsOf = Math.max(neighbour.heldAsOf, asOf);
   }
 
   /** Call when nothing is staged. */
   wake(now: number): void {
-    if (!this.isNew) return;
+    this.#wokenAt = now;
+    if (this.#stage === "filled" || this.#parts.phase.current === "apart") return;
     const open = this.#parts.links.open();
     if (!this.#hasCluster) {
       this.#hasCluster = this.#parts.clusterId() !== undefined;
@@ -160,14 +201,19 @@ export class Filling {
       this.#movedAt = now;
     }
     if (!this.#hasCluster) {
-      if (this.#isHurried) this.#search(open, now);
+      if (this.#isHurried) this.#search(now);
       return;
     }
     this.#watch(open, now);
     const end = this.#endOf(open, now);
     if (end !== undefined) return this.#end(end, now);
-    this.#become(this.#isReceiving(open) ? "receiving" : this.#hasAll(open, now) ? "agreed" : "searching");
-    if (this.#stage === "searching") this.#search(open, now);
+    this.#become(this.#nextStage(open, now));
+    if (this.#stage === "searching" && this.isNew) this.#search(now);
+  }
+
+  /** When a name that has led only to this peer is taken to have no others behind it, as with catch-up. */
+  get #aloneAt(): number {
+    return this.#startedAt + this.#parts.config.catchUpMs;
   }
 
   get #searchAt(): number {
@@ -179,7 +225,7 @@ export class Filling {
     return this.#searchAt - this.#startedAt < this.#parts.config.fillAloneMs;
   }
 
-  #search(open: readonly Link[], now: number): void {
+  #search(now: number): void {
     const { membership, directory, readiness } = this.#parts;
     if (readiness.isWaiting) return;
     if (now >= this.#hurryAt) {
@@ -188,15 +234,17 @@ export class Filling {
     }
     if (now >= this.#lookAt) {
       this.#lookAt = now + LOOK_MS;
-      directory.lookNow(now, (target) => target.looks < LOOKS_ENOUGH && !this.#isMet(target, open));
+      this.#configured.look(now);
     }
   }
 
   nextDeadline(): number {
-    if (!this.isNew || this.#parts.readiness.isWaiting) return Number.POSITIVE_INFINITY;
+    if (this.#stage === "filled" || this.#parts.readiness.isWaiting) return Number.POSITIVE_INFINITY;
+    if (!this.isNew) return this.#wokenAt < this.#aloneAt ? this.#aloneAt : Number.POSITIVE_INFINITY;
     const { fillAloneMs, fillStuckMs } = this.#parts.config;
     if (!this.#hasCluster) return this.#isHurried ? this.#searchAt : Number.POSITIVE_INFINITY;
     const searchAt = this.#stage === "searching" ? this.#searchAt : Number.POSITIVE_INFINITY;
+    if (this.#wait === "unbounded") return searchAt;
     return Math.min(this.#reachedAt + fillAloneMs, this.#movedAt + fillStuckMs, searchAt);
   }
 
@@ -211,57 +259,83 @@ export class Filling {
     if (this.#isReceiving(open) || this.#parts.directory.targets().some(isShakingHands)) this.#reachedAt = now;
   }
 
-  #endOf(open: readonly Link[], now: number): Pick<End, "kind" | "because"> | undefined {
+  #endOf(open: readonly Link[], now: number): End | undefined {
     const { fillAloneMs, fillStuckMs } = this.#parts.config;
-    const neighbours = open.flatMap(({ id }) => this.#neighbours.get(id) ?? []);
-    if (open.some((link) => this.#isFilledBy(link, now))) return { kind: "filled", because: "equal" };
-    if (this.#hasAll(open, now) && neighbours.every(({ stage }) => stage === "agreed"))
-      return { kind: "filled", because: "agreed" };
-    if (this.#parts.readiness.isWaiting) return undefined;
-    if (now - this.#reachedAt >= fillAloneMs) return { kind: "not-filled", because: "alone" };
-    return now - this.#movedAt >= fillStuckMs ? { kind: "not-filled", because: "stuck" } : undefined;
+    const sources = open.filter((link) => this.#isFilledBy(link, now));
+    if (sources.some((link) => this.isCompleteAt(link))) return { kind: "filled", because: "equal", isComplete: true };
+    if (this.#isNewCluster(open, now)) return { kind: "filled", because: "agreed", isComplete: true };
+    if (sources.length > 0) return { kind: "filled", because: "equal", isComplete: false };
+    if (this.#wait !== "bounded" || this.#parts.readiness.isWaiting) return undefined;
+    if (now - this.#reachedAt >= fillAloneMs) return { kind: "not-filled", because: "alone", isComplete: false };
+    return now - this.#movedAt >= fillStuckMs ? { kind: "not-filled", because: "stuck", isComplete: false } : undefined;
+  }
+
+  /** A neighbour that has given up is enough for a peer that would otherwise give up itself. */
+  #stageOf(link: Link): Stage | undefined {
+    const neighbour = this.#neighbours.get(link.id);
+    return neighbour?.hasGivenUp && this.#wait === "bounded" ? "filled" : neighbour?.stage;
   }
 
   #isFilledBy(link: Link, now: number): boolean {
     const { readiness, highWater } = this.#parts;
-    const neighbour = this.#neighbours.get(link.id);
-    if (neighbour?.stage !== "filled" || neighbour.heldAsOf < neighbour.since) return false;
-    // A peer without catch-up also reports `filled` after giving up. If it had nothing to send, it proves nothing.
+    if (this.#stageOf(link) !== "filled" || !this.#hasHeld(link)) return false;
+    // An earlier release does not say that it has given up. If it had nothing to send, it proves nothing.
     return !readiness.isWaiting || highWater.own > 0 || readiness.expects(link) || readiness.isLinkedToAll(now);
+  }
+
+  /** Whether we have had everything of that peer since it reached its stage. */
+  #hasHeld(link: Link): boolean {
+    const neighbour = this.#neighbours.get(link.id);
+    return neighbour !== undefined && neighbour.heldAsOf >= neighbour.since;
+  }
+
+  #isFedBy(open: readonly Link[], stage: Stage): boolean {
+    return open.some((link) => link.feedsUs && this.#stageOf(link) === stage);
   }
 
   /** True if we receive from a filled peer, directly or through a peer that is itself receiving. */
   #isReceiving(open: readonly Link[]): boolean {
-    return open.some((link) => {
-      const stage = this.#neighbours.get(link.id)?.stage;
-      return link.feedsUs && (stage === "filled" || stage === "receiving");
-    });
+    return this.#isFedBy(open, "filled") || this.#isFedBy(open, "receiving");
   }
 
-  /** True if all configured peers are linked, and all linked peers are equal to us. */
+  #nextStage(open: readonly Link[], now: number): Stage {
+    if (this.#isFedBy(open, "filled")) return "receiving";
+    // Without a time limit, two peers would go on reporting that they receive from each other.
+    if (this.#isFedBy(open, "receiving")) return this.#wait === "bounded" ? "receiving" : "searching";
+    return this.#hasAll(open, now) ? "agreed" : "searching";
+  }
+
+  /** Invariant 3. */
+  #isNewCluster(open: readonly Link[], now: number): boolean {
+    if (!open.every((link) => this.#stageOf(link) === "agreed") || !this.#hasAll(open, now)) return false;
+    // A neighbour's neighbour may still be searching.
+    return this.#wait !== "unbounded" || this.#parts.membership.indirect().length === 0;
+  }
+
+  /** True if all configured peers are linked, and we have what all linked peers have. */
   #hasAll(open: readonly Link[], now: number): boolean {
     const { readiness } = this.#parts;
-    if (!open.every(({ equal }) => equal)) return false;
+    const isBounded = this.#wait === "bounded";
+    // A peer that has given up serves clients, and may never be exactly equal to another.
+    const wasHeld = ({ id }: Link): boolean => !isBounded && Number.isFinite(this.#neighbours.get(id)?.heldAsOf);
+    if (!open.every((link) => link.equal || wasHeld(link))) return false;
+    if (!isBounded && this.#configured.areNotHosting) return true;
     if (readiness.isWaiting) return readiness.isLinkedToAll(now);
-    if (open.length === 0) return false;
-    const given = this.#parts.directory.targets().filter(({ configured }) => configured);
-    return given.every((target) => this.#isMet(target, open));
+    if (open.length > 0) return this.#configured.areAllMet;
+    return !isBounded && !this.#hasLinked && now >= this.#aloneAt && this.#configured.leadOnlyHere;
   }
 
-  #isMet({ url, state, processId, looks }: Target, open: readonly Link[]): boolean {
-    const { addresses } = this.#parts;
-    if (addresses.includes(url) || open.some(({ hello }) => hello?.addresses.includes(url))) return true;
-    // The address of a metered link is not probed.
-    if (open.some((link) => link.metered && link.processId === processId)) return true;
-    // The peer at this address does not advertise it, so the address may lead to other peers too.
-    return looks >= LOOKS_ENOUGH && (state === "self" || open.some((link) => link.processId === processId));
-  }
-
-  #end(end: Pick<End, "kind" | "because">, now: number): void {
-    this.#become("filled");
-    this.#parts.phase.end(now);
-    const fact = { ...end, ms: now - this.#startedAt } as End;
-    this.#parts.emit({ type: "observe", fact });
+  #end({ isComplete, ...end }: End, now: number): void {
+    const { phase, highWater, emit, links } = this.#parts;
+    const wasNew = this.isNew;
+    this.#stage = isComplete ? "filled" : "searching";
+    this.#wait = "over";
+    if (!isComplete) this.#stage = this.#nextStage(links.open(), now);
+    for (const link of links.open()) this.#tell(link);
+    phase.end(now, !isComplete);
+    if (!wasNew) return;
+    this.inheritedThrough = highWater.own;
+    emit({ type: "observe", fact: { ...end, ms: now - this.#startedAt } as EndFact });
   }
 
   #become(stage: Stage): void {
@@ -273,11 +347,11 @@ export class Filling {
   /** Sends our stage, except to filled peers, which do not need it. */
   #tell(link: Link): void {
     const isTold = (link.hello?.protocolMax ?? 0) >= TOLD_SINCE_VERSION;
-    if (isTold && this.#neighbours.get(link.id)?.stage !== "filled")
-      link.send({ type: "features", features: this.features });
+    if (isTold && !this.isCompleteAt(link)) link.send({ type: "features", features: this.features });
   }
 }
 
-function stageIn(features: number): Stage {
-  return FILLINGS[features % FILLINGS.length]!;
+function readFeatures(features: number): Pick<Neighbour, "stage" | "hasGivenUp"> {
+  const late = Math.floor(features / FEATURE_LATE_STAGE) % FILLINGS.length;
+  return { stage: FILLINGS[late || features % FILLINGS.length]!, hasGivenUp: late !== 0 };
 }

@@ -13,20 +13,28 @@ const WRITE_AGAIN_MS = 5_000;
 export class FolderPhase {
   readonly #store: Store;
   #current: Phase | undefined;
+  #hasGivenUp: boolean;
   #writeAt = Number.POSITIVE_INFINITY;
 
   constructor(store: Store) {
     this.#store = store;
     this.#current = store.readPhase();
+    this.#hasGivenUp = store.readGaveUp();
   }
 
   get current(): Phase | undefined {
     return this.#current;
   }
 
+  /** Whether clients were admitted without the initial sync, and that has not been completed since. */
+  get hasGivenUp(): boolean {
+    return this.#hasGivenUp;
+  }
+
   /** Call when nothing is staged. */
-  end(now: number): void {
-    if (this.#current === undefined) return;
+  end(now: number, hasGivenUp: boolean = this.#hasGivenUp): void {
+    if (this.#current === undefined && hasGivenUp === this.#hasGivenUp) return;
+    this.#hasGivenUp = hasGivenUp;
     this.#current = undefined;
     this.#write(now);
   }
@@ -43,7 +51,10 @@ export class FolderPhase {
   #write(now: number): void {
     this.#writeAt = Number.POSITIVE_INFINITY;
     try {
-      this.#store.transaction(() => this.#store.writePhase(undefined));
+      this.#store.transaction(() => {
+        this.#store.writePhase(undefined);
+        this.#store.writeGaveUp(this.#hasGivenUp);
+      });
     } catch (error) {
       if (!(error instanceof StoreFullError)) throw error;
       this.#writeAt = now + WRITE_AGAIN_MS;

@@ -1,7 +1,8 @@
 /**
- * Makes clients wait after a repair that may have lost whole documents. A client would otherwise find such a document
- * empty and insert its template again. Unlike the initial sync, this is not stored or announced, and always has its time
- * limits, because the peer has most of its documents and may be cut off for weeks.
+ * Makes clients wait after a repair that may have lost whole documents, or after an ephemeral peer was restored. A
+ * client would otherwise find a document empty and insert its template again. Unlike the initial sync, this is not
+ * stored or announced, and always has its time limits, because the peer has most of its documents and
+ * may be cut off for weeks.
  */
 import type { ReplicaConfig } from "../config.ts";
 import type { Link } from "../links/link.ts";

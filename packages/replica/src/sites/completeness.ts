@@ -36,12 +36,18 @@ export function completeMs(parts: Parts, now: number): number | undefined {
 
   const mayHideWriter = (target: Target): boolean =>
     target.configured &&
+    !target.isEphemeral &&
     target.trouble?.code !== "YARROW_LINK_SELF" &&
     (target.peerId === undefined || known.get(target.peerId) !== "follower") &&
     !open.some((link) => link.leadsTo(target));
   if (parts.directory.targets().some(mayHideWriter)) return undefined;
 
   return Math.ceil(Math.max(0, ...writers.map(({ equalAt }) => now - equalAt!)));
+}
+
+export function knowsPeers(parts: Parts): boolean {
+  const isConfigured = parts.directory.targets().some(({ configured }) => configured);
+  return isConfigured || parts.links.open().length > 0 || knownPeers(parts).size > 0;
 }
 
 function knownPeers({ membership, sites }: Parts): Map<PeerId, Role | undefined> {

@@ -9,6 +9,7 @@
  *    time nor hearsay removes it, because a peer that was cut off passes on old news as fresh.
  * 3. Only the end of its link shows that a site is away, so partial views keep that link. Beyond `KEPT_LINKS_MAX`, a
  *    site that has enough other links loses it, and leaves the list.
+ * 4. An ephemeral peer is no site. It is known only while it is linked, and is never stored.
  */
 import type { Health, HealthReport, PeerId } from "@yarrow/protocol";
 import type { Credentials } from "../links/credentials.ts";
@@ -45,6 +46,7 @@ export interface Neighbour {
   /** The address under which this peer was last configured to dial it, whichever side dialled. */
   configuredUrl?: string | undefined;
   isSite: boolean;
+  isEphemeral?: true | undefined;
   isLinked: boolean;
   /** When its first link opened. */
   readonly firstAt: number;
@@ -130,6 +132,7 @@ export class SiteList {
     const seemsToDepend = hello.wish === "join" || hello.wish === "keep" || hello.follows || link.metered;
     neighbour.isSite = this.#mayBeSite(link) && (neighbour.isSite || (!link.weDialled && seemsToDepend));
     neighbour.isLinked = true;
+    neighbour.isEphemeral = link.isEphemeral || undefined;
     neighbour.seenAt = now;
     this.#mayBeReplaced ||= neighbour.firstAt === now;
     neighbour.url = link.dialled ?? neighbour.url;
@@ -175,7 +178,8 @@ export class SiteList {
     this.#dropIfRemoved(neighbour);
     this.#store(neighbour, now);
     // The status will never list this peer, so its times are of no use.
-    if (!neighbour.isSite && neighbour.url === undefined && !link.advertises) this.forget(neighbour.peerId);
+    const isUnlisted = !neighbour.isSite && neighbour.url === undefined && !link.advertises;
+    if (isUnlisted || link.isEphemeral) this.forget(neighbour.peerId);
   }
 
   /** It does nothing while the peer is linked. */
@@ -211,6 +215,7 @@ export class SiteList {
 
   /** A follower without an address may be a script that never returns, unless the cluster admits only members. */
   #mayBeSite(link: Link): boolean {
+    if (link.isEphemeral) return false;
     const isMember = link.proved && (this.#parts.credentials?.statements?.digest().length ?? 0) > 0;
     return link.hello?.role === "writer" || link.advertises || isMember;
   }
@@ -259,7 +264,7 @@ export class SiteList {
 
   #dropReplaced(now: number): void {
     this.#mayBeReplaced = false;
-    const known = [...this.#known.values()];
+    const known = [...this.#known.values()].filter(({ isEphemeral }) => !isEphemeral);
     if (known.every(({ isLinked }) => isLinked)) return;
     for (const former of findReplaced(known, this.#parts.peerName)) {
       this.forget(former.peerId);
@@ -268,7 +273,7 @@ export class SiteList {
   }
 
   #store(neighbour: Neighbour, dueAt: number): void {
-    this.#changed.set(neighbour.peerId, neighbour);
+    this.#changed.set(neighbour.peerId, neighbour.isEphemeral ? undefined : neighbour);
     this.#writeAt = Math.min(this.#writeAt, dueAt);
   }
 }

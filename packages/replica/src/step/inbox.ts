@@ -88,15 +88,14 @@ export class Inbox {
       case "relayed-health":
         return this.#parts.sites.take(link, message, now);
       case "custody-ask":
-      case "custody":
-      case "farewell":
-        return;
+        return this.#parts.custodian.take(link, message, now);
       case "features":
         return filling.take(link, message, now);
       case "documents": {
         const changed = replication.differences(link, message.documents, true, now);
         return this.#later((then) => {
           if (message.reply) this.#parts.verifier.takeDocuments(link, message, then);
+          if (message.reply) this.#parts.departure.take(link, message, then);
           if (message.round === EXPRESS_ROUND) this.#parts.express.take(link, message, then);
           else if (message.reply) reconciler.takeDocuments(link, message, changed, then);
           else {
@@ -203,7 +202,10 @@ export class Inbox {
       case "digest":
         highWater.told(link, message.lastSequence, now);
         return reconciler.takeDigest(link, message, now);
+      case "custody":
+        return this.#parts.departure.take(link, message, now);
       case "nodes":
+        this.#parts.departure.take(link, message, now);
         return reconciler.takeNodes(link, message, now);
       case "documents-taken":
         return reconciler.takeTaken(link, message, now);
@@ -233,6 +235,8 @@ function isCostly({ type }: Message): boolean {
 }
 
 /** Whether a message can change content, an incarnation or a fence. */
-function isChange({ type }: Message): boolean {
+function isChange(message: Message): boolean {
+  const { type } = message;
+  if (type === "custody-ask") return message.pending.length > 0;
   return type === "broadcast" || type === "documents" || type === "stream" || type === "remainder";
 }

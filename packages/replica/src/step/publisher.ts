@@ -8,6 +8,7 @@ import type { Reconciler } from "../anti-entropy/reconciler.ts";
 import type { Catalog } from "../catalog/catalog.ts";
 import type { StagedChange } from "../catalog/staged-change.ts";
 import type { ReplicaConfig } from "../config.ts";
+import type { Departure } from "../departure/departure.ts";
 import { isRevocationsName } from "../document/reserved-names.ts";
 import { divideUpdate } from "../document/update-parts.ts";
 import type { AnnouncePresence, LinkId } from "../event.ts";
@@ -28,6 +29,7 @@ export interface PublisherParts {
   readonly revocations: RevocationsFirst;
   readonly processId: ProcessId;
   readonly role: () => Role;
+  readonly departure: Pick<Departure, "committed">;
 }
 
 export class Publisher {
@@ -45,6 +47,7 @@ export class Publisher {
     const { config, revocations, role } = this.#parts;
     assert(role() === "writer" || !isOriginated(change), "a follower must not originate changes");
     const { entry } = change;
+    this.#parts.departure.committed(entry.name, isOriginated(change));
     if (isRevocationsName(entry.name)) revocations.committed(change, now);
     else this.#gossip(change, now);
     this.passOn(change, now);

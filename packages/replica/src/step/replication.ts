@@ -12,6 +12,7 @@ import type {
   DocumentDifference,
   Incarnation,
   PeerId,
+  PendingUpdate,
   Presence,
   ProcessId,
   Role,
@@ -49,13 +50,17 @@ export interface ReplicationParts {
   readonly processId: ProcessId;
   readonly peerId: PeerId;
   readonly role: () => Role;
+  readonly isLeaving: () => boolean;
   readonly emit: (effect: Effect) => void;
   /** Schedules a task for after this batch's commit. */
   readonly later: (task: (now: number) => void) => void;
 }
 
-/** `unusable`: the update is invalid for every peer, so it is not forwarded. */
-type Outcome = "changed" | "unchanged" | "unusable";
+/**
+ * `dropped`: there is no space for it to wait for its dependencies. `unusable`: the update is invalid for every peer, so
+ * it is not forwarded.
+ */
+type Outcome = "changed" | "unchanged" | "dropped" | "unusable";
 
 interface RemoteChange {
   readonly name: string;
@@ -167,6 +172,21 @@ export class Replication {
     return true;
   }
 
+  /** Stages a leaving peer's pending update. Returns the change to be committed, or undefined if it is refused. */
+  keepPending(link: Link, { name, incarnation, update }: PendingUpdate, now: number): StagedChange | undefined {
+    const { catalog, isolation } = this.#parts;
+    let kept: StagedChange | undefined;
+    isolation.guard(name, now, () => {
+      const entry = catalog.entry(name, now);
+      if (entry.incarnation !== incarnation || !entry.alive) return;
+      const staged = catalog.staged(entry);
+      const outcome = this.#offer(link, staged, update, "", "repair");
+      staged.unpushed ||= outcome === "changed";
+      if (outcome === "changed" || outcome === "unchanged") kept = staged;
+    });
+    return kept;
+  }
+
   presence(link: Link, message: Presence, now: number): void {
     const { gossip, emit } = this.#parts;
     if (!gossip.isNew(message, link, now)) return;
@@ -179,7 +199,7 @@ export class Replication {
     if (!gossip.isNew(message, link, now)) return;
     // Runs after this batch's forwards, because the request must not overtake the update that it refers to.
     this.#parts.later((then) => {
-      this.#answerCoverAsk(message, then);
+      if (!this.#parts.isLeaving()) this.#answerCoverAsk(message, then);
       gossip.forward(message, then, link.id);
     });
   }
@@ -249,7 +269,7 @@ export class Replication {
         link.lag.doubt();
       }
       this.#observe({ kind: "refused-update", name, code: error.code, detail: error.message });
-      return error.code === "YARROW_PENDING_FULL" ? "unchanged" : "unusable";
+      return error.code === "YARROW_PENDING_FULL" ? "dropped" : "unusable";
     }
   }
 

@@ -8,23 +8,17 @@
  * A link that carries changes one way is checked only in that direction. A follower answers no such request, so its
  * reported lag is used instead.
  */
-import type { DocumentDifference, Documents, DocumentSummary } from "@yarrow/protocol";
-import { BATCH_BYTES, BATCH_DOCUMENTS_MAX, YarrowError } from "@yarrow/protocol";
-import { summarise, summaryBytes } from "../anti-entropy/difference.ts";
+import type { DocumentDifference, Documents } from "@yarrow/protocol";
+import { BATCH_BYTES, BATCH_DOCUMENTS_MAX } from "@yarrow/protocol";
+import { summaryBytes } from "../anti-entropy/difference.ts";
+import { holdsNoted, newsIn, noteState } from "../anti-entropy/noted-state.ts";
+import type { Noted } from "../anti-entropy/noted-state.ts";
 import type { Catalog } from "../catalog/catalog.ts";
-import { contributionOf } from "../document/absorb.ts";
-import { Contribution } from "../document/contribution.ts";
-import type { Ranges } from "../document/ranges.ts";
 import type { Link } from "../links/link.ts";
 import type { Isolation } from "../quarantine/isolation.ts";
 
 /** Added to a request's number, so that its reply matches no round. */
 const FIRST_ROUND = 2 ** 40;
-
-interface Noted {
-  readonly summary: DocumentSummary;
-  readonly deletes: ReadonlyMap<number, Ranges>;
-}
 
 export interface MovingDocumentsParts {
   readonly catalog: Catalog;
@@ -84,23 +78,16 @@ export class MovingDocuments {
 
   /** Returns the size of the summary. */
   #note(name: string, now: number): number {
-    const entry = this.#parts.catalog.entry(name, now);
-    const deletes = new Map([...entry.lattice.deletes].map(([client, ranges]) => [client, ranges.clone()]));
-    const summary = summarise(entry);
-    this.#noted.set(name, { summary, deletes });
-    return summaryBytes(summary);
+    const noted = noteState(this.#parts.catalog.entry(name, now));
+    this.#noted.set(name, noted);
+    return summaryBytes(noted.summary);
   }
 
   #isMutual(noted: Noted, difference: DocumentDifference, now: number): boolean {
     const { catalog } = this.#parts;
-    const { name, incarnation, update } = difference;
-    let news: Contribution;
-    try {
-      news = update.length === 0 ? new Contribution() : contributionOf(catalog.scan(update, "repair"));
-    } catch (error) {
-      if (error instanceof YarrowError) return false;
-      throw error;
-    }
+    const { name, incarnation } = difference;
+    const news = newsIn(difference, catalog);
+    if (news === undefined) return false;
     const entry = catalog.entry(name, now);
     const weHaveTheirs =
       entry.incarnation === incarnation ? entry.lattice.covers(news) : entry.incarnation > incarnation;
@@ -111,21 +98,4 @@ export class MovingDocuments {
     const lagMs = lag.report?.report.lagMs;
     return lagMs !== undefined && lag.report!.at - rttMs - lagMs >= this.#startedAt;
   }
-}
-
-/** Where the digests of a client's deletions differ, the update lists all of the other side's deletions of that client. */
-function holdsNoted(
-  { summary: ours, deletes }: Noted,
-  { summary: theirs }: DocumentDifference,
-  news: Contribution,
-): boolean {
-  if (theirs === undefined) return true;
-  if (theirs.incarnation !== ours.incarnation) return theirs.incarnation > ours.incarnation;
-  const clients = new Map(theirs.clients.map((one) => [one.client, one]));
-  return ours.clients.every(({ client, clock, deletes: digest }) => {
-    const there = clients.get(client);
-    if (clock > (there?.clock ?? 0)) return false;
-    const ranges = deletes.get(client);
-    return ranges === undefined || digest === there?.deletes || news.deletes.get(client)?.containsAll(ranges) === true;
-  });
 }

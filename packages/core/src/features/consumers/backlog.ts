@@ -30,6 +30,8 @@ export interface BacklogOptions {
   readonly prefix: string;
   readonly names: ServedNames;
   readonly existing: boolean;
+  /** The end of the log after the initial sync of an ephemeral peer, if that came before this consumer. */
+  readonly inheritedThrough?: ArrivalSequence | undefined;
   /** Whether only the `load` hook has changed the document after the log row `since`. */
   readonly isOnlyLoaded: (row: DocumentRow, since: ArrivalSequence) => boolean;
 }
@@ -292,7 +294,7 @@ function newlyQueued({ name, key }: DocumentRow, sinceMs: number, now: number, s
  * A new group starts at the beginning of this process run, so it sees changes made before `consume` was called. A new
  * or restored folder may replace one with undelivered changes, so all its documents are checked with the group.
  */
-function firstCursor({ store, scope, existing }: BacklogOptions, wasLost: boolean): Cursor {
+function firstCursor({ store, scope, existing, inheritedThrough }: BacklogOptions, wasLost: boolean): Cursor {
   const boots = store.listBoots();
   const isFilling = store.readPhase() === "filling";
   const read = (boots.at(-1)?.firstSequence ?? 1) - 1;
@@ -303,7 +305,7 @@ function firstCursor({ store, scope, existing }: BacklogOptions, wasLost: boolea
     scope,
     read,
     complete: read,
-    baseline: isFilling ? null : read,
+    baseline: isFilling ? null : (inheritedThrough ?? read),
     isInherited,
     scan: isInherited ? all : null,
   };

@@ -21,6 +21,7 @@ export interface ConsumersParts extends Pick<DispatcherHost, "committed" | "isOn
   readonly options: {
     readonly folder: string;
     readonly peers: readonly string[];
+    readonly ephemeral: object | undefined;
     readonly webhook: WebhookSettings | undefined;
     readonly authorities: Authorities;
     readonly log: (line: LogLine) => void;
@@ -39,6 +40,8 @@ export class Consumers {
   /** By group name in lower case, because some file systems ignore case. */
   readonly #dispatchers = new Map<string, Dispatcher>();
   readonly #prefixes = new WeakMap<Dispatcher, string>();
+  /** The groups that wait for the delivery code to be loaded. */
+  readonly #loading = new Set<string>();
   #draining: Promise<void> | undefined;
   #isClosed = false;
 
@@ -48,6 +51,19 @@ export class Consumers {
 
   get status(): ConsumerStatus[] {
     return Array.from(this.#dispatchers.values(), ({ status }) => status);
+  }
+
+  /** The groups that have not been asked yet what they have delivered. Empty unless the peer is ephemeral. */
+  get takingOver(): string[] {
+    if (!this.#takesOver) return [];
+    const running = [...this.#dispatchers].flatMap(([group, { isTakingOver }]) => (isTakingOver ? group : []));
+    return [...this.#loading, ...running];
+  }
+
+  get #takesOver(): boolean {
+    const { options, store } = this.#parts;
+    if (options.ephemeral === undefined || options.peers.length === 0 || this.#isClosed) return false;
+    return store.syncs.peek(() => store.readPhase()) !== "apart";
   }
 
   /** Starts the webhook, if there is one. */
@@ -111,7 +127,8 @@ export class Consumers {
   }
 
   async #add(options: Omit<DispatcherOptions, "file" | "onProblemChanged">): Promise<Consumer> {
-    const loaded = await import("./dispatcher.ts");
+    this.#loading.add(options.group);
+    const loaded = await import("./dispatcher.ts").finally(() => this.#loading.delete(options.group));
     const key = options.group.toLowerCase();
     if (this.#isClosed) throw new YarrowError("YARROW_PEER_CLOSED", "the peer is closed");
     if (this.#dispatchers.has(key)) {
@@ -125,7 +142,9 @@ export class Consumers {
     }
     const file = path.join(this.#parts.options.folder, `consumer-${key}.json`);
     const onProblemChanged = (): void => this.#reportProblems();
-    const dispatcher = new loaded.Dispatcher(this.#host(), { ...options, file, onProblemChanged });
+    const { inheritedThrough } = this.#parts.replica.initialSync;
+    const takeOver = this.#takesOver && { takesOver: true, inheritedThrough };
+    const dispatcher = new loaded.Dispatcher(this.#host(), { ...options, ...takeOver, file, onProblemChanged });
     this.#dispatchers.set(key, dispatcher);
     this.#prefixes.set(dispatcher, options.prefix);
     const stop = async (): Promise<void> => {

@@ -38,6 +38,7 @@ import { findEditors } from "./editors.ts";
 import { eventIdOf, eventOf, shortHash } from "./event.ts";
 import { Flushes } from "./flushes.ts";
 import { CircuitBreaker, retryDelayMs } from "./retry-policy.ts";
+import { TakeOver } from "./take-over.ts";
 
 /** The peer's services that a consumer uses. */
 export interface DispatcherHost extends Pick<BacklogOptions, "isOnlyLoaded"> {
@@ -60,7 +61,9 @@ export interface DispatcherHost extends Pick<BacklogOptions, "isOnlyLoaded"> {
   readonly token: (name: string) => string;
 }
 
-export interface DispatcherOptions extends ConsumeSettings {
+export interface DispatcherOptions extends ConsumeSettings, Pick<BacklogOptions, "inheritedThrough"> {
+  /** See `take-over.ts`. */
+  readonly takesOver?: boolean;
   readonly group: string;
   readonly origin?: string;
   /** Peers with the same scope share the work. */
@@ -99,6 +102,7 @@ export class Dispatcher {
   readonly #running = new Map<DocumentKey, { readonly abort: AbortController; readonly ended: Promise<void> }>();
   /** A closing peer has little time, which must not be spent on waiting for a search. */
   readonly #draining = new AbortController();
+  #takeOver: TakeOver | undefined;
   #phase: Phase | undefined;
   #heldBy: ConsumerStatus["heldBy"];
   #deliversFrom: number;
@@ -126,6 +130,7 @@ export class Dispatcher {
       now,
     );
     this.#flushes = new Flushes(this.#backlog);
+    if (options.takesOver) this.#takeOver = new TakeOver(this.#backlog);
     if (this.#backlog.wasLost) {
       const message = "a consumer's cursor is damaged or belongs to another database; checking all documents";
       host.log({ level: "warn", message, fields: { group: options.group, file: options.file } });
@@ -140,6 +145,7 @@ export class Dispatcher {
       host: host.awareness,
       scope: options.scope,
       hasLinks,
+      isOnlyAsking: () => this.#takeOver !== undefined,
       judge: ([key, id]) =>
         this.#holds(key)
           ? { verdict: "reserved" }
@@ -163,6 +169,11 @@ export class Dispatcher {
   /** Why this consumer is not doing its job, or undefined. */
   get problem(): string | undefined {
     return this.#problem?.text;
+  }
+
+  /** A consumer that cannot read its changes reports that as a problem, and does not keep the peer unready. */
+  get isTakingOver(): boolean {
+    return this.#takeOver !== undefined && this.#state === "running" && this.#readFailure === undefined;
   }
 
   get status(): ConsumerStatus {
@@ -306,7 +317,8 @@ export class Dispatcher {
     try {
       this.#updateHold(now);
       backlog.read(now);
-      if (this.#heldBy === undefined && now >= this.#deliversFrom) this.#reserveDue(now);
+      if (this.#takeOver !== undefined) this.#continueTakeOver(this.#takeOver, now);
+      else if (this.#heldBy === undefined && now >= this.#deliversFrom) this.#reserveDue(now);
       if (backlog.isDirty && now >= this.#saveAt) this.#save(now);
       if (backlog.canRead) this.#schedule(0);
       this.#flushes.check();
@@ -316,7 +328,7 @@ export class Dispatcher {
     }
     this.#updateProblem(now);
     const isIdle = backlog.queue.size === 0 && !backlog.isDirty && this.#flushes.isEmpty && this.#phase === undefined;
-    if (!isIdle || this.#readFailure !== undefined) this.#schedule(TICK_MS);
+    if (!isIdle || this.#takeOver !== undefined || this.#readFailure !== undefined) this.#schedule(TICK_MS);
   }
 
   /** A new peer that has not found its cluster holds only its own edits, so it delivers them like any cut-off peer. */
@@ -327,7 +339,7 @@ export class Dispatcher {
     if (phase !== "filling") {
       this.#heldBy = phase === "apart" ? phase : undefined;
       this.#backlog.closeBaseline();
-    } else if (this.#host.cluster().filling === "receiving") this.#heldBy = "filling";
+    } else if (this.#takeOver !== undefined || this.#host.cluster().filling === "receiving") this.#heldBy = "filling";
   }
 
   #holds(key: DocumentKey): boolean {
@@ -345,13 +357,30 @@ export class Dispatcher {
     return now >= dueAt || this.#backlog.receipts.isLatest(key, tried?.id);
   }
 
+  #continueTakeOver(takeOver: TakeOver, now: number): void {
+    const { queue, canRead } = this.#backlog;
+    const isEmpty = queue.size === 0 && !canRead;
+    if (this.#heldBy !== undefined || this.#reservations.isAsking || (now < this.#deliversFrom && !isEmpty)) return;
+    const next = this.#reservations.size > 1 ? takeOver.next(this.#host.store.lastSequence(), now) : "done";
+    this.#schedule(0);
+    if (typeof next !== "string") return this.#ask(next, now);
+    this.#takeOver = undefined;
+    if (next === "done") return;
+    const message = "a consumer could not ask its group about all documents; old events may be delivered again";
+    this.#host.log({ level: "warn", message, fields: { group: this.#options.group } });
+  }
+
   #reserveDue(now: number): void {
     if (this.#reservations.isAsking || this.#granted.size > 0 || this.#breaker.isPaused(now)) return;
     const due = [...this.#backlog.queue.values()].filter((queued) => this.#isDue(queued, now));
+    // Documents that have failed least go first, so those that always fail cannot keep the breaker open.
+    this.#ask(due.sort((a, b) => a.failures - b.failures).slice(0, CONSUMER_RESERVATIONS_MAX), now);
+  }
+
+  #ask(due: readonly Queued[], now: number): void {
     const { receipts } = this.#backlog;
     const candidates: Candidate[] = [];
-    // Documents that have failed least go first, so those that always fail cannot keep the breaker open.
-    for (const queued of due.sort((a, b) => a.failures - b.failures).slice(0, CONSUMER_RESERVATIONS_MAX)) {
+    for (const queued of due) {
       const row = this.#host.store.readDocument(queued.name);
       const id = row && eventIdOf(row);
       if (row === undefined || id === undefined || lacksFirstEdit(row) || receipts.isLatest(queued.key, id))
@@ -378,7 +407,7 @@ export class Dispatcher {
     const isOld = verdict === "old" && queued.repeat === undefined && this.#backlog.isInherited(row);
     if (receipts.isLatest(queued.key, id) || isOld) {
       this.#backlog.settle(queued, queued.tried, now);
-    } else if (verdict === "reserved") {
+    } else if (verdict === "reserved" || this.#takeOver !== undefined) {
       queued.retryAt = now + retryDelayMs(1);
     } else if (!this.#breaker.isOpen || this.#granted.size + this.#running.size < this.#options.concurrency) {
       // While the receiver is down for this peer, it takes only its probes and leaves the rest to the others.

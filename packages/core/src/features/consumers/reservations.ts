@@ -18,7 +18,7 @@ import { z } from "zod";
 import { clearImmediate, setImmediate } from "../../base/background.ts";
 import { HandleAwareness } from "../../documents/handle-awareness.ts";
 import type { AwarenessHost } from "../../documents/handle-awareness.ts";
-import { CONSUMER_ANSWER_MS, CONSUMER_RESERVATIONS_MAX } from "./consumer-limits.ts";
+import { CONSUMER_ANSWER_MS, CONSUMER_RESERVATIONS_MAX, CONSUMER_TAKE_OVER_ANSWER_MS } from "./consumer-limits.ts";
 import { shortHash } from "./event.ts";
 import { UNKNOWN_MS } from "./receipts.ts";
 
@@ -48,6 +48,8 @@ export interface ReservationsOptions {
   readonly scope: string;
   /** Whether this peer has or expects links, and so may have started without its group. */
   readonly hasLinks: boolean;
+  /** Whether this peer only wants the answers, and will deliver none of the events. */
+  readonly isOnlyAsking?: () => boolean;
   /** This peer's verdict on another member's reservation. */
   readonly judge: (reservation: Reservation) => Judgement;
   readonly onReceipt: (id: string, beganMs: number) => void;
@@ -139,8 +141,10 @@ export class Reservations {
   /** Starts a round. `done` must take the free documents synchronously, before another member can ask for them. */
   ask(reservations: readonly Reservation[], stuck: readonly number[], done: (judgements: Judgement[]) => void): void {
     if (this.#members.size === 0) return done(reservations.map(() => ({ verdict: "free" })));
-    const timer = setTimeout(() => this.#dropSilentMembers(), CONSUMER_ANSWER_MS);
-    const keys = new Set(reservations.map(([key]) => key));
+    const isOnlyAsking = this.#options.isOnlyAsking?.() === true;
+    const answerMs = isOnlyAsking ? CONSUMER_TAKE_OVER_ANSWER_MS : CONSUMER_ANSWER_MS;
+    const timer = setTimeout(() => this.#dropSilentMembers(), answerMs);
+    const keys = new Set(isOnlyAsking ? [] : reservations.map(([key]) => key));
     this.#roundNumber += 1;
     this.#round = {
       reservations,

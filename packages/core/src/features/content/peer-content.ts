@@ -92,14 +92,14 @@ export class PeerContent {
     return this.#large.run(name, update?.length ?? 0, () => this.#run("read", name, { ...what, update }));
   }
 
-  /** Renders a past state. Errors: YARROW_DOCUMENT_NOT_FOUND if the document did not exist at that time. */
+  /** Renders a past state. Errors: YARROW_DOCUMENT_NOT_FOUND if this peer did not have the document then. */
   async renderPast(
     past: Pick<PastDocument, "name" | "state" | "update">,
     { root, format, version = "" }: ReadOptions,
   ): Promise<RenderedContent> {
     const isBase = parseBase(version) !== undefined;
     if (past.state === "alive") return this.render(past.name, past.update, { root, format, isBase });
-    throw new YarrowError("YARROW_DOCUMENT_NOT_FOUND", `${past.name} did not exist at that time`);
+    throw new YarrowError("YARROW_DOCUMENT_NOT_FOUND", `this peer did not have ${past.name} at that time`);
   }
 
   /** See `Peer.write`. */

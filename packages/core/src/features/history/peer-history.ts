@@ -279,13 +279,18 @@ function refusal(name: string, timeMs: number, answer: HistoryAnswer): YarrowErr
     return new YarrowError("YARROW_DOCUMENT_DELETED", `${name} was deleted at ${formatInstant(timeMs)}`, { hint });
   }
   if (answer.state !== "absent") return unexpected(answer);
+  // History is local, so it cannot tell a new document from an older one that a sync has brought.
   const first =
     answer.firstMs === undefined
-      ? "it was not created later either"
-      : `it was created at ${formatInstant(answer.firstMs)}`;
-  return new YarrowError("YARROW_DOCUMENT_NOT_FOUND", `${name} did not exist at ${formatInstant(timeMs)}; ${first}`, {
-    hint,
-  });
+      ? "it did not arrive later either"
+      : `its history here begins at ${formatInstant(answer.firstMs)}`;
+  return new YarrowError(
+    "YARROW_DOCUMENT_NOT_FOUND",
+    `this peer did not have ${name} at ${formatInstant(timeMs)}; ${first}`,
+    {
+      hint: `If the document is older, ask a peer that has had it for longer. ${hint}`,
+    },
+  );
 }
 
 function unexpected(answer: HistoryAnswer): YarrowError {

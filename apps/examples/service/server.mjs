@@ -1,0 +1,47 @@
+/** An Express service whose instances get a new disk and address at every deploy. See docs/guides/deploy-a-service.md. */
+import { createPeer } from "@yarrow/core";
+import express from "express";
+
+const { DATA = "./data", HOST = "127.0.0.1", PORT = 8080, PEER_PORT = 4321, PEER_KEY, PEERS, STOP_MS } = process.env;
+
+const peer = await createPeer({
+  data: DATA,
+  ephemeral: STOP_MS ? { timeoutMs: Number(STOP_MS) } : true,
+  cluster: "shop",
+  key: PEER_KEY,
+  listen: `${HOST}:${PEER_PORT}`,
+  peers: PEERS?.split(",") ?? [],
+});
+
+await peer.consume("mail", ({ name }) => console.log(`mail for ${name}`), { prefix: "orders/" });
+await peer.ready();
+if (!(await peer.record("settings"))) await peer.write("settings", { signups: "open" }, { format: "json" });
+
+// A real service would authenticate these requests.
+const app = express().use(express.json());
+app.get("/readyz", (request, response) => response.sendStatus(peer.status().state === "ready" ? 200 : 503));
+app.get("/records/*name", async (request, response) => {
+  const record = await peer.record(request.params.name.join("/"));
+  if (record) response.json(record.value);
+  else response.sendStatus(404);
+});
+app.put("/records/*name", async (request, response) => {
+  await peer.write(request.params.name.join("/"), request.body, { format: "json" });
+  response.sendStatus(204);
+});
+app.use((error, request, response, next) => {
+  if (error.code === "YARROW_PEER_CLOSED") response.set({ "retry-after": "1", connection: "close" }).sendStatus(503);
+  else next(error);
+});
+const server = app.listen(PORT, HOST, () => console.log(`http://${HOST}:${server.address().port} ${peer.url}`));
+
+process.once("SIGTERM", async () => {
+  server.close();
+  try {
+    await peer.close();
+  } catch (error) {
+    console.error(error.message);
+    process.exitCode = 1;
+  }
+  server.closeIdleConnections();
+});

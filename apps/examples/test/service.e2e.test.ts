@@ -1,0 +1,105 @@
+/** Deploys the example of "Deploy a service" under load, as real processes whose disks are destroyed when they exit. */
+import { spawn } from "node:child_process";
+import { generateKeyPairSync } from "node:crypto";
+import { once } from "node:events";
+import { rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { fileURLToPath } from "node:url";
+import { expect, it, onTestFinished } from "vitest";
+import { temporaryFolder, until } from "../../../packages/core/test/peers.ts";
+
+const SERVER = fileURLToPath(new URL("../service/server.mjs", import.meta.url));
+const REQUESTS_MAX = 5_000;
+const CARTS = 60;
+const USERS = 3;
+
+async function startInstance(key, others, mails) {
+  const data = temporaryFolder();
+  const PEERS = others.map(({ peerUrl }) => peerUrl).join() || undefined;
+  const env = {
+    ...process.env,
+    DATA: data,
+    HOST: "127.0.0.1",
+    PORT: "0",
+    PEER_PORT: "0",
+    PEER_KEY: key,
+    PEERS,
+    STOP_MS: "120000",
+  };
+  const child = spawn(process.execPath, [SERVER], { env, stdio: ["ignore", "pipe", "inherit"] });
+  const exited = once(child, "close");
+  onTestFinished(() => (child.kill("SIGKILL"), exited));
+  const ready = Promise.withResolvers();
+  createInterface(child.stdout).on("line", (line) =>
+    line.startsWith("http") ? ready.resolve(line) : mails.push(line),
+  );
+  void exited.then(() => ready.reject(new Error("the instance ended before it was ready")));
+  const [url, peerUrl] = (await ready.promise).split(" ");
+  const stop = async () => {
+    child.kill("SIGTERM");
+    const [code] = await exited;
+    rmSync(data, { recursive: true });
+    return code;
+  };
+  return { url, peerUrl, stop };
+}
+
+async function put({ url }, name, value) {
+  const request = { method: "PUT", headers: { "content-type": "application/json" }, body: JSON.stringify(value) };
+  return (await fetch(`${url}/records/${name}`, request)).status;
+}
+
+async function get({ url }, name) {
+  const response = await fetch(`${url}/records/${name}`);
+  return response.ok ? response.json() : response.status;
+}
+
+it("[EPH1, EPH4] a fleet without a lasting peer is replaced under load, and loses, resets and repeats nothing", async () => {
+  const key = join(temporaryFolder(), "peer.key");
+  writeFileSync(key, generateKeyPairSync("ed25519").privateKey.export({ type: "pkcs8", format: "pem" }), {
+    mode: 0o600,
+  });
+  const mails = [];
+  let serving = [await startInstance(key, [], mails)];
+  await put(serving[0], "settings", { signups: "closed" });
+  for (let order = 0; order < 20; order++) await put(serving[0], `orders/${order}`, { order });
+  await until(() => mails.length === 20);
+
+  const acknowledged = [];
+  const statuses = new Set();
+  let sent = 0;
+  const load = async (isDone) => {
+    while (sent < REQUESTS_MAX && !isDone()) {
+      const count = sent++;
+      // As a load balancer does, this keeps sending requests to an instance that is stopping.
+      const status = await put(serving[count % serving.length], `carts/${count}`, { count }).catch(() => "refused");
+      statuses.add(status);
+      if (status === 204) acknowledged.push(count);
+    }
+  };
+
+  for (const size of [2, 1]) {
+    const old = serving;
+    const goal = sent + CARTS;
+    const starting = Array.from({ length: size }, () => startInstance(key, old, mails));
+    const [added] = await Promise.all([Promise.all(starting), load(() => sent >= goal)]);
+    for (const instance of added) expect(await get(instance, "settings")).toEqual({ signups: "closed" });
+    serving = [...old, ...added];
+    let hasStopped = false;
+    const users = Array.from({ length: USERS }, () => load(() => hasStopped));
+    await until(() => sent >= goal + CARTS);
+    const codes = await Promise.all(old.map(({ stop }) => stop()));
+    hasStopped = true;
+    await Promise.all(users);
+    expect(codes).toEqual(old.map(() => 0));
+    serving = added;
+  }
+
+  const [last] = serving;
+  for (const count of acknowledged) expect(await get(last, `carts/${count}`)).toEqual({ count });
+  expect([204, 503, "refused"]).toEqual(expect.arrayContaining([...statuses]));
+  await put(last, "orders/last", { order: 20 });
+  await until(() => mails.includes("mail for orders/last"));
+  expect(mails).toHaveLength(21);
+});

@@ -1,0 +1,45 @@
+/** The daemon with `--ephemeral`. */
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { startPeer } from "../../../packages/core/test/peers.ts";
+import { eventually, run, Workbench } from "./command.ts";
+
+const bench = new Workbench();
+afterAll(() => bench.clean());
+
+async function startCutOff(name, deadline) {
+  const lasting = await startPeer({ cluster: "shop" });
+  await lasting.pauseLinks(true);
+  const addresses = ["--listen", "127.0.0.1:0", "--admin", "127.0.0.1:0", "--peer", lasting.url];
+  const words = ["serve", "--data", join(bench.folder, name), "--cluster", "shop", "--ephemeral", deadline];
+  const daemon = await bench.start([...words, ...addresses]);
+  expect(await run(["append", "order", "one tea", "--data", join(bench.folder, name)])).toMatchObject({ code: 0 });
+  return { lasting, daemon };
+}
+
+test("[EPH4] SIGTERM waits for the hand-over", async () => {
+  const { lasting, daemon } = await startCutOff("patient", "2m");
+  const ended = daemon.end();
+  await daemon.until(() => daemon.stderr.includes("closing"));
+  await lasting.pauseLinks(false);
+  expect(await ended).toBe(0);
+  expect(lasting.documents()).toMatchObject([{ name: "order" }]);
+});
+
+test("[EPH7] after the deadline, the daemon exits with an error that names what is missing", async () => {
+  const { daemon } = await startCutOff("hurried", "200ms");
+  expect(await daemon.end()).toBe(1);
+  expect(daemon.stderr).toContain("YARROW_HANDOVER_FAILED");
+  expect(daemon.stderr).toContain('writes to "order"');
+});
+
+test("[EPH8] a killed instance is not listed", async () => {
+  const { lasting, daemon } = await startCutOff("killed", "yes");
+  await lasting.pauseLinks(false);
+  await eventually(
+    async () => lasting.documents(),
+    ({ length }) => length === 1,
+  );
+  await daemon.end("SIGKILL");
+  await expect.poll(() => lasting.status()).toMatchObject({ links: [], membership: { peers: 1 }, problems: [] });
+});

@@ -1,0 +1,9 @@
+import { expect, it } from "vitest";
+import { LONG } from "../../../../scripts/test/rounds.ts";
+import { runDepartures } from "./run.ts";
+
+const SEEDS = process.env.TEST_SEEDS?.trim().split(/\s+/).map(Number) ?? [1, 3];
+
+it.each(SEEDS)("[EPH4] no word, version, author or file is lost with a departed disk (seed %i)", LONG, (seed) =>
+  expect(runDepartures(seed, 3)).resolves.toBeUndefined(),
+);
