@@ -1,7 +1,8 @@
 /**
  * The `npm run simulate` command. It simulates cluster-hours from consecutive seeds, backup and restore cycles
- * (`--backups`), long partitions (`--partitions`), poor lines (`--lines`), chains of followers (`--chains`), an office
- * with its sites (`--star`), or bugs planted in the production code that the checkers must find (`--planted`).
+ * (`--backups`), long partitions (`--partitions`), poor lines (`--lines`), chains of followers (`--chains`), fleets
+ * (`--fleets`), an office with its sites (`--star`), or bugs planted in the production code that the
+ * checkers must find (`--planted`).
  */
 import { execFileSync } from "node:child_process";
 import { addCounters, createCounters, shortfallsOfRun } from "./counters.ts";
@@ -13,6 +14,7 @@ import { runHours } from "./run-hours.ts";
 import type { HourOutcome } from "./run-hours.ts";
 import { simulateBackups } from "./simulate-backups.ts";
 import { simulateChain } from "./simulate-chain.ts";
+import { simulateFleet } from "./simulate-fleet.ts";
 import { simulateHour } from "./simulate-hour.ts";
 import type { LineOptions } from "./simulate-line.ts";
 import { simulateLine, simulateStar } from "./simulate-line.ts";
@@ -31,6 +33,7 @@ async function main(): Promise<number> {
   if (options.partitions) return runSeeds(options, "long partitions", "--partitions 1", simulatePartition);
   if (options.lines) return runSeeds(options, "poor lines", "--lines 1", simulateLine);
   if (options.chains) return runSeeds(options, "chains", "--chains 1", simulateChain);
+  if (options.fleets) return runSeeds(options, "fleets", "--fleets 1", simulateFleet);
   if (star !== undefined)
     return runSeeds(options, "stars", `--star ${star}`, (run) => simulateStar({ ...run, sites: star }));
   if (trace) return runTraced(options);

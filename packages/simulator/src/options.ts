@@ -14,6 +14,7 @@ export const USAGE = `Simulates hours of a cluster under faults, and checks its 
   npm run simulate -- --partitions 20         keep sites apart for months, with seeds 1 to 20
   npm run simulate -- --lines 50              catch up over slow lines that keep dropping, with seeds 1 to 50
   npm run simulate -- --chains 50             check the lag and the viewers of chained followers, with seeds 1 to 50
+  npm run simulate -- --fleets 50             replace fleets of ephemeral peers, with seeds 1 to 50
   npm run simulate -- --star 1000             link 1,000 sites with one office
   npm run simulate -- --features --hours 2    test renames, versions and authors on real peers for two hours
 
@@ -24,6 +25,7 @@ export const USAGE = `Simulates hours of a cluster under faults, and checks its 
   --partitions N simulate N long partitions instead of hours
   --lines N   simulate N poor lines instead of hours
   --chains N  simulate N chains of followers instead of hours
+  --fleets N  simulate N fleets instead of hours
   --star N    simulate an office with N sites instead of hours
   --severe    use severe faults in every hour (default: every third hour)
   --planted   plant each known bug and run seeds until it is detected; --only A,B selects bugs
@@ -31,7 +33,7 @@ export const USAGE = `Simulates hours of a cluster under faults, and checks its 
   --trace     print every event of a single run`;
 
 export interface Options {
-  /** The number of hours, backup runs, partitions, lines or chains. */
+  /** The number of hours, backup runs, partitions, lines, chains or fleets. */
   readonly hours: number;
   readonly seed: number;
   readonly peers: number | undefined;
@@ -43,6 +45,8 @@ export interface Options {
   readonly lines: boolean;
   /** Whether the runs are chains of followers. */
   readonly chains: boolean;
+  /** Whether the runs are fleets of ephemeral peers. */
+  readonly fleets: boolean;
   /** The number of sites, if the run is an office with its sites. */
   readonly star: number | undefined;
   /** Undefined unless `--severe` was given. */
@@ -66,6 +70,7 @@ export function readOptions(): Options | undefined {
         partitions: { type: "string" },
         lines: { type: "string" },
         chains: { type: "string" },
+        fleets: { type: "string" },
         star: { type: "string" },
         severe: { type: "boolean", default: false },
         planted: { type: "boolean", default: false },
@@ -76,7 +81,7 @@ export function readOptions(): Options | undefined {
     });
     const { planted, only, trace } = values;
     const severe = values.severe || undefined;
-    const hours = Number(values.partitions ?? values.lines ?? values.chains ?? values.hours);
+    const hours = Number(values.partitions ?? values.lines ?? values.chains ?? values.fleets ?? values.hours);
     const seed = Number(values.seed);
     const workers = Number(values.workers);
     const peers = values.peers === undefined ? undefined : Number(values.peers);
@@ -97,6 +102,7 @@ export function readOptions(): Options | undefined {
       partitions: values.partitions !== undefined,
       lines: values.lines !== undefined,
       chains: values.chains !== undefined,
+      fleets: values.fleets !== undefined,
       star,
     };
     if (total === undefined) return { ...common, hours, backups: undefined };

@@ -11,6 +11,7 @@ export interface PeerSettings {
   readonly peers: readonly string[];
   readonly discovery: boolean;
   readonly metered?: boolean;
+  readonly ephemeral?: boolean;
   /** It is behind NAT, and announces no address. */
   readonly dialsOnly?: boolean;
   /** The initial role. */

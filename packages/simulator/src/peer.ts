@@ -56,6 +56,7 @@ interface Process {
   stepsInPlace: number;
   lastStepAt: number;
   pausedUntil: number;
+  handedOver?: () => void;
 }
 
 /** An engine that wakes itself this often without time passing is in an endless loop. */
@@ -135,6 +136,14 @@ export class SimulatedPeer {
     this.submit({ type: "set-role", request: this.nextId(), role });
   }
 
+  /** Ends all writing, and calls `done` once another writer has confirmed this peer's data. */
+  handOver(done: () => void): void {
+    if (this.#process === undefined) return;
+    this.#process.handedOver = done;
+    this.submit({ type: "leave", endsWrites: true });
+    this.submit({ type: "hand-over", request: this.nextId() });
+  }
+
   /** Whether all events have been processed and all effects performed. */
   get idle(): boolean {
     return this.#process === undefined || (this.#process.inbox.length === 0 && this.#process.committing === undefined);
@@ -176,6 +185,7 @@ export class SimulatedPeer {
       peers: this.settings.peers,
       discovery: this.settings.discovery,
       metered: this.settings.metered,
+      ephemeral: this.settings.ephemeral,
       config: replicaConfig,
       copies: this.settings.copies ?? {},
       role: this.settings.role,
@@ -419,6 +429,8 @@ export class SimulatedPeer {
       case "evict":
         process.handles.get(effect.subscriber)?.take(effect);
         return;
+      case "handed-over":
+        return process.handedOver?.();
       case "copies":
         if (effect.failure === undefined) counters.copiesReached++;
         return;

@@ -9,7 +9,7 @@ import type { Witness } from "../witness.ts";
 import { violated } from "../witness.ts";
 import { reachedBy } from "./contributions.ts";
 
-interface Stand {
+export interface Stand {
   readonly name: string;
   readonly incarnation: number;
   readonly reached: Contribution;
@@ -48,14 +48,14 @@ export class Fillings implements Witness {
   }
 }
 
-function standsOf({ store, inspector }: Disk): Stand[] {
+export function standsOf({ store, inspector }: Disk): Stand[] {
   return store.listDocuments({ limit: Number.MAX_SAFE_INTEGER, include: "all" }).flatMap(({ name, incarnation }) => {
     const document = inspector.document(name);
     return document === undefined ? [] : [{ name, incarnation, reached: reachedBy(document) }];
   });
 }
 
-function holds({ inspector }: Disk, { name, incarnation, reached }: Stand): boolean {
+export function holds({ inspector }: Disk, { name, incarnation, reached }: Stand): boolean {
   const document = inspector.document(name);
   if (document === undefined) return incarnation === 0;
   return (

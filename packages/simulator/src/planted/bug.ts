@@ -14,4 +14,6 @@ export interface PlantedBug {
   readonly minutes?: number;
   /** Use severe faults in every run. */
   readonly severe?: true;
+  /** Simulate fleets instead of hours. */
+  readonly fleets?: true;
 }

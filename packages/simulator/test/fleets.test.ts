@@ -1,0 +1,14 @@
+import { expect, test } from "vitest";
+import { LONG } from "../../../scripts/test/rounds.ts";
+import { PLANTED_BUGS } from "../src/planted/bugs.ts";
+import { runPlanted } from "../src/planted/run-planted.ts";
+import { simulateFleet } from "../src/simulate-fleet.ts";
+
+test.each([1, 3, 4])("[EPH4] destroying a disk after its hand-over loses nothing (seed %i)", LONG, (seed) => {
+  expect(simulateFleet({ seed }).handedOver).toBeGreaterThan(0);
+});
+
+test("[EPH5] the simulation finds two instances that confirm each other while both leave", LONG, async () => {
+  const bugs = PLANTED_BUGS.filter(({ name }) => name === "leaving-peer-confirms");
+  expect(await runPlanted({ bugs, seed: 1, seeds: 8, workers: 1 })).toMatchObject([{ caughtBy: "hand-over" }]);
+});
