@@ -10,6 +10,7 @@ import { chaosResult, runChaos } from "./chaos.ts";
 import { type CompareOptions, runComparison, selectRows } from "./compare/compare.ts";
 import { ROWS } from "./compare/rows.ts";
 import { type ConflictsOptions, runConflicts } from "./conflicts.ts";
+import { type DepartureOptions, runDeparture } from "./departure.ts";
 import { failoverResult, runFailover } from "./failover.ts";
 import { runLag } from "./lag.ts";
 import { type FilesOptions, runFiles } from "./files.ts";
@@ -419,6 +420,15 @@ program
   .option("--megabytes <n>", "the size of its documents", count, 1_000)
   .action(async (chosen: Omit<RepairOptions, "progress">) => {
     await conclude("repair", (progress) => runRepair({ ...chosen, progress }));
+  });
+
+program
+  .command("departure")
+  .description("stop an ephemeral peer beside a busy writer, and compare that with an ordinary stop")
+  .option("--records <list>", "the sizes of the cluster", counts, [10_000, 100_000])
+  .option("--runs <n>", "stops of each kind and size", count, 5)
+  .action(async (chosen: Omit<DepartureOptions, "progress">) => {
+    await conclude("departure", (progress) => runDeparture({ ...chosen, progress }));
   });
 
 program
