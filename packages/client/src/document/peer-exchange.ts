@@ -50,6 +50,8 @@ export class PeerExchange {
   refused = 0;
   /** The incarnation of the present name that a peer has last reported. */
   declare incarnation: number | undefined;
+  /** Further originals, which a collection has kept of the content that it has given to the document. */
+  declare lentOriginals: (() => Uint8Array[]) | undefined;
   /** The number of transactions when the peer last asked for the whole state. */
   #answered = 0;
   readonly #document: Owner;
@@ -135,7 +137,11 @@ export class PeerExchange {
     this.#document.provider.ws?.send(Uint8Array.of(MESSAGE_REFUSAL));
     this.#document.provider.ws?.send(Uint8Array.of(MESSAGE_REFUSAL, SETTLES_INVISIBLE));
     if (this.isKnownToPeers) this.#document.provider.ws?.send(Uint8Array.of(MESSAGE_SYNCED_BEFORE));
-    this.#document.publish({ readOnly: decoding.readVarUint(decoder) === AUTH_DENIED });
+    const readOnly = decoding.readVarUint(decoder) === AUTH_DENIED;
+    const { state, provider, acknowledgements } = this.#document;
+    // The peer is about to ask for the merged state.
+    if (state.readOnly && !readOnly && provider.synced && !acknowledgements.isSaved) this.#forward();
+    this.#document.publish({ readOnly });
   }
 
   #receiveRefusal(reason: string): void {
@@ -200,7 +206,8 @@ export class PeerExchange {
   /** Sends the peer everything that it lacked when it last sent its state vector. Does nothing while disconnected. */
   #forward(): Uint8Array {
     const update = Y.encodeStateAsUpdate(this.#document.doc, this.#peerState);
-    for (const one of [...this.#originals, update]) this.#document.provider._updateHandler(one, this);
+    for (const one of [...(this.lentOriginals?.() ?? []), ...this.#originals, update])
+      this.#document.provider._updateHandler(one, this);
     return update;
   }
 }

@@ -14,7 +14,7 @@ import type { Feed } from "../feeds/feed.ts";
 import { ORPHANED } from "../model/edit.ts";
 import type { Edit } from "../model/edit.ts";
 import { isSameDocument } from "../model/row.ts";
-import { EMPTY_UPDATE, absorb, covers, hidesContent, load, writersOf } from "../updates.ts";
+import { EMPTY_UPDATE, absorb, covers, hidesContent, load, mergeStates, writersOf } from "../updates.ts";
 import { ROOT } from "../values.ts";
 import type { Writer, WriterContext } from "./writer.ts";
 
@@ -35,7 +35,8 @@ export class DocumentBridge {
   add(document: OpenDocument): void {
     this.#expose(document.name);
     if (document.isDisplaced) return;
-    const { doc } = document;
+    const { doc, exchange } = document;
+    exchange.lentOriginals = () => this.#deniedEditsIn(document);
     const changed = ({ local, changedParentTypes }: Y.Transaction): void => {
       if (local && changedParentTypes.has(doc.share.get(ROOT)!)) this.#schedule(document);
     };
@@ -87,6 +88,16 @@ export class DocumentBridge {
   /** A document may send whatever it is given. */
   #expose(name: string): void {
     this.#context.edits.attempts.expose(this.#context.queue.of(name));
+  }
+
+  /** While the user may not write, the document goes on merging. It would then send a value that has lost as deleted. */
+  #deniedEditsIn(document: OpenDocument): Uint8Array[] {
+    const edits = this.#context.queue.of(document.name);
+    if (edits[0]?.refused?.code !== "denied") return [];
+    const own = Y.encodeStateAsUpdate(document.doc);
+    const states = edits.flatMap(({ base, update }) => (update ? [mergeStates([base, update])] : []));
+    const taken = states.filter((state) => covers(own, state));
+    return taken.length ? [mergeStates(taken)] : [];
   }
 
   #feedOf({ name }: OpenDocument): Feed | undefined {
