@@ -41,7 +41,7 @@ it("[COL61] calls on the stored records of a new selection apply at once, and ke
   const { pumps } = openPumps([peer], { offline, where: IDLE });
   await until(() => pumps.state.records.length === 3);
   const calls = [pumps.delete("pumps/2"), pumps.patch("pumps/3", { note: "for the earlier pump" })];
-  for (const letter of "er") calls.push(pumps.patch("pumps/1", { note: `${shown(pumps)[1].note}${letter}` }));
+  for (const letter of "er") calls.push(pumps.patch("pumps/1", { note: String(shown(pumps)[1].note) + letter }));
   expect(Object.keys(shown(pumps))).toEqual(["1", "3"]);
   await Promise.all(calls);
   release();

@@ -9,6 +9,7 @@
  * 3. A document is not given a merge that hides content, because it would send that content as deleted.
  */
 import * as Y from "yjs";
+import { identifying } from "../../base/record-writers.ts";
 import type { OpenDocument } from "../../document/document.ts";
 import type { Feed } from "../feeds/feed.ts";
 import { ORPHANED } from "../model/edit.ts";
@@ -174,7 +175,6 @@ export class DocumentBridge {
   }
 }
 
-/** Applications commonly write templates under the client id 0. */
 export function sharesWriter({ doc }: OpenDocument, state: Uint8Array | undefined): boolean {
-  return !!state && writersOf(state).some((client) => client !== 0 && doc.store.clients.has(client));
+  return !!state && identifying(writersOf(state).filter((client) => doc.store.clients.has(client))).length > 0;
 }
