@@ -23,6 +23,10 @@ export interface HttpRouterParts {
 }
 
 export function createHttpRouter({ directory, process, started, audience, within }: HttpRouterParts): SourceRouter {
+  const refusals = (): (string | undefined)[] =>
+    directory.running(audience).map(({ sources }) => sources.refusesUsers());
+  // One space that waits for its initial sync must not keep users from revoking in the others.
+  const refusalOfAll = (): string | undefined => (refusals().every(Boolean) ? refusals()[0] : undefined);
   const host: HostSources = {
     ...process,
     revoke: (options, revoker) => revokeInSpaces(directory, audience, options, revoker),
@@ -30,18 +34,14 @@ export function createHttpRouter({ directory, process, started, audience, within
     usages: () => directory.running(audience).flatMap(({ sources }) => sources.usages()),
     synced: () => allSynced(directory, audience),
     isStalled: () => directory.running(audience).some(({ sources }) => sources.isStalled()),
-    refusesUsers: () =>
-      directory
-        .running(audience)
-        .map(({ sources }) => sources.refusesUsers())
-        .find(Boolean),
+    refusesUsers: () => refusals().find(Boolean),
   };
   const selectHost: SourceRouter["selectHost"] = (operation, { name, prefix = "" }, spaces) => {
     if (onlySpace(within, spaces) !== undefined) return undefined;
     // The host finds the replicas of a revocation's token, and says what is wrong with a malformed one.
     const isHostToken = operation.scope === "token" && name === undefined;
     if (operation.scope === "process" || isHostToken)
-      return { ...host, synced: async () => undefined, isStalled: () => false };
+      return { ...host, synced: async () => undefined, isStalled: () => false, refusesUsers: refusalOfAll };
     if (operation.combine !== undefined) return host;
     if (operation !== OPERATIONS.documents || spaceOf(prefix) !== undefined) return undefined;
     // The host's own method lists for an operator, whose errors name other spaces.
