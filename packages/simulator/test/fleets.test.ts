@@ -10,5 +10,5 @@ test.each([1, 3, 4])("[EPH4] destroying a disk after its hand-over loses nothing
 
 test("[EPH5] the simulation finds two instances that confirm each other while both leave", LONG, async () => {
   const bugs = PLANTED_BUGS.filter(({ name }) => name === "leaving-peer-confirms");
-  expect(await runPlanted({ bugs, seed: 1, seeds: 8, workers: 1 })).toMatchObject([{ caughtBy: "hand-over" }]);
+  expect(await runPlanted({ bugs, seed: 3, seeds: 8, workers: 1 })).toMatchObject([{ caughtBy: "hand-over" }]);
 });

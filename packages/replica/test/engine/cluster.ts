@@ -107,6 +107,7 @@ export class Cluster {
       readonly peers?: readonly string[];
       readonly discovery?: boolean;
       readonly metered?: boolean;
+      readonly ephemeral?: boolean;
       readonly store?: MemoryStore;
       readonly clusterId?: ClusterId | undefined;
       readonly config?: ConstructorParameters<typeof Replica>[0]["config"];
@@ -134,6 +135,7 @@ export class Cluster {
       peers: options.peers ?? [],
       discovery: options.discovery ?? true,
       metered: options.metered,
+      ephemeral: options.ephemeral,
       peerName: options.peerName,
       inviter: options.inviter,
       neighbours: options.neighbours,

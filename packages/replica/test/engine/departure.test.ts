@@ -1,0 +1,107 @@
+/** The hand-over of an ephemeral peer: to earlier releases, to a full disk, and what it costs. */
+import { expect, it } from "vitest";
+import { MemoryStore } from "../../src/memory/memory-store.ts";
+import { Cluster, Editor, peerIdOf, textOf } from "./cluster.ts";
+
+const asEarlierRelease = (features) => (message) =>
+  message.type === "hello" ? { ...message, protocolMax: 7, release: "0.9.0", features } : message;
+
+function pair(alters?) {
+  const cluster = new Cluster();
+  if (alters) cluster.alters = alters;
+  const lasting = cluster.add();
+  const instance = cluster.add({ ephemeral: true, peers: [lasting.url] });
+  cluster.run(2_000);
+  return { cluster, lasting, instance };
+}
+
+function write(cluster, peer, name, text = "tea") {
+  new Editor(cluster, peer, name).type(text);
+  cluster.step(peer, ...peer.inbox.splice(0));
+}
+
+function leave(cluster, peer) {
+  cluster.records = true;
+  cluster.step(peer, { type: "leave", endsWrites: true }, { type: "hand-over", request: 1 });
+  return () => peer.of("handed-over").length > 0;
+}
+
+it.each([
+  ["this release", undefined],
+  ["an earlier release", asEarlierRelease(0)],
+])("[EPH4] a writer of %s confirms only what its disk has taken", (_, alters) => {
+  const { cluster, lasting, instance } = pair(alters);
+  lasting.store.setCapacityBytes(0);
+  write(cluster, instance, "order");
+  const isDone = leave(cluster, instance);
+  cluster.run(3_000);
+  expect(isDone()).toBe(false);
+  expect(instance.replica.handOverObstacles().peers[0].obstacle).toContain('has not confirmed "order"');
+  lasting.store.setCapacityBytes(Infinity);
+  cluster.until(isDone, 500);
+  expect(textOf(lasting, "order", cluster.now)).toBe("tea");
+  expect(cluster.sent.some(({ message }) => message.type === "custody-ask")).toBe(alters === undefined);
+});
+
+it("[EPH5] an earlier release that is not synced confirms nothing, and its version is named", () => {
+  const { cluster, instance } = pair(asEarlierRelease(1));
+  write(cluster, instance, "order");
+  const isDone = leave(cluster, instance);
+  cluster.run(3_000);
+  expect(isDone()).toBe(false);
+  expect(instance.replica.handOverObstacles().peers).toMatchObject([
+    { obstacle: "runs Yarrow 0.9.0 and has not completed its initial sync" },
+  ]);
+});
+
+it("[EPH4] it ends although the two peers are never equal, and asks only about what differs", () => {
+  const { cluster, lasting, instance } = pair();
+  for (let count = 0; count < 200; count++) write(cluster, lasting, `quiet/${count}`);
+  const typist = new Editor(cluster, lasting, "busy").type("a");
+  cluster.run(2_000);
+  cluster.latencyMs = 40;
+  write(cluster, instance, "busy", "last");
+  const isDone = leave(cluster, instance);
+  for (let keystroke = 0; keystroke < 60 && !isDone(); keystroke++) {
+    typist.type("a");
+    cluster.run(10);
+    expect(cluster.equal).toBe(false);
+  }
+  expect(isDone()).toBe(true);
+  const asked = cluster.sent.flatMap(({ message }) => message.summaries ?? []);
+  expect(new Set(asked.map(({ name }) => name))).toEqual(new Set(["busy"]));
+});
+
+it("[EPH5] a leaving peer does not count as a copy", () => {
+  const { cluster, lasting, instance } = pair();
+  const editor = new Editor(cluster, lasting, "order");
+  for (const request of [1, 2]) {
+    editor.type("tea");
+    cluster.run(0);
+    cluster.step(lasting, {
+      type: "await-copies",
+      request,
+      subscriber: editor.subscriber,
+      copies: 1,
+      timeoutMs: 1_000,
+    });
+    cluster.run(2_000);
+    leave(cluster, instance);
+  }
+  expect(lasting.of("copies").map(({ reached }) => reached.length)).toEqual([1, 0]);
+});
+
+it("[EPH1] a new instance starts a cluster if its name leads only to itself, but not if it leads nowhere", () => {
+  const cluster = new Cluster();
+  const peers = ["ws://itself:1", "ws://nowhere:1"].map((url, index) => {
+    const store = new MemoryStore({ peerId: peerIdOf(index + 1) });
+    store.transaction(() => store.writePhase("filling"));
+    return cluster.add({ ephemeral: true, store, peers: [url] });
+  });
+  cluster.names.set("ws://itself:1", () => peers[0]);
+  const waiting = () => peers.map(({ replica }) => replica.notYet() !== undefined);
+  cluster.run(29_000);
+  expect(waiting()).toEqual([true, true]);
+  cluster.run(120_000);
+  expect(waiting()).toEqual([false, true]);
+});
