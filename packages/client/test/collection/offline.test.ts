@@ -180,3 +180,11 @@ it("[COL11] with a full store, it loads and saves from memory, and is not taken 
   free();
   expect(next.state).toMatchObject({ loaded: false, records: [] });
 });
+
+it("[COL53] a new record opens as a document after its list has closed", async () => {
+  const { client, pumps } = await goOffline(await startPeer({ authorize }), { offline: crypto.randomUUID() });
+  await pumps.patch("pumps/new", { model: "CP-9" });
+  pumps.close();
+  const { doc } = client.open("pumps/new");
+  await expect.poll(() => doc.getMap("data").toJSON()).toEqual({ model: "CP-9" });
+});
