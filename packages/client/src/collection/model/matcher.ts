@@ -34,10 +34,12 @@ export function compileSort(sort: unknown): Order {
       return { name, key, plainType: isPlain && !SURROGATE.test(name) ? typeof key : undefined };
     },
     compare(one, other) {
-      if (one.plainType === undefined || one.plainType !== other.plainType)
-        return sign * (compareFields(one.key, other.key) || compareFields(one.name, other.name));
+      const { plainType, key } = one;
+      const otherKey = other.key;
+      if (plainType === undefined || plainType !== other.plainType)
+        return sign * (compareFields(key, otherKey) || compareFields(one.name, other.name));
       // Without a JIT compiler, this is much faster.
-      if (one.key !== other.key) return one.key! < other.key! ? -sign : sign;
+      if (key !== otherKey) return key! < otherKey! ? -sign : sign;
       if (one.name === other.name) return 0;
       return one.name < other.name ? -sign : sign;
     },

@@ -58,7 +58,17 @@ export class ShownRecords {
     this.#engine = engine;
     this.#scope = scope;
     this.#order = order ?? BY_NAME;
-    this.#findChanges();
+    const { rows, queue } = engine;
+    const entries: Entry[] = [];
+    // Most records are only their row. Without a JIT compiler, `update` would take much longer for those.
+    for (const row of rows.under(scope.prefix)) {
+      const { name, value } = row;
+      if (!value || !rows.shows(scope, row) || queue.has(name)) continue;
+      if (rows.conflictsOf(name)) this.touch(name);
+      else entries.push(this.#enter(value, { name, value: copyOf(value) }));
+    }
+    this.#place(entries);
+    for (const name of queue.names(scope.prefix)) this.touch(name);
   }
 
   get size(): number {
@@ -77,12 +87,7 @@ export class ShownRecords {
       if (entry) unplaced.push(entry);
     }
     this.#changed.clear();
-    if (unplaced.length > this.#entries.length * INSERTED_SHARE_MAX) {
-      this.#entries = this.#entries.concat(unplaced).sort(this.#order.compare);
-      this.#copies = this.#entries.map(({ copy }) => copy);
-    } else {
-      for (const entry of unplaced) this.#insert(entry);
-    }
+    this.#place(unplaced);
   }
 
   /** A new array, in which each record keeps its identity until it changes. */
@@ -110,15 +115,14 @@ export class ShownRecords {
   #updateRecord(name: string): Entry | undefined {
     const before = this.#byName.get(name);
     const record = this.#recordOf(name);
-    const position = record && this.#order.positionOf(name, record.value);
     if (before) {
       const at = this.#positionOf(before);
-      const isInPlace = position && this.#order.compare(before, position) === 0;
+      const isInPlace = record && this.#order.compare(before, this.#order.positionOf(name, record.value)) === 0;
       const isSame = isInPlace && isSameJson(record.value, before.source) && isSameJson(record, before.copy);
       if (!isSame) this.difference = "changed";
       if (isInPlace) {
         before.source = record.value;
-        if (!isSame) before.copy = copyOfRecord(record);
+        if (!isSame) before.copy = copyOf(record);
         this.#copies[at] = before.copy;
         return undefined;
       }
@@ -126,18 +130,26 @@ export class ShownRecords {
       this.#entries.splice(at, 1);
       this.#copies.splice(at, 1);
     }
-    if (!position) return undefined;
-    const entry = {
-      name,
-      key: position.key,
-      plainType: position.plainType,
-      source: record.value,
-      copy: copyOfRecord(record),
-    };
-    this.#byName.set(name, entry);
+    if (!record) return undefined;
     if (this.#engine.queue.has(name)) this.difference = "changed";
     else if (this.difference === "none") this.difference = "added";
+    return this.#enter(record.value, copyOf(record));
+  }
+
+  #enter(source: object, copy: Shown): Entry {
+    const { name, key, plainType } = this.#order.positionOf(copy.name, source);
+    const entry = { name, key, plainType, source, copy };
+    this.#byName.set(name, entry);
     return entry;
+  }
+
+  #place(entries: readonly Entry[]): void {
+    if (entries.length > this.#entries.length * INSERTED_SHARE_MAX) {
+      this.#entries = this.#entries.concat(entries).sort(this.#order.compare);
+      this.#copies = this.#entries.map(({ copy }) => copy);
+    } else {
+      for (const entry of entries) this.#insert(entry);
+    }
   }
 
   #insert(entry: Entry): void {
@@ -191,10 +203,6 @@ export function recordsInMemory(client: ClientInternals, query: Query): readonly
 /** The hook shares the list of another one. */
 export function dropPreview(query: Query): void {
   previews.delete(query);
-}
-
-function copyOfRecord(record: Shown): Shown {
-  return record.conflicts || record.refused ? copyOf(record) : { name: record.name, value: copyOf(record.value) };
 }
 
 /** Unlike `structuredClone`, it shares the strings, which are most of a record's memory. */
