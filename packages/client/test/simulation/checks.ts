@@ -12,6 +12,12 @@ export async function checkChanges(world): Promise<void> {
   for (const { name, error } of items)
     if (error?.code !== "deleted") world.report("stuck", name, `stays in an outbox with the error ${error?.code}`);
   const kept = new Set(wordsOf([...(await sites.contents(0)), ...items]));
+  for (const tab of tabs)
+    for (const { name } of tab.unsentRecords.filter(({ kind }) => kind === "document"))
+      for (const word of tab.documentWords(name, true)) kept.add(word);
+  const recorded = wordsOf(await sites.records(0));
+  for (const { tab, name, word } of world.discarded)
+    if (tab.isRunning && recorded.includes(word)) world.report("undiscarded", name, `has the discarded ${word}`);
   for (const { name, value, kind = "record" } of await sites.contents(0))
     world.log(`${name} ends with ${kind} [${wordsIn(value).join("")}]`);
   for (const word of ledger.owed())
@@ -61,14 +67,19 @@ export function findLastCopies({ tabs, ledger, sites, renamedWords }, left) {
   return copies;
 }
 
-/** Check 1: a list that has stayed open has given those back, unless their record has ended. */
-export async function checkGivenBack(world): Promise<void> {
+/**
+ * Check 1: a list that has stayed open has given those back, unless their record has ended. `denied` takes those that must
+ * wait for the right to write.
+ */
+export async function checkGivenBack(world, copies, denied?): Promise<void> {
   const { sites, ledger } = world;
-  for (const { tab, list, name, word, incarnation } of world.lastCopies.splice(0)) {
+  for (const copy of copies) {
+    const { tab, list, name, word, incarnation } = copy;
     const isOpen = tab.isRunning && [...tab.lists.values()].includes(list);
     const isDenied = ledger.writes.some((write) => write.name === name && write.outcome === "denied");
-    if (!isOpen || isDenied || sites.latestIncarnation(name) > incarnation) continue;
-    if (!wordsOf(await sites.contents(0)).includes(word))
+    if (!isOpen || sites.latestIncarnation(name) > incarnation) continue;
+    if (isDenied && denied) denied.push(copy);
+    else if (!wordsOf(await sites.contents(0)).includes(word))
       world.report("withheld", name, `${tab.label} has not given ${word} back`);
   }
 }
@@ -157,7 +168,7 @@ export async function checkLists(world): Promise<void> {
   }
 }
 
-/** A device cannot tell a restored cluster from a peer that lags, so it keeps what it has and cannot give back. */
+/** After a restore, a device keeps a deletion that it has seen, and content that the rule does not let it give back. */
 async function staysAhead({ ledger, sites }, device, name): Promise<boolean> {
   if (ledger.knowsLaterEnd(device, name, sites.latestIncarnation(name))) return true;
   const atPeers = wordsOf(await sites.contents(0));
@@ -167,7 +178,9 @@ async function staysAhead({ ledger, sites }, device, name): Promise<boolean> {
 /** Check 5, for a run without faults and with one tab on each device. */
 export function checkWrites(world): void {
   const { writes, changes } = world.ledger;
-  for (const { name, words, isTakenBack } of changes) {
+  for (const { tab, name, words, isTakenBack } of changes) {
+    // A document sends what it has taken by itself, and gives it back to its list.
+    if (tab && [...tab.documents].some((document) => document.name === name)) continue;
     const [word] = words;
     const carrying = writes.filter((write) => write.words.includes(word));
     if (carrying.length > 1 && writes.every((write) => write.name !== name || write.outcome === "saved"))

@@ -15,6 +15,8 @@ export class Device {
   readonly lines = [new Line(), new Line()];
   /** By slot. A tab stays here after it has ended, until a step needs its slot. */
   readonly slots = [];
+  /** While the device sleeps, it resolves at the end of that. */
+  waking: Promise<void> | undefined;
   readonly #database = new DatabaseSync(":memory:");
   readonly #disk = new Lane();
   readonly #channels = new Set();
@@ -30,6 +32,16 @@ export class Device {
 
   get tabs() {
     return this.slots.filter((tab) => tab.isRunning);
+  }
+
+  /** Holds the timers and requests of all tabs until the returned function is called. */
+  sleep(): () => void {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.waking = promise;
+    return () => {
+      this.waking = undefined;
+      resolve();
+    };
   }
 
   /** Resolves when the next call to storage may run. */

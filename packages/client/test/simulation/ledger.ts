@@ -1,10 +1,16 @@
 /** What was written, what each user had seen by then, and the excuses for a word's absence. README.md lists them. */
 import * as Y from "yjs";
+import { EARLY_PATCH_MS } from "../../src/wire/collection-limits.ts";
 import { targetOf } from "../../src/wire/collection-protocol.ts";
+import { now } from "./time.ts";
 import { wordsIn, wordsInBase64, wordsOf } from "./words.ts";
 
 const isSameRecord = (one, other) =>
   one.name === other.name && targetOf(one.incarnation) === targetOf(other.incarnation);
+
+/** Whether a blind change may still be applied to a record that arrives now. */
+const mayAwaitRecord = ({ promise, patch, isOnline, endedAt }) =>
+  promise === "none" || (patch && isOnline && now() <= endedAt + EARLY_PATCH_MS);
 
 export class Ledger {
   /** The patches and deletions of the tabs and the office, oldest first. */
@@ -15,6 +21,7 @@ export class Ledger {
   /** By name and word, the incarnation in which a peer has last sent it to a device. */
   readonly served = new Map<string, number>();
   readonly #byWord = new Map();
+  readonly #savedInSessions = new Set<string>();
   readonly #excused = new Set<string>();
   /** The words that have reached a peer, with the incarnation that their name had there. */
   readonly #arrivals = [];
@@ -24,13 +31,10 @@ export class Ledger {
 
   /**
    * A change without `patch` is a deletion, and one without `tab` is the office's. `shown` has the words that its user saw
-   * in the record. A change that `isBlind` is meant for whatever the peer has.
+   * in the record. A change `isBlind` if its list did not show the record. It is meant for whatever the device can get.
    */
-  add({ tab, name, patch, shown, lacksRecord = false, isOnline = true }) {
+  add({ tab, name, patch, shown, isBlind = false, isOnline = true }) {
     const waiting = tab ? this.#waiting(tab.device, name) : [];
-    // A list shows an early patch, but the next change still waits for the record.
-    const followsEarlyPatch = isOnline && waiting.some((one) => one.tab === tab && one.patch && one.isOnline);
-    const isBlind = lacksRecord || followsEarlyPatch;
     const seen = new Set(isBlind ? [...shown, ...this.known(tab.device, name)] : shown);
     const unsaved = tab ? this.#unsaved(tab.device, name) : [];
     const isOfShownPatch = (word) => this.changeOf(word).words.some((other) => shown.includes(other));
@@ -76,6 +80,14 @@ export class Ledger {
     if (deletion) deletion.isSent = true;
   }
 
+  /** The rule has seen a document, which a session may have brought. */
+  ruled(document, isRefused): void {
+    const words = wordsIn(isRefused ? document?.data?.note : document);
+    // A refused document goes on merging, and so can drop its own note for a concurrent one.
+    const set = isRefused ? this.#excused : this.#savedInSessions;
+    for (const word of words) if (this.changeOf(word).isInSession && !this.#saved().has(word)) set.add(word);
+  }
+
   arrived(words, name, incarnation, isRename = false): void {
     this.#arrivals.push({ words, name, incarnation, isRename });
   }
@@ -86,26 +98,23 @@ export class Ledger {
     this.writes.push({ tab, name, outcome, structs, passedOn, words: wordsInBase64(update) });
   }
 
-  /** The words that the device has tried to give back under this name, and for which it has lacked the right. */
+  /** The words that the device has tried to give back under this name, and that the rule has refused. */
   refusedReturns(device, name): string[] {
     const own = this.writes.filter((write) => write.tab.device === device && write.name === name);
-    return own.flatMap(({ outcome, passedOn }) => (["invalid", "denied"].includes(outcome) ? passedOn : []));
+    return own.flatMap(({ outcome, passedOn }) => (outcome === "invalid" ? passedOn : []));
+  }
+
+  /** A session's messages do not name their document, so the word counts wherever it has been. */
+  receivedInSession(tab, word): void {
+    const names = this.#arrivals.flatMap(({ words, name }) => (words.includes(word) ? name : []));
+    for (const name of new Set(names)) this.#learned(tab.device, name, [word]);
   }
 
   received({ device }, name, incarnation, words): void {
     const key = `${device.user} ${name}`;
     this.#heard.set(key, Math.max(incarnation, this.#heard.get(key) ?? 0));
-    const waiting = this.#waiting(device, name);
-    for (const word of words) {
-      this.known(device, name).add(word);
-      this.served.set(`${name} ${word}`, incarnation);
-      const source = this.changeOf(word);
-      for (const change of waiting) {
-        if (source.tab === change.tab && this.changes.indexOf(source) > this.changes.indexOf(change)) continue;
-        change.seen.add(word);
-        change.appliedTo.push(word);
-      }
-    }
+    for (const word of words) this.served.set(`${name} ${word}`, incarnation);
+    this.#learned(device, name, words);
   }
 
   /** Whether the device knows of an end of this name that comes after `incarnation`. */
@@ -121,10 +130,18 @@ export class Ledger {
     for (const erasure of this.erasures) erasure.isLost ||= incarnationOf(erasure.name) < erasure.incarnation;
   }
 
-  /** A discard or a logout gives up only what no peer has saved. */
+  /** A discard or a logout gives up only what no peer has saved. A discard keeps what was typed in a document. */
   giveUp(device, name?: string): void {
     for (const change of this.#of(device, name)) change.mayBeUndone = true;
-    for (const word of this.#unsaved(device, name)) this.#excused.add(word);
+    for (const word of this.#unsaved(device, name)) if (!name || !this.changeOf(word).isTyped) this.#excused.add(word);
+  }
+
+  /** The marks of the tab's patches that a discard must end, because they have not left it or break the rule. */
+  discardable(tab, name): string[] {
+    const unsaved = this.#unsaved(tab.device, name);
+    const patches = this.#of(tab.device, name).filter((one) => one.tab === tab && one.patch?.marks && !one.isTyped);
+    const isCertain = (change) => !change.isSent || (change === patches.at(-1) && change.isMistyped);
+    return patches.filter(isCertain).flatMap(({ patch }) => wordsIn(patch.marks).filter((word) => unsaved.has(word)));
   }
 
   /** `before` and `after` are the contents of the erasing peer, and `incarnation` is that of the name afterwards. */
@@ -152,6 +169,20 @@ export class Ledger {
     return new Set(this.erasures.flatMap((erasure) => [...this.#discardedBy(erasure)]));
   }
 
+  #learned(device, name, words): void {
+    const waiting = this.#waiting(device, name);
+    for (const word of words) {
+      this.known(device, name).add(word);
+      const source = this.changeOf(word);
+      for (const change of waiting) {
+        if (source.tab === change.tab && this.changes.indexOf(source) > this.changes.indexOf(change)) continue;
+        if (!mayAwaitRecord(change)) continue;
+        change.seen.add(word);
+        change.appliedTo.push(word);
+      }
+    }
+  }
+
   #waiting(device, name) {
     return this.#of(device, name).filter(({ isBlind, isSent }) => isBlind && !isSent);
   }
@@ -161,7 +192,9 @@ export class Ledger {
   }
 
   #saved(): Set<string> {
-    return new Set(this.writes.flatMap(({ outcome, words }) => (outcome === "saved" ? words : [])));
+    return new Set(this.writes.flatMap(({ outcome, words }) => (outcome === "saved" ? words : []))).union(
+      this.#savedInSessions,
+    );
   }
 
   #isRemoved(word): boolean {

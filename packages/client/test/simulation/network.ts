@@ -3,7 +3,7 @@ import type { PullLine, PushResponse } from "../../src/wire/collection-protocol.
 import { oneOf } from "./chance.ts";
 import { URLS } from "./sites.ts";
 import { pass } from "./time.ts";
-import { wordsInBase64 } from "./words.ts";
+import { wordsIn, wordsInBase64 } from "./words.ts";
 
 const FAST_MS = [1, 1, 2, 5, 20, 60];
 const SLOW_MS = [5, 100, 500, 1_500];
@@ -45,6 +45,7 @@ export function fetchFrom(tab, url, { signal, ...init }) {
   const travel = async (direction) => {
     const fate = oneOf(LINES[line.kind][direction]);
     await pass(typeof fate === "number" ? fate : 1);
+    await tab.device.waking;
     if (fate === "reset") fail();
     if (fate === "drop") line.dropped.push(fail);
     return typeof fate === "number";
@@ -75,6 +76,9 @@ class Call {
   readonly #init;
   readonly #body;
   readonly #writes;
+  /** The words that the request and the answer of a document's session carry. */
+  readonly #sessionWords: string[];
+  #sessionAnswer: string[] = [];
   #lines: (PullLine & PushResponse)[] = [];
 
   constructor(tab, site, url, init) {
@@ -85,6 +89,13 @@ class Call {
     this.#body = typeof init.body === "string" ? JSON.parse(init.body) : {};
     this.#writes = this.#body.writes ?? [];
     for (const write of this.#writes) tab.world.ledger.sent(tab, write);
+    this.#sessionWords = this.#isSession ? wordsIn(init.body) : [];
+    for (const word of this.#sessionWords)
+      Object.assign(tab.world.ledger.changeOf(word), { isSent: true, isInSession: true });
+  }
+
+  get #isSession(): boolean {
+    return String(this.#url).includes("&session=");
   }
 
   /** Resolves to nothing if the peer is not running. */
@@ -92,6 +103,7 @@ class Call {
     const { sites, ledger } = this.#tab.world;
     const peer = sites.peers[this.#site];
     if (!peer) return undefined;
+    if (this.#isSession) return this.#askInSession(peer);
     for (const { name, base, update } of this.#writes)
       ledger.arrived([...wordsInBase64(base), ...wordsInBase64(update)], name, sites.incarnation(this.#site, name));
     const [, album, photo] = /\/files\/(.+)\?file=(\w+)/.exec(decodeURIComponent(this.#url)) ?? [];
@@ -112,8 +124,25 @@ class Call {
     return new Response(text || null, response);
   }
 
+  async #askInSession(peer) {
+    const { sites, ledger } = this.#tab.world;
+    for (const word of this.#sessionWords) {
+      const { name } = ledger.changeOf(word);
+      this.#tab.log(`sends ${word} of ${name} in a session at site ${this.#site}`);
+      ledger.arrived([word], name, sites.incarnation(this.#site, name));
+    }
+    const response = await peer.fetch(new Request(this.#url, this.#init));
+    const bytes = await response.bytes();
+    this.#sessionAnswer = wordsIn(bytes);
+    return new Response(bytes.length > 0 ? bytes : null, response);
+  }
+
   answered(): void {
     const tab = this.#tab;
+    for (const word of this.#sessionAnswer) {
+      tab.log(`hears ${word} in a session at site ${this.#site}`);
+      tab.world.ledger.receivedInSession(tab, word);
+    }
     const kind = ["writes", "wanted", "since", "copies"].find((field) => field in this.#body) ?? "digests";
     const source = `site ${this.#site} (${kind}${this.#body.where ? ` ${JSON.stringify(this.#body.where)}` : ""})`;
     for (const { records = [], outside = [] } of this.#lines) {

@@ -10,7 +10,7 @@ export const NAMES = ["jobs/a/1", "jobs/b/1", "jobs/a/2", "jobs/b/2"];
 const PAUSES_MS = [0, 0, 1, 5, 20, 50, 200, 200, 1_000, 1_000, 2_500, 6_000];
 
 /** The weights of the steps, by theme. A run leaves out about half of the themes, so that the others meet more often. */
-const ALWAYS = { patch: 24, officePatch: 7, open: 5, close: 4, calm: 1.5 };
+const ALWAYS = { patch: 24, officePatch: 7, open: 5, close: 4, tap: 4, calm: 1.5 };
 const USES = [
   { delete: 4, officeDelete: 3 },
   { rename: 4 },
@@ -18,6 +18,7 @@ const USES = [
   { photograph: 4 },
   { mistype: 5, correct: 5, discard: 1 },
   { takeBack: 4, officeDiscount: 1 },
+  { openDocument: 4, type: 5, closeDocument: 2, discard: 2 },
 ];
 const TROUBLES = [
   { offline: 5, online: 5 },
@@ -25,7 +26,9 @@ const TROUBLES = [
   { reload: 5, logOut: 0.5 },
   { split: 3, join: 1, move: 4 },
   { backUp: 1, restore: 1.5, split: 1 },
-  { narrow: 2, widen: 1, discard: 1 },
+  { narrow: 2, demote: 1, widen: 1.5, discard: 1 },
+  { sleep: 2 },
+  { forget: 2 },
   { strikeStorage: 4, stallStorage: 1, closeStorage: 1, healStorage: 2 },
 ];
 

@@ -17,8 +17,6 @@ import { Lane, pass } from "./time.ts";
 /** No request leaves the process, so nothing listens there. */
 export const URLS = ["ws://127.0.0.1:1", "ws://127.0.0.1:2"];
 export const HOURS_MAX = 24;
-/** A user with narrowed rights can only read these names. */
-const RESTRICTED = "jobs/b/";
 const LINK_DELAYS_MS = [1, 1, 5, 20, 200];
 
 /** Replaces the sockets of the peer that starts next. */
@@ -50,18 +48,23 @@ function rule({ user, before, after }) {
 export class Sites {
   /** A peer is missing while it restarts. */
   readonly peers = [];
-  readonly #narrowedUsers = new Set();
+  /** By user, the prefix that they can only read. */
+  readonly #readOnly = new Map();
   hasRule = true;
   /** The document to which a peer has applied the last write of the office. */
   beforeOfficeWrite;
   readonly #folder = mkdtempSync(join(tmpdir(), "yarrow-simulation-"));
   readonly #log;
+  readonly #ruled;
   /** Each end of the link has an id, whose parity is its site. */
   #link;
   #nextLinkId = 2;
   #isSplit = false;
+  #linkPause: Promise<void> | undefined;
 
-  constructor(log) {
+  /** `ruled` gets each document that the rule sees, and whether it is refused. */
+  constructor(ruled, log) {
+    this.#ruled = ruled;
     this.#log = log;
   }
 
@@ -104,12 +107,11 @@ export class Sites {
   }
 
   mayWrite(user, name): boolean {
-    return !this.#narrowedUsers.has(user) || !name?.startsWith(RESTRICTED);
+    return !this.#readOnly.get(user) || !name?.startsWith(this.#readOnly.get(user));
   }
 
-  async setRights(user, areNarrowed): Promise<void> {
-    if (areNarrowed) this.#narrowedUsers.add(user);
-    else this.#narrowedUsers.delete(user);
+  async setRights(user, readOnlyPrefix?: string): Promise<void> {
+    this.#readOnly.set(user, readOnlyPrefix);
     for (const peer of this.peers) await peer.recheck(user);
   }
 
@@ -121,6 +123,15 @@ export class Sites {
   join(): void {
     this.#isSplit = false;
     this.#submit(1, { type: "hurry-links" });
+  }
+
+  /** No frame arrives during `work`. */
+  async withLinkPaused(work): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#linkPause = promise;
+    // The peers commit the frames that have just arrived.
+    await pass(1);
+    await work().finally(resolve);
   }
 
   settle(): Promise<void> {
@@ -167,7 +178,9 @@ export class Sites {
 
   #judge(write) {
     if (!write.user) this.beforeOfficeWrite = write.before;
-    return this.hasRule ? rule(write) : undefined;
+    const refusal = this.hasRule ? rule(write) : undefined;
+    this.#ruled(write.after, !!refusal);
+    return refusal;
   }
 
   #dataOf(site): string {
@@ -197,7 +210,8 @@ export class Sites {
     if (!link?.ids.includes(id)) return;
     const to = 1 - (id % 2);
     const copies = frames.map((frame) => Buffer.from(frame));
-    link.lanes[to].after(oneOf(LINK_DELAYS_MS), () => {
+    link.lanes[to].after(oneOf(LINK_DELAYS_MS), async () => {
+      await this.#linkPause;
       if (this.#link !== link) return;
       for (const bytes of copies) this.#submit(to, { type: "link-frame", link: link.ids[to], bytes });
     });

@@ -1,12 +1,15 @@
 /** What the users, the office, the network and the storage do. Each step works in any state of the world. */
 import { lastErasure } from "../../../protocol/src/index.ts";
-import { RECORD_WHOLE_BYTES_MAX } from "../../src/wire/collection-limits.ts";
+import { EARLY_PATCH_MS, RECORD_WHOLE_BYTES_MAX } from "../../src/wire/collection-limits.ts";
 import { oneOf } from "./chance.ts";
 import { findLastCopies } from "./checks.ts";
+import { forget } from "./forget.ts";
 import { HOURS_MAX } from "./sites.ts";
 import { LISTS } from "./tab.ts";
-import { pass } from "./time.ts";
+import { jump, now, pass } from "./time.ts";
 import { wordsIn, wordsOf } from "./words.ts";
+
+const TAP_MS_MAX = 300;
 
 const USER_STEPS = {
   patch: (world, step) => void write(world, step, patchOf(step)),
@@ -44,14 +47,47 @@ const USER_STEPS = {
     const tab = world.tabOf(step);
     tab.log(`discards ${step.name}`);
     world.ledger.giveUp(tab.device, step.name);
-    await world.outcome(tab, listFor(tab, step).discard(step.name));
+    const list = listFor(tab, step);
+    // Another tab may send a patch, or build on it, before it hears of the discard.
+    const isCertain = tab.device.slots.every((one) => one === tab) && list.state.storage === "ready";
+    const words = isCertain ? world.ledger.discardable(tab, step.name) : [];
+    if ((await world.outcome(tab, list.discard(step.name))) !== "fulfilled") return;
+    for (const word of words) world.discarded.push({ tab, name: step.name, word });
+  },
+
+  /** The user changes the filter, and acts on a record as soon as the new list shows it. */
+  async tap(world, step) {
+    const tab = world.tabOf(step);
+    const earlier = [...tab.lists.keys()].filter((key) => key !== step.list);
+    const list = tab.open(step.list);
+    for (const key of earlier) tab.close(key);
+    for (let ms = 0; ms < TAP_MS_MAX && list.state.records.length === 0; ms += 5) await pass(5);
+    const { name } = list.state.records[0] ?? step;
+    if (tab.isRunning) write(world, { ...step, name }, step.status ? patchOf(step) : undefined);
+  },
+
+  openDocument: (world, step) => void world.tabOf(step).openDocument(step.name),
+  closeDocument: (world, step) => world.tabOf(step).closeDocument(step.name),
+
+  /** An editor takes input once it shows the record. */
+  type(world, { id, name, ...step }) {
+    const tab = world.tabOf(step);
+    const { doc, state } = tab.openDocument(name);
+    const data = doc.getMap("data");
+    if (data.size === 0 || state.readOnly) return;
+    const shown = wordsIn(data.toJSON());
+    const word = `<t${id}>`;
+    tab.log(`types ${word} in ${name} (${state.connection}), and sees [${shown.join("")}]`);
+    const change = world.ledger.add({ tab, name, patch: { [`typed${id}`]: word }, shown });
+    Object.assign(change, { isTyped: true, promise: "memory" });
+    data.set(`typed${id}`, word);
   },
 };
 
 const OFFICE_STEPS = {
   officePatch: (world, step) => writeAtOffice(world, step, patchOf(step)),
   officeDiscount: (world, step) => writeAtOffice(world, step, { ...patchOf(step), discount: `<d${step.id}>` }),
-  officeDelete: (world, step) => writeAtOffice(world, step, undefined),
+  officeDelete: deleteAtOffice,
 
   async rename(world, { site, name, target }) {
     const { sites, ledger } = world;
@@ -59,6 +95,7 @@ const OFFICE_STEPS = {
     if (!(await atOffice(world, site, `renames ${name} to ${target}`, (peer) => peer.rename(name, target)))) return;
     const words = wordsOf(await sites.contents(site), target);
     ledger.arrived(words, target, incarnation, true);
+    world.renameTargets.add(target);
     for (const word of words) world.renamedWords.add(word);
   },
 
@@ -74,17 +111,32 @@ const OFFICE_STEPS = {
   /** A whole record comes and goes, perhaps without a device noticing. */
   async recycle(world, step) {
     await writeAtOffice(world, step, patchOf(step));
-    await writeAtOffice(world, step, undefined);
+    await deleteAtOffice(world, step);
   },
 };
 
 export const FAULT_STEPS = {
+  forget,
   narrow: setRights,
   widen: setRights,
+  demote: setRights,
   offline: (world, step) => world.setLines(world.devices[step.device], ["down", "down"]),
   online: (world, step) => world.setLines(world.devices[step.device], ["up", "up"]),
   move: (world, step) => world.setLines(world.devices[step.device], ["down", "down"].with(step.site, "up")),
   line: (world, step) => world.setLines(world.devices[step.device], [step.line, oneOf([step.line, "up", "down"])]),
+
+  /** The device sleeps in the middle of whatever it is doing, and the office goes on. */
+  async sleep(world, step) {
+    const device = world.devices[step.device];
+    world.log(`the device of ${device.user} sleeps`);
+    const wake = device.sleep();
+    jump(oneOf([2, 10]) * EARLY_PATCH_MS);
+    await pass(1_000);
+    await writeAtOffice(world, step, patchOf({ ...step, hasNote: true }));
+    await pass(500);
+    world.log(`the device of ${device.user} wakes`);
+    wake();
+  },
 
   reload(world, step) {
     world.devices[step.device].slots[step.slot]?.kill();
@@ -174,12 +226,15 @@ function write(world, step, patch) {
   const list = listFor(tab, step);
   const { records, connection } = list.state;
   const shown = tab.shownWords(name);
-  const lacksRecord = connection === "connecting" || !records.some((record) => record.name === name);
-  const change = world.ledger.add({ tab, name, patch, shown, lacksRecord, isOnline: connection !== "offline" });
+  const isBlind = !records.some((record) => record.name === name);
+  const change = world.ledger.add({ tab, name, patch, shown, isBlind, isOnline: connection !== "offline" });
+  for (const word of tab.documentWords(name)) change.seen.add(word);
+  change.isMistyped = patch?.hours > HOURS_MAX;
   tab.log(`${describe(name, patch)} in "${keyFor(tab, step)}" (${connection}), and sees [${shown.join("")}]`);
   const settle = (promise) => {
     if (!tab.isRunning) return;
     change.promise = promise;
+    change.endedAt = now();
     if (promise !== "stored") tab.log(`ends its change of ${name} ${change.words.join("")}: ${promise}`);
   };
   (patch ? list.patch(name, patch) : list.delete(name)).then(
@@ -187,6 +242,11 @@ function write(world, step, patch) {
     ({ code }) => settle(code === "storage" ? "memory" : "rejected"),
   );
   return change;
+}
+
+/** The call has no base, so the record must not change after the office has read it. */
+function deleteAtOffice(world, step) {
+  return world.sites.withLinkPaused(() => writeAtOffice(world, step, undefined));
 }
 
 async function writeAtOffice(world, { site, name }, patch) {
@@ -217,8 +277,9 @@ async function atOffice(world, site, what, call): Promise<boolean> {
 
 async function setRights(world, step) {
   const { user } = world.devices[step.device];
-  world.log(`the rights of ${user} are ${step.kind}ed`);
-  await world.sites.setRights(user, step.kind === "narrow");
+  const prefix = { narrow: "jobs/b/", demote: "jobs/" }[step.kind];
+  world.log(`${user} may write ${prefix ? `nothing under ${prefix}` : "everything"}`);
+  await world.sites.setRights(user, prefix);
 }
 
 function describe(name, patch): string {

@@ -3,7 +3,7 @@ import { FaultyStorage } from "../faults/faulty-storage.ts";
 import { loadClient } from "../faults/runtime.ts";
 import { fetchFrom } from "./network.ts";
 import { URLS } from "./sites.ts";
-import { wordsOf } from "./words.ts";
+import { wordsIn, wordsOf } from "./words.ts";
 
 /** The lists that a tab can open. They overlap, and two are the same. */
 export const LISTS = {
@@ -25,6 +25,9 @@ export class Tab {
   readonly client;
   /** The open collections, by their key in `LISTS`. */
   readonly lists = new Map();
+  /** All documents that it has opened, and those of them that it has not closed. */
+  readonly documents = new Set();
+  readonly #editors = new Set();
   outbox;
   /** Whether a list has published a state that the checks have not seen. */
   hasChanged = false;
@@ -38,10 +41,13 @@ export class Tab {
     this.device = device;
     this.label = `${device.user}.${slot}`;
     this.log(`starts, and prefers site ${site}`);
-    const whileRunning = (start) => (callback, ms) => {
-      const timer = start(() => (this.isRunning ? callback() : clearTimeout(timer)), ms);
-      return timer;
-    };
+    const whileRunning =
+      (start) =>
+      (callback, ms, ...values) => {
+        const timer = start(() => (this.isRunning ? callback(...values) : clearTimeout(timer)), ms);
+        timer.isHeld = () => !!device.waking;
+        return timer;
+      };
     const globals = {
       setTimeout: whileRunning(setTimeout),
       setInterval: whileRunning(setInterval),
@@ -81,6 +87,11 @@ export class Tab {
     this.#events.dispatchEvent(new Event(type));
   }
 
+  forget(prefix) {
+    this.log(`forgets ${prefix}`);
+    return this.#yarrow.forget(this.client, prefix);
+  }
+
   openOutbox() {
     this.outbox ??= this.#yarrow.outbox(this.client);
     return this.outbox;
@@ -107,6 +118,23 @@ export class Tab {
     this.lists.delete(key);
   }
 
+  openDocument(name) {
+    const open = this.#editorOf(name);
+    if (open) return open;
+    this.log(`opens ${name} as a document`);
+    const document = this.client.open(name);
+    this.documents.add(document);
+    this.#editors.add(document);
+    return document;
+  }
+
+  closeDocument(name): void {
+    const document = this.#editorOf(name);
+    if (!this.#editors.delete(document)) return;
+    this.log(`closes the document ${name}`);
+    document.close();
+  }
+
   /** The result has the file's `id`, and `isStored` from the moment at which the client says so. */
   addPhoto(name) {
     const uploads = this.#yarrow.uploads(this.client);
@@ -122,4 +150,18 @@ export class Tab {
     const records = [...this.lists.values()].flatMap(({ state }) => state.records);
     return wordsOf([...records, ...(this.outbox?.state.items ?? [])], name);
   }
+
+  /** The words in the documents of this name that are still running, or else in those that were deleted. */
+  documentWords(name, areDeleted = false): string[] {
+    const isMeant = (one) => one.name === name && (areDeleted ? one.state.connection === "deleted" : !hasEnded(one));
+    return wordsIn([...this.documents].filter(isMeant).map(({ doc }) => doc.getMap("data").toJSON()));
+  }
+
+  #editorOf(name) {
+    return [...this.#editors].find((document) => document.name === name && !hasEnded(document));
+  }
+}
+
+function hasEnded({ state }): boolean {
+  return ["deleted", "closed"].includes(state.connection);
 }

@@ -21,6 +21,8 @@ let queue: Timer[] = [];
 
 class Timer {
   dueMs = 0;
+  /** While it returns true, the timer stays due. */
+  isHeld = () => false;
   readonly #callback;
   readonly #delayMs;
   readonly #repeats;
@@ -77,7 +79,10 @@ export async function runInVirtualTime(task, afterTimer) {
     while (process._getActiveRequests().length > 0) await realPause(1);
     if (hasEnded) return result;
     afterTimer();
-    const timer = queue.pop();
+    const [timer] = queue.splice(
+      queue.findLastIndex((one) => !one.isHeld()),
+      1,
+    );
     nowMs = Math.max(nowMs, timer?.dueMs ?? 0);
     timer?.run();
   }

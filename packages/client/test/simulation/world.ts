@@ -1,5 +1,6 @@
 /** One run: the sites, the devices, the steps of a plan, and the checks after them. */
 import { CHECK_ALL_MS } from "../../src/ended/limits.ts";
+import { WITHHELD_RETRY_MS_MAX } from "../../src/wire/collection-limits.ts";
 import { reseed } from "./chance.ts";
 import * as checks from "./checks.ts";
 import { Device } from "./device.ts";
@@ -37,13 +38,21 @@ class World {
   readonly transcript: string[] = [];
   readonly ledger = new Ledger();
   readonly devices = [new Device("ann"), new Device("ben")];
-  readonly sites = new Sites(({ level, message, fields }) => {
-    if (level === "error" && !fields.fact?.startsWith("rolled-back"))
-      this.report("crash", "", `${message} ${JSON.stringify(fields)}`);
-  });
+  readonly sites = new Sites(
+    (document, isRefused) => this.ledger.ruled(document, isRefused),
+    ({ level, message, fields }) => {
+      if (level === "error" && !fields.fact?.startsWith("rolled-back"))
+        this.report("crash", "", `${message} ${JSON.stringify(fields)}`);
+    },
+  );
+  readonly renameTargets = new Set();
   readonly renamedWords = new Set();
   /** See `findLastCopies`. */
   lastCopies = [];
+  /** Those of them that a peer has refused for lack of the right. */
+  deniedCopies = [];
+  /** The marks that a discard has ended. */
+  readonly discarded = [];
   violation;
   /** Since the last calm. */
   #hasFaults = false;
@@ -102,7 +111,7 @@ class World {
     await pass(this.#hasFaults || hasPhotos ? CALM_MS : QUIET_MS);
     this.#hasFaults = false;
     await this.sites.settle();
-    await checks.checkGivenBack(this);
+    await checks.checkGivenBack(this, this.lastCopies.splice(0), this.deniedCopies);
     await this.#noteEndedRecords();
   }
 
@@ -159,6 +168,7 @@ class World {
     }
     await pass(QUIET_MS);
     await checks.checkLists(this);
+    await this.#allowReturns();
     if (this.ledger.erasures.length === 0 || this.violation) return;
     this.log("a day passes");
     jump(CHECK_ALL_MS);
@@ -174,10 +184,21 @@ class World {
       if (!error) this.report("stuck", name, "stays in an outbox without an error");
     this.log("the peers accept every write");
     this.sites.hasRule = false;
-    for (const { user } of this.devices) await this.sites.setRights(user, false);
+    for (const { user } of this.devices) await this.sites.setRights(user);
     const deadline = now() + CALL_MS_MAX;
     while (now() < deadline && items().some(({ error }) => error?.code !== "deleted")) await pass(1_000);
     await this.calm();
+  }
+
+  async #allowReturns(): Promise<void> {
+    if (this.deniedCopies.length === 0) return;
+    this.log("all users may write");
+    this.sites.hasRule = false;
+    for (const { user } of this.devices) await this.sites.setRights(user);
+    jump(WITHHELD_RETRY_MS_MAX);
+    await pass(CALM_MS);
+    await this.calm();
+    await checks.checkGivenBack(this, this.deniedCopies);
   }
 
   /** A device whose tabs all follow a prefix has now had time to learn which of its records have ended. */
