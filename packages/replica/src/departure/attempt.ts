@@ -13,6 +13,7 @@ import { BATCH_BYTES, BATCH_DOCUMENTS_MAX, EPHEMERAL_SINCE_VERSION } from "@yarr
 import type { ReplicaConfig } from "../config.ts";
 import type { Credentials } from "../links/credentials.ts";
 import type { Link } from "../links/link.ts";
+import type { Links } from "../links/links.ts";
 import type { Filling } from "../phase/filling.ts";
 import type { SetTree } from "../set-tree/set-tree.ts";
 import type { Store } from "../store.ts";
@@ -25,6 +26,8 @@ import type { TransferParts } from "./transfer.ts";
 const PAUSE_MS = 100;
 /** A congested peer drops answers, so a request is repeated after this time. It doubles, in case the line is slow. */
 const ANSWER_MS = 2_000;
+/** How long the stage in the hello of an earlier release counts as current. */
+const HELLO_MS = 2_000;
 
 const REFUSALS = {
   joining: "has not completed its initial sync",
@@ -37,6 +40,7 @@ export interface AttemptParts extends TransferParts {
   readonly store: Store;
   readonly tree: SetTree;
   readonly filling: Filling;
+  readonly links: Links;
   readonly credentials?: Credentials | undefined;
 }
 
@@ -155,10 +159,20 @@ export class Attempt {
   }
 
   #askCustody(now: number): void {
-    const { filling, credentials } = this.#parts;
-    if (this.#isEarlierRelease) return this.#takeCustody(filling.isCompleteAt(this.link) ? "taken" : "joining", now);
+    const { credentials } = this.#parts;
+    if (this.#isEarlierRelease) return this.#readHello(now);
     const statements = credentials?.statements?.digest() ?? new Uint8Array();
     this.link.send({ type: "custody-ask", round: this.#begin(now), statements, pending: this.#pending[0] ?? [] });
+  }
+
+  /** An earlier release does not tell a synced peer that its own sync has ended. Only a new handshake shows that. */
+  #readHello(now: number): void {
+    const { filling, links } = this.#parts;
+    if (filling.isCompleteAt(this.link)) return this.#takeCustody("taken", now);
+    this.#takeCustody("joining", now);
+    // No role changes, but this code makes the side that has dialled try again at once.
+    if (now - this.link.openSince >= HELLO_MS)
+      links.refuse(this.link, "YARROW_ROLE_CHANGED", "this peer is leaving, and needs a new handshake", now);
   }
 
   #takeCustody(answer: Custody["answer"], now: number): void {

@@ -12,7 +12,6 @@ import type { Reconciler } from "../anti-entropy/reconciler.ts";
 import type { Effect } from "../effect.ts";
 import type { HandOver, Leave, RequestId } from "../event.ts";
 import type { Link } from "../links/link.ts";
-import type { Links } from "../links/links.ts";
 import type { HighWater } from "../membership/high-water.ts";
 import type { Roles } from "../roles.ts";
 import { Attempt } from "./attempt.ts";
@@ -36,7 +35,6 @@ export interface HandOverObstacles {
 
 export interface DepartureParts extends AttemptParts {
   readonly ephemeral?: boolean | undefined;
-  readonly links: Links;
   readonly roles: Roles;
   readonly reconciler: Reconciler;
   readonly highWater: HighWater;

@@ -43,7 +43,7 @@ it.each([
   expect(cluster.sent.some(({ message }) => message.type === "custody-ask")).toBe(alters === undefined);
 });
 
-it("[EPH5] an earlier release that is not synced confirms nothing, and its version is named", () => {
+it("[EPH5] an earlier release confirms only once it is synced, and its version is named until then", () => {
   const { cluster, instance } = pair(asEarlierRelease(1));
   write(cluster, instance, "order");
   const isDone = leave(cluster, instance);
@@ -52,6 +52,8 @@ it("[EPH5] an earlier release that is not synced confirms nothing, and its versi
   expect(instance.replica.handOverObstacles().peers).toMatchObject([
     { obstacle: "runs Yarrow 0.9.0 and has not completed its initial sync" },
   ]);
+  cluster.alters = asEarlierRelease(0);
+  cluster.until(isDone, 3_000);
 });
 
 it("[EPH4] it ends although the two peers are never equal, and asks only about what differs", () => {
