@@ -154,7 +154,7 @@ export class RunningPeer implements PeerContext {
     if (!this.isOver) this.#lifecycle = "leaving";
     const failure = await this.#departure.handOver();
     if (failure === undefined) log({ level: "info", message: "the data folder is no longer needed", fields: {} });
-    else log({ level: "error", message: failure.message, fields: { code: failure.code, hint: failure.hint } });
+    else log({ level: "error", message: failure.message, fields: { code: failure.code, folder } });
     return failure;
   }
 

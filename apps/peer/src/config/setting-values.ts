@@ -25,13 +25,13 @@ export const flag = z.preprocess(
 
 /** A switch that a duration also turns on. */
 export const flagOrDeadline = z.preprocess(
-  (value) => (typeof value === "boolean" ? String(value) : value),
+  (value) => (typeof value === "string" ? value : JSON.stringify(value)),
   parsedBy((value): Parsed<boolean | { readonly timeoutMs: number }> => {
     const isOn = parseSwitch(value);
     if (isOn !== undefined) return { value: isOn };
     const wait = parseWait(value);
     if ("value" in wait) return { value: { timeoutMs: wait.value } };
-    return { problem: `"${value}" must be true, false or a duration such as 25s` };
+    return { problem: `"${value}" must be true, false or a duration above zero, such as 25s` };
   }),
 );
 

@@ -1,4 +1,5 @@
 /** The daemon's lifecycle: loads the configuration, starts a peer, prints the ready line and shuts down cleanly. */
+import { writeSync } from "node:fs";
 import { flushCompileCache } from "node:module";
 import { authorizeByUrl, createPeer, SIGN_IN_UNTOLD, YarrowError } from "@yarrow/core";
 import type { Peer, PeerOptions, Problem } from "@yarrow/core";
@@ -47,7 +48,9 @@ export async function runPeer(flags: ReadonlyMap<ConfigKey, unknown>, start: Sta
   const problems = (): readonly Problem[] => [problem(), settings.problem].filter((found) => found !== undefined);
   outliveReader((detail) => log.warn({ detail }, "cannot write the ready line because stdout is closed"));
   const stopReloading = onReloadSignal((signal) => void settings.reload({ signal }));
-  const stop = onStopSignal();
+  const stop = onStopSignal(() => {
+    if (config.ephemeral) writeSync(2, "exiting on a second signal; the data may not have been handed over\n");
+  });
   try {
     await serve(config, { log, problems, settings }, [stop.requested, ...(start.endWithParent ? [parentGone()] : [])]);
   } finally {
