@@ -30,7 +30,7 @@ const ERASING_PROTOCOL = 4;
 
 export function createBackend(running: PeerContext): PeerBackend {
   const { peer, parts, services } = running;
-  const { options, credentials, store } = parts;
+  const { store } = parts;
   const { guard, links, problems, authentication, sessions, isKnown } = services;
   const sources = createSources(running);
   const { isStalled } = sources;
@@ -65,10 +65,28 @@ export function createBackend(running: PeerContext): PeerBackend {
     handOver: () => running.handOver(),
     keepFolder: () => running.keepFolder(),
     awaited: () => running.arrival.awaited(),
-    setPeers: (peers) => {
-      guard.setPeers(peers);
-      const addresses = addressesToDial({ ...options, peers }, credentials.statements, store);
-      services.loop.submit({ type: "set-peers", peers: addresses });
+    ephemeralWriters: () => parts.replica.ephemeralWriters(),
+    ...createAddressSetters(running),
+  };
+}
+
+function createAddressSetters({ parts, services }: PeerContext): Pick<PeerBackend, "setPeers" | "setSiblings"> {
+  const { options, credentials, store } = parts;
+  let { peers } = options;
+  let siblings: readonly string[] = [];
+  const apply = (): void => {
+    const addresses = addressesToDial({ ...options, peers }, credentials.statements, store);
+    services.loop.submit({ type: "set-peers", peers: [...addresses, ...siblings] });
+  };
+  return {
+    setPeers: (urls) => {
+      peers = urls;
+      services.guard.setPeers(urls);
+      apply();
+    },
+    setSiblings: (urls) => {
+      siblings = options.discovery ? urls : [];
+      apply();
     },
   };
 }

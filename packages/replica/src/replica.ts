@@ -238,6 +238,12 @@ export class Replica {
     return this.#parts.links.open().find((link) => link.peerId === peerId)?.hello;
   }
 
+  /** The addresses of the linked writers that are ephemeral. */
+  ephemeralWriters(): string[] {
+    const links = this.#parts.links.open().filter(({ isEphemeral, hello }) => isEphemeral && hello?.role === "writer");
+    return links.flatMap(({ hello, dialled }) => hello?.addresses[0] ?? dialled ?? []);
+  }
+
   /** Why a peer (id or address) cannot be forgotten; undefined if `forget-peer` would succeed. */
   holdOf(peer: string): Hold | undefined {
     return this.#parts.sites.holdOf(peer);

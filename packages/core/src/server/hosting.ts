@@ -62,6 +62,10 @@ export interface PeerBackend extends Backend {
   readonly keepFolder: () => void;
   /** What `Peer.ready` is waiting for, if anything. */
   readonly awaited: () => Awaited | undefined;
+  /** The addresses of the linked writers that are ephemeral. */
+  readonly ephemeralWriters: () => readonly string[];
+  /** Replaces the addresses that are dialled and awaited like configured ones, but are not trusted like them. */
+  readonly setSiblings: (urls: readonly string[]) => void;
   /** Replaces the configured addresses of other peers. Sessions are not affected. */
   readonly setPeers: (peers: readonly string[]) => void;
 }

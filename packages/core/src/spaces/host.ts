@@ -46,6 +46,7 @@ import { createBridgeRouter, createHttpRouter } from "./http-router.ts";
 import { describeUncopied, eraseWithOldCopy, followErasure } from "./old-copies.ts";
 import { Readiness } from "./readiness.ts";
 import { shareKey } from "./share-key.ts";
+import { Siblings } from "./siblings.ts";
 import { SocketRouter } from "./socket-router.ts";
 import { Space } from "./space.ts";
 import type { Accepting, SpacePlan } from "./space.ts";
@@ -92,6 +93,7 @@ export class Host {
   readonly #problems: Problems;
   readonly #sockets = new SocketRouter(this.directory);
   readonly #status = new HostStatus(this.directory);
+  readonly #siblings = new Siblings(this.directory);
   readonly #rootNames = new ServedNames();
   readonly #spaces: SpaceSet;
   readonly #authentication: Authentication | undefined;
@@ -268,6 +270,7 @@ export class Host {
     this.#forwardEvents(backend.peer);
     backend.peer.on("fact", (fact) => {
       const { root } = this.directory;
+      if (this.#parts.options.ephemeral) this.#siblings.observe(backend, fact);
       // A foreign name must not erase anything outside the space.
       if (fact.kind === "erased" && root !== undefined && backend.sources.names.has(fact.name))
         void followErasure(fact.name, backend, root, log);

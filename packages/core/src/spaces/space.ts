@@ -67,6 +67,10 @@ export class Space {
     return this.#plan.role;
   }
 
+  get peers(): SpacePlan["peers"] {
+    return this.#plan.peers;
+  }
+
   /** Applies a plan without a restart. Returns false, and changes nothing, if the plan needs one. */
   adopt(plan: SpacePlan): boolean {
     if (plan.identity !== this.#plan.identity) return false;
@@ -95,7 +99,8 @@ export class Space {
     await this.#attempt;
     if (this.#peer === undefined) return `it was not running${this.failure ? ` (${this.failure.detail})` : ""}`;
     return this.#peer.close().catch((error: unknown) => {
-      this.#log("error", "a space did not close cleanly", { detail: String(error) });
+      const isLogged = error instanceof YarrowError && error.code === "YARROW_HANDOVER_FAILED";
+      if (!isLogged) this.#log("error", "a space did not close cleanly", { detail: String(error) });
       return error;
     });
   }

@@ -151,6 +151,24 @@ describe("an ephemeral peer that arrives", () => {
     },
   );
 
+  it("[EPH9] finds the other new instances in a space that their configured peer does not host", async () => {
+    const old = await start([], { spaces: { shop: {} } });
+    const options = { spaces: { shop: {}, wiki: {} } };
+    const first = await startReady([old], options);
+    await put(first, "wiki/home");
+    const second = await startReady([old], { ...options, ephemeral: BRIEF });
+    await first.close();
+    expect(namesAt(second, "wiki/")).toEqual(["wiki/home"]);
+    await expect
+      .poll(() =>
+        second
+          .space("wiki")
+          .status()
+          .links.map(({ url }) => url),
+      )
+      .toEqual([`${old.url}/wiki`]);
+  });
+
   it("[FIL6] takes neither a failed space nor a wrong cluster name for a space that is not hosted", async () => {
     const data = temporaryFolder();
     await start([], { data: join(data, "spaces", "locked") });
