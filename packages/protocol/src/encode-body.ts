@@ -14,6 +14,7 @@ import type { MembershipMessage } from "./membership-message.ts";
 import type {
   Beat,
   Broadcast,
+  CoverAsk,
   DocumentDifference,
   DocumentSummary,
   Hello,
@@ -67,13 +68,7 @@ export function encodeBody(encoder: Encoder, message: Message): void {
       uint(encoder, message.sequence);
       return raw(encoder, fromHex(message.peerId));
     case "cover-ask":
-      raw(encoder, fromHex(message.origin));
-      uint(encoder, message.sequence);
-      uint(encoder, message.subject);
-      text(encoder, message.name);
-      uint(encoder, message.incarnation);
-      blob(encoder, message.contribution);
-      return encodeWanted(encoder, message.wanted);
+      return encodeCoverAsk(encoder, message);
     case "presence":
     case "interest":
       return encodePresence(encoder, message);
@@ -101,6 +96,16 @@ export function encodeBody(encoder: Encoder, message: Message): void {
       encodeRepair(encoder, message);
       return encodePostponement(encoder, message);
   }
+}
+
+function encodeCoverAsk(encoder: Encoder, message: CoverAsk): void {
+  raw(encoder, fromHex(message.origin));
+  uint(encoder, message.sequence);
+  uint(encoder, message.subject);
+  text(encoder, message.name);
+  uint(encoder, message.incarnation);
+  blob(encoder, message.contribution);
+  encodeWanted(encoder, message.wanted);
 }
 
 function encodeBroadcast(encoder: Encoder, message: Broadcast): void {
