@@ -10,7 +10,7 @@ export const NOWHERE = "ws://127.0.0.1:1";
 export const PATIENT = { timeoutMs: 120_000 };
 /** For a close that must fail. */
 export const BRIEF = { timeoutMs: 300 };
-export const QUICK = { redialMinMs: 20, redialMaxMs: 100, digestSettleMs: 20, roundBackoffMinMs: 20 };
+const QUICK = { redialMinMs: 20, redialMaxMs: 100, digestSettleMs: 20, roundBackoffMinMs: 20 };
 
 /** Peers close in the reverse order of their start, so an ephemeral one normally finds a writer. */
 export async function start(peers = [], options = {}) {
