@@ -6,7 +6,7 @@
  * with its state vector, sends edits, receives updates, and detaches.
  */
 import type { DocumentKey, HealthReport, Incarnation, Role } from "@yarrow/protocol";
-import type { Ending } from "./document/fence-marks.ts";
+import type { Ending } from "./document/fences/fence-marks.ts";
 import type { Sender } from "./history/own-edit.ts";
 import type { WorkResult } from "./work/work.ts";
 
@@ -154,7 +154,7 @@ export interface DeleteDocument {
   readonly expects?: Expected;
   /** Delete only this incarnation. */
   readonly incarnation?: Incarnation | undefined;
-  /** Mark the fence with this reason and with the state that is deleted; see `document/fence-marks.ts`. */
+  /** Mark the fence with this reason and with the state that is deleted; see `document/fences/fence-marks.ts`. */
   readonly ending?: Ending | undefined;
   /** Reserved names that are created in the same batch, as records without content, unless the request is refused. */
   readonly records?: readonly string[] | undefined;

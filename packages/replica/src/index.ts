@@ -6,7 +6,7 @@ export type * from "./store.ts";
 export type { Hold, MembershipStatus } from "./membership/membership.ts";
 export type { RolledBack } from "./membership/high-water.ts";
 export type { DocumentSize } from "./catalog/entry.ts";
-export { STATE_VECTOR_CLIENTS_MAX } from "./document/update-limits.ts";
+export { STATE_VECTOR_CLIENTS_MAX } from "./document/encoding/update-limits.ts";
 export {
   BOOTS_MAX,
   HIGH_WATER_MAX,
@@ -33,27 +33,27 @@ export { LINK_RATE_MIN } from "./links/rate-limits.ts";
 export { FAILED_DOCUMENTS_MAX, FAILED_RETRY_MS } from "./quarantine/isolation.ts";
 export type { QuarantinedDocument } from "./quarantine/quarantine.ts";
 export type { Credentials, KnownStatements } from "./links/credentials.ts";
-export { checkName, checkStoredName, clusterIdOf, documentKey } from "./document/keys.ts";
+export { checkName, checkStoredName, clusterIdOf, documentKey } from "./document/names/keys.ts";
 export {
   PIECE_PREFIX,
   RESERVED_PREFIX,
   REVOCATIONS_PREFIX,
   isReservedName,
   listVisible,
-} from "./document/reserved-names.ts";
-export { restoredIn, restoredMarks } from "./document/restores.ts";
-export { markSeed, replaceClient, seedId, seedMarker, seedUpdate, wideId } from "./document/seed.ts";
-export { mergeEditParts, mergeUpdates, encodeDifference } from "./document/merge.ts";
-export { compactUpdates } from "./document/compact.ts";
-export { encodeCopy } from "./document/strip-deleted.ts";
-export { isEncodingV2 } from "./document/encoding-v2.ts";
-export { countObjects } from "./document/count-objects.ts";
-export { memoryOfContent, memoryOfStructs, memoryToApply } from "./document/memory-estimate.ts";
-export { splitAtGaps } from "./document/merge-overlapping.ts";
-export { cutFromClocks } from "./document/cut-from-clocks.ts";
-export { findClients, scanUpdate } from "./document/scan-update.ts";
-export { decodeStateVector, encodeStateVector } from "./document/state-vector.ts";
-export { WithheldUpdate } from "./document/withheld-update.ts";
+} from "./document/names/reserved-names.ts";
+export { restoredIn, restoredMarks } from "./document/fences/restores.ts";
+export { markSeed, replaceClient, seedId, seedMarker, seedUpdate, wideId } from "./document/edits/seed.ts";
+export { mergeEditParts, mergeUpdates, encodeDifference } from "./document/updates/merge.ts";
+export { compactUpdates } from "./document/updates/compact.ts";
+export { encodeCopy } from "./document/updates/strip-deleted.ts";
+export { isEncodingV2 } from "./document/encoding/encoding-v2.ts";
+export { countObjects } from "./document/encoding/count-objects.ts";
+export { memoryOfContent, memoryOfStructs, memoryToApply } from "./document/encoding/memory-estimate.ts";
+export { splitAtGaps } from "./document/updates/merge-overlapping.ts";
+export { cutFromClocks } from "./document/updates/cut-from-clocks.ts";
+export { findClients, scanUpdate } from "./document/encoding/scan-update.ts";
+export { decodeStateVector, encodeStateVector } from "./document/encoding/state-vector.ts";
+export { WithheldUpdate } from "./document/updates/withheld-update.ts";
 export type { InspectedDocument } from "./verification/inspect.ts";
 export { Inspector } from "./verification/inspect.ts";
 export type { PastContent, PastDocument, PastListing, PastQuery, PastStore } from "./history/past.ts";
@@ -70,12 +70,19 @@ export type { EndedState } from "./history/set-writer.ts";
 export { SetWriter } from "./history/set-writer.ts";
 export { awaitsRefill, hasOpenLoss, isLost, lacksFirstEdit } from "./quarantine/lost.ts";
 export { readRows, readStored, readUpdates } from "./catalog/stored-updates.ts";
-export { decodeFence, encodeFence } from "./document/fence.ts";
-export type { Ending } from "./document/fence-marks.ts";
-export type { Origin } from "./document/origins.ts";
-export { beganWith, erasedCreators, isOriginMark, originMark, originsAt, originsOf } from "./document/origins.ts";
-export { withoutContainers } from "./document/container-ids.ts";
-export { showCommonHistory } from "./document/seed.ts";
+export { decodeFence, encodeFence } from "./document/fences/fence.ts";
+export type { Ending } from "./document/fences/fence-marks.ts";
+export type { Origin } from "./document/fences/origins.ts";
+export {
+  beganWith,
+  erasedCreators,
+  isOriginMark,
+  originMark,
+  originsAt,
+  originsOf,
+} from "./document/fences/origins.ts";
+export { withoutContainers } from "./document/names/container-ids.ts";
+export { showCommonHistory } from "./document/edits/seed.ts";
 export {
   endingMarks,
   broughtMark,
@@ -91,9 +98,9 @@ export {
   summaryMark,
   wasSeen,
   withoutRenames,
-} from "./document/fence-marks.ts";
-export { deletionsAfterMove, moveMarks, movedFileMark, wasMoved } from "./document/move-marks.ts";
-export { MERGED_LIMITS } from "./document/update-limits.ts";
+} from "./document/fences/fence-marks.ts";
+export { deletionsAfterMove, moveMarks, movedFileMark, wasMoved } from "./document/fences/move-marks.ts";
+export { MERGED_LIMITS } from "./document/encoding/update-limits.ts";
 export type { PastRecord } from "./history/past-record.ts";
 export { pastRecord } from "./history/past-record.ts";
 export type { SeparatedState } from "./history/separate-waiting.ts";
@@ -102,12 +109,12 @@ export type { PreparedRevert, RevertEdit } from "./history/prepare-revert.ts";
 export { prepareRevert, revertEdit } from "./history/prepare-revert.ts";
 export { authoredSections } from "./history/own-edit.ts";
 export type { Sender } from "./history/own-edit.ts";
-export { loadDoc } from "./document/load-doc.ts";
-export { Contribution } from "./document/contribution.ts";
-export { appliesTo, contributionOf } from "./document/absorb.ts";
-export { encodeDeleteSet } from "./document/delete-set.ts";
-export { Ranges } from "./document/ranges.ts";
-export { compareNames, endOfPrefix } from "./document/name-order.ts";
+export { loadDoc } from "./document/values/load-doc.ts";
+export { Contribution } from "./document/lattice/contribution.ts";
+export { appliesTo, contributionOf } from "./document/lattice/absorb.ts";
+export { encodeDeleteSet } from "./document/encoding/delete-set.ts";
+export { Ranges } from "./document/encoding/ranges.ts";
+export { compareNames, endOfPrefix } from "./document/names/name-order.ts";
 export type { RoleRefusal } from "./roles.ts";
 export type { ReadableContent, RootKind, RootValue } from "./content.ts";
 export { ReadableDocument, contentDigest, doWork, readRoots } from "./content.ts";

@@ -26,7 +26,7 @@ import type { ReplicaConfig } from "./config.ts";
 import type { CopiesPolicy } from "./copies/copies-policy.ts";
 import { Custodian } from "./departure/custodian.ts";
 import { Departure } from "./departure/departure.ts";
-import { createFingerprintKey } from "./document/fingerprint.ts";
+import { createFingerprintKey } from "./document/lattice/fingerprint.ts";
 import type { Effect } from "./effect.ts";
 import type { LinkId } from "./event.ts";
 import { Confirmations } from "./copies/confirmations.ts";

@@ -11,7 +11,7 @@
  */
 import type { PeerId, Role, YarrowErrorCode } from "@yarrow/protocol";
 import type { ReplicaConfig } from "./config.ts";
-import { isReservedName } from "./document/reserved-names.ts";
+import { isReservedName } from "./document/names/reserved-names.ts";
 import type { Effect } from "./effect.ts";
 import type { SetRole } from "./event.ts";
 import type { Link } from "./links/link.ts";

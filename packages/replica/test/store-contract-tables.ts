@@ -1,7 +1,7 @@
 /** The part of the store contract that tells what each table gives back. */
 import { expect, test } from "vitest";
 import type { ClusterId, Incarnation, PeerId } from "@yarrow/protocol";
-import { compareNames } from "../src/document/name-order.ts";
+import { compareNames } from "../src/document/names/name-order.ts";
 import { BOOTS_MAX, HIGH_WATER_MAX } from "../src/store.ts";
 import type { DocumentId, Store } from "../src/store.ts";
 import type { Current } from "./store-fixture.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { edited } from "../../../content/test/conflicts/sites.ts";
-import { endingMarks } from "../../../replica/src/document/fence-marks.ts";
+import { endingMarks } from "../../../replica/src/document/fences/fence-marks.ts";
 import { ROUTES } from "../../src/http/route-list.ts";
 import { OPERATIONS, OTHER_OPERATIONS } from "../../src/scopes/operations.ts";
 import { contentOf, orphan } from "../features/conflicts/outage.ts";

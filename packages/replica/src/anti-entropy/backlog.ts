@@ -1,7 +1,7 @@
 /** The differences that a round has postponed: large documents, smallest first, and then the pieces of files. */
 import type { Postponed } from "@yarrow/protocol";
 import { BATCH_BYTES, BATCH_DOCUMENTS_MAX } from "@yarrow/protocol";
-import { isPieceName } from "../document/reserved-names.ts";
+import { isPieceName } from "../document/names/reserved-names.ts";
 
 /** Large documents and pieces of files that one round remembers. The next round finds the rest. */
 const POSTPONED_MAX = 65_536;

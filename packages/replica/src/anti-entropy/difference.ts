@@ -6,8 +6,8 @@ import type { DocumentDifference, DocumentSummary } from "@yarrow/protocol";
 import { isAlive } from "@yarrow/protocol";
 import type { Encoder } from "../catalog/encoder.ts";
 import type { Entry } from "../catalog/entry.ts";
-import { isPieceName } from "../document/reserved-names.ts";
-import { encodeStateVector } from "../document/state-vector.ts";
+import { isPieceName } from "../document/names/reserved-names.ts";
+import { encodeStateVector } from "../document/encoding/state-vector.ts";
 
 const NOTHING = new Uint8Array(0);
 const SUMMARY_BYTES = 64;

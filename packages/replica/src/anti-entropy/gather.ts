@@ -6,7 +6,7 @@ import type { DocumentKey, DocumentSummary } from "@yarrow/protocol";
 import { BATCH_BYTES, isAlive } from "@yarrow/protocol";
 import type { Catalog } from "../catalog/catalog.ts";
 import type { ReplicaConfig } from "../config.ts";
-import { isPieceName } from "../document/reserved-names.ts";
+import { isPieceName } from "../document/names/reserved-names.ts";
 import type { Store } from "../store.ts";
 import { summarise, summaryBytes } from "./difference.ts";
 import type { Round } from "./round.ts";

@@ -7,9 +7,9 @@ import type { DocumentDifference, DocumentSummary } from "@yarrow/protocol";
 import { YarrowError } from "@yarrow/protocol";
 import type { Catalog } from "../catalog/catalog.ts";
 import type { Entry } from "../catalog/entry.ts";
-import { contributionOf } from "../document/absorb.ts";
-import { Contribution } from "../document/contribution.ts";
-import type { Ranges } from "../document/ranges.ts";
+import { contributionOf } from "../document/lattice/absorb.ts";
+import { Contribution } from "../document/lattice/contribution.ts";
+import type { Ranges } from "../document/encoding/ranges.ts";
 import { summarise } from "./difference.ts";
 
 export interface Noted {

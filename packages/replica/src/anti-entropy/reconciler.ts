@@ -21,7 +21,7 @@ import type { DocumentDifference, Documents, Message, ProcessId, Stream } from "
 import { BATCH_DOCUMENTS_MAX, equalBytes, toHex } from "@yarrow/protocol";
 import type { Catalog } from "../catalog/catalog.ts";
 import type { ReplicaConfig } from "../config.ts";
-import { isPieceName } from "../document/reserved-names.ts";
+import { isPieceName } from "../document/names/reserved-names.ts";
 import type { Effect, Fact } from "../effect.ts";
 import type { LinkId } from "../event.ts";
 import type { Filling } from "../phase/filling.ts";

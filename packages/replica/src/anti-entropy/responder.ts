@@ -29,9 +29,9 @@ import {
 import type { Catalog } from "../catalog/catalog.ts";
 import type { Encoder } from "../catalog/encoder.ts";
 import { wholeDocument } from "../catalog/whole-document.ts";
-import { decodeFence } from "../document/fence.ts";
-import { isPieceName } from "../document/reserved-names.ts";
-import { divideUpdate } from "../document/update-parts.ts";
+import { decodeFence } from "../document/fences/fence.ts";
+import { isPieceName } from "../document/names/reserved-names.ts";
+import { divideUpdate } from "../document/updates/update-parts.ts";
 import type { Effect } from "../effect.ts";
 import type { Link } from "../links/link.ts";
 import { carriedBytes } from "../links/link.ts";

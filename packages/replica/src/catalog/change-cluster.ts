@@ -5,9 +5,9 @@
  */
 import type { ClusterId, DocumentKey } from "@yarrow/protocol";
 import { createConfig } from "../config.ts";
-import { encodeFence } from "../document/fence.ts";
-import { createFingerprintKey, toBytes } from "../document/fingerprint.ts";
-import { Lattice } from "../document/lattice.ts";
+import { encodeFence } from "../document/fences/fence.ts";
+import { createFingerprintKey, toBytes } from "../document/lattice/fingerprint.ts";
+import { Lattice } from "../document/lattice/lattice.ts";
 import { SetTree } from "../set-tree/set-tree.ts";
 import type { Store } from "../store.ts";
 import { Catalog } from "./catalog.ts";

@@ -9,9 +9,9 @@
 import type { TreeItem } from "@yarrow/protocol";
 import { assert, lastErasure, YarrowError } from "@yarrow/protocol";
 import type { ReplicaConfig } from "../config.ts";
-import { encodeFence } from "../document/fence.ts";
-import type { FingerprintKey } from "../document/fingerprint.ts";
-import { toBytes } from "../document/fingerprint.ts";
+import { encodeFence } from "../document/fences/fence.ts";
+import type { FingerprintKey } from "../document/lattice/fingerprint.ts";
+import { toBytes } from "../document/lattice/fingerprint.ts";
 import { asRefusal } from "../quarantine/isolation.ts";
 import type { SetTree } from "../set-tree/set-tree.ts";
 import type { DocumentRow, LogSegment, Store } from "../store.ts";

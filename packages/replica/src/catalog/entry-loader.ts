@@ -7,14 +7,14 @@
  */
 import type { DocumentKey, Incarnation } from "@yarrow/protocol";
 import { assert, equalBytes } from "@yarrow/protocol";
-import { absorb } from "../document/absorb.ts";
-import { decodeFence } from "../document/fence.ts";
-import { equalFingerprints, fromBytes } from "../document/fingerprint.ts";
-import type { FingerprintKey } from "../document/fingerprint.ts";
-import { documentKey } from "../document/keys.ts";
-import { Lattice } from "../document/lattice.ts";
-import { scanUpdate } from "../document/scan-update.ts";
-import { MERGED_LIMITS } from "../document/update-limits.ts";
+import { absorb } from "../document/lattice/absorb.ts";
+import { decodeFence } from "../document/fences/fence.ts";
+import { equalFingerprints, fromBytes } from "../document/lattice/fingerprint.ts";
+import type { FingerprintKey } from "../document/lattice/fingerprint.ts";
+import { documentKey } from "../document/names/keys.ts";
+import { Lattice } from "../document/lattice/lattice.ts";
+import { scanUpdate } from "../document/encoding/scan-update.ts";
+import { MERGED_LIMITS } from "../document/encoding/update-limits.ts";
 import type { DocumentRow, LogSegment, SnapshotRow, Store } from "../store.ts";
 import { Entry, isFenceDamaged } from "./entry.ts";
 import { readRows } from "./stored-updates.ts";

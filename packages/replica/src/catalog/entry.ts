@@ -4,11 +4,11 @@
  */
 import type { DocumentKey, Incarnation, YarrowErrorCode } from "@yarrow/protocol";
 import { FENCE_IDS_MAX, isAlive, toHex } from "@yarrow/protocol";
-import { fenceDigest } from "../document/fence.ts";
-import type { FingerprintKey } from "../document/fingerprint.ts";
-import { digestDocument, toBytes } from "../document/fingerprint.ts";
-import type { Lattice } from "../document/lattice.ts";
-import { TypedRun } from "../document/plain-typing.ts";
+import { fenceDigest } from "../document/fences/fence.ts";
+import type { FingerprintKey } from "../document/lattice/fingerprint.ts";
+import { digestDocument, toBytes } from "../document/lattice/fingerprint.ts";
+import type { Lattice } from "../document/lattice/lattice.ts";
+import { TypedRun } from "../document/edits/plain-typing.ts";
 import type { Expected } from "../event.ts";
 import type { ArrivalSequence, DocumentRow, LogSegment } from "../store.ts";
 

@@ -3,7 +3,7 @@
  * write keeps older rows with valid checksums, so a loss shows only where two tables disagree.
  */
 import { equalBytes } from "@yarrow/protocol";
-import { equalFingerprints, fromBytes } from "../document/fingerprint.ts";
+import { equalFingerprints, fromBytes } from "../document/lattice/fingerprint.ts";
 import type { SetTree } from "../set-tree/set-tree.ts";
 import type { Store } from "../store.ts";
 import { StoreFullError } from "../store.ts";

@@ -8,10 +8,10 @@
  *    reverse order would cause quadratic work.
  */
 import { equalBytes, YarrowError } from "@yarrow/protocol";
-import { absorb } from "../document/absorb.ts";
-import { mergeWaiting } from "../document/merge.ts";
-import { scanUpdate } from "../document/scan-update.ts";
-import { MERGED_LIMITS } from "../document/update-limits.ts";
+import { absorb } from "../document/lattice/absorb.ts";
+import { mergeWaiting } from "../document/updates/merge.ts";
+import { scanUpdate } from "../document/encoding/scan-update.ts";
+import { MERGED_LIMITS } from "../document/encoding/update-limits.ts";
 import type { LogSegment } from "../store.ts";
 import type { Entry, PendingSegment } from "./entry.ts";
 import type { StagedChange } from "./staged-change.ts";

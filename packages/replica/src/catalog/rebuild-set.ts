@@ -4,10 +4,10 @@
  */
 import type { ClusterId, DocumentKey, TreeItem } from "@yarrow/protocol";
 import { createConfig } from "../config.ts";
-import { decodeFence } from "../document/fence.ts";
-import { createFingerprintKey, toBytes } from "../document/fingerprint.ts";
-import type { FingerprintKey } from "../document/fingerprint.ts";
-import { Lattice } from "../document/lattice.ts";
+import { decodeFence } from "../document/fences/fence.ts";
+import { createFingerprintKey, toBytes } from "../document/lattice/fingerprint.ts";
+import type { FingerprintKey } from "../document/lattice/fingerprint.ts";
+import { Lattice } from "../document/lattice/lattice.ts";
 import { SetTree } from "../set-tree/set-tree.ts";
 import type { DocumentRow, Store } from "../store.ts";
 import { rebuildEntry } from "./entry-loader.ts";

@@ -7,12 +7,12 @@
  * 2. An edit that also deletes gets credit for a lower bound of what it frees, unless the peer keeps deleted content.
  */
 import { DOCUMENT_BYTES_MAX, YarrowError } from "@yarrow/protocol";
-import { cutFromClocks } from "../document/cut-from-clocks.ts";
-import type { DeleteSet } from "../document/delete-set.ts";
-import type { Lattice } from "../document/lattice.ts";
-import { LargeValues } from "../document/large-values.ts";
-import { Ranges } from "../document/ranges.ts";
-import type { ScannedUpdate } from "../document/scan-update.ts";
+import { cutFromClocks } from "../document/updates/cut-from-clocks.ts";
+import type { DeleteSet } from "../document/encoding/delete-set.ts";
+import type { Lattice } from "../document/lattice/lattice.ts";
+import { LargeValues } from "../document/encoding/large-values.ts";
+import { Ranges } from "../document/encoding/ranges.ts";
+import type { ScannedUpdate } from "../document/encoding/scan-update.ts";
 import type { ArrivalSequence, Store } from "../store.ts";
 import type { Entry } from "./entry.ts";
 

@@ -4,7 +4,7 @@
  */
 import type { DocumentState } from "../effect.ts";
 import type { Broadcast, Incarnation, Segment, YarrowError } from "@yarrow/protocol";
-import type { Contribution } from "../document/contribution.ts";
+import type { Contribution } from "../document/lattice/contribution.ts";
 import type { Actor, LinkId, RequestId, SubscriberId } from "../event.ts";
 import type { Link } from "../links/link.ts";
 import type { LogSegment } from "../store.ts";

@@ -4,7 +4,7 @@
  * theirs explicitly.
  */
 import { isAlive } from "@yarrow/protocol";
-import { mergeUpdates } from "../document/merge.ts";
+import { mergeUpdates } from "../document/updates/merge.ts";
 import type { DocumentRow, Store } from "../store.ts";
 import { readStored } from "./stored-updates.ts";
 

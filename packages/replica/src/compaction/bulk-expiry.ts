@@ -5,7 +5,7 @@
  */
 import type { Entry } from "../catalog/entry.ts";
 import { readStored } from "../catalog/stored-updates.ts";
-import { encodeFence } from "../document/fence.ts";
+import { encodeFence } from "../document/fences/fence.ts";
 import type { DocumentRow } from "../store.ts";
 import { StoreFullError } from "../store.ts";
 import { doWork } from "../work/do-work.ts";

@@ -8,7 +8,7 @@
 import { assert } from "@yarrow/protocol";
 import type { Entry } from "../catalog/entry.ts";
 import { lacksRows } from "../catalog/stored-updates.ts";
-import type { Lattice } from "../document/lattice.ts";
+import type { Lattice } from "../document/lattice/lattice.ts";
 import type { ArrivalSequence, Store } from "../store.ts";
 
 type Progress = "more" | "done" | "damaged";

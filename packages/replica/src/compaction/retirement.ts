@@ -17,7 +17,7 @@ import type { Catalog } from "../catalog/catalog.ts";
 import type { Entry } from "../catalog/entry.ts";
 import type { ReplicaConfig } from "../config.ts";
 import { doWork } from "../work/do-work.ts";
-import { EMPTY_UPDATE } from "../document/merge.ts";
+import { EMPTY_UPDATE } from "../document/updates/merge.ts";
 import type { ArrivalSequence, DocumentRow, SnapshotRow, Store } from "../store.ts";
 import type { MergeWork, WorkResult } from "../work/work.ts";
 import type { WorkQueue } from "../work/work-queue.ts";

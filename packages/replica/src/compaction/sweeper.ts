@@ -4,7 +4,7 @@
  * skipped by later scans, and the first one also after a restart.
  */
 import { isAlive } from "@yarrow/protocol";
-import { Ranges } from "../document/ranges.ts";
+import { Ranges } from "../document/encoding/ranges.ts";
 import type { ArrivalSequence } from "../store.ts";
 import { StoreFullError } from "../store.ts";
 import { BulkExpiry } from "./bulk-expiry.ts";

@@ -7,7 +7,7 @@
  * 2. A queried batch never grows, so an answer cannot confirm writes made after its query.
  */
 import type { Incarnation, PeerId } from "@yarrow/protocol";
-import { Contribution } from "../document/contribution.ts";
+import { Contribution } from "../document/lattice/contribution.ts";
 import type { SubscriberId } from "../event.ts";
 
 /** One subscriber's edits in a batch, to be acknowledged when the batch is confirmed. */

@@ -21,8 +21,8 @@
 import type { Incarnation, PeerId, ProcessId } from "@yarrow/protocol";
 import type { ReplicaConfig } from "../config.ts";
 import type { CopiesPolicy } from "./copies-policy.ts";
-import { encodeContribution } from "../document/contribution.ts";
-import { mergeUpdates } from "../document/merge.ts";
+import { encodeContribution } from "../document/lattice/contribution.ts";
+import { mergeUpdates } from "../document/updates/merge.ts";
 import type { Effect } from "../effect.ts";
 import type { SubscriberId } from "../event.ts";
 import { Account } from "./account.ts";

@@ -8,8 +8,8 @@
  */
 import type { Incarnation, PeerId, ProcessId } from "@yarrow/protocol";
 import type { ReplicaConfig } from "../config.ts";
-import { encodeContribution } from "../document/contribution.ts";
-import type { Contribution } from "../document/contribution.ts";
+import { encodeContribution } from "../document/lattice/contribution.ts";
+import type { Contribution } from "../document/lattice/contribution.ts";
 import type { Effect } from "../effect.ts";
 import type { RequestId } from "../event.ts";
 import type { Gossip } from "../gossip/gossip.ts";

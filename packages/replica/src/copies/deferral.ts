@@ -3,11 +3,11 @@
  * edit as the acknowledgement. Everything else is delivered immediately.
  */
 import type { StagedChange } from "../catalog/staged-change.ts";
-import { contributionOf } from "../document/absorb.ts";
-import { Contribution } from "../document/contribution.ts";
-import { scanUpdate } from "../document/scan-update.ts";
-import type { ScannedUpdate } from "../document/scan-update.ts";
-import { MERGED_LIMITS } from "../document/update-limits.ts";
+import { contributionOf } from "../document/lattice/absorb.ts";
+import { Contribution } from "../document/lattice/contribution.ts";
+import { scanUpdate } from "../document/encoding/scan-update.ts";
+import type { ScannedUpdate } from "../document/encoding/scan-update.ts";
+import { MERGED_LIMITS } from "../document/encoding/update-limits.ts";
 import type { Deferral } from "../effect.ts";
 import type { SubscriberId } from "../event.ts";
 import type { LogSegment } from "../store.ts";

@@ -1,5 +1,5 @@
 /** Names documents in the error of a hand-over. */
-import { isReservedName } from "../document/reserved-names.ts";
+import { isReservedName } from "../document/names/reserved-names.ts";
 
 /** Documents that are named as not handed over. */
 const NAMED_MAX = 3;

@@ -9,7 +9,7 @@ import { holdsNoted, newsIn, noteState } from "../anti-entropy/noted-state.ts";
 import type { Noted } from "../anti-entropy/noted-state.ts";
 import type { Responder } from "../anti-entropy/responder.ts";
 import type { Catalog } from "../catalog/catalog.ts";
-import { isFenceFull } from "../document/fence-marks.ts";
+import { isFenceFull } from "../document/fences/fence-marks.ts";
 import type { Link } from "../links/link.ts";
 import type { Isolation } from "../quarantine/isolation.ts";
 

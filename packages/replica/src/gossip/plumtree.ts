@@ -23,7 +23,7 @@
 import type { Broadcast, Gone, Graft, Have, ProcessId } from "@yarrow/protocol";
 import { encodeMessage, isAlive } from "@yarrow/protocol";
 import type { ReplicaConfig } from "../config.ts";
-import { isPieceName } from "../document/reserved-names.ts";
+import { isPieceName } from "../document/names/reserved-names.ts";
 import type { Effect, Fact } from "../effect.ts";
 import type { LinkId } from "../event.ts";
 import type { Link } from "../links/link.ts";

@@ -1,11 +1,11 @@
 /** Finds the past state of a document that has a given fingerprint, by replaying the log from a time close to it. */
 import type { ClusterId, Incarnation } from "@yarrow/protocol";
 import { readRows, readUpdates } from "../catalog/stored-updates.ts";
-import { absorb } from "../document/absorb.ts";
-import { createFingerprintKey, toBytes } from "../document/fingerprint.ts";
-import { Lattice } from "../document/lattice.ts";
-import { scanUpdate } from "../document/scan-update.ts";
-import { MERGED_LIMITS } from "../document/update-limits.ts";
+import { absorb } from "../document/lattice/absorb.ts";
+import { createFingerprintKey, toBytes } from "../document/lattice/fingerprint.ts";
+import { Lattice } from "../document/lattice/lattice.ts";
+import { scanUpdate } from "../document/encoding/scan-update.ts";
+import { MERGED_LIMITS } from "../document/encoding/update-limits.ts";
 import type { ArrivalSequence, DocumentRow, Store } from "../store.ts";
 import { readLater, readPast } from "./past.ts";
 import type { PastStore } from "./past.ts";

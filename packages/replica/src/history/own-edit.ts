@@ -3,11 +3,11 @@
  * example when it fails over to a peer that lacks them. Those must not be recorded under its user's name.
  */
 import * as encoding from "lib0/encoding";
-import { containerMarker } from "../document/container-ids.ts";
-import { scanUpdate } from "../document/scan-update.ts";
-import type { ScannedSection, ScannedUpdate } from "../document/scan-update.ts";
-import { MERGED_LIMITS } from "../document/update-limits.ts";
-import { GC } from "../document/update-reader.ts";
+import { containerMarker } from "../document/names/container-ids.ts";
+import { scanUpdate } from "../document/encoding/scan-update.ts";
+import type { ScannedSection, ScannedUpdate } from "../document/encoding/scan-update.ts";
+import { MERGED_LIMITS } from "../document/encoding/update-limits.ts";
+import { GC } from "../document/encoding/update-reader.ts";
 import type { LogSegment } from "../store.ts";
 
 /** The clocks of the longest marker, which is that of an epoch. */

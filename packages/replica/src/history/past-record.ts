@@ -1,10 +1,10 @@
 /** Recomputes a document's metadata (fingerprint, lattice, delete set) for a past state from its updates. */
 import type { ClusterId } from "@yarrow/protocol";
-import { absorb } from "../document/absorb.ts";
-import { createFingerprintKey, toBytes } from "../document/fingerprint.ts";
-import { Lattice } from "../document/lattice.ts";
-import { scanUpdate } from "../document/scan-update.ts";
-import { MERGED_LIMITS } from "../document/update-limits.ts";
+import { absorb } from "../document/lattice/absorb.ts";
+import { createFingerprintKey, toBytes } from "../document/lattice/fingerprint.ts";
+import { Lattice } from "../document/lattice/lattice.ts";
+import { scanUpdate } from "../document/encoding/scan-update.ts";
+import { MERGED_LIMITS } from "../document/encoding/update-limits.ts";
 import type { PastContent } from "./past.ts";
 
 export interface PastRecord {

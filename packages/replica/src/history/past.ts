@@ -12,7 +12,7 @@ import type { Incarnation } from "@yarrow/protocol";
 import { isAlive, lastErasure } from "@yarrow/protocol";
 import { readBeginning } from "../catalog/entry-loader.ts";
 import { MISSING_ROWS, lacksRows, readStored, readUpdates } from "../catalog/stored-updates.ts";
-import { listVisible } from "../document/reserved-names.ts";
+import { listVisible } from "../document/names/reserved-names.ts";
 import { isLost } from "../quarantine/lost.ts";
 import type { ArrivalSequence, DocumentRow, DocumentsQuery, SnapshotRow, Store } from "../store.ts";
 

@@ -1,7 +1,7 @@
 /** Reads a document's history from a store and computes the edit that reverts it to a given time. */
 import type { Incarnation } from "@yarrow/protocol";
 import { readUpdates } from "../catalog/stored-updates.ts";
-import { decodeFence } from "../document/fence.ts";
+import { decodeFence } from "../document/fences/fence.ts";
 import type { DocumentRow } from "../store.ts";
 import { readPast } from "./past.ts";
 import type { PastDocument, PastStore } from "./past.ts";

@@ -7,7 +7,7 @@ import { Catalog } from "../catalog/catalog.ts";
 import { commitChanges } from "../catalog/commit.ts";
 import type { Named } from "../catalog/entry-loader.ts";
 import { createConfig } from "../config.ts";
-import { createFingerprintKey } from "../document/fingerprint.ts";
+import { createFingerprintKey } from "../document/lattice/fingerprint.ts";
 import { SetTree } from "../set-tree/set-tree.ts";
 import type { Store } from "../store.ts";
 

@@ -8,10 +8,10 @@
  */
 import type { ClusterId } from "@yarrow/protocol";
 import { lastErasure, YarrowError } from "@yarrow/protocol";
-import { decodeFence } from "../document/fence.ts";
-import { endingMarks } from "../document/fence-marks.ts";
-import { isReservedName } from "../document/reserved-names.ts";
-import { encodeDifference } from "../document/merge.ts";
+import { decodeFence } from "../document/fences/fence.ts";
+import { endingMarks } from "../document/fences/fence-marks.ts";
+import { isReservedName } from "../document/names/reserved-names.ts";
+import { encodeDifference } from "../document/updates/merge.ts";
 import type { DocumentRow, Store } from "../store.ts";
 import { readPast } from "./past.ts";
 import type { PastStore } from "./past.ts";

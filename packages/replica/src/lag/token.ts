@@ -12,10 +12,10 @@ import * as encoding from "lib0/encoding";
 import { digest as sha256 } from "lib0/hash/sha256";
 import type { ClusterId, Incarnation } from "@yarrow/protocol";
 import { encodeWith, fromHex, NAME_BYTES_MAX, Reader, toHex, YarrowError } from "@yarrow/protocol";
-import { Contribution, decodeContribution, encodeContribution } from "../document/contribution.ts";
-import type { Lattice } from "../document/lattice.ts";
-import { Ranges } from "../document/ranges.ts";
-import { writtenBytes } from "../document/sized-encoder.ts";
+import { Contribution, decodeContribution, encodeContribution } from "../document/lattice/contribution.ts";
+import type { Lattice } from "../document/lattice/lattice.ts";
+import { Ranges } from "../document/encoding/ranges.ts";
+import { writtenBytes } from "../document/encoding/sized-encoder.ts";
 
 const VERSION = 1;
 const CHECK_BYTES = 4;

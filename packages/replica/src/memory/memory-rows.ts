@@ -5,7 +5,7 @@
 import type { ClusterId, DocumentKey, Incarnation, NodePath, PeerId, Role } from "@yarrow/protocol";
 import { isAlive } from "@yarrow/protocol";
 import { Journal, MemoryTable } from "./memory-table.ts";
-import { compareNames } from "../document/name-order.ts";
+import { compareNames } from "../document/names/name-order.ts";
 import type {
   AddressRow,
   ArrivalSequence,

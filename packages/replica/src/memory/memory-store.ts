@@ -19,7 +19,7 @@ import {
 } from "./memory-past.ts";
 import { MemoryRows, incarnationKey, isIncluded, snapshotKey, take } from "./memory-rows.ts";
 import type { Committed } from "./memory-table.ts";
-import { compareNames } from "../document/name-order.ts";
+import { compareNames } from "../document/names/name-order.ts";
 import { BOOTS_MAX, KeyTakenError, StoreFailedError, StoreFullError } from "../store.ts";
 import type {
   AddressRow,

@@ -20,7 +20,7 @@
 import type { DocumentKey, Interest as InterestMessage, InterestOffer, Presence, ProcessId } from "@yarrow/protocol";
 import { INTEREST_KEYS_MAX } from "@yarrow/protocol";
 import type { ReplicaConfig } from "../config.ts";
-import { documentKey } from "../document/keys.ts";
+import { documentKey } from "../document/names/keys.ts";
 import type { Effect } from "../effect.ts";
 import type { LinkId } from "../event.ts";
 import type { Link } from "../links/link.ts";

@@ -10,9 +10,15 @@
 import type { Catalog } from "../catalog/catalog.ts";
 import type { Entry } from "../catalog/entry.ts";
 import type { StagedChange } from "../catalog/staged-change.ts";
-import { broughtMark, isMarkedLost, isWrittenOver, nextLossMark, writtenOverMark } from "../document/fence-marks.ts";
-import { beganWith, originsOf } from "../document/origins.ts";
-import { isReservedName } from "../document/reserved-names.ts";
+import {
+  broughtMark,
+  isMarkedLost,
+  isWrittenOver,
+  nextLossMark,
+  writtenOverMark,
+} from "../document/fences/fence-marks.ts";
+import { beganWith, originsOf } from "../document/fences/origins.ts";
+import { isReservedName } from "../document/names/reserved-names.ts";
 import { awaitsRefill } from "./lost.ts";
 
 /** Short enough for the reason of a WebSocket close, so it leaves out the name. */

@@ -1,9 +1,9 @@
 /** Tells a document whose content is lost from an empty one. */
 import { isAlive } from "@yarrow/protocol";
-import { isFenceFull, isMarkedLost, isWrittenOver } from "../document/fence-marks.ts";
-import { decodeFence } from "../document/fence.ts";
-import { beganWith, originsOf } from "../document/origins.ts";
-import { isReservedName } from "../document/reserved-names.ts";
+import { isFenceFull, isMarkedLost, isWrittenOver } from "../document/fences/fence-marks.ts";
+import { decodeFence } from "../document/fences/fence.ts";
+import { beganWith, originsOf } from "../document/fences/origins.ts";
+import { isReservedName } from "../document/names/reserved-names.ts";
 import type { DocumentRow } from "../store.ts";
 
 /** Whether this peer or another has lost all of the document. Any edit ends that, and so does a release. */

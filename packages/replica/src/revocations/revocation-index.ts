@@ -4,9 +4,9 @@
  */
 import type { DocumentKey, NodePath } from "@yarrow/protocol";
 import type { Entry } from "../catalog/entry.ts";
-import { createFingerprint, sumContribution, toBytes } from "../document/fingerprint.ts";
-import type { FingerprintKey, SumContribution } from "../document/fingerprint.ts";
-import { REVOCATIONS_PREFIX, isRevocationsName } from "../document/reserved-names.ts";
+import { createFingerprint, sumContribution, toBytes } from "../document/lattice/fingerprint.ts";
+import type { FingerprintKey, SumContribution } from "../document/lattice/fingerprint.ts";
+import { REVOCATIONS_PREFIX, isRevocationsName } from "../document/names/reserved-names.ts";
 import type { Store } from "../store.ts";
 import { digestOf } from "../verification/record-check.ts";
 

@@ -5,7 +5,7 @@
 import type { Broadcast, DocumentDifference, Documents, ProcessId } from "@yarrow/protocol";
 import { EXPRESS_ROUND } from "@yarrow/protocol";
 import type { StagedChange } from "../catalog/staged-change.ts";
-import { divideUpdate } from "../document/update-parts.ts";
+import { divideUpdate } from "../document/updates/update-parts.ts";
 
 /** With its headers, a slice can pass between the fragments of a large transfer. It takes 7 s at 2.4 kbit/s. */
 const SLICE_BYTES = 2 * 1024;

@@ -1,10 +1,10 @@
 /** Finds the ways in which an update could show a rule other content than it shows the document's readers. */
 import * as Y from "yjs";
-import { nestedKind } from "../document/infer-kind.ts";
-import { scanWith } from "../document/scan-update.ts";
-import type { SharedType } from "../document/type-name.ts";
-import { UpdateReader } from "../document/update-reader.ts";
-import type { Reference } from "../document/update-reader.ts";
+import { nestedKind } from "../document/values/infer-kind.ts";
+import { scanWith } from "../document/encoding/scan-update.ts";
+import type { SharedType } from "../document/values/type-name.ts";
+import { UpdateReader } from "../document/encoding/update-reader.ts";
+import type { Reference } from "../document/encoding/update-reader.ts";
 
 /** Whether a root has ever been written both as a map and as a sequence. Readers then take it for a sequence. */
 export function isMapAndSequence(root: SharedType): boolean {

@@ -3,12 +3,12 @@
  * not changed, and an update costs only the types on the way from its items to their root.
  */
 import * as Y from "yjs";
-import { inferKind, nestedKind } from "../document/infer-kind.ts";
-import type { RootKind } from "../document/infer-kind.ts";
-import { memoryOfStructs } from "../document/memory-estimate.ts";
-import { jsonValue, rootValue, xmlValue } from "../document/read-roots.ts";
-import type { SharedType } from "../document/type-name.ts";
-import { TYPE_DEPTH_MAX } from "../document/update-limits.ts";
+import { inferKind, nestedKind } from "../document/values/infer-kind.ts";
+import type { RootKind } from "../document/values/infer-kind.ts";
+import { memoryOfStructs } from "../document/encoding/memory-estimate.ts";
+import { jsonValue, rootValue, xmlValue } from "../document/values/read-roots.ts";
+import type { SharedType } from "../document/values/type-name.ts";
+import { TYPE_DEPTH_MAX } from "../document/encoding/update-limits.ts";
 import { changesPrototype, hasMisplacedItem, hasMixedContent, isMapAndSequence } from "./hidden-content.ts";
 
 /** The JSON of each root. Empty sequences are left out, because their kind is unknown. */

@@ -4,14 +4,14 @@
  * therefore logged in two parts: first without those deletions, which Yjs makes by itself, and then with them.
  */
 import * as Y from "yjs";
-import { contributionOf } from "../document/absorb.ts";
-import { cutFromClocks } from "../document/cut-from-clocks.ts";
-import { addRanges, encodeDeleteSet } from "../document/delete-set.ts";
-import type { DeleteSet } from "../document/delete-set.ts";
-import { updateOfDeletes } from "../document/merge.ts";
-import { Ranges } from "../document/ranges.ts";
-import type { ScannedUpdate } from "../document/scan-update.ts";
-import type { SharedType } from "../document/type-name.ts";
+import { contributionOf } from "../document/lattice/absorb.ts";
+import { cutFromClocks } from "../document/updates/cut-from-clocks.ts";
+import { addRanges, encodeDeleteSet } from "../document/encoding/delete-set.ts";
+import type { DeleteSet } from "../document/encoding/delete-set.ts";
+import { updateOfDeletes } from "../document/updates/merge.ts";
+import { Ranges } from "../document/encoding/ranges.ts";
+import type { ScannedUpdate } from "../document/encoding/scan-update.ts";
+import type { SharedType } from "../document/values/type-name.ts";
 
 export type Clocks = ReadonlyMap<number, number>;
 /** What a transaction that has ended has deleted. */

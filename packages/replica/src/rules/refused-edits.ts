@@ -4,10 +4,10 @@
  * sends again until that is stored.
  */
 import type { Entry } from "../catalog/entry.ts";
-import { contributionOf } from "../document/absorb.ts";
-import type { ClocksAndDeletes } from "../document/contribution.ts";
-import { Ranges } from "../document/ranges.ts";
-import type { ScannedUpdate } from "../document/scan-update.ts";
+import { contributionOf } from "../document/lattice/absorb.ts";
+import type { ClocksAndDeletes } from "../document/lattice/contribution.ts";
+import { Ranges } from "../document/encoding/ranges.ts";
+import type { ScannedUpdate } from "../document/encoding/scan-update.ts";
 import { REFUSED_CLOCKS_MAX, REFUSED_EDITS_MAX } from "./limits.ts";
 import type { Clocks } from "./merged-deletions.ts";
 

@@ -23,9 +23,9 @@
  */
 import type { DocumentKey, NodePath, TreeItem } from "@yarrow/protocol";
 import { assert } from "@yarrow/protocol";
-import type { FingerprintKey } from "../document/fingerprint.ts";
-import { addPackedContribution, digestDocument, fromBytes } from "../document/fingerprint.ts";
-import { decodeFence, fenceDigest } from "../document/fence.ts";
+import type { FingerprintKey } from "../document/lattice/fingerprint.ts";
+import { addPackedContribution, digestDocument, fromBytes } from "../document/lattice/fingerprint.ts";
+import { decodeFence, fenceDigest } from "../document/fences/fence.ts";
 import type { BranchCache, BucketRow, Store } from "../store.ts";
 import { StoreFullError } from "../store.ts";
 import { BRANCH_DEPTH, packBranches, pathsAt, unpackBranches } from "./branches.ts";

@@ -5,11 +5,11 @@
  */
 import type { Entry } from "../catalog/entry.ts";
 import type { StagedChange, StagedEdit } from "../catalog/staged-change.ts";
-import { mergeUpdates } from "../document/merge.ts";
-import { scanUpdate } from "../document/scan-update.ts";
-import { encodeStateVector } from "../document/state-vector.ts";
-import { stripChange } from "../document/strip-deleted.ts";
-import { MERGED_LIMITS } from "../document/update-limits.ts";
+import { mergeUpdates } from "../document/updates/merge.ts";
+import { scanUpdate } from "../document/encoding/scan-update.ts";
+import { encodeStateVector } from "../document/encoding/state-vector.ts";
+import { stripChange } from "../document/updates/strip-deleted.ts";
+import { MERGED_LIMITS } from "../document/encoding/update-limits.ts";
 import type { Deferral, Effect, Saved } from "../effect.ts";
 import type { SubscriberId } from "../event.ts";
 import type { LogSegment } from "../store.ts";

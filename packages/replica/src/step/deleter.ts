@@ -2,8 +2,15 @@
 import { ERASURE_STEP, lastErasure } from "@yarrow/protocol";
 import type { Catalog } from "../catalog/catalog.ts";
 import type { Entry } from "../catalog/entry.ts";
-import { endingMarks, endingOf, erasedMark, isFenceFull, readSeen, summaryMark } from "../document/fence-marks.ts";
-import { isReservedName } from "../document/reserved-names.ts";
+import {
+  endingMarks,
+  endingOf,
+  erasedMark,
+  isFenceFull,
+  readSeen,
+  summaryMark,
+} from "../document/fences/fence-marks.ts";
+import { isReservedName } from "../document/names/reserved-names.ts";
 import type { Deleted } from "../effect.ts";
 import type { DeleteDocument } from "../event.ts";
 import type { WriteChecker } from "../rules/write-checker.ts";

@@ -11,9 +11,9 @@
  * that the server has everything it has.
  */
 import type { Entry } from "../catalog/entry.ts";
-import { subtractDeletes } from "../document/invisible-content.ts";
-import type { Lattice } from "../document/lattice.ts";
-import { Contribution } from "../document/contribution.ts";
+import { subtractDeletes } from "../document/edits/invisible-content.ts";
+import type { Lattice } from "../document/lattice/lattice.ts";
+import { Contribution } from "../document/lattice/contribution.ts";
 import type { Edit, SubscriberId } from "../event.ts";
 import type { ArrivalSequence } from "../store.ts";
 

@@ -7,9 +7,9 @@
  */
 import type { DocumentKey, TreeItem } from "@yarrow/protocol";
 import type { Catalog } from "../catalog/catalog.ts";
-import { decodeFence, fenceDigest } from "../document/fence.ts";
-import { digestDocument, fromBytes } from "../document/fingerprint.ts";
-import type { FingerprintKey } from "../document/fingerprint.ts";
+import { decodeFence, fenceDigest } from "../document/fences/fence.ts";
+import { digestDocument, fromBytes } from "../document/lattice/fingerprint.ts";
+import type { FingerprintKey } from "../document/lattice/fingerprint.ts";
 import type { Effect } from "../effect.ts";
 import type { Links } from "../links/links.ts";
 import type { SetTree } from "../set-tree/set-tree.ts";

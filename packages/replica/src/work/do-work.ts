@@ -1,18 +1,18 @@
 /** Runs a long job. It is a pure function and never throws, so it can run in a worker thread or in the simulator. */
 import { YarrowError } from "@yarrow/protocol";
 import type { CheckResult, Work, WorkResult } from "./work.ts";
-import { absorbedByEmpty } from "../document/absorb.ts";
-import { clusterIdOf } from "../document/keys.ts";
-import { checkWhole, prepareSeed } from "../document/seed.ts";
-import { collectUpdates, compactUpdates } from "../document/compact.ts";
-import { contentDigest } from "../document/content-digest.ts";
-import { convertFromV2 } from "../document/encoding-v2.ts";
-import { findInvisible } from "../document/invisible-content.ts";
-import { encodeDifference, mergeUpdates } from "../document/merge.ts";
-import { scanUpdate } from "../document/scan-update.ts";
-import { encodeStateVector } from "../document/state-vector.ts";
-import { encodeWithoutDeleted } from "../document/strip-deleted.ts";
-import { MERGED_LIMITS, UPDATE_LIMITS } from "../document/update-limits.ts";
+import { absorbedByEmpty } from "../document/lattice/absorb.ts";
+import { clusterIdOf } from "../document/names/keys.ts";
+import { checkWhole, prepareSeed } from "../document/edits/seed.ts";
+import { collectUpdates, compactUpdates } from "../document/updates/compact.ts";
+import { contentDigest } from "../document/values/content-digest.ts";
+import { convertFromV2 } from "../document/encoding/encoding-v2.ts";
+import { findInvisible } from "../document/edits/invisible-content.ts";
+import { encodeDifference, mergeUpdates } from "../document/updates/merge.ts";
+import { scanUpdate } from "../document/encoding/scan-update.ts";
+import { encodeStateVector } from "../document/encoding/state-vector.ts";
+import { encodeWithoutDeleted } from "../document/updates/strip-deleted.ts";
+import { MERGED_LIMITS, UPDATE_LIMITS } from "../document/encoding/update-limits.ts";
 import { separateWaiting } from "../history/separate-waiting.ts";
 
 export function doWork(job: Work): WorkResult {

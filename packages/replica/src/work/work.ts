@@ -3,7 +3,7 @@
  * the peer runs it in a worker thread and the simulator runs it inline. `doWork` in `do-work.ts` implements them.
  */
 import type { YarrowErrorCode } from "@yarrow/protocol";
-import type { InvisibleContent } from "../document/invisible-content.ts";
+import type { InvisibleContent } from "../document/edits/invisible-content.ts";
 
 export type Work = EncodeWork | CompactWork | MergeWork | DigestWork | ConvertWork | SeedWork | CheckWork | SurveyWork;
 export type WorkResult =

@@ -4,11 +4,11 @@ import * as Y from "yjs";
 import { differenceFor, isNothing, summarise } from "../../src/anti-entropy/difference.ts";
 import type { Encoder } from "../../src/catalog/encoder.ts";
 import { Entry } from "../../src/catalog/entry.ts";
-import { absorb } from "../../src/document/absorb.ts";
-import { createFingerprintKey } from "../../src/document/fingerprint.ts";
-import { clusterIdOf, documentKey } from "../../src/document/keys.ts";
-import { Lattice } from "../../src/document/lattice.ts";
-import { scanUpdate } from "../../src/document/scan-update.ts";
+import { absorb } from "../../src/document/lattice/absorb.ts";
+import { createFingerprintKey } from "../../src/document/lattice/fingerprint.ts";
+import { clusterIdOf, documentKey } from "../../src/document/names/keys.ts";
+import { Lattice } from "../../src/document/lattice/lattice.ts";
+import { scanUpdate } from "../../src/document/encoding/scan-update.ts";
 
 const KEY = createFingerprintKey(clusterIdOf("test"));
 

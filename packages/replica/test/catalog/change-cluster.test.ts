@@ -1,7 +1,7 @@
 /** A copied set becomes that of another cluster. */
 import { expect, it } from "vitest";
 import { changeCluster } from "../../src/catalog/change-cluster.ts";
-import { clusterIdOf } from "../../src/document/keys.ts";
+import { clusterIdOf } from "../../src/document/names/keys.ts";
 import { readPast } from "../../src/history/past.ts";
 import { Inspector } from "../../src/verification/inspect.ts";
 import type { Peer } from "../engine/cluster.ts";

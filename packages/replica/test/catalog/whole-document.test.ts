@@ -2,7 +2,7 @@ import type { PeerId } from "@yarrow/protocol";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import { wholeDocument } from "../../src/catalog/whole-document.ts";
-import { documentKey } from "../../src/document/keys.ts";
+import { documentKey } from "../../src/document/names/keys.ts";
 import { MemoryStore } from "../../src/memory/memory-store.ts";
 import type { DocumentRow } from "../../src/store.ts";
 

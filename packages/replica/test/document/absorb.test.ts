@@ -2,11 +2,11 @@ import { expect, test } from "vitest";
 import * as Y from "yjs";
 import { fromHex, toHex } from "@yarrow/protocol";
 import { LONG, seeds } from "../../../../scripts/test/rounds.ts";
-import { absorb, absorbAny, type Absorbed } from "../../src/document/absorb.ts";
-import { createFingerprintKey, equalFingerprints } from "../../src/document/fingerprint.ts";
-import { clusterIdOf } from "../../src/document/keys.ts";
-import { Lattice } from "../../src/document/lattice.ts";
-import { scanUpdate } from "../../src/document/scan-update.ts";
+import { absorb, absorbAny, type Absorbed } from "../../src/document/lattice/absorb.ts";
+import { createFingerprintKey, equalFingerprints } from "../../src/document/lattice/fingerprint.ts";
+import { clusterIdOf } from "../../src/document/names/keys.ts";
+import { Lattice } from "../../src/document/lattice/lattice.ts";
+import { scanUpdate } from "../../src/document/encoding/scan-update.ts";
 import { createRandom, randomSession, visibleContent, type Random } from "./random-edits.ts";
 
 const KEY = createFingerprintKey(clusterIdOf("test"));

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import * as Y from "yjs";
 import { LONG, seeds } from "../../../../scripts/test/rounds.ts";
-import { collectUpdates } from "../../src/document/compact.ts";
-import { contentDigest } from "../../src/document/content-digest.ts";
+import { collectUpdates } from "../../src/document/updates/compact.ts";
+import { contentDigest } from "../../src/document/values/content-digest.ts";
 import { createRandom, editRandomly, randomSession } from "./random-edits.ts";
 
 const digestOf = (...parts: Uint8Array[]) => contentDigest(parts, Uint8Array.of(0));

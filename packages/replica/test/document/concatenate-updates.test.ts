@@ -2,10 +2,10 @@
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import { seeds } from "../../../../scripts/test/rounds.ts";
-import { concatenateUpdates } from "../../src/document/concatenate-updates.ts";
-import { encodeDeleteSet } from "../../src/document/delete-set.ts";
-import { Ranges } from "../../src/document/ranges.ts";
-import { scanUpdate } from "../../src/document/scan-update.ts";
+import { concatenateUpdates } from "../../src/document/updates/concatenate-updates.ts";
+import { encodeDeleteSet } from "../../src/document/encoding/delete-set.ts";
+import { Ranges } from "../../src/document/encoding/ranges.ts";
+import { scanUpdate } from "../../src/document/encoding/scan-update.ts";
 import { createRandom, randomSession, visibleContent } from "./random-edits.ts";
 
 function docOf(updates: readonly Uint8Array[]): Y.Doc {

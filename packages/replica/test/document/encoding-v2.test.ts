@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import * as Y from "yjs";
 import { LONG, seeds } from "../../../../scripts/test/rounds.ts";
-import { contentDigest } from "../../src/document/content-digest.ts";
-import { convertFromV2, isEncodingV2 } from "../../src/document/encoding-v2.ts";
-import { scanUpdate } from "../../src/document/scan-update.ts";
+import { contentDigest } from "../../src/document/values/content-digest.ts";
+import { convertFromV2, isEncodingV2 } from "../../src/document/encoding/encoding-v2.ts";
+import { scanUpdate } from "../../src/document/encoding/scan-update.ts";
 import { createRandom, randomSession } from "./random-edits.ts";
 
 /** Writes a key once, and then its number: Yjs reads that, and does not write it. */

@@ -1,6 +1,6 @@
 /** The marks that a deletion leaves in the fence. */
 import { expect, it } from "vitest";
-import { endingMarks, endingOf, readSeen, wasSeen } from "../../src/document/fence-marks.ts";
+import { endingMarks, endingOf, readSeen, wasSeen } from "../../src/document/fences/fence-marks.ts";
 
 const CLIENT = 2 ** 53 - 1;
 

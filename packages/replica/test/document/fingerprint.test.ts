@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { toHex, type ClusterId, type DocumentKey } from "@yarrow/protocol";
 import { LONG } from "../../../../scripts/test/rounds.ts";
-import { fenceDigest } from "../../src/document/fence.ts";
+import { fenceDigest } from "../../src/document/fences/fence.ts";
 import {
   addDeletes,
   addState,
@@ -12,7 +12,7 @@ import {
   sumContribution,
   toBytes,
   type Fingerprint,
-} from "../../src/document/fingerprint.ts";
+} from "../../src/document/lattice/fingerprint.ts";
 
 const CLUSTER = "000102030405060708090a0b0c0d0e0f" as ClusterId;
 const KEY = createFingerprintKey(CLUSTER);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { halfSipHash } from "../../src/document/half-sip-hash.ts";
+import { halfSipHash } from "../../src/document/lattice/half-sip-hash.ts";
 
 /** The reference's key: bytes 00 to 07. */
 const KEY0 = 0x03020100;

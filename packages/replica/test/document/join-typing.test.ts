@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import { rounds, seeds } from "../../../../scripts/test/rounds.ts";
-import { compactUpdates } from "../../src/document/compact.ts";
-import { joinTyping } from "../../src/document/join-typing.ts";
-import { scanUpdate } from "../../src/document/scan-update.ts";
+import { compactUpdates } from "../../src/document/updates/compact.ts";
+import { joinTyping } from "../../src/document/updates/join-typing.ts";
+import { scanUpdate } from "../../src/document/encoding/scan-update.ts";
 
 function random(seed: number): () => number {
   let state = seed;

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import type { YarrowErrorCode } from "@yarrow/protocol";
-import { decodeFence, encodeFence, fenceDigest } from "../../src/document/fence.ts";
-import { createFingerprintKey } from "../../src/document/fingerprint.ts";
-import { checkName, clusterIdOf, documentKey } from "../../src/document/keys.ts";
-import { decodeStateVector, encodeStateVector } from "../../src/document/state-vector.ts";
+import { decodeFence, encodeFence, fenceDigest } from "../../src/document/fences/fence.ts";
+import { createFingerprintKey } from "../../src/document/lattice/fingerprint.ts";
+import { checkName, clusterIdOf, documentKey } from "../../src/document/names/keys.ts";
+import { decodeStateVector, encodeStateVector } from "../../src/document/encoding/state-vector.ts";
 
 const withCode = (code: YarrowErrorCode) => expect.objectContaining({ code });
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import * as Y from "yjs";
-import { mergeUpdates } from "../../src/document/merge.ts";
-import { PlainFields, readFieldEdit, summarizeFields } from "../../src/document/plain-fields.ts";
+import { mergeUpdates } from "../../src/document/updates/merge.ts";
+import { PlainFields, readFieldEdit, summarizeFields } from "../../src/document/edits/plain-fields.ts";
 import { pastRecord } from "../../src/index.ts";
 
 const CLUSTER = "0".repeat(32);

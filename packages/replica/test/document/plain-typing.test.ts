@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { Ranges } from "../../src/document/ranges.ts";
-import { TypedRun } from "../../src/document/plain-typing.ts";
-import { scanUpdate } from "../../src/document/scan-update.ts";
+import { Ranges } from "../../src/document/encoding/ranges.ts";
+import { TypedRun } from "../../src/document/edits/plain-typing.ts";
+import { scanUpdate } from "../../src/document/encoding/scan-update.ts";
 
 const type = (text) => text.insert(text.length, "ab");
 const erase = (count) => (text) => text.delete(text.length - count, count);

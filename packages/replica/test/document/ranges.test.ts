@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Ranges } from "../../src/document/ranges.ts";
+import { Ranges } from "../../src/document/encoding/ranges.ts";
 import { createRandom } from "./random-edits.ts";
 
 test.each([

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import * as Y from "yjs";
 import { rounds, seeds } from "../../../../scripts/test/rounds.ts";
-import { mergeUpdates } from "../../src/document/merge.ts";
-import { readRoots } from "../../src/document/read-roots.ts";
-import { ReadableDocument } from "../../src/document/readable-document.ts";
+import { mergeUpdates } from "../../src/document/updates/merge.ts";
+import { readRoots } from "../../src/document/values/read-roots.ts";
+import { ReadableDocument } from "../../src/document/values/readable-document.ts";
 import { createRandom, randomSession } from "./random-edits.ts";
 
 const NO_DELETES = Uint8Array.of(0);

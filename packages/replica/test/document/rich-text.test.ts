@@ -4,9 +4,9 @@ import * as Y14 from "@y/y";
 import { $createLineBreakNode, $createParagraphNode, $createTextNode, $getRoot } from "lexical";
 import { expect, test } from "vitest";
 import * as Y from "yjs";
-import { contentDigest } from "../../src/document/content-digest.ts";
-import { readRoots } from "../../src/document/read-roots.ts";
-import { ReadableDocument } from "../../src/document/readable-document.ts";
+import { contentDigest } from "../../src/document/values/content-digest.ts";
+import { readRoots } from "../../src/document/values/read-roots.ts";
+import { ReadableDocument } from "../../src/document/values/readable-document.ts";
 
 const NO_DELETES = Uint8Array.of(0);
 

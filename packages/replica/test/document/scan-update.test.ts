@@ -3,8 +3,8 @@ import { expect, test } from "vitest";
 import * as Y from "yjs";
 import { YarrowError, fromHex, toHex } from "@yarrow/protocol";
 import { rounds, seeds } from "../../../../scripts/test/rounds.ts";
-import { ByteReader } from "../../src/document/byte-reader.ts";
-import { scanUpdate } from "../../src/document/scan-update.ts";
+import { ByteReader } from "../../src/document/encoding/byte-reader.ts";
+import { scanUpdate } from "../../src/document/encoding/scan-update.ts";
 import { createRandom, editRandomly, randomSession } from "./random-edits.ts";
 
 /** What the scan says of an update: "accepted", or its complaint. */

@@ -1,9 +1,9 @@
 /** A document that several peers begin at once: there once, and exactly as it was given. */
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { scanUpdate } from "../../src/document/scan-update.ts";
+import { scanUpdate } from "../../src/document/encoding/scan-update.ts";
 import { revertUpdate } from "../../src/history/revert.ts";
-import { markSeed, prepareSeed, seedUpdate } from "../../src/document/seed.ts";
+import { markSeed, prepareSeed, seedUpdate } from "../../src/document/edits/seed.ts";
 import { createRandom, randomSession, visibleContent } from "./random-edits.ts";
 
 function load(...updates: readonly Uint8Array[]): Y.Doc {

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { sharedClocks } from "../../src/document/shared-decoding.ts";
-import { encodeStateVector } from "../../src/document/state-vector.ts";
+import { sharedClocks } from "../../src/document/encoding/shared-decoding.ts";
+import { encodeStateVector } from "../../src/document/encoding/state-vector.ts";
 
 it("[FAIR11] equal state vectors are decoded once, and a changed or invalid one is not taken for them", () => {
   const clocks = new Map(Array.from({ length: 2_000 }, (_, client) => [client, 1]));

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import * as Y from "yjs";
 import { LONG, seeds } from "../../../../scripts/test/rounds.ts";
-import { compactUpdates } from "../../src/document/compact.ts";
-import { contentDigest } from "../../src/document/content-digest.ts";
-import { loadDoc } from "../../src/document/load-doc.ts";
-import { decodeDeletes, mergeUpdates } from "../../src/document/merge.ts";
-import { scanUpdate } from "../../src/document/scan-update.ts";
-import { encodeWithoutDeleted, stripChange } from "../../src/document/strip-deleted.ts";
+import { compactUpdates } from "../../src/document/updates/compact.ts";
+import { contentDigest } from "../../src/document/values/content-digest.ts";
+import { loadDoc } from "../../src/document/values/load-doc.ts";
+import { decodeDeletes, mergeUpdates } from "../../src/document/updates/merge.ts";
+import { scanUpdate } from "../../src/document/encoding/scan-update.ts";
+import { encodeWithoutDeleted, stripChange } from "../../src/document/updates/strip-deleted.ts";
 import { createRandom, randomSession } from "./random-edits.ts";
 
 const NOTHING = Uint8Array.of(0);

@@ -1,9 +1,9 @@
 /** Validating, cutting and merging work on bytes, and agree with the libraries that build the values. */
 import { expect, onTestFinished, test, vi } from "vitest";
 import * as Y from "yjs";
-import { checkJson } from "../../src/document/check-json.ts";
-import { encodeDifference, mergeUpdates } from "../../src/document/merge.ts";
-import { scanUpdate } from "../../src/document/scan-update.ts";
+import { checkJson } from "../../src/document/encoding/check-json.ts";
+import { encodeDifference, mergeUpdates } from "../../src/document/updates/merge.ts";
+import { scanUpdate } from "../../src/document/encoding/scan-update.ts";
 import { createRandom, randomSession, visibleContent } from "./random-edits.ts";
 
 function docOf(updates) {

@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
 import * as Y from "yjs";
 import { LONG, seeds } from "../../../../scripts/test/rounds.ts";
-import { absorb } from "../../src/document/absorb.ts";
-import { contentDigest } from "../../src/document/content-digest.ts";
-import { createFingerprintKey } from "../../src/document/fingerprint.ts";
-import { clusterIdOf } from "../../src/document/keys.ts";
-import { Lattice } from "../../src/document/lattice.ts";
-import { encodeDifference } from "../../src/document/merge.ts";
-import { scanUpdate } from "../../src/document/scan-update.ts";
-import { divideUpdate } from "../../src/document/update-parts.ts";
+import { absorb } from "../../src/document/lattice/absorb.ts";
+import { contentDigest } from "../../src/document/values/content-digest.ts";
+import { createFingerprintKey } from "../../src/document/lattice/fingerprint.ts";
+import { clusterIdOf } from "../../src/document/names/keys.ts";
+import { Lattice } from "../../src/document/lattice/lattice.ts";
+import { encodeDifference } from "../../src/document/updates/merge.ts";
+import { scanUpdate } from "../../src/document/encoding/scan-update.ts";
+import { divideUpdate } from "../../src/document/updates/update-parts.ts";
 import { createRandom, randomSession } from "./random-edits.ts";
 
 const NOTHING = Uint8Array.of(0);

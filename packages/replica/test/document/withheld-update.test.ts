@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import * as Y from "yjs";
 import { rounds } from "../../../../scripts/test/rounds.ts";
-import { decodeStateVector } from "../../src/document/state-vector.ts";
-import { WithheldUpdate } from "../../src/document/withheld-update.ts";
+import { decodeStateVector } from "../../src/document/encoding/state-vector.ts";
+import { WithheldUpdate } from "../../src/document/updates/withheld-update.ts";
 
 const clocksOf = (doc: Y.Doc): Map<number, number> => decodeStateVector(Y.encodeStateVector(doc));
 

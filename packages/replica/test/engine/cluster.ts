@@ -3,7 +3,7 @@ import type { ClusterId, Message, PeerId, ProcessId, Role } from "@yarrow/protoc
 import { decodeFrame, decodeMessage, encodeFrame, encodeMessage } from "@yarrow/protocol";
 import * as Y from "yjs";
 import { doWork } from "../../src/work/do-work.ts";
-import { clusterIdOf } from "../../src/document/keys.ts";
+import { clusterIdOf } from "../../src/document/names/keys.ts";
 import type { Effect, Fact } from "../../src/effect.ts";
 import type { Event } from "../../src/event.ts";
 import { Incoming } from "../../src/links/incoming.ts";

@@ -3,7 +3,7 @@ import { describe, expect, it, vi } from "vitest";
 import * as Y from "yjs";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { doWork } from "../../src/work/do-work.ts";
-import { decodeStateVector } from "../../src/document/state-vector.ts";
+import { decodeStateVector } from "../../src/document/encoding/state-vector.ts";
 import type { Peer } from "./cluster.ts";
 import { Inspector } from "../../src/verification/inspect.ts";
 import { CLUSTER, Cluster, Editor, USER, textOf } from "./cluster.ts";

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import { LONG, sweep } from "../../../../scripts/test/rounds.ts";
 import { boundsOf, isSparse, Slices, slicesOf } from "../../src/anti-entropy/slices.ts";
-import { documentKey } from "../../src/document/keys.ts";
+import { documentKey } from "../../src/document/names/keys.ts";
 import type { Event } from "../../src/event.ts";
 import type { Peer, Sent } from "./cluster.ts";
 import { Cluster, Editor, USER } from "./cluster.ts";

@@ -1,7 +1,7 @@
 /** Who links to whom. */
 import { encodeFrame, encodeMessage } from "@yarrow/protocol";
 import { describe, expect, it } from "vitest";
-import { clusterIdOf } from "../../src/document/keys.ts";
+import { clusterIdOf } from "../../src/document/names/keys.ts";
 import type { Peer } from "./cluster.ts";
 import { Cluster, Editor } from "./cluster.ts";
 

@@ -1,6 +1,6 @@
 /** Why an address has no link, and addresses of peers that are gone for good. */
 import { describe, expect, it } from "vitest";
-import { clusterIdOf } from "../../src/document/keys.ts";
+import { clusterIdOf } from "../../src/document/names/keys.ts";
 import type { Peer } from "./cluster.ts";
 import { Cluster, peerIdOf } from "./cluster.ts";
 

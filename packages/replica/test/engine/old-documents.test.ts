@@ -2,7 +2,7 @@
 import * as encoding from "lib0/encoding";
 import { expect, it, vi } from "vitest";
 import { LONG } from "../../../../scripts/test/rounds.ts";
-import { Lattice } from "../../src/document/lattice.ts";
+import { Lattice } from "../../src/document/lattice/lattice.ts";
 import { decodeToken } from "../../src/lag/token.ts";
 import { Cluster, Editor, textOf } from "./cluster.ts";
 import type { Peer } from "./cluster.ts";

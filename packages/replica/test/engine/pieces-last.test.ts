@@ -1,7 +1,7 @@
 /** The order in which peers catch up after an outage. All times are simulated. */
 import { expect, it } from "vitest";
 import { LONG } from "../../../../scripts/test/rounds.ts";
-import { PIECE_PREFIX, isPieceName } from "../../src/document/reserved-names.ts";
+import { PIECE_PREFIX, isPieceName } from "../../src/document/names/reserved-names.ts";
 import { Cluster, Editor } from "./cluster.ts";
 
 const DOCUMENTS = 20;

@@ -1,7 +1,7 @@
 /** A document that fails costs only itself. */
 import { describe, expect, it } from "vitest";
 import { FAILED_DOCUMENTS_MAX, FAILED_RETRY_MS } from "../../src/quarantine/isolation.ts";
-import { documentKey } from "../../src/document/keys.ts";
+import { documentKey } from "../../src/document/names/keys.ts";
 import { StoreFailedError } from "../../src/store.ts";
 import type { Peer } from "./cluster.ts";
 import { Cluster, Editor, textOf } from "./cluster.ts";

@@ -2,10 +2,10 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { areRedundantMarks, findInvisible } from "../../src/document/invisible-content.ts";
-import { encodeDeleteSet } from "../../src/document/delete-set.ts";
-import { loadDoc } from "../../src/document/load-doc.ts";
-import { Ranges } from "../../src/document/ranges.ts";
+import { areRedundantMarks, findInvisible } from "../../src/document/edits/invisible-content.ts";
+import { encodeDeleteSet } from "../../src/document/encoding/delete-set.ts";
+import { loadDoc } from "../../src/document/values/load-doc.ts";
+import { Ranges } from "../../src/document/encoding/ranges.ts";
 import { Cluster, Editor, USER } from "./cluster.ts";
 import { REAL_DELETIONS, RIVALS, rivalUpdates } from "./rivals.ts";
 

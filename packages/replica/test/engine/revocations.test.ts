@@ -2,7 +2,7 @@
 import { FEATURE_REVOCATIONS_FIRST, REVOCATIONS_ROUND, encodeFrame, encodeMessage } from "@yarrow/protocol";
 import { describe, expect, it, vi } from "vitest";
 import { LONG } from "../../../../scripts/test/rounds.ts";
-import { REVOCATIONS_PREFIX } from "../../src/document/reserved-names.ts";
+import { REVOCATIONS_PREFIX } from "../../src/document/names/reserved-names.ts";
 import { isComparison } from "../../src/revocations/comparison.ts";
 import { StoreFullError } from "../../src/store.ts";
 import { Cluster, Editor, textOf } from "./cluster.ts";

@@ -1,8 +1,8 @@
 /** Proving that replicas are equal, or naming what differs. */
 import { describe, expect, it } from "vitest";
 import { LONG, sweep } from "../../../../scripts/test/rounds.ts";
-import { createFingerprintKey, digestDocument } from "../../src/document/fingerprint.ts";
-import { documentKey } from "../../src/document/keys.ts";
+import { createFingerprintKey, digestDocument } from "../../src/document/lattice/fingerprint.ts";
+import { documentKey } from "../../src/document/names/keys.ts";
 import { SetTree } from "../../src/set-tree/set-tree.ts";
 import type { Peer } from "./cluster.ts";
 import { CLUSTER, Cluster, Editor } from "./cluster.ts";

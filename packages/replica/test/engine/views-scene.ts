@@ -2,7 +2,7 @@
 import type { Hello, Message, PeerId, ProcessId } from "@yarrow/protocol";
 import { decodeFrame, encodeFrame, encodeMessage, PROTOCOL_VERSION } from "@yarrow/protocol";
 import { expect } from "vitest";
-import { clusterIdOf } from "../../src/document/keys.ts";
+import { clusterIdOf } from "../../src/document/names/keys.ts";
 import type { Peer } from "./cluster.ts";
 import { Cluster, peerIdOf } from "./cluster.ts";
 

@@ -1,7 +1,7 @@
 /** Acknowledgements on their way back: the ways of several peers can form a circle, and nothing runs in one. */
 import type { Acknowledge, CoverAsk, PeerId, ProcessId } from "@yarrow/protocol";
 import { describe, expect, it } from "vitest";
-import { Contribution, encodeContribution } from "../../src/document/contribution.ts";
+import { Contribution, encodeContribution } from "../../src/document/lattice/contribution.ts";
 import { Passed } from "../../src/gossip/passed.ts";
 import { stage } from "./puppet.ts";
 

@@ -1,7 +1,7 @@
 /** One tree per origin: how it is cut, told of and mended. One replica, with links whose other ends the test plays. */
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { PIECE_PREFIX } from "../../src/document/reserved-names.ts";
+import { PIECE_PREFIX } from "../../src/document/names/reserved-names.ts";
 import { Editor } from "../engine/cluster.ts";
 import { Author, Puppet, ranges, stage } from "./puppet.ts";
 

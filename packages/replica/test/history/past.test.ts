@@ -1,9 +1,9 @@
 /** What a store tells of the past is what its replica served then. */
 import { describe, expect, it } from "vitest";
 import { LONG, seeds } from "../../../../scripts/test/rounds.ts";
-import { canonicalText } from "../../src/document/canonical-value.ts";
-import { contentDigest } from "../../src/document/content-digest.ts";
-import { readRoots } from "../../src/document/read-roots.ts";
+import { canonicalText } from "../../src/document/values/canonical-value.ts";
+import { contentDigest } from "../../src/document/values/content-digest.ts";
+import { readRoots } from "../../src/document/values/read-roots.ts";
 import { readHistory } from "../../src/history/changes.ts";
 import { listPast, readPast } from "../../src/history/past.ts";
 import { pastRecord } from "../../src/history/past-record.ts";

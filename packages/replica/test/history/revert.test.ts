@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import { rounds } from "../../../../scripts/test/rounds.ts";
-import { loadDoc } from "../../src/document/load-doc.ts";
+import { loadDoc } from "../../src/document/values/load-doc.ts";
 import { describeDoc, isLive } from "../../src/history/content-text.ts";
 import { revertUpdate } from "../../src/history/revert.ts";
 import { createRandom, editRandomly, randomSession, visibleContent } from "../document/random-edits.ts";

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { ClusterId } from "@yarrow/protocol";
-import { Contribution } from "../../src/document/contribution.ts";
-import { Ranges } from "../../src/document/ranges.ts";
-import { clusterIdOf } from "../../src/document/keys.ts";
+import { Contribution } from "../../src/document/lattice/contribution.ts";
+import { Ranges } from "../../src/document/encoding/ranges.ts";
+import { clusterIdOf } from "../../src/document/names/keys.ts";
 import { decodeToken, encodeToken, TOKEN_BYTES_MAX } from "../../src/lag/token.ts";
 import { Cluster, Editor } from "../engine/cluster.ts";
 import type { Peer } from "../engine/cluster.ts";

@@ -1,5 +1,5 @@
 /** A writer and a chain of followers on one clock, and what is true of their lag: how old the oldest write is that one lacks. */
-import { decodeStateVector } from "../../src/document/state-vector.ts";
+import { decodeStateVector } from "../../src/document/encoding/state-vector.ts";
 import { Cluster, Editor } from "../engine/cluster.ts";
 import type { Peer } from "../engine/cluster.ts";
 

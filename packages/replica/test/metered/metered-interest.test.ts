@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { seeds } from "../../../../scripts/test/rounds.ts";
-import { documentKey } from "../../src/document/keys.ts";
+import { documentKey } from "../../src/document/names/keys.ts";
 import type { Cluster, Peer } from "../engine/cluster.ts";
 import { Editor } from "../engine/cluster.ts";
 import { arrange, MINUTE_MS, traffic } from "./scene.ts";

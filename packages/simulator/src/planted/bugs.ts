@@ -8,7 +8,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   {
     name: "fingerprint-adds-twice",
     breaks: "advancing a clock adds the client's whole history to the fingerprint again",
-    file: "replica/src/document/lattice.ts",
+    file: "replica/src/document/lattice/lattice.ts",
     from: "if (!this.#moved.has(client)) this.#moved.set(client, before);",
     to: "if (!this.#moved.has(client)) this.#moved.set(client, 0);",
     checkers: ["fingerprints"],
@@ -16,7 +16,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   {
     name: "lattice-ignores-deletions",
     breaks: "a delete-only update is treated as a duplicate",
-    file: "replica/src/document/lattice.ts",
+    file: "replica/src/document/lattice/lattice.ts",
     from: "if (this.#joinDeletes(client, ranges)) advanced = true;",
     to: "this.#joinDeletes(client, ranges);",
     checkers: ["fingerprints", "timeliness", "convergence", "origins"],
