@@ -139,6 +139,14 @@ describe("layers", () => {
     ]);
   });
 
+  test("the folders of the replica's document import downwards only", () => {
+    const path = "packages/replica/src/document/updates/merge.ts";
+    const source = 'import "../encoding/ranges.ts";\nimport "../../store.ts";\nimport "../values/load-doc.ts";';
+    expectBroken("layers", { [path]: source }, [
+      `${path}:3 updates/ may not import values/load-doc.ts: imports go down only`,
+    ]);
+  });
+
   test("companions may import the reader, but nothing else of its folder", () => {
     const source = 'import "../documents/reader.ts";\nimport "../documents/writer.ts";';
     expectBroken("layers", { "packages/core/src/companions/names.ts": source }, [

@@ -43,6 +43,7 @@ const CONSOLE = { sources: "apps/playground/src/console/", layer: { name: "conso
 const CORE_SOURCES = "packages/core/src/";
 const READER = "documents/reader.ts";
 const CLIENT_SOURCES = "packages/client/src/";
+const DOCUMENT_SOURCES = "packages/replica/src/document/";
 
 /**
  * The folders of `packages/core/src`, from the bottom up. A folder may import only those before it, type imports
@@ -61,6 +62,7 @@ const CORE_FOLDERS = [
 
 /** The same for each package whose folders are layers. */
 const FOLDERS: Readonly<Record<string, readonly string[]>> = {
+  [DOCUMENT_SOURCES]: "names encoding structs updates lattice fences values edits".split(" "),
   [CORE_SOURCES]: CORE_FOLDERS,
   [CLIENT_SOURCES]: [
     ..."wire base storage sqlite net document ended collection".split(" "),
@@ -202,6 +204,8 @@ function checkRelative(
 function checkFolders(importer: string, target: string, where: string): Violation[] {
   const [sources, folders] = Object.entries(FOLDERS).find(([path]) => importer.startsWith(path)) ?? [];
   if (sources === undefined || folders === undefined) return [];
+  // The other folders of the replica have no order.
+  if (sources === DOCUMENT_SOURCES && !target.startsWith(sources)) return [];
   const folderOf = (path: string): string =>
     folders.find((layer) => sources + layer === path) ??
     /^(?:features\/|collection\/)?[^/]+(?=\/)/.exec(path.slice(sources.length))?.[0] ??
