@@ -52,7 +52,7 @@ async function measure(records: number, runs: number): Promise<Closes> {
   const data = scratch.inside("writer");
   await fill(data, records);
   await using writer = await PeerProcess.start({ data, port: await freePort(), cluster: CLUSTER });
-  const documents = `${writer.url.replace("ws", "http")}/documents`;
+  const documents = `${writer.adminUrl}/documents`;
   const closes: Closes = { ordinaryMs: [], ephemeralMs: [] };
   for (let run = 0; run < 2 * runs; run++) {
     const ephemeral = run % 2 === 0;
