@@ -1,5 +1,7 @@
 /** Measures how much longer the close of an ephemeral peer takes than an ordinary one, beside a writer that stays busy. */
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { createPeer } from "@yarrow/core";
 import type { Peer } from "@yarrow/core";
 import { atMost } from "./backend/backend.ts";
@@ -53,6 +55,7 @@ async function measure(records: number, runs: number): Promise<Closes> {
   await fill(data, records);
   await using writer = await PeerProcess.start({ data, port: await freePort(), cluster: CLUSTER });
   const documents = `${writer.adminUrl}/documents`;
+  const authorization = `Bearer ${readFileSync(join(data, "admin.token"), "utf8").trim()}`;
   const closes: Closes = { ordinaryMs: [], ephemeralMs: [] };
   for (let run = 0; run < 2 * runs; run++) {
     const ephemeral = run % 2 === 0;
@@ -60,7 +63,9 @@ async function measure(records: number, runs: number): Promise<Closes> {
     await using peer = await createPeer({ data: scratch.inside("instance"), ...options });
     await peer.ready();
     const load = new AbortController();
-    const patching = Promise.all(Array.from({ length: PATCHERS }, () => patch(documents, records, load.signal)));
+    const patching = Promise.all(
+      Array.from({ length: PATCHERS }, () => patch(documents, authorization, records, load.signal)),
+    );
     await pause(WARM_UP_MS);
     await write(peer, `last-${run}/`, 0, LAST_RECORDS);
     const startedMs = performance.now();
@@ -82,11 +87,11 @@ async function write(peer: Peer, prefix: string, from: number, count: number): P
   await peer.writeRecords(Array.from({ length: count }, (_, at) => ({ name: prefix + (from + at), value: { at } })));
 }
 
-async function patch(documents: string, records: number, stop: AbortSignal): Promise<void> {
+async function patch(documents: string, authorization: string, records: number, stop: AbortSignal): Promise<void> {
   while (!stop.aborted) {
     const response = await fetch(`${documents}/items/${Math.floor(Math.random() * records)}?format=json`, {
       method: "PUT",
-      headers: { "content-type": "application/json" },
+      headers: { authorization, "content-type": "application/json" },
       body: JSON.stringify({ at: Math.random() }),
     });
     assert.equal(response.status, 200, await response.text());
