@@ -145,7 +145,12 @@ export class Departure {
     const { peers, written } = parts.replica.handOverObstacles();
     const linked = peers.map(({ peerId, obstacle }) => `peer ${services.peerNames.label(peerId)} ${obstacle}`);
     const missing = links.filter(({ state, url }) => state !== "open" && url !== undefined);
-    const reasons = [...linked, ...missing.map(({ url, state, trouble }) => `${url}: ${trouble?.detail ?? state}`)];
+    const reasons = [
+      ...linked,
+      ...missing.map(
+        ({ url, state, trouble }) => `${url}: ${trouble?.detail ?? (state === "paused" ? state : "no connection")}`,
+      ),
+    ];
     const what = written === undefined ? "its documents" : `its documents, including its writes to ${written}`;
     return `no writer has confirmed ${what} (${reasons.slice(0, NAMED_MAX).join("; ") || "no other peer is running"})`;
   }
