@@ -44,6 +44,8 @@ export interface Handler {
   dueAfter(change: Change): Iterable<string>;
   /** The names that are due after a start or a promotion, whatever the log says. */
   unfinished?(): Iterable<string>;
+  /** Whether the writers that receive the changes after this position can do the same work. The default is no. */
+  isDoneElsewhere?(name: string, after: ArrivalSequence): boolean;
   /** Resolves to false if the work waits for something to arrive. */
   handle(name: string, work: Work): Promise<boolean>;
 }
@@ -152,10 +154,12 @@ export class NameQueue {
     return this.#describeAtRisk(-Infinity);
   }
 
-  /** Attempts all work that is due now, or that of one part. See {@link DueNames.finish}. */
+  /** Attempts the work that a leaving peer cannot leave to others, in all parts or in one. See {@link DueNames.finish}. */
   async finish(only?: PartName): Promise<void> {
     const lanes = this.#lanes.filter(({ part }) => only === undefined || part === only);
-    await Promise.all(lanes.map((lane) => this.#finish(lane, () => true)));
+    const isOwn = ({ handler, due }: Lane, name: string): boolean =>
+      handler.isDoneElsewhere?.(name, due.get(name)!.after) !== true;
+    await Promise.all(lanes.map((lane) => this.#finish(lane, (name) => isOwn(lane, name))));
   }
 
   /** Call it before `start`. */

@@ -122,6 +122,15 @@ export class Searcher implements Handler {
     return isDue && !this.#parts.isFollower() ? [name] : [];
   }
 
+  /** Only this peer knows the bases of its own writes. The edits of two other peers also meet at each of those. */
+  isDoneElsewhere(name: string, after: ArrivalSequence): boolean {
+    const { store } = this.#parts;
+    const row = store.readDocument(name);
+    if (row === undefined) return false;
+    const rows = store.readLog(row.id, row.incarnation, after, Number.MAX_SAFE_INTEGER);
+    return rows.every(({ segments }) => segments?.every(({ source }) => source !== "local"));
+  }
+
   handle(name: string, work: Work): Promise<boolean> {
     return this.#examine(name, work).catch((error: unknown) => {
       if ((error as { code?: unknown }).code !== "YARROW_FOLLOWER") this.#failed.add(name);
