@@ -127,8 +127,14 @@ export class Searcher implements Handler {
     const { store } = this.#parts;
     const row = store.readDocument(name);
     if (row === undefined) return false;
-    const rows = store.readLog(row.id, row.incarnation, after, Number.MAX_SAFE_INTEGER);
-    return rows.every(({ segments }) => segments?.every(({ source }) => source !== "local"));
+    let position = after;
+    for (let rows = 0; rows < CHECK_ROWS_MAX; rows++) {
+      const [next] = store.readLog(row.id, row.incarnation, position, 1);
+      if (next === undefined) return true;
+      if (next.segments?.some(({ source }) => source === "local") ?? true) return false;
+      position = next.sequence;
+    }
+    return false;
   }
 
   handle(name: string, work: Work): Promise<boolean> {
