@@ -60,7 +60,8 @@ async function measure(records: number, runs: number): Promise<Closes> {
   for (let run = 0; run < 2 * runs; run++) {
     const ephemeral = run % 2 === 0;
     const options = { cluster: CLUSTER, peers: [writer.url], ephemeral, log: () => undefined };
-    await using peer = await createPeer({ data: scratch.inside("instance"), ...options });
+    await using disk = await makeScratch("instance");
+    await using peer = await createPeer({ data: disk.path, ...options });
     await peer.ready();
     const load = new AbortController();
     const patching = Promise.all(
