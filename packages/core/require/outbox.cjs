@@ -2,4 +2,5 @@
 "use strict";
 const lazy = require("./lazy.cjs");
 
+exports.forget = lazy("outbox", "forget");
 exports.outbox = lazy("outbox", "outbox");
