@@ -67,7 +67,7 @@ class EarlyFoldersFirst extends BaseSequencer {
 
 export default defineConfig({
   test: {
-    // These timeouts only catch hangs. They are long because the machine may be busy. Two benchmark tests set their own.
+    // These timeouts only catch hangs. They are long because the machine may be busy. A few long tests set their own.
     testTimeout: 600_000,
     hookTimeout: 300_000,
     expect: { poll: { timeout: 120_000, interval: 10 } },

@@ -19,7 +19,8 @@ function pasted(letter) {
 
 it(
   "[FLT1] a document that three sites merged beyond the size limit survives a lost disk and a stop, and can be shrunk",
-  LONG,
+  // It computes for two minutes, on a core that it shares with other tests and with the checks.
+  { ...LONG, timeout: 1_200_000 },
   async () => {
     const run = new Run(1);
     const { sites } = run;
