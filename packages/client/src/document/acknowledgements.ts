@@ -40,6 +40,10 @@ export class Acknowledgements {
     return this.settled === this.queued;
   }
 
+  covers(range: Range): boolean {
+    return this.#missing([range]).length === 0;
+  }
+
   /** Queues a transaction, or acknowledges it if it only applied an update from a peer. */
   track({ doc, beforeState, afterState, deleteSet }: Y.Transaction, isFromPeer: boolean): void {
     const ranges = deletedRanges(deleteSet);

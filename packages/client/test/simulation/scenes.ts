@@ -195,6 +195,18 @@ export const SCENES = {
     ["delete", { list: "paid", pauseMs: 0 }],
     "patch",
   ],
+  "a record is deleted behind a refused creation, at a peer that lacks it": [
+    "split",
+    "open",
+    "mistype",
+    "officePatch",
+    "mistype",
+    "offline",
+    "forget",
+    "open",
+    "delete",
+    ["move", { site: 1, pauseMs: 15_000 }],
+  ],
   "a record is given back to a restored peer": ["split", "patch", "restore"],
   "a photo is taken offline for a remembered record that is renamed": [
     "patch",

@@ -228,7 +228,8 @@ function write(world, step, patch) {
   const shown = tab.shownWords(name);
   const isBlind = !records.some((record) => record.name === name);
   const change = world.ledger.add({ tab, name, patch, shown, isBlind, isOnline: connection !== "offline" });
-  for (const word of tab.documentWords(name)) change.seen.add(word);
+  for (const word of tab.documentWords(name))
+    if (isBlind || world.ledger.changeOf(word).tab?.device === tab.device) change.seen.add(word);
   change.isMistyped = patch?.hours > HOURS_MAX;
   tab.log(`${describe(name, patch)} in "${keyFor(tab, step)}" (${connection}), and sees [${shown.join("")}]`);
   const settle = (promise) => {

@@ -71,9 +71,9 @@ export class Calls {
     const waits = !this.#mayRun(call, this.waiting);
     const fixed = waits ? copyOf(patch) : patch;
     const isUnseen = waits && (call.sight === "no rows" || !rows.isListed(name));
-    return this.#write(call, () => {
+    return this.#write(call, (seen) => {
       if (!edits.snapshotOf(name).state) checkCapacity();
-      return writer.patch(call, fixed, isUnseen);
+      return writer.patch(call, fixed, isUnseen, seen);
     });
   }
 
@@ -147,18 +147,18 @@ export class Calls {
     const known = this.#context.feeds.knowledgeOf(name, caller.feed);
     const isSettled = !caller.expectsAnswerFor(name) && !this.#blocked.has(name) && !this.#isReading(caller);
     // The usual call is the same whatever was shown, and searching a long list for each of many would take seconds.
-    const isUsual = isSettled && (known === "followed" || known === "absent");
+    const isUsual = isSettled && (known === "followed" || known === "absent") && !this.#context.isOpen(name);
     return { kind, name, caller, sight: isUsual ? "other rows" : caller.sightOf(name) };
   }
 
-  async #write(call: Write, write: () => Promise<boolean> | true): Promise<void> {
+  async #write(call: Write, write: (seen: Uint8Array | undefined) => Promise<boolean> | true): Promise<void> {
     const { bridge, sender } = this.#context;
     const { name } = call;
     const { feed } = call.caller;
     const isStored = await this.#enqueue(call, () => {
       // An open document does not tell the incarnation of a record outside the selection.
-      if (!feed.scope.selection || !this.#isOnItsWay(call)) bridge.beforeWrite(name, feed);
-      return write();
+      const followsDocument = !feed.scope.selection || !this.#isOnItsWay(call);
+      return write(followsDocument ? bridge.beforeWrite(call, call.kind) : undefined);
     });
     if (isStored) return;
     // A peer's disk is as good as the device's, but the call does not wait for a network.

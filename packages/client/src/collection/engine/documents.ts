@@ -7,6 +7,7 @@
  *    others are the same document is left to the peer.
  * 2. A document's unsaved edits are captured before it is given other content, which could hide some of them.
  * 3. A document is not given a merge that hides content, because it would send that content as deleted.
+ * 4. What only a document has received from a peer is unseen for a call on a record that a list has shown.
  */
 import * as Y from "yjs";
 import { identifying } from "../../base/record-writers.ts";
@@ -17,7 +18,8 @@ import type { Edit } from "../model/edit.ts";
 import { isSameDocument } from "../model/row.ts";
 import { EMPTY_UPDATE, absorb, covers, hidesContent, load, mergeStates, writersOf } from "../updates.ts";
 import { ROOT } from "../values.ts";
-import type { Writer, WriterContext } from "./writer.ts";
+import { hasMergedSince, withoutReceived } from "./received.ts";
+import type { Target, Writer, WriterContext } from "./writer.ts";
 
 export class DocumentBridge {
   readonly #context: WriterContext;
@@ -37,7 +39,7 @@ export class DocumentBridge {
     this.#expose(document.name);
     if (document.isDisplaced) return;
     const { doc, exchange } = document;
-    exchange.lentOriginals = () => this.#deniedEditsIn(document);
+    exchange.lentOriginals = () => this.#originalsOf(document);
     const changed = ({ local, changedParentTypes }: Y.Transaction): void => {
       if (local && changedParentTypes.has(doc.share.get(ROOT)!)) this.#schedule(document);
     };
@@ -63,12 +65,24 @@ export class DocumentBridge {
     }
   }
 
-  /** A write must follow what the user has seen and done in the open document, even if that is connected. */
-  beforeWrite(name: string, feed: Feed): void {
-    for (const document of this.#openAs(name)) this.#takeFrom(document, feed);
+  /**
+   * A write must follow what the user has done in the open document, even if that is connected. A patch also follows what
+   * the document has received, so that it wins. Returns the state that the user has seen, if that is less (invariant 4).
+   */
+  beforeWrite({ name, caller, sight }: Target, kind: "record" | "deletion"): Uint8Array | undefined {
+    let seen: Uint8Array | undefined;
+    for (const document of this.#openAs(name)) {
+      const shown = sight === "record" ? this.#context.edits.snapshotOf(name).state : undefined;
+      const own = shown && sharesWriter(document, shown) ? withoutReceived(document, shown) : undefined;
+      const isTaken = this.#takeFrom(document, caller.feed, kind === "deletion" ? own : undefined);
+      if (isTaken && own) seen ??= mergeStates([shown!, own]);
+    }
+    return seen;
   }
 
-  afterWrite({ name, base, update }: Edit): void {
+  afterWrite({ name, base, update, isHidden }: Edit): void {
+    // Invariant 3.
+    if (isHidden) return;
     for (const document of this.#openAs(name)) {
       // It could send neither the patch nor, after a discard, the earlier value.
       if (document.state.readOnly && document.state.connection === "connected") continue;
@@ -91,14 +105,26 @@ export class DocumentBridge {
     this.#context.edits.attempts.expose(this.#context.queue.of(name));
   }
 
-  /** While the user may not write, the document goes on merging. It would then send a value that has lost as deleted. */
-  #deniedEditsIn(document: OpenDocument): Uint8Array[] {
+  /** While edits are denied or on their way, the document goes on merging. It would send a value that has lost as deleted. */
+  #originalsOf(document: OpenDocument): Uint8Array[] {
     const edits = this.#context.queue.of(document.name);
-    if (edits[0]?.refused?.code !== "denied") return [];
+    const [first] = edits;
+    if (!first?.update) return [];
+    if (first.refused ? first.refused.code !== "denied" : !this.#hasMergedAfter(document, edits)) return [];
     const own = Y.encodeStateAsUpdate(document.doc);
-    const states = edits.flatMap(({ base, update }) => (update ? [mergeStates([base, update])] : []));
-    const taken = states.filter((state) => covers(own, state));
-    return taken.length ? [mergeStates(taken)] : [];
+    const runs: Uint8Array[][] = [[]];
+    for (const { base, update, followsMerge } of edits) {
+      if (followsMerge) runs.push([]);
+      const state = update && mergeStates([base, update]);
+      if (state && covers(own, state)) runs.at(-1)!.push(state);
+    }
+    return runs.filter((states) => states.length > 0).map((states) => mergeStates(states));
+  }
+
+  #hasMergedAfter(document: OpenDocument, edits: readonly Edit[]): boolean {
+    if (edits.slice(1).some(({ followsMerge }) => followsMerge)) return true;
+    const { base, update = EMPTY_UPDATE } = edits.at(-1)!;
+    return hasMergedSince(document, mergeStates([base, update]));
   }
 
   #feedOf({ name }: OpenDocument): Feed | undefined {
@@ -138,7 +164,8 @@ export class DocumentBridge {
     });
   }
 
-  #takeFrom(document: OpenDocument, feed: Feed): void {
+  /** Makes an edit of all that the record lacks, or only of `part`. Returns whether there was anything to take. */
+  #takeFrom(document: OpenDocument, feed: Feed, part?: Uint8Array): boolean {
     const { name, doc, state, exchange } = document;
     const { edits } = this.#context;
     const remembered = edits.snapshotOf(name);
@@ -147,13 +174,15 @@ export class DocumentBridge {
     const isDeletedHere = !snapshot.state && this.#context.queue.has(name);
     // A connected document may have been created so recently that the collection has not heard of it.
     const belongs = sharesWriter(document, snapshot.state) || (!snapshot.state && state.connection === "connected");
-    if (state.readOnly || isDeletedHere || (exchange.isKnownToPeers && !belongs)) return;
+    if (state.readOnly || isDeletedHere || (exchange.isKnownToPeers && !belongs)) return false;
     const copy = load(snapshot.state);
-    const update = Y.encodeStateAsUpdate(doc, Y.encodeStateVector(copy));
-    if (!absorb(copy, update)) return;
+    const update = part ?? Y.encodeStateAsUpdate(doc, Y.encodeStateVector(copy));
+    if (!absorb(copy, update)) return false;
     const { state: base = EMPTY_UPDATE, ...source } = snapshot;
-    void this.#writer.add(feed, { ...source, name, base, update, client: doc.clientID });
+    const followsMerge = hasMergedSince(document, base) || undefined;
+    void this.#writer.add(feed, { ...source, name, base, update, client: doc.clientID, followsMerge });
     this.#context.publish();
+    return true;
   }
 
   #giveTo(document: OpenDocument): void {

@@ -14,12 +14,13 @@ import { borrow } from "../loaded.ts";
 import { changeOf, withoutUndone } from "../model/changes.ts";
 import type { Change } from "../model/changes.ts";
 import { planDeletion, planPatch } from "../model/decisions.ts";
-import type { Knowledge, Sight } from "../model/decisions.ts";
+import type { Knowledge, PatchPlan, Sight } from "../model/decisions.ts";
 import { ORPHANED } from "../model/edit.ts";
 import type { Edit } from "../model/edit.ts";
 import { joinPatches, setsBack } from "../model/net-patch.ts";
 import type { Row } from "../model/row.ts";
-import { EMPTY_UPDATE, appendUpdate, mergeEdits } from "../updates.ts";
+import { hiddenCopies } from "../model/unseen-values.ts";
+import { EMPTY_UPDATE, appendUpdate, mergeEdits, mergeStates } from "../updates.ts";
 import { valueOf } from "../values.ts";
 import type { Caller } from "./caller.ts";
 
@@ -71,9 +72,12 @@ export class Writer {
     return known === "absent" ? "unknown" : known;
   }
 
-  /** `isUnseen`: the call has waited, and was made before its list had the record. Errors: invalid, too-large. */
-  patch(target: Target, patch: object, isUnseen: boolean): Stored {
-    const { queue, rows, edits, early } = this.#context;
+  /**
+   * `isUnseen`: the call has waited, and was made before its list had the record. `seen` is the state that the user has seen,
+   * if an open document has just added to it. Errors: invalid, too-large.
+   */
+  patch(target: Target, patch: object, isUnseen: boolean, seen: Uint8Array | undefined): Stored {
+    const { queue, rows, edits, environment } = this.#context;
     const { name } = target;
     const { feed } = target.caller;
     const plan = planPatch(this.knowledgeOf(target), feed.reach);
@@ -91,14 +95,10 @@ export class Writer {
     const mayMeanNewRecord = isOnRememberedRow || (isOnPeersRecord && isUnseen);
     const change = { ...made, written: mayMeanNewRecord || last?.written ? JSON.stringify(patch) : undefined };
     const clock = Y.getState(doc.store, doc.clientID);
-    if (plan.waitsFor === "nothing") {
-      // An earlier edit may still be on its way to the store.
-      if (change.update === EMPTY_UPDATE) return !last || edits.save([]);
-      return edits.takeBack(name, change) ?? this.#undo(feed, change, patch) ?? this.add(feed, change, clock);
-    }
-    const stored = this.add(feed, { ...change, ...intentOf(target), earlyPatch: JSON.stringify(patch) }, clock);
-    if (plan.waitsFor === "peer") return stored;
-    return Promise.all([stored, early.applyOffline(name)]).then((all) => all.every(Boolean));
+    const hidden = seen && hiddenCopies(doc, valueOf(change.base), valueOf(seen), environment.newWriter());
+    const stored = this.#addPatch(target, plan, patch, change, clock);
+    if (!hidden) return stored;
+    return Promise.all([stored, this.add(feed, hiddenAfter(change, hidden))]).then((all) => all.every(Boolean));
   }
 
   /** Errors: unavailable. */
@@ -139,6 +139,20 @@ export class Writer {
     this.#own.delete(name);
   }
 
+  #addPatch(target: Target, plan: PatchPlan, patch: object, change: Change, clock: number): Stored {
+    const { queue, edits, early } = this.#context;
+    const { name } = target;
+    const { feed } = target.caller;
+    if (plan.waitsFor === "nothing") {
+      // An earlier edit may still be on its way to the store.
+      if (change.update === EMPTY_UPDATE) return !queue.has(name) || edits.save([]);
+      return edits.takeBack(name, change) ?? this.#undo(feed, change, patch) ?? this.add(feed, change, clock);
+    }
+    const stored = this.add(feed, { ...change, ...intentOf(target), earlyPatch: JSON.stringify(patch) }, clock);
+    if (plan.waitsFor === "peer") return stored;
+    return Promise.all([stored, early.applyOffline(name)]).then((all) => all.every(Boolean));
+  }
+
   #docOf(name: string, state: Uint8Array | undefined): Y.Doc {
     const doc = borrow(state);
     const own = this.#own.get(name);
@@ -171,9 +185,11 @@ export class Writer {
   }
 
   /** Consecutive edits become one, so that each does not store another base. */
-  #editToJoin({ scope, lane }: Feed, { name, update, client, earlyPatch, written }: Change): Edit | undefined {
+  #editToJoin({ scope, lane }: Feed, change: Change): Edit | undefined {
+    const { name, update, client, earlyPatch, written, followsMerge } = change;
     const last = this.#lastOwnEdit(name);
     if (!last?.update || !update || earlyPatch || last.earlyPatch) return undefined;
+    if (followsMerge || last.followsMerge) return undefined;
     if (last.client !== client || last.prefix !== scope.prefix || !last.written !== !written) return undefined;
     // While requests succeed, an edit that is being sent stays as it is, or a stream of edits would never be confirmed.
     const isBeingSent = this.#context.deliveries.flights.get(name)?.edits.has(last);
@@ -211,6 +227,14 @@ function intentOf({ caller, sight }: Target): Pick<Edit, "isFromSelection" | "is
   if (sight === "record") return { isOnShownRecord: true };
   // During a first sync, the user sees the patch as if it were the whole record.
   return caller.isWatched && !scope.isLoaded ? {} : { isFromSelection: true };
+}
+
+/** The change that lists the values which a patch has replaced unseen. They are not this user's, so it has no author. */
+function hiddenAfter(patch: Change, update: Uint8Array): Change {
+  const { name, incarnation, cluster, follower, creator } = patch;
+  const base = mergeStates([patch.base, patch.update!]);
+  const written = patch.written && "{}";
+  return { name, incarnation, cluster, follower, creator, base, update, written, client: undefined, isHidden: true };
 }
 
 function join(edit: Edit, { update, isForced, written }: Change, isPatch: boolean): Edit {

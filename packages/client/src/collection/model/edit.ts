@@ -22,6 +22,13 @@ export interface Edit extends Source {
   readonly creator: number | undefined;
   /** Set if patches have made it, rather than an open document. */
   readonly isPatch?: true | undefined;
+  /**
+   * Set if it is from an open document that may list the loser of a merge as deleted. A peer finds that conflict only if it
+   * gets the earlier edits first.
+   */
+  readonly followsMerge?: true | undefined;
+  /** Set if it only has hidden values, for a peer to list as conflicts. */
+  readonly isHidden?: true | undefined;
   /** The prefix of the collection that has made it, and so the scope of its token. */
   readonly prefix?: string | undefined;
   /** The JSON of a patch that was made while its record may have been on the way. It is applied again to that record. */

@@ -101,9 +101,11 @@ export function* editSteps(rows: Rows, name: string, all: readonly Edit[], form:
     const clients = [...new Set(edits.flatMap(({ client }) => client ?? []))].slice(-JOINED_EDITS_MAX);
     const known = form === "plain" ? undefined : knownOf(rows, row);
     const isShort = form === "short" && known && update && standsForBase(row!, first, update);
+    const skipsCreation = !update && edits.length > 1 && creator !== undefined;
     const write: Write = {
       name,
-      incarnation,
+      // The user may have seen another user's record by the time of the deletion. A peer that lacks it must wait for it.
+      incarnation: skipsCreation ? edits.at(-1)!.incarnation : incarnation,
       creator,
       client: clients.at(-1),
       base: isShort ? undefined : toBase64(base),
@@ -111,11 +113,12 @@ export function* editSteps(rows: Rows, name: string, all: readonly Edit[], form:
       ...(form !== "plain" && { cluster, follower, known, clients: clients.length > 1 ? clients : undefined }),
     };
     const writes = !at && row?.parts ? [...stateWrites(row, form), write] : [write];
-    const skipsCreation = !update && edits.length > 1 && creator !== undefined;
     yield { name, edits, writes, skipsCreation, through: (isInvalid ? all : edits).at(-1) };
     // The answer decides which incarnation the later edits belong to.
     if (skipsCreation) return;
     at += edits.length;
+    // A peer would join the writes of one request.
+    if (all[at]?.followsMerge) return;
   }
 }
 
@@ -179,6 +182,7 @@ function runOf(candidates: readonly Edit[], form: Form, isInvalid = false): Run 
     if (form === "plain" && client !== first.client) break;
     // Another tab has created the record too, and a peer finds no conflict within a document's first update.
     if (!isInvalid && edit.creator !== undefined && edit.creator !== first.creator) break;
+    if (!isInvalid && edit.followsMerge && edit !== first) break;
     const vector = Y.encodeStateVector(doc);
     if (edits.length && absorb(doc, base)) {
       // The row has changed between the edits. A base that the peer must examine needs a write of its own.

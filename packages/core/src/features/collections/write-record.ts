@@ -52,6 +52,7 @@ const LAGGING: WriteResult = {
   outcome: "later",
   message: "this peer has not received an earlier deletion of the name yet",
 };
+const NOT_RECEIVED: WriteResult = { outcome: "later", message: "this peer has not received the record yet" };
 const ROLLED_BACK: WriteResult = {
   outcome: "deleted",
   message:
@@ -103,6 +104,9 @@ class RecordWrite {
     const hasEnded = present > target;
     if (edit === undefined) {
       if (hasEnded) return this.#write.delete ? this.#deleteRenamed({ name, incarnation: target }) : SAVED;
+      // A deletion behind a refused creation has no base that could bring the record along.
+      const lacksRecord = present < incarnation && this.#content.clocks.size === 0;
+      if (this.#write.delete && lacksRecord && this.#mayLag()) return NOT_RECEIVED;
       if (!(await this.#addBase(target))) return MOVED;
       return this.#write.delete ? this.#delete({ name, incarnation: target }) : SAVED;
     }

@@ -1,0 +1,39 @@
+/** Tells what an open document has received from what its user has done in it. */
+import * as Y from "yjs";
+import type { OpenDocument } from "../../document/document.ts";
+import { EMPTY_UPDATE, absorb, load } from "../updates.ts";
+
+/**
+ * What the document adds to `state`, without the content that it has from a peer, and without edits that depend on that.
+ * Undefined if `state` lacks no such content.
+ */
+export function withoutReceived({ doc, acknowledgements }: OpenDocument, state: Uint8Array): Uint8Array | undefined {
+  const copy = load(state);
+  const known = Y.decodeStateVector(Y.encodeStateVector(copy));
+  const others = [...doc.store.clients.keys()].filter((client) => {
+    const clock = known.get(client) ?? 0;
+    const isAhead = client !== doc.clientID && clock < Y.getState(doc.store, client);
+    return isAhead && acknowledgements.covers([client, clock, clock + 1]);
+  });
+  if (!others.length) return undefined;
+  for (const client of others) known.set(client, Y.getState(doc.store, client));
+  return absorb(copy, Y.encodeStateAsUpdate(doc, Y.encodeStateVector(known))) ?? EMPTY_UPDATE;
+}
+
+/** Whether a peer's update or a concurrent value has removed content from the document that `state` does not list as deleted. */
+export function hasMergedSince({ doc, acknowledgements }: OpenDocument, state: Uint8Array): boolean {
+  const listed = Y.decodeUpdate(state).ds;
+  return [...doc.store.clients].some(([client, structs]) =>
+    structs.some((struct) => {
+      const end = struct.id.clock + struct.length;
+      if (!struct.deleted || Y.isDeleted(listed, Y.createID(client, end - 1))) return false;
+      return hasLost(struct) || acknowledgements.covers([-1 - client, end - 1, end]);
+    }),
+  );
+}
+
+/** Whether it is the value of a field, and the next value was written without knowing it. */
+function hasLost(struct: Y.Item | Y.GC): boolean {
+  if (!(struct instanceof Y.Item) || struct.parentSub === null || !struct.right) return false;
+  return !Y.compareIDs(struct.right.origin, struct.lastId);
+}

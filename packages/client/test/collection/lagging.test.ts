@@ -1,0 +1,104 @@
+/** Records whose open document hears of a change before their list does. */
+import { expect, it } from "vitest";
+import * as Y from "yjs";
+import { settle, startPeer, until } from "../../../core/test/peers.ts";
+import { Wire } from "../clients.ts";
+import { authorize, intercept, keptValues, loadPumps, put, shown, stored } from "./collections.ts";
+
+const NAME = "pumps/1";
+const PUMP = { note: "old", tags: ["a"], motor: { watts: 5 } };
+
+/** The list's requests and answers wait until `release` is called. */
+async function startLagging() {
+  const peer = await startPeer({ authorize, query: false });
+  await put(peer, NAME, PUMP);
+  const line = Promise.withResolvers();
+  let held = Promise.resolve();
+  intercept(async (_url, _body, send) => {
+    await held;
+    return send().finally(() => held);
+  });
+  const wire = await Wire.to(peer);
+  const { client, pumps } = await loadPumps([wire]);
+  const pump = client.open(NAME);
+  await until(() => pump.state.connection === "connected");
+  held = line.promise;
+  const release = async () => {
+    line.resolve();
+    await pumps.saved();
+    await settle(peer);
+  };
+  return { peer, client, wire, pumps, pump, data: pump.doc.getMap("data"), release };
+}
+
+const hiddenValues = async (peer) => (await peer.conflicts()).map(({ value }) => value);
+
+it.each([
+  ["a value", { note: "Bob" }, { note: "Ann" }, ["Bob"]],
+  ["a value with the shown one", { note: "Bob" }, { note: "old" }, ["Bob"]],
+  ["a value with nothing", { note: "Bob" }, { note: null }, ["Bob"]],
+  ["a nested value", { motor: { watts: 6 } }, { motor: { watts: 7 } }, [6]],
+  ["an object with nothing", { motor: { watts: 6 } }, { motor: null }, [{ watts: 6 }]],
+  ["an array", { tags: ["a", "Bob"] }, { tags: ["a", "Ann"] }, [["a", "Bob"]]],
+  ["only what it has shown", { hours: 1 }, { note: "Ann" }, []],
+])("[COL67] a lagging list replaces %s, and lists what was unseen", async (_, unseen, patch, listed) => {
+  const { peer, pumps, pump, data, release } = await startLagging();
+  const tags = data.get("tags");
+  await put(peer, NAME, unseen);
+  await expect.poll(() => data.toJSON()).toMatchObject(unseen);
+  data.set("status", "typed");
+  expect(shown(pumps)[1]).toEqual(PUMP);
+  await pumps.patch(NAME, { ...patch, status: "patched" });
+  const fields = Object.entries({ ...PUMP, ...unseen, ...patch, status: "patched" });
+  const expected = Object.fromEntries(fields.filter(([, value]) => value !== null));
+  expect(data.toJSON()).toEqual(expected);
+  expect(shown(pumps)[1]).toEqual(expected);
+  await release();
+  await pump.saved();
+  expect(await stored(peer, NAME)).toEqual(expected);
+  expect(await hiddenValues(peer)).toEqual(listed);
+  expect(data.get("tags")).toBe(tags);
+});
+
+it("[COL67] a deletion through a lagging list keeps the unseen value, and not the user's typing", async () => {
+  const { peer, pumps, data, release } = await startLagging();
+  await put(peer, NAME, { note: "Bob" });
+  await until(() => data.get("note") === "Bob");
+  data.set("status", "typed");
+  expect(shown(pumps)[1]).toEqual(PUMP);
+  await pumps.delete(NAME);
+  await release();
+  expect(await stored(peer, NAME)).toBeUndefined();
+  expect(await hiddenValues(peer)).toEqual([[{ root: "data", path: ["note"], value: "Bob" }]]);
+});
+
+it.each([
+  ["loses", "the list sends it"],
+  ["wins", "the list sends it"],
+  ["loses", "the document sends it"],
+  ["wins", "the document sends it"],
+  ["loses", "the record is deleted"],
+])("[COL68] no value is lost if an unsent patch %s in its document, and %s", async (outcome, next) => {
+  const { peer, client, wire, pumps, pump, data, release } = await startLagging();
+  // Later patches wait behind this one's request.
+  await pumps.patch("pumps/2", PUMP);
+  const bob = new Y.Doc();
+  Y.applyUpdate(bob, (await peer.show(NAME)).update);
+  bob.clientID = outcome === "wins" ? 1 : 2 ** 32 - 1;
+  bob.getMap("data").set("note", "Bob");
+  await pumps.patch(NAME, { note: "Ann" });
+  await peer.importUpdate(NAME, Y.encodeStateAsUpdate(bob));
+  await until(() => pump.doc.store.clients.has(bob.clientID));
+  expect(data.get("note")).toBe(outcome === "wins" ? "Ann" : "Bob");
+  await pumps.patch(NAME, { hours: 1 });
+  if (next === "the record is deleted") await peer.delete(NAME);
+  if (next === "the document sends it") {
+    wire.cut();
+    wire.mode = "up";
+    client.reconnect();
+    await pump.saved();
+  }
+  await release();
+  if (next === "the record is deleted") expect((await keptValues(peer)).map(({ note }) => note)).toContain("Ann");
+  else expect(await hiddenValues(peer)).toEqual([outcome === "wins" ? "Bob" : "Ann"]);
+});
