@@ -62,7 +62,7 @@ it("[EPH4] updates that wait for their dependencies are handed over too", async 
   const lasting = await start();
   const instance = await startReady([lasting]);
   await cutOff(lasting);
-  await instance.importState("page", { incarnation: 1, fence: [], update: Y.mergeUpdates([updates[0], updates[2]]) });
+  for (const update of [updates[0], updates[2]]) await instance.importUpdate("page", update);
   expect(instance.status().documents.pending).toBe(1);
   await closeDuringOutage(lasting, instance);
   await lasting.importUpdate("page", Y.mergeUpdates(updates.slice(0, 2)));
