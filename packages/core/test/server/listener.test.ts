@@ -99,7 +99,12 @@ function signInBy(
   authorize: Authorize,
   userLimits: UserLimitOptions = {},
 ): { readonly authentication: Authentication } {
-  const sessions = { allow: () => undefined, close: () => undefined };
+  const sessions = {
+    allow: () => undefined,
+    suspend: () => undefined,
+    resume: () => undefined,
+    close: () => undefined,
+  };
   const authorizer = new Authorizer({ authorize, log: () => undefined });
   const counters = createCounters();
   const users = new UserLimits(userLimits, { isKnown: (name) => name === "old", counters });
