@@ -41,8 +41,8 @@ const env = {
 const memoryBytesMin = 2 ** 30;
 /** Lines printed from a failed step's output. The full output is saved in test-results. */
 const shownLinesMax = 300;
-/** Catches a step that hangs. On a busy machine the tests alone can take an hour. */
-const stepLimitMs = 80 * 60_000;
+/** Catches a step that hangs. On a busy machine the tests alone can take over an hour. */
+const stepLimitMs = 86 * 60_000;
 
 const install = { name: "install", command: "npm", args: ["run", "--silent", "setup"], counts: true };
 const build = { name: "build", command: "npm", args: ["run", "--silent", "build"] };
