@@ -202,8 +202,8 @@ export interface ReplicaConfig {
    */
   readonly seenWindowMax: number;
   /**
-   * How often broadcasts are announced on links that do not carry them. Higher: fewer messages, but lost broadcasts are
-   * repaired later.
+   * How often broadcasts are announced on links that do not carry them. A few broadcasts gather for up to five times
+   * as long, within 500 ms. Higher: fewer messages, but lost broadcasts are repaired later.
    */
   readonly haveIntervalMs: number;
   /**

@@ -147,6 +147,8 @@ export class Gossip {
   }
 
   wake(now: number): void {
+    // Both kinds of batch go when either is due, so that they share a step and a socket write.
+    if (now < this.nextDeadline()) return;
     this.#trees.wake(now);
     this.#spare.wake(now);
   }

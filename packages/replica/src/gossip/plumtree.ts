@@ -17,7 +17,7 @@
  * broadcasts consecutively, so they can be announced as ranges, and the next broadcast reveals a gap. A numbered
  * broadcast is forwarded even if it changed nothing here, or downstream peers would request it in vain. Repaired
  * content has no number, and is forwarded only where it is new. When a tree's parent link closes, all pruned links are
- * grafted, because a single one might be a child. The cost is that a stalled neighbor delays its subtree by about half
+ * grafted, because a single one might be a child. The cost is that a stalled neighbor delays its subtree by up to
  * a second, which a flood would avoid.
  */
 import type { Broadcast, Gone, Graft, Have, ProcessId } from "@yarrow/protocol";
@@ -29,6 +29,7 @@ import type { LinkId } from "../event.ts";
 import type { Link } from "../links/link.ts";
 import type { Links } from "../links/links.ts";
 import { LIVE_BYTES_MAX } from "../links/outgoing.ts";
+import { BatchTimer } from "./batch-timer.ts";
 import { ByOrigin } from "./by-origin.ts";
 import { clip, countOrdinals, lastOf, Ordinals } from "./ordinals.ts";
 import { Payloads } from "./payloads.ts";
@@ -67,11 +68,12 @@ export class Plumtree {
   readonly #wanted: Wanted;
   /** Broadcasts not yet announced to the lazy links. */
   readonly #news = new Ordinals();
-  #tellAt = Number.POSITIVE_INFINITY;
+  readonly #newsTimer: BatchTimer;
 
   constructor(parts: PlumtreeParts) {
     const { config } = parts;
     this.#parts = parts;
+    this.#newsTimer = new BatchTimer(config.haveIntervalMs);
     this.#wanted = new Wanted(config);
     this.#payloads = new Payloads(config);
     this.#trees = new ByOrigin(
@@ -124,7 +126,7 @@ export class Plumtree {
     this.#payloads.add(origin, ordinal, hasPiece(message) ? encodeMessage({ ...message, segments: [] }) : encoded, now);
     if (tree.lazy.size === 0) return;
     this.#news.add(origin, ordinal);
-    this.#tellAt = Math.min(this.#tellAt, now + this.#parts.config.haveIntervalMs);
+    this.#newsTimer.added(now);
   }
 
   takeHave(link: Link, { origins }: Have, now: number): void {
@@ -196,7 +198,7 @@ export class Plumtree {
   }
 
   wake(now: number): void {
-    if (now >= this.#tellAt) this.#tell();
+    if (this.#newsTimer.hasGathered(now)) this.#tell(now);
     if (now >= this.#wanted.nextDeadline())
       this.#ask(
         this.#wanted.takeDue(now, (origin) => this.#isBacklogged(origin, now)),
@@ -206,7 +208,7 @@ export class Plumtree {
   }
 
   nextDeadline(): number {
-    return Math.min(this.#tellAt, this.#wanted.nextDeadline(), this.#payloads.nextDeadline());
+    return Math.min(this.#newsTimer.dueAt, this.#wanted.nextDeadline(), this.#payloads.nextDeadline());
   }
 
   status(): GossipStatus {
@@ -301,8 +303,8 @@ export class Plumtree {
 
   // Announcing
 
-  #tell(): void {
-    this.#tellAt = Number.POSITIVE_INFINITY;
+  #tell(now: number): void {
+    this.#newsTimer.sent(now);
     for (const link of this.#parts.links.open()) {
       if (!link.takesOurs) continue;
       for (const origins of this.#news.messages((origin) => this.#isToldOf(link, origin)))

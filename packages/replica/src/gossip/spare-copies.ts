@@ -7,6 +7,7 @@
  */
 import type { Presence, ProcessId } from "@yarrow/protocol";
 import type { Link } from "../links/link.ts";
+import { BatchTimer } from "./batch-timer.ts";
 
 /** How long spare copies of awareness gather. Higher: fewer writes, and later cursors just after a path has failed. */
 export const SPARE_DELAY_MS = 100;
@@ -24,7 +25,7 @@ export class SpareCopies {
   readonly #duplicatedAt = new WeakMap<Link, Map<ProcessId, number>>();
   #waiting: { readonly link: Link; readonly message: Presence; readonly encoded: Uint8Array }[] = [];
   #bytes = 0;
-  #dueAt = Number.POSITIVE_INFINITY;
+  readonly #timer = new BatchTimer(SPARE_DELAY_MS);
 
   constructor(push: Push) {
     this.#push = push;
@@ -45,16 +46,16 @@ export class SpareCopies {
     }
     this.#waiting.push({ link, message, encoded });
     this.#bytes += encoded.length;
-    this.#dueAt = Math.min(this.#dueAt, now + SPARE_DELAY_MS);
+    this.#timer.added(now);
     if (this.#bytes > SPARE_BYTES_MAX) this.#flush(now);
   }
 
   wake(now: number): void {
-    if (now >= this.#dueAt) this.#flush(now);
+    if (this.#timer.hasGathered(now)) this.#flush(now);
   }
 
   nextDeadline(): number {
-    return this.#dueAt;
+    return this.#timer.dueAt;
   }
 
   #flush(now: number): void {
@@ -62,6 +63,6 @@ export class SpareCopies {
       if (link.state.kind === "open") this.#push(link, message, encoded, now);
     this.#waiting = [];
     this.#bytes = 0;
-    this.#dueAt = Number.POSITIVE_INFINITY;
+    this.#timer.sent(now);
   }
 }
