@@ -1,5 +1,14 @@
 /** Spaces on real daemons, with stock clients: headquarters and a shop, and each feature within one space. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  globSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { isDeepStrictEqual } from "node:util";
@@ -56,6 +65,11 @@ describe("headquarters and an invited shop", () => {
     await eventually(shop.states, (states) =>
       isDeepStrictEqual(states, { "shop-7": "ready", catalogue: "ready", "shop-8": "away" }),
     );
+  });
+
+  test.runIf(process.platform === "linux")("[SYN10] the daemon enlarges libuv's pool before it starts", () => {
+    const names = globSync(`/proc/${hq.running.child.pid}/task/*/comm`).map((file) => readFileSync(file, "utf8"));
+    expect(names.filter((name) => name === "libuv-worker\n")).toHaveLength(24);
   });
 
   test("edits of stock clients at the shop reach headquarters, with their authors and versions", async () => {

@@ -22,6 +22,7 @@ import { loadRules } from "./load-rules.ts";
 import { createAuthorize } from "./read-auth.ts";
 import { readEditorSchema } from "./read-editor-schema.ts";
 import { SettingsReloader } from "./reload-settings.ts";
+import { enlargeThreadPool } from "./thread-pool.ts";
 import { countApiWrites, exposedGc, setV8Flags } from "./v8-flags.ts";
 
 /** Options that control startup and are not settings. */
@@ -41,6 +42,7 @@ export async function runPeer(flags: ReadonlyMap<ConfigKey, unknown>, start: Sta
   setV8Flags();
   const sources: ConfigSources = { flags, environment: process.env, file: start.config };
   const { config, warnings } = loadConfig(sources);
+  if (config.spaces !== undefined) enlargeThreadPool();
   if (config["tls-ca"] !== undefined) setDefaultAuthorities(readAuthorities(config["tls-ca"]));
   const { log, problem } = createLog(config["log-level"]);
   for (const warning of warnings) log.warn(warning);

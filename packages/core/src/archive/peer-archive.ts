@@ -15,6 +15,7 @@ import { startThread } from "../base/start-thread.ts";
 import type { Authorities } from "../base/trusted-authorities.ts";
 import type { Deadline, Scheduler } from "../base/scheduler.ts";
 import type { ArchiveOptions, ArchiveStatus } from "../api/archive.ts";
+import { reserveArchiveSyncs } from "../store/sync-pool.ts";
 import type { ArchiveCommand, ArchiveReport, ArchiveSetup, ArchiveState, ProbeReport } from "./archive-messages.ts";
 import type { ProbeArchive } from "./open-archive.ts";
 
@@ -166,6 +167,7 @@ export class PeerArchive {
     try {
       const setup = { ...options, folder, logVersion: this.#logVersion, delays: delays.archive };
       this.#tenancy = joinArchiveThread(authorities, setup, onReport);
+      if (/^file:/i.test(options.url)) void this.#tenancy.ended.then(reserveArchiveSyncs());
       void this.#tenancy.ended.then(({ failure }) => this.#ended(failure));
     } catch (error) {
       // The system may be out of threads for the moment.

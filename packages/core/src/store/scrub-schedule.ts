@@ -9,6 +9,7 @@ import { StoreFullError } from "@yarrow/replica";
 import type { Command, Connection } from "./connection.ts";
 import { FreeSpaceScrubber, pagesOfLog } from "./free-space-scrub.ts";
 import type { FreePages, PageNumber } from "./free-space-scrub.ts";
+import { sideSync } from "./sync-pool.ts";
 
 const KEY = "wiping";
 export const DUE = "due";
@@ -122,7 +123,8 @@ export class ScrubSchedule {
    * Syncs the file and records completion. Resolves to false if more was erased in the meantime or the disk is full.
    */
   async finish(): Promise<boolean> {
-    if (this.#file !== undefined) await promisify(fs.fdatasync)(this.#file);
+    const file = this.#file;
+    if (file !== undefined) await sideSync(() => promisify(fs.fdatasync)(file));
     return this.#connection.syncs.write(() => this.#recordDone());
   }
 

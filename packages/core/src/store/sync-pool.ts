@@ -1,22 +1,24 @@
 /**
- * The thread pool for `fdatasync`, shared by all peers in a process.
+ * The threads for disk syncs, shared by all peers in a process.
  *
- * Syncs run in libuv's pool, but always leave one of its threads free, because DNS lookups, compression and file reads
- * need it too. That pool has four threads unless UV_THREADPOOL_SIZE is set before the process starts, which a library
- * cannot do. When more syncs are waiting, small worker threads are added, and they exit again when unused. A process
- * with one peer never starts any.
+ * Syncs run in libuv's pool, but leave one of its threads free, because DNS lookups, compression and file reads need it
+ * too. That pool has four threads unless the program enlarges it, which a library cannot do. When more commits are
+ * waiting, small worker threads are added, and they exit again when unused.
+ *
+ * *Side syncs* are those outside commits and checkpoints, such as an upload's. They take a few of libuv's threads at most,
+ * and never a worker. The archive thread has its own copy of this module, and makes only side syncs.
  */
 import fs from "node:fs";
 import { setTimeout } from "../base/background.ts";
 import { READY } from "../base/child-channel.ts";
 import type { Child } from "../base/child.ts";
+import { libuvThreads } from "../base/libuv-threads.ts";
 import { startInlineThread } from "../base/start-thread.ts";
 
-/** Higher: more peers of one process sync at the same time, at about 10 MiB for each thread. */
-const SYNC_WORKERS_MAX = 16;
+/** Workers are added until this many syncs can run at once. Each takes about 10 MiB. */
+const PARALLEL_SYNCS = 19;
+const SIDE_SYNCS_MAX = 4;
 const WORKER_IDLE_MS = 30_000;
-
-const LIBUV_THREADS = Number.parseInt(process.env["UV_THREADPOOL_SIZE"] ?? "", 10) || 4;
 
 /** Inline, so that no bundler has to find a file for it. It runs both as a script and as a module. */
 const WORKER_SOURCE = `
@@ -37,14 +39,17 @@ type Done = (error: NodeJS.ErrnoException | null) => void;
 /** A thread that runs one sync at a time. */
 type Lane = (descriptor: number, done: Done) => void;
 
-const libuvLane: Lane = (descriptor, done) => fs.fdatasync(descriptor, done);
-
-/** Taken from the end, where libuv's threads are, so that workers stay unused and exit when those are enough. */
-const idle: Lane[] = Array.from({ length: Math.max(1, LIBUV_THREADS - 1) }, () => libuvLane);
+const idleWorkers: Lane[] = [];
 /** A store waits for one sync at a time, so this is no longer than the number of peers. */
 const waiting: { readonly descriptor: number; readonly done: Done }[] = [];
+/** Each caller waits for its sync, so the limits on uploads and on the archive's requests bound this. */
+const waitingSideSyncs: (() => void)[] = [];
+/** The syncs that are running in libuv's pool. */
+const inLibuv = { commits: 0, side: 0 };
+const folderArchives = new Set<object>();
 let workers = 0;
 let isStarting = false;
+let hasWorkerFailed = false;
 
 /** Calls `done` in a later turn of the event loop. */
 export function syncInPool(descriptor: number, done: Done): void {
@@ -52,17 +57,56 @@ export function syncInPool(descriptor: number, done: Done): void {
   dispatch();
 }
 
+/** Runs `sync` when a thread of libuv is available for it. It must make one file operation at a time. */
+export async function sideSync(sync: () => Promise<void>): Promise<void> {
+  await new Promise<void>((start) => {
+    waitingSideSyncs.push(start);
+    dispatch();
+  });
+  try {
+    await sync();
+  } finally {
+    inLibuv.side--;
+    dispatch();
+  }
+}
+
+/** Leaves threads for the side syncs of the archive thread, until the returned function is called. */
+export function reserveArchiveSyncs(): () => void {
+  const archive = {};
+  folderArchives.add(archive);
+  return () => void folderArchives.delete(archive);
+}
+
 function dispatch(): void {
-  while (waiting.length > 0 && idle.length > 0) {
+  const sideMax = Math.min(SIDE_SYNCS_MAX, Math.ceil((libuvThreads() - 1) / 2));
+  const share = libuvThreads() - 1 - (folderArchives.size > 0 ? sideMax : 0);
+  // A pool can be too small to spare a thread. A sync that no worker can run then takes one anyway.
+  const hasThread = (needsLibuv: boolean): boolean =>
+    inLibuv.commits + inLibuv.side < Math.max(share, needsLibuv ? 1 : 0);
+  while (waitingSideSyncs.length > 0 && inLibuv.side < Math.max(1, sideMax) && hasThread(true)) {
+    inLibuv.side++;
+    waitingSideSyncs.shift()!();
+  }
+  while (waiting.length > 0) {
+    // libuv goes first, so that workers stay unused and exit when it is enough.
+    const lane = hasThread(hasWorkerFailed) ? syncInLibuv : idleWorkers.pop();
+    if (lane === undefined) break;
     const { descriptor, done } = waiting.shift()!;
-    const lane = idle.pop()!;
     lane(descriptor, (error) => {
-      if (lane === libuvLane) idle.push(lane);
       dispatch();
       done(error);
     });
   }
-  if (waiting.length > 0 && workers < SYNC_WORKERS_MAX && !isStarting) startWorker();
+  if (waiting.length > 0 && share + workers < PARALLEL_SYNCS && !isStarting) startWorker();
+}
+
+function syncInLibuv(descriptor: number, done: Done): void {
+  inLibuv.commits++;
+  fs.fdatasync(descriptor, (error) => {
+    inLibuv.commits--;
+    done(error);
+  });
 }
 
 /** A worker that cannot start keeps its place in the count, so that a system without spare threads is not retried. */
@@ -72,7 +116,8 @@ function startWorker(): void {
   try {
     worker = startInlineThread("sync", WORKER_SOURCE);
   } catch {
-    return;
+    hasWorkerFailed = true;
+    return dispatch();
   }
   isStarting = true;
   let running: Done | undefined = () => {
@@ -87,7 +132,8 @@ function startWorker(): void {
     });
     job.send(descriptor);
   };
-  const leaveIdle = (): boolean => idle.includes(lane) && idle.splice(idle.indexOf(lane), 1).length > 0;
+  const leaveIdle = (): boolean =>
+    idleWorkers.includes(lane) && idleWorkers.splice(idleWorkers.indexOf(lane), 1).length > 0;
   const timer = setTimeout(() => {
     if (!leaveIdle()) return;
     workers--;
@@ -98,13 +144,14 @@ function startWorker(): void {
     running = undefined;
     worker.keepAlive(false);
     timer.refresh();
-    idle.unshift(lane);
+    idleWorkers.push(lane);
     done?.(error);
   };
   void worker.ready.then(() => finish(null));
   // The outcome of a sync is unknown if its thread died, so it counts as failed.
   void worker.ended.then(({ code, error }) => {
-    leaveIdle();
+    const wasIdle = leaveIdle();
+    hasWorkerFailed ||= wasIdle || running !== undefined;
     running?.(error ?? new Error(`the sync thread ended with code ${code}`));
   });
 }

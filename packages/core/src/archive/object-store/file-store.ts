@@ -17,6 +17,7 @@ import { YarrowError } from "@yarrow/protocol";
 import { removeAsync, renameAsync } from "../../base/held-files.ts";
 import { unlessAborted } from "../../base/unless-aborted.ts";
 import { syncFolderAsync } from "../../base/private-file.ts";
+import { sideSync } from "../../store/sync-pool.ts";
 import { assertKey, folderOf, isListed, isWord } from "./keys.ts";
 import type { ObjectStore } from "./object-store.ts";
 
@@ -90,7 +91,7 @@ class FileStore implements ObjectStore {
     // Sync every parent folder, because the process that created one may have been killed before syncing it.
     for (let folder = file; folder !== this.#folder;) {
       folder = path.dirname(folder);
-      await step(() => syncFolderAsync(folder));
+      await step(() => sideSync(() => syncFolderAsync(folder)));
     }
   }
 
@@ -193,7 +194,7 @@ async function assertUsable(folder: string): Promise<void> {
 async function writeSynced(file: string, bytes: Uint8Array): Promise<void> {
   await using target = await open(file, "wx", 0o600);
   await target.writeFile(bytes);
-  await target.sync();
+  await sideSync(() => target.sync());
 }
 
 async function readRange(
@@ -238,7 +239,7 @@ async function makeFolder(folder: string): Promise<void> {
     await makeFolder(path.dirname(folder));
     return makeFolder(folder);
   }
-  await syncFolderAsync(path.dirname(folder));
+  await sideSync(() => syncFolderAsync(path.dirname(folder)));
 }
 
 /** Resolves to undefined if the file does not exist, including when a parent is a file instead of a folder. */

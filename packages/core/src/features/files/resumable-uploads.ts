@@ -18,6 +18,7 @@ import { hashId } from "../../companions/stored-file.ts";
 import { checkUploadFits, checkUploadMayGrow } from "../../store/disk-space.ts";
 import { expendables } from "../../store/expendable-files.ts";
 import type { Expendable } from "../../store/expendable-files.ts";
+import { sideSync } from "../../store/sync-pool.ts";
 import { rethrowDiskError } from "./errors.ts";
 import {
   RESUMABLE_FINISHED_MAX,
@@ -274,7 +275,7 @@ export class ResumableUploads {
     const start = (entry.bytes = record.offset);
     let end = start;
     const save = async (): Promise<void> => {
-      await file.datasync();
+      await sideSync(() => file.datasync());
       record.offset = Math.max(0, Math.min(end, record.bytes - 1));
       await this.#parts.folder.save(record);
     };

@@ -10,6 +10,7 @@ import type { Revocation } from "../../auth/revocation-list.ts";
 import { messageOf } from "../../base/error-message.ts";
 import type { LogLine } from "../../base/log.ts";
 import { giveToOwner, syncFolderAsync } from "../../base/private-file.ts";
+import { sideSync } from "../../store/sync-pool.ts";
 
 /** A record, and the name of its document after the reserved prefix. That name begins with the day. */
 export type Copied = readonly [document: string, record: Revocation];
@@ -84,9 +85,10 @@ export class RevocationCopy {
     if (lines === undefined) return;
     const [file, count] = [this.#fileOf(day), lines.length];
     // The first line break ends a line that a crash has torn.
-    await appendFile(file, `\n${lines.join("\n")}\n`, { mode: 0o600, flush: true });
+    const text = `\n${lines.join("\n")}\n`;
+    await sideSync(() => appendFile(file, text, { mode: 0o600, flush: true }));
     giveToOwner(file);
-    await syncFolderAsync(this.#folder);
+    await sideSync(() => syncFolderAsync(this.#folder));
     lines.splice(0, count);
     if (lines.length === 0) this.#unwritten.delete(day);
   }
