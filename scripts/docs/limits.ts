@@ -1,4 +1,7 @@
 /** Generates the reference of the limits that users can meet or set. The other constants are documented in the code. */
+import { cacheBudgetOf } from "../../packages/core/src/base/cache-accounts.ts";
+import { CACHE_KINDS } from "../../packages/core/src/base/cache-kinds.ts";
+import type { CacheKind } from "../../packages/core/src/base/cache-kinds.ts";
 import type { Module, Workspace } from "../tidy/workspace.ts";
 import { COMMON_LIMITS } from "./common-limits.ts";
 import { declarationsOf, findDeclared, membersOf } from "./declared.ts";
@@ -6,9 +9,15 @@ import { code, page, table } from "./markdown.ts";
 import { Numbers } from "./numbers.ts";
 
 const ABOUT =
-  "These are the limits that you can meet or [set](#replication-engine). The bounds of internal queues and caches are " +
+  "These are the limits that you can meet or [set](#replication-engine). The bounds of internal queues and tables are " +
   "documented in the source, mostly in files named `*limits.ts`. " +
   "For the load that a peer can carry, see [capacity planning](../guides/capacity-planning.md).";
+const ABOUT_CACHES =
+  "The [spaces](../guides/spaces.md) of a process share one budget for each kind of cache. When it is used up, the space " +
+  "that holds most loses its least recently used entry. A stopped space holds nothing. The budgets follow the " +
+  "container's memory limit: with 512 MiB, all spaces together get the size for one space, and with 256 MiB half of it. " +
+  "`patched-docs` and `recent-states` have a budget in each thread that reads or writes content. " +
+  "The [metrics](metrics.md) `yarrow_cache_size`, `yarrow_cache_budget` and `yarrow_cache_evictions_total` show each kind.";
 const ABOUT_ENGINE =
   "You can set these when embedding a peer, in bytes or milliseconds: `createPeer({ limits: { linksMax: 16 } })`. " +
   "`--history` sets `historyMs`. *Higher* and *Lower* describe the effect of changing the value.";
@@ -38,7 +47,19 @@ export function limitsPage(workspace: Workspace): string {
     const cells = rows.map(([what, limit]) => [what, fillIn(limit)]);
     return [`## ${title}`, table(["Limit", "Maximum"], cells)];
   });
-  return page("Limits", ABOUT, ...common, "## Replication engine", ABOUT_ENGINE, engineTable(workspace, quantity));
+  const caches = ["## Caches", ABOUT_CACHES, cacheTable()];
+  const engine = ["## Replication engine", ABOUT_ENGINE, engineTable(workspace, quantity)];
+  return page("Limits", ABOUT, ...common, ...caches, ...engine);
+}
+
+function cacheTable(): string {
+  const rows = Object.entries<CacheKind>(CACHE_KINDS).map(([name, kind]) => {
+    const sizes = [kind.sizeMax, cacheBudgetOf(kind, 0)].map((size) =>
+      kind.unit === "bytes" ? withUnit("BYTES", size) : `${size.toLocaleString("en-US")} ${kind.unit}`,
+    );
+    return [code(name), kind.holds, ...sizes, kind.onMiss];
+  });
+  return table(["Cache", "Content", "One space", "All spaces, with 2 GiB or more", "Without the entry"], rows);
 }
 
 /** A setting without a comment shares the row of the previous one. */

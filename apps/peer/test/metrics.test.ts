@@ -87,3 +87,19 @@ test("scraped metrics follow the exposition format, and event loop delay is a su
     "yarrow_loop_delay_seconds_count",
   ]);
 });
+
+test("[SPC30] each kind of cache reports its size, budget and evictions", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "yarrow-metrics-"));
+  const metrics = createMetrics("1.2.3");
+  const peer = await createPeer({ data: folder });
+  onTestFinished(async () => {
+    await peer.close();
+    rmSync(folder, { recursive: true });
+  });
+  metrics.follow(peer);
+  await peer.write("order", { paid: true }, { format: "merge-patch" });
+  const { body } = await metrics.scrape();
+  expect(body).toMatch(/^yarrow_cache_size\{cache="own-clients",unit="entries"\} [1-9]/m);
+  expect(body).toMatch(/^yarrow_cache_budget\{cache="own-clients",unit="entries"\} [1-9]/m);
+  expect(body).toMatch(/^yarrow_cache_evictions_total\{cache="own-clients"\} \d/m);
+});

@@ -23,6 +23,7 @@ export type { Outcome, Part } from "./scopes/combine.ts";
 export { BACKUP_EVERY_MS_MIN, BACKUPS_KEPT_MAX } from "./backup/schedule-limits.ts";
 export { createApplicationKey } from "./auth/application-key.ts";
 export { inspectToken, publicKeyOf, signToken } from "./auth/sign-token.ts";
+export { readCacheUsage } from "./base/cache-accounts.ts";
 export { budgetOf } from "./base/memory-budget.ts";
 export { collectWhenCalm, collectWhenIdle, THOROUGH_COLLECTION } from "./base/idle-gc.ts";
 export { followFiles } from "./base/watch-files.ts";

@@ -1,5 +1,6 @@
 /** `createPeer`: opens a data folder and starts a peer on it. */
 import { withoutContext } from "./base/background.ts";
+import { setCacheBudgets } from "./base/cache-accounts.ts";
 import { replicaBudgets } from "./base/memory-budget.ts";
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
@@ -80,6 +81,7 @@ async function open(options: PeerOptions): Promise<Peer> {
   const checked = checkOptions(options);
   checkThreads();
   settleTimerShape();
+  setCacheBudgets();
   if (checked.editorSchema !== undefined)
     (await import("@yarrow/content/algorithms")).parseSchemaSpec(checked.editorSchema);
   if (options.spaces !== undefined) return (await import("./create-host.ts")).openHost(options, checked, openPeer);

@@ -227,7 +227,7 @@ function createSources(running: PeerContext): Sources {
       writer,
       conflicts: services.features.conflicts,
       tasks: services.features.tasks,
-      counts: new ConflictCounts(services.features.conflicts),
+      counts: new ConflictCounts(services.features.conflicts, parts.store.caches),
       large: new LargeCollections(services.problems),
       staleEdits: services.features.staleEdits,
       users: services.authentication?.users,

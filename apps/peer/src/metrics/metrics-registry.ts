@@ -11,6 +11,7 @@ import { countFact } from "./count-fact.ts";
 import { Instruments } from "./instruments.ts";
 import { METRICS } from "./metrics.ts";
 import type { MetricName } from "./metrics.ts";
+import { readCaches } from "./read-caches.ts";
 import { readCounters, readStatus } from "./read-peer.ts";
 import { readSites } from "./read-sites.ts";
 import { SpaceMetrics } from "./read-spaces.ts";
@@ -59,6 +60,7 @@ export function createMetrics(version: string): PeerMetrics {
         readStatus(instruments, combineSpaces(status, [...running.values()]), version);
         readSites(instruments, new Map([["", status], ...running]));
         readCounters(instruments, followed.counters());
+        readCaches(instruments);
       }
       return { contentType: registry.contentType, body: (await registry.metrics()).replaceAll(MISTYPED, "$1 untyped") };
     },

@@ -104,6 +104,23 @@ export const METRICS = {
   yarrow_unfinished_upload_bytes: { kind: "gauge", help: "Disk space taken by unfinished uploads" },
   yarrow_disk_free_bytes: { kind: "gauge", help: "Free space on the data folder's disk", worry: "approaching 0" },
 
+  yarrow_cache_size: {
+    kind: "gauge",
+    help: "Content of each kind of cache in all spaces and threads, in the unit that the label names",
+    labels: ["cache", "unit"],
+  },
+  yarrow_cache_budget: {
+    kind: "gauge",
+    help: "The most that all spaces together may hold in each kind of cache, per thread that uses it",
+    labels: ["cache", "unit"],
+  },
+  yarrow_cache_evictions_total: {
+    kind: "counter",
+    help: "Entries that were removed from a full cache",
+    worry: "rising fast while the size is at a budget that the [memory limit has lowered](limits.md#caches)",
+    labels: ["cache"],
+  },
+
   yarrow_commits_total: { kind: "counter", help: "Batches committed to disk" },
   yarrow_committed_documents_total: {
     kind: "counter",

@@ -52,10 +52,6 @@ export const EXTENT_BYTES_MAX = 16_384;
 export const EXTENT_SMALL_BYTES = 256;
 /** How long a device waits for the response to its own write, before it asks for the record that a poll has announced. */
 export const OWN_WRITE_MS = 1_000;
-/** The memory in which a process remembers the states of large records that it has served. */
-export const KNOWN_STATES_BYTES = 8 * 1024 * 1024;
-/** Conflict counts that a peer remembers, so that it can send devices only those that have changed. */
-export const KNOWN_COUNTS_MAX = 200_000;
 /** States of one record that a device keeps apart, because each has content from a different cut-off peer. */
 export const ROW_PARTS_MAX = 8;
 /** Saved or discarded edits that a tab remembers, so that a late message cannot bring them back. */
@@ -86,8 +82,7 @@ export const LOADED_RECORDS_MAX = 32;
 export const LOADED_BYTES_MAX = 4 * 1024 * 1024;
 /** Larger records are encoded in a worker thread. */
 export const RECORD_INLINE_BYTES_MAX = 65_536;
-/** The memory in which a process follows the fields of large records that devices write, and the edits for each. */
-export const FOLLOWED_BYTES = 8 * 1024 * 1024;
+/** The edits over which a peer follows the fields of a large record that devices write. */
 export const FOLLOWED_EDITS_MAX = 500;
 /** How long a peer may be silent beyond the time that it may wait. It grows by this whenever all peers time out. */
 export const SILENCE_MS = 5_000;

@@ -2,6 +2,7 @@
  * The queue of erasures that a peer still has to apply to its archive. Each erasure runs twice, because during the
  * first pass another peer may be merging the erased content into a new object, or may upload it a moment later.
  */
+import { Cache } from "../base/cache.ts";
 import type { ArchiveRow } from "./archive-row.ts";
 import { lastErasure } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
@@ -20,15 +21,14 @@ const ERASURES_MAX = 10_000;
 
 /**
  * Detects erasures from log rows. Any row written after an erasure reveals it, which matters because a peer that was
- * offline may receive only later writes to the name. The cache is lost on restart and when it is full, which costs only
+ * offline may receive only later writes to the name. A name is forgotten on restart or by eviction, which costs only
  * a repeated search.
  */
 export class ErasureWatch {
-  readonly #erasuresByName = new Map<string, Incarnation>();
+  readonly #erasuresByName = new Cache<string, Incarnation>({ sizeMax: ERASURES_MAX });
 
   /** Returns the names for which these rows reveal a new erasure. */
   news(rows: readonly ArchiveRow[]): string[] {
-    if (this.#erasuresByName.size > ERASURES_MAX) this.#erasuresByName.clear();
     return rows.flatMap(({ name, incarnation }) => {
       const erasure = lastErasure(incarnation);
       if (erasure <= (this.#erasuresByName.get(name) ?? 0)) return [];

@@ -1,6 +1,9 @@
 /** Reads archive objects with range requests, and caches their indexes. Objects are immutable, except for erasures. */
 import { isDeepStrictEqual } from "node:util";
 import type { DocumentKey } from "@yarrow/protocol";
+import { CACHE_KINDS } from "../base/cache-kinds.ts";
+import { Cache } from "../base/cache.ts";
+import type { SpaceCaches } from "../base/space-caches.ts";
 import { likelyEndBytes, readBlock, readIndex } from "./archive-object.ts";
 import type { Block, ObjectIndex, PackedRows } from "./archive-object.ts";
 import type { ArchiveRow } from "./archive-row.ts";
@@ -22,18 +25,18 @@ interface Opened {
 
 /** Objects up to this size are fetched in one request. */
 const WHOLE_BYTES = 4 * 1024;
-/** The cache size, in objects of a few kilobytes each. Lower: indexes are fetched again more often. */
-const OPENED_MAX = 1_024;
 
 export class ArchiveReader {
   readonly storage: ObjectStore;
   readonly #signal: AbortSignal | undefined;
-  readonly #opened = new Map<string, Opened>();
+  readonly #opened: Cache<string, Opened>;
   /** Totals over all reads, for reports and benchmarks. */
   bytesRead = 0;
   requests = 0;
 
-  constructor(storage: ObjectStore, signal?: AbortSignal) {
+  /** A reader that outlives one job needs the `caches` of its space. */
+  constructor(storage: ObjectStore, signal?: AbortSignal, caches?: SpaceCaches) {
+    this.#opened = caches?.of("archive-indexes") ?? new Cache(CACHE_KINDS["archive-indexes"]);
     this.storage = storage;
     this.#signal = signal;
   }
@@ -45,9 +48,9 @@ export class ArchiveReader {
   async *read(run: Run, range: KeyRange, chunkBytes: number): AsyncGenerator<ArchiveRow[]> {
     let ahead: Promise<PackedRows[]> | undefined;
     for (const piece of within(run, range)) {
-      const { index } = await this.#open(piece);
-      for (const blocks of chunksOf(within(index.blocks, range), chunkBytes)) {
-        const next = this.#readBlocks(piece, blocks);
+      const opened = await this.#open(piece);
+      for (const blocks of chunksOf(within(opened.index.blocks, range), chunkBytes)) {
+        const next = this.#readBlocks(piece, opened, blocks);
         // The promise is awaited later or never, so prevent an unhandled rejection.
         next.catch(() => undefined);
         for (const unpack of (await ahead) ?? []) yield unpack();
@@ -59,8 +62,8 @@ export class ArchiveReader {
 
   /** Returns every row of an object. */
   async readAll(piece: Pick<Piece, "key" | "bytes">): Promise<ArchiveRow[]> {
-    const { index } = await this.#open(piece);
-    return (await this.#readBlocks(piece, index.blocks)).flatMap((unpack) => unpack());
+    const opened = await this.#open(piece);
+    return (await this.#readBlocks(piece, opened, opened.index.blocks)).flatMap((unpack) => unpack());
   }
 
   /** Empties the cache, which would otherwise hide that a small object has been lost. */
@@ -84,17 +87,18 @@ export class ArchiveReader {
       index = readIndex(piece.key, piece.bytes, end) as ObjectIndex;
     }
     const opened = { index, whole: end.length === index.bytes ? end : undefined };
-    const [oldest] = this.#opened.keys();
-    if (this.#opened.size >= OPENED_MAX && oldest !== undefined) this.#opened.delete(oldest);
     this.#opened.set(piece.key, opened);
     return opened;
   }
 
   /** Also throws ObjectGoneError if an erasure has rewritten the object since its index was read. */
-  async #readBlocks(piece: Pick<Piece, "key" | "bytes">, blocks: readonly Block[]): Promise<PackedRows[]> {
-    const before = await this.#open(piece);
+  async #readBlocks(
+    piece: Pick<Piece, "key" | "bytes">,
+    before: Opened,
+    blocks: readonly Block[],
+  ): Promise<PackedRows[]> {
     try {
-      return await this.#fetchBlocks(piece, blocks);
+      return await this.#fetchBlocks(piece, before, blocks);
     } catch (error) {
       this.#opened.delete(piece.key);
       const { index } = await this.#open(piece);
@@ -102,9 +106,12 @@ export class ArchiveReader {
     }
   }
 
-  async #fetchBlocks(piece: Pick<Piece, "key" | "bytes">, blocks: readonly Block[]): Promise<PackedRows[]> {
+  async #fetchBlocks(
+    piece: Pick<Piece, "key" | "bytes">,
+    { whole }: Opened,
+    blocks: readonly Block[],
+  ): Promise<PackedRows[]> {
     const [from, to] = [blocks[0]?.from ?? 0, blocks.at(-1)?.to ?? 0];
-    const { whole } = await this.#open(piece);
     const bytes = whole?.subarray(from, to) ?? (await this.#get(piece, { from, to }));
     return blocks.map((block) => readBlock(piece.key, block, bytes.subarray(block.from - from, block.to - from)));
   }

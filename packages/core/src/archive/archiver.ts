@@ -20,6 +20,7 @@ import { messageOf } from "../base/error-message.ts";
 import { SharedBudget } from "../base/memory-budget.ts";
 import { performance } from "../base/performance.ts";
 import { onInterval } from "../base/shared-timer.ts";
+import type { SpaceCaches } from "../base/space-caches.ts";
 import { unlessAborted } from "../base/unless-aborted.ts";
 import { ReplicaSource } from "../store/snapshots.ts";
 import { readLineage } from "../companions/records.ts";
@@ -72,6 +73,8 @@ const batches = new SharedBudget();
 export interface ArchiverParts {
   readonly folder: string;
   readonly storage: ObjectStore;
+  /** Without them, the archiver shares no budgets with others. */
+  readonly caches?: SpaceCaches;
   readonly keepMs: number | undefined;
   readonly report: (report: ArchiveReport) => void;
   /** A number that changes soon after the log does. With it, an idle archiver needs no database connection. */
@@ -150,9 +153,9 @@ export class Archiver {
     this.#parts = parts;
     this.#delays = parts.delays ?? DEFAULT_DELAYS.archive;
     this.#identity = identity;
-    this.#reader = new ArchiveReader(parts.storage);
+    this.#reader = new ArchiveReader(parts.storage, undefined, parts.caches);
     this.#keys = new KeyMaker(identity.peerId, identity.epoch);
-    this.#deduplication = new DeduplicationIndex(this.#reader, this.#keys.peer);
+    this.#deduplication = new DeduplicationIndex(this.#reader, this.#keys.peer, parts.caches);
     const now = (): number => Math.max(Date.now(), this.#lastArrivalMs());
     this.#audit = new Audit({ storage: parts.storage, keys: this.#keys, clusterId: identity.clusterId, now });
     this.#mark = mark ?? { ...this.#restartedMark(), erasures: [] };

@@ -1,6 +1,9 @@
 /**
  * A deduplication index of the rows that other peers archived recently. A row that it misses is merely stored twice.
  */
+import { CACHE_KINDS } from "../base/cache-kinds.ts";
+import { Cache } from "../base/cache.ts";
+import type { SpaceCaches } from "../base/space-caches.ts";
 import { digestOf } from "./archive-row.ts";
 import type { ArchiveRow } from "./archive-row.ts";
 import type { ArchiveReader } from "./archive-reader.ts";
@@ -9,8 +12,6 @@ import type { LogObject } from "./keys.ts";
 
 /** The clock skew tolerated between peers before one overlooks another's objects. */
 const CLOCKS_DIFFER_MS = 10 * 60_000;
-/** The index size, at about 100 bytes per entry. Lower: more duplicates after an outage of the object store. */
-const DIGESTS_MAX = 200_000;
 /** How much one call to `look` reads. Lower: more duplicates after a start. */
 const OBJECTS_PER_LOOK = 32;
 const BYTES_PER_LOOK = 1024 * 1024;
@@ -19,13 +20,18 @@ export class DeduplicationIndex {
   readonly #reader: ArchiveReader;
   readonly #peer: string;
   readonly #digests = new Set<string>();
+  /** The same digests, by the object that they came from. An entry for each would double their memory. */
+  readonly #groups: Cache<readonly string[], true>;
   /** Objects that have been read and may appear in a later listing. */
   #known = new Set<string>();
 
   /** `peer` is this peer's id as it appears in object keys. */
-  constructor(reader: ArchiveReader, peer: string) {
+  constructor(reader: ArchiveReader, peer: string, caches?: SpaceCaches) {
     this.#reader = reader;
     this.#peer = peer;
+    const onRemoved = (group: readonly string[]): void => group.forEach((digest) => this.#digests.delete(digest));
+    const options = { ...CACHE_KINDS["archive-digests"], onRemoved };
+    this.#groups = caches?.of("archive-digests", options) ?? new Cache(options);
   }
 
   /**
@@ -39,10 +45,6 @@ export class DeduplicationIndex {
     let room = BYTES_PER_LOOK;
     const next = unread.slice(0, OBJECTS_PER_LOOK).filter(({ bytes }, i) => (room -= bytes) >= 0 || i === 0);
     await Promise.all(next.map(async (object) => this.#readOne(object)));
-    for (const digest of this.#digests) {
-      if (this.#digests.size <= DIGESTS_MAX) break;
-      this.#digests.delete(digest);
-    }
     return next.length === unread.length;
   }
 
@@ -51,7 +53,10 @@ export class DeduplicationIndex {
   }
 
   async #readOne(object: LogObject): Promise<void> {
-    for (const row of await this.#reader.readAll(object)) this.#digests.add(digestOf(row));
+    const rows = await this.#reader.readAll(object);
+    const group = rows.map((row) => digestOf(row)).filter((digest) => !this.#digests.has(digest));
+    const isKept = group.length > 0 && this.#groups.set(group, true, group.length);
+    if (isKept) for (const digest of group) this.#digests.add(digest);
     this.#known.add(object.key);
   }
 }

@@ -8,6 +8,7 @@
  */
 import { inspect } from "node:util";
 import { PRINCIPAL_BYTES_MAX } from "@yarrow/protocol";
+import { Cache } from "../base/cache.ts";
 import { AUTHORIZE_RUNNING_MAX, AUTHORIZE_TIMEOUT_MS, AUTHORIZE_WAITING_MAX } from "../base/limits.ts";
 import type { LogLine } from "../base/log.ts";
 import type { Access, AskingRequest, AuthorizeGrant, AuthorizeRefusal, Authorize } from "../api/auth.ts";
@@ -84,7 +85,7 @@ export class Authorizer {
   readonly #options: AuthorizerOptions;
   /** The FIFO queue of calls that wait for a free slot. */
   readonly #waiting = new Set<() => void>();
-  readonly #loggedAtMs = new Map<string, number>();
+  readonly #loggedAtMs = new Cache<string, number>({ sizeMax: LOGGED_MAX });
   #running = 0;
   #host: AuthHost | undefined;
   /** The latest call threw or timed out. */
@@ -155,8 +156,7 @@ export class Authorizer {
   #logError(error: unknown, request: AskingRequest, name: string | undefined, token: string | undefined): void {
     const text = withoutSecrets(describeError(error), request, token);
     const now = performance.now();
-    if (now < (this.#loggedAtMs.get(text) ?? Number.NEGATIVE_INFINITY) + LOG_INTERVAL_MS) return;
-    if (this.#loggedAtMs.size >= LOGGED_MAX) this.#loggedAtMs.clear();
+    if (now < (this.#loggedAtMs.peek(text) ?? Number.NEGATIVE_INFINITY) + LOG_INTERVAL_MS) return;
     this.#loggedAtMs.set(text, now);
     this.#options.log({
       level: "error",

@@ -16,6 +16,7 @@
 import type { IncomingHttpHeaders } from "node:http";
 import type { TLSSocket } from "node:tls";
 import type { AskingRequest } from "../api/auth.ts";
+import { Cache } from "../base/cache.ts";
 import { isLoopback } from "../base/host-port.ts";
 import type { LogLine } from "../base/log.ts";
 
@@ -40,7 +41,7 @@ const ORIGIN_LENGTH_MAX = 200;
 export class OriginGuard {
   readonly #policy: OriginPolicy;
   readonly #log: (line: LogLine) => void;
-  readonly #told = new Set<string>();
+  readonly #told = new Cache<string, true>({ sizeMax: TOLD_MAX });
 
   constructor(policy: OriginPolicy, log: (line: LogLine) => void) {
     this.#policy = policy;
@@ -63,9 +64,8 @@ export class OriginGuard {
   }
 
   #tell(origin: string, isRefused: boolean): void {
-    if (this.#told.has(origin)) return;
-    if (this.#told.size >= TOLD_MAX) this.#told.clear();
-    this.#told.add(origin);
+    if (this.#told.peek(origin)) return;
+    this.#told.set(origin, true);
     const message = isRefused
       ? "rejected a request from an origin that is not allowed (CORS)"
       : "allowed an unlisted origin (CORS); a peer with a new data folder would reject it";

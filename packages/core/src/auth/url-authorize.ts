@@ -18,6 +18,7 @@ import type {
   AuthorizeQuestion,
   AuthorizeUrlOptions,
 } from "../api/auth.ts";
+import { Cache } from "../base/cache.ts";
 import { AUTHORIZE_RUNNING_MAX, AUTHORIZE_TIMEOUT_MS, AUTHORIZE_WAITING_MAX } from "../base/limits.ts";
 import { Slots } from "../base/shared-slots.ts";
 import {
@@ -94,8 +95,8 @@ class Application implements AuthService {
   readonly #endpoint: SignedEndpoint;
   readonly #graceMs: number;
   readonly #slots = new Slots(AUTHORIZE_RUNNING_MAX, RESPONSE_MS);
-  /** By a hash of the request's data, so that no credential stays in memory. The least recently used comes first. */
-  readonly #grants = new Map<string, Cached>();
+  /** By a hash of the request's data, so that no credential stays in memory. */
+  readonly #grants = new Cache<string, Cached>({ sizeMax: GRANTS_MAX });
   readonly #pending = new Map<string, Promise<AuthorizeAnswer>>();
   /** Running and queued requests, including those that `forget` has removed from `#pending`. */
   #requests = 0;
@@ -109,7 +110,8 @@ class Application implements AuthService {
 
   forget(matches: GrantFilter): void {
     this.#pending.clear();
-    for (const [key, { grant, subject }] of this.#grants) if (matches(grant.user, subject)) this.#grants.delete(key);
+    for (const [key, { grant, subject }] of this.#grants.entries())
+      if (matches(grant.user, subject)) this.#grants.delete(key);
   }
 
   authorize({ request, name, prefix, token }: AuthorizeQuestion): AuthorizeAnswer | Promise<AuthorizeAnswer> {
@@ -118,7 +120,7 @@ class Application implements AuthService {
     const cookie = mayUseCookies(request, host?.policy.allowOrigins) ? request.headers.cookie : undefined;
     const data = { name, prefix, token, cookie };
     const key = hash("sha256", JSON.stringify(data), "base64");
-    const cached = this.#grants.get(key);
+    const cached = this.#grants.peek(key);
     if (cached !== undefined && cached.grant.until > Date.now()) return this.#remember(key, cached);
     const shared = this.#pending.get(key);
     if (shared !== undefined) return shared;
@@ -148,14 +150,12 @@ class Application implements AuthService {
 
   /** Returns a copy, because a program that wraps this function may change the grant. */
   #remember(key: string, cached: Cached): TimedGrant {
-    this.#grants.delete(key);
     this.#grants.set(key, cached);
-    if (this.#grants.size > GRANTS_MAX) this.#grants.delete(this.#grants.keys().next().value!);
     return { ...cached.grant };
   }
 
   #extend(key: string): TimedGrant | undefined {
-    const cached = this.#grants.get(key);
+    const cached = this.#grants.peek(key);
     const now = Date.now();
     if (cached === undefined || cached.graceEndsMs <= now) return undefined;
     cached.grant = { ...cached.grant, until: Math.min(cached.graceEndsMs, now + GRACE_RETRY_MS) };

@@ -2,8 +2,8 @@
  * Per-user rate limits and quotas, which contain the damage from a runaway page or a stolen token. Each peer counts
  * separately, in memory.
  */
+import { Cache } from "../base/cache.ts";
 import type { Counters } from "../base/counters.ts";
-import { ExpiringMap } from "../base/expiring-map.ts";
 import { USER_BYTES_MAX, USER_DOCUMENTS_MAX, USER_SESSIONS_MAX } from "../base/limits.ts";
 import { RateLimiter } from "../base/rate-limiter.ts";
 import type { Grant } from "./authorize.ts";
@@ -34,7 +34,7 @@ export class UserLimits {
   readonly #documents: RateLimiter;
   readonly #bytes: RateLimiter;
   /** The user and name of each document that was counted as created. */
-  readonly #created = new ExpiringMap<true>(CREATED_MAX, HOUR_MS);
+  readonly #created = new Cache<string, true>({ sizeMax: CREATED_MAX, lifetimeMs: HOUR_MS });
 
   constructor(options: UserLimitOptions, parts: UserLimitParts) {
     const { sessions = USER_SESSIONS_MAX, documents = USER_DOCUMENTS_MAX, bytes = USER_BYTES_MAX } = options;
@@ -65,7 +65,7 @@ export class UserLimits {
     if (name === undefined || this.#parts.isKnown(name)) return undefined;
     if (kind === "deletion" && this.#parts.storesEveryDeletion !== true) return undefined;
     const created = JSON.stringify([user, name]);
-    if (this.#created.get(created)) return undefined;
+    if (this.#created.peek(created)) return undefined;
     if (!this.#documents.has(user)) {
       this.#parts.counters.userRefusals.documents += 1;
       return `you have reached the limit of ${this.#documents.limit} new documents per hour`;

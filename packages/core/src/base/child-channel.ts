@@ -8,6 +8,7 @@
 import type { Readable, Writable } from "node:stream";
 import { workerData } from "node:worker_threads";
 import type { MessagePort } from "node:worker_threads";
+import type { CacheAccounts } from "./cache-accounts.ts";
 
 /** Every message names its job. */
 export interface Envelope {
@@ -27,6 +28,7 @@ export interface Channel {
 export interface ThreadData<Data = unknown> {
   readonly port: MessagePort;
   readonly data: Data;
+  readonly cacheAccounts: CacheAccounts;
 }
 
 /** The child sends this job number once, when it has loaded its modules. */

@@ -15,7 +15,7 @@ const SHARE_MIN = 1 / 16;
 const SMALL_LIMIT_BYTES = 320 * 1024 ** 2;
 
 /** This many peers in one process each get a whole budget. More divide that total equally. */
-const WHOLE_SHARES = 4;
+export const WHOLE_SHARES = 4;
 
 /** A budget that the peers of a thread divide among them. */
 export class SharedBudget {

@@ -2,6 +2,7 @@
  * A token-bucket rate limiter per key. Only recently active keys are stored. When there are too many, the least
  * recently used key is evicted and gets its full budget back.
  */
+import { Cache } from "./cache.ts";
 import { performance } from "./performance.ts";
 
 /**
@@ -21,7 +22,7 @@ export class RateLimiter {
   readonly limit: number;
   readonly #windowMs: number;
   readonly #clock: () => number;
-  readonly #used = new Map<string, Used>();
+  readonly #used = new Cache<string, Used>({ sizeMax: REMEMBERED_MAX });
   #sweepAtMs = 0;
 
   /** Allows `limit` per `windowMs`. With a limit of Infinity, nothing is tracked. */
@@ -40,22 +41,18 @@ export class RateLimiter {
   take(key: string, amount = 1): void {
     if (this.limit === Infinity) return;
     const used = { amount: this.#usedBy(key) + amount, atMs: this.#clock() };
-    this.#used.delete(key);
     this.#used.set(key, used);
-    if (this.#used.size <= REMEMBERED_MAX && used.atMs < this.#sweepAtMs) return;
+    if (used.atMs < this.#sweepAtMs) return;
     this.#sweepAtMs = used.atMs + SWEEP_MS;
-    for (const oldest of this.#used.keys()) {
-      if (this.#used.size <= REMEMBERED_MAX && this.#usedBy(oldest) > 0) break;
-      this.#used.delete(oldest);
-    }
+    this.#used.deleteWhile((_key, oldest) => this.#unpaid(oldest) === 0);
   }
 
   #usedBy(key: string): number {
-    const used = this.#used.get(key);
-    if (used === undefined) return 0;
-    const left = used.amount - ((this.#clock() - used.atMs) / this.#windowMs) * this.limit;
-    if (left > 0) return left;
-    this.#used.delete(key);
-    return 0;
+    const used = this.#used.peek(key);
+    return used === undefined ? 0 : this.#unpaid(used);
+  }
+
+  #unpaid({ amount, atMs }: Used): number {
+    return Math.max(0, amount - ((this.#clock() - atMs) / this.#windowMs) * this.limit);
   }
 }

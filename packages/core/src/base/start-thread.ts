@@ -6,6 +6,7 @@
  */
 import type { Socket } from "node:net";
 import type { ResourceLimits, WorkerOptions } from "node:worker_threads";
+import { createThreadAccounts, followThreadAccounts } from "./cache-accounts.ts";
 import { ANSWERS_DESCRIPTOR, JOBS_DESCRIPTOR, pipeChannel, portChannel } from "./child-channel.ts";
 import type { ThreadData } from "./child-channel.ts";
 import { Child } from "./child.ts";
@@ -67,8 +68,9 @@ function loaderFlags(): string[] {
 function threadLauncher(file: string, options: WorkerOptions): Launcher {
   return (onMessage, onEnd) => {
     const { port1: port, port2 } = new threads.MessageChannel();
-    const workerData: ThreadData = { port: port2, data: options.workerData };
+    const workerData: ThreadData = { port: port2, data: options.workerData, cacheAccounts: createThreadAccounts() };
     const worker = new threads.Worker(file, { ...options, workerData, transferList: [port2] });
+    worker.once("exit", followThreadAccounts(workerData.cacheAccounts));
     const { post, listen } = portChannel(port);
     listen(onMessage);
     port.unref();

@@ -12,7 +12,8 @@ import { randomInt } from "node:crypto";
 import type { OwnIds } from "@yarrow/content/algorithms";
 import { YarrowError } from "@yarrow/protocol";
 import * as Y from "yjs";
-import { ExpiringMap } from "../base/expiring-map.ts";
+import type { Cache } from "../base/cache.ts";
+import type { SpaceCaches } from "../base/space-caches.ts";
 import { randomClientId } from "./client-id.ts";
 
 /** For each client id, the clock after its last edit. */
@@ -25,8 +26,6 @@ export interface OwnWrites {
   readonly clocks: Clocks;
 }
 
-/** Documents whose ids are remembered. Beyond it, the least recently written one gets new ids next time. */
-const DOCUMENTS_MAX = 50_000;
 /** How long the ids of a document are remembered. It is more than a day, so that a daily job keeps its id. */
 const REMEMBERED_MS = 36 * 3_600_000;
 /** Ids that are remembered per document. Requests that overlap in time need one each. */
@@ -38,16 +37,20 @@ const MAP_CLIENTS_MAX = 12;
 type PackedWrites = readonly number[];
 
 export class OwnWritesTable {
-  readonly #documents = new ExpiringMap<PackedWrites>(DOCUMENTS_MAX, REMEMBERED_MS);
+  readonly #documents: Cache<string, PackedWrites>;
+
+  constructor(caches: SpaceCaches) {
+    this.#documents = caches.of("own-clients", { lifetimeMs: REMEMBERED_MS });
+  }
 
   get(name: string): OwnWrites | undefined {
-    const packed = this.#documents.get(name);
+    const packed = this.#documents.peek(name);
     return packed && unpack(packed);
   }
 
   /** Records an edit, and then waits for `submit`. Call it before another edit can read the table. */
   async record<T>(name: string, incarnation: number, ends: Clocks, submit: () => Promise<T>): Promise<T> {
-    const previous = this.#documents.get(name);
+    const previous = this.#documents.peek(name);
     const before = previous?.[0] === incarnation ? previous : undefined;
     const { count, clocks } = unpack(before ?? [incarnation, 0]);
     const latest = new Map([...clocks, ...ends].slice(-CLIENTS_MAX));
@@ -58,7 +61,7 @@ export class OwnWritesTable {
     } catch (error) {
       // An edit whose precondition failed was stored nowhere, so its clocks are still free.
       const isRefused = error instanceof YarrowError && error.code === "YARROW_DOCUMENT_CHANGED";
-      if (isRefused && before !== undefined && this.#documents.get(name) === after) this.#documents.set(name, before);
+      if (isRefused && before !== undefined && this.#documents.peek(name) === after) this.#documents.set(name, before);
       throw error;
     }
   }

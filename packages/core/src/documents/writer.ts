@@ -23,6 +23,7 @@ import type { WriteOptions } from "../api/documents.ts";
 import type { ImportStateOptions, ImportStateResult } from "../api/transfer.ts";
 import { COPIES_TIMEOUT_MS } from "../base/limits.ts";
 import { NameLocks } from "../base/name-locks.ts";
+import type { SpaceCaches } from "../base/space-caches.ts";
 import { CopiesMissingError, LiveDocument } from "./document-handle.ts";
 import type { HandleHost } from "./document-handle.ts";
 import { checkTimeout } from "./fresh-reads.ts";
@@ -78,10 +79,16 @@ export class Writer {
   readonly #host: HandleHost;
   readonly #policy: Partial<CopiesPolicy>;
   readonly #locks = new NameLocks();
-  readonly #own = new OwnWritesTable();
+  readonly #own: OwnWritesTable;
 
-  constructor(host: HandleHost, policy: Partial<CopiesPolicy>, hasRule: (name: string) => boolean) {
+  constructor(
+    host: HandleHost,
+    policy: Partial<CopiesPolicy>,
+    hasRule: (name: string) => boolean,
+    caches: SpaceCaches,
+  ) {
     this.hasRule = hasRule;
+    this.#own = new OwnWritesTable(caches);
     this.#host = host;
     this.#policy = policy;
   }

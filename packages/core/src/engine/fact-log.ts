@@ -1,6 +1,7 @@
 /** Turns the engine's facts into log lines: chooses the level and message, and suppresses repetitions. */
 import type { PeerId } from "@yarrow/protocol";
 import type { Fact } from "@yarrow/replica";
+import { Cache } from "../base/cache.ts";
 import { adviceFor } from "../links/link-advice.ts";
 import type { LogLine } from "../base/log.ts";
 
@@ -117,7 +118,7 @@ export class FactLog {
   readonly #clock: () => number;
   readonly #nameOf: (peerId: PeerId | undefined) => string | undefined;
   /** When each rejection was last logged at its normal level. */
-  readonly #refusals = new Map<string, number>();
+  readonly #refusals = new Cache<string, number>({ sizeMax: REFUSALS_MAX });
 
   constructor(
     log: (line: LogLine) => void,
@@ -150,8 +151,7 @@ export class FactLog {
   #wasLogged({ code, detail }: Extract<Fact, { kind: "link-refused" | "no-link" }>): boolean {
     const now = this.#clock();
     const refusal = `${code} ${detail}`;
-    if (now < (this.#refusals.get(refusal) ?? Number.NEGATIVE_INFINITY) + REFUSED_AGAIN_MS) return true;
-    if (this.#refusals.size >= REFUSALS_MAX) this.#refusals.clear();
+    if (now < (this.#refusals.peek(refusal) ?? Number.NEGATIVE_INFINITY) + REFUSED_AGAIN_MS) return true;
     this.#refusals.set(refusal, now);
     return false;
   }

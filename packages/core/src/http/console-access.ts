@@ -7,6 +7,7 @@
  * revokes it.
  */
 import { createHmac, randomBytes, timingSafeEqual } from "node:crypto";
+import { Cache } from "../base/cache.ts";
 import type { HttpRequest } from "./guard.ts";
 import type { Caller } from "./route.ts";
 
@@ -28,8 +29,10 @@ const WRITING_ROUTES: ReadonlySet<string | undefined> = new Set([
 export class ConsoleAccess {
   readonly #adminToken: string;
   readonly #now: () => number;
-  /** The unused codes, oldest first. */
-  readonly #codes = new Map<string, { readonly expiresMs: number; readonly author: string | undefined }>();
+  /** The unused codes. */
+  readonly #codes = new Cache<string, { readonly expiresMs: number; readonly author: string | undefined }>({
+    sizeMax: CODES_MAX,
+  });
 
   constructor(adminToken: string, now: () => number = Date.now) {
     this.#adminToken = adminToken;
@@ -40,14 +43,12 @@ export class ConsoleAccess {
   createCode(author?: string): string {
     const code = randomBytes(24).toString("base64url");
     this.#codes.set(code, { expiresMs: this.#now() + CODE_LIFETIME_MS, author });
-    const [oldest = ""] = this.#codes.keys();
-    if (this.#codes.size > CODES_MAX) this.#codes.delete(oldest);
     return code;
   }
 
   /** Exchanges a one-time code for its token, or the admin token for a read-only one. Otherwise returns undefined. */
   exchange(secret: string): string | undefined {
-    const { expiresMs = 0, author } = this.#codes.get(secret) ?? {};
+    const { expiresMs = 0, author } = this.#codes.peek(secret) ?? {};
     this.#codes.delete(secret);
     const isValid = this.#now() < expiresMs || isEqual(secret, this.#adminToken);
     return isValid ? this.#sign(this.#now() + TOKEN_LIFETIME_MS, author) : undefined;

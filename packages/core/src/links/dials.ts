@@ -1,6 +1,7 @@
 /** A peer's dials. It remembers for each address how often it was dialled, and how much time a dial needs there. */
 import { setMaxListeners } from "node:events";
 import type { Socket } from "node:net";
+import { Cache } from "../base/cache.ts";
 import { DIAL_TIMEOUT_MS, DIAL_TIMEOUT_MS_MAX } from "../base/limits.ts";
 import type { PeerCredentials } from "../members/credentials.ts";
 import { Attempt } from "./attempt.ts";
@@ -35,7 +36,7 @@ const NO_HISTORY: History = { turn: 0, timeoutMs: DIAL_TIMEOUT_MS, mayLackTls: f
 
 export class Dials {
   readonly #options: DialsOptions;
-  readonly #next = new Map<string, History>();
+  readonly #next = new Cache<string, History>({ sizeMax: ADDRESSES_MAX });
   readonly #stopped = new AbortController();
 
   constructor(options: DialsOptions) {
@@ -55,7 +56,6 @@ export class Dials {
     const result = await dial(url, { ...options, tls: credentials?.tls, trusts, acceptsProofOf });
     const setupMs = performance.now() - startedAt;
     const timeoutMs = nextTimeoutMs(options.timeoutMs, setupMs, "code" in result ? result.code : undefined);
-    if (this.#next.size >= ADDRESSES_MAX) this.#next.clear();
     const noTlsKey = "code" in result || !isTrusted(result.noTlsKey) ? undefined : result.noTlsKey;
     this.#next.set(url, { turn: options.turn + 1, timeoutMs, mayLackTls: "code" in result || noTlsKey !== undefined });
     return "code" in result ? result : { ...result, noTlsKey, setupMs, isProxied: options.proxy !== undefined };
@@ -75,7 +75,7 @@ export class Dials {
   #optionsFor(url: string): AttemptOptions & History {
     const { authorities, headers, proxy, connected } = this.#options;
     return {
-      ...(this.#next.get(url) ?? NO_HISTORY),
+      ...(this.#next.peek(url) ?? NO_HISTORY),
       authorities,
       headers,
       proxy: proxy?.carries(url) ? proxy : undefined,

@@ -11,6 +11,7 @@ import type { KeyObject } from "node:crypto";
 import { equalBytes, YarrowError } from "@yarrow/protocol";
 import type { PeerId, Role } from "@yarrow/protocol";
 import type { KnownStatements } from "@yarrow/replica";
+import { Cache } from "../base/cache.ts";
 import { messageOf } from "../base/error-message.ts";
 import type { LogLine } from "../base/log.ts";
 import { upgradeWithdrawn } from "./auth-keys.ts";
@@ -44,7 +45,7 @@ export class Members implements KnownStatements {
   #signInKeys: readonly string[] = [];
   /** What this peer presents until it has been admitted. */
   #application: Uint8Array | undefined;
-  readonly #refusals = new Map<string, string>();
+  readonly #refusals = new Cache<string, string>({ sizeMax: REFUSALS_MAX });
   #inviter: string | undefined;
   #onOwned: (() => void) | undefined;
   #onWritten: (() => void) | undefined;
@@ -102,7 +103,7 @@ export class Members implements KnownStatements {
 
   /** Explains why a key is not admitted, as text that follows "peer ID". */
   whyNot(publicKey: Uint8Array): string {
-    const refusal = this.#refusals.get(formatKey(publicKey));
+    const refusal = this.#refusals.peek(formatKey(publicKey));
     if (refusal !== undefined) return refusal;
     const known = this.#list?.get(publicKey)?.standing;
     if (known === "expelled") return "was expelled from this cluster";
@@ -210,7 +211,6 @@ export class Members implements KnownStatements {
     const refusal = this.#refusalOf(list, shown);
     this.#refusals.delete(by);
     if (refusal !== undefined) {
-      if (this.#refusals.size >= REFUSALS_MAX) this.#refusals.clear();
       this.#refusals.set(by, refusal);
       return undefined;
     }

@@ -103,6 +103,8 @@ function recompute(database: Database.Database, folder: string): Pick<Loss, "inc
   database.exec("UPDATE totals SET checksum = 1");
   const connection = new Connection(database, folder, { reportsDamage: false });
   const store = new SqliteStore({ folder, connection, lock: { release: () => {} }, now: Date.now });
+  // This store is never closed, so a shared budget would keep what it caches.
+  store.caches.close();
   const isWhole = wholenessTest(database);
   const loss = { incomplete: 0, names: [] as string[] };
   const clusterId = store.readClusterId();

@@ -8,6 +8,7 @@
 import { createHash } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import type { WebSocket } from "ws";
+import { Cache } from "../base/cache.ts";
 import { truncateReason } from "../base/web-sockets.ts";
 import { DISK_STALLED } from "../store/disk-stall.ts";
 
@@ -66,7 +67,7 @@ export function backsOff({ url = "" }: Pick<IncomingMessage, "url">): boolean {
 }
 
 export class Denials {
-  readonly #before = new Map<string, { readonly atMs: number; readonly times: number }>();
+  readonly #before = new Cache<string, { readonly atMs: number; readonly times: number }>({ sizeMax: REMEMBERED_MAX });
   readonly #held = new Map<WebSocket, NodeJS.Timeout>();
 
   /** Rejects a connection. Returns false if this repeats a recent rejection. */
@@ -106,14 +107,9 @@ export class Denials {
     const key = createHash("sha256")
       .update(JSON.stringify([code, ...same]))
       .digest("base64");
-    const before = this.#before.get(key);
+    const before = this.#before.peek(key);
     const times = before !== undefined && nowMs - before.atMs < REPEAT_MS ? before.times + 1 : 0;
-    this.#before.delete(key);
     this.#before.set(key, { atMs: nowMs, times });
-    for (const oldest of this.#before.keys()) {
-      if (this.#before.size <= REMEMBERED_MAX) break;
-      this.#before.delete(oldest);
-    }
     return times;
   }
 }

@@ -4,13 +4,12 @@
  */
 import type { NodePath } from "@yarrow/protocol";
 import type { BucketRow } from "@yarrow/replica";
+import type { Cache } from "../base/cache.ts";
+import type { SpaceCaches } from "../base/space-caches.ts";
 import { checked, checksumOf, textSeed } from "./checksum.ts";
 import type { Command, Connection, Query } from "./connection.ts";
 
 type StoredBucket = [path: string, checksum: number, items: Buffer];
-
-/** The number of leaves to cache. Higher: fewer reads while many documents are being edited, and more memory. */
-const CACHED_LEAVES_MAX = 512;
 
 /** Selects the leaves at and under a path, given that path and {@link endOf} it. */
 const UNDER = "FROM bucket WHERE path >= ? AND path < ?";
@@ -31,9 +30,10 @@ export class BucketTable {
   readonly #insert: Command;
   readonly #delete: Command;
   /** The leaves that were written last, because typing in a document rewrites the same leaf repeatedly. */
-  readonly #written = new Map<NodePath, BucketRow>();
+  readonly #written: Cache<NodePath, BucketRow>;
 
-  constructor(connection: Connection) {
+  constructor(connection: Connection, caches: SpaceCaches) {
+    this.#written = caches.of("written-leaves");
     this.#connection = connection;
     this.#read = connection.query("SELECT path, checksum, items FROM bucket WHERE path = ?");
     this.#list = connection.query(
@@ -51,7 +51,7 @@ export class BucketTable {
   /** The returned bytes may be shared with the writer and must not be modified. */
   read(path: NodePath): BucketRow | undefined {
     // Only a commit, which overwrites the leaf, uses the cache. Other readers must notice damage on the disk.
-    const written = this.#connection.open ? this.#written.get(path) : undefined;
+    const written = this.#connection.open ? this.#written.peek(path) : undefined;
     if (written !== undefined) return written;
     const stored = this.#read.get(path);
     return stored && toRow(stored);
@@ -62,7 +62,6 @@ export class BucketTable {
     const checksum = leafChecksum(path, items);
     this.writes++;
     if (this.#update.run(checksum, items, path) === 0) this.#insert.run(checksum, items, path);
-    if (this.#written.size >= CACHED_LEAVES_MAX && !this.#written.has(path)) this.#written.clear();
     this.#written.set(path, row);
   }
 

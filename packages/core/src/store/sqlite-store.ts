@@ -29,6 +29,7 @@ import type {
   StoreCounts,
 } from "@yarrow/replica";
 import { StoreFullError } from "@yarrow/replica";
+import { SpaceCaches, closeTaskCaches } from "../base/space-caches.ts";
 import type { ClockGap } from "./clock-gap-row.ts";
 import { BucketTable } from "./bucket-table.ts";
 import { Checkpointer } from "./checkpointer.ts";
@@ -78,6 +79,8 @@ interface HeldHistory {
 }
 
 export class SqliteStore implements Store {
+  /** The caches of the peer that runs on this store. They close with it. */
+  readonly caches: SpaceCaches = new SpaceCaches();
   readonly #parts: SqliteStoreParts;
   readonly #connection: Connection;
   readonly lost: LostRows;
@@ -134,7 +137,7 @@ export class SqliteStore implements Store {
     this.#log = new LogTable(connection, damaged, (document) => this.onHistoryRemoved?.(document));
     this.#snapshots = new SnapshotTable(connection, damaged);
     this.#pending = new PendingTable(connection);
-    this.#buckets = new BucketTable(connection);
+    this.#buckets = new BucketTable(connection, this.caches);
     this.large = new LargeDocuments(connection);
     this.branchCache =
       parts.startCache &&
@@ -661,6 +664,8 @@ export class SqliteStore implements Store {
   close(): void {
     if (this.#closed) return;
     this.#closed = true;
+    this.caches.close();
+    closeTaskCaches(this.folder);
     this.branchCache?.close();
     let seal: (() => void) | undefined;
     try {

@@ -15,6 +15,7 @@ import { collectWhenIdle } from "../base/idle-gc.ts";
 import { lowerThreadPriority } from "../base/lower-priority.ts";
 import { serveTenants } from "../base/shared-thread.ts";
 import type { Tenant } from "../base/shared-thread.ts";
+import { SpaceCaches } from "../base/space-caches.ts";
 import { Authorities, setDefaultAuthorities } from "../base/trusted-authorities.ts";
 import { withSnapshot } from "../store/snapshots.ts";
 
@@ -48,7 +49,8 @@ async function archive(tenant: Tenant<ArchiveSetup, ArchiveCommand, ArchiveRepor
     else archiver.erase([command.name]);
   });
   const logVersion = (): number => Atomics.load(setup.logVersion, 0);
-  const parts = { folder, storage: await openObjectStore(url), keepMs, report, logVersion, delays };
+  const caches = new SpaceCaches();
+  const parts = { folder, caches, storage: await openObjectStore(url), keepMs, report, logVersion, delays };
   archiver = Archiver.open(parts, true);
   while (archiver === undefined && !signal.aborted) {
     if (withSnapshot(folder, (store) => store.readPhase()) === "apart") {
@@ -63,6 +65,7 @@ async function archive(tenant: Tenant<ArchiveSetup, ArchiveCommand, ArchiveRepor
     await archiver?.run(signal);
     await archiver?.finish(AbortSignal.timeout(LAST_MS));
   } finally {
+    caches.close();
     archiver?.close();
   }
 }

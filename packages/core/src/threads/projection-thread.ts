@@ -7,7 +7,7 @@ import { getHeapStatistics } from "node:v8";
 import Database from "better-sqlite3";
 import { THOROUGH_COLLECTION, collectWhenIdle } from "../base/idle-gc.ts";
 import { lowerThreadPriority } from "../base/lower-priority.ts";
-import { SharedBudget } from "../base/memory-budget.ts";
+import { SpaceCaches } from "../base/space-caches.ts";
 import { ServedNames } from "../scopes/served-names.ts";
 import { serveTenants } from "../base/shared-thread.ts";
 import type { Tenant } from "../base/shared-thread.ts";
@@ -22,14 +22,12 @@ import { ReplicaSource } from "../store/snapshots.ts";
 
 type ProjectionTenant = Tenant<ProjectionSetup, ProjectionCommand, ProjectionReport>;
 
-/** The thread's heap limit allows for one full cache of decoded documents. */
-const caches = new SharedBudget(1);
-
 /** Runs one peer's passes. Each takes its own event loop turn, so that commands and other peers get theirs in between. */
 class PassRunner {
   readonly #tenant: ProjectionTenant;
   readonly #source: ReplicaSource;
-  readonly #cache = new OpenDocuments();
+  readonly #caches = new SpaceCaches();
+  readonly #documents = new OpenDocuments(this.#caches);
   readonly #textIndexes: TextIndex[];
   #table: ProjectionTable | undefined;
   #projector: Projector | undefined;
@@ -55,7 +53,6 @@ class PassRunner {
 
   /** Resolves when the peer leaves, and rejects at the first failure. A damaged index is deleted, to be rebuilt. */
   async run(): Promise<void> {
-    const leave = caches.join((share) => this.#cache.resize(share));
     try {
       await new Promise((resolve, reject) => {
         this.#fail = reject;
@@ -68,7 +65,7 @@ class PassRunner {
       if (isDamage(error.code)) removeProjection(this.#tenant.setup.folder);
       throw new Error(`${error.code}: ${error.message}`, { cause: error });
     } finally {
-      leave();
+      this.#caches.close();
       clearImmediate(this.#scheduled);
       this.#closeTable();
       this.#source.close();
@@ -106,7 +103,7 @@ class PassRunner {
   #pause(): void {
     this.#paused = { isDue: false };
     if (getHeapStatistics().total_physical_size > PROJECTION_PAUSED_HEAP_BYTES_MAX) {
-      this.#cache.clear();
+      this.#documents.clear();
       globalThis.gc?.(THOROUGH_COLLECTION);
     }
     this.#tenant.report({ kind: "paused" });
@@ -173,14 +170,14 @@ class PassRunner {
       this.#table,
       unreadable,
       announce,
-      this.#cache,
+      this.#documents,
       this.#names,
     ));
   }
 
   /** The next pass reopens the table. */
   #closeTable(): void {
-    this.#cache.clear();
+    this.#documents.clear();
     this.#table?.close();
     this.#table = undefined;
     this.#shrinking = undefined;

@@ -78,7 +78,7 @@ export class AuthorRecorder {
 
   constructor(parts: RecorderParts) {
     this.#parts = parts;
-    this.#ledgers = new LedgerWriter(parts);
+    this.#ledgers = new LedgerWriter(parts, parts.store.caches);
     this.#pruner = new LedgerPruner(parts, this.#ledgers, () => this.#isRecording());
     const { store, isEnabled, scheduler } = parts;
     this.#nextBatch = scheduler.deadline("authors", () => void this.flush());

@@ -8,7 +8,8 @@
 import { YarrowError } from "@yarrow/protocol";
 import { decodeStateVector, mergeUpdates } from "@yarrow/replica";
 import * as Y from "yjs";
-import { ExpiringMap } from "../../base/expiring-map.ts";
+import type { Cache } from "../../base/cache.ts";
+import type { SpaceCaches } from "../../base/space-caches.ts";
 import { appendEdit } from "../../documents/append-edit.ts";
 import { continuedId } from "../../documents/own-clients.ts";
 import { EMPTY_STATE } from "../../documents/writer.ts";
@@ -18,11 +19,6 @@ import type { Attribution } from "./attributions.ts";
 import type { Pruning } from "./plan-pruning.ts";
 import type { Span } from "./spans.ts";
 
-/**
- * Ledgers whose open attributions are remembered. Beyond it, the least recently written one starts a new line next
- * time.
- */
-const LEDGERS_MAX = 50_000;
 /** Open attributions can only grow within their minute. */
 const OPEN_MS = 120_000;
 /** Attributions per ledger that are remembered in order to be replaced. */
@@ -43,10 +39,11 @@ interface Position {
 
 export class LedgerWriter {
   readonly #host: LedgerHost;
-  readonly #positions = new ExpiringMap<Position>(LEDGERS_MAX, OPEN_MS);
+  readonly #positions: Cache<string, Position>;
 
-  constructor(host: LedgerHost) {
+  constructor(host: LedgerHost, caches: SpaceCaches) {
     this.#host = host;
+    this.#positions = caches.of("open-attributions", { lifetimeMs: OPEN_MS });
   }
 
   /** Resolves to the clocks of the edit if it was committed. Calls in the same tick share one transaction. */
@@ -54,7 +51,7 @@ export class LedgerWriter {
     const { writer, stateVectorOf } = this.#host;
     const appended = writer.change(ledger, {}, async (document) => {
       const { client, clock } = continuedId(document.own, decodeStateVector(stateVectorOf(ledger)));
-      const last = this.#positions.get(ledger);
+      const last = this.#positions.peek(ledger);
       const before =
         last?.client === client && last.clock === clock ? last : { client, clock, open: [], openLength: 0 };
       this.#positions.delete(ledger);

@@ -3,10 +3,11 @@
  * A device sends a hash of the counts that it has, and gets the changes since then if the peer remembers that hash.
  */
 import { hash } from "node:crypto";
-import { DIGEST_LENGTH, KNOWN_COUNTS_MAX } from "@yarrow/client/wire";
+import { DIGEST_LENGTH } from "@yarrow/client/wire";
 import type { CountChanges } from "@yarrow/client/wire";
+import type { Cache } from "../../base/cache.ts";
+import type { SpaceCaches } from "../../base/space-caches.ts";
 import type { PeerConflicts } from "../conflicts/peer-conflicts.ts";
-import { Recent } from "./recent.ts";
 
 type Viewer = Parameters<PeerConflicts["counts"]>[1];
 
@@ -19,12 +20,13 @@ interface Counted {
 export class ConflictCounts {
   readonly #conflicts: PeerConflicts;
   /** By scope for the latest counts, and by scope and tag for those that devices may have. */
-  readonly #counted = new Recent<Counted>(KNOWN_COUNTS_MAX);
+  readonly #counted: Cache<string, Counted>;
   readonly #watchers = new Set<(name: string) => void>();
   /** The number of changes so far. */
   #version = 0;
 
-  constructor(conflicts: PeerConflicts) {
+  constructor(conflicts: PeerConflicts, caches: SpaceCaches) {
+    this.#counted = caches.of("conflict-counts");
     this.#conflicts = conflicts;
     conflicts.onChanged((name) => {
       this.#version++;

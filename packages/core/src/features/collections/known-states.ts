@@ -4,11 +4,11 @@
  * A device can always say so with a state vector and a delete set, but those grow with the record's past. The peer
  * therefore remembers them for the digests that it has recently served. Forgetting one only costs a longer exchange.
  */
-import { KNOWN_STATES_BYTES } from "@yarrow/client/wire";
 import type { Known } from "@yarrow/client/wire";
 import { MERGED_LIMITS, Ranges, contributionOf, decodeStateVector, encodeDeleteSet } from "@yarrow/replica";
 import { encodeDifference, encodeStateVector, scanUpdate } from "@yarrow/replica";
-import { Recent } from "./recent.ts";
+import type { Cache } from "../../base/cache.ts";
+import type { SpaceCaches } from "../../base/space-caches.ts";
 
 /** A state's clocks, and the deletions that its delete set lists. */
 export interface Extent {
@@ -18,20 +18,22 @@ export interface Extent {
 
 /** The memory of a cache entry besides its text. */
 const ENTRY_BYTES = 256;
-/** All spaces share it, because a digest depends on the cluster. */
-const served = new Recent<NonNullable<Known["extent"]>>(KNOWN_STATES_BYTES);
 
-export function rememberServed(name: string, digest: string, { clocks, deletes }: Extent): void {
+export function rememberServed(caches: SpaceCaches, name: string, digest: string, { clocks, deletes }: Extent): void {
   const extent = {
     vector: toBase64(encodeStateVector(clocks)),
     deletes: toBase64(Buffer.concat([Uint8Array.of(0), encodeDeleteSet(deletes)])),
   };
-  served.set(`${digest} ${name}`, extent, ENTRY_BYTES + name.length + extent.vector.length + extent.deletes.length);
+  servedIn(caches).set(
+    `${digest} ${name}`,
+    extent,
+    ENTRY_BYTES + name.length + extent.vector.length + extent.deletes.length,
+  );
 }
 
 /** Undefined if the device's state is unknown here, or is described wrongly. */
-export function extentOfKnown(name: string, known: Known | undefined): Extent | undefined {
-  const extent = known && (served.get(`${known.digest} ${name}`) ?? known.extent);
+export function extentOfKnown(caches: SpaceCaches, name: string, known: Known | undefined): Extent | undefined {
+  const extent = known && (servedIn(caches).get(`${known.digest} ${name}`) ?? known.extent);
   if (extent === undefined) return undefined;
   try {
     const { deletes } = extentOf(fromBase64(extent.deletes));
@@ -70,4 +72,8 @@ export function toBase64({ buffer, byteOffset, length }: Uint8Array): string {
 /** The replica keeps the bytes, so they must not be a view of Node's shared pool. */
 export function fromBase64(text: string): Uint8Array {
   return new Uint8Array(Buffer.from(text, "base64"));
+}
+
+function servedIn(caches: SpaceCaches): Cache<string, NonNullable<Known["extent"]>> {
+  return caches.of("known-states");
 }

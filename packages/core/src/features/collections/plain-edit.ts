@@ -6,15 +6,15 @@
  * The peer follows the fields of a large record from one such edit to the next. Neither the test nor the answer to a
  * device then reads the whole record.
  */
-import { FOLLOWED_BYTES, FOLLOWED_EDITS_MAX, LOADED_BYTES_MIN, RECORD_INLINE_BYTES_MAX } from "@yarrow/client/wire";
+import { FOLLOWED_EDITS_MAX, LOADED_BYTES_MIN, RECORD_INLINE_BYTES_MAX } from "@yarrow/client/wire";
 import { toHex } from "@yarrow/protocol";
 import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
 import { PlainFields, readFieldEdit, summarizeFields } from "@yarrow/replica/content";
+import type { Cache } from "../../base/cache.ts";
 import { storedBytes } from "../../documents/reader.ts";
 import type { Reading } from "../../documents/reader.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import type { CollectionParts } from "./parts.ts";
-import { Recent } from "./recent.ts";
 import type { TASKS } from "./record-tasks.ts";
 
 /** The fields of a record in the state of this row. */
@@ -23,7 +23,10 @@ interface Fields {
   readonly fields: PlainFields;
 }
 
-const followed = new Recent<{ readonly fields: PlainFields; readonly through: ArrivalSequence }>(FOLLOWED_BYTES);
+interface Followed {
+  readonly fields: PlainFields;
+  readonly through: ArrivalSequence;
+}
 
 /** The fingerprint of the present state if the edit hides nothing in it. Undefined if only a search can tell. */
 export async function fingerprintIfPlain(
@@ -47,10 +50,10 @@ export async function fingerprintIfPlain(
 /** The present fields of a record that has had only plain edits since they were summarized. */
 export function followedFields(store: SqliteStore, name: string): Fields | undefined {
   const row = store.readDocument(name);
-  const known = row && followed.get(keyOf(store, row));
+  const known = row && followedIn(store).get(keyOf(row));
   if (row === undefined || known === undefined) return undefined;
   const { fields, through } = known;
-  followed.delete(keyOf(store, row));
+  followedIn(store).delete(keyOf(row));
   if (row.quarantined || fields.edits.length >= FOLLOWED_EDITS_MAX) return undefined;
   const rows = store.readLog(row.id, row.incarnation, through, FOLLOWED_EDITS_MAX - fields.edits.length);
   const arePlain = rows.every(({ segments }) => segments?.every(({ update }) => fields.follow(update)));
@@ -69,10 +72,14 @@ async function summarize({ store, tasks }: CollectionParts, document: Reading): 
 
 function follow(store: SqliteStore, found: Fields): Fields {
   const { row, fields } = found;
-  followed.set(keyOf(store, row), { fields, through: row.lastSequence }, fields.byteSize);
+  followedIn(store).set(keyOf(row), { fields, through: row.lastSequence }, fields.byteSize);
   return found;
 }
 
-function keyOf({ folder }: SqliteStore, { name, incarnation }: DocumentRow): string {
-  return `${folder}\0${incarnation}\0${name}`;
+function followedIn({ caches }: SqliteStore): Cache<string, Followed> {
+  return caches.of("followed-fields");
+}
+
+function keyOf({ name, incarnation }: DocumentRow): string {
+  return `${incarnation}\0${name}`;
 }

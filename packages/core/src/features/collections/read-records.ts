@@ -62,7 +62,8 @@ export async function* readRecords(
     if (listed === undefined) await parts.synced();
     let record: PeerRecord | undefined;
     try {
-      const known = shortening === "announce" ? undefined : extentOfKnown(name, shortening?.get(name));
+      const known =
+        shortening === "announce" ? undefined : extentOfKnown(parts.store.caches, name, shortening?.get(name));
       record = readAtOnce(parts, listed ?? parts.store.readDocument(name), shortening, known);
       hasWaited ||= record === undefined;
       record ??= await readInFull(parts, name, shortening, known);
@@ -90,7 +91,7 @@ function readAtOnce(
   const short = shortening === "announce" ? announceLarge(parts, row) : known && readPlainEdits(parts, row.name, known);
   if (short !== undefined) return short;
   const update = readSmall(parts.store, row, RECORD_DIRECT_BYTES_MAX);
-  return update && withState(row, encodeSmallCopy(update), shortening, known);
+  return update && withState(parts, row, encodeSmallCopy(update), shortening, known);
 }
 
 function readInFull(
@@ -110,7 +111,7 @@ function readInFull(
         throw lostError(name);
       case "incomplete":
       case "whole":
-        return withState(document.row, await encodeState(parts, document), shortening, known);
+        return withState(parts, document.row, await encodeState(parts, document), shortening, known);
     }
   });
 }
@@ -128,12 +129,18 @@ function encodeState({ tasks }: CollectionParts, document: LivingDocument): Prom
   );
 }
 
-function withState(row: DocumentRow, state: Uint8Array, shortening: Shortening, known: Extent | undefined): PeerRecord {
+function withState(
+  { store }: CollectionParts,
+  row: DocumentRow,
+  state: Uint8Array,
+  shortening: Shortening,
+  known: Extent | undefined,
+): PeerRecord {
   const record = headerOf(row);
   if (state.length <= RECORD_WHOLE_BYTES_MAX) return { ...record, state: toBase64(state) };
   if (shortening === "announce") return record;
   const extent = extentOf(state);
-  rememberServed(record.name, record.digest, extent);
+  rememberServed(store.caches, record.name, record.digest, extent);
   if (known === undefined || !covers(extent, known)) return { ...record, state: toBase64(state) };
   return { ...record, difference: toBase64(differenceFrom(known, state, extent.deletes)) };
 }
@@ -151,6 +158,6 @@ function readPlainEdits({ store }: CollectionParts, name: string, known: Extent)
   const [digest, { deletes }] = [digestOf(row), fields.present];
   const lacking = fields.edits.filter(({ contribution }) => !covers(known, contribution)).map(({ update }) => update);
   const difference = differenceFrom(known, encodeCopy(lacking, encodeDeleteSet(deletes), false), deletes);
-  rememberServed(name, digest, fields.present);
+  rememberServed(store.caches, name, digest, fields.present);
   return { name, incarnation: row.incarnation, digest, difference: toBase64(difference) };
 }

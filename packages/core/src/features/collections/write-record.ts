@@ -83,7 +83,8 @@ class RecordWrite {
     this.#writer = writer;
     const { name, base, known, update } = write;
     this.#base = base === undefined ? EMPTY_UPDATE : fromBase64(base);
-    this.#content = (base === undefined ? extentOfKnown(name, known) : undefined) ?? extentOf(this.#base);
+    this.#content =
+      (base === undefined ? extentOfKnown(parts.store.caches, name, known) : undefined) ?? extentOf(this.#base);
     this.#edit = update === undefined ? undefined : fromBase64(update);
     this.#run = parts.tasks.of("collections");
   }

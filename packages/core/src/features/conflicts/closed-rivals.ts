@@ -4,7 +4,7 @@
  */
 import type { IdSet, SavedRival } from "@yarrow/content/conflicts";
 import type { Incarnation } from "@yarrow/protocol";
-import { ExpiringMap } from "../../base/expiring-map.ts";
+import { Cache } from "../../base/cache.ts";
 import type { Summary } from "./conflict-index.ts";
 import { CLOSED_RIVALS_MAX, CLOSED_RIVALS_MS } from "./limits.ts";
 import { visibleTo } from "./visibility.ts";
@@ -22,13 +22,13 @@ export interface Choice {
 }
 
 export class ClosedRivals {
-  readonly #entries = new ExpiringMap<{ readonly choice: Choice; readonly by: string | null }>(
-    CLOSED_RIVALS_MAX,
-    CLOSED_RIVALS_MS,
-  );
+  readonly #entries = new Cache<string, { readonly choice: Choice; readonly by: string | null }>({
+    sizeMax: CLOSED_RIVALS_MAX,
+    lifetimeMs: CLOSED_RIVALS_MS,
+  });
 
   get(name: string, id: string, viewer: Viewer): Choice | undefined {
-    const entry = this.#entries.get(keyOf(name, id));
+    const entry = this.#entries.peek(keyOf(name, id));
     return entry && visibleTo(viewer, [entry])[0]?.choice;
   }
 
@@ -36,7 +36,7 @@ export class ClosedRivals {
   note(name: string, id: string, choice: Choice | undefined, listed: readonly Summary[]): void {
     this.forget(name, id);
     for (const other of choice?.closed.keys() ?? []) {
-      const known = listed.find((one) => one.id === other) ?? this.#entries.get(keyOf(name, other));
+      const known = listed.find((one) => one.id === other) ?? this.#entries.peek(keyOf(name, other));
       this.#entries.set(keyOf(name, other), { choice: choice!, by: known?.by ?? null });
     }
   }

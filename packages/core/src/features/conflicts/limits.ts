@@ -50,11 +50,6 @@ export const BASE_IDLE_MS = 10_000;
 /** Documents whose conflicts are dismissed at a time, so that they share their commits. */
 export const DISMISSALS_AT_ONCE = 64;
 
-/** Documents whose latest listing of conflicts is kept. The least recently used go first. */
-export const LISTINGS_MAX = 1_000;
-/** The size of those listings. It shrinks with the container's memory limit. */
-export const LISTINGS_BYTES_MAX = 8 * 1024 * 1024;
-
 /** The JSON of the `changes` in one document's conflicts. Further conflicts get theirs when these are resolved. */
 export const CHANGES_CHARACTERS_MAX = 16 * 1024 * 1024;
 /** The copies of a document in which conflicts that only add content are tried out, to list their `changes`. */

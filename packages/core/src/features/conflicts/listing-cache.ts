@@ -12,10 +12,9 @@
 import { deserialize, serialize } from "node:v8";
 import { documentKey, isReservedName } from "@yarrow/replica";
 import type { DocumentId, Fact } from "@yarrow/replica";
-import { budgetOf } from "../../base/memory-budget.ts";
+import type { Cache } from "../../base/cache.ts";
 import { LINEAGE_PREFIX, ownerKeyOf, readLineage } from "../../companions/records.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
-import { LISTINGS_BYTES_MAX, LISTINGS_MAX } from "./limits.ts";
 import type { Listed } from "./list-conflicts.ts";
 
 type Kept = Pick<Listed, "conflicts" | "isPartial">;
@@ -26,32 +25,30 @@ interface Listing {
   readonly aliases: readonly (string | DocumentId)[];
   /** Serialized, so that a caller cannot change what the next one gets. */
   readonly kept: Promise<Buffer>;
-  bytes: number;
+  readonly isRenamed: boolean;
 }
 
 export class ListingCache {
   readonly #store: SqliteStore;
   readonly #list: (name: string) => Promise<Listed>;
-  readonly #bytesMax = budgetOf(LISTINGS_BYTES_MAX);
-  /** Least recently used first. */
-  readonly #byName = new Map<string, Listing>();
+  readonly #byName: Cache<string, Listing>;
   readonly #byAlias = new Map<string | DocumentId | undefined, Listing>();
   readonly #renamed = new Set<Listing>();
-  #bytes = 0;
 
   constructor(store: SqliteStore, list: (name: string) => Promise<Listed>) {
     this.#store = store;
     this.#list = list;
+    this.#byName = store.caches.of("conflict-listings", { onRemoved: (_name, listing) => this.#unindex(listing) });
     store.onHistoryRemoved = (document) => this.#drop(this.#byAlias.get(document), ...this.#renamed);
   }
 
   observe(fact: Fact): void {
     if (this.#byName.size === 0) return;
-    if (fact.kind === "erased") this.#drop(...this.#byName.values());
-    else if (fact.kind === "ended") this.#drop(this.#byName.get(fact.name), ...this.#renamed);
+    if (fact.kind === "erased") this.#byName.clear();
+    else if (fact.kind === "ended") this.#drop(this.#byName.peek(fact.name), ...this.#renamed);
     else if (fact.kind === "committed")
       for (const name of fact.names) {
-        this.#drop(isReservedName(name) ? this.#byAlias.get(ownerKeyOf(name)) : this.#byName.get(name));
+        this.#drop(isReservedName(name) ? this.#byAlias.get(ownerKeyOf(name)) : this.#byName.peek(name));
         if (name.startsWith(LINEAGE_PREFIX)) this.#drop(...this.#renamed);
       }
   }
@@ -59,8 +56,6 @@ export class ListingCache {
   async get(name: string): Promise<Kept> {
     const listing = this.#byName.get(name);
     if (listing === undefined) return this.read(name);
-    this.#byName.delete(name);
-    this.#byName.set(name, listing);
     return deserialize(await listing.kept) as Kept;
   }
 
@@ -71,28 +66,28 @@ export class ListingCache {
     const isRenamed = store.syncs.peek(() => readLineage(store, name).size > 0);
     const listed = this.#list(name);
     const kept = listed.then(({ conflicts, isPartial }) => serialize({ conflicts, isPartial } satisfies Kept));
-    const listing: Listing = { name, aliases: [documentKey(name), id], kept, bytes: 0 };
+    const listing: Listing = { name, aliases: [documentKey(name), id], kept, isRenamed };
     this.#drop(...listing.aliases.map((alias) => this.#byAlias.get(alias)));
-    this.#byName.set(name, listing);
-    for (const alias of listing.aliases) this.#byAlias.set(alias, listing);
-    if (isRenamed) this.#renamed.add(listing);
+    this.#keep(listing, 0);
     const bytes = (await kept.catch(() => undefined))?.length;
-    if (bytes === undefined || bytes > this.#bytesMax || (await listed).isPartial) this.#drop(listing);
-    else if (this.#byName.get(name) === listing) this.#bytes += listing.bytes = bytes;
-    for (const oldest of this.#byName.values()) {
-      if (this.#bytes <= this.#bytesMax && this.#byName.size <= LISTINGS_MAX) break;
-      this.#drop(oldest);
-    }
+    if (bytes === undefined || (await listed).isPartial) this.#drop(listing);
+    else if (this.#byName.peek(name) === listing) this.#keep(listing, bytes);
     return listed;
   }
 
+  #keep(listing: Listing, bytes: number): void {
+    if (!this.#byName.set(listing.name, listing, bytes)) return;
+    for (const alias of listing.aliases) this.#byAlias.set(alias, listing);
+    if (listing.isRenamed) this.#renamed.add(listing);
+  }
+
   #drop(...listings: (Listing | undefined)[]): void {
-    for (const listing of listings) {
-      if (listing === undefined || this.#byName.get(listing.name) !== listing) continue;
-      this.#byName.delete(listing.name);
-      for (const alias of listing.aliases) this.#byAlias.delete(alias);
-      this.#renamed.delete(listing);
-      this.#bytes -= listing.bytes;
-    }
+    for (const listing of listings)
+      if (listing !== undefined && this.#byName.peek(listing.name) === listing) this.#byName.delete(listing.name);
+  }
+
+  #unindex(listing: Listing): void {
+    for (const alias of listing.aliases) this.#byAlias.delete(alias);
+    this.#renamed.delete(listing);
   }
 }

@@ -5,32 +5,32 @@
  * write, which carries the typing to the block's copy and resolves the conflict. Repeating it twice changes nothing.
  */
 import { decodeIdSet, intersection } from "@yarrow/content";
-import type { Actor, Store } from "@yarrow/replica";
+import type { Actor } from "@yarrow/replica";
+import type { Cache } from "../../base/cache.ts";
 import type { Writer } from "../../documents/writer.ts";
 import type { RunTask } from "../../engine/tasks.ts";
+import type { SqliteStore } from "../../store/sqlite-store.ts";
 import type { TASKS } from "./content-jobs.ts";
 import type { Removal } from "./content-work.ts";
 import type { LargeWork } from "./large-work.ts";
-import { REMEMBERED_CHARACTERS_MAX } from "./limits.ts";
 import { WriteRefusedError } from "../../documents/evicted.ts";
 
 /** What a remembered write counts besides its content. */
 const ENTRY_CHARACTERS = 256;
 
 export class LateEdits {
-  readonly #store: Store;
+  readonly #store: SqliteStore;
   readonly #writer: Writer;
   readonly #run: RunTask<typeof TASKS>;
   readonly #large: LargeWork;
-  /** Oldest first, each with its size and its actor. */
-  readonly #removals = new Map<Removal, { readonly size: number; readonly by: Actor }>();
-  #characters = 0;
+  readonly #removals: Cache<Removal, Actor>;
 
-  constructor(store: Store, writer: Writer, run: RunTask<typeof TASKS>, large: LargeWork) {
+  constructor(store: SqliteStore, writer: Writer, run: RunTask<typeof TASKS>, large: LargeWork) {
     this.#store = store;
     this.#writer = writer;
     this.#run = run;
     this.#large = large;
+    this.#removals = store.caches.of("late-edits");
   }
 
   /** Call it when the write is committed. */
@@ -38,24 +38,19 @@ export class LateEdits {
     const { request, ids } = removal;
     const baseBytes = typeof request.base === "object" ? request.base.update.length : 0;
     const size = request.source.length + baseBytes + ids.blocks.length + ids.inside.length + ENTRY_CHARACTERS;
-    this.#removals.set(removal, { size, by });
-    this.#characters += size;
-    for (const oldest of this.#removals.keys()) {
-      // A write cannot be repeated once its history has expired.
-      if (this.#characters <= REMEMBERED_CHARACTERS_MAX && oldest.after >= this.#store.prunedThrough()) break;
-      this.#forget(oldest);
-    }
+    this.#removals.set(removal, by, size);
+    // A write cannot be repeated once its history has expired.
+    this.#removals.deleteWhile(({ after }) => after < this.#store.prunedThrough());
   }
 
   /** `containers` are the encoded ids of the types around hidden content. Resolves to whether any was merged. */
   async carry(name: string, containers: string): Promise<boolean> {
     const reached = decodeIdSet(containers);
-    const removals = [...this.#removals].filter(
+    const removals = [...this.#removals.entries()].filter(
       ([removal]) => removal.name === name && intersection(decodeIdSet(removal.ids.blocks), reached).clients.size > 0,
     );
     let hasMerged = false;
-    for (const [removal, { by }] of removals)
-      if (await this.#repeat(removal, by).catch(unlessRefused)) hasMerged = true;
+    for (const [removal, by] of removals) if (await this.#repeat(removal, by).catch(unlessRefused)) hasMerged = true;
     return hasMerged;
   }
 
@@ -65,18 +60,13 @@ export class LateEdits {
       // If repeating the write exceeds the worker's limits, the typing stays a conflict.
       const carried = await this.#large
         .run(name, 0, () => this.#run("carry", name, removal))
-        .catch(() => this.#forget(removal));
+        .catch(() => this.#removals.delete(removal));
       if (carried === undefined) return false;
       const outcome = carried.edit && (await document.submit(carried.edit, { by, copies: 0 }));
       if (outcome?.state === "moved") return false;
       await Promise.all(carried.resolution.map((write) => this.#writer.merge(write, { by: "peer", copies: 0 }, name)));
       return true;
     });
-  }
-
-  #forget(removal: Removal): undefined {
-    this.#characters -= this.#removals.get(removal)?.size ?? 0;
-    this.#removals.delete(removal);
   }
 }
 

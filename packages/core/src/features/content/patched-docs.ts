@@ -8,6 +8,8 @@
 import { equalBytes } from "@yarrow/protocol";
 import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
 import type * as Y from "yjs";
+import type { Cache } from "../../base/cache.ts";
+import { taskCaches } from "../../base/space-caches.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 
 export interface LoadedDoc {
@@ -22,17 +24,11 @@ interface PatchedDoc extends LoadedDoc {
   readonly patch: Uint8Array;
 }
 
-/** For all documents together. A Y.Doc can take fifty times the size of its updates. */
-const BYTES_MAX = 256 * 1024;
-const DOCUMENTS_MAX = 128;
-
-/** Least recently patched first. */
-const patched = new Map<string, PatchedDoc>();
-let totalBytes = 0;
-
 /** Returns the document's current state if it is kept, and forgets it, because a failed edit leaves it unusable. */
 export function takePatched(store: SqliteStore, row: DocumentRow): LoadedDoc | undefined {
-  const kept = forget(keyOf(store.folder, row.name));
+  const patched = patchedIn(store.folder);
+  const kept = patched.peek(row.name);
+  patched.delete(row.name);
   if (kept === undefined || row.quarantined || store.prunedThrough() > kept.after) return undefined;
   const [next] = store.readLog(row.id, row.incarnation, kept.after, 1);
   const isOnly = next?.sequence === row.lastSequence && next.segments?.length === 1;
@@ -40,21 +36,9 @@ export function takePatched(store: SqliteStore, row: DocumentRow): LoadedDoc | u
 }
 
 export function keepPatched(folder: string, name: string, kept: PatchedDoc): void {
-  const key = keyOf(folder, name);
-  forget(key);
-  if (kept.bytes > BYTES_MAX) return;
-  patched.set(key, kept);
-  totalBytes += kept.bytes;
-  while (totalBytes > BYTES_MAX || patched.size > DOCUMENTS_MAX) forget(patched.keys().next().value!);
+  patchedIn(folder).set(name, kept, kept.bytes);
 }
 
-function forget(key: string): PatchedDoc | undefined {
-  const kept = patched.get(key);
-  patched.delete(key);
-  totalBytes -= kept?.bytes ?? 0;
-  return kept;
-}
-
-function keyOf(folder: string, name: string): string {
-  return `${folder}\0${name}`;
+function patchedIn(folder: string): Cache<string, PatchedDoc> {
+  return taskCaches(folder).of("patched-docs");
 }

@@ -5,6 +5,7 @@
 import { readAfter } from "@yarrow/replica";
 import { loadDoc } from "@yarrow/replica/content";
 import * as Y from "yjs";
+import { taskCaches } from "../../base/space-caches.ts";
 import type { LivingDocument } from "../../documents/reader.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 
@@ -12,22 +13,23 @@ import type { SqliteStore } from "../../store/sqlite-store.ts";
 const PARTS_MAX = 16;
 /** Larger documents are not remembered, because their log rows are a small part of the cost. */
 const BYTES_MAX = 256 * 1024;
-const DOCUMENTS_MAX = 128;
 
-const states = new Map<string, { readonly update: Uint8Array; readonly through: number }>();
+interface MergedState {
+  readonly update: Uint8Array;
+  readonly through: number;
+}
 
 /** The updates that make up a document. Errors: YARROW_DOCUMENT_QUARANTINED. */
 export function readParts(store: SqliteStore, document: LivingDocument): readonly Uint8Array[] {
   const { row } = document;
-  const key = `${store.folder}\0${row.name}`;
-  if (document.state === "incomplete") states.delete(key);
-  const known = states.get(key);
+  const states = taskCaches(store.folder).of<string, MergedState>("recent-states");
+  if (document.state === "incomplete") states.delete(row.name);
+  const known = states.get(row.name);
   const parts = (known && readAfter(store, row, known.update, known.through)) ?? document.parts();
   if (parts.length <= PARTS_MAX) return parts;
-  states.delete(key);
+  states.delete(row.name);
   if (parts.reduce((sum, { length }) => sum + length, 0) > BYTES_MAX) return parts;
   const update = Y.encodeStateAsUpdate(loadDoc(parts, new Uint8Array(), { gc: true }));
-  if (states.size >= DOCUMENTS_MAX) states.delete(states.keys().next().value!);
-  states.set(key, { update, through: store.lastSequence() });
+  states.set(row.name, { update, through: store.lastSequence() });
   return parts;
 }

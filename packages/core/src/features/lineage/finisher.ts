@@ -7,9 +7,9 @@ import type { Incarnation } from "@yarrow/protocol";
 import { isReservedName } from "@yarrow/replica";
 import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
 import { nextTurn } from "../../base/background.ts";
+import { Cache } from "../../base/cache.ts";
 import { performance } from "../../base/performance.ts";
 import type { AuthorRecorder } from "../authors/author-recorder.ts";
-import { ExpiringMap } from "../../base/expiring-map.ts";
 import { NameLocks } from "../../base/name-locks.ts";
 import { LINEAGE_PREFIX, ownerKeyOf } from "../../companions/records.ts";
 import { homeKeyOf } from "../../companions/stored-file.ts";
@@ -50,10 +50,13 @@ export class Finisher implements Handler {
   readonly #parts: FinisherParts;
   readonly #plan: RunTask<typeof TASKS>;
   readonly #due: DueNames;
-  readonly #editsDoneThrough = new ExpiringMap<ArrivalSequence>(LARGE_NAMES_MAX, WAIT_MAX_MS);
+  readonly #editsDoneThrough = new Cache<string, ArrivalSequence>({
+    sizeMax: LARGE_NAMES_MAX,
+    lifetimeMs: WAIT_MAX_MS,
+  });
   readonly #copying = new NameLocks();
   /** When attributions were last copied to a name, on the monotonic clock. */
-  readonly #copiedAtMs = new ExpiringMap<number>(LARGE_NAMES_MAX, WAIT_MAX_MS);
+  readonly #copiedAtMs = new Cache<string, number>({ sizeMax: LARGE_NAMES_MAX, lifetimeMs: WAIT_MAX_MS });
   #hasRecords: boolean;
   #lastLarge: Promise<unknown> = Promise.resolve();
 
@@ -164,7 +167,7 @@ export class Finisher implements Handler {
    */
   #copyOnce(target: string, plannedAtMs: number, copy: () => Promise<void>): Promise<void> {
     return this.#copying.hold(target, undefined, async () => {
-      if ((this.#copiedAtMs.get(target) ?? 0) > plannedAtMs) return;
+      if ((this.#copiedAtMs.peek(target) ?? 0) > plannedAtMs) return;
       await copy();
       this.#copiedAtMs.set(target, performance.now());
     });
@@ -185,7 +188,7 @@ export class Finisher implements Handler {
   /** A rename needs several plans. They take turns, so that only the first reads the document's content. */
   #planLarge(name: string, { isOverdue, doneThrough }: Progress): Promise<Plan> {
     const planned = this.#lastLarge.then(async () => {
-      const known = this.#editsDoneThrough.get(name) ?? 0;
+      const known = this.#editsDoneThrough.peek(name) ?? 0;
       const plan = await this.#plan("plan", name, { isOverdue, doneThrough: Math.max(doneThrough, known) });
       this.#editsDoneThrough.set(name, plan.editsDoneThrough ?? 0);
       return plan;

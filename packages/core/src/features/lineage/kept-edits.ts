@@ -3,6 +3,7 @@ import { isAlive } from "@yarrow/protocol";
 import { compareNames } from "@yarrow/replica";
 import type { Fact, Store } from "@yarrow/replica";
 import type { KeptOptions, KeptVersion } from "../../api/versions.ts";
+import { Cache } from "../../base/cache.ts";
 import type { Problems } from "../../base/problems.ts";
 import { incarnationOf } from "../../documents/reader.ts";
 import { KEPT_PREFIX, keptRecord, listAll, ownerKeyOf } from "../../companions/records.ts";
@@ -21,7 +22,7 @@ export interface KeptEditsParts {
 
 export class KeptEdits {
   readonly #parts: KeptEditsParts;
-  readonly #reported = new Set<string>();
+  readonly #reported = new Cache<string, true>({ sizeMax: REPORTED_MAX });
 
   constructor(parts: KeptEditsParts) {
     this.#parts = parts;
@@ -46,11 +47,10 @@ export class KeptEdits {
     if (fact.kind !== "reserved-changed") return;
     const { store, problems, onKept } = this.#parts;
     const { name, id = "" } = this.#parse(fact.name) ?? {};
-    if (name === undefined || this.#reported.has(id) || incarnationOf(store, keptRecord(name, id)) === 0) return;
+    if (name === undefined || this.#reported.peek(id) || incarnationOf(store, keptRecord(name, id)) === 0) return;
     const version = this.#read(name, id);
     if (version === undefined) return;
-    if (this.#reported.size >= REPORTED_MAX) this.#reported.clear();
-    this.#reported.add(id);
+    this.#reported.set(id, true);
     problems.report("kept", `edits to ${JSON.stringify(name)} were kept as its version ${id}`, PROBLEM_MS);
     onKept(version);
   }

@@ -4,6 +4,7 @@
  */
 import { YarrowError } from "@yarrow/protocol";
 import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
+import { Cache } from "../../base/cache.ts";
 import type { LogLine } from "../../base/log.ts";
 import type { StateWrite, Writer } from "../../documents/writer.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
@@ -21,8 +22,8 @@ export class LoadedStates {
   readonly #store: SqliteStore;
   readonly #writer: Writer;
   readonly #log: (line: LogLine) => void;
-  /** By name, the oldest first. */
-  readonly #spans = new Map<string, Span>();
+  /** By name. It shares no budget, because another space's loads would then change the events of this one. */
+  readonly #spans = new Cache<string, Span>({ sizeMax: LOADS_REMEMBERED_MAX });
 
   constructor(store: SqliteStore, writer: Writer, log: (line: LogLine) => void) {
     this.#store = store;
@@ -55,16 +56,16 @@ export class LoadedStates {
 
   /** Whether only loads have changed the document after the log row `since`. */
   isOnlyLoaded({ name, lastSequence }: DocumentRow, since: ArrivalSequence): boolean {
-    const span = this.#spans.get(name);
+    const span = this.#spans.peek(name);
     return span?.through === lastSequence && span.after <= Math.max(since, 0);
   }
 
   /** Returns true once per state, so an application that never stores the bytes gets no event for every open. */
   markBehind(name: string): boolean {
     const through = this.#read(name)?.lastSequence;
-    const span = this.#spans.get(name);
+    const span = this.#spans.peek(name);
     if (through === undefined || (span?.through === through && span.isBehind)) return false;
-    this.#remember(name, { after: span?.through === through ? span.after : through, through, isBehind: true });
+    this.#spans.set(name, { after: span?.through === through ? span.after : through, through, isBehind: true });
     return true;
   }
 
@@ -89,13 +90,7 @@ export class LoadedStates {
       .filter(({ sequence }) => sequence > before)
       .flatMap(({ segments = [] }) => segments);
     if (segment?.source !== "repair" || others.length > 0) return;
-    const span = this.#spans.get(name);
-    this.#remember(name, { after: span?.through === before ? span.after : before, through: row.lastSequence });
-  }
-
-  #remember(name: string, span: Span): void {
-    this.#spans.delete(name);
-    this.#spans.set(name, span);
-    if (this.#spans.size > LOADS_REMEMBERED_MAX) this.#spans.delete(this.#spans.keys().next().value!);
+    const span = this.#spans.peek(name);
+    this.#spans.set(name, { after: span?.through === before ? span.after : before, through: row.lastSequence });
   }
 }

@@ -3,7 +3,9 @@
  * the change rather than to the document. On a miss, the document is read from its stored rows.
  */
 import type { ArrivalSequence, DocumentId, DocumentRow, ReadableDocument } from "@yarrow/replica";
-import { OPEN_BYTES_MAX, OPEN_BYTES_MIN, OPEN_DOCUMENTS_MAX } from "./query-limits.ts";
+import type { Cache } from "../../base/cache.ts";
+import type { SpaceCaches } from "../../base/space-caches.ts";
+import { OPEN_BYTES_MIN } from "./query-limits.ts";
 
 export interface OpenDocument {
   readonly document: ReadableDocument;
@@ -13,14 +15,15 @@ export interface OpenDocument {
 }
 
 export class OpenDocuments {
-  readonly #documentsMax: number;
-  /** Ordered from least to most recently used. */
-  readonly #open = new Map<DocumentId, OpenDocument>();
-  #bytes = 0;
-  #share = 1;
+  readonly #open: Cache<DocumentId, OpenDocument>;
 
-  constructor(documentsMax: number = OPEN_DOCUMENTS_MAX) {
-    this.#documentsMax = documentsMax;
+  constructor(caches: SpaceCaches) {
+    this.#open = caches.of("indexed-documents");
+  }
+
+  /** A document with more stored bytes is not kept. */
+  get bytesMax(): number {
+    return this.#open.sizeMax;
   }
 
   /**
@@ -28,40 +31,20 @@ export class OpenDocuments {
    * that it must be read in full. The result stays usable even if the cache evicts it in the meantime.
    */
   find({ id, incarnation }: DocumentRow, prunedThrough: ArrivalSequence): OpenDocument | undefined {
-    const open = this.#open.get(id);
+    const open = this.#open.peek(id);
     return open?.incarnation === incarnation && open.sequence >= prunedThrough ? open : undefined;
   }
 
   keep({ id, incarnation, lastSequence }: DocumentRow, bytes: number, document: ReadableDocument): void {
     if (bytes < OPEN_BYTES_MIN) return;
-    this.drop(id);
-    this.#open.set(id, { document, incarnation, sequence: lastSequence, bytes });
-    this.#bytes += bytes;
-    this.#evict();
-  }
-
-  /** Limits the cache to this share of its full size. */
-  resize(share: number): void {
-    this.#share = share;
-    this.#evict();
+    this.#open.set(id, { document, incarnation, sequence: lastSequence, bytes }, bytes);
   }
 
   clear(): void {
     this.#open.clear();
-    this.#bytes = 0;
   }
 
   drop(id: DocumentId): void {
-    const open = this.#open.get(id);
-    if (open === undefined) return;
     this.#open.delete(id);
-    this.#bytes -= open.bytes;
-  }
-
-  #evict(): void {
-    for (const oldest of this.#open.keys()) {
-      if (this.#bytes <= OPEN_BYTES_MAX * this.#share && this.#open.size <= this.#documentsMax * this.#share) break;
-      this.drop(oldest);
-    }
   }
 }

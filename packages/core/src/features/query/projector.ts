@@ -16,12 +16,10 @@ import type { DocumentId, DocumentRow, ReadableContent } from "@yarrow/replica";
 import { readDocument, storedBytes, unlessDamaged } from "../../documents/reader.ts";
 import { ServedNames } from "../../scopes/served-names.ts";
 import { formatCursor, parseCursor } from "../../documents/change-feed.ts";
-import { OpenDocuments } from "./open-documents.ts";
-import type { OpenDocument } from "./open-documents.ts";
+import type { OpenDocument, OpenDocuments } from "./open-documents.ts";
 import type { ProjectionError, ProjectionPosition, ProjectionTable } from "./projection-table.ts";
 import {
   DIRECT_UPDATES_MAX,
-  OPEN_BYTES_MAX,
   PASS_BYTES_MAX,
   PASS_DOCUMENTS_MAX,
   PASS_ROWS_MAX,
@@ -73,9 +71,9 @@ export class Projector {
   constructor(
     source: ReplicaSource,
     table: ProjectionTable,
-    unreadable: Iterable<DocumentId> = [],
-    announce: Announce = () => undefined,
-    open: OpenDocuments = new OpenDocuments(),
+    unreadable: Iterable<DocumentId>,
+    announce: Announce,
+    open: OpenDocuments,
     names: ServedNames = new ServedNames(),
   ) {
     table.requireScope(names.checksum);
@@ -240,7 +238,7 @@ export class Projector {
       if (record !== undefined) return record;
       // A document that is too large to stay open takes no later updates, and so needs no tombstones.
       const bytes = storedBytes(row);
-      const staysOpen = bytes <= OPEN_BYTES_MAX;
+      const staysOpen = bytes <= this.#open.bytesMax;
       const readable = open?.document ?? new ReadableDocument(staysOpen ? parts : skipTombstones(parts));
       if (open !== undefined) readable.apply(parts);
       const content = readable.read();

@@ -24,12 +24,6 @@ export const PASS_ROWS_MAX = 8_192;
 export const PROJECTED_DOCUMENT_BYTES_MAX = 8 * MIB;
 /** The longest JSON text of a projected document, in UTF-16 code units. */
 export const PROJECTED_BODY_LENGTH_MAX = 8 * MIB;
-/**
- * The size of the cache of frequently written documents, in stored bytes and in documents. Memory use is about ten
- * times the stored bytes.
- */
-export const OPEN_BYTES_MAX = 8 * MIB;
-export const OPEN_DOCUMENTS_MAX = 1_024;
 /** Documents smaller than this are not cached but decoded again on every change. */
 export const OPEN_BYTES_MIN = 1 * KIB;
 /** A record with more stored updates is projected through a Y.Doc, which can be cached. */

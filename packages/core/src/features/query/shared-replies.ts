@@ -6,6 +6,7 @@
  * 2. A result is shared for at most QUERY_SHARED_MS, because a query may use the current time.
  * 3. A query is cancelled only when its last caller has stopped waiting, regardless of which caller started it.
  */
+import { Cache } from "../../base/cache.ts";
 import { performance } from "../../base/performance.ts";
 import { unlessAborted } from "../../base/unless-aborted.ts";
 import type { QueryReply } from "./query-child.ts";
@@ -19,7 +20,7 @@ interface Flight {
 }
 
 export class SharedReplies {
-  readonly #flights = new Map<string, Flight>();
+  readonly #flights = new Cache<string, Flight>({ sizeMax: QUERY_SHARED_MAX });
 
   /**
    * Returns the result for `key`, and calls `ask` only if there is no recent one. Rejects with the signal's reason when
@@ -31,7 +32,7 @@ export class SharedReplies {
     ask: (ended: AbortSignal) => Promise<QueryReply>,
   ): Promise<{ readonly reply: QueryReply; readonly shared: boolean }> {
     signal.throwIfAborted();
-    const found = this.#flights.get(key);
+    const found = this.#flights.peek(key);
     const shared = found !== undefined && performance.now() - found.askedMs <= QUERY_SHARED_MS;
     const flight = shared ? found : this.#start(key, ask);
     flight.askers++;
@@ -47,8 +48,6 @@ export class SharedReplies {
     const ended = new AbortController();
     const flight: Flight = { askedMs: performance.now(), ended, reply: ask(ended.signal), askers: 0 };
     this.#flights.set(key, flight);
-    const [oldest] = this.#flights.keys();
-    if (oldest !== undefined && this.#flights.size > QUERY_SHARED_MAX) this.#flights.delete(oldest);
     flight.reply.then(
       ({ rows }) => {
         const left = flight.askedMs + QUERY_SHARED_MS - performance.now();
@@ -66,6 +65,6 @@ export class SharedReplies {
   }
 
   #forget(key: string, flight: Flight): void {
-    if (this.#flights.get(key) === flight) this.#flights.delete(key);
+    if (this.#flights.peek(key) === flight) this.#flights.delete(key);
   }
 }

@@ -7,6 +7,7 @@ import { recordEdit } from "../../../../content/src/record-edit.ts";
 import { OlderPeers } from "../../../src/documents/older-peers.ts";
 import { OwnClients, OwnWritesTable } from "../../../src/documents/own-clients.ts";
 import { askPeer } from "../../ask.ts";
+import { openCaches } from "../../caches.ts";
 import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../../peers.ts";
 
 const MARKDOWN = { format: "markdown" };
@@ -106,7 +107,7 @@ describe("the client ids of a peer", () => {
   });
 
   it("[EDT7] are not continued from a document that lacks their last edit", async () => {
-    const [table, doc] = [new OwnWritesTable(), new Y.Doc()];
+    const [table, doc] = [new OwnWritesTable(openCaches()), new Y.Doc()];
     const first = new OwnClients(doc, 1, table.get("a"));
     doc.clientID = first.main;
     doc.getText().insert(0, "lost");

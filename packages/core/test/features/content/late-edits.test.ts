@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import { LONG } from "../../../../../scripts/test/rounds.ts";
 import { LateEdits } from "../../../src/features/content/late-edits.ts";
+import { openCaches } from "../../caches.ts";
 import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../../peers.ts";
 import { offlineUser } from "../conflicts/outage.ts";
 import { comment, copyOf, mention, node, paragraph, read, shown, text } from "../../../../content/test/editor.ts";
@@ -356,7 +357,7 @@ it("a write is forgotten once its history has expired", async () => {
   const blocks = encodeIdSet({ clients: new Map([[1, [{ clock: 0, len: 1 }]]]) });
   let prunedThrough = 0;
   const writer = { change: async (name) => void repeated.push(name) };
-  const edits = new LateEdits({ prunedThrough: () => prunedThrough }, writer);
+  const edits = new LateEdits({ prunedThrough: () => prunedThrough, caches: openCaches() }, writer);
   const remember = (name, after) =>
     edits.remember({ name, after, request: { source: "" }, ids: { blocks, inside: "" } });
   remember("expired", 4);

@@ -19,6 +19,7 @@ import {
 import { ReplicaSource } from "../../../src/store/snapshots.ts";
 import { SharedReplies } from "../../../src/features/query/shared-replies.ts";
 import { TEXT_INDEXES } from "../../../src/features/query/text-indexes.ts";
+import { openCaches, shrinkCaches } from "../../caches.ts";
 import { startPeer, temporaryFolder } from "../../peers.ts";
 
 interface Row {
@@ -31,7 +32,6 @@ interface Row {
 function openProjector(
   folder: string,
   unreadable: readonly number[] = [],
-  open?: OpenDocuments,
 ): { projector: Projector; rows: () => Row[] } {
   const source = new ReplicaSource(folder);
   const table = new ProjectionTable(folder);
@@ -42,7 +42,10 @@ function openProjector(
     reader.close();
   });
   const rows = (): Row[] => reader.prepare<[], Row>("SELECT name, error, body FROM documents ORDER BY id").all();
-  return { projector: new Projector(source, table, unreadable, undefined, open), rows };
+  return {
+    projector: new Projector(source, table, unreadable, () => undefined, new OpenDocuments(openCaches())),
+    rows,
+  };
 }
 
 function passes(projector: Projector): number {
@@ -156,7 +159,8 @@ describe("the projector", () => {
     const handles = await Promise.all(["a", "b", "c"].map((name) => peer.open(name)));
     for (const { doc } of handles) doc.getText("t").insert(0, "x".repeat(2_000));
     await Promise.all(handles.map((handle) => handle.saved()));
-    const { projector, rows } = openProjector(data, [], new OpenDocuments(1));
+    shrinkCaches(1);
+    const { projector, rows } = openProjector(data);
     for (const _ of [1, 2, 3]) {
       passes(projector);
       for (const { doc } of [...handles].reverse()) doc.getText("t").insert(0, "y");
