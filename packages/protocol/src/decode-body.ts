@@ -28,6 +28,7 @@ import {
   STATEMENTS_MAX,
   VERIFY_PAGE_MAX,
 } from "./limits.ts";
+import { decodeMadeOn } from "./made-on.ts";
 import { decodeMetered } from "./metered-message.ts";
 import type { Beat, DocumentDifference, DocumentSummary, Message, NodeContent, Postponed } from "./message.ts";
 import type { Reader } from "./reader.ts";
@@ -194,6 +195,7 @@ function decodeLive(type: Message["type"], reader: Reader): Message | undefined 
         })),
         ageMs: reader.varUint(),
         ordinal: reader.varUint(),
+        madeOn: decodeMadeOn(reader),
       };
     case "have":
     case "graft":

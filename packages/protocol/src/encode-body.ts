@@ -23,6 +23,7 @@ import type {
   NodesAsk,
   VerifyEntry,
 } from "./message.ts";
+import { encodeMadeOn } from "./made-on.ts";
 import type { MeteredMessage } from "./metered-message.ts";
 import { encodeMetered } from "./metered-message.ts";
 import { fromHex } from "./reader.ts";
@@ -120,6 +121,7 @@ function encodeBroadcast(encoder: Encoder, message: Broadcast): void {
   });
   uint(encoder, message.ageMs);
   uint(encoder, message.ordinal);
+  encodeMadeOn(encoder, message.madeOn);
 }
 
 function encodeTree(encoder: Encoder, message: TreeMessage): void {

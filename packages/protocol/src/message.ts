@@ -198,6 +198,8 @@ export interface Broadcast {
    * marks a broadcast outside the tree, which is forwarded only if it changed something.
    */
   readonly ordinal: number;
+  /** The fingerprint of a state in which the origin knows that the first segment hides nothing and is not hidden. */
+  readonly madeOn?: string | undefined;
 }
 
 /**

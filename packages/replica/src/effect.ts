@@ -365,6 +365,7 @@ export type Fact =
    * A change of a document other than plain typing in a connected editor. `mayHide`: it may hide content, or be hidden.
    * `isBulk`: it includes an update whose author had seen the whole document, and which is not examined.
    * `isLive`: none of it is a write through an API, a client's state when it connects, or its offline copy.
+   * `isProven`: each of its updates has met the state in which its origin knows that it hides nothing and is not hidden.
    */
   | {
       readonly kind: "merged";
@@ -372,6 +373,7 @@ export type Fact =
       readonly mayHide: boolean;
       readonly isBulk: boolean;
       readonly isLive: boolean;
+      readonly isProven?: boolean;
     }
   | { readonly kind: "store-full" }
   | { readonly kind: "store-recovered" }

@@ -121,6 +121,8 @@ export interface Edit {
   readonly isStored?: boolean | undefined;
   /** The fingerprint of the state that the edit was computed from. On that state, it needs no search for conflicts. */
   readonly madeOn?: string | undefined;
+  /** A removed block may have had content that no editor could show, so `madeOn` then proves nothing to other peers. */
+  readonly removesBlocks?: boolean | undefined;
   /** The sender has its content from a peer, so the edit never begins a different document. */
   readonly wasSynced?: boolean | undefined;
   readonly expects?: Expected;

@@ -26,6 +26,8 @@ export interface Edit {
   readonly isStored?: boolean;
   /** The fingerprint of the state that the edit was computed from. On that state, it needs no search for conflicts. */
   readonly madeOn?: string | undefined;
+  /** A removed block may have had content that no editor could show, so `madeOn` then proves nothing to other peers. */
+  readonly removesBlocks?: boolean | undefined;
   /** The sender has its content from a peer, so the edit never begins a different document. */
   readonly wasSynced?: boolean | undefined;
   /** The edit is checked like any other, but not applied. */
@@ -88,13 +90,14 @@ export class SingleEdit implements HandleLike {
   }
 
   answered(answer: Answer): void {
-    const { update, incarnation, sender, wasSynced, isStored, madeOn, isTrial, wantsTransition } = this.#edit;
+    const { update, incarnation, sender } = this.#edit;
     if (incarnation !== undefined && answer.incarnation !== incarnation) {
       return this.#leave({ state: "moved", detail: "the document was deleted or recreated in the meantime" });
     }
     this.#progress = "written";
     const { principal = "", expects, by } = this.#options;
-    const rules = { wasSynced, isStored, madeOn, isTrial, wantsTransition };
+    const { wasSynced, isStored, madeOn, removesBlocks, isTrial, wantsTransition } = this.#edit;
+    const rules = { wasSynced, isStored, madeOn, removesBlocks, isTrial, wantsTransition };
     const edit = { type: "edit", subscriber: this.#subscriber, update, by, principal, sender, ...rules } as const;
     this.#host.submit(expects === undefined ? edit : { ...edit, expects });
   }

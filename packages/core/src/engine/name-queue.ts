@@ -135,6 +135,11 @@ export class NameQueue {
     store.heldHistory = { names: () => this.#heldNames(), after: (name) => this.#heldAfter(name) };
   }
 
+  /** The log position before the commit whose facts arrive next. */
+  get observed(): ArrivalSequence {
+    return this.#observed;
+  }
+
   /** Whether no work is due. */
   get isIdle(): boolean {
     return !this.#isReplaying && this.#lanes.every(({ due }) => due.size === 0);

@@ -53,6 +53,7 @@ export class Run {
       const violations = await check(this.sites, this.ledger, this.names);
       violations.push(...((await this.application?.check(this.sites, this.names)) ?? []));
       if (violations.length > 0) throw new Error(violations.join("\n"));
+      this.sites.skippedSearches.assertNoConflict();
     } catch (cause) {
       throw new Error([cause.message, "Steps:", ...this.trace, `Replay: ${replay}`].join("\n"), { cause });
     } finally {

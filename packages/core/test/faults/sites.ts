@@ -10,6 +10,7 @@ import { createPeer } from "../../src/create-peer.ts";
 import { Features } from "../../src/features.ts";
 import { SqliteStore } from "../../src/store/sqlite-store.ts";
 import { rulesOf } from "./rules.ts";
+import { SkippedSearches } from "./skipped-searches.ts";
 
 const SPACE = "shop";
 export const WAIT_MS = 120_000;
@@ -57,6 +58,7 @@ export class Sites {
   readonly prefix;
   /** The folder of the archive that all sites reach, even during an outage. */
   readonly archive;
+  readonly skippedSearches = new SkippedSearches();
   readonly #options;
   readonly #onStart;
   readonly #features = new Set<Features>();
@@ -229,6 +231,8 @@ export class Sites {
     const transaction = Reflect.get(SqliteStore.prototype, "transaction");
     const [start, close] = ["start", "close"].map((method) => Reflect.get(Features.prototype, method));
     const [sites, running] = [this.all, this.#features];
+    const { skippedSearches } = this;
+    const endSearches = skippedSearches.intercept();
     let depth = 0;
     SqliteStore.prototype.transaction = function (body) {
       const site = depth > 0 ? undefined : sites.find(({ folder }) => this.folder.startsWith(folder));
@@ -237,6 +241,7 @@ export class Sites {
         throw new StoreFailedError("stopped by the fault test");
       };
       if (site?.isStopped || site?.commitsLeft <= 0) stop();
+      if (site !== undefined) skippedSearches.watch(site, this);
       depth++;
       let result;
       try {
@@ -256,6 +261,7 @@ export class Sites {
       return close.call(this, reason);
     };
     return () => {
+      endSearches();
       Object.assign(SqliteStore.prototype, { transaction });
       Object.assign(Features.prototype, { start, close });
     };

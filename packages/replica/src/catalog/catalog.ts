@@ -34,6 +34,8 @@ import { SizeChecks, storedBytes } from "./size-checks.ts";
 import { SizeLimit } from "./size-limit.ts";
 import { StagedChange } from "./staged-change.ts";
 
+type OfferOptions = Pick<Edit, "sender" | "isStored" | "madeOn" | "removesBlocks">;
+
 /** The result of offering an update to a document. */
 export interface Offered {
   /**
@@ -47,6 +49,8 @@ export interface Offered {
   readonly own: LogSegment | undefined;
   /** True if no part of it had to wait for missing updates. */
   readonly whole: boolean;
+  /** True if it has met the state in which its origin knows that it hides nothing and is not hidden. */
+  readonly isProven: boolean;
 }
 
 /** An entry up to this size always counts in full against the cache's budget. */
@@ -222,25 +226,26 @@ export class Catalog {
     principal: string,
     source: SegmentSource,
     rest: "keep" | "drop" = "keep",
-    { sender, isStored = false, madeOn }: Pick<Edit, "sender" | "isStored" | "madeOn"> = {},
+    { sender, isStored = false, madeOn, removesBlocks }: OfferOptions = {},
   ): Offered {
     const { entry } = staged;
     assert(entry.alive, "only an alive document takes updates");
     if (source === "local" && !isStored) this.checkSize(staged, scanned);
     const isFirst = entry.lattice.stateVector.size === 0;
     const isPlain = entry.typed.follow(scanned, entry.lattice.deletes, source === "repair");
-    const isOnLatest = !isPlain && madeOn !== undefined && madeOn === entry.fingerprint;
-    const isBulk = isOnLatest || isBulkOfOnlyWriter(scanned, entry.lattice);
+    const isOnLatest = madeOn !== undefined && madeOn === entry.fingerprint;
+    const isBulk = (isOnLatest && !isPlain) || isBulkOfOnlyWriter(scanned, entry.lattice);
     const absorbed = absorb(entry.lattice, scanned);
     const { accepted, remainder } = absorbed;
     if (accepted === undefined && remainder === undefined) entry.typed.repeated();
     else if (accepted !== scanned.bytes) entry.typed.end();
-    staged.isBulk ||= isBulk;
+    staged.isBulk ||= isBulk && accepted !== undefined;
     staged.mayHide ||= accepted !== undefined && !isFirst && !isBulk && !isPlain;
     const segments = accepted === undefined ? [] : attribute({ principal, source, update: accepted }, scanned, sender);
-    for (const segment of segments) staged.accept(segment);
     const [own] = segments;
     const whole = remainder === undefined;
+    const isProven = isOnLatest && whole && removesBlocks !== true;
+    for (const segment of segments) staged.accept(segment, isProven);
     let waits = false;
     let promoted = false;
     try {
@@ -255,12 +260,12 @@ export class Catalog {
       if (promoted || (accepted !== undefined && scanned.deletes.length > 0)) this.sizeChecks.outdate(entry.name);
       this.#account(entry);
     }
-    if (!whole && rest === "drop") return { outcome: "cut", absorbed, own, whole };
-    if (!waits) return { outcome: own === undefined ? "known" : "accepted", absorbed, own, whole };
-    if (!promoted) return { outcome: "pending", absorbed, own, whole };
+    if (!whole && rest === "drop") return { outcome: "cut", absorbed, own, whole, isProven };
+    if (!waits) return { outcome: own === undefined ? "known" : "accepted", absorbed, own, whole, isProven };
+    if (!promoted) return { outcome: "pending", absorbed, own, whole, isProven };
     const now = absorb(entry.lattice, scanned);
     const outcome = now.remainder === undefined ? "accepted" : "pending";
-    return { outcome, absorbed: now, own, whole };
+    return { outcome, absorbed: now, own, whole, isProven };
   }
 
   /** Throws YARROW_DOCUMENT_TOO_LARGE if a local edit does not fit into a live document. */

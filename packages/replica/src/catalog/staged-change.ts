@@ -43,6 +43,7 @@ export class StagedChange {
   readonly #fromPending: readonly PendingSegment[];
   #segments: LogSegment[] = [];
   #segmentBytes = 0;
+  #provenSegments = 0;
   /** Pending segments that this batch unblocked, with their contributions. */
   promoted: { readonly segment: LogSegment; readonly contribution: Contribution }[] = [];
   addedPending: LogSegment[] = [];
@@ -63,7 +64,7 @@ export class StagedChange {
   /** A repair added content that will not be pushed to other peers. */
   unpushed = false;
   /** Updates to broadcast as this peer's own, in their original form. */
-  publish: Segment[] = [];
+  publish: (Segment & Pick<Broadcast, "madeOn">)[] = [];
   /** Set if processing the document threw, or its commit failed. The change is then not committed. */
   failure: YarrowError | undefined;
   edits: StagedEdit[] = [];
@@ -92,7 +93,13 @@ export class StagedChange {
     return this.#segmentBytes;
   }
 
-  accept(segment: LogSegment): void {
+  /** See the fact `merged`. */
+  get isProven(): boolean {
+    return this.#provenSegments > 0 && this.#provenSegments === this.#segments.length;
+  }
+
+  accept(segment: LogSegment, isProven = false): void {
+    if (isProven) this.#provenSegments++;
     this.#segments.push(segment);
     this.#segmentBytes += segment.update.length;
   }
@@ -136,6 +143,7 @@ export class StagedChange {
     this.deletedBy = undefined;
     this.#segments = [];
     this.#segmentBytes = 0;
+    this.#provenSegments = 0;
     this.promoted = [];
     this.addedPending = [];
     this.removedPending = [];

@@ -101,9 +101,9 @@ export class Committer {
     if (change.addedPending.length > 0) {
       this.#observe({ kind: "pending", name: entry.name, bytes: entry.pendingBytes });
     }
-    const { mayHide, isBulk, isLive } = change;
-    if ((mayHide || isBulk || !isLive) && !isReservedName(entry.name))
-      this.#observe({ kind: "merged", name: entry.name, mayHide, isBulk, isLive });
+    const { mayHide, isBulk, isLive, isProven } = change;
+    if ((mayHide || isBulk || isProven || !isLive) && !isReservedName(entry.name))
+      this.#observe({ kind: "merged", name: entry.name, mayHide, isBulk, isLive, isProven });
     if (change.moved) this.#parts.resumption.moved(entry.name, entry.incarnation);
     if (isErasure(change)) this.#observe({ kind: "erased", name: entry.name });
     if (isReservedName(entry.name)) {

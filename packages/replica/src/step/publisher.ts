@@ -134,6 +134,8 @@ export class Publisher {
         segments,
         ageMs: 0,
         ordinal: written ? gossip.nextOrdinal() : 0,
+        // Writes are computed from committed states, so only the first of a batch can have a proof. Its parts have none.
+        madeOn: segments[0]?.update === publish[0]?.update ? publish[0]?.madeOn : undefined,
       } as const;
       gossip.originate(message, now, except);
     }

@@ -116,8 +116,10 @@ export class Replication {
     const lacksOrigin = message.incarnation > entry.incarnation && message.fence.length === 0;
     let changed = this.meet(staged, message);
     const usable: Segment[] = [];
+    const [first] = message.segments;
     for (const segment of message.segments) {
-      const outcome = this.#offer(link, staged, segment.update, segment.principal, "broadcast");
+      const madeOn = segment === first ? message.madeOn : undefined;
+      const outcome = this.#offer(link, staged, segment.update, segment.principal, "broadcast", madeOn);
       changed ||= outcome === "changed";
       if (outcome !== "unusable") usable.push(segment);
     }
@@ -128,7 +130,8 @@ export class Replication {
     if (changed) link.progressAt = now;
     if (!changed && !isOwed) return;
     const segments = usable.length === message.segments.length ? message.segments : usable;
-    staged.forwards.push({ link: link.id, message: { ...message, segments, ageMs } });
+    const madeOn = segments[0] === first ? message.madeOn : undefined;
+    staged.forwards.push({ link: link.id, message: { ...message, segments, ageMs, madeOn } });
   }
 
   /** Stages the differences of one anti-entropy message. Returns how many documents they changed. */
@@ -255,12 +258,19 @@ export class Replication {
   }
 
   /** Stages an update. Invalid bytes affect only that update. */
-  #offer(link: Link, staged: StagedChange, update: Uint8Array, principal: string, source: SegmentSource): Outcome {
+  #offer(
+    link: Link,
+    staged: StagedChange,
+    update: Uint8Array,
+    principal: string,
+    source: SegmentSource,
+    madeOn?: string,
+  ): Outcome {
     const { catalog } = this.#parts;
     const { name } = staged.entry;
     if (!isAlive(staged.entry.incarnation)) return "unchanged";
     try {
-      const { outcome } = catalog.offer(staged, catalog.scan(update, source), principal, source);
+      const { outcome } = catalog.offer(staged, catalog.scan(update, source), principal, source, "keep", { madeOn });
       return outcome === "known" ? "unchanged" : "changed";
     } catch (error) {
       if (!(error instanceof YarrowError)) throw error;

@@ -316,7 +316,7 @@ export class Subscribers {
   ): void {
     const { catalog } = this.#parts;
     const [update, implied] = splitMerged(scanned, staged.entry.lattice.stateVector, merged);
-    this.#apply({ ...edit, update }, catalog.scan(update, "document"), staged, subscriber);
+    this.#apply({ ...edit, update, madeOn: undefined }, catalog.scan(update, "document"), staged, subscriber);
     const { own } = catalog.offer(staged, catalog.scan(implied, "document"), "", "local", "drop", { isStored: true });
     if (own !== undefined) staged.publish.push({ principal: "", update: own.update });
   }
@@ -356,7 +356,8 @@ export class Subscribers {
     const isTrimmed = outcome === "accepted" && offered.whole && scanned.deletes.length > PUBLISHED_DELETERS_MAX;
     const published = outcome === "cut" || isTrimmed ? own?.update : outcome === "known" ? undefined : update;
     const author = outcome === "pending" && !isOwn(scanned, edit.sender) ? "" : (own?.principal ?? principal);
-    if (published !== undefined) staged.publish.push({ principal: author, update: published });
+    const madeOn = offered.isProven ? edit.madeOn : undefined;
+    if (published !== undefined) staged.publish.push({ principal: author, update: published, madeOn });
   }
 
   #evictLost(id: SubscriberId): void {

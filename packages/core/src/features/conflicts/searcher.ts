@@ -4,13 +4,14 @@
  *
  * 1. The replica reports only changes that may hide something, which plain typing next to visible text cannot.
  *    Nor can its corrections (`TypedRun`), or a write that was computed from the state that it is committed to.
- * 2. That does not hold next to hidden text, so every change of a document that has some is examined.
+ * 2. That does not hold next to hidden text, so every change of a document that has some is examined. The exception
+ *    is a proven change (see the fact `merged`), unless a search is due anyway.
  * 3. Changes are checked against the outline that the document's last search has left.
  */
 import { Outline } from "@yarrow/content";
 import type { Incarnation } from "@yarrow/protocol";
 import { isReservedName } from "@yarrow/replica";
-import type { ArrivalSequence, Fact } from "@yarrow/replica";
+import type { ArrivalSequence, DocumentRow, Fact, LogRow } from "@yarrow/replica";
 import { performance } from "../../base/performance.ts";
 import type { Writer } from "../../documents/writer.ts";
 import type { Change, DueNames, Handler, NameQueue, Work } from "../../engine/name-queue.ts";
@@ -64,6 +65,8 @@ interface Examined {
   readonly nextAtMs: number;
   outline: Outline | undefined;
   through: ArrivalSequence;
+  /** The position before each row that needed no examination, and that the outline has yet to follow. */
+  readonly skipped: ArrivalSequence[];
   usedAtMs: number;
 }
 
@@ -80,6 +83,8 @@ export class Searcher implements Handler {
   readonly #examined = new Map<string, Examined>();
   #ranges = 0;
   readonly #failed = new Set<string>();
+  /** The documents with a proven change in the commit that is being announced. */
+  readonly #proven = new Set<string>();
   /** The log does not say how an edit came. Local rows after both positions are from connected editors. */
   readonly #offlineThrough = new Map<string, ArrivalSequence>();
   #unknownThrough: ArrivalSequence;
@@ -106,9 +111,8 @@ export class Searcher implements Handler {
 
   observe(fact: Fact): void {
     if (fact.kind === "link-up") this.#linkedAtMs = performance.now();
-    // An outline must follow every update except plain typing.
-    const examined = fact.kind === "merged" && fact.isBulk ? this.#examined.get(fact.name) : undefined;
-    if (examined !== undefined) examined.outline = undefined;
+    if (fact.kind === "merged" && fact.isProven === true) this.#proven.add(fact.name);
+    if (fact.kind === "merged" && fact.isBulk) this.#noteSkipped(fact.name);
     if (fact.kind === "merged" && !fact.isLive) this.#noteOffline(fact.name);
     // An edit from before a link came up was not made online, and a follower checks no outlines.
     else if (fact.kind === "link-up") this.#unknownThrough = this.#parts.store.lastSequence();
@@ -116,9 +120,7 @@ export class Searcher implements Handler {
   }
 
   dueAfter({ name, kind }: Change): string[] {
-    const isWatched = (): boolean =>
-      this.due.after(name) !== undefined || this.#examined.get(name)?.hasHidden === true || this.#hasLedger(name);
-    const isDue = kind === "merged" ? !isReservedName(name) : kind === "written" && isWatched();
+    const isDue = kind === "merged" ? !isReservedName(name) : kind === "written" && this.#isDueAfterCommit(name);
     return isDue && !this.#parts.isFollower() ? [name] : [];
   }
 
@@ -142,6 +144,22 @@ export class Searcher implements Handler {
       if ((error as { code?: unknown }).code !== "YARROW_FOLLOWER") this.#failed.add(name);
       throw error;
     });
+  }
+
+  #isDueAfterCommit(name: string): boolean {
+    const isProven = this.#proven.delete(name);
+    if (this.due.after(name) !== undefined) return true;
+    return !isProven && (this.#examined.get(name)?.hasHidden === true || this.#hasLedger(name));
+  }
+
+  /** An outline must follow every update except plain typing. It catches up only when another change needs it. */
+  #noteSkipped(name: string): void {
+    const examined = this.#examined.get(name);
+    if (examined?.outline === undefined || this.due.after(name) !== undefined) return;
+    // The positions never take more memory than the outline.
+    const fits = examined.skipped.length < Math.min(CHECK_ROWS_MAX, examined.ranges);
+    if (fits) examined.skipped.push(this.#parts.queue.observed);
+    else examined.outline = undefined;
   }
 
   async #examine(name: string, work: Work): Promise<boolean> {
@@ -208,17 +226,17 @@ export class Searcher implements Handler {
     if (outline === undefined || through === 0 || row?.incarnation !== incarnation) return false;
     // An offline edit may have arrived between the start of that search and its snapshot, and been skipped.
     if (examined.hasHidden && examined.liveAfter < this.#liveAfter(name)) return false;
+    const skipped = examined.skipped.splice(0).filter((position) => position < after);
+    if (skipped.length > 0 && store.prunedThrough() > skipped[0]!) return false;
+    // An editor that crosses an API write has a conflict although it is connected, so its edits get the stricter test.
+    const followsWrite = skipped.some((position) => position < this.#liveAfter(name));
     let [rows, bytes] = [0, 0];
-    for (let position = Math.max(after, through); position < row.lastSequence;) {
-      // One at a time, because any row may be large.
-      const [next] = store.readLog(row.id, incarnation, position, 1);
-      if (next === undefined) break;
+    for (const next of rowsToCheck(store, row, skipped, Math.max(after, through))) {
       if (next.segments === undefined || ++rows > CHECK_ROWS_MAX) return false;
-      const isLive = next.sequence > this.#liveAfter(name);
+      const isLive = !followsWrite && next.sequence > this.#liveAfter(name);
       for (const { update, source } of next.segments)
         if ((bytes += update.length) > CHECK_BYTES_MAX || !outline.admits(update, isLive && source !== "repair"))
           return false;
-      position = next.sequence;
     }
     Object.assign(examined, { outline, through: row.lastSequence, usedAtMs: performance.now() });
     this.#examined.delete(name);
@@ -246,6 +264,7 @@ export class Searcher implements Handler {
       misses,
       nextAtMs,
       through: 0,
+      skipped: [],
       usedAtMs: nowMs,
     });
     this.#ranges += kept.ranges;
@@ -272,6 +291,22 @@ export class Searcher implements Handler {
       this.#unknownThrough = through;
     }
     this.#offlineThrough.set(name, through);
+  }
+}
+
+/** The row after each skipped position, and then all after `after`. They come one at a time, because any may be large. */
+function* rowsToCheck(
+  store: SqliteStore,
+  { id, incarnation, lastSequence }: DocumentRow,
+  skipped: readonly ArrivalSequence[],
+  after: ArrivalSequence,
+): Generator<LogRow, void> {
+  for (const position of skipped) yield* store.readLog(id, incarnation, position, 1);
+  for (let position = after; position < lastSequence;) {
+    const [next] = store.readLog(id, incarnation, position, 1);
+    if (next === undefined) return;
+    yield next;
+    position = next.sequence;
   }
 }
 

@@ -228,6 +228,7 @@ export class PeerContent {
       stateVector,
       sender,
       madeOn,
+      removesBlocks: removal !== undefined && request.format !== "merge-patch",
       wantsTransition,
       ends: own,
       onCommitted: committed,

@@ -44,6 +44,7 @@ export class EditingRun {
       await this.#create();
       await steps();
       await this.check();
+      this.sites.skippedSearches.assertNoConflict();
     } catch (cause) {
       throw new Error([cause.message, "Steps:", ...this.#trace, `Replay: ${replay}`].join("\n"), { cause });
     } finally {

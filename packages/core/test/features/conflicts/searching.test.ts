@@ -7,11 +7,11 @@ import { Searcher } from "../../../src/features/conflicts/searcher.ts";
 import { SmallWrites } from "../../../src/features/content/small-writes.ts";
 import { WorkerPool } from "../../../src/engine/worker-pool.ts";
 import { SqliteStore } from "../../../src/store/sqlite-store.ts";
-import { settle, startPeer, until } from "../../peers.ts";
+import { settle, startLine, startPeer, until } from "../../peers.ts";
 import { connectSynced } from "../../stock-client.ts";
 import { authorize, base64, post, put } from "../../../../client/test/collection/collections.ts";
 import { cut } from "../versions/helpers.ts";
-import { MARKDOWN, PLAN, contentOf, edit, offlineUser, removeRoof, textsOf, typing } from "./outage.ts";
+import { MARKDOWN, PLAN, contentOf, edit, offlineUser, patch, removeRoof, textsOf, typing } from "./outage.ts";
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -139,8 +139,8 @@ it("[CNF10] correcting fresh typing needs no search, until another user deletes 
 it("[CNF10] a write needs a search only if the document has changed while it was computed", async () => {
   const { prepare } = SmallWrites.prototype;
   const [searches, peer] = [countSearches(), await startPeer()];
-  const patch = (stock) => peer.write("a", { stock }, { format: "merge-patch", root: "data" });
-  for (const stock of [1, 2, 3]) await patch(stock);
+  const setStock = (stock) => peer.write("a", { stock }, { format: "merge-patch", root: "data" });
+  for (const stock of [1, 2, 3]) await setStock(stock);
   expect({ conflicts: await peer.conflicts(), searches: searches() }).toEqual({ conflicts: [], searches: 0 });
   const user = await offlineUser(peer);
   vi.spyOn(SmallWrites.prototype, "prepare").mockImplementationOnce(async function (...write) {
@@ -149,7 +149,7 @@ it("[CNF10] a write needs a search only if the document has changed while it was
     await peer.conflicts();
     return result;
   });
-  await patch(5);
+  await setStock(5);
   expect(await peer.conflicts()).toMatchObject([{ kind: "overwritten" }]);
 });
 
@@ -226,4 +226,78 @@ it("[CNF10] a large update of a document's only writer is searched only if its c
   expect([await move("a"), await move("b"), searches()]).toEqual([0, 0, 0]);
   await edit(peer, (other) => other.getMap("board").delete("shapes"));
   expect([await peer.conflicts(), await move("c")]).toEqual([[], 2]);
+});
+
+describe("a patch of the latest state", () => {
+  const setField = (key, value) => (doc) => doc.getMap("data").set(key, value);
+
+  /** A device that has the record as it is now. The returned function saves a patch of it. */
+  async function startDevice(peer) {
+    const { doc, make } = await offlineUser(peer);
+    return async (fields) => {
+      const base = base64(Y.encodeStateAsUpdate(doc));
+      const update = base64(make(() => applySharedPatch(doc, fields)));
+      const writes = [{ name: "a", incarnation: 1, base, update, client: doc.clientID }];
+      expect(await (await post(peer, "/documents", { writes })).json()).toMatchObject({
+        results: [{ outcome: "saved" }],
+      });
+    };
+  }
+
+  it("[CNF33] is not examined at a second writer, whether a program or a device has made it", async () => {
+    const peers = await startLine(2, { authorize, insecureLinks: true });
+    await put(peers[0], "a", { status: "new", tags: ["a"] });
+    await settle(...peers);
+    const save = await startDevice(peers[0]);
+    const examinations = vi.spyOn(Searcher.prototype, "handle");
+    await put(peers[0], "a", { tags: ["b"] });
+    await save({ status: "sold" });
+    await settle(...peers);
+    expect(examinations).not.toHaveBeenCalled();
+  });
+
+  it("[CNF33] is not examined after a conflict, but a device's edit inside the hidden object is", async () => {
+    const peer = await startPeer({ authorize });
+    await put(peer, "a", { status: "new", checks: { seal: "ok" } });
+    const save = await startDevice(peer);
+    await put(peer, "a", { checks: null });
+    await save({ checks: { motor: "hot" } });
+    const [{ id }] = await peer.conflicts();
+    await peer.dismissConflict("a", id);
+    await settle(peer);
+    const examinations = vi.spyOn(Searcher.prototype, "handle");
+    await put(peer, "a", { status: "sold" });
+    await settle(peer);
+    expect(examinations).not.toHaveBeenCalled();
+    await save({ checks: { motor: "burnt" } });
+    expect(JSON.stringify(await peer.conflicts())).toContain("burnt");
+  });
+
+  it.each([
+    ["that the history still has", {}],
+    ["that has left the history", { historyMs: 1, limits: { sweepIntervalMs: 5 } }],
+  ])("[CNF33] %s conflicts with an offline edit, although the last search was before it", async (_, options) => {
+    const peer = await startPeer(options);
+    await patch(peer, "a", { status: "new", count: 0 });
+    const user = await offlineUser(peer);
+    await user.send(setField("count", 1));
+    await settle(peer);
+    await patch(peer, "a", { status: "sold" });
+    if (options.historyMs) await until(async () => (await peer.history("a")).entries.length === 0);
+    await user.send(setField("status", "lost"));
+    expect(await peer.conflicts()).toMatchObject([{ kind: "overwritten" }]);
+  });
+
+  it("[CNF10] causes no further search of the edits around it", async () => {
+    const peer = await startPeer();
+    await patch(peer, "a", { price: 0, count: 0 });
+    const user = await offlineUser(peer);
+    const searches = countSearches();
+    for (const round of [1, 2, 3]) {
+      await user.send(setField("count", round));
+      await settle(peer);
+      await patch(peer, "a", { price: round });
+    }
+    expect(searches()).toBe(1);
+  });
 });
