@@ -10,7 +10,7 @@ import { RunningPeer } from "../../../core/src/peer.ts";
 import { FileWatch } from "../../../core/src/repair/file-watch.ts";
 import { lookUp } from "../../../core/src/settling/replicas.ts";
 import { settled } from "../../../core/src/settling/settled.ts";
-import { keepConnectionTo } from "../../../core/src/store/kept-connection.ts";
+import { closeConnectionTo, keepConnectionTo } from "../../../core/src/store/kept-connection.ts";
 import { oneOf } from "./chance.ts";
 import { Lane, pass } from "./time.ts";
 
@@ -32,9 +32,14 @@ RunningPeer.prototype.start = function () {
 // The check of a restored file runs in a real thread, for which virtual time would not wait.
 FileWatch.prototype.start = () => {};
 
+const keptFolders = new Set<string>();
+
 WorkerPool.prototype.run = async function (job) {
   await pass(1);
-  keepConnectionTo(job.folder);
+  if (job.kind === "task") {
+    keptFolders.add(job.folder);
+    keepConnectionTo(job.folder);
+  }
   return this.runInline(structuredClone(job));
 };
 
@@ -98,7 +103,8 @@ export class Sites {
     this.#disconnect();
     this.peers[site] = undefined;
     await peer?.close();
-    keepConnectionTo(undefined);
+    for (const folder of keptFolders) closeConnectionTo(folder);
+    keptFolders.clear();
   }
 
   async close(): Promise<void> {

@@ -175,6 +175,17 @@ export const WORK_TIMEOUT_MS = 60_000;
 export const WORK_EARLY_MS = 5_000;
 /** An idle worker thread exits after this time to release its memory. */
 export const WORK_IDLE_MS = 30_000;
+/** A stopping space waits this long for a busy worker thread to close its files. The thread is then replaced. */
+export const WORK_RELEASE_MS = 1_000;
+/**
+ * Database connections that all worker threads together keep between jobs. It shrinks with the limits on memory and open
+ * files. Lower: jobs of many spaces open their database again.
+ */
+export const KEPT_CONNECTIONS_MAX = 512;
+/** A connection that has been unused for this long is closed when its thread reads another space. */
+export const KEPT_CONNECTION_IDLE_MS = 60_000;
+/** The page cache of a kept connection while its thread works for other spaces. */
+export const KEPT_CACHE_BYTES = 96 * KIB;
 /** When a job has run for this long, the waiting jobs of other spaces get another worker thread. */
 export const WORK_LONG_MS = 250;
 /** A task is small up to this size of its document and its arguments. It then waits for no larger one. */

@@ -15,6 +15,12 @@ export interface Batch {
   readonly batchMs?: number | undefined;
 }
 
+/** Tells a thread to close its connection to a data folder. The answer is an empty batch. */
+export interface CloseFolder {
+  readonly kind: "close";
+  readonly folder: string;
+}
+
 export interface BatchResult {
   readonly kind: "batch";
   readonly results: readonly JobResult[];

@@ -14,16 +14,18 @@
  *    starts when its thread is ready.
  * 5. A thread whose heap has grown large exits before its result is passed on, because the result often starts a large
  *    job in another thread.
- * 6. A thread keeps a connection to the data folder of its last job, until that peer leaves or another job arrives.
+ * 6. A thread keeps connections to the data folders of its jobs (`kept-folders.ts`), but a large job only its own. When a
+ *    peer has left, no thread has its files open. If another peer's job delays that, the job starts again in another thread.
  */
 import type { Send } from "../base/child-channel.ts";
 import type { Child } from "../base/child.ts";
 import { messageOf } from "../base/error-message.ts";
-import { WORK_IDLE_MS, WORK_LONG_MS, WORK_THREADS_MAX, WORK_TIMEOUT_MS } from "../base/limits.ts";
+import { WORK_LONG_MS, WORK_RELEASE_MS, WORK_THREADS_MAX } from "../base/limits.ts";
 import { startThread } from "../base/start-thread.ts";
 import { memoryTest, threadHeapMib, youngHeapMib } from "../base/thread-memory.ts";
 import type { ThreadMemory } from "../base/thread-memory.ts";
-import type { Batch, BatchResult, Job, JobResult, LimitExceeded } from "./jobs.ts";
+import type { Batch, BatchResult, CloseFolder, Job, JobResult, LimitExceeded } from "./jobs.ts";
+import { KeptFolders } from "./kept-folders.ts";
 
 export interface WorkAnswer {
   readonly result: JobResult | BatchResult;
@@ -39,20 +41,20 @@ export interface Task {
   readonly idleMs: number;
   /** The data folder that the job reads, if any. */
   readonly folder?: string | undefined;
+  /** It is called again if the job moves to another thread. */
   readonly post: (send: Send<Job | Batch>) => void;
   readonly done: (result: JobResult | BatchResult) => void;
   readonly runInline: (cause: string) => void;
 }
 
 interface Thread {
-  readonly worker: Child<Job | Batch, WorkAnswer>;
+  readonly worker: Child<Job | Batch | CloseFolder, WorkAnswer>;
+  readonly folders: KeptFolders;
   readonly isTooMuch: (used: ThreadMemory) => boolean;
   readonly heapBytesMax: number;
   task: Task | undefined;
   /** Undefined until its first task. */
   isLarge?: boolean;
-  /** That of the latest task. */
-  folder?: string | undefined;
   /** When the task began to run, on the performance clock. */
   sinceMs: number;
   /** The task's timeout, or the end of the idle period. */
@@ -69,15 +71,19 @@ let threadCount = 0;
 
 export class SharedWorkers {
   readonly #threads = new Set<Thread>();
+  /** Also has the threads that are exiting, whose files are still open. */
+  readonly #alive = new Set<Thread>();
   /** At most one task per lane of a pool, oldest first. */
   readonly #waiting = new Set<Task>();
   #peers = 0;
   #growing: NodeJS.Timeout | undefined;
   readonly #heapMib: number | undefined;
+  readonly #connectionsMax: number | undefined;
 
   /** A job that needs a larger heap than `heapMib` fails. See `thread-memory.ts` for the default. */
-  constructor(heapMib?: number) {
+  constructor(heapMib?: number, connectionsMax?: number) {
     this.#heapMib = heapMib;
+    this.#connectionsMax = connectionsMax;
   }
 
   join(): void {
@@ -90,8 +96,7 @@ export class SharedWorkers {
     for (const task of tasks) this.#waiting.delete(task);
     const ending = [...this.#threads].filter((each) => this.#peers === 0 || tasks.some((task) => each.task === task));
     const exits = ending.map((thread) => this.#end(thread));
-    const idle = [...this.#threads].filter((each) => folder !== undefined && each.folder === folder && !each.task);
-    const releases = idle.map((thread) => this.#release(thread));
+    const releases = folder === undefined ? [] : [...this.#alive].map((thread) => this.#release(thread, folder));
     this.#dispatch();
     await Promise.all([...exits, ...releases]);
   }
@@ -139,7 +144,8 @@ export class SharedWorkers {
   #assign(thread: Thread, task: Task): void {
     thread.task = task;
     thread.isLarge ??= task.isLarge;
-    thread.folder = task.folder;
+    if (task.isLarge) thread.folders.closeAllBut(task.folder);
+    if (task.folder !== undefined) thread.folders.use(task.folder);
     thread.worker.keepAlive(true);
     this.#watch(thread, task);
     const job = thread.worker.open((answer) => {
@@ -149,21 +155,19 @@ export class SharedWorkers {
     task.post(job.send);
   }
 
-  /** Invariant 6. If the last peer leaves meanwhile, the thread exits without an answer. */
-  #release(thread: Thread): Promise<void> {
-    return new Promise((resolve) => {
-      const done = (): void => resolve();
-      const post: Task["post"] = (send) => send({ kind: "batch", jobs: [] });
-      void thread.worker.ended.then(() => resolve());
-      this.#assign(thread, {
-        isLarge: false,
-        timeoutMs: WORK_TIMEOUT_MS,
-        idleMs: WORK_IDLE_MS,
-        post,
-        done,
-        runInline: done,
-      });
-    });
+  /** Invariant 6. The timer also keeps the process alive, which an idle thread does not. */
+  async #release(thread: Thread, folder: string): Promise<void> {
+    if (!thread.folders.has(folder)) return;
+    const timer = setTimeout(() => this.#replace(thread), WORK_RELEASE_MS);
+    await thread.folders.release(folder);
+    clearTimeout(timer);
+  }
+
+  /** Jobs write nothing, so repeating one is harmless. */
+  #replace(thread: Thread): void {
+    if (!this.#threads.has(thread)) return;
+    void this.#end(thread);
+    if (thread.task !== undefined) this.submit(thread.task);
   }
 
   /** Invariant 2. Call it when all these threads are busy. If it is too early, it checks again later. */
@@ -186,6 +190,7 @@ export class SharedWorkers {
     });
     const thread: Thread = {
       worker,
+      folders: new KeptFolders(worker, this.#connectionsMax),
       isTooMuch: memoryTest(heapMib),
       heapBytesMax: heapMib * 2 ** 20,
       task: undefined,
@@ -193,11 +198,13 @@ export class SharedWorkers {
       timer: undefined,
     };
     this.#threads.add(thread);
+    this.#alive.add(thread);
     threadCount++;
     void worker.ready.then(() => {
       if (this.#threads.has(thread) && thread.task !== undefined) this.#watch(thread, thread.task);
     });
     void worker.ended.then(({ code, error }) => {
+      this.#alive.delete(thread);
       threadCount--;
       if (error === undefined) return this.#fail(thread, `the worker ended with code ${code}`, false);
       const exceeded = error.code === "ERR_WORKER_OUT_OF_MEMORY" ? "memory" : undefined;

@@ -211,7 +211,7 @@ export class WorkerPool {
     let batch = [first];
     if (job.kind === "task") this.#folder = job.folder;
     return {
-      folder: this.#folder,
+      folder: job.kind === "task" ? job.folder : undefined,
       isLarge: lane === this.#large,
       timeoutMs,
       idleMs,

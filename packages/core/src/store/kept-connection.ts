@@ -1,27 +1,35 @@
 /**
- * The one read-only connection that a worker thread keeps from job to job. Opening a connection costs many times as much
- * as reading a small document. This module has no imports, because many jobs never load the store.
+ * The read-only connections that a worker thread keeps from job to job, one for each data folder. Opening a connection
+ * costs many times as much as reading a small document. The main thread bounds their number (`engine/kept-folders.ts`).
+ * This module has no imports, because many jobs never load the store.
  */
 
-interface Closable {
+interface Kept {
+  shrinkCache(): void;
   close(): void;
 }
 
-let keptFolder: string | undefined;
-let kept: Closable | undefined;
+let currentFolder: string | undefined;
+const kept = new Map<string, Kept>();
 
-/** Chooses the data folder whose connection this thread keeps, and closes that of any other. */
-export function keepConnectionTo(folder: string | undefined): void {
-  if (folder === keptFolder) return;
-  kept?.close();
-  kept = undefined;
-  keptFolder = folder;
+/** Names the data folder of the next job. Only its connection has a full page cache. */
+export function keepConnectionTo(folder: string): void {
+  if (currentFolder !== undefined && currentFolder !== folder) kept.get(currentFolder)?.shrinkCache();
+  currentFolder = folder;
 }
 
-/** Undefined unless this is the chosen folder. */
-export function keptConnection<Connection extends Closable>(
+export function closeConnectionTo(folder: string): void {
+  kept.get(folder)?.close();
+  kept.delete(folder);
+  if (folder === currentFolder) currentFolder = undefined;
+}
+
+/** Undefined unless this is the folder of the current job. */
+export function keptConnection<Connection extends Kept>(
   folder: string,
   open: () => Connection,
 ): Connection | undefined {
-  return folder === keptFolder ? ((kept ??= open()) as Connection) : undefined;
+  if (folder !== currentFolder) return undefined;
+  if (!kept.has(folder)) kept.set(folder, open());
+  return kept.get(folder) as Connection;
 }

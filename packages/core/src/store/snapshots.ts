@@ -6,6 +6,7 @@
 import path from "node:path";
 import type { ArrivalSequence, DocumentId, DocumentRow } from "@yarrow/replica";
 import Database from "better-sqlite3";
+import { KEPT_CACHE_BYTES } from "../base/limits.ts";
 import { Connection } from "./connection.ts";
 import type { ConnectionOptions } from "./connection.ts";
 import { DATABASE_FILE } from "./database-file.ts";
@@ -60,6 +61,7 @@ class SnapshotReader {
   protected readonly database: Database.Database;
   readonly #options: ConnectionOptions;
   #readVersion: Database.Statement | undefined;
+  #cacheSize: number | undefined;
   #last: { readonly version: unknown; readonly store: SqliteStore } | undefined;
 
   constructor(file: string, options: ConnectionOptions) {
@@ -78,6 +80,17 @@ class SnapshotReader {
       return read(this.#store());
     } finally {
       if (database.inTransaction) database.exec("ROLLBACK");
+    }
+  }
+
+  /** Frees all but the most recently used pages. The next read can fill the cache again. */
+  shrinkCache(): void {
+    const { database } = this;
+    try {
+      this.#cacheSize ??= Number(database.pragma("cache_size", { simple: true }));
+      database.exec(`PRAGMA cache_size = -${KEPT_CACHE_BYTES / 1024}; PRAGMA cache_size = ${this.#cacheSize}`);
+    } catch {
+      // This runs before a job of another space, which a damaged database must not affect.
     }
   }
 

@@ -8,8 +8,8 @@ import { collectWhenIdle } from "../base/idle-gc.ts";
 import { WORK_BATCH_MS, WORK_SPENT_HEAP_MIB } from "../base/limits.ts";
 import { lowerThreadPriority } from "../base/lower-priority.ts";
 import type { WorkAnswer } from "../engine/shared-workers.ts";
-import type { Batch, BatchResult, Job, JobResult } from "../engine/jobs.ts";
-import { keepConnectionTo } from "../store/kept-connection.ts";
+import type { Batch, BatchResult, CloseFolder, Job, JobResult } from "../engine/jobs.ts";
+import { closeConnectionTo, keepConnectionTo } from "../store/kept-connection.ts";
 
 type DoJob = (job: Job) => Promise<JobResult>;
 
@@ -22,9 +22,13 @@ collectWhenIdle(globalThis.gc);
 void import("./do-job.ts").then(({ doJob }) => serve(doJob));
 
 function serve(doJob: DoJob): void {
-  serveJobs<Job | Batch, WorkAnswer>(async (job, answer) => {
+  serveJobs<Job | Batch | CloseFolder, WorkAnswer>(async (job, answer) => {
+    if (job.kind === "close") {
+      closeConnectionTo(job.folder);
+      return answer({ result: { kind: "batch", results: [] }, isSpent: false });
+    }
     const first = job.kind === "batch" ? job.jobs[0] : job;
-    keepConnectionTo(first?.kind === "task" ? first.folder : undefined);
+    if (first?.kind === "task") keepConnectionTo(first.folder);
     const result = await (job.kind === "batch" ? doBatch(job, doJob) : doJob(job));
     const heap = getHeapStatistics();
     const isSpent = heap.total_physical_size > WORK_SPENT_HEAP_MIB * 2 ** 20;
