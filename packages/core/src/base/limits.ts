@@ -175,6 +175,13 @@ export const WORK_TIMEOUT_MS = 60_000;
 export const WORK_EARLY_MS = 5_000;
 /** An idle worker thread exits after this time to release its memory. */
 export const WORK_IDLE_MS = 30_000;
+/**
+ * The last thread of a kind for small jobs stays this long instead, unless memory is small. Starting a thread costs many
+ * times as much as such a job. Higher: an idle peer keeps about 30 MiB for each kind longer.
+ */
+export const WORK_STANDBY_MS = 180_000;
+/** A thread with more heap and buffers than this does not stay on standby. */
+export const WORK_STANDBY_HEAP_MIB = 96;
 /** A stopping space waits this long for a busy worker thread to close its files. The thread is then replaced. */
 export const WORK_RELEASE_MS = 1_000;
 /**

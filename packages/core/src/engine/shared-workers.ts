@@ -2,7 +2,8 @@
  * The worker threads that run one kind of long job for all peers of a process. See `worker-pool.ts` for a peer's view.
  *
  * A thread starts with the first job and is replaced if it dies or hangs. It exits after an idle period, because its
- * heap grows with the largest documents it handled and would dominate an idle peer's memory.
+ * heap grows with the largest documents it handled and would dominate an idle peer's memory. The last thread for small
+ * jobs stays on standby for longer, so that occasional requests do not each start one.
  *
  * Invariants
  * 1. The pools of the peers take turns, and each has at most one small and one large job running.
@@ -21,6 +22,7 @@ import type { Send } from "../base/child-channel.ts";
 import type { Child } from "../base/child.ts";
 import { messageOf } from "../base/error-message.ts";
 import { WORK_LONG_MS, WORK_RELEASE_MS, WORK_THREADS_MAX } from "../base/limits.ts";
+import { isMemorySmall } from "../base/memory-budget.ts";
 import { startThread } from "../base/start-thread.ts";
 import { memoryTest, threadHeapMib, youngHeapMib } from "../base/thread-memory.ts";
 import type { ThreadMemory } from "../base/thread-memory.ts";
@@ -29,8 +31,8 @@ import { KeptFolders } from "./kept-folders.ts";
 
 export interface WorkAnswer {
   readonly result: JobResult | BatchResult;
-  /** The heap of the thread has grown large. */
-  readonly isSpent: boolean;
+  /** A thread whose heap is `spent` exits at once. Only one with a `small` heap may stay on standby. */
+  readonly heap: "small" | "grown" | "spent";
 }
 
 /** A job that a peer has handed over. Exactly one of `done` and `runInline` is called, unless it is cancelled. */
@@ -39,6 +41,8 @@ export interface Task {
   readonly timeoutMs: number;
   /** How long the thread stays after this task if no other follows. */
   readonly idleMs: number;
+  /** Replaces `idleMs` if the thread stays on standby. */
+  readonly standbyMs?: number | undefined;
   /** The data folder that the job reads, if any. */
   readonly folder?: string | undefined;
   /** It is called again if the job moves to another thread. */
@@ -224,15 +228,21 @@ export class SharedWorkers {
   }
 
   /** While idle, the thread does not keep the process alive. */
-  #finish(thread: Thread, task: Task, { result, isSpent }: WorkAnswer): void {
-    if (isSpent) return void this.#retire(thread, task, result);
+  #finish(thread: Thread, task: Task, { result, heap }: WorkAnswer): void {
+    if (heap === "spent") return void this.#retire(thread, task, result);
     thread.task = undefined;
     thread.worker.keepAlive(false);
     clearTimeout(thread.timer);
     clearInterval(thread.heapTimer);
-    thread.timer = setTimeout(() => void this.#end(thread), task.idleMs).unref();
+    thread.timer = setTimeout(() => this.#idled(thread, task, heap), task.idleMs).unref();
     task.done(result);
     this.#dispatch();
+  }
+
+  #idled(thread: Thread, { idleMs, standbyMs }: Task, heap: WorkAnswer["heap"]): void {
+    const hasOther = [...this.#threads].some((other) => other !== thread && !other.isLarge);
+    if (standbyMs === undefined || heap !== "small" || hasOther || isMemorySmall()) void this.#end(thread);
+    else thread.timer = setTimeout(() => void this.#end(thread), standbyMs - idleMs).unref();
   }
 
   async #retire(thread: Thread, task: Task, result: JobResult | BatchResult): Promise<void> {

@@ -23,6 +23,7 @@ import {
   WORK_EARLY_MS,
   WORK_IDLE_MS,
   WORK_SMALL_BYTES_MAX,
+  WORK_STANDBY_MS,
   WORK_TIMEOUT_MS,
 } from "../base/limits.ts";
 import type { LogLine } from "../base/log.ts";
@@ -215,6 +216,7 @@ export class WorkerPool {
       isLarge: lane === this.#large,
       timeoutMs,
       idleMs,
+      standbyMs: lane === this.#small ? (this.#options.idleMs ?? WORK_STANDBY_MS) : undefined,
       done: (result) => this.#ended(batch, result),
       post: (send) => {
         batch = nextBatch(lane);

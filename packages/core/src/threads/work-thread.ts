@@ -3,9 +3,10 @@
  * is ready, and then runs jobs one at a time.
  */
 import { getHeapStatistics } from "node:v8";
+import type { HeapInfo } from "node:v8";
 import { serveJobs } from "../base/child-channel.ts";
 import { collectWhenIdle } from "../base/idle-gc.ts";
-import { WORK_BATCH_MS, WORK_SPENT_HEAP_MIB } from "../base/limits.ts";
+import { WORK_BATCH_MS, WORK_SPENT_HEAP_MIB, WORK_STANDBY_HEAP_MIB } from "../base/limits.ts";
 import { lowerThreadPriority } from "../base/lower-priority.ts";
 import type { WorkAnswer } from "../engine/shared-workers.ts";
 import type { Batch, BatchResult, CloseFolder, Job, JobResult } from "../engine/jobs.ts";
@@ -25,17 +26,22 @@ function serve(doJob: DoJob): void {
   serveJobs<Job | Batch | CloseFolder, WorkAnswer>(async (job, answer) => {
     if (job.kind === "close") {
       closeConnectionTo(job.folder);
-      return answer({ result: { kind: "batch", results: [] }, isSpent: false });
+      return answer({ result: { kind: "batch", results: [] }, heap: "small" });
     }
     const first = job.kind === "batch" ? job.jobs[0] : job;
     if (first?.kind === "task") keepConnectionTo(first.folder);
     const result = await (job.kind === "batch" ? doBatch(job, doJob) : doJob(job));
-    const heap = getHeapStatistics();
-    const isSpent = heap.total_physical_size > WORK_SPENT_HEAP_MIB * 2 ** 20;
-    if (!isSpent && heap.external_memory > COLLECTED_BYTES_MIN) globalThis.gc?.();
+    const statistics = getHeapStatistics();
+    const heap = heapState(statistics);
+    if (heap !== "spent" && statistics.external_memory > COLLECTED_BYTES_MIN) globalThis.gc?.();
     // A snapshot has a buffer of its own, and cloning it would make two more copies of the document.
-    answer({ result, isSpent }, result.kind === "compact" ? [result.snapshot.buffer as ArrayBuffer] : []);
+    answer({ result, heap }, result.kind === "compact" ? [result.snapshot.buffer as ArrayBuffer] : []);
   });
+}
+
+function heapState({ total_physical_size: heapBytes, external_memory: bufferBytes }: HeapInfo): WorkAnswer["heap"] {
+  if (heapBytes > WORK_SPENT_HEAP_MIB * 2 ** 20) return "spent";
+  return heapBytes + bufferBytes > WORK_STANDBY_HEAP_MIB * 2 ** 20 ? "grown" : "small";
 }
 
 async function doBatch({ jobs, batchMs = WORK_BATCH_MS }: Batch, doJob: DoJob): Promise<BatchResult> {

@@ -6,6 +6,7 @@ import { beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { Child } from "../../src/base/child.ts";
+import { WORK_IDLE_MS, WORK_SMALL_BYTES_MAX, WORK_STANDBY_MS } from "../../src/base/limits.ts";
 import { WorkerPool } from "../../src/engine/worker-pool.ts";
 import type { PoolOptions } from "../../src/engine/worker-pool.ts";
 import type { JobResult } from "../../src/engine/jobs.ts";
@@ -117,6 +118,21 @@ describe("WorkerPool", () => {
     const second = nextThread();
     expect((await compact()).kind).toBe("compact");
     expect(await second).not.toBe(await first);
+  });
+
+  it.each([
+    { job: "a small job", bytes: 0, limit: 0, staysMs: WORK_STANDBY_MS },
+    { job: "a large job", bytes: WORK_SMALL_BYTES_MAX, limit: 0, staysMs: WORK_IDLE_MS },
+    { job: "a small job with little memory", bytes: 0, limit: 256e6, staysMs: WORK_IDLE_MS },
+  ])("[SHR21] keeps its thread for $staysMs ms after $job", async ({ bytes, limit, staysMs }) => {
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+    const killed = vi.spyOn(Child.prototype, "kill");
+    await createPool({ turn: "request" }).run({ kind: "merge", parts: parts(2) }, "a", bytes);
+    vi.spyOn(process, "constrainedMemory").mockReturnValue(limit);
+    vi.advanceTimersByTime(staysMs - 1);
+    expect(killed).not.toHaveBeenCalled();
+    vi.advanceTimersByTime(1);
+    expect(killed).toHaveBeenCalledOnce();
   });
 
   it("starts with a peer only if that is configured", LONG, async () => {
