@@ -27,6 +27,9 @@ const PYTHON =
 /** The tests with a real PostgreSQL server, likewise. */
 const POSTGRES = process.env["YARROW_TEST_POSTGRES"] === undefined ? ["apps/peer/test/postgresql.e2e.test.ts"] : [];
 
+/** The test behind a real nginx, likewise. */
+const NGINX = process.env["YARROW_TEST_NGINX"] === undefined ? ["apps/peer/test/nginx.e2e.test.ts"] : [];
+
 /** The tests in WebKit, likewise. */
 const WEBKIT = process.env["YARROW_TEST_WEBKIT"] === undefined ? ["packages/client/test/webkit.e2e.test.ts"] : [];
 
@@ -102,7 +105,7 @@ export default defineConfig({
       project("tests", 1, named("*.test.ts"), [...FIRST, ...LAST, ...END_TO_END, ...S3_SERVER, ...PYTHON], {
         isolate: false,
       }),
-      project("e2e", 2, END_TO_END, [...FIRST, ...LAST, ...POSTGRES, ...WEBKIT, ...FULL_DISK], {
+      project("e2e", 2, END_TO_END, [...FIRST, ...LAST, ...POSTGRES, ...NGINX, ...WEBKIT, ...FULL_DISK], {
         isolate: false,
         maxWorkers: END_TO_END_WORKERS,
       }),

@@ -26,7 +26,7 @@ install_debian() {
 
 # Usage: unpack_debian PROGRAM PACKAGE. For a package whose installation would start a service.
 unpack_debian() {
-  PATH=$PATH:$TOOLS/$1/usr/bin
+  PATH=$PATH:$TOOLS/$1/usr/bin:$TOOLS/$1/usr/sbin
   command -v "$1" >/dev/null && return
   echo "… unpacking $2"
   mkdir -p "$TOOLS/$1" &&
@@ -140,6 +140,8 @@ prepare_e2e() {
   "$YARROW_TEST_WEBKIT" -c 'import gi; gi.require_version("WebKit2", "4.1")' 2>/dev/null ||
     { echo "… installing WebKitGTK" && run_apt install -y --no-install-recommends gir1.2-webkit2-4.1 python3-gi; }
   install_debian openssl openssl
+  [ -n "${YARROW_TEST_NGINX:-}" ] || unpack_debian nginx nginx
+  export YARROW_TEST_NGINX=${YARROW_TEST_NGINX:-nginx}
   # The test starts a server of its own from these programs.
   compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || install_debian initdb postgresql
   YARROW_TEST_POSTGRES=$(printf '%s\n' /usr/lib/postgresql/*/bin | sort -V | tail -n 1)
