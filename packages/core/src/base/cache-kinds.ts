@@ -4,7 +4,7 @@ export interface CacheKind {
   readonly holds: string;
   /** What follows when an entry is missing. It must never be a loss of data. */
   readonly onMiss: string;
-  readonly unit: "bytes" | "characters" | "entries";
+  readonly unit: "bytes" | "characters" | "entries" | "ranges";
   /** For one space. */
   readonly sizeMax: number;
   /** Limits the number of small entries: each counts at least `sizeMax` divided by this. */
@@ -34,6 +34,13 @@ export const CACHE_KINDS = {
     onMiss: "The author records gain a line",
     unit: "entries",
     sizeMax: 50_000,
+  },
+  outlines: {
+    holds: "The ranges of ids with which an edit is checked for conflicts, at about 24 bytes each",
+    onMiss: "A worker thread searches the document",
+    unit: "ranges",
+    sizeMax: 250_000,
+    entriesMax: 10_000,
   },
   "conflict-listings": {
     holds: "A document's latest list of conflicts",

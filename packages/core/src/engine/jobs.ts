@@ -15,7 +15,7 @@ export interface Batch {
   readonly batchMs?: number | undefined;
 }
 
-/** Tells a thread to close its connection to a data folder. The answer is an empty batch. */
+/** Tells a thread to close its connection to a data folder, and its caches for it. The answer is an empty batch. */
 export interface CloseFolder {
   readonly kind: "close";
   readonly folder: string;

@@ -8,6 +8,7 @@ import { serveJobs } from "../base/child-channel.ts";
 import { collectWhenIdle } from "../base/idle-gc.ts";
 import { WORK_BATCH_MS, WORK_SPENT_HEAP_MIB, WORK_STANDBY_HEAP_MIB } from "../base/limits.ts";
 import { lowerThreadPriority } from "../base/lower-priority.ts";
+import { closeTaskCaches } from "../base/space-caches.ts";
 import type { WorkAnswer } from "../engine/shared-workers.ts";
 import type { Batch, BatchResult, CloseFolder, Job, JobResult } from "../engine/jobs.ts";
 import { closeConnectionTo, keepConnectionTo } from "../store/kept-connection.ts";
@@ -26,6 +27,7 @@ function serve(doJob: DoJob): void {
   serveJobs<Job | Batch | CloseFolder, WorkAnswer>(async (job, answer) => {
     if (job.kind === "close") {
       closeConnectionTo(job.folder);
+      closeTaskCaches(job.folder);
       return answer({ result: { kind: "batch", results: [] }, heap: "small" });
     }
     const first = job.kind === "batch" ? job.jobs[0] : job;

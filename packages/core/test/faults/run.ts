@@ -118,6 +118,7 @@ export class Run {
 
 export function runSeed(seed, { print, steps = STEPS, damages = [DAMAGES[seed % DAMAGES.length]] } = {}) {
   const run = new Run(seed, print);
+  if (seed % 7 >= 4) run.sites.shrinkCaches();
   return run.verify(async () => {
     for (const group of ["plain", "secret"])
       await run.perform(OPERATIONS[0], run.sites.all[0], { group, name: "a", other: "b" });

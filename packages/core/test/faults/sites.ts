@@ -6,6 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { StoreFailedError } from "@yarrow/replica";
 import * as Y from "yjs";
+import { limitCacheEntries } from "../../src/base/cache-accounts.ts";
 import { createPeer } from "../../src/create-peer.ts";
 import { Features } from "../../src/features.ts";
 import { SqliteStore } from "../../src/store/sqlite-store.ts";
@@ -13,6 +14,8 @@ import { rulesOf } from "./rules.ts";
 import { SkippedSearches } from "./skipped-searches.ts";
 
 const SPACE = "shop";
+/** With tiny caches, the entries of each kind that the three sites have together. */
+const TINY_ENTRIES_MAX = 2;
 export const WAIT_MS = 120_000;
 /** Short pauses, so that a healed link is used at once. */
 const LIMITS = {
@@ -70,6 +73,11 @@ export class Sites {
     this.prefix = hasSpaces ? `${SPACE}/` : "";
     this.#options = { ...(hasSpaces ? { spaces: { [SPACE]: {} } } : {}), ...options };
     this.#restore = this.#intercept();
+  }
+
+  /** Until they close, the sites keep evicting each other's entries. */
+  shrinkCaches() {
+    limitCacheEntries(TINY_ENTRIES_MAX);
   }
 
   async start() {
@@ -189,6 +197,7 @@ export class Sites {
       await Promise.all(this.all.map((site) => site.host?.close()));
     } finally {
       this.#restore();
+      limitCacheEntries(undefined);
       for (const { folder } of this.all) rmSync(folder, { recursive: true, force: true });
       if (this.archive !== undefined) rmSync(this.archive, { recursive: true, force: true });
     }

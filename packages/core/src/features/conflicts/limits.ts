@@ -32,11 +32,11 @@ export const SEARCH_RETRY_MAX_MS = 600_000;
 export const CHECK_ROWS_MAX = 256;
 /** The size of those rows. Checking them takes about two milliseconds. */
 export const CHECK_BYTES_MAX = 32 * 1024;
-/** Ranges of ids that are remembered for those checks, at about 24 bytes each. The least recently used go first. */
-export const OUTLINE_RANGES_MAX = 250_000;
-/** An outline that has not been used for this long is dropped when another is added. */
+/** An outline that has not been used for this long is dropped. */
 export const OUTLINE_IDLE_MS = 3_600_000;
 
+/** Documents with hidden content that is no conflict, whose every change is examined. */
+export const HIDDEN_NAMES_MAX = 50_000;
 /** Documents for which the last write that did not come from a connected editor is remembered. */
 export const OFFLINE_NAMES_MAX = 10_000;
 

@@ -12,6 +12,7 @@ import { Outline } from "@yarrow/content";
 import type { Incarnation } from "@yarrow/protocol";
 import { isReservedName } from "@yarrow/replica";
 import type { ArrivalSequence, DocumentRow, Fact, LogRow } from "@yarrow/replica";
+import { Cache } from "../../base/cache.ts";
 import { performance } from "../../base/performance.ts";
 import type { Writer } from "../../documents/writer.ts";
 import type { Change, DueNames, Handler, NameQueue, Work } from "../../engine/name-queue.ts";
@@ -22,9 +23,9 @@ import type { TASKS } from "./conflict-tasks.ts";
 import {
   CHECK_BYTES_MAX,
   CHECK_ROWS_MAX,
+  HIDDEN_NAMES_MAX,
   OFFLINE_NAMES_MAX,
   OUTLINE_IDLE_MS,
-  OUTLINE_RANGES_MAX,
   SEARCH_AT_ONCE_MS,
   SEARCH_DELAY_MS,
 } from "./limits.ts";
@@ -56,7 +57,6 @@ const MERGES_PER_TURN = 4;
 interface Examined {
   readonly incarnation: Incarnation;
   readonly ranges: number;
-  readonly hasHidden: boolean;
   /** The search has taken later local rows for edits of connected editors. */
   readonly liveAfter: ArrivalSequence;
   /** The searches in a row that have found nothing. */
@@ -67,7 +67,6 @@ interface Examined {
   through: ArrivalSequence;
   /** The position before each row that needed no examination, and that the outline has yet to follow. */
   readonly skipped: ArrivalSequence[];
-  usedAtMs: number;
 }
 
 export class Searcher implements Handler {
@@ -79,9 +78,9 @@ export class Searcher implements Handler {
   readonly #parts: SearcherParts;
   readonly #run: RunTask<typeof TASKS>;
   readonly #hasLedger: (name: string) => boolean;
-  /** Least recently used first. */
-  readonly #examined = new Map<string, Examined>();
-  #ranges = 0;
+  readonly #examined: Cache<string, Examined>;
+  /** When each document with hidden content was last examined. Check 2 needs it, so other spaces must not evict it. */
+  readonly #withHidden = new Cache<string, number>({ sizeMax: HIDDEN_NAMES_MAX });
   readonly #failed = new Set<string>();
   /** The documents with a proven change in the commit that is being announced. */
   readonly #proven = new Set<string>();
@@ -94,6 +93,7 @@ export class Searcher implements Handler {
     this.#parts = parts;
     this.#run = run;
     this.#hasLedger = hasLedger;
+    this.#examined = parts.store.caches.of("outlines", { lifetimeMs: OUTLINE_IDLE_MS });
     this.mark = parts.store.conflictsMark;
     this.#unknownThrough = parts.store.lastSequence();
     this.due = parts.queue.register("conflicts", this);
@@ -116,7 +116,10 @@ export class Searcher implements Handler {
     if (fact.kind === "merged" && !fact.isLive) this.#noteOffline(fact.name);
     // An edit from before a link came up was not made online, and a follower checks no outlines.
     else if (fact.kind === "link-up") this.#unknownThrough = this.#parts.store.lastSequence();
-    else if (fact.kind === "role") for (const name of this.#examined.keys()) this.#forget(name);
+    else if (fact.kind === "role") {
+      this.#examined.clear();
+      this.#withHidden.clear();
+    }
   }
 
   dueAfter({ name, kind }: Change): string[] {
@@ -149,12 +152,12 @@ export class Searcher implements Handler {
   #isDueAfterCommit(name: string): boolean {
     const isProven = this.#proven.delete(name);
     if (this.due.after(name) !== undefined) return true;
-    return !isProven && (this.#examined.get(name)?.hasHidden === true || this.#hasLedger(name));
+    return !isProven && (this.#hasHidden(name) || this.#hasLedger(name));
   }
 
   /** An outline must follow every update except plain typing. It catches up only when another change needs it. */
   #noteSkipped(name: string): void {
-    const examined = this.#examined.get(name);
+    const examined = this.#examined.peek(name);
     if (examined?.outline === undefined || this.due.after(name) !== undefined) return;
     // The positions never take more memory than the outline.
     const fits = examined.skipped.length < Math.min(CHECK_ROWS_MAX, examined.ranges);
@@ -165,7 +168,7 @@ export class Searcher implements Handler {
   async #examine(name: string, work: Work): Promise<boolean> {
     const { store, writer, carry } = this.#parts;
     await store.syncs.synced();
-    const last = this.#examined.get(name);
+    const last = this.#examined.peek(name);
     if (last !== undefined && this.#passes(name, last, work.after)) return true;
     work.retryMs = work.isAwaited ? 0 : (last?.nextAtMs ?? 0) - performance.now();
     if (work.retryMs > 0) return false;
@@ -181,7 +184,7 @@ export class Searcher implements Handler {
     if (removal !== undefined) await writer.merge(removal, { by: "peer", copies: 0 });
     if (searched.open !== undefined) this.#noteOffline(name);
     if (waitMs === undefined) {
-      const examined = this.#examined.get(name);
+      const examined = this.#examined.peek(name);
       if (examined !== undefined) examined.through = through;
       return true;
     }
@@ -195,8 +198,11 @@ export class Searcher implements Handler {
     const { editorSchema: schema, ignoreConflicts: ignored } = this.#parts;
     const liveAfter = this.#liveAfter(name);
     const startedMs = performance.now();
-    const misses = this.#examined.get(name)?.misses ?? 0;
-    this.#forget(name);
+    const last = this.#examined.peek(name);
+    const misses = last?.misses ?? 0;
+    this.#examined.delete(name);
+    // A search reports only what new rows have hidden. One that an eviction has caused must not end check 2.
+    if (last !== undefined) this.#withHidden.delete(name);
     try {
       const searched = await this.#run("search", name, {
         after: work.after,
@@ -225,7 +231,7 @@ export class Searcher implements Handler {
     examined.outline = undefined;
     if (outline === undefined || through === 0 || row?.incarnation !== incarnation) return false;
     // An offline edit may have arrived between the start of that search and its snapshot, and been skipped.
-    if (examined.hasHidden && examined.liveAfter < this.#liveAfter(name)) return false;
+    if (this.#hasHidden(name) && examined.liveAfter < this.#liveAfter(name)) return false;
     const skipped = examined.skipped.splice(0).filter((position) => position < after);
     if (skipped.length > 0 && store.prunedThrough() > skipped[0]!) return false;
     // An editor that crosses an API write has a conflict although it is connected, so its edits get the stricter test.
@@ -238,9 +244,7 @@ export class Searcher implements Handler {
         if ((bytes += update.length) > CHECK_BYTES_MAX || !outline.admits(update, isLive && source !== "repair"))
           return false;
     }
-    Object.assign(examined, { outline, through: row.lastSequence, usedAtMs: performance.now() });
-    this.#examined.delete(name);
-    this.#examined.set(name, examined);
+    this.#keep(name, { ...examined, outline, through: row.lastSequence });
     return true;
   }
 
@@ -254,29 +258,23 @@ export class Searcher implements Handler {
     const outline = new Outline(current.outline);
     const ranges = outline.size;
     const nextAtMs = misses > SEARCH_MISSES_FREE ? performance.now() + pauseAfter(durationMs) : 0;
-    const kept = ranges > OUTLINE_RANGES_MAX / 2 ? { outline: undefined, ranges: 1 } : { outline, ranges };
-    const [{ incarnation }, nowMs] = [current, performance.now()];
-    this.#examined.set(name, {
-      incarnation,
-      ...kept,
-      hasHidden,
-      liveAfter,
-      misses,
-      nextAtMs,
-      through: 0,
-      skipped: [],
-      usedAtMs: nowMs,
-    });
-    this.#ranges += kept.ranges;
-    for (const [oldest, { usedAtMs }] of this.#examined) {
-      if (this.#ranges <= OUTLINE_RANGES_MAX && nowMs - usedAtMs < OUTLINE_IDLE_MS) break;
-      this.#forget(oldest);
-    }
+    const { incarnation } = current;
+    const nowMs = performance.now();
+    if (hasHidden) this.#withHidden.set(name, nowMs);
+    this.#keep(name, { incarnation, outline, ranges, liveAfter, misses, nextAtMs, through: 0, skipped: [] });
+    this.#withHidden.deleteWhile((_name, examinedAtMs) => nowMs - examinedAtMs >= OUTLINE_IDLE_MS);
   }
 
-  #forget(name: string): void {
-    this.#ranges -= this.#examined.get(name)?.ranges ?? 0;
-    this.#examined.delete(name);
+  /** If the outline does not fit, the rest still paces the document's searches. */
+  #keep(name: string, examined: Examined): void {
+    const { ranges } = examined;
+    const isKept = ranges <= this.#examined.sizeMax / 2 && this.#examined.set(name, examined, ranges);
+    if (!isKept) this.#examined.set(name, { ...examined, outline: undefined, ranges: 1 });
+    if (this.#hasHidden(name)) this.#withHidden.set(name, performance.now());
+  }
+
+  #hasHidden(name: string): boolean {
+    return this.#withHidden.peek(name) !== undefined;
   }
 
   #liveAfter(name: string): ArrivalSequence {

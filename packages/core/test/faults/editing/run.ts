@@ -180,6 +180,7 @@ export class EditingRun {
 
 export function runEditingSeed(seed, { print, steps = STEPS } = {}) {
   const run = new EditingRun(seed, print);
+  if (seed % 2 === 0) run.sites.shrinkCaches();
   const { random, sites } = run;
   const actions = ACTIONS.flatMap(({ weight, action }) => Array.from({ length: weight }, () => action));
   return run.verify(async () => {

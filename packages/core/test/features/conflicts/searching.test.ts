@@ -7,6 +7,7 @@ import { Searcher } from "../../../src/features/conflicts/searcher.ts";
 import { SmallWrites } from "../../../src/features/content/small-writes.ts";
 import { WorkerPool } from "../../../src/engine/worker-pool.ts";
 import { SqliteStore } from "../../../src/store/sqlite-store.ts";
+import { shrinkCaches } from "../../caches.ts";
 import { settle, startLine, startPeer, until } from "../../peers.ts";
 import { connectSynced } from "../../stock-client.ts";
 import { authorize, base64, post, put } from "../../../../client/test/collection/collections.ts";
@@ -63,6 +64,27 @@ describe("typing in a paragraph at the moment when it is deleted", () => {
         4,
     );
     expect(await textsOf(peer)).toEqual([]);
+  });
+
+  it("[SPC30] keeps all later typing examined, although another peer of the process evicts the outline", async () => {
+    shrinkCaches(1);
+    const { peer, editors } = await startEditors(2);
+    const [typist, remover] = editors;
+    const neighbour = await startEditors(1);
+    holdArrivalTime();
+    removeRoof(remover.doc);
+    typing("Soon")(typist.doc);
+    await until(() => Y.equalSnapshots(Y.snapshot(typist.doc), Y.snapshot(remover.doc)));
+    expect(await textsOf(peer)).toEqual([]);
+    const searches = countSearches();
+    for (const words of [" for", " this", " week"]) {
+      await send(neighbour.peer, neighbour.editors[0], (doc) => firstText(doc).delete(0, 1));
+      await neighbour.peer.conflicts();
+      const before = searches();
+      await send(peer, typist, (doc) => firstText(doc).insert(firstText(doc).length, words));
+      await peer.conflicts();
+      expect(searches() - before).toBe(1);
+    }
   });
 
   it("[CNF2] is a conflict just after another site's edits arrive, when editors rewrite text by themselves", async () => {
