@@ -67,6 +67,11 @@ export class DeviceStorage {
     if (this.#document.provider.synced) this.#copy?.synced(this.#document.exchange.incarnation);
   }
 
+  storeOriginals(originals: Uint8Array[] | undefined): void {
+    this.#document.exchange.storedOriginals = originals;
+    this.#copy?.storeOriginals(originals);
+  }
+
   tick(ticks: number): void {
     if (ticks % STORAGE_RETRY_TICKS === 0) this.open();
     this.#remember();
@@ -112,6 +117,7 @@ export class DeviceStorage {
     this.#copy = new OfflineCopy(this.#storage, document.name, {
       doc: document.doc,
       acknowledgements: document.acknowledgements,
+      exchange: document.exchange,
       isDisplaced: document.isDisplaced,
       mustKeep: () => this.#hasCopyId && document.hasEdits,
       identify: (current) => this.#identify(current),
@@ -155,6 +161,8 @@ export class DeviceStorage {
   #remember(): void {
     if (!this.#mustRemember || this.#document.state.storage !== "ready") return;
     this.#mustRemember = false;
+    if (this.#document.exchange.storedOriginals && this.#document.acknowledgements.isSaved)
+      this.storeOriginals(undefined);
     this.#copy?.save();
   }
 }

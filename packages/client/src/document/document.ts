@@ -194,6 +194,11 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
     if (saved) this.driver.handle({ type: "restart" });
   }
 
+  /** Replaces the originals that the offline copy keeps for a collection. */
+  storeOriginals(originals: Uint8Array[] | undefined): void {
+    this.#storage?.storeOriginals(originals);
+  }
+
   /** Follows a rename that a peer has reported, and tells the other tabs. */
   follow(to: string): void {
     if (to !== this.name) this.emit("tabs", { renamedTo: to });

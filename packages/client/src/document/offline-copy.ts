@@ -29,6 +29,7 @@ interface CopyContent {
 }
 
 interface CopyOwner extends CopyContent {
+  readonly exchange: { storedOriginals: Uint8Array[] | undefined };
   /** The copy never becomes the current one. */
   readonly isDisplaced: boolean;
   /** Whether the Y.Doc must be stored even if the copy is closed before it has loaded, as just after a rename. */
@@ -56,6 +57,8 @@ interface Row {
 const SCHEMA = { updates: { autoIncrement: true }, custom: {} };
 const STORES = ["updates", "custom"] as const;
 const CURRENT = "current";
+/** Follows a copy's id in the key of its originals in `custom`. See `collection/engine/originals.ts`. */
+const ORIGINALS = ":originals";
 /** Where earlier releases store their acknowledgements. */
 const UNTAGGED_ACKNOWLEDGEMENTS = "saved";
 const ID = /^copy:[0-9a-f]{16}$/;
@@ -101,6 +104,11 @@ export class OfflineCopy {
     if (incarnation <= this.#incarnation) return;
     this.#incarnation = incarnation;
     this.#write(({ custom }) => custom.put(true, incarnation));
+  }
+
+  storeOriginals(originals: Uint8Array[] | undefined): void {
+    const key = this.#id + ORIGINALS;
+    this.#write(({ custom }) => (originals ? custom.put(originals, key) : custom.delete(key)));
   }
 
   close(): void {
@@ -187,6 +195,7 @@ export class OfflineCopy {
       if (!this.#isClosed) doc.on("update", this.#append);
       applyRows(doc, own, this.#name);
       await restored;
+      owner.exchange.storedOriginals ??= await stores.custom.get(id + ORIGINALS);
       return [...new Set(rows.map((row) => row.id))].filter((other) => other !== id);
     });
     if (!this.#isClosed) owner.ready(others);
@@ -215,6 +224,7 @@ export function releaseCopy(
     if (removes) {
       for (const { key } of own) stores.updates.delete(key);
       stores.custom.delete(id);
+      stores.custom.delete(id + ORIGINALS);
     }
     return current === id && rows.length === (removes ? own.length : 0);
   };
@@ -270,6 +280,7 @@ export async function removeSavedCopies(storage: UserStorage, name: string): Pro
       if (!(await loadCopy(stores, rows, id)).acknowledgements.isSaved) continue;
       for (const row of rows) if (row.id === id) stores.updates.delete(row.key);
       stores.custom.delete(id);
+      stores.custom.delete(id + ORIGINALS);
       // A tab that still has the copy then stores all of it with its next edit.
       if (id === current) stores.custom.delete(CURRENT);
       ids.delete(id);

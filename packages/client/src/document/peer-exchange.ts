@@ -52,6 +52,8 @@ export class PeerExchange {
   declare incarnation: number | undefined;
   /** Further originals, which a collection has kept of the content that it has given to the document. */
   declare lentOriginals: (() => Uint8Array[]) | undefined;
+  /** Those that a collection has left in the offline copy, perhaps on an earlier page. */
+  declare storedOriginals: Uint8Array[] | undefined;
   /** The number of transactions when the peer last asked for the whole state. */
   #answered = 0;
   readonly #document: Owner;
@@ -59,6 +61,8 @@ export class PeerExchange {
   #wasSeen = false;
   /** The content at the start of a hand-over. */
   #offered: Y.Snapshot | undefined;
+  /** The originals of a collection that have yet to be handed over. A peer takes only one state in each hand-over. */
+  #dueOriginals: Uint8Array[] | undefined;
   /** Unsaved updates as they were before they met the peer's content. */
   readonly #originals: Uint8Array[] = [];
   /** Set while an update from the peer is applied that cannot bring any other content into the document. */
@@ -95,10 +99,13 @@ export class PeerExchange {
     this.refused = 0;
   }
 
-  /** A peer has closed the document as deleted or renamed, with this reason. */
-  evicted(reason: string): void {
+  /** A peer has closed the document as deleted or renamed, with this reason. Returns whether more is to be handed over. */
+  evicted(reason: string): boolean {
+    if (this.#dueOriginals?.shift()) return true;
+    this.#dueOriginals = undefined;
     if (reason.startsWith(REASON_ERASED)) this.handOver = "erased";
     else if (reason.startsWith(REASON_SAVED)) this.handOver = this.#offered;
+    return false;
   }
 
   readonly changed = (transaction: Y.Transaction): void => {
@@ -179,6 +186,9 @@ export class PeerExchange {
           this.handOver = Y.snapshot(doc);
         return driver.handle({ type: "closed", code: CLOSE_DELETED });
       }
+      this.#dueOriginals ??= acknowledgements.isSaved ? [] : this.#ofCollection();
+      const [original] = this.#dueOriginals;
+      if (original) return provider._updateHandler(original, this);
       this.#offered ??= Y.snapshot(doc);
       return passOn();
     }
@@ -203,10 +213,14 @@ export class PeerExchange {
     this.#document.heard();
   }
 
+  #ofCollection(): Uint8Array[] {
+    return [...(this.lentOriginals?.() ?? this.storedOriginals ?? [])];
+  }
+
   /** Sends the peer everything that it lacked when it last sent its state vector. Does nothing while disconnected. */
   #forward(): Uint8Array {
     const update = Y.encodeStateAsUpdate(this.#document.doc, this.#peerState);
-    for (const one of [...(this.lentOriginals?.() ?? []), ...this.#originals, update])
+    for (const one of [...this.#ofCollection(), ...this.#originals, update])
       this.#document.provider._updateHandler(one, this);
     return update;
   }

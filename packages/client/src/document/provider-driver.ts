@@ -41,7 +41,7 @@ interface Owner {
      * template as one that had the name before, and it must not follow that one.
      */
     readonly isKnownToPeers: boolean;
-    evicted(reason: string): void;
+    evicted(reason: string): boolean;
   };
   connectionChanged(state: ConnectionState): void;
   /** The document has been renamed. */
@@ -192,7 +192,7 @@ export class ProviderDriver {
   }
 
   #closed(code: number, reason: string): FailoverEvent {
-    if (code === CLOSE_DELETED) this.#owner.exchange.evicted(reason);
+    if (code === CLOSE_DELETED && this.#owner.exchange.evicted(reason)) return { type: "restart" };
     if (code !== CLOSE_DENIED && code !== CLOSE_TOKEN_EXPIRED) return { type: "closed", code, reason };
     // Without a token, the peer judges by the cookies that opened the connection, and the page may have newer ones.
     if (!this.#lastToken) retire(this.#channel);

@@ -1,16 +1,20 @@
 /** Records whose open document hears of a change before their list does. */
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import * as Y from "yjs";
+import { useIndexedDb } from "../../../core/test/indexed-db.ts";
 import { settle, startPeer, until } from "../../../core/test/peers.ts";
-import { Wire } from "../clients.ts";
+import { Wire, startClient } from "../clients.ts";
 import { authorize, intercept, keptValues, loadPumps, put, shown, stored } from "./collections.ts";
+
+useIndexedDb();
 
 const NAME = "pumps/1";
 const PUMP = { note: "old", tags: ["a"], motor: { watts: 5 } };
 
 /** The list's requests and answers wait until `release` is called. */
-async function startLagging() {
+async function startLagging({ template, offline } = {}) {
   const peer = await startPeer({ authorize, query: false });
+  if (template) await peer.importUpdate(NAME, Y.encodeStateAsUpdate(template));
   await put(peer, NAME, PUMP);
   const line = Promise.withResolvers();
   let held = Promise.resolve();
@@ -19,7 +23,7 @@ async function startLagging() {
     return send().finally(() => held);
   });
   const wire = await Wire.to(peer);
-  const { client, pumps } = await loadPumps([wire]);
+  const { client, pumps } = await loadPumps([wire], { offline });
   const pump = client.open(NAME);
   await until(() => pump.state.connection === "connected");
   held = line.promise;
@@ -29,6 +33,20 @@ async function startLagging() {
     await settle(peer);
   };
   return { peer, client, wire, pumps, pump, data: pump.doc.getMap("data"), release };
+}
+
+/** Ann's unsent note wins or loses against Bob's. */
+async function meetInDocument({ peer, pumps, pump, data }, outcome) {
+  // Later patches wait behind this one's request.
+  await pumps.patch("pumps/2", PUMP);
+  const bob = new Y.Doc();
+  Y.applyUpdate(bob, (await peer.show(NAME)).update);
+  bob.clientID = outcome === "wins" ? 1 : 2 ** 32 - 1;
+  bob.getMap("data").set("note", "Bob");
+  await pumps.patch(NAME, { note: "Ann" });
+  await peer.importUpdate(NAME, Y.encodeStateAsUpdate(bob));
+  await until(() => pump.doc.store.clients.has(bob.clientID));
+  expect(data.get("note")).toBe(outcome === "wins" ? "Ann" : "Bob");
 }
 
 const hiddenValues = async (peer) => (await peer.conflicts()).map(({ value }) => value);
@@ -80,16 +98,7 @@ it.each([
   ["loses", "the record is deleted"],
 ])("[COL68] no value is lost if an unsent patch %s in its document, and %s", async (outcome, next) => {
   const { peer, client, wire, pumps, pump, data, release } = await startLagging();
-  // Later patches wait behind this one's request.
-  await pumps.patch("pumps/2", PUMP);
-  const bob = new Y.Doc();
-  Y.applyUpdate(bob, (await peer.show(NAME)).update);
-  bob.clientID = outcome === "wins" ? 1 : 2 ** 32 - 1;
-  bob.getMap("data").set("note", "Bob");
-  await pumps.patch(NAME, { note: "Ann" });
-  await peer.importUpdate(NAME, Y.encodeStateAsUpdate(bob));
-  await until(() => pump.doc.store.clients.has(bob.clientID));
-  expect(data.get("note")).toBe(outcome === "wins" ? "Ann" : "Bob");
+  await meetInDocument({ peer, pumps, pump, data }, outcome);
   await pumps.patch(NAME, { hours: 1 });
   if (next === "the record is deleted") await peer.delete(NAME);
   if (next === "the document sends it") {
@@ -101,4 +110,47 @@ it.each([
   await release();
   if (next === "the record is deleted") expect((await keptValues(peer)).map(({ note }) => note)).toContain("Ann");
   else expect(await hiddenValues(peer)).toEqual([outcome === "wins" ? "Bob" : "Ann"]);
+});
+
+it.each([
+  ["loses", NAME],
+  ["wins", NAME],
+  ["loses", "pumps/renamed"],
+])("[COL68] a patch that %s reaches %s as written from a page without a list", async (outcome, name) => {
+  const offline = crypto.randomUUID();
+  const device = await startLagging({ offline });
+  const { peer, client } = device;
+  await meetInDocument(device, outcome);
+  client.close();
+  vi.unstubAllGlobals();
+  if (name !== NAME) await peer.rename(NAME, name);
+  await startClient({ peers: [peer.url], token: "ann", offline })
+    .open(NAME)
+    .saved();
+  await settle(peer);
+  expect(await hiddenValues(peer)).toEqual([outcome === "wins" ? "Bob" : "Ann"]);
+});
+
+it.each([
+  ["changes a template's array", { tags: ["Ann", "a"] }, { tags: ["Ann", "a", "Bob"] }, []],
+  ["changes a template's text", { note: "Ann old" }, { note: "Ann old Bob" }, []],
+  ["removes a template's array", { tags: null }, { tags: undefined }, [["Bob"]]],
+])("[COL67] a lagging list %s, and the unseen change is kept", async (_, patch, merged, listed) => {
+  const template = new Y.Doc();
+  template.clientID = 0;
+  template.getMap("data").set("tags", Y.Array.from(PUMP.tags));
+  template.getMap("data").set("note", new Y.Text(PUMP.note));
+  const { peer, client, wire, pumps, pump, data, release } = await startLagging({ template });
+  const unseen = { tags: ["a", "Bob"], note: "old Bob" };
+  await put(peer, NAME, unseen);
+  await expect.poll(() => data.toJSON()).toMatchObject(unseen);
+  expect(shown(pumps)[1]).toEqual(PUMP);
+  await pumps.patch(NAME, patch);
+  wire.cut();
+  wire.mode = "up";
+  client.reconnect();
+  await pump.saved();
+  await release();
+  expect(await stored(peer, NAME)).toEqual({ ...PUMP, ...unseen, ...merged });
+  expect(await hiddenValues(peer)).toEqual(listed);
 });

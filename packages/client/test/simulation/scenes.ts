@@ -207,6 +207,16 @@ export const SCENES = {
     "delete",
     ["move", { site: 1, pauseMs: 15_000 }],
   ],
+  "a draft is deleted and created again beside its document": [
+    "open",
+    "offline",
+    "openDocument",
+    "patch",
+    "delete",
+    "type",
+    "patch",
+    "patch",
+  ],
   "a record is given back to a restored peer": ["split", "patch", "restore"],
   "a photo is taken offline for a remembered record that is renamed": [
     "patch",

@@ -30,6 +30,8 @@ export interface Edit {
   readonly removesBlocks?: boolean | undefined;
   /** The sender has its content from a peer, so the edit never begins a different document. */
   readonly wasSynced?: boolean | undefined;
+  /** The Yjs client id of a new document's creator. Every peer that gets the edit derives the same origin from it. */
+  readonly ownClient?: number | undefined;
   /** The edit is checked like any other, but not applied. */
   readonly isTrial?: boolean | undefined;
   /** Asks for the outcome's `transition`. */
@@ -96,8 +98,8 @@ export class SingleEdit implements HandleLike {
     }
     this.#progress = "written";
     const { principal = "", expects, by } = this.#options;
-    const { wasSynced, isStored, madeOn, removesBlocks, isTrial, wantsTransition } = this.#edit;
-    const rules = { wasSynced, isStored, madeOn, removesBlocks, isTrial, wantsTransition };
+    const { ownClient, wasSynced, isStored, madeOn, removesBlocks, isTrial, wantsTransition } = this.#edit;
+    const rules = { ownClient, wasSynced, isStored, madeOn, removesBlocks, isTrial, wantsTransition };
     const edit = { type: "edit", subscriber: this.#subscriber, update, by, principal, sender, ...rules } as const;
     this.#host.submit(expects === undefined ? edit : { ...edit, expects });
   }

@@ -12,6 +12,8 @@ export interface Offline {
   readonly rows: RowStore;
   readonly edits: EditStore;
   readonly tabs: Tabs;
+  /** Whether the stored edits are in memory. `unread`: the store has failed, is too slow, or may have been cleared. */
+  readonly state: "reading" | "read" | "unread" | "closed";
 }
 
 export interface Context {

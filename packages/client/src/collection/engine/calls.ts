@@ -71,7 +71,7 @@ export class Calls {
     const waits = !this.#mayRun(call, this.waiting);
     const fixed = waits ? copyOf(patch) : patch;
     const isUnseen = waits && (call.sight === "no rows" || !rows.isListed(name));
-    return this.#write(call, (seen) => {
+    return this.#write(call, fixed, (seen) => {
       if (!edits.snapshotOf(name).state) checkCapacity();
       return writer.patch(call, fixed, isUnseen, seen);
     });
@@ -79,7 +79,7 @@ export class Calls {
 
   delete(caller: Caller, name: string): Promise<void> {
     const call = this.#begin("deletion", caller, name);
-    return this.#write(call, () => this.#context.writer.delete(call));
+    return this.#write(call, undefined, () => this.#context.writer.delete(call));
   }
 
   async discard(name: string, caller?: Caller): Promise<void> {
@@ -151,14 +151,18 @@ export class Calls {
     return { kind, name, caller, sight: isUsual ? "other rows" : caller.sightOf(name) };
   }
 
-  async #write(call: Write, write: (seen: Uint8Array | undefined) => Promise<boolean> | true): Promise<void> {
+  async #write(
+    call: Write,
+    patch: object | undefined,
+    write: (seen: Uint8Array | undefined) => Promise<boolean> | true,
+  ): Promise<void> {
     const { bridge, sender } = this.#context;
     const { name } = call;
     const { feed } = call.caller;
     const isStored = await this.#enqueue(call, () => {
       // An open document does not tell the incarnation of a record outside the selection.
       const followsDocument = !feed.scope.selection || !this.#isOnItsWay(call);
-      return write(followsDocument ? bridge.beforeWrite(call, call.kind) : undefined);
+      return write(followsDocument ? bridge.beforeWrite(call, patch) : undefined);
     });
     if (isStored) return;
     // A peer's disk is as good as the device's, but the call does not wait for a network.

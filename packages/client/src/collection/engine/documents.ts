@@ -16,16 +16,18 @@ import type { Feed } from "../feeds/feed.ts";
 import { ORPHANED } from "../model/edit.ts";
 import type { Edit } from "../model/edit.ts";
 import { isSameDocument } from "../model/row.ts";
+import { canHideCopies } from "../model/unseen-values.ts";
 import { EMPTY_UPDATE, absorb, covers, hidesContent, load, mergeStates, writersOf } from "../updates.ts";
-import { ROOT } from "../values.ts";
+import { ROOT, valueOf } from "../values.ts";
+import { Originals } from "./originals.ts";
 import { hasMergedSince, withoutReceived } from "./received.ts";
 import type { Target, Writer, WriterContext } from "./writer.ts";
 
 export class DocumentBridge {
   readonly #context: WriterContext;
   readonly #writer: Writer;
-  /** Each document with the function that stops following it. */
-  readonly #documents = new Map<OpenDocument, () => void>();
+  /** `stop` stops following the document. */
+  readonly #documents = new Map<OpenDocument, { readonly originals: Originals; readonly stop: () => void }>();
   readonly #due = new Set<OpenDocument>();
   /** The documents that are cut off, and wait for a list of their prefix. */
   readonly #unlisted = new Set<OpenDocument>();
@@ -38,8 +40,7 @@ export class DocumentBridge {
   add(document: OpenDocument): void {
     this.#expose(document.name);
     if (document.isDisplaced) return;
-    const { doc, exchange } = document;
-    exchange.lentOriginals = () => this.#originalsOf(document);
+    const { doc } = document;
     const changed = ({ local, changedParentTypes }: Y.Transaction): void => {
       if (local && changedParentTypes.has(doc.share.get(ROOT)!)) this.#schedule(document);
     };
@@ -51,7 +52,7 @@ export class DocumentBridge {
       this.#documents.delete(document);
       this.#unlisted.delete(document);
     };
-    this.#documents.set(document, stop);
+    this.#documents.set(document, { originals: new Originals(this.#context, document), stop });
     this.#schedule(document);
   }
 
@@ -67,15 +68,18 @@ export class DocumentBridge {
 
   /**
    * A write must follow what the user has done in the open document, even if that is connected. A patch also follows what
-   * the document has received, so that it wins. Returns the state that the user has seen, if that is less (invariant 4).
+   * the document has received, so that it wins, if it can list what it replaces of that. A deletion has no `patch`.
+   * Returns the state that the user has seen, if that is less (invariant 4).
    */
-  beforeWrite({ name, caller, sight }: Target, kind: "record" | "deletion"): Uint8Array | undefined {
+  beforeWrite({ name, caller, sight }: Target, patch: object | undefined): Uint8Array | undefined {
     let seen: Uint8Array | undefined;
     for (const document of this.#openAs(name)) {
       const shown = sight === "record" ? this.#context.edits.snapshotOf(name).state : undefined;
       const own = shown && sharesWriter(document, shown) ? withoutReceived(document, shown) : undefined;
-      const isTaken = this.#takeFrom(document, caller.feed, kind === "deletion" ? own : undefined);
-      if (isTaken && own) seen ??= mergeStates([shown!, own]);
+      const known = own && mergeStates([shown!, own]);
+      const takesAll =
+        !known || (!!patch && canHideCopies(load(Y.encodeStateAsUpdate(document.doc)), patch, valueOf(known)));
+      if (this.#takeFrom(document, caller.feed, takesAll ? undefined : own)) seen ??= known;
     }
     return seen;
   }
@@ -97,34 +101,12 @@ export class DocumentBridge {
   }
 
   close(): void {
-    for (const stop of this.#documents.values()) stop();
+    for (const { stop } of this.#documents.values()) stop();
   }
 
   /** A document may send whatever it is given. */
   #expose(name: string): void {
     this.#context.edits.attempts.expose(this.#context.queue.of(name));
-  }
-
-  /** While edits are denied or on their way, the document goes on merging. It would send a value that has lost as deleted. */
-  #originalsOf(document: OpenDocument): Uint8Array[] {
-    const edits = this.#context.queue.of(document.name);
-    const [first] = edits;
-    if (!first?.update) return [];
-    if (first.refused ? first.refused.code !== "denied" : !this.#hasMergedAfter(document, edits)) return [];
-    const own = Y.encodeStateAsUpdate(document.doc);
-    const runs: Uint8Array[][] = [[]];
-    for (const { base, update, followsMerge } of edits) {
-      if (followsMerge) runs.push([]);
-      const state = update && mergeStates([base, update]);
-      if (state && covers(own, state)) runs.at(-1)!.push(state);
-    }
-    return runs.filter((states) => states.length > 0).map((states) => mergeStates(states));
-  }
-
-  #hasMergedAfter(document: OpenDocument, edits: readonly Edit[]): boolean {
-    if (edits.slice(1).some(({ followsMerge }) => followsMerge)) return true;
-    const { base, update = EMPTY_UPDATE } = edits.at(-1)!;
-    return hasMergedSince(document, mergeStates([base, update]));
   }
 
   #feedOf({ name }: OpenDocument): Feed | undefined {
@@ -141,7 +123,15 @@ export class DocumentBridge {
 
   #openAs(name: string): OpenDocument[] {
     if (!this.#documents.size || !this.#mayPass(name)) return [];
-    return this.documentsOf(name).filter(({ state }) => state.storage !== "loading");
+    return this.documentsOf(name).filter((one) => one.state.storage !== "loading" && !this.#isOfDeleted(one));
+  }
+
+  /** Whether the user has deleted the document's record. It is not new then, although no peer may know it. */
+  #isOfDeleted(document: OpenDocument): boolean {
+    const { queue, edits } = this.#context;
+    const { name } = document;
+    const wasDeleted = queue.of(name).some(({ base, update }) => !update && sharesWriter(document, base));
+    return wasDeleted && !sharesWriter(document, edits.snapshotOf(name).state);
   }
 
   #schedule(document: OpenDocument): void {
@@ -150,18 +140,23 @@ export class DocumentBridge {
     this.#due.add(document);
     queueMicrotask(() => {
       this.#due.delete(document);
-      const { connection, error, storage } = document.state;
-      // While a peer answers, its word on the name is better than the collection's.
-      const isCutOff = connection === "offline" || (connection === "connecting" && error);
-      if (!isCutOff || storage === "loading" || !this.#documents.has(document)) return;
-      const feed = this.#feedOf(document);
-      if (!feed) this.#unlisted.add(document);
-      if (!this.#mayPass(document.name)) return;
-      const { saved } = document.state;
-      if (feed && !saved) this.#takeFrom(document, feed);
-      // A record's unsent edits outlive its list.
-      if (feed || (saved && !this.#context.rows.scopes.cover(document.name))) this.#giveTo(document);
+      this.#passWhileCutOff(document);
+      this.#documents.get(document)?.originals.store();
     });
+  }
+
+  #passWhileCutOff(document: OpenDocument): void {
+    const { connection, error, storage } = document.state;
+    // While a peer answers, its word on the name is better than the collection's.
+    const isCutOff = connection === "offline" || (connection === "connecting" && error);
+    if (!isCutOff || storage === "loading" || !this.#documents.has(document)) return;
+    const feed = this.#feedOf(document);
+    if (!feed) this.#unlisted.add(document);
+    if (!this.#mayPass(document.name) || this.#isOfDeleted(document)) return;
+    const { saved } = document.state;
+    if (feed && !saved) this.#takeFrom(document, feed);
+    // A record's unsent edits outlive its list.
+    if (feed || (saved && !this.#context.rows.scopes.cover(document.name))) this.#giveTo(document);
   }
 
   /** Makes an edit of all that the record lacks, or only of `part`. Returns whether there was anything to take. */

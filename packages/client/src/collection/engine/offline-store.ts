@@ -18,8 +18,7 @@ export class OfflineStore implements Offline {
   readonly rows: RowStore;
   readonly edits: EditStore;
   readonly tabs: Tabs;
-  /** Whether the stored edits are in memory. `unread`: the store has failed, is too slow, or may have been cleared. */
-  state: "reading" | "read" | "unread" | "closed" = "reading";
+  state: Offline["state"] = "reading";
   /** Those of the whole collections that it has, sorted. */
   prefixes: readonly string[] = [];
   readonly #context: SenderContext;

@@ -20,16 +20,23 @@ export function withoutReceived({ doc, acknowledgements }: OpenDocument, state: 
   return absorb(copy, Y.encodeStateAsUpdate(doc, Y.encodeStateVector(known))) ?? EMPTY_UPDATE;
 }
 
-/** Whether a peer's update or a concurrent value has removed content from the document that `state` does not list as deleted. */
+/** Whether a peer's update or a concurrent edit has removed content from the document that `state` does not list as deleted. */
 export function hasMergedSince({ doc, acknowledgements }: OpenDocument, state: Uint8Array): boolean {
   const listed = Y.decodeUpdate(state).ds;
+  const known = Y.parseUpdateMeta(state).to;
   return [...doc.store.clients].some(([client, structs]) =>
     structs.some((struct) => {
       const end = struct.id.clock + struct.length;
       if (!struct.deleted || Y.isDeleted(listed, Y.createID(client, end - 1))) return false;
+      const isUnseen = client !== doc.clientID && end > (known.get(client) ?? 0);
+      if (isUnseen && isInRemovedType(struct)) return true;
       return hasLost(struct) || acknowledgements.covers([-1 - client, end - 1, end]);
     }),
   );
+}
+
+function isInRemovedType(struct: Y.Item | Y.GC): boolean {
+  return !(struct instanceof Y.Item) || !!(struct.parent as Y.AbstractType<unknown>)._item?.deleted;
 }
 
 /** Whether it is the value of a field, and the next value was written without knowing it. */

@@ -61,6 +61,24 @@ export function hiddenCopies(doc: Y.Doc, before: object, seen: object, randomId:
   return encoder.toUint8Array();
 }
 
+/**
+ * Whether `hiddenCopies` can list all that the patch would replace unseen. A field keeps its item if it is removed or edited
+ * in place, and no value can lose against an item of a template.
+ */
+export function canHideCopies(doc: Y.Doc, patch: object, seen: object): boolean {
+  const check = (map: Y.Map<unknown>, fields: object, known: unknown): boolean =>
+    Object.entries(fields).every(([key, value]) => {
+      const field = map.get(key);
+      const old = fieldOf(Object(known) as JsonObject, key);
+      if (field instanceof Y.Map && isJsonObject(value)) return check(field as Y.Map<unknown>, value, old);
+      if (field === undefined || map._map.get(key)!.id.client >= WINNER_ID_MIN) return true;
+      return field instanceof Y.AbstractType
+        ? isSameJson(field.toJSON(), old)
+        : value !== null || isSameJson(field, old);
+    });
+  return check(doc.getMap(ROOT), patch, seen);
+}
+
 function unseenLosses(doc: Y.Doc, before: object, seen: object): Loss[] {
   if (!isJsonObject(before)) return [];
   return [...lossesIn(doc.getMap(ROOT), before, JSON.parse(jsonOf(doc)) as JsonObject, [])].filter(

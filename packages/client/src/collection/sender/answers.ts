@@ -48,10 +48,9 @@ export function applyAnswers(context: SenderContext, answers: readonly Answer[])
     switch (plan) {
       case "remove":
         saved.push(...(present > targetOf(first.incarnation) ? shownEdits(step) : step.edits));
-        if (!step.skipsCreation) break;
-        edits.tellDropped(step.edits);
+        if (step.skipsCreation) edits.tellDropped(step.edits);
         // The incarnation has never begun, so the edits of later ones would wait for its end forever.
-        if (present <= targetOf(first.incarnation))
+        if (step.mayEndNothing && present <= targetOf(first.incarnation))
           remakes.push(() =>
             edits.recreate(queue.of(name).filter((one) => one.incarnation > targetOf(first.incarnation))),
           );

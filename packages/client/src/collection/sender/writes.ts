@@ -28,6 +28,8 @@ export interface Step {
   readonly isProbe?: boolean;
   /** The write deletes a record without the refused edit that has created it, so the peer may have nothing to delete. */
   readonly skipsCreation?: boolean;
+  /** The write deletes a record whose incarnation may never have begun. */
+  readonly mayEndNothing?: boolean;
   /** The last edit that the step has considered. A later one may correct what a peer refuses. */
   readonly through?: Edit | undefined;
 }
@@ -102,6 +104,7 @@ export function* editSteps(rows: Rows, name: string, all: readonly Edit[], form:
     const known = form === "plain" ? undefined : knownOf(rows, row);
     const isShort = form === "short" && known && update && standsForBase(row!, first, update);
     const skipsCreation = !update && edits.length > 1 && creator !== undefined;
+    const mayEndNothing = skipsCreation || (!update && incarnation < targetOf(incarnation));
     const write: Write = {
       name,
       // The user may have seen another user's record by the time of the deletion. A peer that lacks it must wait for it.
@@ -113,9 +116,9 @@ export function* editSteps(rows: Rows, name: string, all: readonly Edit[], form:
       ...(form !== "plain" && { cluster, follower, known, clients: clients.length > 1 ? clients : undefined }),
     };
     const writes = !at && row?.parts ? [...stateWrites(row, form), write] : [write];
-    yield { name, edits, writes, skipsCreation, through: (isInvalid ? all : edits).at(-1) };
+    yield { name, edits, writes, skipsCreation, mayEndNothing, through: (isInvalid ? all : edits).at(-1) };
     // The answer decides which incarnation the later edits belong to.
-    if (skipsCreation) return;
+    if (mayEndNothing) return;
     at += edits.length;
     // A peer would join the writes of one request.
     if (all[at]?.followsMerge) return;

@@ -25,6 +25,7 @@ import { EMPTY_UPDATE } from "../../documents/writer.ts";
 import type { RunTask } from "../../engine/tasks.ts";
 import { LineageReader } from "../lineage/destinations.ts";
 import { narrow, sharesHistory } from "../lineage/identity.ts";
+import { matchCopy } from "../lineage/match-copy.ts";
 import { clusterTag } from "../../store/cluster-tag.ts";
 import type { TASKS } from "./collection-tasks.ts";
 import { covers, differenceFrom, extentOf, extentOfKnown, fromBase64 } from "./known-states.ts";
@@ -108,7 +109,7 @@ class RecordWrite {
       // A deletion behind a refused creation has no base that could bring the record along.
       const lacksRecord = present < incarnation && this.#content.clocks.size === 0;
       if (this.#write.delete && lacksRecord && this.#mayLag()) return NOT_RECEIVED;
-      if (!(await this.#addBase(target))) return MOVED;
+      if (!(await this.#addBase(target))) return this.#write.delete ? this.#deleteStale(target) : MOVED;
       return this.#write.delete ? this.#delete({ name, incarnation: target }) : SAVED;
     }
     // The ids of its nested objects are derived from the incarnation, so they would pass for those of the ended document.
@@ -199,9 +200,13 @@ class RecordWrite {
     return this.#parts.replica.mayLag(this.#parts.clock());
   }
 
-  #submitEdit(edit: Uint8Array, target: number): Promise<boolean> {
-    const { client, clients } = this.#write;
-    return this.#submit(edit, { client, clients, isSync: false }, target);
+  async #submitEdit(edit: Uint8Array, target: number): Promise<boolean> {
+    const { name, incarnation, client, clients } = this.#write;
+    const isSaved = await this.#submit(edit, { client, clients, isSync: false }, target);
+    // The device repeats its write if this fails.
+    if (isSaved && incarnation < target && clients !== undefined && clients.length > 1)
+      await this.#parts.conflicts.recordCreation(name, { incarnation: target, clients });
+    return isSaved;
   }
 
   /** Resolves to false if the fence rejects the content, or `target` has ended. */
@@ -218,6 +223,7 @@ class RecordWrite {
       update,
       sender,
       wasSynced,
+      ownClient: incarnation < target ? this.#write.creator : undefined,
       incarnation,
       madeOn,
       stateVector: encodeStateVector(this.#content.clocks),
@@ -231,9 +237,8 @@ class RecordWrite {
     const { name, client, clients } = this.#write;
     const whole = this.#withEdit(this.#base);
     await synced();
-    const [fence, living] = [fenceOf(store.readDocument(name)), readAlive(store, name)];
     const { sections } = scanUpdate(whole, MERGED_LIMITS);
-    if (!sections.some((one) => fence.has(one.client) && !living?.clocks.has(one.client))) return MOVED;
+    if (!this.#hasEndedWriter(sections.map((one) => one.client))) return MOVED;
     const seen = await staleEdits.seen(name);
     if (seen === "refused") throw new YarrowError("YARROW_FOLLOWER", `${name}: this peer takes no writes`);
     const verdict = seen === "erased" ? seen : await staleEdits.take({ ...this.#writer, name, client, clients }, whole);
@@ -246,6 +251,29 @@ class RecordWrite {
     }
     if (verdict === "later") return RENAMING;
     return { outcome: "deleted", message: "the record was deleted, and the peer cannot keep this edit as a conflict" };
+  }
+
+  /** The base has content of an ended document, which the device has taken for a new one. It can never pass the fence. */
+  async #deleteStale(target: number): Promise<WriteResult> {
+    const { store, synced } = this.#parts;
+    const { name } = this.#write;
+    const { clocks } = this.#content;
+    await synced();
+    if (incarnationOf(store, name) > target || !this.#hasEndedWriter([...clocks.keys()])) return MOVED;
+    const living = readAlive(store, name);
+    if (living && sharesHistory(clocks, (client) => living.clocks.get(client) ?? 0))
+      return this.#delete({ name, incarnation: target });
+    const match = matchCopy(store, name, [...clocks.keys()], clocks);
+    if (typeof match === "string" || match.isTemplateOnly) return SAVED;
+    return this.#deleteRenamed({ name, incarnation: match.incarnation });
+  }
+
+  #hasEndedWriter(clients: readonly number[]): boolean {
+    const { store } = this.#parts;
+    const { name } = this.#write;
+    const fence = fenceOf(store.readDocument(name));
+    const living = readAlive(store, name);
+    return clients.some((client) => fence.has(client) && !living?.clocks.has(client));
   }
 
   /** Concurrent renames leave a record under several names, and it is deleted under all of them. */

@@ -28,6 +28,7 @@ import { partsToRestore, restoreOptions } from "./list-changes.ts";
 import { listOpen } from "./list-conflicts.ts";
 import { addTo, markResolved, readOpen, readRecorded, resolve } from "./open-conflicts.ts";
 import type { OpenConflict } from "./open-conflicts.ts";
+import { recordCreation } from "./record-creation.ts";
 import { restoreClosedRival, restoreRival } from "./restore-rivals.ts";
 import type { RivalRestore } from "./restore-rivals.ts";
 import { conflictNotFound } from "./visibility.ts";
@@ -37,6 +38,7 @@ import { search } from "./search.ts";
 export const TASKS = {
   search: snapshotTask(search),
   list: snapshotTask(listOpen),
+  recordCreation: snapshotTask(recordCreation),
   prepareRestore: snapshotTask(prepareRestore),
   prepareKeptRestore: snapshotTask(prepareKeptRestore),
   prepareDeletedStates: snapshotTask((store: Store, name: string) =>

@@ -33,6 +33,7 @@ import { isLateFile } from "./late-files.ts";
 import { DELETED_STATE_POLL_MS, DISMISSALS_AT_ONCE } from "./limits.ts";
 import type { Listed } from "./list-conflicts.ts";
 import { ListingCache } from "./listing-cache.ts";
+import type { JoinedCreation } from "./record-creation.ts";
 import { Searcher } from "./searcher.ts";
 import type { SearcherParts } from "./searcher.ts";
 import { TrailingFiles } from "./trailing-files.ts";
@@ -111,6 +112,13 @@ export class PeerConflicts {
   /** Call it before a device's edit is submitted, with the state that the edit was made on. */
   noteBase(name: string, base: Uint8Array): void {
     this.#searcher.bases.add(name, base);
+  }
+
+  /** Call it after a device's joined edits were saved, if they may have created the document. */
+  async recordCreation(name: string, creation: JoinedCreation): Promise<void> {
+    const { writer, inTurn, editorSchema: schema, ignoreConflicts: ignored } = this.#parts;
+    const writes = await inTurn(name, () => this.#run("recordCreation", name, creation, { schema, ignored }));
+    await Promise.all(writes.map((write) => writer.merge(write, { by: "peer", copies: 0 }, name)));
   }
 
   countFor(name: string, viewer: Viewer): number {

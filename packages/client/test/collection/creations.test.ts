@@ -1,0 +1,88 @@
+/** New records that several tabs, documents or sites have a part in. */
+import { expect, it } from "vitest";
+import { useIndexedDb } from "../../../core/test/indexed-db.ts";
+import { settle, startLine, startPeer, until } from "../../../core/test/peers.ts";
+import { writersOf } from "../../src/collection/updates.ts";
+import { Wire } from "../clients.ts";
+import { authorize, base64, goOffline, inStore, loadPumps, post, put, shown, stateOf, stored } from "./collections.ts";
+
+useIndexedDb();
+
+const NAME = "pumps/1";
+const EMPTY = stateOf({});
+
+it("[COL69] a record that is created again takes nothing from the document of the deleted one", async () => {
+  const peer = await startPeer({ authorize, query: false });
+  const { client, pumps } = await goOffline(peer);
+  await until(() => pumps.state.connection === "offline");
+  const pump = client.open(NAME);
+  await pumps.patch(NAME, { draft: "deleted" });
+  expect(pump.doc.getMap("data").toJSON()).toEqual({ draft: "deleted" });
+  await pumps.delete(NAME);
+  await pumps.patch(NAME, { note: "new" });
+  await pumps.patch(NAME, { hours: 1 });
+  expect(shown(pumps)[1]).toEqual({ note: "new", hours: 1 });
+  expect(pump.doc.getMap("data").toJSON()).toEqual({ draft: "deleted" });
+});
+
+it.each([
+  ["deleted", (peer) => peer.delete(NAME), {}],
+  ["renamed", (peer) => peer.rename(NAME, "pumps/2"), {}],
+  ["replaced", (peer) => peer.delete(NAME).then(() => put(peer, NAME, { hours: 1 })), { hours: 1 }],
+])("[COL69] a deletion with the content of a %s record does not hold up later changes", async (_, end, others) => {
+  const peer = await startPeer({ authorize, query: false });
+  const old = stateOf({ note: "old" });
+  await peer.importUpdate(NAME, old);
+  await end(peer);
+  const offline = crypto.randomUUID();
+  const update = stateOf({ note: "new" });
+  const [creator] = writersOf(update);
+  const edits = [
+    { id: "a", order: 1, incarnation: 2, base: old },
+    { id: "b", order: 2, incarnation: 4, base: EMPTY, update, creator, client: creator },
+  ];
+  await inStore(offline, (stores) => {
+    for (const edit of edits) stores.edits.put({ ...edit, name: NAME, prefix: "pumps/" }, edit.id);
+  });
+  const { pumps } = await loadPumps([peer], { offline });
+  await pumps.saved();
+  expect(await stored(peer, NAME)).toEqual({ ...others, note: "new" });
+  expect(await stored(peer, "pumps/2")).toBeUndefined();
+});
+
+it("[COL70] the losing value is listed if two tabs have created a refused record", async () => {
+  const validate = { "pumps/": ({ after }) => (after.data.price ? undefined : "No price") };
+  const peer = await startPeer({ authorize, validate, query: false });
+  const offline = crypto.randomUUID();
+  const wire = await Wire.to(peer);
+  const tabs = [(await loadPumps([wire], { offline })).pumps, (await loadPumps([wire], { offline })).pumps];
+  await Promise.all(tabs.map((pumps, tab) => pumps.patch(NAME, { note: `tab ${tab}`, [tab]: true })));
+  const [pumps] = tabs;
+  await until(() => shown(pumps)[1][1]);
+  await expect(pumps.saved()).rejects.toMatchObject({ code: "invalid" });
+  await pumps.patch(NAME, { price: 1 });
+  await until(() => tabs.every(({ state }) => state.saved));
+  await settle(peer);
+  const { note } = await stored(peer, NAME);
+  const conflicts = await peer.conflicts();
+  expect(conflicts).toMatchObject([{ path: ["note"], value: note === "tab 0" ? "tab 1" : "tab 0" }]);
+  await peer.restoreConflict(NAME, conflicts[0].id);
+  expect((await stored(peer, NAME)).note).toBe(conflicts[0].value);
+});
+
+it("[COL71] a record that a device has created at two disconnected sites is renamed as one", async () => {
+  const [office, shop] = await startLine(2, { authorize, query: false });
+  await settle(office, shop);
+  await shop.pauseLinks(true);
+  const update = stateOf({ note: "new" });
+  const [creator] = writersOf(update);
+  const writes = [{ name: NAME, incarnation: 0, base: base64(EMPTY), update: base64(update), creator }];
+  for (const peer of [office, shop]) await post(peer, "/documents?prefix=pumps/", { writes });
+  await put(shop, NAME, { hours: 1 });
+  const photo = await shop.addFile(NAME, Buffer.from("photo"), { filename: "photo.jpg" });
+  await office.rename(NAME, "pumps/2");
+  await shop.pauseLinks(false);
+  await settle(office, shop);
+  expect(await office.files("pumps/2")).toMatchObject([{ id: photo.id }]);
+  expect(await stored(office, "pumps/2")).toEqual({ note: "new", hours: 1 });
+});
