@@ -1,4 +1,5 @@
 /** Spaces on real daemons, with stock clients: headquarters and a shop, and each feature within one space. */
+import { spawnSync } from "node:child_process";
 import {
   existsSync,
   globSync,
@@ -67,9 +68,11 @@ describe("headquarters and an invited shop", () => {
     );
   });
 
-  test.runIf(process.platform === "linux")("[SYN10] the daemon enlarges libuv's pool before it starts", () => {
-    const names = globSync(`/proc/${hq.running.child.pid}/task/*/comm`).map((file) => readFileSync(file, "utf8"));
-    expect(names.filter((name) => name === "libuv-worker\n")).toHaveLength(24);
+  test("[SYN10] the daemon enlarges libuv's pool before it starts", () => {
+    const files = globSync(`/proc/${hq.running.child.pid}/task/*/comm`);
+    // `cat` goes on if a worker thread has exited meanwhile.
+    const names = spawnSync("cat", files, { encoding: "utf8" }).stdout.split("\n");
+    expect(names.filter((name) => name === "libuv-worker")).toHaveLength(24);
   });
 
   test("edits of stock clients at the shop reach headquarters, with their authors and versions", async () => {

@@ -25,7 +25,7 @@ async function setUp(count) {
     fs.copyFileSync(join(data, "yarrow.db"), join(folder, "yarrow.db"));
     workers.join();
   }
-  const leave = (folder) => joined.delete(folder) && workers.leave([], folder);
+  const leave = async (folder) => joined.delete(folder) && workers.leave([], folder);
   onTestFinished(async () => void (await Promise.all(folders.map(leave))));
   const run = (folder, post) =>
     new Promise((done) =>

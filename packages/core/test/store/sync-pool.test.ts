@@ -35,7 +35,7 @@ const program = (hasArchive, sideSyncs) => `
   console.log(JSON.stringify(seen));
 `;
 
-test.runIf(process.platform === "linux").each([
+test.each([
   { pool: "sized in time", preload: setSize(24), most: 23, hasWorker: false },
   { pool: "sized too late under --require", preload: START_POOL + setSize(24), most: 3 },
   { pool: "sized too late under --import", flag: "--import", preload: START_POOL + setSize(24), most: 3 },
