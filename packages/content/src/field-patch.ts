@@ -2,7 +2,7 @@
  * Encodes a shared merge patch that only overwrites strings, numbers and booleans, without a Y.Doc.
  *
  * The result must equal that of `recordEdit` byte for byte, or a request that is repeated at another peer would be a
- * second write. So this follows `record-edit.ts`, and leaves to it whatever needs Yjs to order concurrent values.
+ * second write. So this follows `record-edit.ts`, and leaves to it whatever needs Yjs to order items in a list.
  */
 import { encodeWith } from "@yarrow/protocol";
 import { mergeUpdates } from "@yarrow/replica";
@@ -77,7 +77,8 @@ class DecodedRecord {
   /** The items that name a type or a root as their parent, and those that name an item as their neighbour. */
   readonly #children = new Map<Y.AbstractStruct | string | undefined, Y.Item[]>();
   readonly #neighbours = new Map<Y.AbstractStruct | undefined, Y.Item[]>();
-  readonly #visible = new Set<Y.AbstractStruct>();
+  /** For the values of the visible maps, as far as their order is known. */
+  readonly #isVisible = new Map<Y.AbstractStruct, boolean>();
 
   constructor(state: Uint8Array) {
     const { structs, ds } = Y.decodeUpdate(state);
@@ -99,39 +100,70 @@ class DecodedRecord {
   /** The clocks without clients of one deleted position. Undefined if only Yjs can tell whether it deletes one. */
   writers(): [client: number, clock: number][] | undefined {
     const first = (client: number): Y.AbstractStruct => this.#structs.get(client)![0]!;
-    const writers = [...this.clocks].filter(([id, clock]) => clock > 1 || !Y.isDeleted(this.#deleted, first(id).id));
-    return writers.every(([id, clock]) => clock > 1 || this.#visible.has(first(id))) ? writers : undefined;
+    const writers = [...this.clocks].filter(([id, clock]) => clock > 1 || !this.#isGone(first(id)));
+    return writers.every(([id, clock]) => clock > 1 || this.#isVisible.get(first(id))) ? writers : undefined;
   }
 
-  /** It leaves out the keys that have concurrent values. */
+  /** Whether a struct is known to be deleted, to have lost to another value, or to be inside such a value. */
+  #isGone(struct: Y.AbstractStruct): boolean {
+    if (Y.isDeleted(this.#deleted, struct.id)) return true;
+    let item: Y.AbstractStruct | undefined = struct;
+    while (item instanceof Y.Item && item.rightOrigin === null) {
+      if (this.#isVisible.has(item)) return !this.#isVisible.get(item);
+      const anchor: unknown = item.origin ?? item.parent;
+      item = anchor instanceof Y.ID ? this.#at(anchor) : undefined;
+    }
+    return false;
+  }
+
+  /** It leaves out the keys whose values only Yjs can order. */
   #fieldsOf(parent: Y.Item | string, depth: number): Fields | undefined {
     const firsts = this.#children.get(parent);
     if (firsts === undefined || depth > JSON_DEPTH_MAX) return undefined;
     const fields = new Map<string, Field>();
     for (const [key, rivals] of Map.groupBy(firsts, ({ parentSub }) => parentSub)) {
       if (key === null) return undefined;
-      const item = rivals.length === 1 ? this.#lastAfter(rivals[0]!) : undefined;
+      const values = this.#valuesFrom(rivals) ?? [];
+      for (const value of values) this.#isVisible.set(value, false);
+      const item = values.at(-1);
       if (item === undefined || Y.isDeleted(this.#deleted, item.lastId)) continue;
-      this.#visible.add(item);
+      this.#isVisible.set(item, true);
       fields.set(key, { item, fields: typeIn(item) instanceof Y.Map ? this.#fieldsOf(item, depth + 1) : undefined });
     }
     return fields;
   }
 
-  /** Undefined unless each value was written on top of the one before. */
-  #lastAfter(first: Y.Item): Y.Item | undefined {
-    let last = first;
-    for (let later = this.#neighbours.get(last); later !== undefined; later = this.#neighbours.get(last)) {
-      const next = later[0]!;
-      if (later.length > 1 || next.rightOrigin !== null || !Y.compareIDs(next.origin, last.lastId)) return undefined;
-      last = next;
+  /**
+   * All values of a key in the order of Yjs: concurrent ones by ascending client, each followed by those that were written
+   * on top of it. The structs of an update come by descending client, so a stack gives that order.
+   */
+  #valuesFrom(firsts: readonly Y.Item[]): Y.Item[] | undefined {
+    if (!areSiblings(firsts, null)) return undefined;
+    const values: Y.Item[] = [];
+    const stack = [...firsts];
+    for (let value = stack.pop(); value !== undefined; value = stack.pop()) {
+      values.push(value);
+      const later = this.#neighbours.get(value);
+      if (later === undefined) continue;
+      if (!areSiblings(later, value.lastId)) return undefined;
+      stack.push(...later);
     }
-    return last;
+    return values;
   }
 
   #at({ client, clock }: Y.ID): Y.AbstractStruct | undefined {
     return this.#structs.get(client)?.findLast(({ id }) => id.clock <= clock);
   }
+}
+
+/** Whether the items were all written on top of `origin`, and their clients strictly descend. */
+function areSiblings(items: readonly Y.Item[], origin: Y.ID | null): boolean {
+  return items.every(
+    (item, at) =>
+      item.rightOrigin === null &&
+      Y.compareIDs(item.origin, origin) &&
+      (at === 0 || item.id.client < items[at - 1]!.id.client),
+  );
 }
 
 /** In the order of the keys, as `edit-json.ts` writes them. Undefined if the patch does anything else. */

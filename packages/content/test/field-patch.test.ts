@@ -58,12 +58,39 @@ it("gives a patch the same bytes with and without a Y.Doc, after any history", (
   expect(compared).toBeGreaterThan(200);
 });
 
+it("gives the same bytes after sites have patched apart, and merged in any order", () => {
+  let compared = 0;
+  const site = fc.nat(2);
+  const steps = fc.array(fc.record({ patch, at: site, from: fc.option(site, { freq: 2 }) }), { minLength: 8 });
+  const equal = fc.property(steps, (history) => {
+    const sites = [CREATED, CREATED, CREATED];
+    for (const { patch, at, from } of history) {
+      const seen = [...new Set([...sites[at], ...sites[from ?? at]])];
+      const [found, wanted] = [direct(seen, patch), withDoc(seen, patch)];
+      expect(found ?? wanted).toEqual(wanted);
+      if (found?.changed) compared++;
+      sites[at] = wanted.update ? [...seen, wanted.update] : seen;
+    }
+  });
+  fc.assert(equal, { seed: 1, numRuns: 40 });
+  expect(compared).toBeGreaterThan(100);
+});
+
+it.each([
+  ["another field has a hidden value", [{ b: 2 }, { b: 3 }]],
+  ["the field has hidden values", [{ a: 3 }, { a: 4 }, { a: 5 }]],
+  ["a field has two first values", [{ other: 1 }, { other: 2 }]],
+  ["a removed object has a hidden value", [{ in: null }, { in: { in: { a: 2 } } }]],
+])("needs no Y.Doc if %s", (_, concurrent) => {
+  const parts = [...CREATED, ...concurrent.map((one) => withDoc(CREATED, one).update)];
+  expect(direct(parts, { a: 2 })).toEqual(withDoc(parts, { a: 2 }));
+});
+
 it.each([
   ["its id is fenced", CREATED, { fence: new Set([withDoc(CREATED, { a: 2 }).client]) }],
   ["the record has no epoch", [withDoc([], RECORD, { shared: false }).update], {}],
   ["the field is shared text", edited((data) => data.set("a", new Y.Text("x"))), {}],
   ["the field has no exact JSON", edited((data) => data.set("a", 2n)), {}],
-  ["another field has a hidden value", [...CREATED, ...[2, 3].map((b) => withDoc(CREATED, { b }).update)], {}],
 ])("leaves a patch to a Y.Doc if %s", (_, parts, more) => {
   expect(direct(parts, { a: 2 }, more)).toBeUndefined();
 });
