@@ -12,8 +12,8 @@ const NAME = "pumps/1";
 const PUMP = { note: "old", tags: ["a"], motor: { watts: 5 } };
 
 /** The list's requests and answers wait until `release` is called. */
-async function startLagging({ template, offline } = {}) {
-  const peer = await startPeer({ authorize, query: false });
+async function startLagging({ template, offline, validate } = {}) {
+  const peer = await startPeer({ authorize, validate, query: false });
   if (template) await peer.importUpdate(NAME, Y.encodeStateAsUpdate(template));
   await put(peer, NAME, PUMP);
   const line = Promise.withResolvers();
@@ -153,4 +153,34 @@ it.each([
   await release();
   expect(await stored(peer, NAME)).toEqual({ ...PUMP, ...unseen, ...merged });
   expect(await hiddenValues(peer)).toEqual(listed);
+});
+
+it.each(["lacks", "has"])("[COL68] a value that a refused patch hides is listed if the list %s it", async (list) => {
+  const validate = { [NAME]: ({ after }) => (after.data.note === "Ann" && !after.data.hours ? "No hours" : undefined) };
+  const device = await startLagging({ validate });
+  const { peer, pumps, data, release } = device;
+  await meetInDocument(device, "wins");
+  if (list === "has") {
+    await expect(release()).rejects.toMatchObject({ code: "invalid" });
+    await until(() => pumps.state.records[0].refused.value.note === "Bob");
+  }
+  data.set("status", "typed");
+  await pumps.patch(NAME, { hours: 1 });
+  await release();
+  expect(await stored(peer, NAME)).toEqual({ ...PUMP, note: "Ann", status: "typed", hours: 1 });
+  expect(await hiddenValues(peer)).toEqual(["Bob"]);
+});
+
+it("[COL64] a discard does not undo a patch that the document knows to be saved", async () => {
+  const { peer, client, wire, pumps, pump, data, release } = await startLagging();
+  await pumps.patch(NAME, { note: "Ann" });
+  wire.cut();
+  wire.mode = "up";
+  client.reconnect();
+  await pump.saved();
+  data.set("status", "typed");
+  await pumps.discard(NAME);
+  await release();
+  await pump.saved();
+  expect(await stored(peer, NAME)).toEqual({ ...PUMP, note: "Ann", status: "typed" });
 });

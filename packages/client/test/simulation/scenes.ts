@@ -217,6 +217,15 @@ export const SCENES = {
     "patch",
     "patch",
   ],
+  "a refused draft of an erased name is created again beside its document": [
+    "officePatch",
+    "erase",
+    ["open", { list: "all" }],
+    "offline",
+    "openDocument",
+    "mistype",
+    "online",
+  ],
   "a record is given back to a restored peer": ["split", "patch", "restore"],
   "a photo is taken offline for a remembered record that is renamed": [
     "patch",

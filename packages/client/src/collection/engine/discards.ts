@@ -9,6 +9,7 @@ import type { Edit } from "../model/edit.ts";
 import type { Row } from "../model/row.ts";
 import { writeBack } from "../model/write-back.ts";
 import type { SenderContext } from "../sender/answers.ts";
+import { covers, mergeStates } from "../updates.ts";
 import type { DocumentBridge } from "./documents.ts";
 import { sharesWriter } from "./documents.ts";
 
@@ -58,12 +59,24 @@ export class Discards {
         const own = patches.filter(
           ({ base, update }) => sharesWriter(document, base) || sharesWriter(document, update),
         );
-        const update = writeBack(Y.encodeStateAsUpdate(doc), own, row, this.#context.environment.newWriter());
+        const unsaved = own.filter((patch) => !this.#isSaved(patch, document));
+        const update = writeBack(Y.encodeStateAsUpdate(doc), unsaved, row, this.#context.environment.newWriter());
         // Without an origin, an undo manager would take it for the user's edit.
         if (update) Y.applyUpdate(doc, update, this);
       };
       const unsubscribe = document.subscribe(attempt);
       attempt();
     });
+  }
+
+  /** The document may have heard so before the list, or another tab while the offline copy was being read. */
+  #isSaved({ name, base, update }: Edit, { acknowledgements }: OpenDocument): boolean {
+    const state = this.#context.rows.get(name)?.state;
+    if (state && covers(state, mergeStates([base, update!]))) return true;
+    const { structs } = Y.decodeUpdate(update!);
+    return (
+      structs.length > 0 &&
+      structs.every(({ id, length }) => acknowledgements.covers([id.client, id.clock, id.clock + length]))
+    );
   }
 }

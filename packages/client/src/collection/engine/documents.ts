@@ -8,6 +8,8 @@
  * 2. A document's unsaved edits are captured before it is given other content, which could hide some of them.
  * 3. A document is not given a merge that hides content, because it would send that content as deleted.
  * 4. What only a document has received from a peer is unseen for a call on a record that a list has shown.
+ * 5. What an unsent edit hides is not taken from a document as deleted. If a rule refuses that edit, it is joined with the
+ *    later ones, and a peer would find no conflict.
  */
 import * as Y from "yjs";
 import { identifying } from "../../base/record-writers.ts";
@@ -15,12 +17,13 @@ import type { OpenDocument } from "../../document/document.ts";
 import type { Feed } from "../feeds/feed.ts";
 import { ORPHANED } from "../model/edit.ts";
 import type { Edit } from "../model/edit.ts";
+import { heirOf } from "../model/remake.ts";
 import { isSameDocument } from "../model/row.ts";
 import { canHideCopies } from "../model/unseen-values.ts";
-import { EMPTY_UPDATE, absorb, covers, hidesContent, load, mergeStates, writersOf } from "../updates.ts";
+import { EMPTY_UPDATE, absorb, covers, hidesContent, load, mergeEdits, mergeStates, writersOf } from "../updates.ts";
 import { ROOT, valueOf } from "../values.ts";
 import { Originals } from "./originals.ts";
-import { hasMergedSince, withoutReceived } from "./received.ts";
+import { hasMergedSince, hidesReceived, withoutReceived } from "./received.ts";
 import type { Target, Writer, WriterContext } from "./writer.ts";
 
 export class DocumentBridge {
@@ -123,15 +126,21 @@ export class DocumentBridge {
 
   #openAs(name: string): OpenDocument[] {
     if (!this.#documents.size || !this.#mayPass(name)) return [];
-    return this.documentsOf(name).filter((one) => one.state.storage !== "loading" && !this.#isOfDeleted(one));
+    return this.documentsOf(name).filter((one) => one.state.storage !== "loading" && !this.#isReplaced(one));
   }
 
-  /** Whether the user has deleted the document's record. It is not new then, although no peer may know it. */
-  #isOfDeleted(document: OpenDocument): boolean {
+  /**
+   * Whether the user has deleted the document's record, or the device has created it again under other ids. The document is
+   * not new then, although no peer may know it.
+   */
+  #isReplaced(document: OpenDocument): boolean {
     const { queue, edits } = this.#context;
-    const { name } = document;
+    const { name, doc } = document;
+    const { state = EMPTY_UPDATE } = edits.snapshotOf(name);
+    const writers = new Set(writersOf(state));
+    const wasRecreated = [...doc.store.clients.keys()].some((client) => writers.has(heirOf(client)));
     const wasDeleted = queue.of(name).some(({ base, update }) => !update && sharesWriter(document, base));
-    return wasDeleted && !sharesWriter(document, edits.snapshotOf(name).state);
+    return (wasDeleted || wasRecreated) && !sharesWriter(document, state);
   }
 
   #schedule(document: OpenDocument): void {
@@ -152,7 +161,7 @@ export class DocumentBridge {
     if (!isCutOff || storage === "loading" || !this.#documents.has(document)) return;
     const feed = this.#feedOf(document);
     if (!feed) this.#unlisted.add(document);
-    if (!this.#mayPass(document.name) || this.#isOfDeleted(document)) return;
+    if (!this.#mayPass(document.name) || this.#isReplaced(document)) return;
     const { saved } = document.state;
     if (feed && !saved) this.#takeFrom(document, feed);
     // A record's unsent edits outlive its list.
@@ -162,18 +171,22 @@ export class DocumentBridge {
   /** Makes an edit of all that the record lacks, or only of `part`. Returns whether there was anything to take. */
   #takeFrom(document: OpenDocument, feed: Feed, part?: Uint8Array): boolean {
     const { name, doc, state, exchange } = document;
-    const { edits } = this.#context;
+    const { edits, queue } = this.#context;
     const remembered = edits.snapshotOf(name);
     // Without the row of a record outside the lists, the edit would name the wrong incarnation.
     const snapshot = sharesWriter(document, remembered.state) ? remembered : edits.currentSnapshotOf(name);
-    const isDeletedHere = !snapshot.state && this.#context.queue.has(name);
+    const isDeletedHere = !snapshot.state && queue.has(name);
     // A connected document may have been created so recently that the collection has not heard of it.
     const belongs = sharesWriter(document, snapshot.state) || (!snapshot.state && state.connection === "connected");
     if (state.readOnly || isDeletedHere || (exchange.isKnownToPeers && !belongs)) return false;
-    const copy = load(snapshot.state);
-    const update = part ?? Y.encodeStateAsUpdate(doc, Y.encodeStateVector(copy));
-    if (!absorb(copy, update)) return false;
     const { state: base = EMPTY_UPDATE, ...source } = snapshot;
+    // Invariant 5. The row may lack the hidden content, or have it, and then `mergeEdits` leaves out its deletion.
+    const followsEdits = queue.has(name);
+    const own = part ?? (followsEdits && hidesReceived(document, base) ? withoutReceived(document, base) : undefined);
+    const copy = load(snapshot.state);
+    const offered = own ?? Y.encodeStateAsUpdate(doc, Y.encodeStateVector(copy));
+    if (!absorb(copy, offered)) return false;
+    const update = followsEdits ? mergeEdits(base, [offered]) : offered;
     const followsMerge = hasMergedSince(document, base) || undefined;
     void this.#writer.add(feed, { ...source, name, base, update, client: doc.clientID, followsMerge });
     this.#context.publish();

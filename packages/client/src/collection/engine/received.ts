@@ -35,6 +35,20 @@ export function hasMergedSince({ doc, acknowledgements }: OpenDocument, state: U
   );
 }
 
+/** Whether an unsaved edit may be hiding content that the document has from a peer, and that `state` lacks. */
+export function hidesReceived({ doc, acknowledgements }: OpenDocument, state: Uint8Array): boolean {
+  const known = Y.parseUpdateMeta(state).to;
+  const isSaved = ({ id, length }: Y.Item | Y.GC): boolean =>
+    acknowledgements.covers([id.client, id.clock, id.clock + length]);
+  return [...doc.store.clients].some(([client, structs]) =>
+    structs.some((struct) => {
+      const isUnseen = struct.id.clock + struct.length > (known.get(client) ?? 0);
+      if (!struct.deleted || !isUnseen || !isSaved(struct)) return false;
+      return isInRemovedType(struct) || (hasLost(struct) && !isSaved((struct as Y.Item).right!));
+    }),
+  );
+}
+
 function isInRemovedType(struct: Y.Item | Y.GC): boolean {
   return !(struct instanceof Y.Item) || !!(struct.parent as Y.AbstractType<unknown>)._item?.deleted;
 }
