@@ -37,6 +37,8 @@ import { runGrowth } from "./growth.ts";
 import { runSite } from "./site.ts";
 import { type SizeOptions, runSize } from "./size/size.ts";
 import { slowDiskEnvironment } from "./slow-disk.ts";
+import { OVERHEADS, type OverheadsOptions, runOverheads } from "./spaces/overheads.ts";
+import { type ServiceOptions, runService } from "./spaces/service.ts";
 import { SPACES_ROWS, type SpacesOptions, runSpaces } from "./spaces/spaces.ts";
 import { runStart } from "./start.ts";
 import { watchStolenTime } from "./stolen-time.ts";
@@ -95,7 +97,7 @@ program
   .description("measure the published results, and generate the manual's figures from them")
   .option("--only <list>", `repeat only some of: ${PLAN.map(({ name }) => name).join(", ")}`, words)
   .option("--resume", "keep the saved results, and measure only the missing ones")
-  .option("--minutes <n>", "stop after this time", positive, 120)
+  .option("--minutes <n>", "stop after this time", positive, 150)
   .option("--out <folder>", "write the results and pages here instead of into the repository")
   .option("--small", "run a smoke test at small sizes (needs --out)")
   .action(async (options: RunOptions) => {
@@ -306,12 +308,34 @@ program
 
 program
   .command("spaces")
-  .description("measure many spaces in one daemon (Linux only)")
+  .description("measure many idle spaces in one daemon (Linux only)")
   .option("--only <list>", `run only some of: ${Object.keys(SPACES_ROWS).join(", ")}`, words)
   .option("--spaces <n>", "spaces", count, 100)
-  .option("--seconds <n>", "measured time per daemon", positive, 8)
+  .option("--seconds <n>", "time to settle, and a third of the measured time", positive, 8)
   .action(async (chosen: SpacesOptions) => {
     await conclude("spaces", (progress) => runSpaces({ ...chosen, progress }));
+  });
+
+program
+  .command("service")
+  .description("measure three daemons with many spaces, under typing, patches and Markdown reads (Linux only)")
+  .option("--spaces <list>", "numbers of spaces", counts, [10, 100])
+  .option("--tabs <n>", "open tabs; the rates of patches and reads grow with them", count, 300)
+  .option("--seconds <n>", "measured time", positive, 20)
+  .option("--warm-up <n>", "seconds of load before that", positive, 40)
+  .option("--memory <n>", "give each daemon this memory limit, in MiB", count)
+  .action(async (chosen: ServiceOptions) => {
+    await conclude("service", (progress) => runService({ ...chosen, progress }));
+  });
+
+program
+  .command("overheads")
+  .description("compare pairs of loads that should cost about the same (Linux only)")
+  .option("--only <list>", `run only some of: ${Object.keys(OVERHEADS).join(", ")}`, words)
+  .option("--spaces <n>", "spaces", count, 40)
+  .option("--records <n>", "records that are patched, and Markdown reads", count, 3_000)
+  .action(async (chosen: OverheadsOptions) => {
+    await conclude("overheads", (progress) => runOverheads({ ...chosen, progress }));
   });
 
 program

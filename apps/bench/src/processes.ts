@@ -96,6 +96,8 @@ export interface Status {
     readonly catchUp?: { readonly documents: number; readonly total: number; readonly perSecond: number } | null;
   }[];
   readonly sessions: number;
+  readonly conflicts?: number;
+  readonly background?: readonly string[];
   readonly merged: readonly {
     readonly peerId: string;
     readonly documents: number;

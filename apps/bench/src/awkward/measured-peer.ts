@@ -2,6 +2,7 @@
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { withMemoryLimit } from "../memory-limit.ts";
 import { PeerProcess, freePort } from "../processes.ts";
 import { processorSeconds } from "../processor-time.ts";
 import { residentBytesOf } from "../resident-memory.ts";
@@ -41,6 +42,7 @@ export class MeasuredPeer implements AsyncDisposable {
   /** The turns of a peer that is linked to `source` count as those of the source. */
   static async start(data: string, source?: MeasuredPeer): Promise<MeasuredPeer> {
     const turns = source === undefined ? [] : source.#turns;
+    const { nodeOptions, env } = withMemoryLimit(LIMIT_MIB);
     const process = await PeerProcess.start({
       data,
       port: await freePort(),
@@ -48,13 +50,8 @@ export class MeasuredPeer implements AsyncDisposable {
       discovery: false,
       peers: source === undefined ? [] : [source.process.url],
       words: ["--authors"],
-      nodeOptions: `--require ${JSON.stringify(PRELOAD)} --max-old-space-size=${LIMIT_MIB / 2}`,
-      // The allocator has the settings of the container image.
-      env: {
-        BENCH_LIMIT_BYTES: String(LIMIT_MIB * MIB),
-        MALLOC_MMAP_THRESHOLD_: String(MIB),
-        MALLOC_TRIM_THRESHOLD_: String(4 * MIB),
-      },
+      nodeOptions: `${nodeOptions} --require ${JSON.stringify(PRELOAD)}`,
+      env,
       onLine: (line) => {
         if (line.startsWith("turn ")) turns.push(Number(line.slice("turn ".length)));
       },

@@ -25,6 +25,9 @@ export interface RecordServer extends AsyncDisposable {
 /** Sends and receives JSON. Rejects unless the whole request has succeeded. */
 export type Ask = <Answer>(method: string, path: string, body?: object) => Promise<Answer>;
 
+/** The same for any type of content. */
+export type Send = (method: string, path: string, body?: string | Uint8Array, type?: string) => Promise<string>;
+
 export const CONNECTIONS = 16;
 /** Records in a bulk request or a page. */
 export const BATCH = 1_000;
@@ -34,16 +37,24 @@ export const WAIT_MS = 900_000;
 const agent = new Agent({ keepAlive: true, maxSockets: CONNECTIONS, timeout: 2_000 });
 
 export function askAt(port: number, authorization?: string): Ask {
+  const send = sendTo(port, authorization);
   return async <Answer>(method: string, path: string, body?: object) => {
-    const type = body instanceof Uint8Array ? "application/octet-stream" : "application/json";
+    const answer =
+      body instanceof Uint8Array
+        ? send(method, path, body, "application/octet-stream")
+        : send(method, path, JSON.stringify(body));
+    return JSON.parse(await answer) as Answer;
+  };
+}
+
+export function sendTo(port: number, authorization?: string): Send {
+  return async (method, path, body, type = "application/json") => {
     const headers = { "content-type": type, ...(authorization && { authorization }) };
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      request({ host: "127.0.0.1", port, method, path, headers, agent }, resolve)
-        .on("error", reject)
-        .end(body instanceof Uint8Array ? body : JSON.stringify(body));
+      request({ host: "127.0.0.1", port, method, path, headers, agent }, resolve).on("error", reject).end(body);
     });
     const answer = await text(response);
-    if (response.statusCode === 200 || response.statusCode === 201) return JSON.parse(answer) as Answer;
+    if (response.statusCode === 200 || response.statusCode === 201) return answer;
     throw new Error(`${method} ${path} was answered with ${response.statusCode}: ${answer.slice(0, 500)}`);
   };
 }

@@ -27,6 +27,8 @@ export type TabsQuestion =
       readonly tabs: number;
       readonly urls: readonly string[];
       readonly tokens?: string[];
+      /** The documents take these first segments in turn, which can be spaces. */
+      readonly folders?: readonly string[];
       readonly corrects: boolean;
     }
   /** Opens the other tabs. */
@@ -175,7 +177,7 @@ answerQuestions(async (question: TabsQuestion): Promise<TabsAnswer> => {
   switch (question.kind) {
     case "upload":
       corrects = question.corrects;
-      makeTabs(question.tabs, question.urls, question.tokens);
+      makeTabs(question.tabs, question.urls, question.tokens, question.folders);
       await forEachDocument(([author]) => author!.connect().then(() => author!.upload()));
       break;
     case "open":
@@ -191,9 +193,15 @@ answerQuestions(async (question: TabsQuestion): Promise<TabsAnswer> => {
   return { seconds: (performance.now() - startMs) / 1_000 };
 });
 
-function makeTabs(count: number, urls: readonly string[], tokens: readonly string[] = []): void {
+function makeTabs(
+  count: number,
+  urls: readonly string[],
+  tokens: readonly string[] = [],
+  folders: readonly string[] = ["day"],
+): void {
   for (let first = 0; first < count; first += TABS_PER_DOCUMENT) {
-    const document = { name: `day/${groups.length}`, clocks: new Map(CONTENT.clocks), readers: 0 };
+    const name = `${folders[groups.length % folders.length]}/${groups.length}`;
+    const document = { name, clocks: new Map(CONTENT.clocks), readers: 0 };
     const group: Tab[] = [];
     for (let at = first; at < Math.min(count, first + TABS_PER_DOCUMENT); at++) {
       const options = { types: at % TABS_PER_TYPIST === 0, token: tokens[at] ?? "" };

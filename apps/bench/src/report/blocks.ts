@@ -3,7 +3,7 @@ import { hocuspocusCluster } from "../compare/clusters.ts";
 import { dayLabel } from "../compare/day-rows.ts";
 import type { Table } from "../results.ts";
 import { formatFigure, formatMarkdown } from "../table.ts";
-import { diskUse, memoryUse, millionUsers, planningValues } from "./capacity.ts";
+import { diskUse, idleFollowers, memoryUse, millionUsers, planningValues } from "./capacity.ts";
 import { IMAGES } from "./chart.ts";
 import type { Figures, Run } from "./figures.ts";
 import { wrap } from "./markdown.ts";
@@ -25,6 +25,7 @@ export const BLOCKS: readonly Block[] = [
   { path: "README.md", name: "performance", write: headline },
   { path: CAPACITY, name: "planning values", write: planningValues },
   { path: CAPACITY, name: "memory", write: memoryUse },
+  { path: CAPACITY, name: "idle followers", write: idleFollowers },
   { path: CAPACITY, name: "disk", write: diskUse },
   { path: CAPACITY, name: "a million users", write: millionUsers },
   { path: "docs/guides/slow-networks.md", name: "data plan", write: dataPlan },

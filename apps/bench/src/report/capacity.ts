@@ -1,27 +1,30 @@
 /** Derives the figures of the capacity planning guide from the results. */
 import { KEY_INTERVAL_MS, TABS_PER_TYPIST } from "../compare/arrivals.ts";
 import { dayLabel } from "../compare/day-rows.ts";
+import { SERVICE_FIGURES, serviceColumn } from "../spaces/service.ts";
 import { formatFigure, formatMarkdown } from "../table.ts";
-import type { Run } from "./figures.ts";
+import type { Figures, Run } from "./figures.ts";
 import { wrap } from "./markdown.ts";
 
 const UPDATES_PER_TAB = 1_000 / KEY_INTERVAL_MS / TABS_PER_TYPIST;
 const KEYSTROKE_MS_MAX = 100;
+/** The rest of the main thread is left for disk syncs and bursts. */
+const MAIN_CORES_MAX = 0.5;
 const HEAD = ["resource", "planning value", "basis"];
 const MILLION_USERS = { tabs: 100_000, documents: 20_000_000, documentKB: 44 };
 
 export function planningValues(run: Run): string[] {
-  const { day, spaces, site } = run;
+  const { day, spaces, service, site } = run;
   const count = spaces.size("spaces");
   const tabs = carriedTabs(run);
   const carried = `${formatFigure(tabs)} tabs at which 99 % of keystrokes took at most ${day.text(dayLabel(tabs, "p99"))} ms in the median run`;
   const rows = [
     ["Open tabs, one in ten typing", plannedTabs(run), `Half of the ${carried}`],
-    ["Updates per second, one busy space", plannedRate(run, 1), "The keystrokes of those tabs"],
-    ...[someSpaces(run), count].map((busy) => [
+    ["Updates per second, one busy space", rateOfOneSpace(run), "The keystrokes of those tabs"],
+    ...[service.size("spaces"), service.size("spaces", -1)].map((busy) => [
       `Updates per second in total, ${formatFigure(busy)} busy spaces`,
       plannedRate(run, busy),
-      `A quarter of the ${spaces.text(busy, "updates/s")} that saturated a peer, and no more than for one space`,
+      `The ${formatFigure(serviceRate(run))} of the hosted service took ${about(100 * mainCores(run, busy))} % of a main thread; scaled to ${100 * MAIN_CORES_MAX} %`,
     ]),
     ["Mostly idle spaces", count, `They used ${spaces.text(count, "% of a core")} % of a core`],
     ["Documents in one space", site.option("records", -1), "The largest size in the run, which is not a limit"],
@@ -29,7 +32,7 @@ export function planningValues(run: Run): string[] {
   return [formatMarkdown(HEAD, rows)];
 }
 
-export function memoryUse({ day, spaces, growth, backend }: Run): string[] {
+export function memoryUse({ day, spaces, service, "service-limited": limited, growth, backend }: Run): string[] {
   const [few, many, count] = [day.size("tabs"), day.size("tabs", -1), spaces.size("spaces")];
   const dayMB = (tabs: number): number => day.number(dayLabel(tabs, "memory"));
   const idleMB = growth.number("idle memory MB", growth.option("documents"));
@@ -41,6 +44,8 @@ export function memoryUse({ day, spaces, growth, backend }: Run): string[] {
     [`A peer with ${formatFigure(few)} tabs`, `${about(dayMB(few))} MB`],
     ["Each further tab", `${about(tabKB)} KB and one descriptor`],
     ["Each space, with an archive and one link", `${about(spaceMB)} MB and ${formatFigure(descriptors)} descriptors`],
+    [`A peer of the hosted service with ${service.option("spaces", -1)} spaces`, peakOf(service)],
+    [`The same with a limit of ${limited.option("memory")} MiB`, peakOf(limited)],
     ["A peer that writes records, also in bulk", `${about(backend.number("without an index"))} MB`],
     [
       "A peer with SQL and single writes, including the query processes",
@@ -48,6 +53,15 @@ export function memoryUse({ day, spaces, growth, backend }: Run): string[] {
     ],
   ];
   return [formatMarkdown(["item", "measured use"], rows)];
+}
+
+export function idleFollowers({ spaces }: Run): string[] {
+  const percent = (link: string, peer: string): string => spaces.text(link, `${peer}, % of a core`);
+  return [
+    wrap(`An idle follower of ${spaces.option("spaces")} spaces uses ${percent("default", "follower")} % of a core, and its
+      writer ${percent("default", "its writer")} %. With \`--metered\` on the follower, they use
+      ${percent("metered", "follower")} % and ${percent("metered", "its writer")} %.`),
+  ];
 }
 
 export function diskUse({ growth, files }: Run): string[] {
@@ -61,7 +75,7 @@ export function diskUse({ growth, files }: Run): string[] {
 export function millionUsers(run: Run): string[] {
   const { tabs, documents, documentKB } = MILLION_USERS;
   const [rate, totalGB] = [tabs * UPDATES_PER_TAB, (documents * documentKB) / 1e6];
-  const spaces = someSpaces(run);
+  const spaces = run.service.size("spaces");
   const groups = Math.ceil(rate / plannedRate(run, spaces));
   const rows = [
     [`Groups: ${formatFigure(rate)} divided by the planned write rate`, groups],
@@ -90,15 +104,25 @@ function plannedTabs(run: Run): number {
   return carriedTabs(run) / 2;
 }
 
-/** The writers of the spaces workload have no readers or cursors, so their rate is halved once more. */
-function plannedRate(run: Run, spaces: number): number {
-  const ofTabs = plannedTabs(run) * UPDATES_PER_TAB;
-  return spaces === 1 ? ofTabs : Math.min(ofTabs, rounded(run.spaces.number(spaces, "updates/s") / 4));
+function rateOfOneSpace(run: Run): number {
+  return plannedTabs(run) * UPDATES_PER_TAB;
 }
 
-/** The middle size of the spaces workload. */
-function someSpaces({ spaces }: Run): number {
-  return Math.ceil(spaces.size("spaces") / 4);
+/** Scaling up errs on the safe side, because a busier space makes larger batches. */
+function plannedRate(run: Run, spaces: number): number {
+  return Math.min(rateOfOneSpace(run), rounded((serviceRate(run) * MAIN_CORES_MAX) / mainCores(run, spaces)));
+}
+
+function serviceRate({ service }: Run): number {
+  return service.size("keys") + service.size("patches");
+}
+
+function mainCores({ service }: Run, spaces: number): number {
+  return service.number(SERVICE_FIGURES.mainCores, serviceColumn(spaces));
+}
+
+function peakOf(service: Figures): string {
+  return `${about(service.number(SERVICE_FIGURES.peak, serviceColumn(service.size("spaces", -1))))} MB at its peak`;
 }
 
 function rounded(value: number): number {

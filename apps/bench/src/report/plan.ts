@@ -1,4 +1,4 @@
-/** The published results, with the commands that measure them. The sizes are chosen for about 90 minutes on two cores. */
+/** The published results, with the commands that measure them. The sizes are chosen for about 105 minutes on two cores. */
 
 export interface Measurement {
   /** Names the result's file. */
@@ -30,6 +30,8 @@ export const GOAL_PLAN = [
   { name: "conflicts", command: "conflicts", small: "--conflicts 100", minutesMax: 6 },
 ] as const satisfies readonly Measurement[];
 
+const SMALL_SERVICE = "--spaces 2,4 --tabs 30 --seconds 1 --warm-up 1";
+
 /** In the order in which they run. */
 export const PLAN = [
   ...GOAL_PLAN,
@@ -49,6 +51,13 @@ export const PLAN = [
     command: "compare --only day --tabs 1500,4500 --runs 3 --seconds 9 --give-up 1000",
     small: "--tabs 30,90 --seconds 1",
     minutesMax: 10,
+  },
+  { name: "service", command: "service", small: SMALL_SERVICE, minutesMax: 6 },
+  {
+    name: "service-limited",
+    command: "service --spaces 100 --memory 512 --seconds 600 --warm-up 10",
+    small: SMALL_SERVICE,
+    minutesMax: 14,
   },
   { name: "growth", command: "growth --documents 100,100000", small: "--small", minutesMax: 3 },
   { name: "site", command: "site", small: "--records 100,300", minutesMax: 35 },

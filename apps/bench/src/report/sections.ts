@@ -257,13 +257,31 @@ export const SECTIONS: readonly Section[] = [
   {
     name: "spaces",
     title: "Many spaces",
-    question: "What does a space for each tenant cost?",
+    question: "What does an idle space cost?",
     method: (
       spaces,
     ) => `Each of ${spaces.option("spaces")} idle spaces has one document, an archive in a folder, and a link
       to a second daemon. CPU use is measured soon after a restart, while Node.js still compiles the code of the
-      periodic work. For the second table, ${spaces.option("writers")} writers are spread evenly over the
-      spaces, and each sends its next update when the last is acknowledged.`,
+      periodic work. For the second table, one daemon follows as many empty spaces of another, without and with \`--metered\`.`,
+  },
+  {
+    name: "service",
+    title: "A hosted service",
+    question: "What does a space for each tenant cost under load?",
+    method: (service) => `Three linked daemons host the same spaces. ${service.option("tabs")} tabs have documents of
+      44 KB open, each document once on every daemon. A tenth of the tabs type and move their cursors, which makes
+      ${service.option("keys")} keystrokes per second. A backend sends ${service.option("patches")} patches of small
+      records and ${service.option("reads")} reads of 2 KB of Markdown per second, to all daemons in turn. Each column has the
+      same load and documents, spread over its spaces. The figures cover ${service.option("seconds")} s after a warm-up of
+      ${service.option("warmUp")} s. A keystroke is timed until it reaches a tab on another daemon.`,
+  },
+  {
+    name: "service-limited",
+    title: "A hosted service with little memory",
+    question: "Do many busy spaces fit into a small container?",
+    method: (service) => `The load of [the hosted service](#a-hosted-service) runs for ${service.option("seconds")} s.
+      Each daemon is told that it has ${service.option("memory")} MiB, and has the heap limit and the allocator settings of
+      such a container. The system does not enforce the limit, so the peak shows whether the daemon would fit.`,
   },
   {
     name: "files",

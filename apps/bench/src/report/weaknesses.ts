@@ -1,6 +1,7 @@
 /** The section "Where Yarrow is slower or larger". Remove a weakness only when a measurement shows that it is gone. */
 import { floorCluster } from "../compare/clusters.ts";
 import { SLOW_SYNC_MS, dayLabel, openingLabels } from "../compare/day-rows.ts";
+import { SERVICE_FIGURES, serviceColumn } from "../spaces/service.ts";
 import { type Cell, formatFigure, formatMarkdown } from "../table.ts";
 import { type Run, isOurs, numberOf } from "./figures.ts";
 import { bullets, wrap } from "./markdown.ts";
@@ -30,8 +31,7 @@ const UNMEASURED = [
     permanent record.`,
   `**Search.** Indexing costs more for scripts other than Latin, and most for those without spaces, such as Chinese. Under a
     write load, queries wait for the index, and some take far longer than the median.`,
-  `**Followers.** Each hop of a chain adds delay, and the lag that a follower reports can be imprecise (\`lag\`). An
-    idle follower without \`--metered\` also keeps its writer's CPU at work.`,
+  `**Followers.** Each hop of a chain adds delay, and the lag that a follower reports can be imprecise (\`lag\`).`,
   `**Large clusters.** Without \`--metered\`, the messages that announce open documents grow with the square of the number of
     peers. Packet loss lengthens the slowest deliveries, and after a total outage peers wait out their backoff before they
     link again (\`gossip\`, \`membership\`). A repair takes several round trips (\`size\`).`,
@@ -106,8 +106,19 @@ function largeSite({ site }: Run): string {
     sync of a new peer ${site.text("initial sync of a new peer, seconds", records)} s.`;
 }
 
-function measured({ day, "slow-disk": slowDisk, spaces, files, growth, backend, office, records }: Run): string[] {
+function measured({
+  day,
+  "slow-disk": slowDisk,
+  spaces,
+  service,
+  files,
+  growth,
+  backend,
+  office,
+  records,
+}: Run): string[] {
   const [few, many, count] = [day.size("tabs"), day.size("tabs", -1), spaces.size("spaces")];
+  const cores = (at: number): string => service.text(SERVICE_FIGURES.cores, serviceColumn(service.size("spaces", at)));
   const documents = growth.option("documents", -1);
   return [
     `**One thread applies all edits of a peer,** so more cores do not raise its capacity. The 99th percentile of a keystroke
@@ -115,9 +126,10 @@ function measured({ day, "slow-disk": slowDisk, spaces, files, growth, backend, 
       ${formatFigure(many)}. The latter need ${day.text(dayLabel(many, "back"))} s to reconnect.`,
     `**Every edit waits for the disk.** With ${SLOW_SYNC_MS} ms added to each sync, the median keystroke takes
       ${slowDisk.text(dayLabel(slowDisk.size("tabs"), "p50"))} ms instead of ${day.text(dayLabel(few, "p50"))} ms.`,
-    `**Each space commits separately.** One busy space takes ${spaces.text(1, "updates/s")} updates per second, and
-      ${formatFigure(count)} take ${spaces.text(count, "updates/s")} together. While idle, they use
-      ${spaces.text(count, "% of a core")} % of a core.`,
+    `**Each space commits separately.** A peer of the hosted service uses ${cores(0)} cores with
+      ${service.option("spaces")} spaces, and ${cores(-1)} with ${service.option("spaces", -1)}. While idle,
+      ${formatFigure(count)} spaces use ${spaces.text(count, "% of a core")} % of a core, and
+      ${spaces.text("default", "its writer, % of a core")} % if they have a follower without \`--metered\`.`,
     `**Files share the disk with edits.** During an upload of ${files.option("mebibytes")} MiB, the slowest keystroke took
       ${files.text("slowest keystroke between the peers, ms")} ms, and the daemon needed
       ${files.text("extra memory of the sender, MB")} MB more. An embedded peer can need more than that.`,

@@ -31,6 +31,36 @@ export async function startHost(
   return host;
 }
 
+/** Starts daemons that host the same spaces, and resolves when each is linked to all the others. */
+export async function startGroup(
+  set: PeerSet,
+  size: number,
+  spaces: readonly string[],
+  options: Partial<PeerOptions> = {},
+): Promise<PeerProcess[]> {
+  const hosts: PeerProcess[] = [];
+  while (hosts.length < size) {
+    const peers = hosts.map(({ url }) => url);
+    hosts.push(await startHost(set, `host-${hosts.length}`, spaces, { ...options, peers }));
+  }
+  for (const host of hosts) await untilEverySpace(host, "linked", ({ equalLinks }) => equalLinks === size - 1);
+  return hosts;
+}
+
+export async function untilEqual(hosts: readonly PeerProcess[], spaces: readonly string[]): Promise<void> {
+  for (const space of spaces) {
+    const isEqual = async (): Promise<boolean> => {
+      const statuses = await Promise.all(hosts.map((host) => statusOf(host, space)));
+      return new Set(statuses.map(({ root }) => root)).size === 1;
+    };
+    await waitUntil(isEqual, { timeoutMs: READY_TIMEOUT_MS, describe: () => `equal roots of ${space}` });
+  }
+}
+
+async function statusOf(host: PeerProcess, space: string): Promise<Status> {
+  return JSON.parse(await host.admin(`/status?space=${space}`)) as Status;
+}
+
 async function spacesOf(host: PeerProcess): Promise<readonly SpaceSummary[]> {
   return ((await host.status()) as Status & { readonly spaces: readonly SpaceSummary[] }).spaces;
 }
@@ -47,7 +77,7 @@ export async function untilEverySpace(
 export async function untilArchived(host: PeerProcess, spaces: readonly string[]): Promise<void> {
   for (const space of spaces) {
     const isArchived = async (): Promise<boolean> => {
-      const { archive } = JSON.parse(await host.admin(`/status?space=${space}`)) as Status;
+      const { archive } = await statusOf(host, space);
       return archive?.isComplete === true && archive.waitingRows === 0;
     };
     await waitUntil(isArchived, { describe: () => `the archive of ${space}` });

@@ -1,4 +1,4 @@
-/** Clients that each type into a document of their own, either at a fixed rate or as fast as they are acknowledged. */
+/** Clients that each type into a space of their own, as fast as they are acknowledged. */
 import { type LoadClient, openLoadClient } from "../load-client.ts";
 import { pause, waitUntil } from "../waiting.ts";
 
@@ -8,36 +8,21 @@ export class Writers implements Disposable {
   #echoed = 0;
   #repliesUntilMs = 0;
 
-  /** Spreads `count` writers evenly over the spaces. */
-  static async open(count: number, spaces: readonly string[], url: string): Promise<Writers> {
+  static async open(spaces: readonly string[], url: string): Promise<Writers> {
     const writers = new Writers();
-    for (let index = 0; index < count; index++) {
-      const space = spaces[index % spaces.length]!;
+    for (const [index, space] of spaces.entries()) {
       const received = (stampsMs: readonly number[]): void => writers.#received(index, stampsMs);
       writers.#clients.push(await openLoadClient(url, `${space}/note-${index}`, received));
     }
     return writers;
   }
 
-  /** The writers take turns to send `rate` updates per second in total. Resolves when all are acknowledged. */
-  async typeSteadily(rate: number, seconds: number): Promise<void> {
-    const [startedMs, total] = [performance.now(), Math.ceil(rate * seconds)];
-    for (let sent = 0; sent < total; await pause(1)) {
-      const due = Math.min(total, ((performance.now() - startedMs) * rate) / 1_000);
-      for (; sent < due; sent++) this.#strike(this.#sent % this.#clients.length);
-    }
-    await this.#drain();
-  }
-
-  /** Each writer sends its next update when the last one is acknowledged. Returns the updates per second. */
-  async saturate(seconds: number): Promise<number> {
-    const [startedMs, before] = [performance.now(), this.#echoed];
-    this.#repliesUntilMs = startedMs + seconds * 1_000;
+  /** Each writer sends one update, and for this long another whenever the last one is acknowledged. */
+  async saturate(seconds: number): Promise<void> {
+    this.#repliesUntilMs = performance.now() + seconds * 1_000;
     for (const index of this.#clients.keys()) this.#strike(index);
     await pause(seconds * 1_000);
-    const perSecond = (1_000 * (this.#echoed - before)) / (performance.now() - startedMs);
     await this.#drain();
-    return perSecond;
   }
 
   [Symbol.dispose](): void {

@@ -1,0 +1,127 @@
+/** Measures a hosted service: three linked daemons with a space for each tenant, editors, and a backend. */
+import { KEY_INTERVAL_MS, TABS_PER_TYPIST } from "../compare/arrivals.ts";
+import type { TabsAnswer, TabsQuestion } from "../compare/tabs.ts";
+import { STEP_TIMEOUT_MS } from "../compare/working-day.ts";
+import { startCrowd } from "../crowd.ts";
+import { withMemoryLimit } from "../memory-limit.ts";
+import { PeerSet } from "../peer-set.ts";
+import { backgroundSeconds, processorSeconds } from "../processor-time.ts";
+import { type Progress, silent } from "../progress.ts";
+import { peakResidentMB, residentMB } from "../resident-memory.ts";
+import type { Check, Result } from "../results.ts";
+import { quantile } from "../statistics.ts";
+import { type Cell, formatCell } from "../table.ts";
+import { spaceNames, startGroup, untilEqual } from "./host.ts";
+import { type Rates, Requests } from "./requests.ts";
+
+export interface ServiceOptions {
+  /** The same load is measured with each of these numbers of spaces. */
+  readonly spaces: readonly number[];
+  /** The rates of patches and reads grow with the tabs. */
+  readonly tabs: number;
+  readonly seconds: number;
+  /** Seconds of the same load before the measurement. */
+  readonly warmUp: number;
+  /** The memory limit of each peer, in MiB. */
+  readonly memory?: number;
+  readonly progress?: Progress;
+}
+
+export const SERVICE_FIGURES = {
+  keyMedian: "median keystroke, ms",
+  keyTail: "99th percentile of keystrokes, ms",
+  patchMedian: "median patch, ms",
+  patchTail: "99th percentile of patches, ms",
+  readMedian: "median read, ms",
+  readTail: "99th percentile of reads, ms",
+  cores: "cores used by each peer",
+  mainCores: "of those, by its main thread",
+  memory: "memory of the largest peer at the end, MB",
+  peak: "peak memory of a peer, MB",
+} as const;
+
+type Figure = keyof typeof SERVICE_FIGURES;
+
+interface Measured {
+  readonly figures: Readonly<Record<Figure, number>>;
+  readonly checks: readonly Check[];
+}
+
+const PEERS = 3;
+/** The backend sends one patch, and one read, per second for this many tabs. */
+const TABS_PER_PATCH = 15;
+const TABS_PER_READ = 30;
+
+export async function runService(options: ServiceOptions): Promise<Result> {
+  const { spaces, tabs, seconds, warmUp, memory, progress = silent } = options;
+  const rates = { patches: Math.ceil(tabs / TABS_PER_PATCH), reads: Math.ceil(tabs / TABS_PER_READ) };
+  const keys = (Math.ceil(tabs / TABS_PER_TYPIST) * 1_000) / KEY_INTERVAL_MS;
+  const runs: Measured[] = [];
+  for (const count of spaces) {
+    progress.say(serviceColumn(count));
+    runs.push(await measure(spaceNames(count), rates, options));
+  }
+  const rowOf = (figure: Figure): Cell[] => [SERVICE_FIGURES[figure], ...runs.map(({ figures }) => figures[figure])];
+  return {
+    workload: "service",
+    summary: `${PEERS} peers with ${keys} keystrokes, ${rates.patches} patches and ${rates.reads} reads per second`,
+    options: { spaces, tabs, seconds, warmUp, keys, ...rates, ...(memory !== undefined && { memory }) },
+    tables: [
+      {
+        title: "A hosted service",
+        head: ["measurement", ...spaces.map(serviceColumn)],
+        rows: (Object.keys(SERVICE_FIGURES) as Figure[]).map(rowOf),
+      },
+    ],
+    checks: runs.flatMap(({ checks }) => checks),
+  };
+}
+
+export function serviceColumn(spaces: number): string {
+  return `${spaces} spaces`;
+}
+
+async function measure(spaces: readonly string[], rates: Rates, options: ServiceOptions): Promise<Measured> {
+  const { tabs, seconds, warmUp, memory } = options;
+  await using set = await PeerSet.make("service");
+  const peers = await startGroup(set, PEERS, spaces, memory === undefined ? {} : withMemoryLimit(memory));
+  const pids = peers.map(({ pid }) => pid);
+  const requests = new Requests(peers, spaces, rates);
+  await requests.createDocuments();
+
+  const timeoutMs = STEP_TIMEOUT_MS + 1_000 * Math.max(seconds, warmUp);
+  await using crowd = startCrowd<TabsQuestion, TabsAnswer>("compare/tabs", timeoutMs);
+  await crowd.ask({ kind: "upload", tabs, urls: peers.map(({ url }) => url), folders: spaces, corrects: true });
+  await crowd.ask({ kind: "renew" });
+  await untilEqual(peers, spaces);
+  await crowd.ask({ kind: "open" });
+  await Promise.all([crowd.ask({ kind: "type", seconds: warmUp }), requests.send(warmUp)]);
+
+  const before = { all: processorSeconds(...pids), background: backgroundSeconds(...pids), atMs: performance.now() };
+  const [typed, times] = await Promise.all([crowd.ask({ kind: "type", seconds }), requests.send(seconds)]);
+  const peerSeconds = (PEERS * (performance.now() - before.atMs)) / 1_000;
+  const cores = (processorSeconds(...pids) - before.all) / peerSeconds;
+  const keys = typed.keys!;
+  const figures = {
+    keyMedian: keys.p50Ms,
+    keyTail: keys.p99Ms,
+    patchMedian: quantile(times.patchesMs, 0.5),
+    patchTail: quantile(times.patchesMs, 0.99),
+    readMedian: quantile(times.readsMs, 0.5),
+    readTail: quantile(times.readsMs, 0.99),
+    cores,
+    mainCores: cores - (backgroundSeconds(...pids) - before.background) / peerSeconds,
+    memory: Math.max(...pids.map(residentMB)),
+    peak: Math.max(...pids.map(peakResidentMB)),
+  };
+  await untilEqual(peers, spaces);
+
+  const name = serviceColumn(spaces.length);
+  const found = keys.isCutOff ? "some were still missing" : "all arrived";
+  const checks: Check[] = [{ name: `${name}: the peers keep up with the keystrokes`, good: !keys.isCutOff, found }];
+  if (memory !== undefined) {
+    const peakMiB = (figures.peak * 1e6) / 2 ** 20;
+    checks.push({ name: `${name}: at most ${memory} MiB`, good: peakMiB <= memory, found: formatCell(peakMiB) });
+  }
+  return { figures, checks };
+}
