@@ -24,6 +24,7 @@ import { reportDamage } from "./damage-mark.ts";
 import { DATABASE_FILE } from "./database-file.ts";
 import { MetaCopy } from "./meta-copy.ts";
 import { mayBeDamage, translateError } from "./sqlite-error.ts";
+import { prepare, schemaCheckOf } from "./statements.ts";
 import { SyncSchedule } from "./sync-schedule.ts";
 import { Totals } from "./totals.ts";
 
@@ -65,8 +66,8 @@ export interface ConnectionOptions {
   /** Omit it if the database is read-only or the caller syncs it. */
   readonly durability?: "full" | "normal";
   /**
-   * Prepares each statement on first use, for a short read of a data folder. Otherwise all are prepared at once, which
-   * takes milliseconds but also detects a file with a missing or damaged schema.
+   * Checks each statement on first use, for a short read of a data folder. Otherwise all are checked at once, which
+   * can take milliseconds but detects a file with a missing or damaged schema.
    */
   readonly isLazy?: boolean;
   /** Whether damage to the file stops the folder's peer. By default it does, unless the file is a backup or a draft. */
@@ -74,8 +75,6 @@ export interface ConnectionOptions {
   /** See `meta-copy.ts`. */
   readonly copiesMeta?: boolean;
 }
-
-const statements = new WeakMap<Database.Database, Map<string, Database.Statement>>();
 
 export class Connection {
   readonly folder: string;
@@ -86,6 +85,7 @@ export class Connection {
   readonly metaCopy: MetaCopy | undefined;
   readonly #reportsDamage: boolean;
   readonly #database: Database.Database;
+  readonly #checkSchema: ((sql: string) => void) | undefined;
   readonly #begin: Database.Statement;
   readonly #commit: Database.Statement;
   readonly #rollback: Database.Statement;
@@ -115,6 +115,7 @@ export class Connection {
     this.durability = options.durability ?? "normal";
     this.isLazy = options.isLazy ?? false;
     this.#database = database;
+    this.#checkSchema = this.isLazy ? undefined : schemaCheckOf(database);
     this.#reportsDamage = options.reportsDamage ?? path.basename(database.name) === DATABASE_FILE;
     this.metaCopy = options.copiesMeta === true ? new MetaCopy(this) : undefined;
     this.#begin = prepare(database, "BEGIN IMMEDIATE");
@@ -326,7 +327,8 @@ export class Connection {
   }
 
   #prepared<Row>(sql: string): () => Database.Statement<unknown[], Row> {
-    let statement = this.isLazy ? undefined : prepare<Row>(this.#database, sql);
+    this.#checkSchema?.(sql);
+    let statement: Database.Statement<unknown[], Row> | undefined;
     return () => (statement ??= prepare(this.#database, sql));
   }
 
@@ -418,26 +420,6 @@ export class Query<Row extends readonly unknown[]> {
       throw this.#connection.translate(error);
     }
   }
-}
-
-/**
- * SQLite compiles a statement again for every call if its planner has looked at a parameter, as in `LIMIT ?` and often
- * in `column = ?`. That costs several times as much as a short query. A unary plus hides the value from the planner, and
- * changes neither the value nor the use of indexes. The SQL must have no question mark in a string.
- */
-function withOpaqueParameters(sql: string): string {
-  return sql.replaceAll("?", "+?");
-}
-
-/** A reader makes a new `Connection` for each snapshot, so the statements belong to the database. All SQL is constant. */
-function prepare<Row>(database: Database.Database, sql: string): Database.Statement<unknown[], Row> {
-  if (!statements.has(database)) statements.set(database, new Map());
-  const prepared = statements.get(database)!;
-  if (!prepared.has(sql)) {
-    const statement = database.prepare(withOpaqueParameters(sql));
-    prepared.set(sql, statement.reader ? statement.raw(true) : statement);
-  }
-  return prepared.get(sql) as Database.Statement<unknown[], Row>;
 }
 
 function inodeOf(file: string): number | undefined {
