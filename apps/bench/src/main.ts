@@ -320,9 +320,9 @@ program
   .command("service")
   .description("measure three daemons with many spaces, under typing, patches and Markdown reads (Linux only)")
   .option("--spaces <list>", "numbers of spaces", counts, [10, 100])
-  .option("--tabs <n>", "open tabs; the rates of patches and reads grow with them", count, 300)
+  .option("--tabs <list>", "open tabs; the rates of patches and reads grow with them", counts, [300, 750])
   .option("--seconds <n>", "measured time", positive, 20)
-  .option("--warm-up <n>", "seconds of load before that", positive, 40)
+  .option("--warm-up <n>", "seconds of load before that", positive, 30)
   .option("--memory <n>", "give each daemon this memory limit, in MiB", count)
   .action(async (chosen: ServiceOptions) => {
     await conclude("service", (progress) => runService({ ...chosen, progress }));

@@ -15,7 +15,7 @@ it("names the rows when one is unknown", async () => {
 });
 
 it("the hosted service measures every figure, also under a memory limit", async () => {
-  const { tables, checks } = await runService({ spaces: [2], tabs: 12, seconds: 1, warmUp: 0.1, memory: 512 });
+  const { tables, checks } = await runService({ spaces: [2], tabs: [12], seconds: 1, warmUp: 0.1, memory: 512 });
   expect(tables[0].rows.filter(([, figure]) => !Number.isFinite(figure))).toEqual([]);
-  expect(checks.at(-1)).toMatchObject({ name: "2 spaces: at most 512 MiB", good: true });
+  expect(checks.at(-1)).toMatchObject({ name: "2 spaces, 12 tabs: at most 512 MiB", good: true });
 });

@@ -24,7 +24,7 @@ export function planningValues(run: Run): string[] {
     ...[service.size("spaces"), service.size("spaces", -1)].map((busy) => [
       `Updates per second in total, ${formatFigure(busy)} busy spaces`,
       plannedRate(run, busy),
-      `The ${formatFigure(serviceRate(run))} of the hosted service took ${about(100 * mainCores(run, busy))} % of a main thread; scaled to ${100 * MAIN_CORES_MAX} %`,
+      `The ${formatFigure(serviceRate(run, busy))} of the hosted service took ${about(100 * mainCores(run, busy))} % of a main thread; scaled to ${100 * MAIN_CORES_MAX} %`,
     ]),
     ["Mostly idle spaces", count, `They used ${spaces.text(count, "% of a core")} % of a core`],
     ["Documents in one space", site.option("records", -1), "The largest size in the run, which is not a limit"],
@@ -44,7 +44,10 @@ export function memoryUse({ day, spaces, service, "service-limited": limited, gr
     [`A peer with ${formatFigure(few)} tabs`, `${about(dayMB(few))} MB`],
     ["Each further tab", `${about(tabKB)} KB and one descriptor`],
     ["Each space, with an archive and one link", `${about(spaceMB)} MB and ${formatFigure(descriptors)} descriptors`],
-    [`A peer of the hosted service with ${service.option("spaces", -1)} spaces`, peakOf(service)],
+    [
+      `A peer of the hosted service with ${service.option("spaces", -1)} spaces and ${service.option("tabs")} tabs`,
+      peakOf(service),
+    ],
     [`The same with a limit of ${limited.option("memory")} MiB`, peakOf(limited)],
     ["A peer that writes records, also in bulk", `${about(backend.number("without an index"))} MB`],
     [
@@ -110,19 +113,27 @@ function rateOfOneSpace(run: Run): number {
 
 /** Scaling up errs on the safe side, because a busier space makes larger batches. */
 function plannedRate(run: Run, spaces: number): number {
-  return Math.min(rateOfOneSpace(run), rounded((serviceRate(run) * MAIN_CORES_MAX) / mainCores(run, spaces)));
+  return Math.min(rateOfOneSpace(run), rounded((serviceRate(run, spaces) * MAIN_CORES_MAX) / mainCores(run, spaces)));
 }
 
-function serviceRate({ service }: Run): number {
-  return service.size("keys") + service.size("patches");
+function serviceRate(run: Run, spaces: number): number {
+  return ofCarriedLoad(run, spaces, SERVICE_FIGURES.keys) + ofCarriedLoad(run, spaces, SERVICE_FIGURES.patches);
 }
 
-function mainCores({ service }: Run, spaces: number): number {
-  return service.number(SERVICE_FIGURES.mainCores, serviceColumn(spaces));
+function mainCores(run: Run, spaces: number): number {
+  return ofCarriedLoad(run, spaces, SERVICE_FIGURES.mainCores);
+}
+
+/** A figure of the larger load, if the service kept up with it. The median decides, because its peers share the cores. */
+function ofCarriedLoad({ service }: Run, spaces: number, figure: string): number {
+  const larger = serviceColumn(spaces, service.size("tabs", -1));
+  const isCarried = service.number(SERVICE_FIGURES.keyMedian, larger) <= KEYSTROKE_MS_MAX;
+  return service.number(figure, isCarried ? larger : serviceColumn(spaces, service.size("tabs")));
 }
 
 function peakOf(service: Figures): string {
-  return `${about(service.number(SERVICE_FIGURES.peak, serviceColumn(service.size("spaces", -1))))} MB at its peak`;
+  const column = serviceColumn(service.size("spaces", -1), service.size("tabs"));
+  return `${about(service.number(SERVICE_FIGURES.peak, column))} MB at its peak`;
 }
 
 function rounded(value: number): number {

@@ -52,10 +52,10 @@ export const PLAN = [
     small: "--tabs 30,90 --seconds 1",
     minutesMax: 10,
   },
-  { name: "service", command: "service", small: SMALL_SERVICE, minutesMax: 6 },
+  { name: "service", command: "service", small: SMALL_SERVICE, minutesMax: 9 },
   {
     name: "service-limited",
-    command: "service --spaces 100 --memory 512 --seconds 600 --warm-up 10",
+    command: "service --spaces 100 --tabs 300 --memory 512 --seconds 600 --warm-up 10",
     small: SMALL_SERVICE,
     minutesMax: 14,
   },

@@ -262,17 +262,17 @@ export const SECTIONS: readonly Section[] = [
       spaces,
     ) => `Each of ${spaces.option("spaces")} idle spaces has one document, an archive in a folder, and a link
       to a second daemon. CPU use is measured soon after a restart, while Node.js still compiles the code of the
-      periodic work. For the second table, one daemon follows as many empty spaces of another, without and with \`--metered\`.`,
+      periodic work. For the second table, one daemon follows as many empty spaces of another, directly and with
+      \`--metered\` through a proxy.`,
   },
   {
     name: "service",
     title: "A hosted service",
     question: "What does a space for each tenant cost under load?",
-    method: (service) => `Three linked daemons host the same spaces. ${service.option("tabs")} tabs have documents of
-      44 KB open, each document once on every daemon. A tenth of the tabs type and move their cursors, which makes
-      ${service.option("keys")} keystrokes per second. A backend sends ${service.option("patches")} patches of small
-      records and ${service.option("reads")} reads of 2 KB of Markdown per second, to all daemons in turn. Each column has the
-      same load and documents, spread over its spaces. The figures cover ${service.option("seconds")} s after a warm-up of
+    method: (service) => `Three linked daemons host the same spaces. The tabs have documents of 44 KB open, each
+      document once on every daemon. A tenth of the tabs type and move their cursors. A backend patches small records and
+      reads pages of 2 KB as Markdown, at all daemons in turn. The documents are spread evenly over the spaces, and the rates
+      are those of the whole service. The figures cover ${service.option("seconds")} s after a warm-up of
       ${service.option("warmUp")} s. A keystroke is timed until it reaches a tab on another daemon.`,
   },
   {

@@ -118,7 +118,8 @@ function measured({
   records,
 }: Run): string[] {
   const [few, many, count] = [day.size("tabs"), day.size("tabs", -1), spaces.size("spaces")];
-  const cores = (at: number): string => service.text(SERVICE_FIGURES.cores, serviceColumn(service.size("spaces", at)));
+  const cores = (at: number): string =>
+    service.text(SERVICE_FIGURES.cores, serviceColumn(service.size("spaces", at), service.size("tabs")));
   const documents = growth.option("documents", -1);
   return [
     `**One thread applies all edits of a peer,** so more cores do not raise its capacity. The 99th percentile of a keystroke
@@ -126,7 +127,7 @@ function measured({
       ${formatFigure(many)}. The latter need ${day.text(dayLabel(many, "back"))} s to reconnect.`,
     `**Every edit waits for the disk.** With ${SLOW_SYNC_MS} ms added to each sync, the median keystroke takes
       ${slowDisk.text(dayLabel(slowDisk.size("tabs"), "p50"))} ms instead of ${day.text(dayLabel(few, "p50"))} ms.`,
-    `**Each space commits separately.** A peer of the hosted service uses ${cores(0)} cores with
+    `**Each space commits separately.** Under the same load, a peer of the hosted service uses ${cores(0)} cores with
       ${service.option("spaces")} spaces, and ${cores(-1)} with ${service.option("spaces", -1)}. While idle,
       ${formatFigure(count)} spaces use ${spaces.text(count, "% of a core")} % of a core, and
       ${spaces.text("default", "its writer, % of a core")} % if they have a follower without \`--metered\`.`,

@@ -12,13 +12,13 @@ import type { Check, Result } from "../results.ts";
 import { quantile } from "../statistics.ts";
 import { type Cell, formatCell } from "../table.ts";
 import { spaceNames, startGroup, untilEqual } from "./host.ts";
-import { type Rates, Requests } from "./requests.ts";
+import { Requests } from "./requests.ts";
 
 export interface ServiceOptions {
-  /** The same load is measured with each of these numbers of spaces. */
+  /** Each load is measured with each of these numbers of spaces. */
   readonly spaces: readonly number[];
-  /** The rates of patches and reads grow with the tabs. */
-  readonly tabs: number;
+  /** The loads. The rates of patches and reads grow with the tabs. */
+  readonly tabs: readonly number[];
   readonly seconds: number;
   /** Seconds of the same load before the measurement. */
   readonly warmUp: number;
@@ -28,6 +28,9 @@ export interface ServiceOptions {
 }
 
 export const SERVICE_FIGURES = {
+  keys: "keystrokes per second",
+  patches: "patches per second",
+  reads: "reads per second",
   keyMedian: "median keystroke, ms",
   keyTail: "99th percentile of keystrokes, ms",
   patchMedian: "median patch, ms",
@@ -43,6 +46,7 @@ export const SERVICE_FIGURES = {
 type Figure = keyof typeof SERVICE_FIGURES;
 
 interface Measured {
+  readonly name: string;
   readonly figures: Readonly<Record<Figure, number>>;
   readonly checks: readonly Check[];
 }
@@ -54,22 +58,22 @@ const TABS_PER_READ = 30;
 
 export async function runService(options: ServiceOptions): Promise<Result> {
   const { spaces, tabs, seconds, warmUp, memory, progress = silent } = options;
-  const rates = { patches: Math.ceil(tabs / TABS_PER_PATCH), reads: Math.ceil(tabs / TABS_PER_READ) };
-  const keys = (Math.ceil(tabs / TABS_PER_TYPIST) * 1_000) / KEY_INTERVAL_MS;
   const runs: Measured[] = [];
-  for (const count of spaces) {
-    progress.say(serviceColumn(count));
-    runs.push(await measure(spaceNames(count), rates, options));
+  for (const load of tabs) {
+    for (const count of spaces) {
+      progress.say(serviceColumn(count, load));
+      runs.push(await measure(spaceNames(count), load, options));
+    }
   }
   const rowOf = (figure: Figure): Cell[] => [SERVICE_FIGURES[figure], ...runs.map(({ figures }) => figures[figure])];
   return {
     workload: "service",
-    summary: `${PEERS} peers with ${keys} keystrokes, ${rates.patches} patches and ${rates.reads} reads per second`,
-    options: { spaces, tabs, seconds, warmUp, keys, ...rates, ...(memory !== undefined && { memory }) },
+    summary: `${PEERS} peers with typists, patches and Markdown reads`,
+    options: { spaces, tabs, seconds, warmUp, ...(memory !== undefined && { memory }) },
     tables: [
       {
         title: "A hosted service",
-        head: ["measurement", ...spaces.map(serviceColumn)],
+        head: ["measurement", ...runs.map(({ name }) => name)],
         rows: (Object.keys(SERVICE_FIGURES) as Figure[]).map(rowOf),
       },
     ],
@@ -77,12 +81,13 @@ export async function runService(options: ServiceOptions): Promise<Result> {
   };
 }
 
-export function serviceColumn(spaces: number): string {
-  return `${spaces} spaces`;
+export function serviceColumn(spaces: number, tabs: number): string {
+  return `${spaces} spaces, ${tabs} tabs`;
 }
 
-async function measure(spaces: readonly string[], rates: Rates, options: ServiceOptions): Promise<Measured> {
-  const { tabs, seconds, warmUp, memory } = options;
+async function measure(spaces: readonly string[], tabs: number, options: ServiceOptions): Promise<Measured> {
+  const { seconds, warmUp, memory } = options;
+  const rates = { patches: Math.ceil(tabs / TABS_PER_PATCH), reads: Math.ceil(tabs / TABS_PER_READ) };
   await using set = await PeerSet.make("service");
   const peers = await startGroup(set, PEERS, spaces, memory === undefined ? {} : withMemoryLimit(memory));
   const pids = peers.map(({ pid }) => pid);
@@ -103,6 +108,8 @@ async function measure(spaces: readonly string[], rates: Rates, options: Service
   const cores = (processorSeconds(...pids) - before.all) / peerSeconds;
   const keys = typed.keys!;
   const figures = {
+    keys: (Math.ceil(tabs / TABS_PER_TYPIST) * 1_000) / KEY_INTERVAL_MS,
+    ...rates,
     keyMedian: keys.p50Ms,
     keyTail: keys.p99Ms,
     patchMedian: quantile(times.patchesMs, 0.5),
@@ -116,12 +123,12 @@ async function measure(spaces: readonly string[], rates: Rates, options: Service
   };
   await untilEqual(peers, spaces);
 
-  const name = serviceColumn(spaces.length);
+  const name = serviceColumn(spaces.length, tabs);
   const found = keys.isCutOff ? "some were still missing" : "all arrived";
   const checks: Check[] = [{ name: `${name}: the peers keep up with the keystrokes`, good: !keys.isCutOff, found }];
   if (memory !== undefined) {
     const peakMiB = (figures.peak * 1e6) / 2 ** 20;
     checks.push({ name: `${name}: at most ${memory} MiB`, good: peakMiB <= memory, found: formatCell(peakMiB) });
   }
-  return { figures, checks };
+  return { name, figures, checks };
 }

@@ -1,5 +1,6 @@
 /** Measures what many idle spaces cost. See `service.ts` for busy ones. */
 import { pathToFileURL } from "node:url";
+import { startSlowProxy } from "../compare/slow-proxy.ts";
 import { PeerSet } from "../peer-set.ts";
 import type { PeerProcess } from "../processes.ts";
 import { processorSeconds } from "../processor-time.ts";
@@ -13,6 +14,8 @@ import { Writers } from "./writers.ts";
 
 /** The goal for the share of a core that each idle space uses. */
 export const IDLE_PERCENT_PER_SPACE_MAX = 0.03;
+/** The pool of a daemon with spaces. */
+const LIBUV_THREADS = 24;
 
 export interface SpacesOptions {
   /** Names from {@link SPACES_ROWS}. Default: all. */
@@ -79,7 +82,7 @@ async function measureIdle(set: PeerSet, { spaces, seconds }: Sizes): Promise<Ro
   const percent = await idlePercent(host, seconds);
   const figures = [
     ["memory MB", residentMB(host.pid), 450],
-    ["threads", countOf("task", host), 16],
+    ["threads", countOf("task", host), 12 + LIBUV_THREADS],
     ["descriptors", countOf("fd", host), 1_200],
     ["% of a core", percent, spaces * IDLE_PERCENT_PER_SPACE_MAX],
     ["restart s", restartSeconds, 5],
@@ -99,8 +102,16 @@ async function measureFollower(set: PeerSet, { spaces, seconds }: Sizes): Promis
   const names = spaceNames(spaces);
   const rows: Cell[][] = [];
   for (const [kind, words] of Object.entries({ default: [], metered: ["--metered"] })) {
-    await using writer = await startHost(set, `${kind}-writer`, names);
-    await using follower = await startHost(set, kind, names, { peers: [writer.url], role: "follower", words });
+    await using writer = await startHost(set, `${kind}-writer`, names, { discovery: false });
+    // A direct link within one machine is never metered.
+    await using line = await startSlowProxy(new URL(writer.url), Infinity);
+    const url = kind === "metered" ? line.url : writer.url;
+    await using follower = await startHost(set, kind, names, {
+      peers: [url],
+      discovery: false,
+      role: "follower",
+      words,
+    });
     await untilEverySpace(follower, "linked", ({ equalLinks }) => equalLinks === 1);
     rows.push([kind, ...(await Promise.all([idlePercent(follower, seconds), idlePercent(writer, seconds)]))]);
   }
