@@ -111,6 +111,7 @@ function runHour(
     cluster.timeliness.expect(cluster.browsers);
   });
   cluster.run(lengthMs);
+  workload.deleteAtFollowers();
   workload.stop();
   faults.stop();
   changes?.stop();

@@ -73,6 +73,12 @@ export class Workload {
     }
   }
 
+  /** Random deletions seldom meet a follower, so a few hours could pass without such a refusal. */
+  deleteAtFollowers(): void {
+    const followers = this.#cluster.peers.filter(({ running, role }) => running && role === "follower");
+    for (const peer of followers) this.#cluster.deleteDocument(this.#random.pick(BUSY), peer);
+  }
+
   /** Stops all writing and closes stale tabs. */
   stop(): void {
     this.#stopped = true;
