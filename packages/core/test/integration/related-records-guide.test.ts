@@ -79,7 +79,7 @@ test("[MOV14] a lost parent keeps its visit, and cannot be moved", LONG, async (
   await patch(peer, visit(1), DATE);
   const { reconcile } = await runGuide(peer);
   await reconcile({ name: visit(1), type: "document.updated" });
-  await expect(reconcile({ name: card(1), type: "document.updated" })).rejects.toThrow("lost");
+  await reconcile({ name: card(1), type: "document.updated" });
   expect(await valueOf(peer, visit(1))).toEqual(DATE);
   expect(() => exportStates(options.data, card(1), { move: true }).next()).toThrow("lost");
 });
