@@ -111,7 +111,7 @@ export class Cache<Key, Value> {
     this.deleteWhile(() => true);
   }
 
-  /** Empties the cache for good, because work that is still under way may try to add to it. */
+  /** Empties the cache permanently, because work that is still under way may try to add to it. */
   close(): void {
     this.#isClosed = true;
     this.clear();
