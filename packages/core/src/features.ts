@@ -110,7 +110,8 @@ export class Features {
     const reader = (this.reader = new DocumentReader({ ...parts, synced, committed }));
     const tasks = (this.tasks = new TaskRunner({ ...parts, folder: options.folder, committed, reader }));
     this.#olderPeers = new OlderPeers(replica, clock);
-    const writer = (this.writer = new Writer(host, options.copies, (name) => replica.hasRule(name), store.caches));
+    const writer = new Writer(host, options.copies, (name) => replica.hasRule(name), store.caches);
+    this.writer = writer;
     const queue = (this.queue = new NameQueue(store, parts.problems, parts.scheduler));
     const [hasOlderPeers, oldestRelease] = [this.#olderPeers.exist, () => this.#olderPeers.oldest()];
     const shared = { ...parts, reader, writer, queue, tasks, committed, handles: host, hasOlderPeers, oldestRelease };
