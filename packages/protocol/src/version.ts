@@ -34,8 +34,8 @@ export const EXPRESS_ROUND = 0;
 export const FEATURE_METERING = 64;
 export const FEATURE_METERED = 128;
 
-/** The feature bit of a peer that compares revocations before it sends content, and answers such a comparison. */
-export const FEATURE_REVOCATIONS_FIRST = 256;
+/** The first version that compares revocations before it sends content, and answers such a comparison. */
+export const REVOCATIONS_FIRST_SINCE_VERSION = 8;
 
 /** The round number of the messages that compare revocations. */
 export const REVOCATIONS_ROUND = 0x3f_ff_ff_ff;

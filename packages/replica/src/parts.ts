@@ -9,7 +9,6 @@ import {
   FEATURE_EXPRESS_REPAIR,
   FEATURE_PIECES_LAST,
   FEATURE_RESUMPTION,
-  FEATURE_REVOCATIONS_FIRST,
 } from "@yarrow/protocol";
 import { ExpressRepair } from "./anti-entropy/express-repair.ts";
 import { Reconciler } from "./anti-entropy/reconciler.ts";
@@ -264,7 +263,6 @@ function assembleLinks(
   const offered =
     FEATURE_EXPRESS_REPAIR |
     FEATURE_RESUMPTION |
-    FEATURE_REVOCATIONS_FIRST |
     (options.ephemeral ? FEATURE_EPHEMERAL : 0) |
     (options.compression ? FEATURE_COMPRESSION : 0);
   const links: Links = new Links({

@@ -9,7 +9,7 @@
  * 3. A link ends if that is impossible, or if its hold makes no progress. Only a damaged document is skipped instead.
  */
 import type { DocumentDifference, DocumentSummary, ProcessId } from "@yarrow/protocol";
-import { FEATURE_REVOCATIONS_FIRST, LINK_MESSAGE_BYTES_MAX, encodeMessage, equalBytes } from "@yarrow/protocol";
+import { LINK_MESSAGE_BYTES_MAX, encodeMessage, equalBytes } from "@yarrow/protocol";
 import { differenceFor, nothingOf, summarise } from "../anti-entropy/difference.ts";
 import type { Catalog } from "../catalog/catalog.ts";
 import type { Encoder } from "../catalog/encoder.ts";
@@ -66,7 +66,7 @@ export class RevocationsFirst {
 
   /** Invariant 1. Call when a link opens, and when the other peer starts to follow. */
   begin(link: Link): void {
-    if (!link.takesOurs || !link.offers(FEATURE_REVOCATIONS_FIRST) || this.#begun.has(link)) return;
+    if (!link.takesOurs || !link.sendsRevocationsFirst || this.#begun.has(link)) return;
     this.#begun.add(link);
     const index = this.#parts.revocationIndex;
     const ours = index.sum;

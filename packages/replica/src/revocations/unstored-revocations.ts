@@ -2,7 +2,6 @@
  * The links whose revocations could not be committed, usually because the disk is full. The sender does not know, so
  * all further changes from such a link fail in the same way. The link then ends, and the next one compares again.
  */
-import { FEATURE_REVOCATIONS_FIRST } from "@yarrow/protocol";
 import type { YarrowError } from "@yarrow/protocol";
 import type { StagedChange } from "../catalog/staged-change.ts";
 import type { Link } from "../links/link.ts";
@@ -25,8 +24,7 @@ export class UnstoredRevocations {
     // A document that always fails would keep its links down. The quarantine reports it.
     if (error.code === "YARROW_DOCUMENT_QUARANTINED") return;
     for (const link of senders) {
-      const isOrdered = ((link.announced?.features ?? 0) & FEATURE_REVOCATIONS_FIRST) !== 0;
-      if (!isOrdered || this.has(link)) continue;
+      if (!link.sendsRevocationsFirst || this.has(link)) continue;
       this.#errors.set(link, error);
       this.#endsAt.set(link, now + link.line.silentMs(LINGER_MS));
     }

@@ -1,5 +1,5 @@
 /** The order of revocations and content on links, and what happens when revocations cannot be sent or stored. */
-import { FEATURE_REVOCATIONS_FIRST, REVOCATIONS_ROUND, encodeFrame, encodeMessage } from "@yarrow/protocol";
+import { REVOCATIONS_ROUND, encodeFrame, encodeMessage } from "@yarrow/protocol";
 import { describe, expect, it, vi } from "vitest";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { REVOCATIONS_PREFIX } from "../../src/document/names/reserved-names.ts";
@@ -103,6 +103,17 @@ describe("[REV4] the cost of revocations", () => {
     expect(cluster.sent.filter(({ message }) => ["broadcast", "documents"].includes(message.type))).toHaveLength(2);
   });
 
+  it("is no byte in the handshake of peers that have none, which the probes of an idle link repeat", () => {
+    const cluster = chain("writer", "writer");
+    outage(cluster, cluster.peers[1], () => {});
+    cluster.run(5_000);
+    const hellos = cluster.sent.map(({ message }) => message).filter(({ type }) => type === "hello");
+    const extraBytes = hellos.map(
+      (hello) => encodeMessage(hello).length - encodeMessage({ ...hello, features: 0, revocations: undefined }).length,
+    );
+    expect(new Set(extraBytes)).toEqual(new Set([0]));
+  });
+
   it("is no message at a reconnect if 1,000 documents are equal, and a few if one differs", LONG, () => {
     const cluster = chain("writer", "writer");
     const [a, b] = cluster.peers;
@@ -195,9 +206,7 @@ describe("[REV6] a link", () => {
     const cluster = chain("writer", "writer");
     const [a, b] = cluster.peers;
     cluster.alters = (message) =>
-      message.type === "hello"
-        ? { ...message, features: message.features & ~FEATURE_REVOCATIONS_FIRST, revocations: undefined }
-        : message;
+      message.type === "hello" ? { ...message, protocolMax: 7, revocations: undefined } : message;
     outage(cluster, b, () => revokeAndWrite(cluster, a));
     cluster.until(() => cluster.equal, 30_000);
     write(cluster, a, REVOKED, "bob");
