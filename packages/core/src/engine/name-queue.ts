@@ -98,6 +98,8 @@ interface Due {
   atRisk?: string | undefined;
   /** Why the latest attempt threw. */
   failure?: string | undefined;
+  /** It threw only because the peer is closing. The next start, or the writer that takes over, does the work. */
+  isInterrupted?: boolean;
   /** The next attempt counts as awaited. */
   isHurried?: boolean;
   /** The log position when the latest attempt began, if it was awaited. */
@@ -156,7 +158,7 @@ export class NameQueue {
 
   /** Describes the edits that exist only in the history, if there are any. */
   get unsaved(): string | undefined {
-    return this.#describeAtRisk(-Infinity);
+    return this.#describeAtRisk(() => true);
   }
 
   /** Attempts the work that a leaving peer cannot leave to others, in all parts or in one. See {@link DueNames.finish}. */
@@ -364,6 +366,7 @@ export class NameQueue {
     due.awaitedAt = isAwaited ? this.#observed : undefined;
     due.isHurried = false;
     due.failure = undefined;
+    due.isInterrupted = false;
     try {
       if (await lane.handler.handle(name, work)) {
         lane.due.delete(name);
@@ -373,8 +376,10 @@ export class NameQueue {
       }
       due.atRisk = work.atRisk;
     } catch (error) {
+      const code = error instanceof YarrowError ? error.code : undefined;
       // A follower waits for a writer to do the work.
-      if (!(error instanceof YarrowError && error.code === "YARROW_FOLLOWER")) due.failure = messageOf(error);
+      if (code !== "YARROW_FOLLOWER") due.failure = messageOf(error);
+      due.isInterrupted = code === "YARROW_PEER_CLOSED";
       if (work.atRisk !== undefined) due.atRisk = `${work.atRisk} (${due.failure ?? "promote it"})`;
     }
     if (due.atRisk === undefined) lane.atRisk.delete(name);
@@ -385,14 +390,14 @@ export class NameQueue {
   }
 
   #report(): void {
-    const detail = this.#describeAtRisk(AT_RISK_MS);
+    const nowMs = this.#scheduler.now();
+    const detail = this.#describeAtRisk(({ sinceMs, isInterrupted }) => nowMs - sinceMs > AT_RISK_MS && !isInterrupted);
     if (detail === undefined) this.#problems.end("unsaved");
     else this.#problems.report("unsaved", detail);
   }
 
-  #describeAtRisk(olderThanMs: number): string | undefined {
-    const isStuck = ([, due]: [string, Due]): boolean => this.#scheduler.now() - due.sinceMs > olderThanMs;
-    const [first, ...others] = this.#lanes.flatMap(({ atRisk }) => [...atRisk].filter(isStuck));
+  #describeAtRisk(counts: (due: Due) => boolean): string | undefined {
+    const [first, ...others] = this.#lanes.flatMap(({ atRisk }) => [...atRisk].filter(([, due]) => counts(due)));
     if (first === undefined) return undefined;
     const more = others.length > 0 ? `; ${others.length} more documents are affected` : "";
     const [name, { atRisk }] = first;

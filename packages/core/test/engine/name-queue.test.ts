@@ -1,4 +1,5 @@
 /** The queue of names on a real store, with handlers that the test controls. */
+import { YarrowError } from "@yarrow/protocol";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { Problems } from "../../src/base/problems.ts";
 import { Scheduler } from "../../src/base/scheduler.ts";
@@ -41,6 +42,21 @@ function handlerOf(prefix, more = {}) {
   };
   return handler;
 }
+
+it("[LIN3] work that a close interrupts stays unsaved, but is no problem", async () => {
+  const handler = handlerOf("note");
+  const { handle } = handler;
+  handler.handle = (name, work) =>
+    handle(name, work).then(() => Promise.reject(new YarrowError("YARROW_PEER_CLOSED", "the peer is closed")));
+  const { problems, scheduler, write, queue } = await start(handler);
+  await write("note");
+  await until(() => handler.attempts > 0 && !queue.isBusy);
+  const before = handler.attempts;
+  scheduler.advance(6_000);
+  await until(() => handler.attempts > before && !queue.isBusy);
+  expect(problems.all).toEqual([]);
+  expect(queue.unsaved).toContain("note is not ready");
+});
 
 it("[LIN3] edits stay reported as unsaved while any handler has such work left", async () => {
   const [stuck, other] = [handlerOf("stuck"), handlerOf("other", { isReady: true })];
