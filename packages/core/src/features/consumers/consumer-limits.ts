@@ -29,6 +29,11 @@ export const CONSUMER_EDITORS_MAX = 100;
 export const CONSUMER_FLUSH_MS = 30_000;
 /** How long a closing peer keeps delivering. Higher: a slow receiver delays every restart for longer. */
 export const CONSUMER_DRAIN_MS = 5_000;
+/** The latest deliveries, and their age, of which a stopping consumer tells its group. Lower: others repeat more. */
+export const CONSUMER_LAST_RECEIPTS_MAX = 4_096;
+export const CONSUMER_LAST_RECEIPTS_AGE_MS = 60_000;
+/** How long it waits for the group to confirm those. Higher: an unreachable member delays a stop for longer. */
+export const CONSUMER_LAST_RECEIPTS_MS = 1_000;
 /** How long the readiness of an ephemeral peer waits while a consumer asks its group. Lower: old events repeat. */
 export const CONSUMER_TAKE_OVER_MS = 60_000;
 /** How long it waits meanwhile for one answer. Lower: old events repeat if the old instance is very busy. */

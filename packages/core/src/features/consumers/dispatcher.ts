@@ -32,6 +32,7 @@ import {
   CONSUMER_RESERVATIONS_MAX,
   CONSUMER_DRAIN_MS,
   CONSUMER_FLUSH_MS,
+  CONSUMER_LAST_RECEIPTS_MS,
 } from "./consumer-limits.ts";
 import type { ConsumeSettings } from "./consumer-options.ts";
 import { findEditors } from "./editors.ts";
@@ -85,7 +86,6 @@ const SAVE_MS = 200;
 /** How far ahead the cursor file announces deliveries, so that a peer knows after a crash when its last one was. */
 const ANNOUNCED_MS = 1_000;
 const STOP_GRACE_MS = 1_000;
-const LAST_RECEIPTS_MS = 20;
 /** A problem's text is updated at most this often, because every update is logged. */
 const PROBLEM_UPDATE_MS = 60_000;
 const REASON_LENGTH_MAX = 300;
@@ -260,13 +260,8 @@ export class Dispatcher {
     this.#fakeTime.clear();
     this.#unregister();
     this.#granted.clear();
-    const running = [...this.#running.values()];
-    const grace = new AbortController();
-    const late = sleep(STOP_GRACE_MS, undefined, grace).catch(() => undefined);
-    await Promise.race([Promise.all(running.map(({ ended }) => ended)), late]);
-    grace.abort();
-    // Let the last receipts reach the group before leaving it.
-    if (this.#reservations.size > 1) await sleep(LAST_RECEIPTS_MS);
+    await within(STOP_GRACE_MS, Promise.all(Array.from(this.#running.values(), ({ ended }) => ended)));
+    await within(CONSUMER_LAST_RECEIPTS_MS, this.#reservations.repeatReceipts());
     this.#state = "stopped";
     this.#flushes.close(stopped());
     for (const { abort } of this.#running.values()) abort.abort(new Error("the consumer was stopped"));
@@ -544,4 +539,11 @@ function stopped(): YarrowError {
 function reasonOf(error: unknown): string {
   const text = error instanceof Error ? error.message : typeof error === "string" ? error : "the handler threw a value";
   return text.slice(0, REASON_LENGTH_MAX);
+}
+
+/** Waits for `work`, but no longer than `ms`. An application's fake timers must not make a stop hang. */
+async function within(ms: number, work: Promise<unknown>): Promise<void> {
+  const timer = new AbortController();
+  await Promise.race([work, sleep(ms, undefined, timer).catch(() => undefined)]);
+  timer.abort();
 }

@@ -16,9 +16,16 @@ import { RESERVED_PREFIX } from "@yarrow/replica";
 import * as Y from "yjs";
 import { z } from "zod";
 import { clearImmediate, setImmediate } from "../../base/background.ts";
+import { Cache } from "../../base/cache.ts";
 import { HandleAwareness } from "../../documents/handle-awareness.ts";
 import type { AwarenessHost } from "../../documents/handle-awareness.ts";
-import { CONSUMER_ANSWER_MS, CONSUMER_RESERVATIONS_MAX, CONSUMER_TAKE_OVER_ANSWER_MS } from "./consumer-limits.ts";
+import {
+  CONSUMER_ANSWER_MS,
+  CONSUMER_LAST_RECEIPTS_AGE_MS,
+  CONSUMER_LAST_RECEIPTS_MAX,
+  CONSUMER_RESERVATIONS_MAX,
+  CONSUMER_TAKE_OVER_ANSWER_MS,
+} from "./consumer-limits.ts";
 import { shortHash } from "./event.ts";
 import { UNKNOWN_MS } from "./receipts.ts";
 
@@ -29,6 +36,8 @@ const RECEIPTS_PUBLISHED = 64;
 /** An age in ms is sent as two digits in base 36, which are its logarithm to this base, rounded up. */
 const AGE_STEP = 1.02;
 const NO_AGE = "--";
+/** Members answer only a round that has a reservation. This one is for no event. */
+const PLACEHOLDER: Reservation = ["0000000000000000" as DocumentKey, ""];
 
 type Verdict = keyof typeof LETTERS;
 
@@ -108,6 +117,11 @@ export class Reservations {
   readonly #yielded = new Map<number, Map<string, number>>();
   /** The largest number of other members so far, and when there last were that many. */
   readonly #whole: { members: number; untilMs: number };
+  /** The ids of this peer's latest deliveries, oldest first. */
+  readonly #recent = new Cache<string, true>({
+    sizeMax: CONSUMER_LAST_RECEIPTS_MAX,
+    lifetimeMs: CONSUMER_LAST_RECEIPTS_AGE_MS,
+  });
   #receipts: readonly string[] = [];
   #roundNumber = 0;
   #round: Round | undefined;
@@ -140,6 +154,8 @@ export class Reservations {
 
   /** Starts a round. `done` must take the free documents synchronously, before another member can ask for them. */
   ask(reservations: readonly Reservation[], stuck: readonly number[], done: (judgements: Judgement[]) => void): void {
+    // The members would take the old receipt for that of the new attempt.
+    for (const [, id] of reservations) this.#recent.delete(id);
     if (this.#members.size === 0) return done(reservations.map(() => ({ verdict: "free" })));
     const isOnlyAsking = this.#options.isOnlyAsking?.() === true;
     const answerMs = isOnlyAsking ? CONSUMER_TAKE_OVER_ANSWER_MS : CONSUMER_ANSWER_MS;
@@ -160,8 +176,23 @@ export class Reservations {
   }
 
   announceReceipt(id: string): void {
+    this.#recent.set(id, true);
     this.#receipts = [...this.#receipts, id].slice(-RECEIPTS_PUBLISHED);
     this.#publish();
+  }
+
+  /**
+   * Publishes the latest receipts again, newest first, and waits until the members have answered each part. They miss some
+   * of a burst, because an awareness state replaces the one before it, and cannot ask a peer that has left. Call it once no
+   * delivery is running. It abandons the current round, and does not resolve after `close`.
+   */
+  async repeatReceipts(): Promise<void> {
+    const left = [...this.#recent.keys()];
+    while (left.length > 0) {
+      clearTimeout(this.#round?.timer);
+      this.#receipts = left.splice(-RECEIPTS_PUBLISHED);
+      await new Promise((resolve) => this.ask([PLACEHOLDER], [], resolve));
+    }
   }
 
   close(): void {

@@ -207,6 +207,28 @@ describe("one peer", () => {
 });
 
 describe("several peers", () => {
+  test("[HOOK8] a closing peer tells its group of a whole burst of deliveries", async () => {
+    const [leaving, staying] = await startLine(2);
+    const burst = 200;
+    const allStarted = Promise.withResolvers();
+    let started = 0;
+    const handler = () => {
+      if (++started === burst) allStarted.resolve();
+      return allStarted.promise;
+    };
+    const waiting = { debounceMs: 3_600_000 };
+    await leaving.consume("index", handler, { ...waiting, concurrency: burst });
+    const record = recorder(waiting);
+    const consumer = await record.join(staying);
+    await until(() => statusOf(leaving).peers === 2 && statusOf(staying).peers === 2);
+    await writeMany(leaving, "orders/", burst);
+    await until(() => statusOf(staying).waiting === burst);
+    await leaving.close();
+    await consumer.flush();
+    expect(started).toBe(burst);
+    expect(record.names()).toEqual([]);
+  });
+
   test(
     "[HOOK6] another peer repeats the final state for a site that can no longer reach the receiver",
     LONG,
