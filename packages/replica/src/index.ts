@@ -80,6 +80,7 @@ export {
   originMark,
   originsAt,
   originsOf,
+  ownOrigin,
 } from "./document/fences/origins.ts";
 export { withoutContainers } from "./document/names/container-ids.ts";
 export { showCommonHistory } from "./document/edits/seed.ts";

@@ -1,9 +1,10 @@
 /** New records that several tabs, documents or sites have a part in. */
 import { expect, it } from "vitest";
+import * as Y from "yjs";
 import { useIndexedDb } from "../../../core/test/indexed-db.ts";
 import { settle, startLine, startPeer, until } from "../../../core/test/peers.ts";
 import { writersOf } from "../../src/collection/updates.ts";
-import { Wire } from "../clients.ts";
+import { Wire, startClient } from "../clients.ts";
 import { authorize, base64, goOffline, inStore, loadPumps, post, put, shown, stateOf, stored } from "./collections.ts";
 
 useIndexedDb();
@@ -85,4 +86,51 @@ it("[COL71] a record that a device has created at two disconnected sites is rena
   await settle(office, shop);
   expect(await office.files("pumps/2")).toMatchObject([{ id: photo.id }]);
   expect(await stored(office, "pumps/2")).toEqual({ note: "new", hours: 1 });
+});
+
+/** A tab's document has taken this creation from its collection, and sends it in a session of its own. */
+async function bring(peer, update) {
+  const document = startClient({ peers: [peer.url], token: "ann" }).open(NAME);
+  await until(() => document.state.connection === "connected");
+  Y.applyUpdate(document.doc, update);
+  await expect.poll(() => stored(peer, NAME)).toMatchObject({ note: "new" });
+  document.close();
+}
+
+async function createAtOffice() {
+  const [office, shop] = await startLine(2, { authorize, query: false });
+  await settle(office, shop);
+  await shop.pauseLinks(true);
+  const update = stateOf({ note: "new" });
+  const [creator] = writersOf(update);
+  const writes = [{ name: NAME, incarnation: 0, base: base64(EMPTY), update: base64(update), creator }];
+  await post(office, "/documents?prefix=pumps/", { writes });
+  const reconnect = () => shop.pauseLinks(false).then(() => settle(office, shop));
+  return { office, shop, update, reconnect };
+}
+
+it.each(["office", "shop"])(
+  "[LIN15] a record that its document has brought to a second site follows a rename at the %s",
+  async (site) => {
+    const { office, shop, update, reconnect } = await createAtOffice();
+    await bring(shop, update);
+    const [renaming, other] = site === "office" ? [office, shop] : [shop, office];
+    await put(other, NAME, { hours: 1 });
+    const photo = await other.addFile(NAME, Buffer.from("photo"), { filename: "photo.jpg" });
+    await renaming.rename(NAME, "pumps/2");
+    await reconnect();
+    expect(await renaming.files("pumps/2")).toMatchObject([{ id: photo.id }]);
+    expect(await stored(renaming, "pumps/2")).toEqual({ note: "new", hours: 1 });
+  },
+);
+
+it("[LIN10] another record that such a document has only met at the shop does not follow the rename", async () => {
+  const { office, shop, update, reconnect } = await createAtOffice();
+  await put(shop, NAME, { owner: "bob" });
+  await shop.addFile(NAME, Buffer.from("photo"), { filename: "photo.jpg" });
+  await bring(shop, update);
+  await office.rename(NAME, "pumps/2");
+  await reconnect();
+  expect(await office.files("pumps/2")).toEqual([]);
+  expect(await stored(office, "pumps/2")).toEqual({ note: "new" });
 });

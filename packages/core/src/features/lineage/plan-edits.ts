@@ -15,7 +15,7 @@ import type { Destinations } from "./destinations.ts";
 import { ownIdentity } from "./identity.ts";
 import { keep } from "./keep.ts";
 import type { UnseenState } from "./keep.ts";
-import { joinLoadedCopies } from "./plan-origins.ts";
+import { joinCopies } from "./plan-origins.ts";
 import { isFull } from "./planning.ts";
 import type { Planning, Progress } from "./planning.ts";
 import { includes, unlessSeen } from "./waiting.ts";
@@ -38,7 +38,7 @@ export function planEdits(planning: Planning, { doneThrough, isOverdue }: Progre
     if (parts.length === 0) continue;
     const [place, state] = [{ name: row.name, incarnation }, separateWaiting(parts, store.readClusterId()!)];
     const last = { ...place, ...state, origins: ownIdentity(store, place, state.clocks).origins };
-    const joins = joinLoadedCopies(reader, place, last.origins);
+    const joins = joinCopies(reader, last);
     plan.writes.push(...joins);
     if (joins.length > 0) continue;
     const own = reader.following(last);

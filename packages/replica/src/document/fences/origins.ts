@@ -113,7 +113,8 @@ export function erasedCreators(
   return [...fence].filter((id) => origins.includes(ownOrigin(id)) && fence.has(erasedMark(incarnation, id)));
 }
 
-function ownOrigin(client: number): Origin {
+/** The origin of a document that this client has created with an edit of its own. */
+export function ownOrigin(client: number): Origin {
   return (client % TAGS) * CREATIONS + (hashOf(client) % CREATIONS);
 }
 
