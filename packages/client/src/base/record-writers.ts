@@ -14,6 +14,16 @@ export interface RecordWriters {
   readonly incarnation: number;
   /** The record with its unsaved edits, as a Yjs update. */
   readonly state?: Uint8Array | undefined;
+  /** Set if the record includes an unsaved creation. That may yet become a record of its own. */
+  readonly creation?: Pick<RecordWriters, "own" | "incarnation"> | undefined;
+}
+
+/** The argument of the client's event `patched`: a patch that the user has just made in this tab. */
+export interface RecordPatch {
+  readonly name: string;
+  readonly update: Uint8Array;
+  /** It will be applied to whichever record a peer has under the name, or create one. */
+  readonly awaitsRecord: boolean;
 }
 
 interface UnsavedCreations {

@@ -1,6 +1,7 @@
 /** Joins the parts that handle a client's files. They start with the first call, and end with the client. */
 import { followRecordNews } from "../base/record-news.ts";
 import { identifying, recordWriters } from "../base/record-writers.ts";
+import type { RecordPatch } from "../base/record-writers.ts";
 import { clientClosed } from "../base/store.ts";
 import type { OpenDocument } from "../document/document.ts";
 import type { ClientInternals } from "../document/internals.ts";
@@ -9,6 +10,7 @@ import { StoredDocuments } from "../ended/documents.ts";
 import { FileCache } from "./cache.ts";
 import { Downloader } from "./downloader.ts";
 import { RESTORE_MS } from "./limits.ts";
+import { NamedFiles } from "./named-files.ts";
 import { RecordFiles } from "./record-files.ts";
 import { FileRequests } from "./requests.ts";
 import { Sender } from "./sender.ts";
@@ -44,6 +46,7 @@ function start(client: ClientInternals): ClientFiles {
   const queue: UploadQueue = new UploadQueue(client, store, cache);
   const sender = new Sender(queue, requests);
   const records = new RecordFiles(client, queue, cache);
+  const named = new NamedFiles(client, queue);
   const documents = new StoredDocuments(client);
   const ended = new EndedCheck(client, [storedFiles(cache, queue), documents]);
   followRecordNews(client, (news) => {
@@ -55,6 +58,7 @@ function start(client: ClientInternals): ClientFiles {
   client.on("online", () => sender.wake());
   client.peers.on("reached", () => cache.identify());
   client.on("record", (name: string) => queue.recordWritten(name) && sender.wake(name));
+  client.on("patched", (patch: RecordPatch) => named.patched(patch));
   client.watch((document) => follow(document, sender, cache, documents));
   client.on("closed", () => [ended, records, sender, queue, cache, requests, store].forEach((part) => part?.close()));
   return { queue, cache, store, ended };

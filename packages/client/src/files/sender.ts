@@ -128,6 +128,7 @@ export class Sender {
       file,
       blob,
       awaitsCreation: () => queue.awaitsCreation(entry, file),
+      mayMove: () => queue.mayMove(entry, file),
       isFresh: plan.isFresh,
       isDoubtful: plan.isDoubtful,
       created: (unfinished) => queue.update(entry, { unfinished }),
@@ -135,6 +136,8 @@ export class Sender {
       sendsWhole: () => (wasCostly = true),
     });
     if (plan.cancel.signal.aborted || !queue.entries.has(entry.file.id)) return postpone(plan);
+    // The answer is about a document that the file may be leaving.
+    if ((result.state === "erased" || result.state === "renamed") && queue.mayMove(entry, file)) return postpone(plan);
     if (result.state === "erased") return void queue.discard(entry.file.id).catch(() => {});
     if (result.state === "sent") {
       const { writers, filename, copy } = entry.file;

@@ -44,6 +44,10 @@ export interface UnsentFile {
   readonly copy?: Pick<Content, "etag" | "origin" | "writers" | "receipt"> | undefined;
   /** The creation of its record has been dropped, so it is not sent. */
   readonly isDropped?: boolean;
+  /** The user has written its id into its document, so no later patch takes it to another. */
+  readonly isNamed?: boolean;
+  /** How often it has been given to another record. A tab with a lower number has outdated writers. */
+  readonly moves?: number;
   readonly unfinished?: UnfinishedUpload | undefined;
 }
 
@@ -147,11 +151,12 @@ export class FileStore {
     });
   }
 
-  /** Does nothing if another tab has sent or discarded the file. */
+  /** Does nothing if another tab has sent, discarded or moved the file. */
   updateUnsent(file: UnsentFile): Promise<void> {
     return this.#inOrder(file.id, () =>
       this.#transact("strict", async ({ unsent }) => {
-        if (await unsent.get(file.id)) unsent.put(file, file.id);
+        const stored = await unsent.get<UnsentFile>(file.id);
+        if (stored && !hasMovedSince(stored, file)) unsent.put(file, file.id);
       }),
     );
   }
@@ -300,6 +305,10 @@ export class FileStore {
 /** The key of a file that this device has added is its id. Any other has the id and the name. */
 export function isOwn(key: string): boolean {
   return !key.includes(" ");
+}
+
+export function hasMovedSince(file: UnsentFile, earlier: UnsentFile): boolean {
+  return (file.moves ?? 0) > (earlier.moves ?? 0);
 }
 
 export function idOf(key: string): string {

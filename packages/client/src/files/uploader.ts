@@ -18,6 +18,8 @@ export interface Attempt extends Omit<Upload, "blob"> {
   /** Undefined if the device has lost the content. The peers are then only asked whether they have it. */
   readonly blob: FileData | undefined;
   readonly awaitsCreation: () => boolean;
+  /** Whether the file may belong to another record than `file` says. */
+  readonly mayMove: () => boolean;
   /** The file has not had to wait for the network. */
   readonly isFresh: boolean;
   /** A peer has turned the file down before, so that even a small one should be announced before its bytes. */
@@ -85,6 +87,7 @@ export class Uploader {
     if (await awaitsDeletion(requester, file)) return waiting(NOT_DELETED);
     const isKnown = writers.length > 0;
     const { to, pending, incarnation = Infinity } = await locate(requester, name, writers);
+    if (attempt.mayMove()) return waiting("a patch has yet to find the file's record");
     if (to && isKnown) return { state: "renamed", to };
     if (incarnation < (file.incarnation ?? 0)) return waiting(NOT_DELETED);
     // Another record may have the name. If that ends before the two have merged, it would take the file with it.

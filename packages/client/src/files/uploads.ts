@@ -11,6 +11,7 @@
  */
 import type { ClientError } from "../base/api.ts";
 import { identifying, recordWriters, unsavedCreations } from "../base/record-writers.ts";
+import type { RecordWriters } from "../base/record-writers.ts";
 import { serially } from "../base/serially.ts";
 import { Store, clientClosed, clientError, storageFailed } from "../base/store.ts";
 import type { ClientInternals } from "../document/internals.ts";
@@ -28,7 +29,7 @@ import {
   UPLOAD_BYTES_MAX,
 } from "./limits.ts";
 import { within } from "./requests.ts";
-import { mentionsIn } from "./store.ts";
+import { hasMovedSince, mentionsIn } from "./store.ts";
 import type { Content, FileStore, UnsentFile } from "./store.ts";
 
 export interface Entry {
@@ -56,7 +57,13 @@ export interface Entry {
  */
 type TabMessage = readonly [id: string, news: "stored" | "sent" | "discarded" | "ended" | number, when?: "soon"];
 
-/** Emits `update` after any change, `scanned` after a read of the store, and `added` and `discarded` with an entry. */
+/** What tells a file's document from others of its name. */
+export type Binding = Pick<UnsentFile, "writers" | "isCertain" | "awaitsDocument" | "replaced" | "incarnation">;
+
+/**
+ * Emits `update` after any change, `scanned` after a read of the store, and `added`, `discarded` and `finished` with an
+ * entry.
+ */
 export class UploadQueue extends Store<UploadsState> implements Uploads {
   readonly entries = new Map<string, Entry>();
   readonly #client: ClientInternals;
@@ -121,6 +128,22 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
     if (!writers.length) return !!awaitsDocument && creations.mayGet(name);
     // An attempt without writers would put the file into whichever record has the name.
     return incarnation % 2 === 0 && (creations.has(name) || (!!awaitsDocument && !attempted.writers.length));
+  }
+
+  /** Whether a patch has taken the file to another record during the attempt, or one that still waits may do so. */
+  mayMove({ file }: Entry, attempted: UnsentFile): boolean {
+    if (hasMovedSince(file, attempted)) return true;
+    return (
+      file.writers.length > 0 && !file.isNamed && !file.isResent && unsavedCreations(this.#client).mayGet(file.name)
+    );
+  }
+
+  /** Gives the file to another document of its name. An upload that has begun would end at the earlier one. */
+  move(entry: Entry, binding: Binding): void {
+    const { writers, isCertain = false, awaitsDocument = false, replaced, incarnation } = binding;
+    const moves = (entry.file.moves ?? 0) + 1;
+    entry.release?.();
+    this.update(entry, { writers, isCertain, awaitsDocument, replaced, incarnation, moves, unfinished: undefined });
   }
 
   /** Sends a file again, but only to the document that had it. */
@@ -238,7 +261,8 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
 
   /** A collection has written this record. Returns whether files have been waiting for it. */
   recordWritten(name: string): boolean {
-    const isMeant = (file: UnsentFile): boolean => (file.isDropped ? this.#hasNewRecord(file) : !file.writers.length);
+    const isMeant = (file: UnsentFile): boolean =>
+      file.isDropped ? this.#hasNewRecord(file) : !file.writers.length || this.#wasCreatedAgain(file);
     const waiting = [...this.entries.values()].filter(({ file }) => file.name === name && isMeant(file));
     for (const entry of waiting) this.#bind(entry);
     return waiting.length > 0;
@@ -259,6 +283,7 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
   finish(entry: Entry): void {
     entry.release?.();
     this.entries.delete(entry.file.id);
+    this.emit("finished", entry);
     if (this.#store) this.#finished.add(entry.file.id);
     this.changed();
   }
@@ -347,18 +372,18 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
     return !!own && !own.some((writer) => writers.includes(writer)) && mentionsIn(state)(id);
   }
 
+  /** Whether the file's new record has moved on to a later incarnation, because its name has ended before it was saved. */
+  #wasCreatedAgain({ name, writers, incarnation = 1 }: UnsentFile): boolean {
+    const now = incarnation % 2 === 0 ? bindingOf(recordWriters(this.#client, name)) : undefined;
+    return !!now && now.incarnation! > incarnation + 1 && now.writers.some((writer) => writers.includes(writer));
+  }
+
   /** Ties a file to the record that a collection shows under its name, if there is one. */
   #bind(entry: Entry): void {
-    const { own, replaced, incarnation } = recordWriters(this.#client, entry.file.name) ?? {};
-    if (!own) return;
+    const binding = bindingOf(recordWriters(this.#client, entry.file.name));
+    if (!binding) return;
     const { isDropped } = entry.file;
-    this.update(entry, {
-      writers: own,
-      replaced,
-      incarnation,
-      isCertain: true,
-      ...(isDropped && { isDropped: false }),
-    });
+    this.update(entry, { ...binding, ...(isDropped && { isDropped: false }) });
     entry.release?.();
     if (!isDropped) return;
     Object.assign(entry, { error: undefined, isRefused: false });
@@ -427,7 +452,7 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
       // Another tab may have identified the document, or begun the upload.
       else if (entry && !entry.storing) {
         entry.isStored = true;
-        entry.file = entry.file.writers.length ? { ...file, ...entry.file } : { ...entry.file, ...file };
+        entry.file = mergeFiles(entry.file, file);
       }
     }
     // A tab that is killed may never store its file.
@@ -449,4 +474,17 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
     this.changed();
     this.scanIn(SCAN_MS);
   }
+}
+
+/** Undefined without a record. The user's unsaved creation takes its files along, wherever it is saved. */
+export function bindingOf(shown: RecordWriters | undefined): Binding | undefined {
+  if (!shown?.own) return undefined;
+  const { own, incarnation } = shown.creation ?? shown;
+  return { writers: own!, replaced: shown.replaced, incarnation, isCertain: true };
+}
+
+function mergeFiles(own: UnsentFile, stored: UnsentFile): UnsentFile {
+  if (hasMovedSince(own, stored)) return own;
+  if (hasMovedSince(stored, own)) return stored;
+  return own.writers.length ? { ...stored, ...own } : { ...own, ...stored };
 }

@@ -10,7 +10,7 @@ import type { ClientError } from "../../base/api.ts";
 import { tellRecordNews } from "../../base/record-news.ts";
 import type { RecordNews } from "../../base/record-news.ts";
 import { addWriterSource, identifying, unsavedCreations } from "../../base/record-writers.ts";
-import type { RecordWriters } from "../../base/record-writers.ts";
+import type { RecordPatch, RecordWriters } from "../../base/record-writers.ts";
 import { clientClosed } from "../../base/store.ts";
 import type { ClientInternals } from "../../document/internals.ts";
 import { EarlyPatches } from "../edits/early-patches.ts";
@@ -19,6 +19,8 @@ import { EditQueue } from "../edits/queue.ts";
 import { environmentOf } from "../environment.ts";
 import type { Environment } from "../environment.ts";
 import { Feeds } from "../feeds/feeds.ts";
+import { creationBeside } from "../model/creation.ts";
+import { ORPHANED } from "../model/edit.ts";
 import type { Edit } from "../model/edit.ts";
 import { heirOf } from "../model/remake.ts";
 import { Rows } from "../rows/rows.ts";
@@ -156,8 +158,12 @@ export class Engine implements CallsContext {
   }
 
   wrote(edit: Edit): void {
+    const { name, update, incarnation, isPatch, earlyPatch, isOnShownRecord } = edit;
     this.bridge.afterWrite(edit);
-    this.#client.emit("record", edit.name);
+    this.#client.emit("record", name);
+    if (!isPatch || !update || incarnation === ORPHANED) return;
+    const awaitsRecord = !!earlyPatch && !isOnShownRecord;
+    this.#client.emit("patched", { name, update, awaitsRecord } satisfies RecordPatch);
   }
 
   isOpen(name: string): boolean {
@@ -192,7 +198,8 @@ export class Engine implements CallsContext {
     const heirs = creator === undefined ? [] : [heirOf(creator)];
     const own = state && !this.early.has(name) ? identifying([...writersOf(state), ...heirs]) : undefined;
     const deleted = this.queue.of(name).findLast(({ update }) => !update)?.base ?? EMPTY_UPDATE;
-    return { own, replaced: identifying(writersOf(deleted)), incarnation, state };
+    const creation = own && creationBeside(this.rows.get(name), this.queue.of(name));
+    return { own, replaced: identifying(writersOf(deleted)), incarnation, state, creation };
   }
 
   #close(): void {
