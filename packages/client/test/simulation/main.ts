@@ -7,7 +7,10 @@ import "./time.ts";
 // These are loaded only now, because they copy the timers and the sources of randomness.
 const { planOf } = await import("./plan.ts");
 const { SCENES, sceneOf } = await import("./scenes.ts");
+const { FILE_SCENES } = await import("./file-scenes.ts");
 const { run } = await import("./world.ts");
+
+Object.assign(SCENES, FILE_SCENES);
 
 const { values: options } = parseArgs({
   options: {
