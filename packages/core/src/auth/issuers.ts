@@ -13,7 +13,7 @@ import type { RemoteKeys } from "./remote-keys.ts";
  * are verified. With none of them, the keys are found by OpenID Connect discovery at `issuer`.
  */
 export interface IssuerOptions extends ClaimOptions {
-  /** The exact `iss` of its tokens. Optional with `keys`. */
+  /** The exact `iss` of its tokens. Without `keys`, it is required, and so is `audience` or `client`. */
   readonly issuer?: string;
   /** Public keys as printed by `yarrow auth new`. All are valid at once, which allows key rotation. */
   readonly keys?: readonly string[];
